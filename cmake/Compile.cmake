@@ -25,7 +25,7 @@ endif()
 
 set(QUORATE_COMMON_HEADERS
   <algorithm> <array> <chrono> <deque> <filesystem> <functional> <map> <memory> <mutex> <optional> <set> <span>
-  <sstream> <string> <variant> <vector> <nlohmann/json.hpp> <tl/expected.hpp>)
+  <sstream> <string> <variant> <vector> <nlohmann/json.hpp>)
 
 # quorate_precompiled(NAME HEADERS ... LINK ... OPTIONS ...): for target_precompile_headers(REUSE_FROM NAME).
 function(quorate_precompiled name)

@@ -245,7 +245,7 @@ void Discovery::conclude() {
 
 Result<Terms> terms_of(const Found& found, const std::string& profile) {
   if (found.said.empty() && !found.missing.empty())
-    return tl::unexpected(found.missing.begin()->second);
+    return Unexpected(found.missing.begin()->second);
   return agree(found.said, profile);
 }
 

@@ -156,7 +156,7 @@ Result<NewLeaves> Pull::take(const HistoryAsk& ask, Page page) {
     const Status taken = take_first_part(grown);
     if (taken) continue;
     stage_ = Stage::ended;
-    return tl::unexpected<Error>(taken.error());
+    return Unexpected<Error>(taken.error());
   }
   if (frontier_.size() < target_size()) return grown;
   if (has_unproven_ && frontier_.root() != target_->tree.root) return begin_again();

@@ -256,7 +256,7 @@ Status Replica::append(const NewLeaves& grown) {
 }
 
 Status Replica::sync() {
-  if (failed_sync_) return tl::unexpected<Error>(*failed_sync_);
+  if (failed_sync_) return Unexpected<Error>(*failed_sync_);
   Status synced = leaves_->sync();
   if (synced) synced = texts_->sync();
   if (!synced) failed_sync_ = synced.error();

@@ -170,7 +170,7 @@ const Bytes* Texts::find(const Hash& veil) const {
 Status Texts::release() {
   read_.clear();
   if (!failure_) return Done{};
-  return tl::unexpected(*std::exchange(failure_, std::nullopt));
+  return Unexpected(*std::exchange(failure_, std::nullopt));
 }
 
 std::string name_behind(const Texts& texts, const Hash& veil) {

@@ -13,7 +13,7 @@ Result<Signed> deal_key(const ceremony::Proposal& proposal, const std::vector<Si
     return fail(Code::base_differs, "this is not the key that the proposal imports");
   }
   const auto heard = ceremony::check_hellos(proposal, hellos);
-  if (!heard) return tl::unexpected(heard.error().error);
+  if (!heard) return Unexpected(heard.error().error);
   const auto polynomial = dkg::Polynomial::draw(key.scalar(), proposal.target.threshold, entropy);
   QUORATE_TRY(const auto envelopes,
               dkg::seal_shares(proposal.sharing(), polynomial,

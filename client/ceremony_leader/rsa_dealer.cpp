@@ -42,10 +42,10 @@ Result<ceremony::Hellos> hear_members(const ceremony::ToDealer& asked, MixedEntr
     return fail(Code::wrong_participants, "a hello and an opening of each member are needed");
   auto next = asked.messages.begin() + std::ssize(members);
   auto hellos = ceremony::check_hellos(asked.proposal, {asked.messages.begin(), next});
-  if (!hellos) return tl::unexpected(hellos.error().error);
+  if (!hellos) return Unexpected(hellos.error().error);
   for (const ceremony::Member& member : members) {
     const auto opening = ceremony::check_opening(*hellos, member, *next++);
-    if (!opening) return tl::unexpected(opening.error().error);
+    if (!opening) return Unexpected(opening.error().error);
     entropy.mix(opening->random);
   }
   return *std::move(hellos);

@@ -87,9 +87,9 @@ Status wait_until_ready(const Place& place, const home::Roster& roster, const St
     }
     if (!waiting) return Done{};
     for (const LocalNode& node : started.nodes()) {
-      if (!node.was_running && has_ended(node.process)) return tl::unexpected(ended(place, node));
+      if (!node.was_running && has_ended(node.process)) return Unexpected(ended(place, node));
     }
-    if (driver::NodeConnections::now_ms() >= until) return tl::unexpected(*std::move(waiting));
+    if (driver::NodeConnections::now_ms() >= until) return Unexpected(*std::move(waiting));
     quorum->run_for(between_looks);
   }
 }

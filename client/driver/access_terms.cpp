@@ -29,18 +29,18 @@ Result<AccessProfile> read_profile(const wire::v1::AccessProfile& message) {
   const json access = profile.value("access", json());
   const auto name = profile.find("name");
   if (name == profile.end() || !name->is_string() || !access.is_object()) {
-    return tl::unexpected(malformed("a profile without a name or rules"));
+    return Unexpected(malformed("a profile without a name or rules"));
   }
   const auto subject = access.find("subject");
   const auto max_life = access.find("max_life");
   if (subject == access.end() || !subject->is_string() || max_life == access.end() ||
       !max_life->is_number_unsigned()) {
-    return tl::unexpected(malformed("a profile without a subject or a longest life"));
+    return Unexpected(malformed("a profile without a subject or a longest life"));
   }
   AccessProfile out{message.root(), name->get<std::string>(), to_hex(record::profile_hash(text)),
                     subject->get<std::string>(), max_life->get<std::uint64_t>()};
   if (!layout::is_name(out.root) || !layout::is_name(out.name)) {
-    return tl::unexpected(malformed("an invalid name"));
+    return Unexpected(malformed("an invalid name"));
   }
   return out;
 }
@@ -53,15 +53,15 @@ Result<AccessTerms> decode(const wire::v1::AccessTerms& message) {
   out.list_number = message.list_number();
   out.bundle_version = message.bundle_version();
   if (!out.list.empty() && !layout::is_name(out.list)) {
-    return tl::unexpected(malformed("a list with no name"));
+    return Unexpected(malformed("a list with no name"));
   }
   const ByteView bundle = wire::view(message.bundle());
   if (bundle.size() != (out.bundle_version > 0 ? sizeof(layout::Hash) : 0)) {
-    return tl::unexpected(malformed("a bundle with no hash"));
+    return Unexpected(malformed("a bundle with no hash"));
   }
   out.bundle_sha256 = to_hex(bundle);
   if (message.profiles_size() > most_profiles) {
-    return tl::unexpected(malformed("more profiles than any node has"));
+    return Unexpected(malformed("more profiles than any node has"));
   }
   for (const wire::v1::AccessProfile& profile : message.profiles()) {
     QUORATE_TRY(AccessProfile read, read_profile(profile));

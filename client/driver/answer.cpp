@@ -210,7 +210,7 @@ wire::v1::Ask history_ask(const audit::HistoryAsk& ask, HistoryForm form) {
 }
 
 Result<audit::Page> decode_history(const Answer& answer) {
-  if (answer.has_refused()) return tl::unexpected<Error>(refusal(answer.refused()));
+  if (answer.has_refused()) return Unexpected<Error>(refusal(answer.refused()));
   if (!answer.has_history()) {
     return fail(Code::malformed, "it answered something else than it was asked");
   }
@@ -247,7 +247,7 @@ wire::v1::Ask cosign_ask(const audit::CosignAsk& ask) {
 }
 
 Result<audit::CosignAnswer> decode_cosigned(const Answer& answer) {
-  if (answer.has_refused()) return tl::unexpected<Error>(refusal(answer.refused()));
+  if (answer.has_refused()) return Unexpected<Error>(refusal(answer.refused()));
   if (!answer.has_cosigned()) {
     return fail(Code::malformed, "it answered something else than it was asked");
   }

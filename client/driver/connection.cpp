@@ -124,10 +124,10 @@ void Connection::ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answ
       ask.mutable_describe()->add_features(std::string(feature));
     }
   }
-  Status queued = end_ ? Status(tl::unexpected(*end_)) : stream_->write_frame(wire::encode(ask));
+  Status queued = end_ ? Status(Unexpected(*end_)) : stream_->write_frame(wire::encode(ask));
   if (!queued) {
     asio::post(io_, [self = shared_from_this(), id, why = std::move(queued).error()] {
-      self->answer(id, tl::unexpected(why));
+      self->answer(id, Unexpected(why));
     });
   }
 }
@@ -193,10 +193,10 @@ void Connection::end(Error why) {
   socket_.close(ignored);
   if (stream_) stream_->close(*end_);
   asio::post(io_, [self = shared_from_this()] {
-    if (self->opened_) std::exchange(self->opened_, {})(tl::unexpected(*self->end_));
+    if (self->opened_) std::exchange(self->opened_, {})(Unexpected(*self->end_));
     // Whoever asks again from within gets its error by another turn of the queue.
     for (const auto& [id, ask] : std::exchange(self->open_, {})) {
-      ask.answered(tl::unexpected(*self->end_));
+      ask.answered(Unexpected(*self->end_));
     }
   });
 }

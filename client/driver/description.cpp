@@ -17,10 +17,10 @@ namespace {
 constexpr int most_roots = 64;
 
 Result<Description> description_of(const wire::v1::Answer& answer, const home::RosterNode& node) {
-  if (answer.has_refused()) return tl::unexpected<Error>(refusal(answer.refused()));
+  if (answer.has_refused()) return Unexpected<Error>(refusal(answer.refused()));
   if (answer.has_description()) return decode(answer.description(), node);
   Error other{Code::malformed, "it answered something else than it was asked"};
-  return tl::unexpected(std::move(other));
+  return Unexpected(std::move(other));
 }
 
 }  // namespace
@@ -99,7 +99,7 @@ std::vector<Question> describe_questions(const NodeConnections& quorum) {
 }
 
 NodeDescription description_from(const Link& link, const Result<wire::v1::Answer>& answer) {
-  if (!answer) return {link.node(), tl::unexpected<Error>(answer.error())};
+  if (!answer) return {link.node(), Unexpected<Error>(answer.error())};
   NodeDescription out{link.node(), description_of(*answer, link.node())};
   if (out.description) out.description->protocol = link.protocol();
   return out;

@@ -20,8 +20,8 @@ wire::v1::Ask inbox_message(const InboxAsk& ask) {
 }
 
 Result<std::vector<inbox::Letter>> letters_in(const Result<wire::v1::Answer>& answer) {
-  if (!answer) return tl::unexpected<Error>(answer.error());
-  if (answer->has_refused()) return tl::unexpected<Error>(refusal(answer->refused()));
+  if (!answer) return Unexpected<Error>(answer.error());
+  if (answer->has_refused()) return Unexpected<Error>(refusal(answer->refused()));
   if (answer->has_letters()) return wire::decode(answer->letters());
   return fail(Code::malformed, "it answered something else than it was asked");
 }
@@ -38,7 +38,7 @@ std::vector<NodeLetters> ask_inboxes(NodeConnections& quorum,
     out.push_back({node, fail(Code::unknown_kind, "its release keeps no requests for approvers")});
     Link* const link = quorum.find(node.identity);
     if (!said) {
-      out.back().letters = tl::unexpected<Error>(said.error());
+      out.back().letters = Unexpected<Error>(said.error());
     } else if (link != nullptr && said->features.contains(layout::inbox_feature)) {
       questions.push_back({link, inbox_message(ask)});
       places.push_back(out.size() - 1);

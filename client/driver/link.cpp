@@ -173,7 +173,7 @@ void Link::on_lost(const Error& why) {
   is_described_ = false;
   features_.clear();
   problem_ = why;
-  if (overheard_) overheard_(tl::unexpected(why));
+  if (overheard_) overheard_(Unexpected(why));
   pause_timer_.expires_after(jittered(pause_));
   pause_ = std::min(2 * pause_, backoff_.last_pause);
   pause_timer_.async_wait(while_alive([](Link& link, boost::system::error_code cancelled) {

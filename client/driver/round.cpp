@@ -60,9 +60,9 @@ bool Round::is_settled() const {
 
 Result<wire::v1::Answer> Round::result(std::size_t i) const {
   if (answers_[i]) return *answers_[i];
-  if (failures_[i]) return tl::unexpected<Error>(*failures_[i]);
+  if (failures_[i]) return Unexpected<Error>(*failures_[i]);
   Error late{Code::timed_out, "it did not answer in time"};
-  return tl::unexpected(std::move(late));
+  return Unexpected(std::move(late));
 }
 
 void Round::settle() {

@@ -9,8 +9,8 @@ namespace quorate::driver {
 namespace {
 
 Result<std::uint32_t> pass_in(const Result<wire::v1::Answer>& answer) {
-  if (!answer) return tl::unexpected<Error>(answer.error());
-  if (answer->has_refused()) return tl::unexpected<Error>(refusal(answer->refused()));
+  if (!answer) return Unexpected<Error>(answer.error());
+  if (answer->has_refused()) return Unexpected<Error>(refusal(answer->refused()));
   if (answer->has_pass()) return answer->pass().lasts_s();
   return fail(Code::malformed, "it answered something else than it was asked");
 }
@@ -28,7 +28,7 @@ std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescr
     out.push_back({node, std::numeric_limits<std::uint32_t>::max()});
     Link* const link = quorum.find(node.identity);
     if (!said) {
-      out.back().lasts_s = tl::unexpected<Error>(said.error());
+      out.back().lasts_s = Unexpected<Error>(said.error());
     } else if (!said->details || !said->details->caller.is_guest()) {
       continue;  // a release without details describes itself to its own clients only
     } else if (link == nullptr || !said->features.contains(layout::guests_feature)) {

@@ -24,7 +24,7 @@ class Carrier {
       QUORATE_TRY(const bool is_done, attempt());
       if (is_done) return Done{};
     }
-    return tl::unexpected(first_problem_.value_or(
+    return Unexpected(first_problem_.value_or(
         Error{Code::note_invalid, "no member of that reshare has given a note"}));
   }
 
@@ -121,7 +121,7 @@ class Carrier {
     const Error& why = taking.lacking.error();
     // It has restarted, or other clients have taken this one's place.
     if (why.code == Code::part_gone && !std::exchange(has_begun_again_, true)) return false;
-    if (why.code != Code::note_invalid) return tl::unexpected(why);
+    if (why.code != Code::note_invalid) return Unexpected(why);
     note_problem(why);
     if (std::erase_if(offers_,
                       [&](const Offer& one) { return one.as_signed == taking.wrong_note; }) == 0)

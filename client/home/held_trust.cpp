@@ -93,7 +93,7 @@ Result<HeldTrust::Taken> HeldTrust::take_bundle(const Envelope& envelope) {
     const bool is_new_split = next.split() && !chain_->split();
     chain_ = std::move(next);
     if (is_new_split) QUORATE_CHECK(keep_split());
-    return tl::unexpected<Error>(taken.error());
+    return Unexpected<Error>(taken.error());
   }
   if (*taken == TrustChain::Taken::known) return Taken::known;
   QUORATE_CHECK(folder_.write_bundle(next.links().back().contents.version, envelope));

@@ -76,7 +76,7 @@ Result<ed25519::SigningKey> load_identity(const Path& path) {
                 path.string() + " may be read by others than you; `chmod 600 " + path.string() +
                     "`, and think about who could have copied it");
   }
-  if (!read) return tl::unexpected(read.error());
+  if (!read) return Unexpected(read.error());
   return parse(path, content, size);
 }
 

@@ -138,7 +138,7 @@ Status KnownRoots::pin(const ceremony::EpochRecord& record) const {
 
 Result<ceremony::EpochRecord> KnownRoots::pin(const ceremony::Certificate& certificate) const {
   auto record = ceremony::verify(certificate);
-  if (!record) return tl::unexpected(record.error().error);
+  if (!record) return Unexpected(record.error().error);
   QUORATE_TRY(const ceremony::Proposal proposal, ceremony::decode_proposal(certificate.proposal));
   QUORATE_TRY(const OpenFile lock, lock_folder(folder_));
   QUORATE_TRY(const bool is_new, is_news(*record));

@@ -16,7 +16,7 @@ Result<std::set<ed25519::Point>> read_identities(settings::Section& section, std
   for (const std::string& text : texts) {
     const Result<Bytes> bytes = from_hex(text);
     const Result<ed25519::Point> point =
-        bytes ? ed25519::Point::parse(*bytes) : tl::unexpected(bytes.error());
+        bytes ? ed25519::Point::parse(*bytes) : Unexpected(bytes.error());
     if (!point) return section.expected(key, "Ed25519 public keys");
     out.insert(*point);
   }

@@ -54,7 +54,7 @@ Result<std::vector<Bytes>> Proposals::unfinished() const {
   for (const Path& file : all) {
     const Result<std::string> content = read_file(file, ceremony::largest_proposal);
     if (content) bodies.emplace_back(content->begin(), content->end());
-    if (!content && is_there(file)) return tl::unexpected(content.error());
+    if (!content && is_there(file)) return Unexpected(content.error());
   }
   return bodies;
 }
@@ -69,7 +69,7 @@ Result<layout::Signed> Proposals::keep(const Dealt& dealt) const {
       path(id(dealt.proposal)).concat(dealt.proposal.version() < 3 ? ".deal" : later_deal_ending);
   const Bytes bytes = encode(ceremony::Certificate{encode(dealt.proposal), {}, {dealt.deal}, {}});
   const Status written = write_file(file, text_of(bytes), 0600, Existing::refuse);
-  if (!written && written.error().code != Code::usage) return tl::unexpected(written.error());
+  if (!written && written.error().code != Code::usage) return Unexpected(written.error());
   QUORATE_TRY(Dealt stored, read_dealt(file));
   return std::move(stored.deal);
 }

@@ -59,7 +59,7 @@ Result<ed25519::Point> read_roster_key(Section& section, std::string_view key) {
   QUORATE_TRY(const std::string value, section.text(key));
   const Result<Bytes> bytes = from_hex(value);
   const Result<ed25519::Point> point =
-      bytes ? ed25519::Point::parse(*bytes) : tl::unexpected(bytes.error());
+      bytes ? ed25519::Point::parse(*bytes) : Unexpected(bytes.error());
   if (!point) return section.expected(key, "an Ed25519 public key: 64 hex digits, lower case");
   return *point;
 }

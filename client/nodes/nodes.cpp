@@ -14,12 +14,12 @@ namespace v1 = wire::v1;
 
 namespace {
 
-tl::unexpected<Error> other_answer() {
+Unexpected<Error> other_answer() {
   return fail(Code::malformed, "it answered something else than it was asked");
 }
 
 Status check_answer(const Result<v1::Answer>& answer, v1::Answer::BodyCase expected) {
-  if (!answer) return tl::unexpected(answer.error());
+  if (!answer) return Unexpected(answer.error());
   if (answer->has_refused()) {
     const v1::Refused& refused = answer->refused();
     return fail(code_of_number(refused.code()).value_or(Code::malformed),

@@ -12,7 +12,7 @@ namespace {
 Status check_holds(const Shown& shown, const SignedList& list) {
   if (shown.newest == std::set{list.document}) return Done{};
   if (QUORATE_PLANTED(fork_unmerged) && !shown.newest.empty() && !shown.problem) return Done{};
-  if (shown.problem) return tl::unexpected(*shown.problem);
+  if (shown.problem) return Unexpected(*shown.problem);
   return fail(Code::field_not_allowed, shown.newest.contains(list.document)
                                            ? "it holds another list of the same number as well"
                                            : "it does not hold the newest list");
@@ -20,7 +20,7 @@ Status check_holds(const Shown& shown, const SignedList& list) {
 
 Status check_is_in_epoch(const nodes::Surveyed& said, const ceremony::EpochRecord& record) {
   if (QUORATE_PLANTED(holder_of_any_epoch)) return Done{};
-  if (said.problem) return tl::unexpected(*said.problem);
+  if (said.problem) return Unexpected(*said.problem);
   const nodes::RootAtNode* root = said.root(record.root_id());
   if (root == nullptr || root->record != record)
     return fail(Code::epoch_behind, "it is not in epoch " + std::to_string(record.members.epoch));

@@ -47,7 +47,7 @@ std::vector<std::string_view> words_of(std::string_view text) {
   return words;
 }
 
-tl::unexpected<Error> misread(std::string_view text, std::string_view what) {
+Unexpected<Error> misread(std::string_view text, std::string_view what) {
   constexpr std::size_t shown = 100;
   const std::string all = printable(text);
   const std::string begin = all.size() > shown ? all.substr(0, shown) + "..." : all;

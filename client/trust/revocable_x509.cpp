@@ -41,7 +41,7 @@ bool names_one_certificate(const Revocable& what) {
          statement::certificate_in({what.type, 0, what.value}).has_value();
 }
 
-tl::unexpected<Error> refuse_roots_own() {
+Unexpected<Error> refuse_roots_own() {
   return fail(
       Code::usage,
       "this is a root's own certificate, and with it on the CRL servers would refuse everybody. To "

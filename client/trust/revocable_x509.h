@@ -50,6 +50,6 @@ struct LooseSerial {
 std::optional<LooseSerial> read_loose_serial(std::string_view text, const X509Roots& roots);
 
 // `usage`: why a root's own certificate is not revoked.
-tl::unexpected<Error> refuse_roots_own();
+Unexpected<Error> refuse_roots_own();
 
 }  // namespace quorate::trust

@@ -13,7 +13,7 @@ namespace quorate::x509 {
 
 namespace {
 
-tl::unexpected<Error> mistyped(std::string_view typed, const std::string& why) {
+Unexpected<Error> mistyped(std::string_view typed, const std::string& why) {
   return fail(Code::usage, "\"" + printable(typed) + "\" " + why);
 }
 

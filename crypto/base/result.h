@@ -6,9 +6,8 @@
 #include <string>
 #include <utility>
 
-#include <tl/expected.hpp>
-
 #include "crypto/base/code.h"
+#include "crypto/base/expected.h"
 
 namespace quorate {
 
@@ -18,35 +17,31 @@ struct Error {
   std::string message;
 };
 
-// tl::expected, but dropping one on the floor is a compile error.
 template <typename T>
-class [[nodiscard]] Result : public tl::expected<T, Error> {
- public:
-  using tl::expected<T, Error>::expected;
-};
+using Result = Expected<T, Error>;
 
 // What a call returns that has nothing to say but that it worked.
 struct Done {};
 using Status = Result<Done>;
 
-inline tl::unexpected<Error> fail(Code code, std::string message) {
-  return tl::unexpected<Error>(Error{code, std::move(message)});
+inline Unexpected<Error> fail(Code code, std::string message) {
+  return Unexpected<Error>(Error{code, std::move(message)});
 }
 
 // QUORATE_TRY(const Point point, Point::parse(bytes)): declares `point`, or returns the error.
 #define QUORATE_TRY(declaration, expression) QUORATE_TRY_AT(__LINE__, declaration, expression)
 #define QUORATE_TRY_AT(line, declaration, expression) QUORATE_TRY_IN(line, declaration, expression)
-#define QUORATE_TRY_IN(line, declaration, expression)                          \
-  auto result_##line = (expression);                                           \
-  if (!result_##line) return tl::unexpected(std::move(result_##line).error()); \
+#define QUORATE_TRY_IN(line, declaration, expression)                                 \
+  auto result_##line = (expression);                                                  \
+  if (!result_##line) return ::quorate::Unexpected(std::move(result_##line).error()); \
   declaration = *std::move(result_##line)  // NOLINT(bugprone-macro-parentheses)
 
 // QUORATE_CHECK(reader.finish()): goes on, or returns the error. For a Status.
-#define QUORATE_CHECK(expression)                       \
-  do {                                                  \
-    if (auto status = (expression); !status) {          \
-      return tl::unexpected(std::move(status).error()); \
-    }                                                   \
+#define QUORATE_CHECK(expression)                              \
+  do {                                                         \
+    if (auto status = (expression); !status) {                 \
+      return ::quorate::Unexpected(std::move(status).error()); \
+    }                                                          \
   } while (false)
 
 }  // namespace quorate

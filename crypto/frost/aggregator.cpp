@@ -26,9 +26,9 @@ bool holds(const Partial& partial, const Package& package, const BindingFactors&
       .is_identity_vartime();
 }
 
-tl::unexpected<AggregateFault> fault(Code code, std::string message,
-                                     std::vector<Identifier> guilty = {}) {
-  return tl::unexpected(AggregateFault{{code, std::move(message)}, std::move(guilty)});
+Unexpected<AggregateFault> fault(Code code, std::string message,
+                                 std::vector<Identifier> guilty = {}) {
+  return Unexpected(AggregateFault{{code, std::move(message)}, std::move(guilty)});
 }
 
 bool is_one_for_each_signer(const std::vector<Partial>& partials, const Package& package) {
@@ -61,9 +61,9 @@ std::optional<Signature> aggregate_with(const ByteArray<32>& named_r,
   return signature;
 }
 
-tl::expected<Signature, AggregateFault> aggregate(const std::vector<Partial>& partials,
-                                                  const Package& package,
-                                                  const VerificationShares& verification_shares) {
+Expected<Signature, AggregateFault> aggregate(const std::vector<Partial>& partials,
+                                              const Package& package,
+                                              const VerificationShares& verification_shares) {
   if (!is_one_for_each_signer(partials, package)) {
     return fault(Code::wrong_participants,
                  "aggregation takes one partial for each signer of the package, ascending");
@@ -77,7 +77,7 @@ tl::expected<Signature, AggregateFault> aggregate(const std::vector<Partial>& pa
 
   const BindingFactors factors = binding_factors(package);
   const Result<Point> commitment = group_commitment(package, factors);
-  if (!commitment) return tl::unexpected(AggregateFault{commitment.error(), {}});
+  if (!commitment) return Unexpected(AggregateFault{commitment.error(), {}});
   if (const auto signature =
           aggregate_with(commitment->bytes(), partials, package.group_key(), package.message()))
     return *signature;

@@ -20,7 +20,7 @@ bool is_quorum(std::size_t threshold, std::size_t members) {
   return threshold >= 2 && threshold <= members && members <= most_members;
 }
 
-tl::unexpected<Error> invalid_deal(const std::string& why) {
+Unexpected<Error> invalid_deal(const std::string& why) {
   return fail(Code::deal_invalid, "the RSA key's sharing is invalid: " + why);
 }
 

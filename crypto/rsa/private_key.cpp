@@ -10,7 +10,7 @@ namespace quorate::rsa {
 
 namespace {
 
-tl::unexpected<Error> unfit_key(const std::string& why) {
+Unexpected<Error> unfit_key(const std::string& why) {
   return fail(Code::key_not_allowed,
               "this RSA key " + why + "; make a new root with `quorate root deal`");
 }

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::int64_t most_segments = std::int64_t{1} << 40;
 
-tl::unexpected<Error> table_changed() {
+Unexpected<Error> table_changed() {
   return fail(Code::ledger_rewritten,
               "this node's ledger was rewritten: its list of archived segments was changed");
 }

@@ -85,7 +85,7 @@ class Archive {
   [[nodiscard]] Result<std::vector<std::uint64_t>> places_of(const Hash& request_id,
                                                              std::uint64_t segment);
   // For a text that is not what its veil covers.
-  tl::unexpected<Error> wrong_text(std::uint64_t index);
+  Unexpected<Error> wrong_text(std::uint64_t index);
   // Reads all that places_of() may read.
   [[nodiscard]] Status check_places(std::uint64_t segment);
   // Whether both files are there and have their size.
@@ -156,8 +156,7 @@ class Archive {
   [[nodiscard]] Status read_leaves(std::uint64_t index);
   [[nodiscard]] Status read_texts(std::uint64_t index);
   [[nodiscard]] Result<Bytes> part_of_texts(const Segment& segment, std::size_t part);
-  tl::unexpected<Error> bad(const Segment& segment, Holds holds, std::size_t part,
-                            const Error& why);
+  Unexpected<Error> bad(const Segment& segment, Holds holds, std::size_t part, const Error& why);
   [[nodiscard]] Status read_again(std::uint64_t number, Holds holds, std::size_t part);
   [[nodiscard]] Status remove_for_good(const std::vector<std::string>& names);
   [[nodiscard]] Result<LeftOver> find_left_over();

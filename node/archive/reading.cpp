@@ -35,8 +35,8 @@ Status check_frame_of(const Folder& folder, const Segment& segment, Holds holds)
 
 }  // namespace
 
-tl::unexpected<Error> Archive::bad(const Segment& segment, Holds holds, std::size_t part,
-                                   const Error& why) {
+Unexpected<Error> Archive::bad(const Segment& segment, Holds holds, std::size_t part,
+                               const Error& why) {
   QUORATE_REACHED("archive: a file is missing or damaged");
   const std::string name = name_of(segment.number, holds);
   // Clients are told of it, and the path is none of their business.
@@ -132,7 +132,7 @@ Result<std::vector<store::Text>> Archive::texts(std::uint64_t index) {
   return texts;
 }
 
-tl::unexpected<Error> Archive::wrong_text(std::uint64_t index) {
+Unexpected<Error> Archive::wrong_text(std::uint64_t index) {
   const Segment segment{extent_.level, index >> extent_.level, {}};
   texts_ = {};
   return bad(segment, Holds::texts, (index - segment.first()) >> segment.block_level(),

@@ -22,7 +22,7 @@ ByteView format_of(Holds holds) {
   return bytes_of(holds == Holds::leaves ? "quorate leaves 1" : "quorate texts 1\n");
 }
 
-tl::unexpected<Error> misshapen() { return fail(Code::io, "it is cut short or was changed"); }
+Unexpected<Error> misshapen() { return fail(Code::io, "it is cut short or was changed"); }
 
 }  // namespace
 

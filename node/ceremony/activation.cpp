@@ -29,7 +29,7 @@ struct Ceremonies::Certified {
 
   Result<Record> verify() const {
     if (const auto signed_by_all = check_confirms(claimed, certificate.confirms); !signed_by_all) {
-      return tl::unexpected(signed_by_all.error().error);
+      return Unexpected(signed_by_all.error().error);
     }
     std::vector<Signed> messages = certificate.hellos;
     messages.insert(messages.end(), certificate.deals.begin(), certificate.deals.end());
@@ -39,7 +39,7 @@ struct Ceremonies::Certified {
     auto record = arithmetic.result_of(
         proposal, {"certificate", messages, {counts}},
         [whole = certificate, proposed = proposal] { return ceremony::verify(whole, proposed); });
-    if (!record) return tl::unexpected(record.error().error);
+    if (!record) return Unexpected(record.error().error);
     return *std::move(record);
   }
 

@@ -13,7 +13,7 @@ using ceremony::Proposal;
 
 namespace {
 
-tl::unexpected<Error> other_base(const HeldRoot& own) {
+Unexpected<Error> other_base(const HeldRoot& own) {
   return fail(Code::base_differs, "the proposal does not begin from root " + own.record.root +
                                       " as this node has it, in epoch " +
                                       std::to_string(own.record.members.epoch));

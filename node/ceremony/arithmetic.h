@@ -40,9 +40,9 @@ class Arithmetic {
     if (!errand_->has_value()) return work();
     Error later{Code::busy, "this node is computing"};
     if constexpr (std::is_same_v<typename Out::error_type, Error>) {
-      return tl::unexpected(std::move(later));
+      return Unexpected(std::move(later));
     } else {
-      return tl::unexpected(ceremony::Fault{std::move(later), std::nullopt});
+      return Unexpected(ceremony::Fault{std::move(later), std::nullopt});
     }
   }
 

@@ -193,7 +193,7 @@ class Ceremonies {
   // ending.cpp
   Reply on(const ceremony::ask::Reject& ask);
   Reply on(const ceremony::ask::Evidence& ask);
-  tl::unexpected<Refusal> ended(const Row& row) const;
+  Unexpected<Refusal> ended(const Row& row) const;
   Reply abort(Row row, ceremony::AbortReason reason);
   Status write_abort(Row& row, ceremony::AbortReason reason);
   Status write_ended(Row& row, const Proposal& proposal);

@@ -37,7 +37,7 @@ Result<std::vector<Consent>> ConsentCheck::administrators(
     const Result<std::string> person = signer(name_space, body, blob);
     if (!person) {
       const Code code = person.error().code;
-      if (code != Code::key_unknown && code != Code::revoked) return tl::unexpected(person.error());
+      if (code != Code::key_unknown && code != Code::revoked) return Unexpected(person.error());
       passed_over = person.error();
     } else if (config_.people.has_role(*person, PersonRole::administrator)) {
       counted.insert(*person);
@@ -45,7 +45,7 @@ Result<std::vector<Consent>> ConsentCheck::administrators(
     consents.push_back({Consent::Role::administrator, person.value_or(""), blob});
   }
   if (counted.size() >= config_.administrators_needed) return consents;
-  if (passed_over) return tl::unexpected(*passed_over);
+  if (passed_over) return Unexpected(*passed_over);
   return fail(Code::administrators_missing, "this node starts a ceremony only when " +
                                                 std::to_string(config_.administrators_needed) +
                                                 " of its administrators signed the proposal; " +
@@ -63,7 +63,7 @@ Result<Consent> ConsentCheck::own_operator(const ceremony::Id& id, ByteView sign
                              ceremony::short_id(id) + " --nodes " + config_.name;
   if (signature.empty()) return fail(Code::operator_missing, advice);
   const Result<std::string> person = signer(ceremony::operator_namespace, id, signature);
-  if (!person && person.error().code == Code::io) return tl::unexpected(person.error());
+  if (!person && person.error().code == Code::io) return Unexpected(person.error());
   if (!person) return fail(Code::operator_missing, advice + " (" + person.error().message + ")");
   if (!config_.people.has_role(*person, PersonRole::operator_)) {
     return fail(Code::operator_missing, advice + " (" + *person + " is not its operator)");

@@ -24,7 +24,7 @@ bool are_same_bodies(const std::vector<Signed>& one, const std::vector<Signed>& 
                     [](const Signed& a, const Signed& b) { return a.body == b.body; });
 }
 
-tl::unexpected<Refusal> other_inputs(std::string_view what) {
+Unexpected<Refusal> other_inputs(std::string_view what) {
   QUORATE_REACHED("ceremonies: other inputs after an answer");
   return refuse(Code::message_differs,
                 "this node has answered other " + std::string(what) + " of this ceremony already");
@@ -43,10 +43,10 @@ Answered<CeremonyAnswer> answer_again(const store::CeremonyRow& row,
   return *row.answer;
 }
 
-tl::unexpected<Refusal> proven_by(const Signed& message, const ceremony::Fault& fault) {
+Unexpected<Refusal> proven_by(const Signed& message, const ceremony::Fault& fault) {
   Refusal guilt{fault.error};
   guilt.evidence = {message};
-  return tl::unexpected(std::move(guilt));
+  return Unexpected(std::move(guilt));
 }
 
 const Signed& deal_of(const ceremony::Proposal& proposal, const std::vector<Signed>& deals,

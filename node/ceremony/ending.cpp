@@ -50,11 +50,11 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Evidence& ask) {
   return abort(std::move(row), *reason);
 }
 
-tl::unexpected<Refusal> Ceremonies::ended(const Row& row) const {
+Unexpected<Refusal> Ceremonies::ended(const Row& row) const {
   Refusal over{{Code::ceremony_ended, "this ceremony ended here (" + std::string(name(row.state)) +
                                           "); a new one needs a new proposal"}};
   if (row.answer && ceremony::decode_abort(row.answer->body)) over.evidence = {*row.answer};
-  return tl::unexpected(std::move(over));
+  return Unexpected(std::move(over));
 }
 
 Ceremonies::Reply Ceremonies::abort(Row row, AbortReason reason) {

@@ -141,7 +141,7 @@ Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView word,
     };
     QUORATE_CHECK(durably(writes));
   }
-  return tl::unexpected(consent.error());
+  return Unexpected(consent.error());
 }
 
 Status Ceremonies::write_consents(const ceremony::Id& id, std::uint64_t epoch,

@@ -62,7 +62,7 @@ Ceremonies::Reply Ceremonies::refuse_deal(Row row, const Error& why) {
               abort(std::move(row), ceremony::AbortReason::complaint));
   Refusal refusal{why};
   refusal.evidence = {std::get<Signed>(aborted)};
-  return tl::unexpected(std::move(refusal));
+  return Unexpected(std::move(refusal));
 }
 
 }  // namespace quorate::node

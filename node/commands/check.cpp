@@ -182,7 +182,7 @@ Result<int> reload_node(const Arguments& arguments) {
   if (!files) {
     // The node then shows the fault on its status page, and still looks for its HSM.
     QUORATE_TRY(const std::optional<NodeProcess> node, NodeProcess::find(arguments.directory));
-    if (!node) return tl::unexpected(files.error());
+    if (!node) return Unexpected(files.error());
     QUORATE_CHECK(node->wake());
     tell("the node keeps the earlier files in force: " + files.error().message);
     return exit_refused;

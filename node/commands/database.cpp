@@ -154,7 +154,7 @@ Result<Replicas> read_replicas(store::Database& database) {
   QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(patience_for_replicas));
   Result<std::vector<health::Replica>> all = replicas::list(database, locked.run, locked.time_ms);
   database.server()->unlock();
-  if (!all) return tl::unexpected(all.error());
+  if (!all) return Unexpected(all.error());
   for (health::Replica& one : *all) {
     one.name = printable(one.name);
     one.release = printable(one.release);

@@ -173,7 +173,7 @@ Result<int> admit_people(const Arguments& arguments) {
   MaybeNames maybe_names;
   for (const std::string& word : arguments.words) {
     Result<card::PersonCard> read = read_person_card(word);
-    if (!read && !layout::is_name(word)) return tl::unexpected(read.error());
+    if (!read && !layout::is_name(word)) return Unexpected(read.error());
     if (read) {
       admission.cards.push_back(*std::move(read));
     } else {

@@ -107,7 +107,7 @@ Result<int> explain_policy(const Arguments& arguments) {
       policy::explain(files.policy, files.pinned_keys, *request, at_s);
   const policy::Decision& decision = explanation.decision;
   if (!decision.status && decision.status.error().code == Code::configuration) {
-    return tl::unexpected(decision.status.error());  // a key set that is missing or broken
+    return Unexpected(decision.status.error());  // a key set that is missing or broken
   }
   const int exit = decision.status ? 0 : exit_refused;
   if (!arguments.as_json) {

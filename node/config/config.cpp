@@ -145,7 +145,7 @@ Status read_client(Section& section, const std::string& file, NodeConfig& config
   QUORATE_TRY(const std::string hex, section.text("identity"));
   const Result<Bytes> bytes = from_hex(hex);
   const Result<Point> identity =
-      bytes ? Point::parse(*bytes) : Result<Point>(tl::unexpected(bytes.error()));
+      bytes ? Point::parse(*bytes) : Result<Point>(Unexpected(bytes.error()));
   if (!identity) {
     return section.expected("identity", "64 hex digits: the client's Ed25519 identity key");
   }

@@ -169,7 +169,7 @@ Answered<const policy::AcmeRules*> Core::judge_order(const acme::Terms& terms,
   QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
   QUORATE_CHECK(judge_policy(judged, time_ms, policy::ListAdds::nothing));
   if (!judged.decision.status)
-    return tl::unexpected(Refusal{refusal(judged.decision.status.error()).error, judged.wait_s});
+    return Unexpected(Refusal{refusal(judged.decision.status.error()).error, judged.wait_s});
   const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);
   QUORATE_INVARIANT(rules != nullptr);  // no other profile agrees to an order
   return rules;

@@ -32,11 +32,10 @@ Answered<const Core::Root*> Core::admit_commit(const Point& client, const Commit
     return refuse(Code::malformed, "a client may ask for 1 to 64 pairs at a time");
   if (!commits_.count(client.bytes(), config_.limits.commits_a_second, ticks(now)) ||
       QUORATE_SOMETIMES("core: busy")) {
-    return tl::unexpected(refusal({Code::busy, "this client asks for commitments too often"}));
+    return Unexpected(refusal({Code::busy, "this client asks for commitments too often"}));
   }
   if (!pairs_.count(client.bytes(), config_.limits.pairs_a_second, ticks(now), ask.count)) {
-    return tl::unexpected(
-        refusal({Code::busy, "this client asks for too many commitments at once"}));
+    return Unexpected(refusal({Code::busy, "this client asks for too many commitments at once"}));
   }
   return root;
 }

@@ -16,13 +16,12 @@ using ed25519::Point;
 namespace {
 
 // Clients know these refusals by their code and the word "guest".
-tl::unexpected<Refusal> refuse_guest(const std::string& why) {
+Unexpected<Refusal> refuse_guest(const std::string& why) {
   return refuse(Code::requester_not_allowed, "this node does not know this client, and " + why);
 }
 
-tl::unexpected<Refusal> guest_is_hasty(const std::string& what) {
-  return tl::unexpected(
-      Refusal{{Code::busy, "guests " + what + " too often"}, limits::minute_wait_s});
+Unexpected<Refusal> guest_is_hasty(const std::string& what) {
+  return Unexpected(Refusal{{Code::busy, "guests " + what + " too often"}, limits::minute_wait_s});
 }
 
 }  // namespace
@@ -101,14 +100,14 @@ Answered<GuestPass> Core::judge_visit(const Point& client, const Visit& ask, con
   if (root == roots_.end() || !is_for_logins(root->second.record.root))
     return refuse(Code::unknown_root, "this node offers no login with that root");
   Answered<Judged> judged = judge_unsigned(client, ask.request, asked.root_id, now);
-  if (!judged) return tl::unexpected(std::move(judged).error());
+  if (!judged) return Unexpected(std::move(judged).error());
 
   const std::string issuer =
       judged->requester ? judged->requester->requesters.front().token->issuer : "";
   // Before the policy's reasons, which are not for everybody who has some provider's token.
   if (judged->requester && !policy_.admits_guests_of(issuer))
     return refuse_guest("takes no guests with tokens of that issuer");
-  if (!judged->status) return tl::unexpected(refused_by(*judged).refusal);
+  if (!judged->status) return Unexpected(refused_by(*judged).refusal);
   // By its hash, which is all that an approval from before has.
   const std::string offered = policy_.login_profile(issuer);
   const auto& profiles = policy_.profile_digests();

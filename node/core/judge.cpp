@@ -107,12 +107,12 @@ Answered<Core::Judged> Core::judge_unsigned(const ed25519::Point& client, const 
   const auto held = roots_.find(root_id);
   const std::uint64_t epoch = held != roots_.end() ? held->second.record.members.epoch : 0;
   Answered<const Root*> root = find_root(root_id, epoch, &request, now);
-  if (!root) return tl::unexpected(std::move(root).error());
+  if (!root) return Unexpected(std::move(root).error());
   QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
   Judged judged{};
   judged.client = client.bytes();
   judged.status = judge_into(judged, **root, {request, root_id, epoch, {}}, {time_ms, ticks(now)});
-  if (judged.waits_for_provider()) return tl::unexpected(Refusal{judged.status.error()});
+  if (judged.waits_for_provider()) return Unexpected(Refusal{judged.status.error()});
   if (!judged.status) {
     const Error error = refusal(judged.status.error()).error;
     judged.status = fail(error.code, as_reason(error.message));
@@ -271,7 +271,7 @@ Status Core::judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdd
   const policy::Limits& limits = judged.was_approved ? static_cast<const policy::Limits&>(no_limits)
                                                      : static_cast<const policy::Limits&>(buckets);
   judged.decision = policy_.judge(facts, limits);
-  if (unread) return tl::unexpected(*unread);
+  if (unread) return Unexpected(*unread);
   if (!judged.decision.status && judged.decision.status.error().code == Code::rate_limited) {
     judged.wait_s = buckets.wait_s();
   }

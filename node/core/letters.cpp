@@ -120,7 +120,7 @@ void Core::note_letter(const Entry& entry, const Now& now) {
 // Judges the request together with the approvals that are here, as a signature would.
 Answered<Done> Core::take_letter(const Point& client, request::Request brought, const Now& now) {
   if (!brought_letters_.count(client.bytes(), limits::letters_brought_a_minute, ticks(now))) {
-    return tl::unexpected(
+    return Unexpected(
         Refusal{{Code::busy, "this client brings requests too often"}, limits::minute_wait_s});
   }
   if (request::has_acme(brought))
@@ -136,13 +136,13 @@ Answered<Done> Core::take_letter(const Point& client, request::Request brought, 
       return refuse(Code::too_large, "that request has no room for the approvals that wait here");
   }
   Answered<Judged> result = judge_unsigned(client, request::encode(brought), asked.root_id, now);
-  if (!result) return tl::unexpected(std::move(result).error());
+  if (!result) return Unexpected(std::move(result).error());
   Judged& judged = *result;
   // An administrator comes last of all, and may be the next to approve.
   const bool lacks_administrator = before != nullptr && !judged.status &&
                                    judged.status.error().code == Code::administrator_needed;
   if (!judged.status && !judged.lacks_only_approvals() && !lacks_administrator)
-    return tl::unexpected(refused_by(judged).refusal);
+    return Unexpected(refused_by(judged).refusal);
   if (before != nullptr && before->requester != judged.requester->person)
     return refuse(Code::requesters_differ, "that statement waits here for another requester");
 
@@ -161,7 +161,7 @@ Answered<Done> Core::take_letter(const Point& client, request::Request brought, 
   // The letter is kept all the same, but an approver must hear why their approval does not count.
   Answered<Done> outcome = Done{};
   if (!judged.status && std::ranges::any_of(judged.requester->approvers, is_in_vain))
-    outcome = tl::unexpected(refused_by(judged).refusal);
+    outcome = Unexpected(refused_by(judged).refusal);
   QUORATE_CHECK(keep_letter(client, judged, std::move(approvals), now));
   QUORATE_CHECK(record_token(client, std::move(judged), now));
   return outcome;
@@ -219,7 +219,7 @@ Status Core::record_token(const Point& client, Judged judged, const Now& now) {
 Answered<Done> Core::take_decline(const Point& client, const ByteArray<32>& id,
                                   const Decline& decline, const Now& now) {
   if (!brought_letters_.count(client.bytes(), limits::letters_brought_a_minute, ticks(now))) {
-    return tl::unexpected(
+    return Unexpected(
         Refusal{{Code::busy, "this client declines too often"}, limits::minute_wait_s});
   }
   if (decline.reason.size() > inbox::longest_reason)
@@ -346,7 +346,7 @@ Result<Bytes> Core::request_with_approvals(const KeptLetter& kept, std::uint64_t
 
 Answered<Letters> Core::open_inbox(const Point& client, const InboxAsk& ask, const Now& now) {
   if (!inbox_asks_.count(client.bytes(), limits::inbox_asks_a_minute, ticks(now))) {
-    return tl::unexpected(
+    return Unexpected(
         Refusal{{Code::busy, "this client asks for the inbox too often"}, limits::minute_wait_s});
   }
   ByteArray<32> id{};
@@ -359,11 +359,11 @@ Answered<Letters> Core::open_inbox(const Point& client, const InboxAsk& ask, con
     if (statement::request_id(brought.statement) != id)
       return refuse(Code::malformed, "the request that is brought has another id");
     Answered<Done> taken = take_letter(client, std::move(brought), now);
-    if (!taken) return tl::unexpected(std::move(taken).error());
+    if (!taken) return Unexpected(std::move(taken).error());
   }
   if (ask.decline) {
     Answered<Done> taken = take_decline(client, id, *ask.decline, now);
-    if (!taken) return tl::unexpected(std::move(taken).error());
+    if (!taken) return Unexpected(std::move(taken).error());
   }
   QUORATE_TRY(std::vector<inbox::Letter> letters, letters_for(client, ask.id, now));
   if (!ask.id.empty() && letters.size() == 1) {

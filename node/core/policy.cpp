@@ -45,7 +45,7 @@ Status Core::reload(Result<PolicyFiles> files, const Now& now) {
 Status Core::reload(Result<PolicyFiles> files, const config::NodeConfig& config, const Now& now) {
   Status taken = Done{};
   if (!files) {
-    taken = tl::unexpected(files.error());
+    taken = Unexpected(files.error());
   } else if (sharing_) {
     taken = sharing_->take_policy(*std::move(files), config, now);
   } else {
@@ -62,7 +62,7 @@ Status Core::reload(Result<PolicyFiles> files, const config::NodeConfig& config,
 
 // Only the policy can fail to be taken, so it goes first.
 Result<std::vector<std::string>> Core::reload_all(Result<NodeFiles> files, const Now& now) {
-  if (!files) return tl::unexpected(reload(tl::unexpected(files.error()), now).error());
+  if (!files) return Unexpected(reload(Unexpected(files.error()), now).error());
   config::Applied applied = config::apply_changes(config_, std::move(files->config));
   QUORATE_CHECK(reload(std::move(files->policy), applied.config, now));
   for (const config::Client& client : config_.clients) {

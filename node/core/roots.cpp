@@ -101,7 +101,7 @@ Answered<const Core::Root*> Core::find_root(const RootId& id, std::uint64_t epoc
          "root " + root.record.root + " is in epoch " + std::to_string(active) +
              (is_removed ? ", without this node" : " here, not " + std::to_string(epoch))}};
     other.epoch = active;
-    return tl::unexpected(std::move(other));
+    return Unexpected(std::move(other));
   }
   QUORATE_CHECK(root.check_share());
   QUORATE_CHECK(root.check_handed_over());

@@ -65,7 +65,7 @@ void Core::decode_commitments(Batch& batch, std::span<const Asked> asks) {
     const auto* const ask = std::get_if<SignAsk>(&asks[place].ask);
     if (ask == nullptr) continue;
     if (!ask->commitments) {
-      batch.commitments[place] = tl::unexpected(ask->commitments.error());
+      batch.commitments[place] = Unexpected(ask->commitments.error());
     } else if (!ask->commitments->empty()) {
       sessions.push_back(
           {{ask->root, frost::Epoch{ask->epoch}, asks[place].client.bytes()}, *ask->commitments});
@@ -152,7 +152,7 @@ void Core::begin_signing(Batch& batch, std::size_t place, const Point& client, c
         root.record.signs_in_sessions() && parts_.custody.health().state == custody::State::ready;
   } else {
     count_stranger(entry, now);
-    judged.status = tl::unexpected(as_recorded(judged.status.error()));
+    judged.status = Unexpected(as_recorded(judged.status.error()));
   }
   if (const Status written = write_verdict(batch, entry, *time_ms, now); !written) {
     const Refused answer = refused(refusal(written.error()));
@@ -206,7 +206,7 @@ Answered<Done> Core::check_limits(const Entry& entry, const Now& now) {
                                              " was given as many signatures as this node gives one"
                                              " person in a minute; ask again later"}};
     limited.wait_s = limits::approvals_wait_s;
-    return tl::unexpected(std::move(limited));
+    return Unexpected(std::move(limited));
   }
   return Done{};
 }

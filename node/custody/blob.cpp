@@ -42,7 +42,7 @@ Bytes associated_data(ByteView header, const Place& place) {
   return std::move(data).bytes();
 }
 
-tl::unexpected<Error> damaged(const Place& place, const std::string& what) {
+Unexpected<Error> damaged(const Place& place, const std::string& what) {
   return fail(Code::blob_damaged,
               "the sealed " + std::string(name(place.purpose)) + " blob " + what);
 }

@@ -142,7 +142,7 @@ std::vector<Result<std::vector<Commitment>>> Custody::frost_nonces(
       QUORATE_CHECK(pool_.room(owner, order.count, which, clocks));
     }
     if (!opened) opened.emplace(open_share(share, clocks));
-    if (!*opened) return tl::unexpected(opened->error());
+    if (!*opened) return Unexpected(opened->error());
     const std::lock_guard lock(pool_mutex_);
     return pool_.fill(owner, order.count, which, clocks,
                       [&] { return frost::NoncePair::generate(**opened, entropy_); });

@@ -14,7 +14,7 @@
 namespace quorate::custody {
 namespace {
 
-tl::unexpected<Error> refused(const std::string& what) {
+Unexpected<Error> refused(const std::string& what) {
   return fail(Code::internal,
               "the kernel refuses " + what + " (errno " + std::to_string(errno) + ")");
 }

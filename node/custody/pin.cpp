@@ -17,7 +17,7 @@ constexpr std::size_t longest_pin = 255;
 // With a byte-order mark, CR and LF; and one byte that tells that it is too long.
 constexpr std::size_t longest_text = 3 + longest_pin + 2 + 1;
 
-tl::unexpected<Error> missing(const std::string& origin, const std::string& what) {
+Unexpected<Error> missing(const std::string& origin, const std::string& what) {
   return fail(Code::pin_missing, origin + " " + what);
 }
 

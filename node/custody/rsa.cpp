@@ -41,11 +41,11 @@ Place place_of_draft(const RsaDraft& draft) {
   return place;
 }
 
-tl::unexpected<Error> rsa_problem(const RsaShareRef& share, Code code, const std::string& what) {
+Unexpected<Error> rsa_problem(const RsaShareRef& share, Code code, const std::string& what) {
   return fail(code, "the RSA share of root " + to_hex(share.root) + ": " + what);
 }
 
-tl::unexpected<Error> miscomputed(const RsaShareRef& share) {
+Unexpected<Error> miscomputed(const RsaShareRef& share) {
   QUORATE_REACHED("custody: wrong partial caught");
   return rsa_problem(
       share, Code::token_suspect,

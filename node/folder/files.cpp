@@ -75,7 +75,7 @@ Result<bool> read_drop_ins(const std::string& folder, std::size_t limit, Reading
     }
     Result<std::string> text = read_limited(place / name, limit);
     if (!text && is_absent(place / name)) continue;  // removed since the folder was listed
-    if (!text) return tl::unexpected(std::move(text).error());
+    if (!text) return Unexpected(std::move(text).error());
     reading.size += text->size();
     if (reading.size > drop_ins_size_limit) {
       return fail(Code::configuration, place.string() +

@@ -44,8 +44,8 @@ Status read_keys(Section& top, PersonFile& person) {
   std::set<ssh::PublicKey> seen;
   for (const Item& item : items) {
     const Result<ssh::Line> line = ssh::read_key_line(item.text);
-    const Result<ssh::PublicKey> key = line ? ssh::PublicKey::parse(line->blob)
-                                            : Result<ssh::PublicKey>(tl::unexpected(line.error()));
+    const Result<ssh::PublicKey> key =
+        line ? ssh::PublicKey::parse(line->blob) : Result<ssh::PublicKey>(Unexpected(line.error()));
     if (!key)
       return top.expected("keys", item, "OpenSSH public key lines (" + key.error().message + ")");
     if (!seen.insert(*key).second)

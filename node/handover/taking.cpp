@@ -20,11 +20,11 @@ namespace {
 constexpr std::size_t most_collections = 4;
 constexpr std::size_t largest_collection = std::size_t{384} * 1024 * 1024;
 
-tl::unexpected<Refusal> invalid_note(const Note& note, const Signed& as_signed,
-                                     const std::string& why) {
+Unexpected<Refusal> invalid_note(const Note& note, const Signed& as_signed,
+                                 const std::string& why) {
   Refusal refusal{{Code::note_invalid, "the note of " + to_hex(note.giver) + " " + why}};
   refusal.evidence = {as_signed};
-  return tl::unexpected(std::move(refusal));
+  return Unexpected(std::move(refusal));
 }
 
 std::string why_passed_over(const handover::Choice& choice) {
@@ -102,7 +102,7 @@ Answered<HandOvers::Collection> HandOvers::choose_notes(const Row& row,
       why = invalid_note(*note, signed_of(note), why_passed_over(choice)).value();
     }
   }
-  return tl::unexpected(std::move(why));
+  return Unexpected(std::move(why));
 }
 
 // Nobody needs to bring it. A batch is set aside all the same: the list of one note may make the node
@@ -174,7 +174,7 @@ Status HandOvers::write_part(const Row& row, const handover::Part& part,
     // A bundle that does not fit this node's chain is passed over.
     if (taken || (taken.error().code != Code::io && taken.error().code != Code::malformed))
       return Done{};
-    return tl::unexpected(taken.error());
+    return Unexpected(taken.error());
   }
   if (published.type != statement::revocation_type) return take_certificate(published);
   QUORATE_TRY(const revocation::ListRoots forgotten, held_trust_.forgotten_roots());

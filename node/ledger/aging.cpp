@@ -253,7 +253,7 @@ Result<bool> Aging::erase_files(std::uint64_t horizon_ms) {
     if (rewriting_) rewriting_->texts.abandon();
     rewriting_.reset();
     rewritten_ms_.reset();
-    return tl::unexpected(written.error());
+    return Unexpected(written.error());
   }
   QUORATE_TRY(const std::uint64_t mark, texts_.mark(Mark::erased));
   QUORATE_TRY(const archive::Extent archived, archive_.extent());

@@ -22,7 +22,7 @@ Result<bool> Aging::archive_some(std::uint64_t horizon_ms, std::uint64_t after_m
       moving_->texts.abandon();
     }
     moving_.reset();
-    return tl::unexpected(moved.error());
+    return Unexpected(moved.error());
   }
   QUORATE_TRY(const bool has_deleted, delete_moved_rows(seen_by_all));
   if (has_deleted) return true;

@@ -31,7 +31,7 @@ Result<Opened> open_as_a_members(const std::string& note, const std::set<ed25519
     auto checkpoint = record::open_note(note, origin, member);
     if (checkpoint) return Opened{member, std::move(*checkpoint)};
     if (checkpoint.error().code != Code::signature_invalid) {
-      return tl::unexpected(checkpoint.error());
+      return Unexpected(checkpoint.error());
     }
   }
   return fail(Code::signature_invalid,

@@ -63,7 +63,7 @@ inline ByteView record_in(ByteView leaf) {
   return leaf.subspan(std::min(leaf.size(), sizeof(record::Salt)));
 }
 
-inline tl::unexpected<Error> rewritten(const std::string& what) {
+inline Unexpected<Error> rewritten(const std::string& what) {
   return fail(Code::ledger_rewritten, "this node's ledger was rewritten: " + what);
 }
 

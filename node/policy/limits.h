@@ -30,7 +30,9 @@ class Limits {
 // Every bucket is full: for a look without a database, and for a request that was charged before.
 class NoLimits final : public Limits {
  public:
-  [[nodiscard]] Result<std::uint64_t> wait_ms(const Charge& /*charge*/) const override { return 0; }
+  [[nodiscard]] Result<std::uint64_t> wait_ms(const Charge& /*charge*/) const override {
+    return 0U;
+  }
 };
 
 // The node's own buckets, at one moment.

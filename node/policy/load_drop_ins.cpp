@@ -12,8 +12,8 @@ using config::PersonFile;
 
 namespace {
 
-tl::unexpected<Error> expected_at(const PersonFile& file, std::size_t line, const std::string& key,
-                                  const std::string& what) {
+Unexpected<Error> expected_at(const PersonFile& file, std::size_t line, const std::string& key,
+                              const std::string& what) {
   return fail(Code::configuration, file.place(line) + ": `" + key + "`: expected " + what);
 }
 

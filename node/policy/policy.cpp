@@ -208,7 +208,7 @@ Decision Policy::judge(const Facts& facts, const Limits& limits) const {
   }
   const Selection selection = select(*contents_, facts);
   if (selection.profile == nullptr) {
-    decision.status = tl::unexpected(selection.error);
+    decision.status = Unexpected(selection.error);
     decision.rule = rule_at(*contents_, selection.place, "requester");
     return decision;
   }
@@ -223,7 +223,7 @@ Decision Policy::judge(const Facts& facts, const Limits& limits) const {
     wrong = std::move(approvals.lacking);
   }
   if (wrong) {
-    decision.status = tl::unexpected(wrong->error);
+    decision.status = Unexpected(wrong->error);
     decision.rule = rule_at(*contents_, {profile.file, wrong->line}, wrong->key);
     return decision;
   }

@@ -66,7 +66,7 @@ Result<std::unique_ptr<custody::Backend>> open_files(const std::filesystem::path
                                                      const custody::PinSource& source) {
   const auto open_with = [&](const Result<custody::Pin>& passphrase) {
     if (passphrase) return custody::file::open(directory, passphrase->bytes.expose());
-    return Result<std::unique_ptr<custody::Backend>>(tl::unexpected(passphrase.error()));
+    return Result<std::unique_ptr<custody::Backend>>(Unexpected(passphrase.error()));
   };
   const Result<custody::Pin> plain = custody::read_pin(source);
   Result<std::unique_ptr<custody::Backend>> opened = open_with(plain);

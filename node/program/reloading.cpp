@@ -80,7 +80,7 @@ RunningNode::Loaded RunningNode::hand_to_core(Result<folder::Folder> read,
   if (recorder_.is_on()) recorder_.reload({now, texts});
   Result<std::vector<std::string>> needs_restart =
       core_->reload_all(read ? Result<NodeFiles>(NodeFiles{std::move(read->config), read->policy})
-                             : tl::unexpected(read.error()),
+                             : Unexpected(read.error()),
                         now);
   if (read && needs_restart) return note_loaded(*read, *std::move(needs_restart), now);
   ++report_.count;

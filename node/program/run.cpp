@@ -153,7 +153,7 @@ Result<bool> RunningNode::try_custody(Complaint& complaint) {
       return false;
     }
     if (error.code == Code::configuration || error.code == Code::io) {
-      return tl::unexpected(error);
+      return Unexpected(error);
     }
     complaint.say("custody: " + error.message);
     return false;
@@ -202,7 +202,7 @@ Status RunningNode::start_core() {
       options_.accept_clock == AcceptClock::yes ? ClockWord::given : ClockWord::none;
   // Once more: the node may have waited long for its token or its clock.
   const Result<folder::Folder> read = folder::load(options_.directory);
-  if (!read) return tl::unexpected(read.error());
+  if (!read) return Unexpected(read.error());
   config::Applied applied = config::apply_changes(config_, read->config);
   config_ = std::move(applied.config);
   const Now now = read_clocks();

@@ -167,7 +167,7 @@ void RunningNode::open_status_page() {
       io_, *config_.web, look, [this] { return obstacle(); }, Patience(options_.wait),
       [this](const Error& error) {
         if (is_stopping_) return;
-        page_outcome_ = tl::unexpected(error);
+        page_outcome_ = Unexpected(error);
         stop();
       });
   page_server_->open();

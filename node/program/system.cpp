@@ -68,7 +68,7 @@ Status write_replacing(const std::filesystem::path& file, std::string_view conte
   const OpenFile opened(::open(beside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
   if (opened.number() < 0) return cannot("write", file.string());
   if (!write_durably(opened.number(), content) || ::rename(beside.c_str(), file.c_str()) != 0) {
-    tl::unexpected<Error> failure = cannot("write", file.string());
+    Unexpected<Error> failure = cannot("write", file.string());
     ::unlink(beside.c_str());
     return failure;
   }

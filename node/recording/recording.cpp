@@ -180,7 +180,7 @@ Result<FetchedDocuments> decode_fetched(ByteView bytes) {
     QUORATE_TRY(const std::uint16_t code, in.u16("code"));
     QUORATE_TRY(std::string message, read_text(in, "message"));
     fetched.answer =
-        tl::unexpected(Error{code_of_number(code).value_or(Code::unreachable), std::move(message)});
+        Unexpected(Error{code_of_number(code).value_or(Code::unreachable), std::move(message)});
   }
   QUORATE_CHECK(in.finish("what a provider answered"));
   return fetched;

@@ -25,18 +25,18 @@ struct Refusal {
 Refusal refusal(const Error& error);
 
 template <typename T>
-class [[nodiscard]] Answered : public tl::expected<T, Refusal> {
+class [[nodiscard]] Answered : public Expected<T, Refusal> {
  public:
-  using tl::expected<T, Refusal>::expected;
+  using Expected<T, Refusal>::Expected;
   // An Error turns into its refusal by itself: QUORATE_TRY works here as anywhere else.
-  Answered(const tl::unexpected<Error>& error)  // NOLINT(google-explicit-constructor): see above
-      : tl::expected<T, Refusal>(tl::unexpected(refusal(error.value()))) {}
+  Answered(const Unexpected<Error>& error)  // NOLINT(google-explicit-constructor): see above
+      : Expected<T, Refusal>(Unexpected(refusal(error.value()))) {}
 };
 
-inline tl::unexpected<Refusal> refuse(Code code, std::string reason) {
-  return tl::unexpected(Refusal{{code, std::move(reason)}});
+inline Unexpected<Refusal> refuse(Code code, std::string reason) {
+  return Unexpected(Refusal{{code, std::move(reason)}});
 }
 
-inline tl::unexpected<Refusal> refuse(const Error& error) { return tl::unexpected(refusal(error)); }
+inline Unexpected<Refusal> refuse(const Error& error) { return Unexpected(refusal(error)); }
 
 }  // namespace quorate::node

@@ -122,7 +122,7 @@ Result<Listing> list(store::Database& database, const store::Server::Locked& loc
 Status check_proved(store::Database& database, const Bytes& run, ledger::Ledger& ledger,
                     const Own& own) {
   QUORATE_TRY(const View view, read_view(database));
-  if (const auto refusal = refusal_of_all(view, run)) return tl::unexpected(refusal->error);
+  if (const auto refusal = refusal_of_all(view, run)) return Unexpected(refusal->error);
   if (view.rows.empty()) {
     return fail(Code::ledger_unavailable,
                 "the node has no replica that could prove that its database has lost no commit: "

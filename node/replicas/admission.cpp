@@ -54,7 +54,7 @@ Status Replica::Turns::prove() {
   } else if (missing.error().code == Code::ledger_rewritten) {
     missing_ = printable(missing.error().message).substr(0, Row::longest_text);
   } else {
-    return tl::unexpected(missing.error());
+    return Unexpected(missing.error());
   }
   is_proved_ = missing_.empty();
   if (!is_proved_) stale_ = Stale::all();

@@ -60,7 +60,7 @@ constexpr int starts_of_replica = 14;
 
 std::int64_t as_column(std::uint64_t number) { return static_cast<std::int64_t>(number); }
 
-tl::unexpected<Error> damaged_table(const std::string& table) {
+Unexpected<Error> damaged_table(const std::string& table) {
   return fail(Code::io, "the table `" + table +
                             "` is not as the replicas wrote it: undo what was done to it, or "
                             "restore the database");

@@ -74,7 +74,7 @@ Result<Replica::Turn> Replica::Turns::enter(Length length) {
   leave();
   // Admission ended early, and the ledger in memory is no longer that of `left_`.
   if (left_ != position()) is_proved_ = false;
-  if (refusal_) return tl::unexpected(refusal_->error);
+  if (refusal_) return Unexpected(refusal_->error);
   return fail_turn(unavailable(turn.error()));
 }
 
@@ -160,15 +160,15 @@ void Replica::Turns::leave() {
   phase_ = Phase::outside;
 }
 
-tl::unexpected<Error> Replica::Turns::refuse(Refusal refusal) {
+Unexpected<Error> Replica::Turns::refuse(Refusal refusal) {
   refusal.error.message = printable(refusal.error.message);
   refusal_ = std::move(refusal);
-  return tl::unexpected(refusal_->error);
+  return Unexpected(refusal_->error);
 }
 
-tl::unexpected<Error> Replica::Turns::fail_turn(Refusal refusal) {
+Unexpected<Error> Replica::Turns::fail_turn(Refusal refusal) {
   // What fails after the first failure follows from it.
-  if (std::exchange(has_failed_, true)) return tl::unexpected(refusal_->error);
+  if (std::exchange(has_failed_, true)) return Unexpected(refusal_->error);
   is_proved_ = false;
   must_confirm_ = true;
   stale_ = Stale::all();

@@ -82,8 +82,8 @@ class Replica::Turns final : private store::CommitWatch {
   void leave();
   // Both make it the reason why this replica refuses. After the second, nothing in memory is trusted,
   // and no transaction of this turn begins.
-  tl::unexpected<Error> refuse(Refusal refusal);
-  tl::unexpected<Error> fail_turn(Refusal refusal);
+  Unexpected<Error> refuse(Refusal refusal);
+  Unexpected<Error> fail_turn(Refusal refusal);
   static Refusal unavailable(const Error& cause);
 
   // --- admission.cpp

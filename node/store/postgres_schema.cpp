@@ -186,7 +186,7 @@ Result<TablesOnServer> read_catalog(Database& database) {
   }
 }
 
-tl::unexpected<Error> changed_on_server(const Table& table, const std::string& how) {
+Unexpected<Error> changed_on_server(const Table& table, const std::string& how) {
   return fail(Code::io, "the table " + std::string(table.name) + " of the database " + how);
 }
 

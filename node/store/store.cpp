@@ -185,7 +185,7 @@ Status run_each(Database& database, std::string_view sql) {
   return Done{};
 }
 
-tl::unexpected<Error> has_no_tables() {
+Unexpected<Error> has_no_tables() {
   return fail(Code::configuration,
               "the database has no tables of a node; check its name in `database`, or fill it with "
               "`quorate-node database move`");

@@ -15,7 +15,7 @@ namespace {
 // Deleting a row of the old table `verdict` changes a page of an index that lies anywhere.
 constexpr std::size_t weight_of_old_verdict = 8;
 
-tl::unexpected<Error> answer_rewritten(std::uint64_t leaf, const char* what) {
+Unexpected<Error> answer_rewritten(std::uint64_t leaf, const char* what) {
   return fail(Code::ledger_rewritten,
               "this node's ledger was rewritten: the stored verdict of leaf " +
                   std::to_string(leaf) + " " + what);

@@ -95,14 +95,14 @@ void HeldTrust::read_again() {
 
 Status HeldTrust::verify_if_due() {
   if (is_verified_) return Done{};
-  if (damage_) return tl::unexpected(*damage_);
+  if (damage_) return Unexpected(*damage_);
   Rows rows(*database_);
   Status verified = verify(rows);
   is_verified_ = verified.has_value();
   if (verified || verified.error().code == Code::io) return verified;
   // Callers take any other code for the fault of what a client has brought.
   damage_ = Error{Code::io, verified.error().message};
-  return tl::unexpected(*damage_);
+  return Unexpected(*damage_);
 }
 
 Result<const HeldTrust::Summary*> HeldTrust::summary() {

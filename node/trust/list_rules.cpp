@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t roots_that_fit = 5;  // with as many certificates as one root may have
 
-tl::unexpected<Error> wrong_list(std::string why) {
+Unexpected<Error> wrong_list(std::string why) {
   return fail(Code::field_not_allowed, std::move(why));
 }
 

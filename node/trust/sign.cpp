@@ -13,7 +13,7 @@ using statement::RevocationContents;
 
 namespace {
 
-tl::unexpected<Error> not_allowed(std::string why) {
+Unexpected<Error> not_allowed(std::string why) {
   return fail(Code::field_not_allowed, std::move(why));
 }
 

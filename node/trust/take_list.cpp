@@ -180,7 +180,7 @@ Result<std::uint64_t> HeldTrust::free_list(const RootId& root_id) {
   QUORATE_TRY(const std::vector<ListRow> kept, rows.kept_lists(root_id));
   QUORATE_TRY(const std::optional<std::string> name, rows.list_name(root_id));
   QUORATE_CHECK(rows.drop_lists(root_id));
-  if (newest.empty()) return name ? 1 : 0;
+  if (newest.empty()) return name ? 1U : 0U;
   // All nodes that hold the same lists keep the same one.
   const ListRow& row = *std::ranges::min_element(newest, {}, &ListRow::document);
   QUORATE_TRY(const RevocationContents list, statement::parse_revocation(row.payload));

@@ -19,7 +19,7 @@ namespace {
 
 using TrustRoots = revocation::ListRoots;
 
-tl::unexpected<Error> rewritten(const std::string& what) {
+Unexpected<Error> rewritten(const std::string& what) {
   return fail(Code::ledger_rewritten, "this node's holdings were rewritten: " + what);
 }
 

@@ -182,7 +182,7 @@ Result<bool> Upkeep::archive_some(const Time& time, const Ages& ages) {
   if (!is_shared()) return aging_.archive_some(stored_ms_, after_ms);
   if (const Status heard = hear_complaints(time); !heard) {
     aging_.drop_work();  // or erasing would wait for a segment that does not go on
-    return tl::unexpected(heard.error());
+    return Unexpected(heard.error());
   }
   return aging_.archive_some(stored_ms_, after_ms, seen_by_all_);
 }

@@ -162,7 +162,7 @@ class Look::State {
     under_way_.clear();
     return {.outcome = std::move(outcome)};
   }
-  Step refuse(Error error) { return end(tl::unexpected(std::move(error))); }
+  Step refuse(Error error) { return end(Unexpected(std::move(error))); }
   Step conclude(const Status& proven) {
     if (!proven) return refuse(proven.error());
     return end(Saw{tries_.empty() ? Bytes{} : tries_[tried_]});

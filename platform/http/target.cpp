@@ -10,7 +10,7 @@
 namespace quorate::http {
 namespace {
 
-tl::unexpected<Error> refused(std::string_view why) {
+Unexpected<Error> refused(std::string_view why) {
   return fail(Code::malformed, "the path of a request " + std::string(why));
 }
 

@@ -21,7 +21,7 @@ std::string size_in_words(std::size_t bytes) {
   return std::to_string(bytes) + " bytes";
 }
 
-tl::unexpected<Error> over_limit(const std::string& name, std::size_t limit) {
+Unexpected<Error> over_limit(const std::string& name, std::size_t limit) {
   return fail(Code::too_large,
               name + " has more than " + size_in_words(limit) + ", which is the limit for it");
 }
@@ -44,7 +44,7 @@ void OpenFile::close_now() {
   if (number_ >= 0) ::close(std::exchange(number_, -1));
 }
 
-tl::unexpected<Error> cannot(std::string_view verb, const std::string& file) {
+Unexpected<Error> cannot(std::string_view verb, const std::string& file) {
   const std::string why = std::generic_category().message(errno);
   return fail(Code::io, "can't " + std::string(verb) + " " + utf8::printable(file) + ": " + why);
 }

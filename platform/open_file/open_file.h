@@ -34,7 +34,7 @@ class OpenFile {
 };
 
 // `io`, with errno in words: "can't read FILE: Permission denied".
-tl::unexpected<Error> cannot(std::string_view verb, const std::string& file);
+Unexpected<Error> cannot(std::string_view verb, const std::string& file);
 
 // To its end, which may be a pipe's. Fails with `io`, also where the file did not open, and with
 // `too_large` as soon as more than `limit` bytes have come. The message has `name`.

@@ -99,7 +99,7 @@ void Connection::post(Command command) {
 }
 
 Result<Connection::Owed> Connection::send(const std::vector<Command>& commands) {
-  if (!is_open()) return tl::unexpected(loss_);
+  if (!is_open()) return Unexpected(loss_);
   Owed owed;
   for (const Command& command : commands) QUORATE_CHECK(send_one(command, owed));
   if (PQpipelineSync(handle_.get()) != 1) return lose();
@@ -151,7 +151,7 @@ Result<std::vector<Rows>> Connection::receive(const Owed& owed) {
     const ExecStatusType status = PQresultStatus(result.get());
     const bool is_good = status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK;
     if (!is_good && !failure) failure = refusal(result.get());
-    if (!is_open()) return tl::unexpected(loss_);
+    if (!is_open()) return Unexpected(loss_);
     if (prepared && !is_good) names_.erase(*prepared);
     if (!prepared) answers.emplace_back(result.release());
     QUORATE_TRY(const auto more, next_result());
@@ -160,7 +160,7 @@ Result<std::vector<Rows>> Connection::receive(const Owed& owed) {
   // Outside of a transaction the server commits at the Sync, which may fail too.
   QUORATE_TRY(const auto end, next_result());
   if (PQresultStatus(end.get()) != PGRES_PIPELINE_SYNC) return lose(refusal(end.get()).message);
-  if (failure) return tl::unexpected(std::move(*failure));
+  if (failure) return Unexpected(std::move(*failure));
   return answers;
 }
 
@@ -198,8 +198,8 @@ Error Connection::refusal(const PGresult* result) {
           "PostgreSQL at " + place_ + ": " + message_of(result) + way_out_of(failed_state_)};
 }
 
-tl::unexpected<Error> Connection::lose(std::string why) {
-  if (!is_open()) return tl::unexpected(loss_);
+Unexpected<Error> Connection::lose(std::string why) {
+  if (!is_open()) return Unexpected(loss_);
   if (why.empty()) {
     const std::string_view report = PQerrorMessage(handle_.get());
     why = printable(report.substr(0, report.find('\n')));
@@ -213,7 +213,7 @@ tl::unexpected<Error> Connection::lose(std::string why) {
   }
   handle_.reset();
   loss_.message = "the connection to PostgreSQL at " + place_ + " was lost (" + why + ")";
-  return tl::unexpected(loss_);
+  return Unexpected(loss_);
 }
 
 }  // namespace quorate::store::postgres

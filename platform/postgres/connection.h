@@ -64,7 +64,7 @@ class Connection {
   [[nodiscard]] Status wait(short events);
   Error refusal(const PGresult* result);
   // Closes the connection. Without a reason, it takes the server's or libpq's.
-  tl::unexpected<Error> lose(std::string why = {});
+  Unexpected<Error> lose(std::string why = {});
   static void on_notice(void* connection, const PGresult* notice);
 
   Handle handle_;

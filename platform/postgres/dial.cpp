@@ -20,7 +20,7 @@ namespace {
 
 using Addresses = std::vector<std::string>;
 
-tl::unexpected<Error> out_of_reach(const Host& host, const std::string& why) {
+Unexpected<Error> out_of_reach(const Host& host, const std::string& why) {
   return fail(Code::io, "can't reach PostgreSQL at " + host.shown() + " (" + why +
                             "): check that it runs, and the URL");
 }
@@ -78,7 +78,7 @@ std::string last_reason(std::string_view report) {
 }
 
 // Before it is logged in, libpq tells the server's SQLSTATE only as a part of its report.
-tl::unexpected<Error> why_not_connected(const PGconn* handle, const Host& host) {
+Unexpected<Error> why_not_connected(const PGconn* handle, const Host& host) {
   const std::string_view report = PQerrorMessage(handle);
   const auto says = [&](std::string_view words) {
     return report.find(words) != std::string_view::npos;
@@ -160,7 +160,7 @@ Result<Handle> dial(const Url& url, const Host& host, const Settings& settings,
     if (handle || handle.error().code == Code::configuration) return handle;
     if (!first_failure) first_failure = handle.error();
   }
-  if (first_failure) return tl::unexpected(*first_failure);
+  if (first_failure) return Unexpected(*first_failure);
   return out_of_reach(host, "its name has no address");
 }
 

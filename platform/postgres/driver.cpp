@@ -11,7 +11,7 @@ namespace {
 constexpr std::size_t most_pending_bytes = std::size_t{2} << 20;
 constexpr std::uint64_t silence_in_snapshot_ms = 3'600'000;
 
-tl::unexpected<Error> only_a_snapshot() {
+Unexpected<Error> only_a_snapshot() {
   return fail(Code::io, "this connection reads a snapshot of the database, and can't write");
 }
 
@@ -26,7 +26,7 @@ Status Driver::connect() {
   if (is_connected()) return Done{};
   // Whoever began these would go on as if nothing had happened.
   if (lock_ || is_in_transaction()) return check_usable();
-  if (std::chrono::steady_clock::now() < next_try_) return tl::unexpected(absence_);
+  if (std::chrono::steady_clock::now() < next_try_) return Unexpected(absence_);
   Result<std::unique_ptr<Connection>> session = start_session(url_, settings_);
   if (!session) return pause(session.error());
   connection_ = std::move(*session);
@@ -40,10 +40,10 @@ void Driver::close(const Error& why) {
   connection_.reset();
 }
 
-tl::unexpected<Error> Driver::pause(const Error& why) {
+Unexpected<Error> Driver::pause(const Error& why) {
   close(why);
   next_try_ = std::chrono::steady_clock::now() + std::chrono::seconds(1);
-  return tl::unexpected(absence_);
+  return Unexpected(absence_);
 }
 
 Result<Server::Locked> Driver::lock(const Patience& patience) {
@@ -104,7 +104,7 @@ std::uint64_t Driver::silence_ms() const {
 }
 
 Status Driver::check_usable() const {
-  if (failure_) return tl::unexpected(*failure_);
+  if (failure_) return Unexpected(*failure_);
   if (is_connected()) return Done{};
   return fail(Code::io, connection_ ? connection_->loss().message : absence_.message);
 }
@@ -150,7 +150,7 @@ Result<Rows> Driver::round_trip() {
   Result<std::vector<Rows>> answers = connection_->exchange(commands, silence_ms());
   if (!answers) {
     if (is_in_transaction()) failure_ = answers.error();
-    return tl::unexpected(std::move(answers).error());
+    return Unexpected(std::move(answers).error());
   }
   for (std::size_t i = 0; i < commands.size(); ++i) {
     const std::uint64_t rows = (*answers)[i].changed();

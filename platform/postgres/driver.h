@@ -57,7 +57,7 @@ class Driver final : public Database, public Server {
   [[nodiscard]] Status check_no_warning() const;
   // Both close the connection. The second also makes the next second's tries fail.
   void close(const Error& why);
-  tl::unexpected<Error> pause(const Error& why);
+  Unexpected<Error> pause(const Error& why);
 
   Settings settings_;
   Url url_;

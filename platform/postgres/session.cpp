@@ -151,7 +151,7 @@ Result<std::unique_ptr<Connection>> start_session(const Url& url, const Settings
     if (session.error().code == Code::configuration) all.code = Code::configuration;
     all.message += (all.message.empty() ? "" : "; ") + session.error().message;
   }
-  return tl::unexpected(std::move(all));
+  return Unexpected(std::move(all));
 }
 
 Result<Server::Locked> take_lock(Connection& connection, const Server::Patience& patience,
@@ -163,7 +163,7 @@ Result<Server::Locked> take_lock(Connection& connection, const Server::Patience&
       patience.wait_ms + std::min(silence_ms, prompt_ms));
   if (!answers && connection.is_open() && connection.failed_state() == "55P03")
     return give_up_waiting(connection, patience);
-  if (!answers) return tl::unexpected(answers.error());
+  if (!answers) return Unexpected(answers.error());
   const Rows& facts = answers->back();
   QUORATE_CHECK(check_facts(facts, connection));
   const ByteView run = facts.view(0, fact_run);

@@ -47,12 +47,12 @@ constexpr std::array<std::pair<const char*, const char*>, 23> usual_options{{
     {"tcp_user_timeout", "15000"},
 }};
 
-tl::unexpected<Error> bad_url(const std::string& what) {
+Unexpected<Error> bad_url(const std::string& what) {
   return fail(Code::configuration, "the database's URL " + what);
 }
 
 // libpq's own message is not passed on: it quotes the URL.
-tl::unexpected<Error> malformed_url() {
+Unexpected<Error> malformed_url() {
   return bad_url(
       "is malformed, or has a parameter that libpq does not know: write it as "
       "postgresql://USER@HOST:PORT/DATABASE?sslmode=verify-full, without a password");

@@ -22,7 +22,7 @@ std::string place(const std::string& file, std::size_t line) {
 }
 
 // Messages quote the file, and go on into logs and a node's status. A key may be as long as its file.
-tl::unexpected<Error> mistake(std::string message) {
+Unexpected<Error> mistake(std::string message) {
   constexpr std::size_t longest = 2000;
   if (message.size() > longest) {
     std::size_t end = longest;
@@ -196,7 +196,7 @@ std::size_t Section::line_of(std::string_view key) const {
   return node == nullptr ? line() : settings::line_of(*node);
 }
 
-tl::unexpected<Error> Section::expected(std::string_view key, std::string_view what) const {
+Unexpected<Error> Section::expected(std::string_view key, std::string_view what) const {
   const std::string where = place(position_->file, line_of(key));
   if (!has(key)) {
     return mistake(where + in_backquotes(key) + " is missing: expected " + std::string(what) +
@@ -205,25 +205,25 @@ tl::unexpected<Error> Section::expected(std::string_view key, std::string_view w
   return mistake(where + in_backquotes(key) + ": expected " + std::string(what));
 }
 
-tl::unexpected<Error> Section::expected(std::string_view key, const Item& item,
-                                        std::string_view what) const {
+Unexpected<Error> Section::expected(std::string_view key, const Item& item,
+                                    std::string_view what) const {
   return mistake(place(position_->file, item.line) + in_backquotes(key) + ": expected " +
                  std::string(what));
 }
 
-tl::unexpected<Error> Section::expected_word(std::string_view key, const Item& written,
-                                             const Words& words) const {
+Unexpected<Error> Section::expected_word(std::string_view key, const Item& written,
+                                         const Words& words) const {
   return expected(key, written,
                   enumerated(words, " or ") + ", not " + in_backquotes(printable(written.text)) +
                       did_you_mean(written.text, words));
 }
 
-tl::unexpected<Error> Section::expected_word(std::string_view key, const std::string& written,
-                                             const Words& words) const {
+Unexpected<Error> Section::expected_word(std::string_view key, const std::string& written,
+                                         const Words& words) const {
   return expected_word(key, Item{written, line_of(key)}, words);
 }
 
-tl::unexpected<Error> Section::wrong(std::string_view what) const {
+Unexpected<Error> Section::wrong(std::string_view what) const {
   return mistake(place(position_->file, line()) + std::string(what));
 }
 

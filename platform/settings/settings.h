@@ -98,18 +98,17 @@ class Section {
   [[nodiscard]] Status finish() const;
 
   // For rules of the caller's own about the value of `key`, or about the section itself.
-  [[nodiscard]] tl::unexpected<Error> expected(std::string_view key, std::string_view what) const;
+  [[nodiscard]] Unexpected<Error> expected(std::string_view key, std::string_view what) const;
   // The same about one item of a list, which may stand lines below the key.
-  [[nodiscard]] tl::unexpected<Error> expected(std::string_view key, const Item& item,
-                                               std::string_view what) const;
+  [[nodiscard]] Unexpected<Error> expected(std::string_view key, const Item& item,
+                                           std::string_view what) const;
   // For a text that must be one of these words: "expected key, oidc or key+oidc, not `Oidc`; did you
   // mean `oidc`?"
-  [[nodiscard]] tl::unexpected<Error> expected_word(std::string_view key, const Item& written,
-                                                    const Words& words) const;
-  [[nodiscard]] tl::unexpected<Error> expected_word(std::string_view key,
-                                                    const std::string& written,
-                                                    const Words& words) const;
-  [[nodiscard]] tl::unexpected<Error> wrong(std::string_view what) const;
+  [[nodiscard]] Unexpected<Error> expected_word(std::string_view key, const Item& written,
+                                                const Words& words) const;
+  [[nodiscard]] Unexpected<Error> expected_word(std::string_view key, const std::string& written,
+                                                const Words& words) const;
+  [[nodiscard]] Unexpected<Error> wrong(std::string_view what) const;
   // Where the key stands, or the section that lacks it.
   std::size_t line_of(std::string_view key) const;
   std::size_t line() const;

@@ -77,7 +77,7 @@ void Sorter::add(ByteView row) {
 }
 
 Status Sorter::status() const {
-  if (state_.failure) return tl::unexpected<Error>(*state_.failure);
+  if (state_.failure) return Unexpected<Error>(*state_.failure);
   return Done{};
 }
 

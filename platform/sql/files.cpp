@@ -22,7 +22,7 @@ Status sync(const fs::path& path, int flags) {
   return Done{};
 }
 
-tl::unexpected<Error> failed_on(const fs::path& path) {
+Unexpected<Error> failed_on(const fs::path& path) {
   const int number = errno;
   return fail(Code::io, path.string() + ": " + std::generic_category().message(number));
 }

@@ -14,7 +14,7 @@
 namespace quorate::store {
 namespace {
 
-tl::unexpected<Error> failed(sqlite3* database, std::string_view what) {
+Unexpected<Error> failed(sqlite3* database, std::string_view what) {
   return fail(Code::io, std::string(what) + ": " + sqlite3_errmsg(database));
 }
 

@@ -7,7 +7,7 @@
 namespace quorate::web {
 namespace {
 
-tl::unexpected<Error> unusable(const std::string& what) {
+Unexpected<Error> unusable(const std::string& what) {
   ERR_clear_error();  // else the next user of OpenSSL on this thread takes it for its own
   return fail(Code::configuration, what);
 }

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t longest_shown_name = 100;
 
-tl::unexpected<Error> misfit(std::string why) { return fail(Code::order_invalid, std::move(why)); }
+Unexpected<Error> misfit(std::string why) { return fail(Code::order_invalid, std::move(why)); }
 
 template <typename T>
 Result<T> as_misfit(Result<T> result, const std::string& before = "") {

@@ -22,7 +22,7 @@ Result<Bytes> from_either_base64(std::string_view text) {
   return from_url_base64(text, Padding::required);
 }
 
-tl::unexpected<Error> too_long(std::string_view what) {
+Unexpected<Error> too_long(std::string_view what) {
   return fail(Code::too_large, "the envelope's `" + std::string(what) + "` is too long");
 }
 

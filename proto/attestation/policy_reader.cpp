@@ -110,7 +110,7 @@ Result<PolicyReader> PolicyReader::open(std::string_view text, const std::string
   return reader;
 }
 
-tl::unexpected<Error> PolicyReader::wrong_rule(const std::string& what) const {
+Unexpected<Error> PolicyReader::wrong_rule(const std::string& what) const {
   return require_.expected("rule", "a rule that the roots can meet, and no fewer (" + what + ")");
 }
 

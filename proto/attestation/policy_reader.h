@@ -30,7 +30,7 @@ class PolicyReader {
   Status check_persons() const;
   Status check_operators() const;
   // Where the rule stands.
-  tl::unexpected<Error> wrong_rule(const std::string& what) const;
+  Unexpected<Error> wrong_rule(const std::string& what) const;
 
   settings::Section whole_;
   settings::Section require_;

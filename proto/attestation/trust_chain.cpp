@@ -72,7 +72,7 @@ Result<TrustChain::Taken> TrustChain::compare(const Link& known, Link other) {
   return is_split();
 }
 
-tl::unexpected<Error> TrustChain::is_split() const {
+Unexpected<Error> TrustChain::is_split() const {
   return fail(Code::equivocation, "two trust bundles of one version are signed, " +
                                       to_hex(statement::bundle_hash(split_->one.payload)) +
                                       " and " +

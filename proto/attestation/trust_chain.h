@@ -76,7 +76,7 @@ class TrustChain {
   Result<Taken> take_first(Link link);
   Result<Taken> take_next(Link link);
   Result<Taken> compare(const Link& known, Link other);
-  tl::unexpected<Error> is_split() const;
+  Unexpected<Error> is_split() const;
 
   statement::Hash first_;
   std::vector<Link> links_;

@@ -105,7 +105,7 @@ Result<Conviction> prove(const WrongPartial& evidence) {
   if (!certified) {
     Error why = certified.error().error;
     why.message = "the ceremony's certificate is not valid: " + why.message;
-    return tl::unexpected(std::move(why));
+    return Unexpected(std::move(why));
   }
   if (*certified != evidence.record) {
     return fail(Code::message_differs, "the certificate is that of another root or epoch");

@@ -97,7 +97,7 @@ Result<PersonCard> parse_person_card(std::string_view text) {
   }
   const Result<Bytes> body = card_bytes(person_armour, text, person_body_limit);
   Result<PersonCard> card =
-      body ? read_person_body(*body) : Result<PersonCard>(tl::unexpected(body.error()));
+      body ? read_person_body(*body) : Result<PersonCard>(Unexpected(body.error()));
   if (card) return card;
   const Code code = card.error().code;
   return fail(code == Code::too_large || code == Code::key_not_allowed ? code : Code::malformed,

@@ -85,7 +85,7 @@ Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hello
   const Checked<Hellos> heard = check_hellos(proposal, hellos);
   if (!heard) {
     if (heard.error().guilty) return Culprit{Role::receiver, *heard.error().guilty};
-    return tl::unexpected(heard.error().error);
+    return Unexpected(heard.error().error);
   }
   // Before its form: an honest dealer signs deals of other sizes in other ceremonies, and a lying
   // complainant may name one of those.

@@ -57,9 +57,9 @@ Result<Certificate> decode_certificate(ByteView bytes) {
 
 Checked<EpochRecord> verify(const Certificate& certificate) {
   const Result<Proposal> proposal = decode_proposal(certificate.proposal);
-  if (!proposal) return tl::unexpected(Fault{proposal.error(), std::nullopt});
+  if (!proposal) return Unexpected(Fault{proposal.error(), std::nullopt});
   if (const Status form = check(*proposal); !form) {
-    return tl::unexpected(Fault{form.error(), std::nullopt});
+    return Unexpected(Fault{form.error(), std::nullopt});
   }
   return verify(certificate, *proposal);
 }

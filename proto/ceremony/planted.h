@@ -23,7 +23,7 @@ inline Checked<Done> check_confirms(const EpochRecord& record,
   const std::vector<Member>& members = record.members.members;
   const auto count = std::count_if(members.begin(), members.end(), has_confirmed);
   if (count >= static_cast<std::ptrdiff_t>(record.members.threshold)) return Done{};
-  return tl::unexpected(Fault{{Code::wrong_participants, "fewer than t confirms"}, std::nullopt});
+  return Unexpected(Fault{{Code::wrong_participants, "fewer than t confirms"}, std::nullopt});
 }
 
 }  // namespace quorate::ceremony::planted

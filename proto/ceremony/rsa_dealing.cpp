@@ -67,7 +67,7 @@ Bytes encode(const Opening& opening) {
 
 Checked<Opening> check_opening(const Hellos& hellos, const Member& member, const Signed& message) {
   const auto refused = [&](Code code, const std::string& why) {
-    return tl::unexpected(
+    return Unexpected(
         Fault{{code, "the opening of member " + std::to_string(member.index.number()) + why},
               code == Code::guilty ? std::optional(member.index) : std::nullopt});
   };

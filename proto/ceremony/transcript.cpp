@@ -12,9 +12,9 @@ using frost::Identifier;
 
 namespace {
 
-tl::unexpected<Fault> fault(Code code, std::string message,
-                            std::optional<Identifier> guilty = std::nullopt) {
-  return tl::unexpected(Fault{{code, std::move(message)}, guilty});
+Unexpected<Fault> fault(Code code, std::string message,
+                        std::optional<Identifier> guilty = std::nullopt) {
+  return Unexpected(Fault{{code, std::move(message)}, guilty});
 }
 
 std::string name_of(const Member& member) {
@@ -42,7 +42,7 @@ Checked<Done> check_signatures(const Side& members, std::string_view label,
 }
 
 // A body that its member signed under this label, and yet no honest member could have sent.
-tl::unexpected<Fault> signed_nonsense(const Member& member, const std::string& why) {
+Unexpected<Fault> signed_nonsense(const Member& member, const std::string& why) {
   return fault(Code::guilty, name_of(member) + ": " + why, member.index);
 }
 
@@ -174,7 +174,7 @@ Checked<Deals> check_deals(const Proposal& proposal, const layout::Hash& hellos,
                            const std::vector<Signed>& messages) {
   QUORATE_TRY(std::vector<Deal> deals, check_each_deal(proposal, hellos, messages));
   Result<EpochRecord> record = conclude(proposal, deals);
-  if (!record) return tl::unexpected(Fault{record.error(), std::nullopt});
+  if (!record) return Unexpected(Fault{record.error(), std::nullopt});
   return Deals{std::move(deals), std::move(*record)};
 }
 

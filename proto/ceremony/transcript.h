@@ -24,7 +24,7 @@ struct Fault {
 };
 
 template <typename T>
-using Checked = tl::expected<T, Fault>;
+using Checked = Expected<T, Fault>;
 
 // All hellos of a ceremony, ascending, each signed by its sender.
 struct Hellos {

@@ -5,7 +5,7 @@
 namespace quorate::channel {
 namespace {
 
-tl::unexpected<Error> openssl_failed(std::string_view doing) {
+Unexpected<Error> openssl_failed(std::string_view doing) {
   return fail(Code::internal, "OpenSSL failed at " + std::string(doing));
 }
 

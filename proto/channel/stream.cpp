@@ -65,7 +65,7 @@ void Stream::handshake(std::function<void(Status)> done) {
 }
 
 Status Stream::judge_handshake(ErrorCode failed) {
-  if (failed) return tl::unexpected(explain(failed));
+  if (failed) return Unexpected(explain(failed));
   if (!judgement_.key) return fail(Code::not_pinned, "the peer presented no certificate");
   QUORATE_TRY(protocol_, agreed_protocol(tls_.native_handle()));
   return Done{};
@@ -78,7 +78,7 @@ void Stream::on_handshake(ErrorCode failed) {
     end_ = verdict.error();
     // The peer must be able to read our alert, and counts as a handshake under way until then.
     closed_ = [done = std::exchange(handshake_done_, {})](const Error& why) {
-      done(tl::unexpected(why));
+      done(Unexpected(why));
     };
     arm(writing_, deadlines_.linger, [this] { close_socket(); });
     if (is_gone(failed)) {
@@ -99,7 +99,7 @@ void Stream::read_frame(std::function<void(Result<Bytes>)> done) {
   QUORATE_INVARIANT(!read_done_);
   read_done_ = std::move(done);
   if (end_) {
-    answer_read(tl::unexpected(*end_));
+    answer_read(Unexpected(*end_));
     return;
   }
   if (is_delivering_) return;  // deliver_frames() goes on by itself
@@ -134,7 +134,7 @@ void Stream::deliver_frames() {
     }
     if (std::exchange(is_frame_timed_, false)) reading_.cancel();
     if (!next) {
-      answer_read(tl::unexpected(std::move(next).error()));
+      answer_read(Unexpected(std::move(next).error()));
       break;
     }
     last_frame_ = now;
@@ -179,7 +179,7 @@ void Stream::on_read(ErrorCode failed, std::size_t size) {
 // ---- Writing
 
 Status Stream::write_frame(ByteView message, std::function<void()> written) {
-  if (end_) return tl::unexpected(*end_);
+  if (end_) return Unexpected(*end_);
   if (!outgoing_.empty() &&
       outgoing_.back().frames.size() + length_size + message.size() <= chunk_size) {
     QUORATE_CHECK(wire::append_frame(outgoing_.back().frames, message));
@@ -247,7 +247,7 @@ void Stream::close_after_writing(Error why) {
   end_ = std::move(why);
   reading_.cancel();
   idle_.cancel();
-  if (read_done_) answer_read(tl::unexpected(*end_));
+  if (read_done_) answer_read(Unexpected(*end_));
   if (!is_writing_) say_goodbye();
 }
 
@@ -296,10 +296,10 @@ void Stream::close_socket() {
 
 void Stream::end(Error why) {
   if (!end_) end_ = std::move(why);
-  if (read_done_) answer_read(tl::unexpected(*end_));
+  if (read_done_) answer_read(Unexpected(*end_));
   if (handshake_done_) {
     asio::post(tls_.get_executor(), [done = std::exchange(handshake_done_, {}), error = *end_] {
-      done(tl::unexpected(error));
+      done(Unexpected(error));
     });
   }
   close_socket();

@@ -42,9 +42,7 @@ constexpr std::array<Curve, 3> curves = {
      {"P-384", CJOSE_JWK_EC_P_384, 48, Algorithm::es384, ssh::KeyKind::ecdsa_p384},
      {"P-521", CJOSE_JWK_EC_P_521, 66, Algorithm::es512, ssh::KeyKind::ecdsa_p521}}};
 
-tl::unexpected<Error> wrong(const std::string& why) {
-  return fail(Code::malformed, "the key " + why);
-}
+Unexpected<Error> wrong(const std::string& why) { return fail(Code::malformed, "the key " + why); }
 
 Result<std::optional<std::string>> text_if_present(const json& jwk, const char* name) {
   const auto found = jwk.find(name);

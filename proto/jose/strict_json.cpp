@@ -63,7 +63,7 @@ class Rules final : public json::json_sax_t {
   std::string complaint_ = "is not JSON";
 };
 
-tl::unexpected<Error> wrong(std::string_view what, const std::string& complaint) {
+Unexpected<Error> wrong(std::string_view what, const std::string& complaint) {
   return fail(Code::malformed, std::string(what) + " " + complaint);
 }
 

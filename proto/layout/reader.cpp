@@ -5,7 +5,7 @@
 namespace quorate::layout {
 namespace {
 
-tl::unexpected<Error> ends_early(std::string_view field) {
+Unexpected<Error> ends_early(std::string_view field) {
   return fail(Code::malformed, "the bytes end inside " + std::string(field));
 }
 

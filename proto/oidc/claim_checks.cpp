@@ -13,7 +13,7 @@ constexpr std::size_t head_size = 60;
 constexpr std::size_t tail_size = 40;
 constexpr std::size_t most_shown = 3;
 
-tl::unexpected<Error> expired(const std::string& why) {
+Unexpected<Error> expired(const std::string& why) {
   return fail(Code::token_expired, "the token " + why);
 }
 

@@ -117,7 +117,7 @@ Status Providers::fetched(std::uint64_t ticket, const Result<Documents>& answer,
 Status Providers::take(const Result<Documents>& answer, std::uint64_t now_ms,
                        Provider& provider) const {
   provider.ticket.reset();
-  Result<KeySet> keys = answer ? KeySet::parse(answer->keys) : tl::unexpected(answer.error());
+  Result<KeySet> keys = answer ? KeySet::parse(answer->keys) : Unexpected(answer.error());
   if (!keys) {
     const std::uint64_t doublings = std::min<std::uint64_t>(provider.failures++, 16);
     provider.paused_until_ms =

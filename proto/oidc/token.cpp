@@ -24,7 +24,7 @@ constexpr std::array forbidden = {"crit", "jku", "jwk", "x5u", "x5c", "b64", "zi
 // What the judge of a token looks at itself.
 constexpr std::array judged = {"iss", "sub", "aud", "exp", "nbf", "iat", "nonce"};
 
-tl::unexpected<Error> invalid(const std::string& why) {
+Unexpected<Error> invalid(const std::string& why) {
   return fail(Code::token_invalid, "the token is not valid: " + why);
 }
 

@@ -12,7 +12,7 @@ constexpr std::string_view scheme = "https://";
 
 bool is_of_address(char c) { return hex_value(c) >= 0 || c == ':' || c == '.'; }
 
-tl::unexpected<Error> wrong(const std::string& why) {
+Unexpected<Error> wrong(const std::string& why) {
   return fail(Code::malformed, "a provider's URL " + why);
 }
 

@@ -17,7 +17,7 @@ Status as_of_people(Status status, const Token& token) {
   error.message +=
       "; it has no `nonce`, as tokens of jobs: those need `binding = \"audience\"` in the "
       "[[issuer]]";
-  return tl::unexpected(std::move(error));
+  return Unexpected(std::move(error));
 }
 
 Status check_for_whom(const Token& token, const Issuer& issuer) {
@@ -37,8 +37,7 @@ Status check_for_what(const Token& token, const Issuer& issuer, std::string_view
 }
 
 // Which issuers there are, and where it helps, what tells one from the token's.
-tl::unexpected<Error> unknown_issuer(const Token& token,
-                                     const std::vector<const Issuer*>& issuers) {
+Unexpected<Error> unknown_issuer(const Token& token, const std::vector<const Issuer*>& issuers) {
   const std::string said = token.issuer.value_or("");
   std::string hint;
   std::vector<std::string> known;

@@ -30,7 +30,7 @@ std::optional<std::string_view> take_line(std::string_view& rest) {
   return line;
 }
 
-tl::unexpected<Error> no_checkpoint(std::string_view why) {
+Unexpected<Error> no_checkpoint(std::string_view why) {
   return fail(Code::malformed, "not a checkpoint: " + std::string(why));
 }
 

@@ -9,7 +9,7 @@
 
 namespace quorate::release {
 
-tl::unexpected<Error> wrong_line(std::size_t index, const std::string& what) {
+Unexpected<Error> wrong_line(std::size_t index, const std::string& what) {
   return fail(Code::malformed, "line " + std::to_string(index + 1) + " " + what);
 }
 

@@ -22,7 +22,7 @@ namespace quorate::release {
 // Printable ASCII, in lines that are not empty and end in LF.
 bool is_narrow_text(std::string_view text);
 // `malformed`, with the line's number; `index` counts from 0.
-tl::unexpected<Error> wrong_line(std::size_t index, const std::string& what);
+Unexpected<Error> wrong_line(std::size_t index, const std::string& what);
 
 // Without blanks, tabs and line ends around it.
 std::string_view without_blanks(std::string_view text);

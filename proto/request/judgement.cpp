@@ -80,12 +80,12 @@ Result<std::vector<ssh::Verification>> verify(const std::vector<Signature>& sign
     if (result) {
       verified.push_back(*result);
     } else if (result.error().code == Code::evidence_malformed) {
-      return tl::unexpected(result.error());
+      return Unexpected(result.error());
     } else if (!invalid) {
       invalid = result.error();
     }
   }
-  if (invalid) return tl::unexpected(*std::move(invalid));
+  if (invalid) return Unexpected(*std::move(invalid));
   return verified;
 }
 
@@ -114,7 +114,7 @@ Status check_uses(const std::vector<Signature>& signatures,
     if (use.error().code == Code::namespace_wrong) return use;
     if (!untouched) untouched = use.error();
   }
-  if (untouched) return tl::unexpected(*std::move(untouched));
+  if (untouched) return Unexpected(*std::move(untouched));
   return Done{};
 }
 

@@ -37,7 +37,7 @@ std::size_t encoded_size(const Request& request) {
   return size;
 }
 
-tl::unexpected<Error> too_large(std::size_t limit) {
+Unexpected<Error> too_large(std::size_t limit) {
   return fail(Code::too_large, "this request has at most " + std::to_string(limit) + " bytes");
 }
 

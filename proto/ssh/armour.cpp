@@ -34,7 +34,7 @@ bool is_one_line(std::string_view text) {
   });
 }
 
-tl::unexpected<Error> larger_than(std::size_t limit) {
+Unexpected<Error> larger_than(std::size_t limit) {
   return fail(Code::too_large, "the text holds more than " + std::to_string(limit) + " bytes");
 }
 

@@ -37,7 +37,7 @@ const KnownOption* find_critical(std::string_view name) {
   return found == known_critical.end() ? nullptr : found;
 }
 
-tl::unexpected<Error> malformed(std::string message) {
+Unexpected<Error> malformed(std::string message) {
   return fail(Code::malformed, std::move(message));
 }
 

@@ -4,7 +4,7 @@ namespace quorate::der {
 
 namespace {
 
-tl::unexpected<Error> not_der(const std::string& what) {
+Unexpected<Error> not_der(const std::string& what) {
   return fail(Code::malformed, "the DER: " + what);
 }
 

@@ -11,9 +11,7 @@
 namespace quorate::ssh {
 namespace {
 
-tl::unexpected<Error> no_key(std::string message) {
-  return fail(Code::malformed, std::move(message));
-}
+Unexpected<Error> no_key(std::string message) { return fail(Code::malformed, std::move(message)); }
 
 // Takes the word that the text begins with, and the blanks behind it.
 std::string_view take_word(std::string_view& text) {
@@ -104,12 +102,12 @@ bool names_certificate(std::string_view line) {
 }
 
 // Of what looked like a key, and is none.
-tl::unexpected<Error> damaged(Error error) {
+Unexpected<Error> damaged(Error error) {
   if (error.code == Code::malformed) {
     error.message =
         "the key is not whole, was a part lost, or its line broken in two? (" + error.message + ")";
   }
-  return tl::unexpected(std::move(error));
+  return Unexpected(std::move(error));
 }
 
 }  // namespace

@@ -248,7 +248,7 @@ Result<ParsedCertificate> ParsedCertificate::parse(ByteView blob) {
   }
   const auto verification = verify(parsed.ca, parsed.signature, signed_part);
   if (!verification && verification.error().code != Code::signature_invalid) {
-    return tl::unexpected(verification.error());
+    return Unexpected(verification.error());
   }
   parsed.signature_valid = verification.has_value();
   return parsed;

@@ -54,7 +54,7 @@ bool openssl_verifies(EVP_PKEY* key, const EVP_MD* hash, ByteView signature, Byt
 
 constexpr std::size_t ed25519_signature_size = 64;
 
-tl::unexpected<Error> invalid(std::string message) {
+Unexpected<Error> invalid(std::string message) {
   return fail(Code::signature_invalid, std::move(message));
 }
 

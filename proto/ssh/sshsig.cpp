@@ -35,11 +35,11 @@ std::optional<MessageHash> hash_named(std::string_view text) {
 
 // Keys, strings and signatures fail in many ways; to the node all of them mean that this evidence
 // has no form.
-tl::unexpected<Error> no_form(Error error) {
+Unexpected<Error> no_form(Error error) {
   return fail(Code::evidence_malformed, "SSHSIG: " + std::move(error.message));
 }
 
-tl::unexpected<Error> larger_than_limit() {
+Unexpected<Error> larger_than_limit() {
   return fail(Code::too_large, "more than " + std::to_string(sshsig_limit) + " bytes");
 }
 

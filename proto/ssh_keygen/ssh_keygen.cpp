@@ -56,7 +56,7 @@ std::string one_line(std::string text) {
   return out;
 }
 
-tl::unexpected<Error> does_not_start(const std::string& tool, int error) {
+Unexpected<Error> does_not_start(const std::string& tool, int error) {
   if (error != ENOENT) {
     return fail(Code::tool_failed, tool + " does not start: " + reason(error));
   }
@@ -100,8 +100,8 @@ Result<ssh::Sshsig> read_signature(const ToSign& to_sign, const std::string& arm
                                      " would be refused: " + verified.error().message);
 }
 
-tl::unexpected<Error> did_not_sign(const std::string& tool, const std::filesystem::path& key,
-                                   const OpenFile& complaints) {
+Unexpected<Error> did_not_sign(const std::string& tool, const std::filesystem::path& key,
+                               const OpenFile& complaints) {
   const std::string said = complaints.number() >= 0 ? ": " + one_line(content_of(complaints))
                                                     : "; its own message is above";
   // The agent's protocol gives no reason. What went to a terminal, we have not seen.

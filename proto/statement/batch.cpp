@@ -85,7 +85,7 @@ std::vector<BatchName> batches_named(const RevocationContents& list) {
   return names;
 }
 
-tl::unexpected<Error> missing_batch(const Hash& hash) {
+Unexpected<Error> missing_batch(const Hash& hash) {
   return fail(Code::batch_missing, "the revocation list names the batch " + to_hex(hash) +
                                        ", which is not here: `quorate revoke --renew` brings it");
 }

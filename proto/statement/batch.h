@@ -58,7 +58,7 @@ RevocationEntry entry_of(const Batch& batch, const Hash& hash);
 std::optional<BatchName> batch_in(const RevocationEntry& entry);
 std::vector<BatchName> batches_named(const RevocationContents& list);
 // `batch_missing`, with the hash.
-tl::unexpected<Error> missing_batch(const Hash& hash);
+Unexpected<Error> missing_batch(const Hash& hash);
 
 // The `person` that a list has after one that was issued by a wrong clock. Its `until` is a second
 // after that time, and keeps the numbers of CRLs rising.

@@ -71,7 +71,7 @@ constexpr bool is_backdated_too_far(std::uint64_t time, std::uint64_t reference)
 }
 [[nodiscard]] Status check_backdating(std::uint64_t valid_after, const Statement& statement);
 // What to_be_signed() answers for a KRL or CRL.
-tl::unexpected<Error> list_is_missing();
+Unexpected<Error> list_is_missing();
 std::string format_key(ByteView blob);
 // Every field of a JSON payload, by name, with escapes for all that is not printable ASCII.
 void describe_payload(Lines& out, ByteView payload);

@@ -9,7 +9,7 @@ namespace {
 
 using simdjson::dom::element;
 
-tl::unexpected<Error> too_deep() { return fail(Code::too_large, "the JSON is nested too deeply"); }
+Unexpected<Error> too_deep() { return fail(Code::too_large, "the JSON is nested too deeply"); }
 
 // What the library does not mind: a member twice, and something empty on one level too many.
 Status check(const element& value, std::size_t depth) {

@@ -13,7 +13,7 @@ Result<JsonFields> JsonFields::of(element value, std::string_view what) {
   return JsonFields(value.get_object().value(), what);
 }
 
-tl::unexpected<Error> JsonFields::wrong(std::string_view field, std::string_view why) const {
+Unexpected<Error> JsonFields::wrong(std::string_view field, std::string_view why) const {
   return fail(Code::malformed, what_ + "." + std::string(field) + " " + std::string(why));
 }
 

@@ -41,7 +41,7 @@ class JsonFields {
  private:
   JsonFields(simdjson::dom::object object, std::string_view what) : object_(object), what_(what) {}
   Result<simdjson::dom::element> take(const char* field);
-  tl::unexpected<Error> wrong(std::string_view field, std::string_view why) const;
+  Unexpected<Error> wrong(std::string_view field, std::string_view why) const;
 
   simdjson::dom::object object_;
   std::string what_;

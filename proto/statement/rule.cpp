@@ -105,10 +105,10 @@ class Rule::Parser {
     at_ = before;
     return false;
   }
-  static tl::unexpected<Error> wrong(std::size_t position, const std::string& what) {
+  static Unexpected<Error> wrong(std::size_t position, const std::string& what) {
     return fail(Code::malformed, "the rule, byte " + std::to_string(position + 1) + ": " + what);
   }
-  tl::unexpected<Error> expected(const std::string& what) const {
+  Unexpected<Error> expected(const std::string& what) const {
     return wrong(at_, "expected " + what);
   }
 

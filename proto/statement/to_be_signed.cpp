@@ -12,7 +12,7 @@ Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& roo
   return format_of(statement).to_be_signed(statement, {root, terms});
 }
 
-tl::unexpected<Error> list_is_missing() {
+Unexpected<Error> list_is_missing() {
   return fail(Code::field_not_allowed,
               "a KRL or CRL is built from its revocation list, which is not here");
 }

@@ -198,7 +198,7 @@ Status check_x509_fields(const Statement& statement) {
                                               ? x509::longest_leaf_validity_s
                                               : x509::longest_validity_s));
   QUORATE_CHECK(check_backdating(validity->valid_after, statement));
-  if (!key) return tl::unexpected(key.error());
+  if (!key) return Unexpected(key.error());
   return Done{};
 }
 

@@ -34,9 +34,7 @@ std::string link_name(const ChainLink& link) {
   return subject_text(encoded<i2d_X509_NAME>(X509_get_subject_name(link.get())));
 }
 
-tl::unexpected<Error> unfit(std::string why) {
-  return fail(Code::field_not_allowed, std::move(why));
-}
+Unexpected<Error> unfit(std::string why) { return fail(Code::field_not_allowed, std::move(why)); }
 
 // That it is what the root's certificates and CRLs name as their issuer.
 Status check_first_link(ByteView der, const ChainLink& link, const Issuer& issuer) {

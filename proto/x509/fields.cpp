@@ -17,7 +17,7 @@ constexpr std::size_t plain_attribute_limit = 64;
 
 Status check_holder(const Holder& holder) {
   const Result<ssh::PublicKey> key = ssh::PublicKey::parse(holder.key);
-  if (!key && key.error().code != Code::key_not_allowed) return tl::unexpected(key.error());
+  if (!key && key.error().code != Code::key_not_allowed) return Unexpected(key.error());
   return check_form(holder.subject);
 }
 

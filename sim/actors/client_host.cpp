@@ -101,9 +101,9 @@ void ClientHost::received(ConnectionId connection, ByteView bytes) {
     while (link.connection == connection) {
       Result<std::optional<Bytes>> message = link.reader.next();
       if (message && !*message) break;
-      Result<wire::v1::Answer> answer =
-          message ? wire::decode_answer(**message)
-                  : Result<wire::v1::Answer>(tl::unexpected(message.error()));
+      Result<wire::v1::Answer> answer = message
+                                            ? wire::decode_answer(**message)
+                                            : Result<wire::v1::Answer>(Unexpected(message.error()));
       if (!answer || answer->id() == 0) {
         world_.network.close(connection, Side::client);
         closed(connection, answer ? "refused" : answer.error().message);

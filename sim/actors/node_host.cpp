@@ -181,8 +181,8 @@ void NodeHost::received(ConnectionId connection, ByteView bytes) {
   while (true) {
     Result<std::optional<Bytes>> message = guest.reader.next();
     if (message && !*message) break;
-    Result<wire::v1::Ask> ask = message ? wire::decode_ask(**message)
-                                        : Result<wire::v1::Ask>(tl::unexpected(message.error()));
+    Result<wire::v1::Ask> ask =
+        message ? wire::decode_ask(**message) : Result<wire::v1::Ask>(Unexpected(message.error()));
     if (!ask || guest.open.contains(ask->id()) || guest.open.size() >= most_in_flight) {
       refuse(connection, 0, ask ? Error{Code::malformed, "two open asks"} : ask.error());
       guests_.erase(found);

@@ -149,7 +149,7 @@ class RealCores final : public Cores {
       }
       if (const auto* failed = std::get_if<ceremony_leader::Failed>(&action)) {
         Error error = failed->report.error;
-        return tl::unexpected(std::move(error));
+        return Unexpected(std::move(error));
       }
       const auto* send = std::get_if<ceremony_leader::Send>(&action);
       if (send == nullptr) continue;  // progress, and waking up: nobody waits here

@@ -11,7 +11,7 @@ namespace {
 // What a drive that ignores flushes keeps of one file.
 constexpr std::size_t drive_cache = std::size_t{1} << 20;
 
-tl::unexpected<Error> failed(const std::string& file) {
+Unexpected<Error> failed(const std::string& file) {
   return fail(Code::io, file + ": the simulated disk failed");
 }
 

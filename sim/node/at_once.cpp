@@ -11,8 +11,7 @@ constexpr std::uint64_t patience_ms = 10'000;
 
 }  // namespace
 
-tl::expected<Bytes, coordinator::Report> sign_at_once(coordinator::Task task,
-                                                      const Signers& signers) {
+Expected<Bytes, coordinator::Report> sign_at_once(coordinator::Task task, const Signers& signers) {
   coordinator::Latencies latencies;
   auto core = coordinator::Coordinator::make(std::move(task), latencies).value();
   std::deque<coordinator::Event> events{coordinator::Start{}};
@@ -31,7 +30,7 @@ tl::expected<Bytes, coordinator::Report> sign_at_once(coordinator::Task task,
       if (const auto* wake = std::get_if<coordinator::WakeAt>(&action)) wake_ms = wake->time_ms;
       if (const auto* done = std::get_if<coordinator::Finished>(&action)) return done->signature;
       if (const auto* failed = std::get_if<coordinator::Failed>(&action))
-        return tl::unexpected(failed->report);
+        return Unexpected(failed->report);
     }
   }
 }
@@ -53,7 +52,7 @@ Result<ceremony::EpochRecord> lead_at_once(
       if (const auto* send = std::get_if<leader::Send>(&action)) events.push_back(carry(*send));
       if (const auto* finished = std::get_if<leader::Finished>(&action)) return finished->record;
       if (const auto* failed = std::get_if<leader::Failed>(&action))
-        return tl::unexpected(failed->report.error);
+        return Unexpected(failed->report.error);
     }
   }
 }

@@ -14,8 +14,7 @@ struct Signers {
   std::function<coordinator::Event(const coordinator::AskCommitments&)> commit;
   std::function<coordinator::Event(const coordinator::AskToSign&)> sign;
 };
-tl::expected<Bytes, coordinator::Report> sign_at_once(coordinator::Task task,
-                                                      const Signers& signers);
+Expected<Bytes, coordinator::Report> sign_at_once(coordinator::Task task, const Signers& signers);
 
 [[nodiscard]] Result<ceremony::EpochRecord> lead_at_once(
     ceremony_leader::Plan plan,

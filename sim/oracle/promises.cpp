@@ -162,7 +162,7 @@ void Promises::check_recorded(NodeHost& node, ByteView answered, const char* wha
   };
   const auto verdict = record::decode_signed_verdict(answered);
   const auto receipt = verdict ? record::decode_receipt(verdict->receipt)
-                               : Result<record::Receipt>(tl::unexpected(verdict.error()));
+                               : Result<record::Receipt>(Unexpected(verdict.error()));
   if (!receipt) return said("without a receipt");
   const Place place{receipt->index, key(verdict->record)};
   if (!holds(node, place)) return said("whose verdict is not in its ledger");
@@ -256,7 +256,7 @@ void Promises::check_blame(ClientHost& client,
     const auto guilty =
         report.evidence
             ? coordinator::judge(*report.evidence)
-            : Result<frost::Identifier>(tl::unexpected(Error{Code::malformed, "there is none"}));
+            : Result<frost::Identifier>(Unexpected(Error{Code::malformed, "there is none"}));
     if (!guilty || *guilty != report.node) {
       violate("P6", now, report.name + " was blamed with evidence that proves nothing");
       continue;

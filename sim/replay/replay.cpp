@@ -14,7 +14,7 @@ Result<Report> replay(ByteView recording, const std::filesystem::path& folder,
                            : replay_node(reader, folder, tell, report);
   if (!ended && ended.error().code == Code::io) {
     Error error = ended.error();
-    return tl::unexpected(std::move(error));
+    return Unexpected(std::move(error));
   }
   if (!ended) report.broken = ended.error();
   report.entries = reader.count();

@@ -7,7 +7,7 @@
 namespace quorate::sim::replicated {
 namespace {
 
-tl::unexpected<Error> connection_lost() {
+Unexpected<Error> connection_lost() {
   return fail(Code::io, "the connection to the database's server is lost");
 }
 
@@ -137,7 +137,7 @@ std::optional<std::uint64_t> Connection::idle_ms() const {
 Status Connection::check_usable() {
   if (wiring_.disk.is_down()) cut();
   if (instance_ == nullptr) return connection_lost();
-  if (failure_) return tl::unexpected(*failure_);
+  if (failure_) return Unexpected(*failure_);
   return Done{};
 }
 

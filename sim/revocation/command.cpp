@@ -57,7 +57,7 @@ Result<Bytes> coordinate(Command& command, Quorum& quorum, coordinator::Task tas
                           return carry(one.node, driver::signing_ask(root, request, one));
                         }};
   auto signature = sign_at_once(std::move(task), signers);
-  if (!signature) return tl::unexpected(error_of(signature.error()));
+  if (!signature) return Unexpected(error_of(signature.error()));
   return *std::move(signature);
 }
 
@@ -161,7 +161,7 @@ std::vector<driver::NodeDescription> Command::describe() {
     if (answer) {
       described.push_back({listed, driver::decode(answer->description(), listed)});
     } else {
-      described.push_back({listed, tl::unexpected<Error>(answer.error())});
+      described.push_back({listed, Unexpected<Error>(answer.error())});
     }
   }
   return described;

@@ -55,9 +55,9 @@ void Visits::prove(const std::shared_ptr<Carried>& carried, std::uint64_t from) 
   client_.ask(carried->of, driver::history_ask({from, 1, from}),
               [this, carried](const wire::v1::Answer& answer) {
                 const auto page = driver::decode_history(answer);
-                const auto finding = page ? carried->cosigning.prove(*page)
-                                          : Result<std::optional<audit::Finding>>(
-                                                tl::unexpected<Error>(page.error()));
+                const auto finding =
+                    page ? carried->cosigning.prove(*page)
+                         : Result<std::optional<audit::Finding>>(Unexpected<Error>(page.error()));
                 if (!finding) return;
                 if (*finding) {
                   found(*carried, **finding);

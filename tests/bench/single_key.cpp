@@ -36,7 +36,7 @@ Result<frost::Response> respond(const frost::Share&, frost::NoncePair, const fro
     asm("__wrap__ZN7quorate5frost7respondERKNS0_5ShareENS0_9NoncePairERKNS0_7PackageE");
 bool are_faultless(std::span<const frost::Response>, const Point&)
     asm("__wrap__ZN7quorate5frost13are_faultlessESt4spanIKNS0_8ResponseELm18446744073709551615EERKNS_7ed255195PointE");
-tl::expected<ed25519::Signature, frost::AggregateFault> aggregate(const std::vector<frost::Partial>&, const frost::Package&,
+Expected<ed25519::Signature, frost::AggregateFault> aggregate(const std::vector<frost::Partial>&, const frost::Package&,
                                                                   const frost::VerificationShares&)
     asm("__wrap__ZN7quorate5frost9aggregateERKSt6vectorINS0_7PartialESaIS2_EERKNS0_7PackageERKSt3mapINS0_10IdentifierENS_7ed255195PointESt4lessISB_ESaISt4pairIKSB_SD_EEE");
 bool check(const frost::Partial&, const frost::Package&, const Point&)
@@ -65,8 +65,9 @@ Result<frost::Response> respond(const frost::Share& share, frost::NoncePair,
 
 bool are_faultless(std::span<const frost::Response>, const Point&) { return true; }
 
-tl::expected<ed25519::Signature, frost::AggregateFault> aggregate(
-    const std::vector<frost::Partial>&, const frost::Package&, const frost::VerificationShares&) {
+Expected<ed25519::Signature, frost::AggregateFault> aggregate(const std::vector<frost::Partial>&,
+                                                              const frost::Package&,
+                                                              const frost::VerificationShares&) {
   return {};
 }
 

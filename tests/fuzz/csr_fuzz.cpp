@@ -10,7 +10,7 @@ namespace quorate::fuzz {
 
 void csr(ByteView input) {
   const auto read = x509::read_csr(input);
-  if (const auto applicant = read ? x509::applicant_for(*read, {}) : tl::unexpected(read.error())) {
+  if (const auto applicant = read ? x509::applicant_for(*read, {}) : Unexpected(read.error())) {
     for (const std::string& one : applicant->left_out) QUORATE_INVARIANT(is_printable(one));
   } else {
     QUORATE_INVARIANT(applicant.error().code == Code::usage && !applicant.error().message.empty());

@@ -11,7 +11,7 @@ import unittest
 from small_tree import SCRIPTS, run, write
 
 CLEAN = {
-    "crypto/base/CMakeLists.txt": "quorate_module(crypto/base SOURCES bytes.cpp PUBLIC tl::expected PRIVATE sodium)\n",
+    "crypto/base/CMakeLists.txt": "quorate_module(crypto/base SOURCES bytes.cpp PRIVATE sodium)\n",
     "crypto/base/bytes.cpp": '#include "crypto/base/bytes.h"\n#include <vector>\n',
     "crypto/frost/CMakeLists.txt": "quorate_module(crypto/frost SOURCES signer.cpp PUBLIC quorate::crypto_base)\n",
     "crypto/frost/signer.cpp":

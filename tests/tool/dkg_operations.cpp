@@ -112,7 +112,7 @@ Answer deal(const json& request) {
 }
 
 Answer guilty(const Status& status, Identifier dealer) {
-  return tl::unexpected(Failure(status.error(), {dealer}));
+  return Unexpected(Failure(status.error(), {dealer}));
 }
 
 Answer check(const json& request) {
@@ -192,7 +192,7 @@ Result<Deals> read_deals(Sharing sharing, const Fields& fields, const Group& gro
 }
 
 // Names all whose share does not fit, not only the first.
-tl::expected<Done, Failure> check_shares(Sharing sharing, const Deals& deals, Identifier receiver) {
+Expected<Done, Failure> check_shares(Sharing sharing, const Deals& deals, Identifier receiver) {
   std::vector<Identifier> guilty;
   for (const auto& [dealer, commitments] : deals.commitments) {
     if (!dkg::check_dealt_share(sharing, receiver, deals.shares.at(dealer), commitments) ||
@@ -202,7 +202,7 @@ tl::expected<Done, Failure> check_shares(Sharing sharing, const Deals& deals, Id
     }
   }
   if (!guilty.empty()) {
-    return tl::unexpected(Failure(
+    return Unexpected(Failure(
         {Code::share_invalid, "a share does not fit its dealer's commitments"}, std::move(guilty)));
   }
   return Done{};

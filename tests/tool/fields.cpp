@@ -12,7 +12,7 @@ using nlohmann::json;
 
 namespace {
 
-tl::unexpected<Error> wrong_form(const std::string& name, std::string_view expected) {
+Unexpected<Error> wrong_form(const std::string& name, std::string_view expected) {
   return fail(Code::usage, "the field \"" + name + "\" must be " + std::string(expected));
 }
 

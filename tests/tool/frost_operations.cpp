@@ -117,9 +117,9 @@ Answer check_partial(const json& request) {
   }
   // check() has one word for everything; a sum that is the identity is not the signer's doing.
   const auto r = frost::group_commitment(package, frost::binding_factors(package));
-  if (!r) return tl::unexpected(r.error());
+  if (!r) return Unexpected(r.error());
   if (!frost::check({signer, value}, package, verification_share)) {
-    return tl::unexpected(
+    return Unexpected(
         Failure({Code::partial_invalid, "the partial signature does not verify"}, {signer}));
   }
   return json{{"valid", true}};
@@ -168,7 +168,7 @@ Answer aggregate(const json& request) {
               make_package(threshold, group_key, members, message, std::move(commitments)));
   const auto signature = frost::aggregate(partials, package, shares);
   if (!signature) {
-    return tl::unexpected(Failure(signature.error().error, signature.error().guilty));
+    return Unexpected(Failure(signature.error().error, signature.error().guilty));
   }
   return json{{"signature", to_hex(*signature)}};
 }

@@ -23,7 +23,7 @@ struct Failure {
   std::vector<frost::Identifier> guilty;
 };
 
-using Answer = tl::expected<nlohmann::json, Failure>;
+using Answer = Expected<nlohmann::json, Failure>;
 
 struct Operation {
   std::string_view name;

@@ -20,8 +20,8 @@ struct Problem {
 
 // QUORATE_TRY and QUORATE_CHECK work with it as with a Result.
 template <typename T>
-using OrProblem = tl::expected<T, Problem>;
-using Refusal = tl::unexpected<Problem>;
+using OrProblem = Expected<T, Problem>;
+using Refusal = Unexpected<Problem>;
 
 Refusal refuse(std::string type, unsigned status, std::string detail);
 Refusal malformed(std::string detail);

@@ -80,7 +80,7 @@ class Serving {
  private:
   void on_listening(const Result<std::string>& place, const std::string& url) {
     if (!place) {
-      end_ = tl::unexpected(place.error());
+      end_ = Unexpected(place.error());
       return io_.stop();
     }
     const std::string line = "listening on " + *place + "; the directory is " + url + "/directory";

@@ -242,7 +242,7 @@ void FrontEnd::Parts::listen_when_ready() {
   where.limits.header_bytes = std::size_t{16} * 1024;
   where.limits.body_bytes = body_limit;
   Result<std::unique_ptr<web::Server>> server = web::Server::open(io_, where, *this);
-  if (!server) return listener_.listening(tl::unexpected(server.error()));
+  if (!server) return listener_.listening(Unexpected(server.error()));
   server_ = *std::move(server);
   listener_.listening(place_.text());
 }

@@ -91,7 +91,7 @@ Status Store::commit() {
   const std::vector<std::string> used_up = std::exchange(used_up_, {});
   if (std::optional<Error> failure = std::exchange(failure_, std::nullopt)) {
     if (database_->is_in_transaction()) database_->roll_back();
-    return tl::unexpected(*std::move(failure));
+    return Unexpected(*std::move(failure));
   }
   if (database_->is_in_transaction()) QUORATE_CHECK(database_->commit());
   for (const std::string& id : used_up) erase_invitation(folder_, id);

@@ -189,7 +189,7 @@ CommandResult<std::optional<ceremony::EpochRecord>> root_if_known(Client& client
                                                                   const std::string& otherwise) {
   CommandResult<ceremony::EpochRecord> record = client.root(root);
   if (record) return *std::move(record);
-  if (record.error().exit != Exit::too_few) return tl::unexpected(std::move(record).error());
+  if (record.error().exit != Exit::too_few) return Unexpected(std::move(record).error());
   client.observer().note("quorate agent: " + root +
                          " is not pinned yet, and its nodes do not answer: " + otherwise);
   return std::nullopt;

@@ -43,7 +43,7 @@ CommandResult<Exit> run_request_show(const Path& argument, const Common& common,
       return Exit::done;
     }
     QUORATE_TRY(const std::optional<Path> kept, kept_request(client.home(), *digits));
-    if (!kept || waiting.error().exit == Exit::usage) return tl::unexpected(waiting.error());
+    if (!kept || waiting.error().exit == Exit::usage) return Unexpected(waiting.error());
     console.warn(waiting.error().what + "; this is the home's copy");
     file = *kept;
   }

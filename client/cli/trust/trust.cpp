@@ -49,7 +49,7 @@ std::string format_list(const HeldTrust& held, const statement::BundleContents& 
 
 // Returns Exit::refused if a gateway with this bundle and list would let nobody in.
 CommandResult<Exit> show_trust(const CommandResult<HeldTrust>& trust, const Console& console) {
-  if (!trust) return tl::unexpected(trust.error());
+  if (!trust) return Unexpected(trust.error());
   const HeldTrust& held = *trust;
   const attestation::TrustChain::Link& link = *held.newest_bundle();
   const statement::BundleContents& bundle = link.contents;

@@ -75,10 +75,10 @@ Result<Evaluations> Evaluations::read(const http::Request& request, const Config
 std::optional<Result<Question>> Evaluations::next() {
   if (next_ == entries_.size()) return std::nullopt;
   const Result<Evaluation>& own = entries_[next_++];
-  if (!own) return Result<Question>(tl::unexpected(own.error()));
+  if (!own) return Result<Question>(Unexpected(own.error()));
   Question question = asker_;
   if (const Status asked = ask(*own, shared_, question); !asked) {
-    return Result<Question>(tl::unexpected(asked.error()));
+    return Result<Question>(Unexpected(asked.error()));
   }
   return Result<Question>(std::move(question));
 }

@@ -32,7 +32,7 @@ Result<std::string> text_if_there(const json& object, const char* member, std::s
   return text(object, member, where);
 }
 
-tl::unexpected<Error> no_object(std::string_view member) {
+Unexpected<Error> no_object(std::string_view member) {
   return fail(Code::malformed, "`" + std::string(member) + "` is missing, or not an object");
 }
 

@@ -34,7 +34,7 @@ constexpr std::array places = {
     Place{"", Endpoint::page, "page"},
 };
 
-tl::unexpected<Error> wrong(std::string_view header, std::string_view why) {
+Unexpected<Error> wrong(std::string_view header, std::string_view why) {
   return fail(Code::malformed, "the header " + std::string(header) + " " + std::string(why));
 }
 
@@ -220,7 +220,7 @@ Result<Question> read_question(const http::Request& request, Endpoint endpoint,
     question.resource = (*route)->resource;
     question.action = (*route)->action;
   } else if (route.error().code == Code::malformed) {
-    return tl::unexpected(route.error());
+    return Unexpected(route.error());
   } else {
     question.why_no_route = route.error().message;
   }

@@ -38,7 +38,7 @@ Status Provider::fetched(std::uint64_t ticket, const Result<oidc::Documents>& an
   // Keys without the endpoints are of no use: then it is asked again, as after any failure.
   auto endpoints = oidc::endpoints(answer->discovery, settings_.provider.identifier);
   if (!endpoints) {
-    return providers_.fetched(ticket, tl::unexpected(std::move(endpoints).error()), now.steady_ms);
+    return providers_.fetched(ticket, Unexpected(std::move(endpoints).error()), now.steady_ms);
   }
   QUORATE_CHECK(providers_.fetched(ticket, answer, now.steady_ms));
   endpoints_ = *std::move(endpoints);

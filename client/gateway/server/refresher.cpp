@@ -131,9 +131,8 @@ void Refresher::look_for_bundles(News& news) {
   has_fetch_failed_ = !newest && !config_.trust->url.empty();
   if (!newest) return complain(newest.error().message);
   const auto envelope = attestation::parse_envelope(bytes_of(*newest), attestation::bundle_form);
-  const auto bundle = envelope
-                          ? statement::parse_bundle(envelope->payload)
-                          : Result<statement::BundleContents>(tl::unexpected(envelope.error()));
+  const auto bundle = envelope ? statement::parse_bundle(envelope->payload)
+                               : Result<statement::BundleContents>(Unexpected(envelope.error()));
   if (!bundle) return complain("bundle.json: " + bundle.error().message);
   const std::uint64_t begin = newest_version(*trust_) + 1;
   for (std::uint64_t next = begin; next < bundle->version && next - begin < most_steps; ++next) {

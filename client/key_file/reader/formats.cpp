@@ -36,12 +36,12 @@ std::optional<Wiped> secret_from_base64(std::string_view text) {
   return bytes;
 }
 
-tl::unexpected<Error> damaged(std::string_view how) {
+Unexpected<Error> damaged(std::string_view how) {
   return fail(Code::malformed,
               "the key is damaged (" + std::string(how) + "): copy or export it again");
 }
 
-tl::unexpected<Error> not_ed25519(std::string_view algorithm) {
+Unexpected<Error> not_ed25519(std::string_view algorithm) {
   return fail(Code::malformed, "the key is " + printable(algorithm) +
                                    ", and only Ed25519 can be imported, or RSA from a CA (add "
                                    "--certificate) or from gpg (use `quorate root import --from`, "
@@ -49,28 +49,28 @@ tl::unexpected<Error> not_ed25519(std::string_view algorithm) {
                                    new_root);
 }
 
-tl::unexpected<Error> not_private(std::string_view what) {
+Unexpected<Error> not_private(std::string_view what) {
   return fail(Code::malformed,
               "this is " + std::string(what) +
                   ": give the private key, which is the file that you sign with (OpenSSH's has no "
                   ".pub; GnuPG writes it with `gpg --export-secret-keys`)");
 }
 
-tl::unexpected<Error> in_hardware(std::string_view what) {
+Unexpected<Error> in_hardware(std::string_view what) {
   return fail(Code::malformed, "this is only " + std::string(what) +
                                    ", which never gives it away: unless there is a backup of the "
                                    "key itself, " +
                                    new_root);
 }
 
-tl::unexpected<Error> too_costly(std::string_view command) {
+Unexpected<Error> too_costly(std::string_view command) {
   return fail(Code::too_large,
               "trying a passphrase on this key would take absurd time or memory: if the file is "
               "not damaged, save it with the usual costs by `" +
                   std::string(command) + "`");
 }
 
-tl::unexpected<Error> locked(const Passphrase& tried) {
+Unexpected<Error> locked(const Passphrase& tried) {
   return tried ? fail(Code::pin_refused, "wrong passphrase")
                : fail(Code::pin_missing, "the key has a passphrase");
 }

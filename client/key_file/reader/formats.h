@@ -41,11 +41,11 @@ struct KeyParts {
 // Passes over line ends, blanks, and the > of a quoted mail.
 std::optional<Wiped> secret_from_base64(std::string_view text);
 
-tl::unexpected<Error> damaged(std::string_view how);
-tl::unexpected<Error> not_ed25519(std::string_view algorithm);
-tl::unexpected<Error> not_private(std::string_view what);
-tl::unexpected<Error> in_hardware(std::string_view what);
-tl::unexpected<Error> too_costly(std::string_view command);
-tl::unexpected<Error> locked(const Passphrase& tried);
+Unexpected<Error> damaged(std::string_view how);
+Unexpected<Error> not_ed25519(std::string_view algorithm);
+Unexpected<Error> not_private(std::string_view what);
+Unexpected<Error> in_hardware(std::string_view what);
+Unexpected<Error> too_costly(std::string_view command);
+Unexpected<Error> locked(const Passphrase& tried);
 
 }  // namespace quorate::key_file

@@ -79,7 +79,7 @@ Result<std::vector<Listed>> load_keys(rnp_ffi_t ring, ByteView bytes) {
   return keys;
 }
 
-tl::unexpected<Error> must_choose(std::string why, const std::vector<Listed>& keys) {
+Unexpected<Error> must_choose(std::string why, const std::vector<Listed>& keys) {
   why += ": choose with --subkey FINGERPRINT (`gpg --verify` names the key of a signature)";
   for (const Listed& key : keys) {
     why += "\n  " + key.fingerprint + "  " + key.algorithm;

@@ -68,7 +68,7 @@ bool is_affordable(const X509_ALGOR& scheme) {
   return pbkdf2 && number_of(pbkdf2->iter) <= iterations_limit;
 }
 
-tl::unexpected<Error> unknown_cipher() {
+Unexpected<Error> unknown_cipher() {
   return fail(Code::malformed, std::string("its cipher can't be read here: change it with `") +
                                    encrypt_anew + " -provider legacy -provider default`");
 }
@@ -100,13 +100,13 @@ Result<Wiped> decrypted(const X509_SIG& encrypted, const Passphrase& passphrase)
   return open;
 }
 
-tl::unexpected<Error> other_algorithm(int nid) {
+Unexpected<Error> other_algorithm(int nid) {
   if (nid == NID_rsaEncryption) return not_ed25519("RSA");
   if (nid == NID_X9_62_id_ecPublicKey) return not_ed25519("ECDSA");
   return not_ed25519(nid > NID_undef ? OBJ_nid2sn(nid) : "of an unknown algorithm");
 }
 
-tl::unexpected<Error> other_der(ByteView bytes) {
+Unexpected<Error> other_der(ByteView bytes) {
   if (auto other = file_type::wrong_file(text_of(bytes), file_type::Wanted::private_key))
     return fail(Code::malformed, *std::move(other));
   if (const auto key = x509::decoded<EVP_PKEY, d2i_AutoPrivateKey, EVP_PKEY_free>(bytes)) {

@@ -134,7 +134,7 @@ void find_tauri(std::string_view text, Finds& finds) {
   }
 }
 
-tl::unexpected<Error> other_text(std::string_view text, std::string_view saved_text) {
+Unexpected<Error> other_text(std::string_view text, std::string_view saved_text) {
   if (auto other = file_type::wrong_file(saved_text, file_type::Wanted::private_key))
     return fail(Code::malformed, *std::move(other));
   if (has(text, "PRIVATE KEY")) return damaged("its line -----BEGIN is missing or changed");

@@ -217,7 +217,7 @@ Result<std::vector<std::string>> add_people(const attestation::Policy& policy,
     if (!may_vouch) continue;
     Result<Bytes> signature = voucher.vouch(root, pae);
     if (!signature && signature.error().code == Code::key_unknown) continue;
-    if (!signature) return tl::unexpected(std::move(signature).error());
+    if (!signature) return Unexpected(std::move(signature).error());
     envelope.signatures.push_back({root.keyid(), *std::move(signature)});
     names.push_back(root.trust.name);
   }
@@ -287,7 +287,7 @@ CommandResult<Gathered> gather_attestation(const ClientOptions& options, const O
                      observer));
   if (gathered.is_enough) return gathered;
   QUORATE_TRY(CommandError why, shortfall_of(home, gathered, params.policy.file));
-  return tl::unexpected(std::move(why));
+  return Unexpected(std::move(why));
 }
 
 }  // namespace quorate::operations

@@ -53,7 +53,7 @@ CommandResult<TrustFacts> read_trust_facts(const VerifyAttestationParams& params
     if (why.code == name(Code::usage)) {
       why.next += "; --not-demanded bundle,revocation judges for a gateway that does without them";
     }
-    return tl::unexpected<CommandError>(std::move(why));
+    return Unexpected<CommandError>(std::move(why));
   }
   if (demands_bundle) out.bundles = held->chain()->recent();
   if (!demands_list) return out;

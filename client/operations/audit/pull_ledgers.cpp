@@ -129,7 +129,7 @@ class Pulling {
     if (time == PullTime::limited) ends_ = Clock::now() + client_.options().timeout();
     fetch_all();
     for (Puller& puller : pullers_) keep_and_unlock(puller);
-    if (failure_) return tl::unexpected(*failure_);
+    if (failure_) return Unexpected(*failure_);
     if (time == PullTime::unlimited) cosign_all();
     follow_roots();
     for (Puller& puller : pullers_) {
@@ -164,7 +164,7 @@ class Pulling {
       puller.link->listen(
           {[this, &puller](const std::string& why) {
              const Error lost = puller.link->problem().value_or(Error{Code::unreachable, why});
-             arrivals_.push_back({&puller, {}, false, tl::unexpected(lost)});
+             arrivals_.push_back({&puller, {}, false, Unexpected(lost)});
            },
            {}});
       if (puller.is_busy() && puller.link->problem()) give_up(puller, *puller.link->problem());
@@ -315,7 +315,7 @@ class Pulling {
     for (std::uint64_t index = 0; index < size;) {
       const audit::HistoryAsk next{index, audit::leaves_per_ask, 0};
       const Answers answers = ask({{puller.link, driver::history_ask(next)}});
-      if (!answers.front()) return tl::unexpected<Error>(answers.front().error());
+      if (!answers.front()) return Unexpected<Error>(answers.front().error());
       QUORATE_TRY(const audit::Page page, driver::decode_history(*answers.front()));
       for (const ByteView theirs : page.leaves) {
         QUORATE_TRY(const std::optional<Bytes> leaf, ours.next());
@@ -387,7 +387,7 @@ class Pulling {
   }
 
   Result<audit::CosignOutcome> judge(Pair& pair, const Result<wire::v1::Answer>& answer) {
-    if (!answer) return tl::unexpected<Error>(answer.error());
+    if (!answer) return Unexpected<Error>(answer.error());
     QUORATE_TRY(const audit::CosignAnswer said, driver::decode_cosigned(*answer));
     return pair.cosigning.judge(said);
   }
@@ -430,7 +430,7 @@ class Pulling {
   }
 
   Status prove(Pair& pair, const Result<wire::v1::Answer>& answer) {
-    if (!answer) return tl::unexpected<Error>(answer.error());
+    if (!answer) return Unexpected<Error>(answer.error());
     QUORATE_TRY(const audit::Page page, driver::decode_history(*answer));
     QUORATE_TRY(std::optional<audit::Finding> finding, pair.cosigning.prove(page));
     if (!finding) return Done{};

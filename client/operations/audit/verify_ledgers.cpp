@@ -37,7 +37,7 @@ class Verifying {
     }
     QUORATE_TRY(out_.across, audit::cross_check(witnesses_, decisions_, roots, retired));
     for (const auto& texts : texts_) release(*texts);
-    if (failed_texts_) return tl::unexpected(*failed_texts_);
+    if (failed_texts_) return Unexpected(*failed_texts_);
     texts_.clear();
     witnesses_.clear();
     QUORATE_CHECK(list_findings(replicas));

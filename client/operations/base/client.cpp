@@ -85,7 +85,7 @@ CommandResult<driver::NodeConnections*> Client::quorum() {
 CommandResult<ceremony::EpochRecord> Client::root(const std::string& name) {
   Result<ceremony::EpochRecord> known = known_roots().find(name);
   if (known) return quorum_ ? quorum_->newest(*std::move(known)) : *std::move(known);
-  if (known.error().code != Code::unknown_root) return tl::unexpected(std::move(known).error());
+  if (known.error().code != Code::unknown_root) return Unexpected(std::move(known).error());
   QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
   std::vector<driver::NodeDescription> answers =
       driver::describe(*nodes, options_.timeout(), driver::Patience::first_failure);
@@ -123,7 +123,7 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
   QUORATE_CHECK(update_roots([&](const auto& one) { return one.root == name; }, answers));
   Result<ceremony::EpochRecord> record = known_roots().find(name);
   if (record) return quorum_->newest(*std::move(record));
-  if (record.error().code != Code::unknown_root) return tl::unexpected(std::move(record).error());
+  if (record.error().code != Code::unknown_root) return Unexpected(std::move(record).error());
   if (auto why = home::agreed_record(name, roster(), driver::heard(answers)); !why) record = why;
   // Who did not answer may be all that is missing.
   CommandError missing =
@@ -138,7 +138,7 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
   if (missing.code == quorate::name(Code::unknown_root) && missing.nodes.empty()) {
     missing.exit = Exit::usage;
   }
-  return tl::unexpected<CommandError>(std::move(missing));
+  return Unexpected<CommandError>(std::move(missing));
 }
 
 void Client::follow_pinned(const std::string& name) {

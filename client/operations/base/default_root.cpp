@@ -79,7 +79,7 @@ CommandResult<std::string> Client::default_root(std::string_view purpose) {
   std::erase_if(pinned, std::not_fn(fits));
   const std::vector<std::string> names = roots_in_use(std::move(pinned), answers);
   if (names.size() == 1) return names.front();
-  if (names.empty()) return tl::unexpected(no_root_for(std::string(purpose), answers));
+  if (names.empty()) return Unexpected(no_root_for(std::string(purpose), answers));
   return usage("several roots could sign this: " + joined(names),
                "name one with --root" +
                    (key.empty() ? "" : ", or for good with `quorate defaults " + key + "=NAME`"));

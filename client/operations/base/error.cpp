@@ -58,19 +58,17 @@ Exit exit_of(Code code) {
   return code == Code::internal ? Exit::internal : Exit::refused;
 }
 
-tl::unexpected<CommandError> command_error(Error error, std::string next) {
+Unexpected<CommandError> command_error(Error error, std::string next) {
   if (next.empty()) next = advice(error.code);
-  return tl::unexpected<CommandError>(CommandError{exit_of(error.code),
-                                                   std::string(name(error.code)),
-                                                   std::move(error.message), std::move(next)});
+  return Unexpected<CommandError>(CommandError{exit_of(error.code), std::string(name(error.code)),
+                                               std::move(error.message), std::move(next)});
 }
 
-tl::unexpected<CommandError> rejection(std::string code, std::string what, std::string next) {
-  return tl::unexpected(
-      CommandError{Exit::refused, std::move(code), std::move(what), std::move(next)});
+Unexpected<CommandError> rejection(std::string code, std::string what, std::string next) {
+  return Unexpected(CommandError{Exit::refused, std::move(code), std::move(what), std::move(next)});
 }
 
-tl::unexpected<CommandError> usage(std::string what, std::string next) {
+Unexpected<CommandError> usage(std::string what, std::string next) {
   return command_error(Error{Code::usage, std::move(what)}, std::move(next));
 }
 

@@ -6,8 +6,6 @@
 #include <string>
 #include <vector>
 
-#include <tl/expected.hpp>
-
 #include "client/coordinator/report.h"
 #include "crypto/base/result.h"
 
@@ -49,21 +47,21 @@ std::string formatted(const NodeOutcome& node);
 Exit exit_of(Code code);
 
 // Give `next` if the error's own message does not say what to do.
-tl::unexpected<CommandError> command_error(Error error, std::string next = {});
+Unexpected<CommandError> command_error(Error error, std::string next = {});
 
 // The command line itself is wrong.
-tl::unexpected<CommandError> usage(std::string what, std::string next = {});
+Unexpected<CommandError> usage(std::string what, std::string next = {});
 
 // Exit::refused, with a `code` that is no Code of the protocol.
-tl::unexpected<CommandError> rejection(std::string code, std::string what, std::string next = {});
+Unexpected<CommandError> rejection(std::string code, std::string what, std::string next = {});
 
 template <typename T>
-class [[nodiscard]] CommandResult : public tl::expected<T, CommandError> {
+class [[nodiscard]] CommandResult : public Expected<T, CommandError> {
  public:
-  using tl::expected<T, CommandError>::expected;
+  using Expected<T, CommandError>::Expected;
   // A Result converts by itself, so that QUORATE_TRY works in operations as anywhere else.
-  CommandResult(tl::unexpected<Error> error)  // NOLINT(google-explicit-constructor): see above
-      : tl::expected<T, CommandError>(command_error(std::move(error.value()))) {}
+  CommandResult(Unexpected<Error> error)  // NOLINT(google-explicit-constructor): see above
+      : Expected<T, CommandError>(command_error(std::move(error.value()))) {}
 };
 
 }  // namespace quorate::operations

@@ -34,7 +34,7 @@ std::uint64_t seconds_of_unit(char unit) {
   }
 }
 
-tl::unexpected<Error> not_understood(std::string_view text) {
+Unexpected<Error> not_understood(std::string_view text) {
   return fail(Code::usage, "\"" + printable(text) +
                                "\" is not a validity: write +8h, +1d, +30m, or FROM:TO with times "
                                "like -5m and 202612312359Z");

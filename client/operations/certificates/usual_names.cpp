@@ -38,7 +38,7 @@ CommandResult<std::vector<std::string>> usual_host_names(Client& client,
   if (!defaults.name.empty()) {
     const CommandResult<x509::Scope> scope = scope_of_root(client, x509_root);
     // A quorum without a root for X.509 only leaves the domain unknown.
-    if (!scope && scope.error().exit != Exit::usage) return tl::unexpected(scope.error());
+    if (!scope && scope.error().exit != Exit::usage) return Unexpected(scope.error());
     if (const auto host = scope ? host_in_scope(defaults.name, *scope) : std::nullopt)
       return std::vector{*host};
   }

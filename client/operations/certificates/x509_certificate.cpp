@@ -69,8 +69,7 @@ CommandResult<statement::Statement> x509_statement(Client& client,
   // Saved requests are checked too, so that nobody approves what can't be signed.
   Result<Bytes> checked = statement::compose(asked);
   if (checked) checked = statement::certificate_to_be_signed(asked, issuer);
-  if (!checked)
-    return tl::unexpected(forbidden_by_terms(checked.error(), asked, issuer.terms.scope));
+  if (!checked) return Unexpected(forbidden_by_terms(checked.error(), asked, issuer.terms.scope));
   const std::string left_out = joined(applicant.left_out);
   const bool is_of_subject =
       !applicant.has_exact_subject && left_out.find('=') != std::string::npos;
@@ -93,7 +92,7 @@ CommandResult<SigningResult> ask_for_x509(Client& client, const ceremony::EpochR
   };
   CommandResult<SigningResult> result = sign_or_save(client, record, request, job);
   if (result) return result;
-  return tl::unexpected(with_x509_advice(std::move(result.error()), job.statement));
+  return Unexpected(with_x509_advice(std::move(result.error()), job.statement));
 }
 
 bool waits_for_approval(const CommandResult<SigningResult>& result) {

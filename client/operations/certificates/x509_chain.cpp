@@ -77,7 +77,7 @@ CommandResult<Signature> sign_as_administrator(Client& client, const ceremony::E
   Credentials credentials;
   QUORATE_TRY(credentials.key, client.home().administrator_key(key));
   CommandResult<Signature> signature = sign(client, record, asked, credentials);
-  if (!signature) return tl::unexpected(for_administrators(signature.error(), std::nullopt));
+  if (!signature) return Unexpected(for_administrators(signature.error(), std::nullopt));
   return signature;
 }
 
@@ -141,7 +141,7 @@ CommandResult<x509::Ending> fetch_x509_ending(Client& client, const ceremony::Ep
                                               driver::Milliseconds timeout) {
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   const auto own = fetch_x509_root(client, record, timeout);
-  if (!own && own.error().code != name(Code::evidence_missing)) return tl::unexpected(own.error());
+  if (!own && own.error().code != name(Code::evidence_missing)) return Unexpected(own.error());
   QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, timeout));
   return x509::ending_of(self_signed_end(own), issuer.terms, client.is_imported(record.root), held);
 }
@@ -155,7 +155,7 @@ CommandResult<Done> check_against_chain(Client& client, const ceremony::EpochRec
   if (said.newest && !said.newest->chain.certificates.empty()) {
     QUORATE_TRY(const Bytes to_be_signed, statement::certificate_to_be_signed(asked, issuer));
     if (const Status fits = x509::check_under(said.newest->chain, to_be_signed, issuer); !fits)
-      return tl::unexpected(
+      return Unexpected(
           CommandError{Exit::usage, std::string(name(fits.error().code)),
                        "verifiers would refuse this certificate: " + fits.error().message,
                        "ask for less, or for another chain; `quorate root show " + record.root +
@@ -208,7 +208,7 @@ CommandResult<Signed> request_parent(Client& client, const ceremony::EpochRecord
       sign_as_administrator(client, record, asked, params.administrator_key);
   if (!signature && signature.error().code == "pending")
     signature.error().next += " with -o " + shell_word(params.output.string());
-  if (!signature) return tl::unexpected(signature.error());
+  if (!signature) return Unexpected(signature.error());
   return write_out(
       client.observer(),
       {record, asked, *signature, params.output, artifact_of(record, asked, *signature)},

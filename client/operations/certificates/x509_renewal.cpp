@@ -78,9 +78,9 @@ CommandResult<RenewingRoots> renewing_roots(Client& client, const Installed& old
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   if (named && !wanted.empty()) return RenewingRoots{*named, std::nullopt};
   if (named) return RenewingRoots{*named, SuccessorLook(client, *quorum, *named).finish()};
-  if (wanted.empty()) return tl::unexpected(named.error());
+  if (wanted.empty()) return Unexpected(named.error());
   const CommandResult<ceremony::EpochRecord> signer = root_that_signed(client, old, "");
-  if (!signer) return tl::unexpected(named.error());
+  if (!signer) return Unexpected(named.error());
   const std::optional<AgreedSuccessor> agreed = named_successor(
       *signer,
       driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure));
@@ -241,7 +241,7 @@ bool has_outdated_chain(Client& client, const Installed& old) {
   const auto record = root_that_signed(client, old, "");
   const CommandResult<HeldChain> held =
       record ? fetch_x509_chain(client, *record, client.options().timeout())
-             : tl::unexpected(record.error());
+             : Unexpected(record.error());
   if (held && *held) {
     const x509::Chain next{x509::certificates_behind(
         x509::with_chain(old.after, x509::intermediates((*held)->chain), record->public_key()))};
@@ -284,7 +284,7 @@ CommandResult<x509::Successor> whole_successor(const Observer& observer, const I
 }
 
 // A renewal asks for what nobody typed, so a refusal names the flag that asks for less.
-tl::unexpected<CommandError> with_way_out(CommandError error, const statement::Statement& asked) {
+Unexpected<CommandError> with_way_out(CommandError error, const statement::Statement& asked) {
   const auto says = [&](Code code) {
     return error.code == name(code) ||
            std::ranges::count(error.nodes, name(code), &NodeOutcome::code) > 0;
@@ -301,7 +301,7 @@ tl::unexpected<CommandError> with_way_out(CommandError error, const statement::S
     add("it is for a server and a client, and --usage renews it for one of them");
   if (says(Code::name_not_allowed) || says(Code::malformed))
     add("--drop renews it without a name or an attribute that no peer relies on");
-  return tl::unexpected(std::move(error));
+  return Unexpected(std::move(error));
 }
 
 CommandResult<statement::Statement> successor_statement(Client& client,

@@ -151,7 +151,7 @@ CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::
   QUORATE_TRY(credentials.key, client.home().administrator_key(params.administrator_key));
   QUORATE_TRY(const request::Request request, make_request(client, asked, credentials));
   const CommandResult<Signature> signature = sign(client, record, asked, request, std::nullopt);
-  if (!signature) return tl::unexpected(for_administrators(signature.error(), params.output));
+  if (!signature) return Unexpected(for_administrators(signature.error(), params.output));
   if (!params.output) return publish_x509_root(client, record, {request, asked}, *signature);
   compare_with_real_end(client, record, body.validity);
   return write_out(
@@ -185,7 +185,7 @@ CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root) {
            node.code == name(Code::unreachable) || node.code == name(Code::timed_out);
   });
   const std::string& root_name = root.record.root;
-  return tl::unexpected(CommandError{
+  return Unexpected(CommandError{
       are_away ? Exit::too_few : Exit::refused, "shares_not_signed",
       "the root " + root_name + " has its certificate, but not every share was seen to sign",
       "when that is fixed, `quorate root certify " + root_name + "` tries again",

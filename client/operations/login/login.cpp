@@ -63,7 +63,7 @@ CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& prov
     }
   }
   Result<details::Login> offer = login::agreed_offer(offers, provider);
-  if (!offer) return tl::unexpected(no_login(offer.error(), answers));
+  if (!offer) return Unexpected(no_login(offer.error(), answers));
   QUORATE_TRY(const ceremony::EpochRecord named, client.root(offer->root));
   QUORATE_TRY(const std::optional<ceremony::EpochRecord> successor,
               agreed_successor(client, named, answers));

@@ -25,7 +25,7 @@ auto ask_provider(const ProviderAccess& access, const Ask& ask) {
   return ask(connection);
 }
 
-tl::unexpected<CommandError> login_failed(const Error& error, std::string next) {
+Unexpected<CommandError> login_failed(const Error& error, std::string next) {
   return rejection(std::string(name(error.code)), error.message, std::move(next));
 }
 

@@ -22,8 +22,8 @@ template <typename T>
 CommandResult<T> in_file(const Path& file, Result<T> result) {
   if (result) return *std::move(result);
   const std::string name = file == "-" ? "standard input" : printable(file.string());
-  return tl::unexpected(CommandError{Exit::usage, std::string(quorate::name(result.error().code)),
-                                     name + ": " + result.error().message, ""});
+  return Unexpected(CommandError{Exit::usage, std::string(quorate::name(result.error().code)),
+                                 name + ": " + result.error().message, ""});
 }
 
 CommandResult<ReleaseInput> text_input(statement::Kind kind, const Path& file, ByteView text) {
@@ -62,10 +62,10 @@ CommandResult<ReleaseInput> minisign_input(const Path& file) {
 }
 
 CommandResult<Done> other_content(const Path& file) {
-  return tl::unexpected(CommandError{Exit::refused, "content_differs",
-                                     file.string() + " is not what the request names",
-                                     "`quorate request show` shows what the request names; find "
-                                     "out why they differ before you approve or sign"});
+  return Unexpected(CommandError{Exit::refused, "content_differs",
+                                 file.string() + " is not what the request names",
+                                 "`quorate request show` shows what the request names; find "
+                                 "out why they differ before you approve or sign"});
 }
 
 }  // namespace

@@ -15,9 +15,8 @@ Path public_file_of(const Client& client, const ceremony::EpochRecord& record) {
   return client.home().roots() / (record.root + ".public");
 }
 
-tl::unexpected<CommandError> no_public_file(const Client& client,
-                                            const ceremony::EpochRecord& record,
-                                            const std::string& why) {
+Unexpected<CommandError> no_public_file(const Client& client, const ceremony::EpochRecord& record,
+                                        const std::string& why) {
   return command_error({Code::configuration, public_file_of(client, record).string() + ": " + why},
                        "put the public key of " + record.root +
                            " there, as its users have it; the home that imported it has a copy");
@@ -114,12 +113,12 @@ CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
     if (record.members.find(node.identity) != nullptr) ++answered;
     if (!holding->envelope) continue;
     const auto held = openpgp::verify_certificate(holding->envelope->payload, record.public_key());
-    const Status merged = held ? all.merge(*held) : tl::unexpected(held.error());
+    const Status merged = held ? all.merge(*held) : Unexpected(held.error());
     if (!merged)
       client.observer().warn("the certificate of " + node.name +
                              " is left out: " + merged.error().message);
   }
-  if (answered < record.members.threshold) return tl::unexpected(std::move(few));
+  if (answered < record.members.threshold) return Unexpected(std::move(few));
   return all;
 }
 

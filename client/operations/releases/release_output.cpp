@@ -168,7 +168,7 @@ struct ReleaseWriter {
                      overwrite());
   }
 
-  tl::unexpected<CommandError> changed() const {
+  Unexpected<CommandError> changed() const {
     return command_error(
         {Code::io, file.string() + " changed while it was being signed, and is left as it is"});
   }

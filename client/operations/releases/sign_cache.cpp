@@ -90,7 +90,7 @@ class CacheSigner {
   void note_failure(const Path& file, CommandError what) {
     what = about_file(file, std::move(what));
     client_.observer().explain(what);
-    result_.failed.push_back({file, tl::unexpected(std::move(what))});
+    result_.failed.push_back({file, Unexpected(std::move(what))});
   }
 
   CommandResult<Done> add(const Path& file) {

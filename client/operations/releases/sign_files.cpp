@@ -146,8 +146,7 @@ CommandResult<SigningJob> release_job(const Client& client, const ceremony::Epoc
                    CommandResult<Signature> signature) -> CommandResult<Signed> {
     if (signature && waited_for) QUORATE_CHECK(check_unchanged(*waited_for, file));
     if (signature) return write(*signature);
-    return tl::unexpected(
-        with_file_to_finish(std::move(signature).error(), file, written, overwrite));
+    return Unexpected(with_file_to_finish(std::move(signature).error(), file, written, overwrite));
   };
   return job;
 }

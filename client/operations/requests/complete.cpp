@@ -83,8 +83,8 @@ CommandResult<Signed> complete_release(Client& client, const ceremony::EpochReco
     warn_of_ended_key(client, record);
     return write(*signature);
   }
-  if (!params.signed_file) return tl::unexpected(signature.error());
-  return tl::unexpected(
+  if (!params.signed_file) return Unexpected(signature.error());
+  return Unexpected(
       with_file_to_finish(signature.error(), file, params.written, params.overwrite()));
 }
 
@@ -134,7 +134,7 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
 
   if (has_holder) QUORATE_CHECK(check_against_chain(client, record, statement));
   const CommandResult<Signature> sent = send_saved(client, record, params, loaded);
-  if (!sent) return tl::unexpected(with_x509_advice(sent.error(), statement));
+  if (!sent) return Unexpected(with_x509_advice(sent.error(), statement));
   const Signature& signature = *sent;
   if (kind == Kind::x509_chain) return publish_x509_chain(client, record, statement, signature);
   if (kind == Kind::x509_root && !output)

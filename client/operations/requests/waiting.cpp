@@ -21,7 +21,7 @@ struct Listing {
   std::vector<std::pair<ceremony::EpochRecord, letters::Summary>> requests;  // the oldest first
 };
 
-tl::unexpected<CommandError> no_listing(const InboxAnswers& answers) {
+Unexpected<CommandError> no_listing(const InboxAnswers& answers) {
   const auto says = [&](Code code) {
     return std::ranges::any_of(answers, [&](const driver::NodeLetters& one) {
       return !one.letters && one.letters.error().code == code;
@@ -34,7 +34,7 @@ tl::unexpected<CommandError> no_listing(const InboxAnswers& answers) {
              "have the requester send the request's file, and give that in the place of an ID"};
   }
   error.nodes = failures_in(answers);
-  return tl::unexpected(std::move(error));
+  return Unexpected(std::move(error));
 }
 
 CommandResult<Listing> take_listing(Client& client) {
@@ -103,12 +103,12 @@ CommandResult<Delivered> check_delivered(
   if (held.size() >= root.members.threshold)
     return Delivered{letters::summarize(held, root.members.threshold), std::move(others)};
   if (against + root.members.threshold > root.members.members.size())
-    return tl::unexpected(
-        CommandError{Exit::refused, "refused", "the nodes do not take " + what,
-                     "`quorate request show " + letters::short_id(waiting.summary.id) +
-                         "` says who may approve; --key names another key of yours",
-                     std::move(others)});
-  return tl::unexpected(CommandError{
+    return Unexpected(CommandError{Exit::refused, "refused", "the nodes do not take " + what,
+                                   "`quorate request show " +
+                                       letters::short_id(waiting.summary.id) +
+                                       "` says who may approve; --key names another key of yours",
+                                   std::move(others)});
+  return Unexpected(CommandError{
       Exit::too_few, std::string(name(Code::too_few_nodes)), "too few nodes have taken " + what,
       "give the same command again when `quorate status` shows them", std::move(others)});
 }
@@ -148,7 +148,7 @@ CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& di
     return usage("the ids of several requests begin with " + digits,
                  "give more digits of " + enumerated(ids, " or "));
   }
-  return tl::unexpected(CommandError{
+  return Unexpected(CommandError{
       Exit::refused, "unknown_request",
       (doubtful == 0 ? "the nodes show you no request " : "too few nodes hold the request ") +
           digits,

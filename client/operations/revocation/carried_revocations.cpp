@@ -34,7 +34,7 @@ CommandResult<Done> check_held_by_all(ListRoot& root, const std::vector<ed25519:
     lacking.nodes.push_back({node.name, std::string(name(why.code)), why.message});
   }
   if (lacking.nodes.empty()) return Done{};
-  return tl::unexpected(std::move(lacking));
+  return Unexpected(std::move(lacking));
 }
 
 }  // namespace
@@ -58,9 +58,9 @@ CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& 
       goal.entries.push_back(std::move(entry));
   }
   KeptRun run = run_keeper(client, root, std::move(goal), {{}, old.profile, old.credentials}, {});
-  if (run.failure) return tl::unexpected(*std::move(run.failure));
+  if (run.failure) return Unexpected(*std::move(run.failure));
   if (!run.outcome.without_room.empty())
-    return tl::unexpected(*explain_shortfall(run.outcome, root.record.root));
+    return Unexpected(*explain_shortfall(run.outcome, root.record.root));
   return check_held_by_all(root, old.members);
 }
 

@@ -169,7 +169,7 @@ CommandResult<ssh::KrlHeader> install_krl(const ClientOptions& options,
   const CommandResult<std::string> judged = judged_by_openssh(candidate);
   std::error_code ignored;
   std::filesystem::remove(candidate, ignored);
-  if (!judged) return tl::unexpected(judged.error());
+  if (!judged) return Unexpected(judged.error());
   QUORATE_CHECK(home::write_file(params.target, krl.text, 0644, home::Existing::replace));
   return krl.header;
 }

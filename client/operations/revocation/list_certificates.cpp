@@ -70,7 +70,7 @@ CommandResult<certs::Listing> list_certificates(Client& client, const certs::Fil
       const Error& why = answer.description.error();
       error.nodes.push_back({answer.node.name, std::string(name(why.code)), why.message});
     }
-    return tl::unexpected(std::move(error));
+    return Unexpected(std::move(error));
   }
   QUORATE_CHECK(check_issues_certificates(roots, filter.root));
 

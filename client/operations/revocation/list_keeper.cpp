@@ -55,7 +55,7 @@ CommandResult<attestation::Envelope> sign_list(Client& client, const ListRoot& r
     std::error_code ignored;
     if (std::ranges::none_of(signature.error().nodes, may_remember))
       std::filesystem::remove(attempt, ignored);
-    return tl::unexpected(std::move(signature).error());
+    return Unexpected(std::move(signature).error());
   }
   note_others(client.observer(), *signature);
   run.signature = *std::move(signature);

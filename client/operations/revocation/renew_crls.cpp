@@ -23,7 +23,7 @@ CommandResult<Done> renew_root_certificate(Client& client, const home::TrustFold
   if (own || has_own) return Done{};
   CommandError why = own.error();
   why.what = "the revocation list is in force, but " + record.root + ".pem is missing: " + why.what;
-  return tl::unexpected(std::move(why));
+  return Unexpected(std::move(why));
 }
 
 // Whether one had to be signed.

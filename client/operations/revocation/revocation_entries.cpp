@@ -124,8 +124,8 @@ CommandResult<Done> add_stolen_keys(std::vector<RevocationTarget>& targets) {
   return Done{};
 }
 
-tl::unexpected<CommandError> unknown_certificate(std::string what, std::string next) {
-  return tl::unexpected(
+Unexpected<CommandError> unknown_certificate(std::string what, std::string next) {
+  return Unexpected(
       CommandError{Exit::usage, "unknown_certificate", std::move(what), std::move(next)});
 }
 
@@ -169,12 +169,12 @@ LookUp second_look(std::shared_ptr<LedgerLookUp> ledgers, PullTime time = PullTi
           "missing from it: " +
           why.what;
       if (why.next.empty()) why.next = "mend that, and run the same `quorate revoke` again";
-      return tl::unexpected(std::move(why));
+      return Unexpected(std::move(why));
     }
     if (CommandResult<Done> checked = check_late ? check_late(*read) : Done{}; !checked) {
       CommandError why = std::move(checked).error();
       why.what = "what is named was entered, without its certificates, but " + why.what;
-      return tl::unexpected(std::move(why));
+      return Unexpected(std::move(why));
     }
     kept->warn_of(read->remarks);
     return std::move(read->found);

@@ -48,7 +48,7 @@ CommandResult<Reading> read_public_file(const std::string& typed, const trust::R
   const bool has_word = typed.starts_with("key:") || typed.starts_with("serial:");
   const std::string file = has_word ? typed.substr(typed.find(':') + 1) : typed;
   const Result<Reading> read = read_target_in(file, roots);
-  if (!read && read.error().code == Code::io) return tl::unexpected<Error>(read.error());
+  if (!read && read.error().code == Code::io) return Unexpected<Error>(read.error());
   if (!read) return usage(file + ": " + read.error().message);
   const bool is_key = read->what.type == RevocationType::key;
   if (has_word && is_key != typed.starts_with("key:")) {

@@ -147,7 +147,7 @@ CommandResult<Revocation> run_revocation(Client& client, ListRoot& root,
   out.failure = std::move(run.failure);
   const bool has_list = !root.lists->lists().newest(root.record.root_id()).empty();
   if (out.failure && (!has_list || (is_revocation && out.outcome.lists_signed == 0)))
-    return tl::unexpected(*std::move(out.failure));
+    return Unexpected(*std::move(out.failure));
   warn_of_outcome(out.outcome, client.observer());
   // Of several failures, a full list comes first.
   const bool knows_all_roots =

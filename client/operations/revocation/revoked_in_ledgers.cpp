@@ -94,7 +94,7 @@ trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled) {
       if (!texts) {
         // A copy that has counted as read must not be left out of a second pass.
         if (were_read->contains(&copy) || !audit::Texts::is_damaged(copy.replica))
-          return tl::unexpected(texts.error());
+          return Unexpected(texts.error());
         warn_once("the copy of the ledger of " + name + " is damaged: " + texts.error().message);
         continue;
       }

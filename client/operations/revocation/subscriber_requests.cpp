@@ -75,7 +75,7 @@ Status ask_front_end(const std::string& url, const std::vector<SubscribedRoot>& 
       failure = requests.error();
     }
   }
-  if (failure) return tl::unexpected(*std::move(failure));
+  if (failure) return Unexpected(*std::move(failure));
   return Done{};
 }
 

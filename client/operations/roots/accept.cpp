@@ -68,7 +68,7 @@ CommandResult<OperatorResult> tell_nodes(Client& client, const ceremony::Id& id,
   auto refused = refusals_of(
       answers, ceremony::short_id(id) + " is not " + done + " at every node that was asked");
   if (refused && (refused->nodes.size() == answers.size() || !client.options().nodes.empty()))
-    return tl::unexpected(*std::move(refused));
+    return Unexpected(*std::move(refused));
   return OperatorResult{id, std::move(answers)};
 }
 

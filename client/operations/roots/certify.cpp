@@ -94,14 +94,14 @@ CommandResult<CertifyResult> sign_self_signatures(
       made.emplace(self, signature->bytes);
       if (!first) first.emplace(asked, *signature);
     } else if (signature.error().code != "pending") {
-      return tl::unexpected(for_administrators(signature.error(), params.output));
+      return Unexpected(for_administrators(signature.error(), params.output));
     } else if (waiting) {
       waiting->next += "; then the same for " + signature.error().file;
     } else {
       waiting = for_administrators(signature.error(), params.output);
     }
   }
-  if (waiting) return tl::unexpected(*std::move(waiting));
+  if (waiting) return Unexpected(*std::move(waiting));
   return add_self_signature(client, record, first->first, first->second, params.output,
                             Overwrite::no, made);
 }
@@ -179,7 +179,7 @@ CommandResult<Done> certify_unless_certified(Client& client, const EpochRecord& 
   if (record.terms.empty()) return Done{};
   const auto held = fetch_x509_root(client, record, client.options().timeout());
   if (held) return publish_certificate(client, record, x509::certificate_type, held->der);
-  if (held.error().code != name(Code::evidence_missing)) return tl::unexpected(held.error());
+  if (held.error().code != name(Code::evidence_missing)) return Unexpected(held.error());
   return certify_new_root(client, record, signers);
 }
 
@@ -198,7 +198,7 @@ CommandResult<Done> certify_new_root(Client& client, const EpochRecord& record,
   CommandError why = std::move(made).error();
   why.what = "the root " + record.root + " exists, but lacks its certificate: " + why.what;
   why.next = "run `quorate root certify " + record.root + "` with an administrator's key";
-  return tl::unexpected(std::move(why));
+  return Unexpected(std::move(why));
 }
 
 }  // namespace quorate::operations

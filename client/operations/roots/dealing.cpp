@@ -136,7 +136,7 @@ CommandResult<DealingOutcome> lead_dealing(Client& client, const Survey& survey,
   CommandResult<EpochRecord> record =
       lead_ceremony(client, survey, {proposal, signers, {}, dealing_once(client, deal)});
   if (!record && asked) return *std::move(asked);
-  if (!record) return tl::unexpected(record.error());
+  if (!record) return Unexpected(record.error());
   std::error_code ignored;  // a dealer's identity that stays behind is harmless
   std::filesystem::remove(local_dealer_path(client, record->root), ignored);
   return *std::move(record);

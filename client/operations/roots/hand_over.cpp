@@ -82,7 +82,7 @@ CommandResult<Done> check_handover_would_work(Client& client, const Survey& surv
     out.nodes.push_back({obstacle.member.name, out.code, std::move(why)});
     if (out.next.empty()) out.next = std::move(next);
   }
-  return tl::unexpected(std::move(out));
+  return Unexpected(std::move(out));
 }
 
 CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
@@ -115,7 +115,7 @@ CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {
                          std::string(quorate::name(why.code)), why.message});
   }
   if (out.nodes.empty()) return done;
-  return tl::unexpected(std::move(out));
+  return Unexpected(std::move(out));
 }
 
 }  // namespace quorate::operations

@@ -178,7 +178,7 @@ CommandResult<DealingOutcome> import_rsa_file(Client& client, const Import& job,
   return import_rsa_key(client, job, params, *std::move(key));
 }
 
-tl::unexpected<CommandError> would_lose_other_keys(const std::string& file) {
+Unexpected<CommandError> would_lose_other_keys(const std::string& file) {
   return usage(file + " holds other secret keys too, which would be destroyed with it",
                "add --keep-key, and afterwards delete this one key with its own tool");
 }
@@ -276,7 +276,7 @@ CommandResult<Done> keep_chain(Client& client, const EpochRecord& record, const 
   CommandError why = set.error();
   why.what = "the root " + record.root +
              " exists, but the nodes do not hold the CA's certificate: " + why.what;
-  if (ours.size() > 1) return tl::unexpected(std::move(why));
+  if (ours.size() > 1) return Unexpected(std::move(why));
   // Nodes of an earlier release, or one administrator of several, can still import such a CA.
   client.observer().explain(why);
   return Done{};

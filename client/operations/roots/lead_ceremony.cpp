@@ -269,7 +269,7 @@ CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
     failed = std::get_if<ceremony_leader::Failed>(&end);
   }
   if (failed != nullptr)
-    return tl::unexpected(ceremony_error(client, failed->report, params, led.proposal));
+    return Unexpected(ceremony_error(client, failed->report, params, led.proposal));
 
   const auto& finished = std::get<ceremony_leader::Finished>(end);
   warn_of_members(client.observer(), finished);

@@ -143,7 +143,7 @@ CommandResult<Done> welcome_members(Client& client, const EpochRecord& record, b
   CommandResult<Done> handed = Done{};
   if (has_handover) {
     if (auto done = hand_over(client, record.root); !done)
-      handed = tl::unexpected(std::move(done).error());
+      handed = Unexpected(std::move(done).error());
   } else {
     client.observer().warn(
         "warning: this reshare has no hand-over, so new members know no released names "
@@ -212,7 +212,7 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
     client.observer().warn("warning: " + shortfall_of_copy(client, node) + ": " + why);
   };
   CommandResult<Client> of_leavers = Client::open(options, client.observer());
-  const auto pulled = of_leavers ? pull_ledgers(*of_leavers) : tl::unexpected(of_leavers.error());
+  const auto pulled = of_leavers ? pull_ledgers(*of_leavers) : Unexpected(of_leavers.error());
   std::vector<std::string> lacking = leavers;
   if (!pulled) {
     for (const std::string& leaver : leavers) warn(leaver, pulled.error().what);

@@ -235,7 +235,7 @@ CommandResult<Retired> retire_root(Client& client, const RetireParams& params) {
         refused->code == name(Code::administrators_missing)
             ? administrators_advice(ceremony::retire_namespace, proposals.path(id))
             : "each node takes it separately: to continue, run the same command without times";
-    return tl::unexpected(*std::move(refused));
+    return Unexpected(*std::move(refused));
   }
   proposals.forget(id);
   return Retired{one, count, root.turned_away, last_ends};
@@ -263,7 +263,7 @@ CommandResult<TakenBack> take_back_retirements(Client& client, const std::string
     refused->next =
         "each operator must take it back before the share is destroyed, with --nodes NODE "
         "--operator-key KEY";
-    return tl::unexpected(*std::move(refused));
+    return Unexpected(*std::move(refused));
   }
   return result;
 }

@@ -90,7 +90,7 @@ CommandResult<EpochRecord> deal_when_accepted(Client& client, DealingParams para
                        QUORATE_CHECK(deal_root(client, params, modulus_bits));
                        return Done{};
                      });
-  if (auto failure = failure_of(client, opened)) return tl::unexpected(*std::move(failure));
+  if (auto failure = failure_of(client, opened)) return Unexpected(*std::move(failure));
   return client.root(params.name);
 }
 
@@ -117,9 +117,8 @@ Acknowledged count_acknowledging(const Survey& survey, const EpochRecord& heir,
   return out;
 }
 
-tl::unexpected<CommandError> members_are_silent(const home::Roster& roster, const Survey& survey,
-                                                const EpochRecord& record,
-                                                const std::string& whether) {
+Unexpected<CommandError> members_are_silent(const home::Roster& roster, const Survey& survey,
+                                            const EpochRecord& record, const std::string& whether) {
   CommandError why{Exit::too_few, std::string(name(Code::too_few_nodes)),
                    "too few members of " + record.root + " say whether " + whether,
                    "try again when they answer; `quorate root show " + record.root +
@@ -127,7 +126,7 @@ tl::unexpected<CommandError> members_are_silent(const home::Roster& roster, cons
   for (const ed25519::Point& node : identities_of(record.members)) {
     if (auto absent = why_absent(roster, survey, node)) why.nodes.push_back(*std::move(absent));
   }
-  return tl::unexpected(std::move(why));
+  return Unexpected(std::move(why));
 }
 
 }  // namespace

@@ -141,9 +141,9 @@ CommandResult<Done> check_present(const home::Roster& roster, const Survey& surv
     }
   }
   if (absent.empty()) return Done{};
-  return tl::unexpected(CommandError{Exit::too_few, std::string(name(Code::too_few_nodes)),
-                                     "this can't be done without " + names_of(roster, absent), next,
-                                     std::move(reasons)});
+  return Unexpected(CommandError{Exit::too_few, std::string(name(Code::too_few_nodes)),
+                                 "this can't be done without " + names_of(roster, absent), next,
+                                 std::move(reasons)});
 }
 
 CommandResult<Done> check_releases(const home::Roster& roster, const Survey& survey,
@@ -159,7 +159,7 @@ CommandResult<Done> check_releases(const home::Roster& roster, const Survey& sur
                        "it is of an older release: upgrade it first"});
   }
   if (old.empty()) return Done{};
-  return tl::unexpected(CommandError{
+  return Unexpected(CommandError{
       Exit::too_few, std::string(name(Code::too_few_nodes)),
       "nodes of an older release can't be members of an RSA root for OpenPGP",
       "upgrade " + names_of(roster, old) + ", or choose other members", std::move(reasons)});

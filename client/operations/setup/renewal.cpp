@@ -23,8 +23,8 @@ CommandResult<std::uint64_t> renew_lists(Client& client, const ListRenewalParams
   QUORATE_TRY(const Revocation renewed, revoke(client, renewal));
   const CommandResult<MadeKrl> krl =
       make_krl(client, {renewed.root.root, "", params.credentials, params.to, true});
-  if (renewed.failure) return tl::unexpected(*renewed.failure);
-  if (!krl) return tl::unexpected(krl.error());
+  if (renewed.failure) return Unexpected(*renewed.failure);
+  if (!krl) return Unexpected(krl.error());
   // revoke() only warns of a CRL that this home never had.
   for (const EpochRecord& record : renewed.outcome.x509_roots) {
     if (std::ranges::count(renewed.crls, record.root, &WrittenCrl::root) > 0) continue;

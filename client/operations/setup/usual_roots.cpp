@@ -130,7 +130,7 @@ CommandResult<Done> create_missing(Client& client, const Survey& survey, UsualRo
     return Done{};
   };
   wait_for_operators(client, survey, params.signers, opened, params.patience, lead);
-  if (auto failure = failure_of(client, opened)) return tl::unexpected(*std::move(failure));
+  if (auto failure = failure_of(client, opened)) return Unexpected(*std::move(failure));
   return Done{};
 }
 

@@ -25,7 +25,7 @@ const EVP_MD* algorithm_of(Hashed by) {
   return EVP_sha512();
 }
 
-tl::unexpected<Error> unreadable(const std::filesystem::path& path, int error) {
+Unexpected<Error> unreadable(const std::filesystem::path& path, int error) {
   return fail(Code::io, "can't read " + (path == "-" ? "standard input" : path.string()) + ": " +
                             std::system_category().message(error));
 }

@@ -195,10 +195,9 @@ CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochR
   for (std::size_t place = 0; place < several.files.size(); ++place) {
     CommandResult<SigningJob> job = several.prepare(several.files[place]);
     const CommandResult<request::Request> trial =
-        job ? make_request(client, job->statement, {.is_left_out = true})
-            : tl::unexpected(job.error());
+        job ? make_request(client, job->statement, {.is_left_out = true}) : Unexpected(job.error());
     if (!trial) {
-      conclude(place, tl::unexpected(trial.error()));
+      conclude(place, Unexpected(trial.error()));
       continue;
     }
     jobs.push_back(*std::move(job));

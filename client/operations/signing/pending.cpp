@@ -180,7 +180,7 @@ class Wait {
     if (!nodes.empty()) inboxes_.bring_all(root, request_, nodes);
   }
 
-  static tl::unexpected<CommandError> declined(const letters::Summary& summary) {
+  static Unexpected<CommandError> declined(const letters::Summary& summary) {
     std::vector<std::string> people;
     for (const inbox::Declined& one : summary.declined) people.push_back(one.person);
     if (people.empty())
@@ -265,7 +265,7 @@ std::optional<PendingTarget> remembered_target(const Path& request_file) {
 CommandResult<Signature> wait_for_approvals(Client& client, const ceremony::EpochRecord& record,
                                             const statement::Statement& statement, const Path& file,
                                             const CommandError& refusal) {
-  if (refusal.code != "pending" && is_final(refusal, record)) return tl::unexpected(refusal);
+  if (refusal.code != "pending" && is_final(refusal, record)) return Unexpected(refusal);
   QUORATE_TRY(request::Request request, home::read_request(file));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(Inboxes inboxes, Inboxes::open(client));

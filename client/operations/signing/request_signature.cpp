@@ -44,7 +44,7 @@ CommandResult<T> ours(Result<T> result) {
   if (result) return *std::move(result);
   CommandError what = command_error(std::move(result).error()).value();
   what.exit = Exit::usage;
-  return tl::unexpected<CommandError>(std::move(what));
+  return Unexpected<CommandError>(std::move(what));
 }
 
 Result<ssh_keygen::SshKeygen> start_evidence(const Client& client, const Bytes& statement,
@@ -165,8 +165,8 @@ void add_evidence_files(const std::map<std::string, Path>& files, std::vector<No
   }
 }
 
-tl::unexpected<CommandError> failure_of(Client& client, driver::NodeConnections& quorum,
-                                        const Underway& underway, Answers answers) {
+Unexpected<CommandError> failure_of(Client& client, driver::NodeConnections& quorum,
+                                    const Underway& underway, Answers answers) {
   coordinator::Report& report = std::get<coordinator::Failed>(answers.end).report;
   const ceremony::EpochRecord& record = answers.task.record;
   const bool is_pending = is_short_of_approvals(report);
@@ -178,7 +178,7 @@ tl::unexpected<CommandError> failure_of(Client& client, driver::NodeConnections&
   add_evidence_files(files, out.nodes);
   if (is_pending)
     out = keep_pending(client, record, underway.statement, underway.request, underway.file, out);
-  return tl::unexpected(std::move(out));
+  return Unexpected(std::move(out));
 }
 
 Signature signature_of(Client& client, const coordinator::Task& asked, const Answers& answers) {

@@ -76,7 +76,7 @@ CommandResult<LoadedRequest> load_request(const Path& file) {
   Result<request::Request> request = home::read_request(file);
   Result<statement::Statement> statement =
       request ? statement::decode(request->statement)
-              : Result<statement::Statement>(tl::unexpected<Error>(request.error()));
+              : Result<statement::Statement>(Unexpected<Error>(request.error()));
   if (statement) return LoadedRequest{*std::move(request), *std::move(statement)};
   CommandError what =
       command_error(
@@ -84,7 +84,7 @@ CommandResult<LoadedRequest> load_request(const Path& file) {
           "`quorate sign --save FILE` and `quorate ssh-cert --save FILE` write request files")
           .value();
   what.exit = Exit::usage;
-  return tl::unexpected<CommandError>(std::move(what));
+  return Unexpected<CommandError>(std::move(what));
 }
 
 Fields fields_of(const LoadedRequest& loaded, std::uint64_t now_s) {

@@ -40,7 +40,7 @@ std::vector<std::string> environment_for(const std::string& nonce) {
   return out;
 }
 
-tl::unexpected<CommandError> failed(const std::string& how) {
+Unexpected<CommandError> failed(const std::string& how) {
   return command_error(Error{Code::tool_failed, "the command of --token-command " + how});
 }
 

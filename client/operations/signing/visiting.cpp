@@ -66,7 +66,7 @@ CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord&
         "their reasons stand above; if you lack a group, ask who runs the identity provider to add "
         "you, and log in again";
   }
-  return tl::unexpected(std::move(error));
+  return Unexpected(std::move(error));
 }
 
 }  // namespace quorate::operations

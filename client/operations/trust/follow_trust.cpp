@@ -57,7 +57,7 @@ CommandResult<Shortfall> take_folder(const Observer& observer, HeldTrust& held,
   if (attestation::HeldLists tried = *held.lists(); tried.take(*list))
     QUORATE_CHECK(held.folder().copy_batches(folder, *list));
   const auto taken = held.take_list(*list);
-  if (!taken && taken.error().code == Code::io) return tl::unexpected<Error>(taken.error());
+  if (!taken && taken.error().code == Code::io) return Unexpected<Error>(taken.error());
   if (taken || of_bundles) return of_bundles;
   return not_taken(folder, "the revocation list", taken.error());
 }
@@ -95,7 +95,7 @@ CommandResult<Done> check_crls_came(const HeldTrust& held, const home::TrustFold
 
 CommandResult<HeldTrust> followed(HeldTrust held) {
   const CommandResult<const statement::TrustRoot*> root = follow_bundle(held);
-  if (!root && root.error().code != "bundle_expired") return tl::unexpected(root.error());
+  if (!root && root.error().code != "bundle_expired") return Unexpected(root.error());
   return held;
 }
 
@@ -122,7 +122,7 @@ CommandResult<HeldTrust> update_trust(const ClientOptions& options, const Observ
     std::error_code ignored;
     const bool is_empty = held.chain()->links().empty() && !held.chain()->split();
     if (is_new && is_empty) std::filesystem::remove(held.folder().folder() / "first", ignored);
-    return tl::unexpected(taken.error());
+    return Unexpected(taken.error());
   }
   QUORATE_CHECK(write_copy(held, params.to));
   // Nodes keep no CRLs, so these can only come from a folder.
@@ -132,7 +132,7 @@ CommandResult<HeldTrust> update_trust(const ClientOptions& options, const Observ
         copy_crls({home::TrustFolder(*params.from), held.folder()}, roots, held, observer));
   if (params.to)
     QUORATE_CHECK(copy_crls({held.folder(), home::TrustFolder(*params.to)}, roots, held, observer));
-  if (*taken) return tl::unexpected(**taken);
+  if (*taken) return Unexpected(**taken);
   if (params.from) QUORATE_CHECK(check_crls_came(held, home::TrustFolder(*params.from), roots));
   return followed(std::move(held));
 }

@@ -65,7 +65,7 @@ Status HomeLists::store_list(const revocation::SignedList& list) {
   if (!is_followed) return Done{};
   const auto taken = held_.take_list(list.envelope);
   if (taken) return Done{};
-  if (taken.error().code == Code::io) return tl::unexpected(taken.error());
+  if (taken.error().code == Code::io) return Unexpected(taken.error());
   warn("the revocation list " + std::to_string(list.contents.number) +
        " is not stored: " + taken.error().message);
   return Done{};

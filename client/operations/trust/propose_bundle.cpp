@@ -48,7 +48,7 @@ class PendingBundle {
                      "with version " +
                      version;
       }
-      return tl::unexpected(std::move(error));
+      return Unexpected(std::move(error));
     }
     if (const std::optional<std::string> why = missing()) {
       auto pending =

@@ -26,7 +26,7 @@ CommandResult<std::vector<NodeHolding>> ask_for_bundle(Client& client, std::uint
   return ask(client, {std::string(statement::bundle_type), {}, version, place});
 }
 
-tl::unexpected<CommandError> split_error(const HeldTrust& held, const Error& error) {
+Unexpected<CommandError> split_error(const HeldTrust& held, const Error& error) {
   return rejection("split", error.message,
                    "ask the people who sign the bundles which one is right; the proof is in " +
                        held.folder().folder().string() + "/split-1.json and split-2.json");
@@ -120,7 +120,7 @@ CommandResult<bool> take_bundle(const Observer& observer, HeldTrust& held, const
   if (taken) return *taken == HeldTrust::Taken::taken;
   const Error& error = taken.error();
   if (error.code == Code::equivocation) return split_error(held, error);
-  if (error.code == Code::io) return tl::unexpected<Error>(error);
+  if (error.code == Code::io) return Unexpected<Error>(error);
   if (had_begun) {
     observer.warn(from + " has a trust bundle that is not valid: " + error.message);
   }

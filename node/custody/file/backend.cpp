@@ -183,7 +183,7 @@ class FileBackend final : public Backend {
   Result<bool> has_key(const KeyId& key) override {
     const Result<Bytes> content = read(key);
     if (!content && content.error().code == Code::key_missing) return false;
-    if (!content) return tl::unexpected(content.error());
+    if (!content) return Unexpected(content.error());
     return true;
   }
 

@@ -102,7 +102,7 @@ class TokenBackend final : public Backend, private ResidentShares {
                        aad = Bytes(aad.begin(), aad.end())](Session& session) -> Answer<Bytes> {
       Connection& connection = this_engine->connection();
       const Answer<ObjectHandle> handle = connection.handle(session, key);
-      if (!handle) return tl::unexpected(handle.error());
+      if (!handle) return Unexpected(handle.error());
       return session.wrap(*handle, iv, *secret, aad);
     });
   }
@@ -116,7 +116,7 @@ class TokenBackend final : public Backend, private ResidentShares {
          aad = Bytes(aad.begin(), aad.end())](Session& session) -> Answer<DataKey> {
           Connection& connection = this_engine->connection();
           const Answer<ObjectHandle> handle = connection.handle(session, key);
-          if (!handle) return tl::unexpected(handle.error());
+          if (!handle) return Unexpected(handle.error());
           return session.unwrap(*handle, wrapped, aad);
         },
         Code::blob_damaged);
@@ -149,10 +149,10 @@ class TokenBackend final : public Backend, private ResidentShares {
           // A replica that is frozen while it makes a key must not hold up the others.
           if (existing && !existing->empty() && this_engine->connection().is_shared())
             existing = session.find_usable(key);
-          if (!existing) return tl::unexpected(existing.error());
+          if (!existing) return Unexpected(existing.error());
           if (!existing->empty()) return Done{};
           const auto made = session.generate(key);
-          if (!made) return tl::unexpected(made.error());
+          if (!made) return Unexpected(made.error());
           return Done{};
         },
         Code::token_suspect, is_pair ? pair_patience : std::chrono::milliseconds{}));
@@ -166,13 +166,13 @@ class TokenBackend final : public Backend, private ResidentShares {
     if (sealing().shares == Sealing::Shares::seal_key) return is_well();
     QUORATE_CHECK(run<Done>([this_engine = engine_.get(), key](Session& session) -> Answer<Done> {
       const auto found = find_surely(*this_engine, session, key);
-      if (!found) return tl::unexpected(found.error());
+      if (!found) return Unexpected(found.error());
       for (const ObjectHandle handle : *found) {
         if (auto gone = session.destroy(handle); !gone) return gone;
       }
       this_engine->connection().forget_handles();
       const auto left = session.find_all(key);
-      if (!left) return tl::unexpected(left.error());
+      if (!left) return Unexpected(left.error());
       if (!left->empty()) return problem(Remedy::report, "a destroyed key is still in the token");
       return Done{};
     }));
@@ -187,7 +187,7 @@ class TokenBackend final : public Backend, private ResidentShares {
     }
     return run<bool>([this_engine = engine_.get(), key](Session& session) -> Answer<bool> {
       const auto found = find_surely(*this_engine, session, key);
-      if (!found) return tl::unexpected(found.error());
+      if (!found) return Unexpected(found.error());
       return !found->empty();
     });
   }
@@ -256,7 +256,7 @@ class TokenBackend final : public Backend, private ResidentShares {
           if (!is_removed) QUORATE_CHECK(check_presence(*this_engine, session));
           return is_removed;
         });
-    if (!was_there) return tl::unexpected(was_there.error());
+    if (!was_there) return Unexpected(was_there.error());
     return *was_there ? sync_token(engine_->connection().config().token_folder) : Done{};
   }
 

@@ -43,14 +43,14 @@ Result<Bytes> SessionWrapper::wrap(const KeyId&, const DataKey& data_key, ByteVi
   Bytes iv(iv_size(way_));
   entropy.fill(iv);
   Answer<Bytes> wrapped = session_.wrap(key_, iv, data_key, aad);
-  if (!wrapped) return tl::unexpected(error_of(wrapped.error()));
+  if (!wrapped) return Unexpected(error_of(wrapped.error()));
   return *std::move(wrapped);
 }
 
 Result<DataKey> SessionWrapper::unwrap(const KeyId&, ByteView wrapped, ByteView aad) {
   if (!is_wrapped_size(way_, wrapped.size())) return fail(Code::blob_damaged, "a wrong length");
   Answer<DataKey> data_key = session_.unwrap(key_, wrapped, aad);
-  if (!data_key) return tl::unexpected(error_of(data_key.error()));
+  if (!data_key) return Unexpected(error_of(data_key.error()));
   return *std::move(data_key);
 }
 
@@ -180,7 +180,7 @@ Answer<Session> Connection::open_session(const Module::Use& use) {
   if (!session) return session;
   // Somebody's C_Logout, or the token's own idea: log in again, by the rules.
   const Answer<bool> logged_in = session->is_logged_in();
-  if (!logged_in) return tl::unexpected(logged_in.error());
+  if (!logged_in) return Unexpected(logged_in.error());
   if (!*logged_in) {
     forget_handles();  // they died with the login
     if (const auto unwell = log_in(*session, PinState::good)) {
@@ -222,7 +222,7 @@ void Connection::forget_handles() {
 
 Answer<Done> Connection::check_canary(const Session& session) const {
   const Answer<ObjectHandle> key = session.find_one(seal_key());
-  if (!key) return tl::unexpected(key.error());
+  if (!key) return Unexpected(key.error());
   SessionWrapper wrapper(session, *key, sealing_->way);
   if (const Status opened = open_canary(wrapper, seal_key(), sealing_->canary); !opened) {
     return problem(Remedy::suspect, "the canary does not open: " + opened.error().message);

@@ -20,7 +20,7 @@ milliseconds jittered(milliseconds wait) {
   return wait - milliseconds(span / 2) + milliseconds(randombytes_uniform(span));
 }
 
-tl::unexpected<Error> refusal(const Health& health) {
+Unexpected<Error> refusal(const Health& health) {
   return fail(code_of(health.state), health.advice);
 }
 
@@ -182,7 +182,7 @@ Engine::Outcome Engine::perform(Job& job, std::optional<Session>& session) {
   const Result<Module::Use> use = connection_.module().use(connection_.config().deadline);
   if (!use) {
     reconnect(use.error().message);
-    return {tl::unexpected(use.error())};
+    return {Unexpected(use.error())};
   }
   std::optional<Problem> problem = attempt(job, session, *use);
   if (problem && (problem->remedy == Remedy::renew || problem->remedy == Remedy::missing)) {

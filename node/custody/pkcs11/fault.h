@@ -5,8 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include <tl/expected.hpp>
-
 namespace quorate::custody::pkcs11 {
 
 using ReturnValue = unsigned long;  // CK_RV
@@ -28,20 +26,20 @@ struct Problem {
 };
 
 template <typename T>
-using Answer = tl::expected<T, Problem>;
+using Answer = Expected<T, Problem>;
 
 Remedy remedy_of(ReturnValue code);
 std::string name(ReturnValue code);
 // What a call answered, `C_Decrypt`: some codes mean another thing there than elsewhere.
 Problem problem_of(std::string_view call, ReturnValue code);
 
-inline tl::unexpected<Problem> problem(const char* call, ReturnValue code) {
-  return tl::unexpected<Problem>(problem_of(call, code));
+inline Unexpected<Problem> problem(const char* call, ReturnValue code) {
+  return Unexpected<Problem>(problem_of(call, code));
 }
 
 // For a condition that is no return value.
-inline tl::unexpected<Problem> problem(Remedy remedy, std::string text) {
-  return tl::unexpected<Problem>(Problem{remedy, 0, std::move(text)});
+inline Unexpected<Problem> problem(Remedy remedy, std::string text) {
+  return Unexpected<Problem>(Problem{remedy, 0, std::move(text)});
 }
 
 }  // namespace quorate::custody::pkcs11

@@ -26,7 +26,7 @@ struct Site {
   }
 };
 
-tl::unexpected<Error> refused(const Problem& problem, const TokenUri& token) {
+Unexpected<Error> refused(const Problem& problem, const TokenUri& token) {
   if (problem.code == CKR_PIN_LOCKED) return fail(Code::pin_locked, pin_is_locked);
   if (problem.code == CKR_USER_PIN_NOT_INITIALIZED) {
     return fail(Code::pin_missing, no_user_pin(token));
@@ -49,7 +49,7 @@ Result<Site> log_in(void* functions, const TokenUri& token, const Pin& pin, cons
       Session::open(functions, slot.id, use.generation(), std::make_shared<const Sealing>());
   if (!session) return refused(session.error(), token);
   if (const auto done = session->log_in(pin.bytes.expose()); !done) {
-    tl::unexpected<Error> refusal = refused(done.error(), token);
+    Unexpected<Error> refusal = refused(done.error(), token);
     if (refusal.value().code == Code::pin_refused) {
       refusal.value().message += advice_on_marks(pin, PinText::plain);
     }
@@ -60,25 +60,25 @@ Result<Site> log_in(void* functions, const TokenUri& token, const Pin& pin, cons
 
 // Why something does not work, in half a sentence.
 template <typename T>
-using Attempt = tl::expected<T, std::string>;
+using Attempt = Expected<T, std::string>;
 
 // Seals a canary under the key and opens it again.
 Attempt<Sealing> try_way(const Site& site, ObjectHandle key, Sealing sealing) {
   if (mode_of(sealing.way) == WrapMode::rsa_oaep) {
     const Answer<Session> session = site.session(sealing);
-    if (!session) return tl::unexpected(session.error().text);
+    if (!session) return Unexpected(session.error().text);
     Answer<Bytes> mac_key = session->draw_mac_key(key, *site.entropy);
-    if (!mac_key) return tl::unexpected(mac_key.error().text);
+    if (!mac_key) return Unexpected(mac_key.error().text);
     sealing.mac_key = *std::move(mac_key);
   }
   const Answer<Session> session = site.session(sealing);
-  if (!session) return tl::unexpected(session.error().text);
+  if (!session) return Unexpected(session.error().text);
   SessionWrapper wrapper(*session, key, sealing.way);
   const KeyId seal_key{KeyKind::seal, sealing.seal_key};
   Result<Bytes> canary = seal_canary(wrapper, seal_key, *site.entropy);
-  if (!canary) return tl::unexpected(canary.error().message);
+  if (!canary) return Unexpected(canary.error().message);
   if (const Status opened = open_canary(wrapper, seal_key, *canary); !opened) {
-    return tl::unexpected("what it sealed does not open: " + opened.error().message);
+    return Unexpected("what it sealed does not open: " + opened.error().message);
   }
   sealing.canary = *std::move(canary);
   return sealing;
@@ -114,15 +114,15 @@ Attempt<Chosen> try_mode(const Site& site, const std::vector<Way>& ways, const P
   site.entropy->fill(sealing.seal_key);
   const KeyId seal_key{KeyKind::seal, sealing.seal_key};
   const Answer<Session> session = site.session(sealing);
-  if (!session) return tl::unexpected(session.error().text);
+  if (!session) return Unexpected(session.error().text);
   Session::Generated key{};
   if (params.existing_key.empty()) {
     Answer<Session::Generated> made = session->generate(seal_key);
-    if (!made) return tl::unexpected(made.error().text);
+    if (!made) return Unexpected(made.error().text);
     key = *std::move(made);
   } else {
     const Answer<ObjectHandle> found = session->find_one(seal_key);
-    if (!found) return tl::unexpected(found.error().text);
+    if (!found) return Unexpected(found.error().text);
     key.handle = *found;
   }
   std::string why;
@@ -137,7 +137,7 @@ Attempt<Chosen> try_mode(const Site& site, const std::vector<Way>& ways, const P
       why += ", and the key of this trial stays in the token (" + gone.error().text + ")";
     }
   }
-  return tl::unexpected(why);
+  return Unexpected(why);
 }
 
 // Its module keeps the keys in files, sealed by the TPM: one that is destroyed comes back with an
@@ -188,7 +188,7 @@ Result<TokenKeys> choose(const Site& site, const Params& params) {
   for (const WrapMode mode : modes) {
     if (params.mode && mode != *params.mode) continue;
     const std::vector<Way> ways = ways_of(mode);
-    Attempt<Chosen> works = tl::unexpected<std::string>("the token does not offer it");
+    Attempt<Chosen> works = Unexpected<std::string>("the token does not offer it");
     if (params.mode || std::any_of(ways.begin(), ways.end(), is_named)) {
       works = try_mode(site, ways, params);
     }

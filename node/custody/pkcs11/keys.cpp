@@ -176,7 +176,7 @@ Answer<std::vector<ObjectHandle>> Session::find_all(const KeyId& asked) const {
 Answer<ObjectHandle> Session::find_one(const KeyId& asked) const {
   const KeyId key = meant_by(asked);
   const Answer<std::vector<ObjectHandle>> found = find_all(key);
-  if (!found) return tl::unexpected(found.error());
+  if (!found) return Unexpected(found.error());
   const std::string title =
       is_existing(key) ? (wrap_mode() == WrapMode::rsa_oaep ? "RSA key \"" : "AES key \"") +
                              sealing_->existing_key + "\""
@@ -186,7 +186,7 @@ Answer<ObjectHandle> Session::find_one(const KeyId& asked) const {
     return problem(Remedy::report, "the token has more than one " + title);
   }
   if (const auto checked = check_attributes(found->front()); !checked) {
-    return tl::unexpected(checked.error());
+    return Unexpected(checked.error());
   }
   return found->front();
 }
@@ -196,8 +196,7 @@ Answer<std::vector<ObjectHandle>> Session::find_usable(const KeyId& key) const {
   std::vector<ObjectHandle> usable;
   for (const ObjectHandle handle : found) {
     const Answer<Done> checked = check_attributes(handle);
-    if (!checked && checked.error().remedy != Remedy::report)
-      return tl::unexpected(checked.error());
+    if (!checked && checked.error().remedy != Remedy::report) return Unexpected(checked.error());
     if (checked) usable.push_back(handle);
   }
   return usable;
@@ -218,7 +217,7 @@ Answer<Done> Session::check_attributes(ObjectHandle key) const {
   };
   for (const Demand& demand : demands) {
     const Answer<Bytes> told = value_of(table(functions_), handle_, key, demand.type);
-    if (!told) return tl::unexpected(told.error());
+    if (!told) return Unexpected(told.error());
     if (told->size() == sizeof(CK_BBOOL) && told->front() != demand.value) {
       return problem(Remedy::report,
                      std::string("the key is not as `init` creates it: it ") + demand.otherwise);
@@ -264,7 +263,7 @@ Answer<Session::Generated> Session::generate(const KeyId& key) const {
     if (const auto gone = destroy(made.handle); !gone) {
       checked.error().text += ", and it stays in the token (" + gone.error().text + ")";
     }
-    return tl::unexpected(std::move(checked).error());
+    return Unexpected(std::move(checked).error());
   }
   return made;
 }
@@ -274,7 +273,7 @@ Answer<Done> Session::destroy(ObjectHandle key) const {
   std::vector<ObjectHandle> public_halves;
   if (wrap_mode() == WrapMode::rsa_oaep) {
     auto found = public_halves_of(key);
-    if (!found) return tl::unexpected(std::move(found).error());
+    if (!found) return Unexpected(std::move(found).error());
     public_halves = *std::move(found);
   }
   const CK_RV code = token.C_DestroyObject(handle_, key);
@@ -288,7 +287,7 @@ Answer<Done> Session::destroy(ObjectHandle key) const {
 Answer<std::vector<ObjectHandle>> Session::public_halves_of(ObjectHandle key) const {
   CK_FUNCTION_LIST& token = table(functions_);
   const Answer<Bytes> id = value_of(token, handle_, key, CKA_ID);
-  if (!id) return tl::unexpected(id.error());
+  if (!id) return Unexpected(id.error());
   if (id->empty()) return std::vector<ObjectHandle>{};
   CK_OBJECT_CLASS object_class = CKO_PUBLIC_KEY;
   return find_objects(token, handle_,
@@ -300,15 +299,15 @@ Answer<RsaPublicKey> Session::public_key_of(ObjectHandle key) const {
   std::vector<ObjectHandle> tellers = {key};
   for (std::size_t i = 0; i < tellers.size(); ++i) {
     Answer<Bytes> modulus = value_of(table(functions_), handle_, tellers[i], CKA_MODULUS);
-    if (!modulus) return tl::unexpected(std::move(modulus).error());
+    if (!modulus) return Unexpected(std::move(modulus).error());
     Answer<Bytes> exponent = value_of(table(functions_), handle_, tellers[i], CKA_PUBLIC_EXPONENT);
-    if (!exponent) return tl::unexpected(std::move(exponent).error());
+    if (!exponent) return Unexpected(std::move(exponent).error());
     if (!modulus->empty() && !exponent->empty()) {
       return RsaPublicKey{*std::move(modulus), *std::move(exponent)};
     }
     if (i > 0) continue;
     const auto halves = public_halves_of(key);
-    if (!halves) return tl::unexpected(halves.error());
+    if (!halves) return Unexpected(halves.error());
     tellers.insert(tellers.end(), halves->begin(), halves->end());
   }
   return problem(Remedy::report, "the token does not tell the public half of the key pair");

@@ -35,7 +35,7 @@ std::string softhsm_module() {
   return found == places.end() ? places.front() : *found;
 }
 
-tl::unexpected<Error> failed(const std::string& what) {
+Unexpected<Error> failed(const std::string& what) {
   return fail(Code::io, "can't " + what + ": " + std::generic_category().message(errno));
 }
 

@@ -14,7 +14,7 @@ namespace {
 
 using Uri = Owned<P11KitUri, p11_kit_uri_free>;
 
-tl::unexpected<Error> wrong(const std::string& what) {
+Unexpected<Error> wrong(const std::string& what) {
   return fail(Code::configuration,
               "the token's URI " + what +
                   "; expected pkcs11:token=NAME;serial=HEX?module-path=/path/to/module.so");

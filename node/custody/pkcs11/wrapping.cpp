@@ -140,9 +140,9 @@ Answer<Bytes> Session::wrap(ObjectHandle key, ByteView iv, const DataKey& data_k
   QUORATE_INVARIANT(iv.size() == iv_size(sealing_->way));
   if (wrap_mode() != WrapMode::rsa_oaep) return encrypt(key, iv, data_key, aad);
   const Answer<const DataKey*> secret = mac_key();
-  if (!secret) return tl::unexpected(secret.error());
+  if (!secret) return Unexpected(secret.error());
   const Answer<RsaPublicKey> public_key = public_key_of(key);
-  if (!public_key) return tl::unexpected(public_key.error());
+  if (!public_key) return Unexpected(public_key.error());
   Answer<Bytes> wrapped = encrypt_to(*public_key, sealing_->way, data_key);
   if (wrapped) append(*wrapped, mac(**secret, aad, *wrapped));
   return wrapped;
@@ -155,7 +155,7 @@ Answer<DataKey> Session::unwrap(ObjectHandle key, ByteView wrapped, ByteView aad
     return decrypt(key, wrapped.first(iv), wrapped.subspan(iv), aad);
   }
   const Answer<const DataKey*> secret = mac_key();
-  if (!secret) return tl::unexpected(secret.error());
+  if (!secret) return Unexpected(secret.error());
   const ByteView ciphertext = wrapped.first(wrapped.size() - mac_size);
   if (sodium_memcmp(mac(**secret, aad, ciphertext).data(), wrapped.last(mac_size).data(),
                     mac_size) != 0) {
@@ -244,7 +244,7 @@ Answer<DataKey> Session::decrypt_oaep(ObjectHandle key, ByteView ciphertext) con
 
 Answer<Bytes> Session::draw_mac_key(ObjectHandle seal_key, Entropy& entropy) const {
   const Answer<RsaPublicKey> public_key = public_key_of(seal_key);
-  if (!public_key) return tl::unexpected(public_key.error());
+  if (!public_key) return Unexpected(public_key.error());
   DataKey secret;
   entropy.fill(secret.writable());
   return encrypt_to(*public_key, sealing_->way, secret);
@@ -253,9 +253,9 @@ Answer<Bytes> Session::draw_mac_key(ObjectHandle seal_key, Entropy& entropy) con
 Answer<const DataKey*> Session::mac_key() const {
   if (!mac_key_) {
     const Answer<ObjectHandle> seal_key = find_one({KeyKind::seal, sealing_->seal_key});
-    if (!seal_key) return tl::unexpected(seal_key.error());
+    if (!seal_key) return Unexpected(seal_key.error());
     Answer<DataKey> opened = decrypt_oaep(*seal_key, sealing_->mac_key);
-    if (!opened) return tl::unexpected(std::move(opened).error());
+    if (!opened) return Unexpected(std::move(opened).error());
     mac_key_ = std::make_unique<const DataKey>(*std::move(opened));
   }
   return mac_key_.get();

@@ -88,7 +88,7 @@ Status explain_into(Explanation& out, const Policy& policy,
     out.not_looked_at.push_back("the token's signature: the keys of " + tokens.believed() +
                                 " are fetched by the running node only");
   }
-  if (!judgement) return tl::unexpected(judgement.error());
+  if (!judgement) return Unexpected(judgement.error());
   out.requester = judgement->person;
   QUORATE_CHECK(statement::decode(request.statement));
 
@@ -113,7 +113,7 @@ Explanation explain(const Policy& policy, const std::map<std::string, std::strin
                        "how often the profile was used (rates)",
                        "the revocation lists and bundles that the node holds"};
   if (const Status judged = explain_into(out, policy, pinned, request, now_s); !judged) {
-    out.decision.status = tl::unexpected(judged.error());
+    out.decision.status = Unexpected(judged.error());
     out.decision.rule = before_policy;
   }
   return out;

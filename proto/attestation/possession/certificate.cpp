@@ -17,7 +17,7 @@ namespace {
 constexpr std::string_view begin_line = "-----BEGIN CERTIFICATE-----";
 constexpr std::string_view end_line = "-----END CERTIFICATE-----";
 
-tl::unexpected<Error> no_certificate(const char* why) {
+Unexpected<Error> no_certificate(const char* why) {
   return fail(Code::malformed, std::string("the forwarded client certificate ") + why);
 }
 
@@ -49,7 +49,7 @@ std::optional<std::size_t> end_of_pair(std::string_view text) {
   return is_over ? std::optional(end) : std::nullopt;
 }
 
-tl::unexpected<Error> of_several_hops() {
+Unexpected<Error> of_several_hops() {
   return no_certificate(
       "is not one alone, but among those of several hops: have Envoy overwrite the header "
       "(forward_client_cert_details: SANITIZE_SET)");

@@ -19,7 +19,7 @@ using nlohmann::json;
 
 constexpr std::size_t longest_modulus = (4096 / 8 * 4 + 2) / 3;  // in base64url
 
-tl::unexpected<Error> no_proof(const std::string& why) {
+Unexpected<Error> no_proof(const std::string& why) {
   return fail(Code::malformed, "the DPoP proof " + why);
 }
 

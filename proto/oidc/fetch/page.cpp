@@ -45,7 +45,7 @@ int look_up(void* is_stopping, curl_off_t /*down*/, curl_off_t /*so_far*/, curl_
   return static_cast<const std::atomic<bool>*>(is_stopping)->load() ? 1 : 0;
 }
 
-tl::unexpected<Error> unavailable(const std::string& url, const std::string& why) {
+Unexpected<Error> unavailable(const std::string& url, const std::string& why) {
   return fail(Code::provider_unavailable, url + ": " + why);
 }
 

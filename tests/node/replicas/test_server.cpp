@@ -16,7 +16,7 @@ std::optional<std::string> table_written_by(std::string_view sql) {
   return std::nullopt;
 }
 
-tl::unexpected<Error> connection_is_lost() { return fail(Code::io, "the connection is lost"); }
+Unexpected<Error> connection_is_lost() { return fail(Code::io, "the connection is lost"); }
 
 }  // namespace
 

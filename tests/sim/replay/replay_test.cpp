@@ -152,7 +152,7 @@ TEST(NodeEntries, ComeBackAsTheyWereAndHaveOneForm) {
   said[2] = 200;
   EXPECT_THAT(decode_answers(said), FailsWith(Code::malformed)) << "no such kind";
 
-  const FetchedDocuments failed{now, 3, tl::unexpected(Error{Code::unreachable, "gone"})};
+  const FetchedDocuments failed{now, 3, Unexpected(Error{Code::unreachable, "gone"})};
   const auto fetched = decode_fetched(encode(failed));
   ASSERT_TRUE(fetched && !fetched->answer);
   EXPECT_EQ(fetched->answer.error().message, "gone");

@@ -133,7 +133,7 @@ void LoginPages::perform(const oidc::Fetch& task) { fetcher_.start(task); }
 void LoginPages::perform(const AskToken& task) {
   exchange_.start(task.url, task.form, [this, id = task.login](const Result<oidc::Reply>& reply) {
     const Result<std::string> token = reply ? id_token_of(reply->status, reply->body)
-                                            : Result<std::string>(tl::unexpected(reply.error()));
+                                            : Result<std::string>(Unexpected(reply.error()));
     boost::asio::post(io_, [this, id, token] {
       if (!token) log_("login: " + token.error().message);
       handler_.logins().exchanged(id, token, now());

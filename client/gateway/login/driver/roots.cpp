@@ -96,7 +96,7 @@ void Roots::compose(const Params& params, std::function<void(Result<Bytes>)> don
   inquire([this, params, done = std::move(done)](const Facts* facts) {
     if (facts == nullptr) return done(fail(Code::busy, "this gateway has only just started"));
     const auto terms = attest::terms_of(facts->found, manner_.profile);
-    if (!terms) return done(tl::unexpected(terms.error()));
+    if (!terms) return done(Unexpected(terms.error()));
     done(write(params, manner_.audience, *terms, clock_().unix_s, entropy_));
   });
 }

@@ -1,0 +1,9 @@
+#include "crypto/base/expected.h"
+
+#include <stdexcept>
+
+namespace quorate {
+
+void throw_for_missing_value() { throw std::logic_error("a result that failed has no value"); }
+
+}  // namespace quorate

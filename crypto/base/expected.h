@@ -1,0 +1,159 @@
+// A value, or the reason why there is none: the part of C++23's std::expected that we use.
+//
+//   Expected<Signature, Fault> aggregate(...) {
+//     if (is_wrong) return Unexpected(Fault{...});
+//     return signature;
+//   }
+//
+// Most code uses it as Result (result.h). It is ours, and not a library's, because nearly every function
+// returns one: tl::expected has seven base classes for each type, and took a quarter of the compiler's time.
+
+#pragma once
+
+#include <new>
+#include <type_traits>
+#include <utility>
+
+#include "crypto/base/invariant.h"
+
+namespace quorate {
+
+// An error on its way into an Expected.
+template <typename E>
+class Unexpected {
+ public:
+  explicit Unexpected(const E& error) : error_(error) {}
+  explicit Unexpected(E&& error) : error_(std::move(error)) {}
+
+  E& value() { return error_; }
+  const E& value() const { return error_; }
+
+ private:
+  E error_;
+};
+
+// Throws std::logic_error.
+[[noreturn]] void throw_for_missing_value();
+
+template <typename T, typename E>
+class [[nodiscard]] Expected {
+ public:
+  using value_type = T;
+  using error_type = E;
+
+  // NOLINTBEGIN(google-explicit-constructor): a function returns its value or its error as it is
+  Expected() : value_(), has_value_(true) {}
+  template <typename U = T>
+  requires(!std::is_base_of_v<Expected, std::remove_cvref_t<U>> && std::is_convertible_v<U, T>)
+      Expected(U&& value)  // NOLINT(bugprone-forwarding-reference-overload): it is constrained
+      : value_(std::forward<U>(value)), has_value_(true) {}
+  Expected(Unexpected<E>&& error) : error_(std::move(error.value())), has_value_(false) {}
+  Expected(const Unexpected<E>& error) : error_(error.value()), has_value_(false) {}
+  // An error or a value that converts, such as one of a variant's alternatives.
+  template <typename F>
+  requires(!std::is_same_v<F, E> && std::is_convertible_v<F, E>) Expected(Unexpected<F> error)
+      : error_(std::move(error.value())), has_value_(false) {}
+  template <typename U>
+  requires(!std::is_same_v<U, T> && std::is_convertible_v<U, T>) Expected(Expected<U, E> other)
+      : has_value_(other.has_value()) {
+    if (has_value_) {
+      ::new (&value_) T(*std::move(other));
+    } else {
+      ::new (&error_) E(std::move(other).error());
+    }
+  }
+  // NOLINTEND(google-explicit-constructor)
+
+  Expected(const Expected& other) requires std::is_copy_constructible_v<T>
+      : has_value_(other.has_value_) {
+    if (has_value_) {
+      ::new (&value_) T(other.value_);
+    } else {
+      ::new (&error_) E(other.error_);
+    }
+  }
+  Expected(Expected&& other) noexcept { take(other); }
+  // By value: what is assigned may be a part of what it replaces.
+  Expected& operator=(Expected other) noexcept {
+    destroy();
+    take(other);
+    return *this;
+  }
+  ~Expected() { destroy(); }
+
+  bool has_value() const { return has_value_; }
+  explicit operator bool() const { return has_value_; }
+
+  // These end the process if what they are asked for is not there.
+  T* operator->() { return &**this; }
+  const T* operator->() const { return &**this; }
+  T& operator*() & {
+    QUORATE_INVARIANT(has_value_);
+    return value_;
+  }
+  const T& operator*() const& {
+    QUORATE_INVARIANT(has_value_);
+    return value_;
+  }
+  T&& operator*() && { return std::move(**this); }
+  E& error() & {
+    QUORATE_INVARIANT(!has_value_);
+    return error_;
+  }
+  const E& error() const& {
+    QUORATE_INVARIANT(!has_value_);
+    return error_;
+  }
+  E&& error() && { return std::move(error()); }
+
+  // These throw instead, so that one test fails and the others still run.
+  T& value() & {
+    if (!has_value_) throw_for_missing_value();
+    return value_;
+  }
+  const T& value() const& {
+    if (!has_value_) throw_for_missing_value();
+    return value_;
+  }
+  T&& value() && { return std::move(value()); }
+
+  template <typename U = T>
+  T value_or(U&& otherwise) const& {
+    return has_value_ ? value_ : static_cast<T>(std::forward<U>(otherwise));
+  }
+  template <typename U = T>
+  T value_or(U&& otherwise) && {
+    return has_value_ ? std::move(value_) : static_cast<T>(std::forward<U>(otherwise));
+  }
+
+  // An error equals no value.
+  template <typename U>
+  requires(!std::is_base_of_v<Expected, U>) bool operator==(const U& value) const {
+    return has_value_ && value_ == value;
+  }
+
+ private:
+  void take(Expected& other) noexcept {
+    has_value_ = other.has_value_;
+    if (has_value_) {
+      ::new (&value_) T(std::move(other.value_));
+    } else {
+      ::new (&error_) E(std::move(other.error_));
+    }
+  }
+  void destroy() noexcept {
+    if (has_value_) {
+      value_.~T();
+    } else {
+      error_.~E();
+    }
+  }
+
+  union {
+    std::remove_const_t<T> value_;
+    E error_;
+  };
+  bool has_value_;
+};
+
+}  // namespace quorate
