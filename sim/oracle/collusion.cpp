@@ -16,7 +16,7 @@ using frost::Identifier;
 namespace {
 
 // A partial signature with all that its equation holds: value = d + rho e + weight s.
-struct Answer {
+struct SeenAnswer {
   frost::Commitment nonces;
   Scalar rho;
   Scalar weight;  // lambda c
@@ -24,11 +24,11 @@ struct Answer {
 };
 
 struct Answered {
-  std::vector<Answer> answers;  // ascending by signer
-  bool is_complete;             // one of every signer
+  std::vector<SeenAnswer> answers;  // ascending by signer
+  bool is_complete;                 // one of every signer
 
   // The nonces' part of the commitment, times `weight`, is added to the sum.
-  static void add_nonces(PublicSum& sum, const Answer& answer, const Scalar& weight) {
+  static void add_nonces(PublicSum& sum, const SeenAnswer& answer, const Scalar& weight) {
     sum.add_product(weight, answer.nonces.hiding)
         .add_product(weight * answer.rho, answer.nonces.binding);
   }
@@ -121,7 +121,7 @@ class Attempt {
 
 // The share that answers made with one nonce pair give away, if they do: each says
 // d + rho e + weight s = value, and a difference of two has lost d.
-std::optional<Scalar> share_behind(const std::vector<Answer>& answers) {
+std::optional<Scalar> share_behind(const std::vector<SeenAnswer>& answers) {
   struct WithoutHiding {
     Scalar rho;
     Scalar weight;
@@ -148,17 +148,18 @@ std::optional<Scalar> share_behind(const std::vector<Answer>& answers) {
 
 std::vector<StolenShare> Attempt::known_shares() const {
   std::vector<StolenShare> shares = spoils_.shares;
-  std::vector<Answer> answers;
+  std::vector<SeenAnswer> answers;
   for (const Answered& session : sessions_) {
     answers.insert(answers.end(), session.answers.begin(), session.answers.end());
   }
-  const auto pair_of = [](const Answer& answer) {
+  const auto pair_of = [](const SeenAnswer& answer) {
     return std::tie(answer.nonces.signer, answer.nonces.hiding, answer.nonces.binding);
   };
-  std::stable_sort(answers.begin(), answers.end(),
-                   [&](const Answer& a, const Answer& b) { return pair_of(a) < pair_of(b); });
+  std::stable_sort(answers.begin(), answers.end(), [&](const SeenAnswer& a, const SeenAnswer& b) {
+    return pair_of(a) < pair_of(b);
+  });
   for (auto begin = answers.begin(); begin != answers.end();) {
-    const auto end = std::find_if(begin, answers.end(), [&](const Answer& answer) {
+    const auto end = std::find_if(begin, answers.end(), [&](const SeenAnswer& answer) {
       return pair_of(answer) != pair_of(*begin);
     });
     const std::optional<Scalar> share = share_behind({begin, end});
@@ -241,7 +242,7 @@ void Attempt::add_sessions() {
     if (!session.is_complete) continue;
     PublicSum sum;
     Scalar z;
-    for (const Answer& answer : session.answers) {
+    for (const SeenAnswer& answer : session.answers) {
       Answered::add_nonces(sum, answer, Scalar::of(1));
       z = z + answer.value;
     }
@@ -281,9 +282,9 @@ void Attempt::mix_sessions() {
 
 // From each signer of both its answer in the one or in the other.
 void Attempt::mix(const Answered& a, const Answered& b) {
-  std::vector<std::pair<const Answer*, const Answer*>> common;
-  for (const Answer& in_a : a.answers) {
-    for (const Answer& in_b : b.answers) {
+  std::vector<std::pair<const SeenAnswer*, const SeenAnswer*>> common;
+  for (const SeenAnswer& in_a : a.answers) {
+    for (const SeenAnswer& in_b : b.answers) {
       if (in_a.nonces.signer == in_b.nonces.signer) common.emplace_back(&in_a, &in_b);
     }
   }
@@ -292,7 +293,7 @@ void Attempt::mix(const Answered& a, const Answered& b) {
     PublicSum sum;
     Scalar z;
     for (std::size_t i = 0; i < common.size(); ++i) {
-      const Answer& answer = (mask >> i & 1) != 0 ? *common[i].first : *common[i].second;
+      const SeenAnswer& answer = (mask >> i & 1) != 0 ? *common[i].first : *common[i].second;
       Answered::add_nonces(sum, answer, Scalar::of(1));
       z = z + answer.value;
     }
@@ -302,9 +303,9 @@ void Attempt::mix(const Answered& a, const Answered& b) {
 
 // Each answer with the coefficient of another signer's place.
 void Attempt::exchange_signers(const Answered& session) {
-  const std::vector<Answer>& answers = session.answers;
+  const std::vector<SeenAnswer>& answers = session.answers;
   std::vector<Scalar> inverses;
-  for (const Answer& answer : answers) {
+  for (const SeenAnswer& answer : answers) {
     if (answer.weight.is_zero()) return;
     inverses.push_back(answer.weight.inverted());
   }

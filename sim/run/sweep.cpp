@@ -145,7 +145,7 @@ const std::vector<Named>& scenarios() {
   return all;
 }
 
-void add_run(SweepReport& report, const SweptRun& run, const std::string& where) {
+void count_run(SweepReport& report, const SweptRun& run, const std::string& where) {
   ++report.runs;
   report.lost += run.lost.empty() ? 0U : 1U;
   report.corrupt += run.corrupt.empty() ? 0U : 1U;
@@ -162,7 +162,7 @@ SweepReport sweep(SweepScenario& scenario, std::string_view name, Cut cut, std::
                   const SweepProgress& progress) {
   SweepReport report{std::string(name), cut, 0, 0, 0, 0, {}};
   const SweptRun whole = scenario.run(std::nullopt);
-  add_run(report, whole, "without a crash: ");
+  count_run(report, whole, "without a crash: ");
   std::uint64_t all = 0;
   for (const std::uint64_t operations : whole.operations) all += operations;
   report.points = all;
@@ -178,7 +178,7 @@ SweepReport sweep(SweepScenario& scenario, std::string_view name, Cut cut, std::
     const CrashPoint point{host, place + 1, cut};
     const SweptRun run = scenario.run(point);
     QUORATE_INVARIANT(run.was_cut);  // up to the crash it is the same run
-    add_run(report, run, scenario.place(point) + ": ");
+    count_run(report, run, scenario.place(point) + ": ");
     if (progress) progress(report, runs);
   }
   return report;

@@ -46,7 +46,7 @@ std::uint64_t minus_log2(std::uint64_t uniform) {
   return (static_cast<std::uint64_t>(zeros + 1) << bits) - fraction;
 }
 
-const char* name() { return "none: a simulated core draws from its Entropy"; }
+const char* generator_name() { return "none: a simulated core draws from its Entropy"; }
 std::uint32_t no_random() { std::abort(); }
 void no_buffer(void* const /*buffer*/, const std::size_t /*size*/) { std::abort(); }
 
@@ -115,7 +115,8 @@ void StreamEntropy::fill(std::span<std::uint8_t> out) {
 }
 
 void forbid_hidden_draws() {
-  static randombytes_implementation none = {name, no_random, nullptr, nullptr, no_buffer, nullptr};
+  static randombytes_implementation none = {generator_name, no_random, nullptr,
+                                            nullptr,        no_buffer, nullptr};
   QUORATE_INVARIANT(sodium_init() >= 0);
   QUORATE_INVARIANT(randombytes_set_implementation(&none) == 0);
 }

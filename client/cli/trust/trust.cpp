@@ -136,8 +136,8 @@ CommandResult<Exit> run_propose(const BundleArguments& arguments, const Common& 
   return show_published(bundle, console);
 }
 
-CommandResult<Exit> run_sign(const BundleArguments& arguments, const Common& common,
-                             const Console& console) {
+CommandResult<Exit> run_trust_sign(const BundleArguments& arguments, const Common& common,
+                                   const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const PublishedBundle bundle,
               sign_bundle(client, arguments.params, arguments.is_confirmed));
@@ -273,7 +273,7 @@ void add_trust_sign(CLI::App& trust, Chosen& chosen) {
   CLI::App& command =
       add_command(trust, "sign", "Sign a proposed bundle with the roots and keys that you have",
                   "  quorate trust sign trust.json");
-  auto& arguments = bind_command(command, chosen, run_sign, Nodes::asked);
+  auto& arguments = bind_command(command, chosen, run_trust_sign, Nodes::asked);
   add_path(command, {"FILE", "the file that `quorate trust propose` wrote", "FILE"}, Need::required,
            arguments.params.file);
   add_flag(command, {"--yes", "do not ask for confirmation"}, arguments.is_confirmed);

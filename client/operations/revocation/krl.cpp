@@ -59,8 +59,8 @@ CommandResult<std::string> judged_by_openssh(const Path& file) {
 }
 
 // --signer; else the bundle's root, else the one that is pinned in the home.
-CommandResult<ssh::PublicKey> signer_of(const ClientOptions& options,
-                                        const InstallKrlParams& params) {
+CommandResult<ssh::PublicKey> krl_signer(const ClientOptions& options,
+                                         const InstallKrlParams& params) {
   if (params.signer) {
     QUORATE_TRY(const std::string line, home::read_file(*params.signer, ssh::key_text_limit));
     const auto key = ssh::read_key(line);
@@ -158,7 +158,7 @@ CommandResult<InspectedKrl> inspect_krl(const KrlFile& krl) {
 
 CommandResult<ssh::KrlHeader> install_krl(const ClientOptions& options,
                                           const InstallKrlParams& params) {
-  QUORATE_TRY(const ssh::PublicKey signer, signer_of(options, params));
+  QUORATE_TRY(const ssh::PublicKey signer, krl_signer(options, params));
   QUORATE_TRY(const ReadKrl krl, read_krl(params.krl.file));
   QUORATE_CHECK(check_signature(params.krl.file, krl, signer));
   QUORATE_CHECK(check_age(krl.header, params.krl.max_age));

@@ -46,7 +46,7 @@ CommandResult<bool> renew_crl(Client& client, const ListRoot& list_root,
   return true;
 }
 
-bool is_refused_with(Code code, const CommandError& problem) {
+bool has_refusal(Code code, const CommandError& problem) {
   return problem.exit == Exit::refused &&
          std::ranges::count(problem.nodes, name(code), &NodeOutcome::code) > 0;
 }
@@ -63,11 +63,11 @@ bool is_crl_relied_on(const home::HeldTrust& held, const ceremony::EpochRecord& 
 CommandError without_crl(CommandError problem, const std::string& root) {
   problem.what = "the revocation list is in force, but the root " + root +
                  " has NO CRL of it: " + problem.what;
-  if (is_refused_with(Code::requester_not_allowed, problem)) {
+  if (has_refusal(Code::requester_not_allowed, problem)) {
     problem.next =
         "have `quorate revoke --renew` run by a requester of a profile with statement = \"crl\" "
         "(docs/reference/policy.md)";
-  } else if (is_refused_with(Code::profile_unknown, problem)) {
+  } else if (has_refusal(Code::profile_unknown, problem)) {
     problem.next = "`quorate revoke --renew --crl-profile NAME`";
   }
   return problem;
@@ -90,7 +90,7 @@ std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root
   for (const ceremony::EpochRecord& record : params.roots) {
     const CommandResult<Done> has_own = renew_root_certificate(client, held.folder(), record);
     const CommandResult<bool> is_new = renew_crl(client, list_root, record, params);
-    const bool counts = is_new || !is_refused_with(Code::requester_not_allowed, is_new.error()) ||
+    const bool counts = is_new || !has_refusal(Code::requester_not_allowed, is_new.error()) ||
                         is_crl_relied_on(held, record, params);
     if (!is_new) report(without_crl(is_new.error(), record.root), counts);
     if (!has_own) report(has_own.error(), counts);

@@ -165,8 +165,8 @@ void add_evidence_files(const std::map<std::string, Path>& files, std::vector<No
   }
 }
 
-Unexpected<CommandError> failure_of(Client& client, driver::NodeConnections& quorum,
-                                    const Underway& underway, Answers answers) {
+Unexpected<CommandError> signing_failure(Client& client, driver::NodeConnections& quorum,
+                                         const Underway& underway, Answers answers) {
   coordinator::Report& report = std::get<coordinator::Failed>(answers.end).report;
   const ceremony::EpochRecord& record = answers.task.record;
   const bool is_pending = is_short_of_approvals(report);
@@ -231,7 +231,7 @@ CommandResult<Signature> gather_one(Client& client, std::optional<driver::Signin
   }
   if (std::holds_alternative<coordinator::Finished>(answers.end))
     return signature_of(client, task, answers);
-  return failure_of(client, *quorum, underway, std::move(answers));
+  return signing_failure(client, *quorum, underway, std::move(answers));
 }
 
 // minisign needs a second signature, over the first one and the comment.

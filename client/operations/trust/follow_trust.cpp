@@ -12,9 +12,9 @@ using attestation::Envelope;
 using home::HeldTrust;
 
 // What an update has not done. It is reported at the end, when all that did arrive is written.
-using Shortfall = std::optional<CommandError>;
+using NotTaken = std::optional<CommandError>;
 
-Shortfall not_taken(const home::TrustFolder& folder, const std::string& what, const Error& why) {
+NotTaken not_taken(const home::TrustFolder& folder, const std::string& what, const Error& why) {
   return rejection(std::string(name(why.code)),
                    what + " in " + folder.folder().string() + " is not valid: " + why.message,
                    "fetch the folder again; if that does not help, ask those who publish it")
@@ -22,8 +22,8 @@ Shortfall not_taken(const home::TrustFolder& folder, const std::string& what, co
 }
 
 // A folder may well have bundles from before the one that this home began with.
-Shortfall bundle_left_over(const HeldTrust& held, const home::TrustFolder& folder,
-                           const std::vector<Envelope>& bundles) {
+NotTaken bundle_left_over(const HeldTrust& held, const home::TrustFolder& folder,
+                          const std::vector<Envelope>& bundles) {
   for (const Envelope& envelope : bundles) {
     const auto contents = statement::parse_bundle(envelope.payload);
     if (contents && contents->version <= held.newest_bundle()->contents.version) continue;
@@ -34,8 +34,8 @@ Shortfall bundle_left_over(const HeldTrust& held, const home::TrustFolder& folde
   return std::nullopt;
 }
 
-CommandResult<Shortfall> take_folder(const Observer& observer, HeldTrust& held,
-                                     const home::TrustFolder& folder) {
+CommandResult<NotTaken> take_folder(const Observer& observer, HeldTrust& held,
+                                    const home::TrustFolder& folder) {
   QUORATE_TRY(const std::vector<Envelope> bundles, folder.bundles());
   for (const Envelope& envelope : bundles) {
     QUORATE_CHECK(take_bundle(observer, held, folder.folder().string(), envelope));
@@ -51,7 +51,7 @@ CommandResult<Shortfall> take_folder(const Observer& observer, HeldTrust& held,
     return usage(folder.folder().string() + " has neither a trust bundle nor a revocation list",
                  "--from names a folder that --to has written");
   }
-  const Shortfall of_bundles = bundle_left_over(held, folder, bundles);
+  const NotTaken of_bundles = bundle_left_over(held, folder, bundles);
   if (!list || !held.chain()->trusted(now_s())) return of_bundles;
   QUORATE_CHECK(follow_bundle(held));
   if (attestation::HeldLists tried = *held.lists(); tried.take(*list))
@@ -62,18 +62,18 @@ CommandResult<Shortfall> take_folder(const Observer& observer, HeldTrust& held,
   return not_taken(folder, "the revocation list", taken.error());
 }
 
-CommandResult<Shortfall> take_from_nodes(const ClientOptions& options, const Observer& observer,
-                                         HeldTrust& held) {
+CommandResult<NotTaken> take_from_nodes(const ClientOptions& options, const Observer& observer,
+                                        HeldTrust& held) {
   QUORATE_TRY(Client client, Client::open(options, observer));
   QUORATE_CHECK(sync_bundles(client, held));
   const CommandResult<const statement::TrustRoot*> root = follow_bundle(held);
-  if (!root) return Shortfall();  // followed() reports it, after the folders are written
+  if (!root) return NotTaken();  // followed() reports it, after the folders are written
   const auto id = (*root)->root_id();
-  if (!id) return Shortfall();
+  if (!id) return NotTaken();
   QUORATE_TRY(const auto lists, HomeLists::open(client, held, {{*id, *(*root)->key}}));
   QUORATE_CHECK(lists->exchange().gather());
   const CommandResult<Done> heard = check_enough_answered(client, *lists, *id);
-  return heard ? Shortfall() : Shortfall(heard.error());
+  return heard ? NotTaken() : NotTaken(heard.error());
 }
 
 // Servers would go on with a CRL that lacks what the list has.
@@ -114,7 +114,7 @@ CommandResult<HeldTrust> update_trust(const ClientOptions& options, const Observ
   const bool is_new = !held.chain();
   if (params.first) QUORATE_CHECK(held.begin(*params.first));
   QUORATE_CHECK(check_has_chain(held));
-  const CommandResult<Shortfall> taken =
+  const CommandResult<NotTaken> taken =
       params.from ? take_folder(observer, held, home::TrustFolder(*params.from))
                   : take_from_nodes(options, observer, held);
   if (!taken) {
