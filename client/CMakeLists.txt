@@ -1,5 +1,5 @@
-foreach(module home roster doctor login letters certs coordinator epochs ceremony_leader key_file x509 recording nodes handover revocation driver status trust attest audit agent dev operations cli wrapper gateway acme)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${module}/CMakeLists.txt)
-    add_subdirectory(${module})
-  endif()
+# Each module comes after those that it uses.
+foreach(module home acme signing ceremony keys audit revocation rpc status operations acme/server agent cli gateway
+        gateway/server keys/reader)
+  add_subdirectory(${module})
 endforeach()

@@ -1,8 +1,4 @@
-add_subdirectory(base)
-add_subdirectory(vartime)
-add_subdirectory(ed25519)
-foreach(module frost dkg rsa)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${module}/CMakeLists.txt)
-    add_subdirectory(${module})
-  endif()
+# Each module comes after those that it uses.
+foreach(module base vartime ed25519 frost rsa)
+  add_subdirectory(${module})
 endforeach()

@@ -1,5 +1,5 @@
-foreach(module custody custody/file custody/pkcs11 store policy/hours policy policy/words archive ledger replicas move errands trust refusal validation attempts acme journal verdicts migration upkeep ceremony handover cards inbox guests core recording codec config folder status notify server setup commands program prober)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${module}/CMakeLists.txt)
-    add_subdirectory(${module})
-  endif()
+# Each module comes after those that it uses.
+foreach(module acme config custody store ledger revocation ceremony policy replication core custody/pkcs11 setup server cli
+        prober)
+  add_subdirectory(${module})
 endforeach()

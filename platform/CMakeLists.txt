@@ -1,3 +1,4 @@
-foreach(module command_line open_file spill process text settings sql sqlite postgres listener http web)
+# Each module comes after those that it uses.
+foreach(module text cli os containers http net sql postgres)
   add_subdirectory(${module})
 endforeach()

@@ -1,5 +1,4 @@
-foreach(module layout file_type ssh ssh_keygen release x509 statement revocation request subject jose oidc oidc/fetch record acme ceremony signing blame recording health details inbox card probe wire channel attestation attestation/possession status status/http)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${module}/CMakeLists.txt)
-    add_subdirectory(${module})
-  endif()
+# Each module comes after those that it uses.
+foreach(module encoding ssh ledger release x509 statement ceremony wire oidc acme attestation status io)
+  add_subdirectory(${module})
 endforeach()

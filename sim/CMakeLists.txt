@@ -1,6 +1,4 @@
-# The simulator. It may look into node/ and client/, and nobody looks into it.
-file(GLOB modules CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */CMakeLists.txt)
-foreach(module ${modules})
-  cmake_path(GET module PARENT_PATH folder)
-  add_subdirectory(${folder})
+# Each module comes after those that it uses.
+foreach(module world availability crypto scenarios cli)
+  add_subdirectory(${module})
 endforeach()

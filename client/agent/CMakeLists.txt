@@ -2,4 +2,3 @@
 quorate_module(client/agent
   SOURCES agent.cpp hosts.cpp login.cpp message.cpp params.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ssh)
-add_subdirectory(driver)

@@ -1,6 +1,6 @@
 #include "client/audit/cosigning.h"
 
-#include "proto/record/merkle.h"
+#include "proto/ledger/merkle.h"
 
 namespace quorate::audit {
 namespace {

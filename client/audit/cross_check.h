@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "client/audit/ledger_check.h"
-#include "platform/spill/sorted.h"
+#include "platform/containers/sorted.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::audit {

@@ -1,8 +1,8 @@
 #include "client/audit/finding.h"
 
 #include "crypto/base/hex.h"
-#include "proto/layout/labelled.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/labelled.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::audit {
 

@@ -64,7 +64,7 @@ struct Finding {
   friend bool operator==(const Finding&, const Finding&) = default;
 };
 
-// For platform/spill/sorted.h.
+// For platform/containers/sorted.h.
 inline auto spilled_fields(RecordPlace& one) { return std::tie(one.node, one.index); }
 inline auto spilled_fields(Proof& one) { return std::tie(one.name, one.text); }
 inline auto spilled_fields(Finding& one) {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "proto/record/merkle.h"
+#include "proto/ledger/merkle.h"
 
 namespace quorate::audit {
 

@@ -4,7 +4,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 
 namespace quorate::audit {
 namespace {

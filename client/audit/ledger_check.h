@@ -21,8 +21,8 @@
 #include "client/audit/finding.h"
 #include "client/audit/frontier.h"
 #include "client/audit/node.h"
-#include "proto/record/checkpoint.h"
-#include "proto/record/record.h"
+#include "proto/ledger/checkpoint.h"
+#include "proto/ledger/record.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::audit {

@@ -6,7 +6,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
-#include "proto/record/record.h"
+#include "proto/ledger/record.h"
 
 namespace quorate::audit {
 namespace {

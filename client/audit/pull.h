@@ -28,8 +28,8 @@
 #include "client/audit/frontier.h"
 #include "client/audit/node.h"
 #include "crypto/base/result.h"
-#include "proto/record/checkpoint.h"
-#include "proto/record/packed.h"
+#include "proto/ledger/checkpoint.h"
+#include "proto/ledger/packed.h"
 
 namespace quorate::audit {
 

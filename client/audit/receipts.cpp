@@ -1,8 +1,8 @@
 #include "client/audit/receipts.h"
 
 #include "crypto/base/hex.h"
-#include "proto/record/receipt.h"
-#include "proto/record/record.h"
+#include "proto/ledger/receipt.h"
+#include "proto/ledger/record.h"
 
 namespace quorate::audit {
 

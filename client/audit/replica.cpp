@@ -10,8 +10,8 @@
 #include "platform/text/json_depth.h"
 #include "platform/text/split.h"
 #include "platform/text/whole_number.h"
-#include "proto/layout/sha256.h"
-#include "proto/record/record.h"
+#include "proto/encoding/sha256.h"
+#include "proto/ledger/record.h"
 
 namespace quorate::audit {
 namespace {

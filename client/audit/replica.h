@@ -29,7 +29,7 @@
 #include "client/audit/pull.h"
 #include "client/home/append_file.h"
 #include "crypto/base/result.h"
-#include "platform/spill/scratch_file.h"
+#include "platform/containers/scratch_file.h"
 
 namespace quorate::audit {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "platform/spill/sorter.h"
-#include "proto/layout/reader.h"
+#include "platform/containers/sorter.h"
+#include "proto/encoding/reader.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::audit {

@@ -21,7 +21,7 @@
 
 #include "client/audit/replica.h"
 #include "client/home/append_file.h"
-#include "platform/spill/scratch_file.h"
+#include "platform/containers/scratch_file.h"
 
 namespace quorate::audit {
 

@@ -28,8 +28,8 @@
 #include "client/cli/status/status.h"
 #include "client/cli/trust/trust.h"
 #include "client/cli/x509_cert/x509_cert.h"
-#include "platform/command_line/parse.h"
-#include "platform/process/heap.h"
+#include "platform/cli/parse.h"
+#include "platform/os/heap.h"
 #include "version.h"
 
 namespace quorate::cli {

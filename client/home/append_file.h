@@ -7,7 +7,7 @@
 #include "client/home/file.h"
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 
 namespace quorate::home {
 

@@ -5,7 +5,7 @@
 
 #include "client/home/file.h"
 #include "crypto/base/hex.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::home {

@@ -10,7 +10,7 @@
 #include "client/home/home.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
-#include "proto/blame/blame.h"
+#include "proto/ceremony/blame.h"
 
 namespace quorate::home {
 

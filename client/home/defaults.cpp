@@ -5,11 +5,11 @@
 #include <variant>
 
 #include "client/home/file.h"
-#include "platform/settings/settings.h"
 #include "platform/text/joined.h"
+#include "platform/text/settings.h"
 #include "platform/text/split.h"
 #include "platform/text/utf8.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 
 namespace quorate::home {
 namespace {

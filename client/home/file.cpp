@@ -9,7 +9,7 @@
 #include <system_error>
 
 #include "client/home/mapped_file.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 
 namespace quorate::home {
 

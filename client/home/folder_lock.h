@@ -3,7 +3,7 @@
 #pragma once
 
 #include "client/home/file.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 
 namespace quorate::home {
 

@@ -9,7 +9,7 @@
 #include <sodium.h>
 
 #include "crypto/base/secret_bytes.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 
 namespace quorate::home {
 

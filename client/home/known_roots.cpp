@@ -8,8 +8,8 @@
 
 #include "client/home/folder_lock.h"
 #include "crypto/base/hex.h"
-#include "platform/open_file/open_file.h"
-#include "proto/layout/reader.h"
+#include "platform/os/open_file.h"
+#include "proto/encoding/reader.h"
 
 namespace quorate::home {
 

@@ -1,6 +1,6 @@
 // The roots that this client trusts. What is pinned is a root's key, name and purpose: first from a
 // ceremony that this client led, or from what the nodes describe alike (agreed_record()). Epoch,
-// threshold and members follow what client/epochs has proven.
+// threshold and members follow what client/signing has proven.
 //
 //   roots/NAME              the newest epoch record, in hex; NAME.v2 where it has terms
 //   roots/NAME.certificate  its certificate, where one was at hand

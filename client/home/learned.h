@@ -1,5 +1,5 @@
 // roster.learned: what the nodes' cards and the proven epochs have added to roster.toml. Programs write
-// it, and earlier releases pass it over. client/roster decides what goes into it.
+// it, and earlier releases pass it over. client/home decides what goes into it.
 //
 // It can be learned again, so a damaged file counts as none.
 

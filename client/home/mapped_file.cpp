@@ -4,7 +4,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 
 namespace quorate::home {
 

@@ -4,7 +4,7 @@
 
 #include "client/home/file.h"
 #include "crypto/base/result.h"
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 
 namespace quorate::home {
 

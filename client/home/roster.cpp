@@ -4,8 +4,8 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/settings/settings.h"
-#include "proto/layout/reader.h"
+#include "platform/text/settings.h"
+#include "proto/encoding/reader.h"
 
 namespace quorate::home {
 

@@ -23,8 +23,8 @@
 #include "client/home/file.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
-#include "platform/settings/address.h"
-#include "platform/settings/settings.h"
+#include "platform/text/address.h"
+#include "platform/text/settings.h"
 
 namespace quorate::home {
 

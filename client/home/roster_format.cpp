@@ -4,7 +4,7 @@
 
 #include "client/home/roster.h"
 #include "crypto/base/hex.h"
-#include "platform/settings/settings.h"
+#include "platform/text/settings.h"
 #include "platform/text/split.h"
 
 namespace quorate::home {

@@ -10,7 +10,7 @@
 #include "client/home/home.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
-#include "proto/record/checkpoint.h"
+#include "proto/ledger/checkpoint.h"
 
 namespace quorate::home {
 

@@ -1,5 +1,11 @@
-# Revoking: gathers the lists, writes the next one, and counts who holds it.
+# Revoking: which certificates exist by the ledgers, what belongs on the next list and the next trust bundle, and who
+# holds them.
 quorate_module(client/revocation
   SOURCES holders.cpp known_lists.cpp list_exchange.cpp next_list.cpp revoking.cpp
-  PUBLIC quorate::client_nodes quorate::proto_revocation
-  PRIVATE quorate::client_handover nlohmann_json::nlohmann_json)
+          certificate_selection.cpp certificates.cpp draft.cpp known_people.cpp ledger_coverage.cpp ledger_search.cpp
+          next_bundle.cpp ownership.cpp revocable.cpp revocable_x509.cpp shown_serial.cpp subscribers.cpp typed_ids.cpp
+          certificate.cpp inventory.cpp metrics.cpp
+  PUBLIC quorate::client_home quorate::crypto_base quorate::crypto_ed25519 quorate::platform_containers
+         quorate::proto_attestation quorate::proto_ceremony quorate::proto_ledger quorate::proto_statement quorate::proto_x509
+  PRIVATE quorate::client_ceremony quorate::platform_text quorate::proto_acme quorate::proto_encoding quorate::proto_oidc
+          quorate::proto_ssh nlohmann_json::nlohmann_json)

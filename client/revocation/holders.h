@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "client/nodes/survey.h"
+#include "client/home/survey.h"
 #include "client/revocation/list_exchange.h"
 #include "proto/statement/trust_root.h"
 

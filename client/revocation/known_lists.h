@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "proto/attestation/envelope.h"
-#include "proto/revocation/entries.h"
-#include "proto/revocation/list_signature.h"
+#include "proto/statement/entries.h"
+#include "proto/statement/list_signature.h"
 
 namespace quorate::revocation {
 

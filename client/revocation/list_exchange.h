@@ -12,7 +12,7 @@
 #include <set>
 #include <string>
 
-#include "client/nodes/nodes.h"
+#include "client/home/nodes.h"
 #include "client/revocation/known_lists.h"
 
 namespace quorate::revocation {

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "client/revocation/known_lists.h"
-#include "proto/revocation/limits.h"
+#include "proto/statement/limits.h"
 
 namespace quorate::revocation {
 

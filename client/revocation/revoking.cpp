@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/handover/carry.h"
+#include "client/ceremony/carry.h"
 #include "crypto/base/plant.h"
 #include "proto/statement/x509.h"
 

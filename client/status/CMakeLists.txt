@@ -1,6 +1,8 @@
-# What the nodes' words add up to: which roots can sign, and how many more failures each survives.
+# What the nodes' answers add up to: which roots can sign, how many more failures each survives, what is wrong, and who
+# should type what.
 quorate_module(client/status
   SOURCES differences.cpp report.cpp shown.cpp
-  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_ceremony quorate::proto_record
-         quorate::proto_status quorate::client_home quorate::client_driver quorate::proto_details
-  PRIVATE quorate::client_audit quorate::client_coordinator quorate::platform_text)
+          check_home.cpp check_nodes.cpp check_roots.cpp diagnosis.cpp
+  PUBLIC quorate::client_home quorate::client_rpc quorate::proto_ceremony quorate::proto_ledger quorate::proto_status
+         quorate::proto_wire
+  PRIVATE quorate::client_audit quorate::client_signing quorate::crypto_base quorate::platform_text quorate::proto_encoding)

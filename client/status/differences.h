@@ -1,4 +1,4 @@
-// In what the nodes' policies differ, by the digests that they report (proto/details/details.h).
+// In what the nodes' policies differ, by the digests that they report (proto/wire/wire_details.h).
 
 #pragma once
 
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "proto/details/details.h"
+#include "proto/wire/details.h"
 
 namespace quorate::status {
 

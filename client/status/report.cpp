@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "client/coordinator/own_name.h"
-#include "client/driver/round.h"
-#include "client/driver/updating_roots.h"
 #include "client/home/known_roots.h"
+#include "client/rpc/round.h"
+#include "client/rpc/updating_roots.h"
+#include "client/signing/own_name.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "proto/status/faults.h"

@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
-#include "client/driver/description.h"
 #include "client/home/home.h"
 #include "client/home/roster.h"
 #include "client/home/seen_ledgers.h"
+#include "client/rpc/description.h"
 #include "client/status/differences.h"
 #include "proto/ceremony/epoch_record.h"
-#include "proto/record/checkpoint.h"
+#include "proto/ledger/checkpoint.h"
 #include "proto/status/overview.h"
 
 namespace quorate::status {

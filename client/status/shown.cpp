@@ -2,8 +2,8 @@
 
 #include "client/audit/cosigning.h"
 #include "client/audit/replica.h"
-#include "client/coordinator/own_name.h"
 #include "client/home/blames.h"
+#include "client/signing/own_name.h"
 #include "crypto/base/hex.h"
 #include "proto/status/replicas.h"
 

@@ -2,5 +2,5 @@
 # public, through crypto/vartime.
 quorate_module(crypto/ed25519
   SOURCES foreign_key.cpp known_keys.cpp point.cpp public_arithmetic.cpp scalar.cpp signing_key.cpp
-  PUBLIC quorate::crypto_base
-  PRIVATE quorate::crypto_vartime sodium)
+  PUBLIC quorate::crypto_base quorate::crypto_vartime
+  PRIVATE sodium)

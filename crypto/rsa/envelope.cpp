@@ -2,7 +2,7 @@
 
 #include <sodium.h>
 
-#include "crypto/dkg/box_key.h"
+#include "crypto/frost/box_key.h"
 #include "crypto/rsa/scratch.h"
 
 namespace quorate::rsa {

@@ -5,7 +5,7 @@
 
 #pragma once
 
-#include "crypto/dkg/envelope.h"
+#include "crypto/frost/envelope.h"
 #include "crypto/rsa/dealing.h"
 
 namespace quorate::rsa {

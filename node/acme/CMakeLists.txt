@@ -1,6 +1,8 @@
-# What a node does for an ACME order beside judging its statement: the looks under way, and whether evidence 5 holds.
+# What a node does for an ACME order beside judging its statement: which probes it makes, what their answers prove, and
+# whether evidence 5 holds.
 quorate_module(node/acme
   SOURCES control.cpp looks.cpp
-  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_acme quorate::proto_ceremony
-         quorate::proto_layout quorate::proto_probe quorate::node_attempts quorate::node_refusal
-         quorate::node_validation)
+          caa.cpp look.cpp proofs.cpp reach.cpp redirect.cpp settings.cpp
+  PUBLIC quorate::crypto_base quorate::platform_containers quorate::proto_acme quorate::proto_ceremony quorate::proto_ssh
+         quorate::proto_wire quorate::proto_x509
+  PRIVATE quorate::platform_text)

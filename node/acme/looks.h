@@ -1,4 +1,4 @@
-// The looks that are under way at a node, and the limits on them. node/validation decides what each
+// The looks that are under way at a node, and the limits on them. node/acme decides what each
 // look probes and what it proves.
 //
 //   QUORATE_CHECK(looks.begin(asked, settings, time));
@@ -13,10 +13,10 @@
 #include <map>
 #include <vector>
 
-#include "node/attempts/attempts.h"
-#include "node/refusal/refusal.h"
-#include "node/validation/look.h"
+#include "node/acme/look.h"
+#include "platform/containers/attempts.h"
 #include "proto/acme/sighting.h"
+#include "proto/wire/refusal.h"
 
 namespace quorate::node {
 

@@ -9,7 +9,7 @@
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
 #include "proto/ceremony/limits.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::node {
 

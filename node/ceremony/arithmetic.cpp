@@ -1,7 +1,7 @@
 #include "node/ceremony/arithmetic.h"
 
-#include "proto/layout/sha256.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/sha256.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::node {
 

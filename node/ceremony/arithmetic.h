@@ -1,5 +1,5 @@
 // The arithmetic of RSA ceremonies takes from milliseconds to seconds, so a step leaves it to an errand
-// (node/errands/errands.h). The step then fails with `busy` before it has changed anything, and is taken
+// (platform/containers/errands.h). The step then fails with `busy` before it has changed anything, and is taken
 // again from its start once the result is there.
 
 #pragma once
@@ -7,7 +7,7 @@
 #include <type_traits>
 #include <vector>
 
-#include "node/errands/errands.h"
+#include "platform/containers/errands.h"
 #include "proto/ceremony/transcript.h"
 
 namespace quorate::node {

@@ -4,7 +4,7 @@
 
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 
 namespace quorate::node {
 

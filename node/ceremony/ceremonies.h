@@ -30,9 +30,9 @@
 #include "node/ceremony/consent.h"
 #include "node/ceremony/held_root.h"
 #include "node/ceremony/token_keys.h"
-#include "node/journal/journal.h"
-#include "node/refusal/refusal.h"
+#include "node/ledger/journal.h"
 #include "proto/ceremony/ask.h"
+#include "proto/wire/refusal.h"
 
 namespace quorate::node {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "node/config/config.h"
+#include "node/revocation/held_trust.h"
 #include "node/store/consents.h"
-#include "node/trust/held_trust.h"
 #include "proto/ceremony/proposal.h"
 
 namespace quorate::node {

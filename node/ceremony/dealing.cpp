@@ -8,7 +8,7 @@
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
 #include "node/ceremony/shares.h"
-#include "proto/ceremony/blame.h"
+#include "proto/ceremony/ceremony_blame.h"
 
 namespace quorate::node {
 

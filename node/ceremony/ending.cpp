@@ -3,8 +3,8 @@
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
-#include "proto/ceremony/blame.h"
-#include "proto/layout/writer.h"
+#include "proto/ceremony/ceremony_blame.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::node {
 

@@ -1,4 +1,4 @@
-// Which hand-overs a node waits for, and for which it may give a note. node/handover does the rest.
+// Which hand-overs a node waits for, and for which it may give a note. node/ceremony does the rest.
 
 #include <algorithm>
 

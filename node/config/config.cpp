@@ -6,10 +6,10 @@
 #include "node/config/drop_ins.h"
 #include "node/config/scale.h"
 #include "node/config/validation.h"
-#include "platform/settings/address.h"
-#include "platform/settings/settings.h"
+#include "platform/text/address.h"
+#include "platform/text/settings.h"
 #include "platform/text/whole_number.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::config {

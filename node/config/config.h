@@ -13,13 +13,13 @@
 
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
+#include "node/acme/settings.h"
 #include "node/config/database.h"
 #include "node/config/limits.h"
 #include "node/config/people.h"
 #include "node/config/person_file.h"
 #include "node/config/web.h"
-#include "node/validation/settings.h"
-#include "platform/settings/address.h"
+#include "platform/text/address.h"
 
 namespace quorate::config {
 

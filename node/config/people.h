@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "proto/request/judgement.h"
 #include "proto/ssh/ssh_key.h"
+#include "proto/statement/judgement.h"
 
 namespace quorate::config {
 

@@ -1,5 +1,5 @@
 // What one file of people.d says: a person, server or timer, with keys, groups, roles and clients.
-// It feeds both the configuration and the policy. node/folder/person_file.h reads and writes it.
+// It feeds both the configuration and the policy. node/setup/person_file.h reads and writes it.
 //
 // `file` and the lines are for messages. Whoever makes a PersonFile to write it leaves them out.
 
@@ -11,8 +11,8 @@
 
 #include "crypto/ed25519/point.h"
 #include "node/config/people.h"
-#include "proto/card/person_card.h"
 #include "proto/ssh/ssh_key.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::config {
 

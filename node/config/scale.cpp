@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 
 namespace quorate::config {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "node/config/config.h"
-#include "platform/settings/settings.h"
+#include "platform/text/settings.h"
 
 namespace quorate::config {
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/config/config.h"
-#include "platform/settings/settings.h"
+#include "platform/text/settings.h"
 
 namespace quorate::config {
 

@@ -1,47 +1,114 @@
-// Whose cards this node passes on.
+#include "node/core/cards.h"
 
-#include "node/core/core.h"
-#include "node/core/limits.h"
+#include <algorithm>
+
+#include "node/store/node_cards.h"
 
 namespace quorate::node {
+namespace {
 
-using ed25519::Point;
+using CardsByIdentity = std::map<ed25519::Point, card::SignedNodeCard>;
 
-// The members of its roots come first. Administrators have signed each proposal that names others.
-Result<std::vector<Point>> Core::partners(std::uint64_t now_s) {
-  if (are_roots_old_) return fail(Code::io, "this node can't read its roots");
-  std::vector<Point> all;
-  const auto add_side = [&](const ceremony::Side& side) {
-    for (const ceremony::Member& member : side.members) all.push_back(member.identity);
-  };
-  const auto add_proposal = [&](ByteView bytes) {
-    const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(bytes);
-    if (!proposal) return;  // a retirement
-    add_side(proposal->base);
-    add_side(proposal->target);
-  };
-  for (const auto& [id, root] : roots_) add_side(root.record.members);
-  using enum store::CeremonyState;
-  for (const store::CeremonyState state : {confirmed, dealt, hello_sent}) {
-    QUORATE_TRY(const auto rows, parts_.store.ceremonies().of_state(state));
-    for (const store::CeremonyRow& row : rows) add_proposal(row.proposal);
+Result<CardsByIdentity> stored_cards(store::Store& store) {
+  QUORATE_TRY(const std::vector<layout::Signed> rows, store::node_cards(store.database()));
+  CardsByIdentity out;
+  for (const layout::Signed& row : rows) {
+    const Result<card::NodeCard> said = card::verify(row);
+    if (said) out.emplace(said->identity, card::SignedNodeCard{*said, row});
   }
-  QUORATE_TRY(const auto waiting, parts_.store.consents().waiting());
-  for (const store::WaitingRow& row : waiting) {
-    if (!row.is_rejected && now_s < row.not_after) add_proposal(row.body);
-  }
-  return all;
+  return out;
 }
 
-Answer Core::answer(const Point& client, const CardsAsk& ask, const Now& now) {
-  if (ask.cards.empty()) return KnownCards{cards_.all()};
-  if (!brought_cards_.count(client.bytes(), limits::cards_a_minute, ticks(now), ask.cards.size()))
-    return refused({{Code::busy, "this client brings cards too often"}, limits::minute_wait_s});
-  const Result<std::vector<Point>> wanted = partners(time_s(now));
-  if (!wanted) return refused(refusal(wanted.error()));
-  const Status taken = cards_.take(ask.cards, *wanted, config_.quorum, time_s(now));
-  if (!taken) return refused(refusal(taken.error()));
-  return KnownCards{cards_.all()};
+std::vector<card::NodeCard> contents_of(const CardsByIdentity& cards) {
+  std::vector<card::NodeCard> out;
+  for (const auto& [identity, one] : cards) out.push_back(one.card);
+  return out;
+}
+
+}  // namespace
+
+std::optional<card::NodeCard> implied_card(const config::NodeConfig& config,
+                                           const ed25519::Point& identity,
+                                           const ed25519::Point& cosigner, std::uint64_t issued_s) {
+  const settings::Address address =
+      config.address.value_or(settings::Address{config.listen_host, config.listen_port});
+  if (address.is_every_address()) return std::nullopt;
+  std::optional<settings::Address> web;
+  if (config.web && config.web->is_public) {
+    web = settings::Address{config.web->host, config.web->port};
+    if (web->is_every_address()) web->host = address.host;
+  }
+  return card::NodeCard{config.quorum, config.name, config.operator_name, address, web, identity,
+                        cosigner,      issued_s};
+}
+
+Result<std::vector<card::NodeCard>> read_cards(store::Store& store) {
+  QUORATE_TRY(const CardsByIdentity cards, stored_cards(store));
+  return contents_of(cards);
+}
+
+Status Cards::load() {
+  QUORATE_TRY(others_, stored_cards(store_));
+  return Done{};
+}
+
+void Cards::describe_self(const config::NodeConfig& config, std::uint64_t now_s) {
+  const std::uint64_t last_s = last_signed_ ? last_signed_->issued_s : 0;
+  std::optional<card::NodeCard> due =
+      implied_card(config, identity_.public_key(), cosigner_, last_s);
+  if (own_ && due == last_signed_) return;
+  own_.reset();
+  if (!due) return;
+  due->issued_s = std::max(now_s, last_s + 1);
+  Result<layout::Signed> made = card::sign(*due, identity_);
+  if (!made) return;  // node.toml may have names and hosts that no card can have
+  own_ = *std::move(made);
+  last_signed_ = std::move(due);
+}
+
+Status Cards::take(std::span<const layout::Signed> brought,
+                   std::span<const ed25519::Point> partners, const std::string& quorum,
+                   std::uint64_t now_s) {
+  CardsByIdentity newest = others_;
+  for (const layout::Signed& one : brought) {
+    QUORATE_TRY(const card::NodeCard said, card::verify(one));
+    if (said.quorum != quorum || said.issued_s > now_s + card_ahead_s) continue;
+    const auto held = newest.find(said.identity);
+    if (held == newest.end() || held->second.card.issued_s < said.issued_s)
+      newest.insert_or_assign(said.identity, card::SignedNodeCard{said, one});
+  }
+  CardsByIdentity kept;
+  for (const ed25519::Point& partner : partners) {
+    const auto found = newest.find(partner);
+    if (found != newest.end() && partner != identity_.public_key() && kept.size() + 1 < most_cards)
+      kept.insert(*found);
+  }
+  if (kept == others_) return Done{};
+  std::vector<layout::Signed> rows;
+  for (const auto& [identity, one] : kept) rows.push_back(one.signed_card);
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  QUORATE_CHECK(store::put_node_cards(store_.database(), rows));
+  QUORATE_CHECK(transaction.commit());
+  others_ = std::move(kept);
+  return Done{};
+}
+
+std::vector<card::NodeCard> Cards::of_others() const { return contents_of(others_); }
+
+std::vector<layout::Signed> Cards::own_and(const std::set<ed25519::Point>& nodes) const {
+  std::vector<layout::Signed> out;
+  if (own_) out.push_back(*own_);
+  for (const auto& [identity, one] : others_) {
+    if (nodes.contains(identity)) out.push_back(one.signed_card);
+  }
+  return out;
+}
+
+std::vector<layout::Signed> Cards::all() const {
+  std::vector<layout::Signed> out;
+  if (own_) out.push_back(*own_);
+  for (const auto& [identity, one] : others_) out.push_back(one.signed_card);
+  return out;
 }
 
 }  // namespace quorate::node

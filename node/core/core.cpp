@@ -7,9 +7,9 @@
 #include "node/core/limits.h"
 #include "node/core/planted.h"
 #include "node/core/sharing.h"
-#include "node/migration/migration.h"
+#include "node/ledger/migration.h"
 #include "node/store/horizon.h"
-#include "proto/record/checkpoint.h"
+#include "proto/ledger/checkpoint.h"
 #include "version.h"
 
 namespace quorate::node {

@@ -29,32 +29,32 @@
 #include "crypto/base/plant.h"
 #include "crypto/ed25519/signing_key.h"
 #include "node/acme/looks.h"
-#include "node/attempts/attempts.h"
-#include "node/cards/cards.h"
 #include "node/ceremony/ceremonies.h"
 #include "node/config/config.h"
 #include "node/core/admission.h"
+#include "node/core/cards.h"
+#include "node/core/inbox.h"
 #include "node/core/message.h"
 #include "node/core/parts.h"
+#include "node/core/passes.h"
 #include "node/core/rsa_work.h"
 #include "node/custody/custody.h"
-#include "node/errands/errands.h"
-#include "node/guests/passes.h"
-#include "node/inbox/inbox.h"
-#include "node/journal/journal.h"
 #include "node/ledger/cosigner.h"
+#include "node/ledger/journal.h"
 #include "node/ledger/ledger.h"
+#include "node/ledger/stored_verdicts.h"
+#include "node/ledger/upkeep.h"
 #include "node/policy/policy.h"
+#include "node/revocation/held_trust.h"
 #include "node/store/seen_clients.h"
 #include "node/store/store.h"
-#include "node/trust/held_trust.h"
-#include "node/upkeep/upkeep.h"
-#include "node/verdicts/stored_verdicts.h"
-#include "proto/card/node_card.h"
-#include "proto/layout/protocol.h"
+#include "platform/containers/attempts.h"
+#include "platform/containers/errands.h"
+#include "proto/encoding/protocol.h"
 #include "proto/oidc/providers.h"
 #include "proto/oidc/verifier.h"
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
+#include "proto/wire/node_card.h"
 
 namespace quorate::node {
 
@@ -77,7 +77,7 @@ class Core {
  public:
   static constexpr std::size_t fresh_pairs = 2;  // that come with each answer
 
-  // Reads what the store holds, takes it to the newest layout (node/migration/migration.h), ends what
+  // Reads what the store holds, takes it to the newest layout (node/ledger/migration.h), ends what
   // expired, and records the start. Fails with `io`, with
   // `ledger_rewritten`, with `configuration` for pinned keys that are broken, and with
   // `clock_behind` unless the operator accepted the clock.
@@ -101,7 +101,7 @@ class Core {
   //
   // With `deferred`, RSA partials are left to the caller, and a PartialAnswer with the verdict alone
   // stands in the place of each. With `put_off`, long arithmetic of ceremonies is, too: nothing
-  // stands in the place of such a step; ask again after its errand (node/errands/errands.h).
+  // stands in the place of such a step; ask again after its errand (platform/containers/errands.h).
   std::vector<std::optional<Answer>> handle(std::span<const Asked> asks, const Now& now,
                                             std::vector<RsaWork>* deferred = nullptr,
                                             std::vector<PutOff>* put_off = nullptr);

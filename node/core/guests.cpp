@@ -6,7 +6,7 @@
 
 #include "node/core/judge.h"
 #include "node/core/limits.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/statement/guest_nonce.h"
 
 namespace quorate::node {

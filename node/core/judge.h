@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "node/core/core.h"
-#include "proto/record/signed_verdict.h"
-#include "proto/request/judgement.h"
-#include "proto/request/request.h"
+#include "proto/ledger/signed_verdict.h"
+#include "proto/statement/judgement.h"
+#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::node {

@@ -1,5 +1,5 @@
 // What a node is asked and what it answers, decoded: types that can't be wrong. The wire's form of
-// the same is proto/wire/quorate.proto; node/codec goes between.
+// the same is proto/wire/quorate.proto; node/core goes between.
 
 #pragma once
 
@@ -14,18 +14,18 @@
 #include "crypto/frost/encoded.h"
 #include "crypto/frost/package.h"
 #include "node/ceremony/ceremonies.h"
-#include "node/handover/handovers.h"
+#include "node/ceremony/handovers.h"
 #include "node/policy/policy.h"
-#include "node/refusal/refusal.h"
-#include "node/trust/held_trust.h"
+#include "node/revocation/held_trust.h"
 #include "proto/ceremony/ask.h"
+#include "proto/ceremony/brief.h"
 #include "proto/ceremony/certificate.h"
 #include "proto/ceremony/root_life.h"
-#include "proto/details/details.h"
-#include "proto/health/health.h"
-#include "proto/inbox/letter.h"
-#include "proto/record/packed.h"
-#include "proto/signing/brief.h"
+#include "proto/ledger/packed.h"
+#include "proto/wire/details.h"
+#include "proto/wire/health.h"
+#include "proto/wire/letter.h"
+#include "proto/wire/refusal.h"
 #include "proto/x509/chain.h"
 
 namespace quorate::node {

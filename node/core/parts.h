@@ -14,10 +14,10 @@
 #include "node/custody/custody.h"
 #include "node/ledger/aging.h"
 #include "node/policy/policy.h"
-#include "node/replicas/replica.h"
+#include "node/replication/replica.h"
 #include "node/store/store.h"
 #include "proto/oidc/issuer.h"
-#include "proto/revocation/limits.h"
+#include "proto/statement/limits.h"
 
 namespace quorate::node {
 

@@ -2,7 +2,7 @@
 
 #include "node/core/judge.h"
 #include "platform/text/utf8.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 #include "proto/ssh/der.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"

@@ -4,7 +4,7 @@
 
 #include "node/core/core.h"
 #include "proto/ceremony/format.h"
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 
 namespace quorate::node {
 

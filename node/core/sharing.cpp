@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "proto/layout/labelled.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/labelled.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::node {
 

@@ -1,5 +1,5 @@
 // A core that shares its database with other replicas. Each of its calls is one turn
-// (node/replicas/replica.h): it reads again what the others have changed, does what a core on its own
+// (node/replication/replica.h): it reads again what the others have changed, does what a core on its own
 // would do, and lets the result leave only if the turn has ended well. Inside node/core only.
 
 #pragma once
@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "node/core/core.h"
-#include "node/replicas/replica.h"
+#include "node/replication/replica.h"
 #include "platform/sql/server.h"
 
 namespace quorate::node {

@@ -9,7 +9,7 @@
 #include "crypto/base/probe.h"
 #include "node/core/limits.h"
 #include "node/core/planted.h"
-#include "proto/signing/session.h"
+#include "proto/ceremony/session.h"
 
 namespace quorate::node {
 

@@ -3,7 +3,7 @@
 #include "crypto/base/invariant.h"
 #include "node/core/judge.h"
 #include "node/custody/rsa.h"
-#include "proto/signing/rsa.h"
+#include "proto/ceremony/rsa.h"
 
 namespace quorate::node {
 

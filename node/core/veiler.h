@@ -8,7 +8,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/entropy.h"
 #include "node/store/verdicts.h"
-#include "proto/record/veil.h"
+#include "proto/ledger/veil.h"
 
 namespace quorate::node {
 

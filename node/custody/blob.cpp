@@ -5,7 +5,7 @@
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::custody {
 namespace {

@@ -4,10 +4,10 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
-#include "crypto/dkg/receiver.h"
+#include "crypto/frost/receiver.h"
 #include "node/custody/custody.h"
 #include "node/custody/places.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::custody {
 

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 #include "platform/text/saved.h"
 
 namespace quorate::custody {

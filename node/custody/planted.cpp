@@ -7,8 +7,8 @@
 #include <sodium.h>
 
 #include "node/custody/places.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::custody {
 

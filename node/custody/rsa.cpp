@@ -8,7 +8,7 @@
 #include "crypto/base/probe.h"
 #include "crypto/rsa/envelope.h"
 #include "crypto/rsa/partial.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::custody {
 

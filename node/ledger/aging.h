@@ -19,8 +19,8 @@
 #include <optional>
 #include <vector>
 
-#include "node/archive/writers.h"
 #include "node/ledger/ledger.h"
+#include "node/ledger/writers.h"
 #include "node/store/store.h"
 
 namespace quorate::ledger {

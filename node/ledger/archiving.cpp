@@ -1,4 +1,4 @@
-// Moving the oldest leaves to the archive, in the order that node/archive/archive.h gives.
+// Moving the oldest leaves to the archive, in the order that node/ledger/archive.h gives.
 
 #include <algorithm>
 

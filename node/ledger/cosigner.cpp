@@ -4,7 +4,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
 #include "node/ledger/rows.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 
 namespace quorate::ledger {
 namespace {

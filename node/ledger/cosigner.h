@@ -18,8 +18,8 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
 #include "node/store/store.h"
-#include "proto/record/checkpoint.h"
-#include "proto/record/merkle.h"
+#include "proto/ledger/checkpoint.h"
+#include "proto/ledger/merkle.h"
 
 namespace quorate::ledger {
 

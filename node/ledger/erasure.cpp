@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "node/archive/writers.h"
 #include "node/ledger/row_eraser.h"
+#include "node/ledger/writers.h"
 
 namespace quorate::ledger {
 namespace {

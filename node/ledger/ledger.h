@@ -38,14 +38,14 @@
 
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
-#include "node/archive/archive.h"
+#include "node/ledger/archive.h"
 #include "node/store/texts.h"
 #include "node/store/verdicts.h"
 #include "platform/sql/database.h"
-#include "proto/record/merkle.h"
-#include "proto/record/packed.h"
-#include "proto/record/receipt.h"
-#include "proto/record/record.h"
+#include "proto/ledger/merkle.h"
+#include "proto/ledger/packed.h"
+#include "proto/ledger/receipt.h"
+#include "proto/ledger/record.h"
 
 namespace quorate::ledger {
 

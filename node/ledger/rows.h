@@ -18,8 +18,8 @@
 
 #include "crypto/base/result.h"
 #include "platform/sql/database.h"
-#include "proto/record/merkle.h"
-#include "proto/record/veil.h"
+#include "proto/ledger/merkle.h"
+#include "proto/ledger/veil.h"
 
 namespace quorate::ledger {
 

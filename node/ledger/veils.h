@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "node/store/texts.h"
-#include "proto/record/record.h"
+#include "proto/ledger/record.h"
 
 namespace quorate::ledger {
 

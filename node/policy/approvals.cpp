@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <map>
 
-#include "node/policy/matching/assignment.h"
+#include "node/policy/assignment.h"
 #include "node/policy/rules.h"
 
 namespace quorate::policy {

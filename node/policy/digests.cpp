@@ -5,8 +5,8 @@
 #include <set>
 
 #include "node/policy/load.h"
-#include "proto/layout/labelled.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/labelled.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::policy {
 namespace {

@@ -5,7 +5,7 @@
 #include "crypto/base/printable.h"
 #include "node/policy/policy.h"
 #include "node/policy/profile.h"
-#include "platform/settings/settings.h"
+#include "platform/text/settings.h"
 
 namespace quorate::policy {
 

@@ -4,7 +4,7 @@
 
 #include "node/policy/load.h"
 #include "platform/text/lower_case.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 #include "proto/ssh/key_text.h"
 #include "proto/statement/to_be_signed.h"
 

@@ -3,9 +3,9 @@
 
 #include "node/policy/acme_rules.h"
 #include "node/policy/sections.h"
-#include "proto/request/request.h"
 #include "proto/statement/kinds.h"
 #include "proto/statement/release.h"
+#include "proto/statement/request.h"
 
 namespace quorate::policy {
 

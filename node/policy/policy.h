@@ -24,11 +24,11 @@
 #include "node/policy/acme.h"
 #include "node/policy/limits.h"
 #include "node/store/releases.h"
-#include "proto/details/details.h"
+#include "proto/ledger/veil.h"
 #include "proto/oidc/issuer.h"
-#include "proto/record/veil.h"
-#include "proto/request/judgement.h"
+#include "proto/statement/judgement.h"
 #include "proto/statement/statement.h"
+#include "proto/wire/details.h"
 
 namespace quorate::policy {
 
@@ -98,7 +98,7 @@ struct Source {
   std::string_view text;
 };
 
-// What a node's directory adds to policy.toml. node/folder reads it.
+// What a node's directory adds to policy.toml. node/setup reads it.
 struct DropIns {
   std::vector<Source> policies{};                // policy.d, ascending by name
   std::span<const config::PersonFile> people{};  // people.d, ascending by name
@@ -131,7 +131,7 @@ class Policy final : public request::People {
   // The person's keys as `SHA256:` fingerprints, ascending. Empty for an unknown person.
   std::vector<std::string> keys_of(const std::string& person) const;
 
-  // For a node's details, in the order and within the limits of proto/details. They are computed at
+  // For a node's details, in the order and within the limits of proto/wire. They are computed at
   // load. A profile is listed once, with the root that it names.
   const std::vector<details::ProfileDigest>& profile_digests() const;
   // With `members`, which not every client may see. The hash covers the members, their keys, subjects
@@ -166,7 +166,7 @@ class Policy final : public request::People {
   // under these very files only. Zeros for none().
   const record::Hash& file_hash() const;
 
-  // What the file says, for node/policy/words.
+  // What the file says, for node/policy.
   const Contents& contents() const { return *contents_; }
 
  private:

@@ -14,14 +14,14 @@
 #include <vector>
 
 #include "node/policy/acme.h"
-#include "node/policy/hours/hours.h"
+#include "node/policy/hours.h"
 #include "node/policy/limits.h"
-#include "proto/details/details.h"
+#include "proto/ledger/veil.h"
 #include "proto/oidc/issuer.h"
-#include "proto/record/veil.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/statement/statement.h"
-#include "proto/subject/template.h"
+#include "proto/statement/template.h"
+#include "proto/wire/details.h"
 
 namespace quorate::policy {
 

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/policy/matching/pattern.h"
+#include "node/policy/pattern.h"
 #include "node/policy/sections.h"
 #include "platform/text/utf8.h"
 #include "proto/release/apt.h"

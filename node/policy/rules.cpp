@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "node/policy/matching/pattern.h"
+#include "node/policy/pattern.h"
 #include "platform/text/joined.h"
 #include "proto/oidc/claim_checks.h"
 

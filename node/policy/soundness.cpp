@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <set>
 
+#include "node/policy/assignment.h"
 #include "node/policy/load.h"
-#include "node/policy/matching/assignment.h"
 #include "node/policy/rules.h"
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 
 namespace quorate::policy {
 

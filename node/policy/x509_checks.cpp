@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "node/policy/matching/pattern.h"
+#include "node/policy/pattern.h"
 #include "node/policy/x509_rules.h"
 #include "platform/text/lower_case.h"
 #include "proto/statement/x509.h"

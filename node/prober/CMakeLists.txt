@@ -1,10 +1,10 @@
 # quorate-prober: speaks DNS, HTTP and TLS to strangers in the place of a node, and decides nothing.
 quorate_module(node/prober
   SOURCES deadline.cpp dns.cpp handshake.cpp http.cpp server.cpp socket.cpp
-  PUBLIC quorate::crypto_base quorate::platform_open_file quorate::proto_probe
-  PRIVATE quorate::platform_listener quorate::platform_process quorate::platform_text quorate::proto_layout ${QUORATE_UNBOUND} CURL::libcurl
-          OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
+  PUBLIC quorate::crypto_base quorate::platform_os quorate::proto_acme
+  PRIVATE quorate::platform_cli quorate::platform_net quorate::platform_text quorate::proto_encoding ${QUORATE_UNBOUND}
+          CURL::libcurl OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 
 quorate_program(quorate-prober
   SOURCES main.cpp
-  LINK quorate::node_prober quorate::platform_command_line quorate::platform_text quorate_version CLI11::CLI11)
+  LINK quorate::node_prober quorate::platform_cli quorate::platform_text quorate_version CLI11::CLI11)

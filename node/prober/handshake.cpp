@@ -12,7 +12,7 @@
 
 #include "crypto/base/owned.h"
 #include "node/prober/probes.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 
 namespace quorate::prober {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "node/prober/server.h"
 #include "node/prober/socket.h"
-#include "platform/command_line/parse.h"
+#include "platform/cli/parse.h"
 #include "platform/text/whole_number.h"
 #include "version.h"
 

@@ -6,8 +6,8 @@
 
 #include "crypto/base/result.h"
 #include "node/prober/deadline.h"
-#include "proto/probe/answer.h"
-#include "proto/probe/probe.h"
+#include "proto/acme/answer.h"
+#include "proto/acme/probe.h"
 
 namespace quorate::prober {
 

@@ -15,10 +15,10 @@
 #include <sys/socket.h>
 
 #include "node/prober/probes.h"
-#include "platform/open_file/open_file.h"
-#include "platform/process/heap.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "platform/os/heap.h"
+#include "platform/os/open_file.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::prober {
 namespace {

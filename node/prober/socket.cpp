@@ -8,7 +8,7 @@
 #include <unistd.h>
 #include <boost/asio/io_context.hpp>
 
-#include "platform/listener/listen.h"
+#include "platform/net/listen.h"
 
 namespace quorate::prober {
 namespace {

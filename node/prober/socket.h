@@ -5,7 +5,7 @@
 #include <string>
 
 #include "crypto/base/result.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 
 namespace quorate::prober {
 

@@ -12,7 +12,7 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "node/server/service.h"
-#include "proto/channel/stream.h"
+#include "proto/io/stream.h"
 
 namespace quorate::server {
 

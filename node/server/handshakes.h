@@ -24,8 +24,8 @@
 #include <memory>
 
 #include "node/server/network.h"
-#include "proto/channel/context.h"
-#include "proto/channel/stream.h"
+#include "proto/io/context.h"
+#include "proto/io/stream.h"
 
 namespace quorate::server {
 

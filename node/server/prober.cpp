@@ -12,9 +12,9 @@
 #include <cerrno>
 #include <system_error>
 
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
-#include "proto/probe/probe.h"
+#include "proto/acme/probe.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::server {
 

@@ -4,8 +4,8 @@
 #include <boost/asio/post.hpp>
 #include <utility>
 
-#include "node/refusal/refusal.h"
 #include "node/server/refusal.h"
+#include "proto/wire/refusal.h"
 
 namespace quorate::server {
 

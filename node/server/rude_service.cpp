@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "node/refusal/refusal.h"
 #include "node/server/refusal.h"
+#include "proto/wire/refusal.h"
 
 namespace quorate::server {
 namespace {

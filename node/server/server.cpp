@@ -7,7 +7,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "node/server/connection.h"
-#include "platform/listener/listen.h"
+#include "platform/net/listen.h"
 
 namespace quorate::server {
 namespace {

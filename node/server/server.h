@@ -28,8 +28,8 @@
 #include "node/server/guests.h"
 #include "node/server/handshakes.h"
 #include "node/server/service.h"
-#include "proto/channel/context.h"
-#include "proto/channel/stream.h"
+#include "proto/io/context.h"
+#include "proto/io/stream.h"
 
 namespace quorate::server {
 

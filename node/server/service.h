@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "crypto/ed25519/point.h"
-#include "proto/layout/protocol.h"
+#include "proto/encoding/protocol.h"
 #include "proto/wire/quorate.pb.h"
 
 namespace quorate::server {

@@ -37,8 +37,8 @@
 #include <utility>
 #include <vector>
 
-#include "node/refusal/refusal.h"
 #include "node/server/service.h"
+#include "proto/wire/refusal.h"
 
 namespace quorate::server {
 

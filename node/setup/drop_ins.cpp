@@ -5,11 +5,11 @@
 #include "crypto/base/printable.h"
 #include "node/setup/edit_settings.h"
 #include "node/setup/usual_profiles.h"
-#include "platform/settings/settings.h"
 #include "platform/text/calendar.h"
 #include "platform/text/joined.h"
+#include "platform/text/settings.h"
 #include "platform/text/whole_number.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 
 namespace quorate::setup {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "platform/settings/settings.h"
 #include "platform/text/joined.h"
 #include "platform/text/saved.h"
+#include "platform/text/settings.h"
 
 namespace quorate::setup {
 

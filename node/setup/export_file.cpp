@@ -4,15 +4,15 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "node/policy/words/format.h"
+#include "node/policy/format.h"
 #include "node/setup/drop_ins.h"
 #include "node/setup/edit_settings.h"
 #include "node/setup/people_words.h"
-#include "platform/settings/settings.h"
 #include "platform/text/saved.h"
+#include "platform/text/settings.h"
 #include "platform/text/split.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/sha256.h"
 
 namespace quorate::setup {
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/folder/folder.h"
+#include "node/setup/folder.h"
 
 namespace quorate::setup {
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "node/policy/words/format.h"
+#include "node/policy/format.h"
 #include "node/setup/edit_settings.h"
 #include "node/setup/people_changes.h"
 #include "node/setup/people_words.h"
 #include "node/setup/usual_profiles.h"
-#include "platform/settings/settings.h"
+#include "platform/text/settings.h"
 
 namespace quorate::setup {
 

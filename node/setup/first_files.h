@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "node/folder/folder.h"
 #include "node/setup/export_file.h"
-#include "proto/card/person_card.h"
+#include "node/setup/folder.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::setup {
 

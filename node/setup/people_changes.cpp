@@ -7,8 +7,8 @@
 #include "crypto/base/printable.h"
 #include "node/policy/profile.h"
 #include "node/setup/people_words.h"
-#include "platform/settings/settings.h"
 #include "platform/text/joined.h"
+#include "platform/text/settings.h"
 
 namespace quorate::setup {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "node/folder/folder.h"
-#include "proto/card/person_card.h"
+#include "node/setup/folder.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::setup {
 

@@ -6,8 +6,8 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "node/policy/format.h"
 #include "node/policy/profile.h"
-#include "node/policy/words/format.h"
 #include "platform/text/joined.h"
 
 namespace quorate::setup {

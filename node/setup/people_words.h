@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "node/folder/folder.h"
+#include "node/setup/folder.h"
 
 namespace quorate::setup {
 

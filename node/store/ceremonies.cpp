@@ -3,8 +3,8 @@
 #include "crypto/base/invariant.h"
 #include "node/store/exactly.h"
 #include "node/store/read_rows.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::store {
 namespace {

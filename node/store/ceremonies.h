@@ -10,7 +10,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "platform/sql/database.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 
 namespace quorate::store {
 

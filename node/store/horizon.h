@@ -1,4 +1,4 @@
-// The time by which the node prunes, erases and archives (node/upkeep/upkeep.h says how it moves).
+// The time by which the node prunes, erases and archives (node/ledger/upkeep.h says how it moves).
 // It is stored in the transaction that deletes by it, so a node always knows up to when it may have
 // forgotten requests.
 //

@@ -10,7 +10,7 @@
 
 namespace quorate::store {
 
-// What node/inbox has noted of each request, in the order of their coming.
+// What node/core has noted of each request, in the order of their coming.
 [[nodiscard]] Result<std::vector<Bytes>> letter_notes(Database& database);
 [[nodiscard]] Result<std::optional<Bytes>> letter_request(Database& database,
                                                           const ByteArray<32>& id);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "proto/record/record.h"
+#include "proto/ledger/record.h"
 
 namespace quorate::store {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "platform/sql/database.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 
 namespace quorate::store {
 

@@ -2,7 +2,7 @@
 
 #include "node/store/pages.h"
 #include "node/store/texts.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 
 namespace quorate::store {
 

@@ -6,9 +6,9 @@
 #include "crypto/base/invariant.h"
 #include "node/store/postgres_schema.h"
 #include "node/store/tables.h"
+#include "platform/sql/generations.h"
 #include "platform/sql/server.h"
-#include "platform/sqlite/generations.h"
-#include "platform/sqlite/sqlite.h"
+#include "platform/sql/sqlite.h"
 
 namespace quorate::store {
 namespace {

@@ -88,12 +88,12 @@ class Store {
   Texts texts() { return Texts(*database_); }
 
   // Which releases open the file: one that does not know the number refuses. open() makes the tables of
-  // all layouts and leaves the number as it is; node/migration moves the rows.
+  // all layouts and leaves the number as it is; node/ledger moves the rows.
   //   2, 3   verdicts under random keys. The oldest releases know only 2
   //   4      verdicts in order of time. PostgreSQL never had another
   static constexpr std::int64_t newest_layout = 4;
   [[nodiscard]] Result<std::int64_t> layout_number();
-  // For node/migration, in its transactions. The way back leads to the lowest that the data allows.
+  // For node/ledger, in its transactions. The way back leads to the lowest that the data allows.
   [[nodiscard]] Status enter_newest_layout();
   [[nodiscard]] Status leave_newest_layout();
 

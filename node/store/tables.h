@@ -41,7 +41,7 @@ std::span<const Table> all_tables();
 // The names of the tables that a statement would find, whoever made them; without the database's own.
 [[nodiscard]] Result<std::set<std::string>> tables_in(Database& database);
 
-// Those of node/trust, `holding_…`, which a file lacks until its node first runs. Does nothing where they
+// Those of node/revocation, `holding_…`, which a file lacks until its node first runs. Does nothing where they
 // are there, as on PostgreSQL they always are.
 [[nodiscard]] Status add_tables_of_trust(Database& database);
 

@@ -6,7 +6,7 @@
 #include "node/store/columns.h"
 #include "node/store/exactly.h"
 #include "node/store/read_rows.h"
-#include "proto/record/veil.h"
+#include "proto/ledger/veil.h"
 
 namespace quorate::store {
 namespace {

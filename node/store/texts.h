@@ -20,14 +20,14 @@
 #include "crypto/base/result.h"
 #include "node/store/pages.h"
 #include "platform/sql/database.h"
-#include "proto/layout/labelled.h"
-#include "proto/record/packed.h"
+#include "proto/encoding/labelled.h"
+#include "proto/ledger/packed.h"
 
 namespace quorate::store {
 
 using layout::Hash;
 
-// For Store::create_tables. `segment` is node/archive's.
+// For Store::create_tables. `segment` is node/ledger's.
 inline constexpr const char* tables_of_texts = R"(
 CREATE TABLE text (leaf INTEGER PRIMARY KEY, request_id BLOB NOT NULL, texts BLOB NOT NULL) STRICT;
 CREATE TABLE shared_text (

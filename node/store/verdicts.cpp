@@ -7,7 +7,7 @@
 #include "node/store/pages.h"
 #include "node/store/read_rows.h"
 #include "node/store/texts.h"
-#include "proto/record/record.h"
+#include "proto/ledger/record.h"
 
 namespace quorate::store {
 namespace {

@@ -8,8 +8,8 @@
 //   answer       by leaf: who asked, under which policy file and lists, the evidence that it lists
 //   spent_nonce  the second at which the pair was made, its hiding commitment
 //
-// Nothing here tells whether the node wrote a row: node/verdicts does. The tables `verdict`, `listed`
-// and `spent` are those of layouts 2 and 3. They are only emptied here; node/migration fills them.
+// Nothing here tells whether the node wrote a row: node/ledger does. The tables `verdict`, `listed`
+// and `spent` are those of layouts 2 and 3. They are only emptied here; node/ledger fills them.
 // What writes does so inside a transaction of the caller's.
 
 #pragma once
@@ -26,7 +26,7 @@
 #include "node/store/remembered.h"
 #include "node/store/serials.h"
 #include "platform/sql/database.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 
 namespace quorate::store {
 

@@ -1,4 +1,4 @@
-// A request and its answer, without a socket: what a Service of platform/web is given and gives back,
+// A request and its answer, without a socket: what a Service of platform/net is given and gives back,
 // so that whoever decides can be a core.
 
 #pragma once

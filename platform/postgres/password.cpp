@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 #include "platform/text/saved.h"
 
 namespace quorate::store::postgres {

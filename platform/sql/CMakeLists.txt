@@ -1,4 +1,7 @@
-# A SQL database as its users see it, whichever driver is behind it. Knows no table of anybody's.
+# A SQL database as its users see it, and SQLite behind that, opened so that what was committed survives a power cut.
+# Knows no table of anybody's.
 quorate_module(platform/sql
   SOURCES database.cpp files.cpp
-  PUBLIC quorate::crypto_base)
+          generations.cpp sqlite.cpp
+  PUBLIC quorate::crypto_base
+  PRIVATE quorate::platform_text SQLite::SQLite3)

@@ -1,4 +1,4 @@
-// A SQL database with errors as Results, behind one of two drivers: platform/sqlite, a file of this
+// A SQL database with errors as Results, behind one of two drivers: platform/sql, a file of this
 // process alone, and platform/postgres, a server that several processes share (server.h).
 //
 // A statement is written once for both, with parameters ?1, ?2. What differs silently stays out of

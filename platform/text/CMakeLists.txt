@@ -1,4 +1,7 @@
-# Text as people's programs save it and send it on: marks, encodings, line ends, blanks; dates; and typos.
+# Text as people write, save and send it: encodings, line ends, dates and typos; and TOML files, read strictly, so that
+# every error names file, line and what was expected.
 quorate_module(platform/text
   SOURCES calendar.cpp nearest.cpp saved.cpp utf8.cpp
-  PUBLIC quorate::crypto_base)
+          address.cpp settings.cpp toml_text.cpp
+  PUBLIC quorate::crypto_base
+  PRIVATE PkgConfig::tomlplusplus)

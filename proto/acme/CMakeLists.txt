@@ -1,6 +1,8 @@
-# What nodes and an ACME front end agree on: orders, sightings, the evidence for a certificate, and requests to revoke one.
+# What nodes, their probers and an ACME front end agree on: orders, probes, sightings, the evidence for a certificate,
+# and requests to revoke one.
 quorate_module(proto/acme
   SOURCES account.cpp evidence.cpp finalize.cpp method.cpp order.cpp revocation.cpp sighting.cpp terms.cpp
-  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_jose quorate::proto_layout quorate::proto_request
-    quorate::proto_ssh quorate::proto_statement quorate::proto_x509
-  PRIVATE quorate::platform_text quorate::proto_record)
+          answer.cpp probe.cpp
+  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_encoding quorate::proto_oidc quorate::proto_statement
+         quorate::proto_x509
+  PRIVATE quorate::platform_text quorate::proto_ledger)

@@ -6,8 +6,8 @@
 
 #include "crypto/base/base64url.h"
 #include "crypto/base/invariant.h"
-#include "proto/jose/strict_json.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
+#include "proto/oidc/strict_json.h"
 
 namespace quorate::acme {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "proto/jose/public_key.h"
+#include "proto/oidc/public_key.h"
 
 namespace quorate::acme {
 

@@ -4,7 +4,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
-#include "proto/record/record.h"
+#include "proto/ledger/record.h"
 
 namespace quorate::acme {
 namespace {

@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "proto/acme/sighting.h"
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 
 namespace quorate::acme {
 

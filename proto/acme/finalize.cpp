@@ -6,7 +6,7 @@
 
 #include "crypto/base/plant.h"
 #include "platform/text/lower_case.h"
-#include "proto/jose/strict_json.h"
+#include "proto/oidc/strict_json.h"
 #include "proto/x509/csr.h"
 
 namespace quorate::acme {

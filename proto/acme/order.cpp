@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/base64url.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 
 namespace quorate::acme {
 namespace {

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/plant.h"
-#include "proto/jose/strict_json.h"
+#include "proto/oidc/strict_json.h"
 #include "proto/statement/root_id.h"
 #include "proto/x509/read_fields.h"
 #include "proto/x509/subject.h"

@@ -7,7 +7,7 @@
 
 #include "proto/acme/method.h"
 #include "proto/acme/order.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 
 namespace quorate::acme {
 

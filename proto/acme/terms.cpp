@@ -6,7 +6,7 @@
 #include "crypto/base/printable.h"
 #include "crypto/ed25519/signing_key.h"
 #include "platform/text/lower_case.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 
 namespace quorate::acme {
 namespace {

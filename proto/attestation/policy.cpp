@@ -5,7 +5,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
 #include "proto/attestation/policy_reader.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 
 namespace quorate::attestation {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "proto/attestation/root_keys.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::attestation {

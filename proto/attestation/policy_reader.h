@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "platform/settings/settings.h"
+#include "platform/text/settings.h"
 #include "proto/attestation/policy.h"
 
 namespace quorate::attestation {

@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "proto/jose/strict_json.h"
 #include "proto/oidc/key_set.h"
+#include "proto/oidc/strict_json.h"
 
 namespace quorate::attestation {
 

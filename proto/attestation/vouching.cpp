@@ -6,7 +6,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "proto/attestation/planted.h"
-#include "proto/record/signed_verdict.h"
+#include "proto/ledger/signed_verdict.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/to_be_signed.h"

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "proto/ceremony/limits.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::ceremony {
 

@@ -1,5 +1,5 @@
 // What whoever leads a ceremony asks of a member, step by step. Clients write these to the wire
-// (client/driver/answer.h), and nodes read them from it (node/codec/codec.h).
+// (client/rpc/answer.h), and nodes read them from it (node/core/codec.h).
 //
 //   Open -> hello;  Hellos -> deal, or opening;  Deals -> confirm or complaint;  Activate -> state
 //   Fetch -> all that the member has;  Evidence, Reject -> abort;  Retire -> state
@@ -13,7 +13,7 @@
 #include "crypto/base/bytes.h"
 #include "proto/ceremony/certificate.h"
 #include "proto/ceremony/proposal.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 
 namespace quorate::ceremony {
 

@@ -2,8 +2,8 @@
 
 #include "proto/ceremony/administrators.h"
 #include "proto/ceremony/limits.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::ceremony {
 namespace {

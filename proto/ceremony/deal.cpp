@@ -2,7 +2,7 @@
 // root's algorithm. First the steps of Ed25519; those of RSA are in rsa_dealing.h.
 
 #include "crypto/base/plant.h"
-#include "crypto/dkg/receiver.h"
+#include "crypto/frost/receiver.h"
 #include "proto/ceremony/known_points.h"
 #include "proto/ceremony/rsa_dealing.h"
 

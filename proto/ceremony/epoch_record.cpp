@@ -4,11 +4,11 @@
 #include <tuple>
 
 #include "crypto/base/plant.h"
-#include "crypto/dkg/receiver.h"
+#include "crypto/frost/receiver.h"
 #include "proto/ceremony/known_points.h"
 #include "proto/ceremony/limits.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 #include "proto/statement/statement.h"
 #include "proto/x509/terms.h"
 

@@ -11,8 +11,8 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "crypto/dkg/dealer.h"
 #include "crypto/frost/aggregator.h"
+#include "crypto/frost/dealer.h"
 #include "crypto/frost/package.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/ceremony/rsa_key.h"

@@ -4,8 +4,8 @@
 
 #include "crypto/base/plant.h"
 #include "proto/ceremony/retirement.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 #include "proto/statement/root_id.h"
 
 namespace quorate::handover {

@@ -8,7 +8,7 @@
 namespace quorate::ceremony {
 
 inline constexpr std::size_t most_members = 64;
-// How long a proposal may stay open; `usual_life_s` of client/ceremony_leader/proposal.h is what `quorate` asks for.
+// How long a proposal may stay open; `usual_life_s` of client/ceremony/proposal.h is what `quorate` asks for.
 // How long it waits for the members then is `usual_timeout_s` in client/operations/roots/lead_ceremony.h.
 inline constexpr std::uint64_t longest_window_s = 30ULL * 24 * 3600;
 // A refresh that no administrator signed is good for exactly this long, and a node takes part in one

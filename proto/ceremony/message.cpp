@@ -1,7 +1,7 @@
 #include "proto/ceremony/message.h"
 
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::ceremony {
 

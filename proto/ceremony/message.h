@@ -13,11 +13,11 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "crypto/dkg/dealer.h"
-#include "crypto/dkg/envelope.h"
+#include "crypto/frost/dealer.h"
+#include "crypto/frost/envelope.h"
 #include "crypto/rsa/sharing.h"
 #include "proto/ceremony/proposal.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 
 namespace quorate::ceremony {
 

@@ -6,8 +6,8 @@
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/known_points.h"
 #include "proto/ceremony/limits.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::ceremony {
 

@@ -11,11 +11,11 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/result.h"
-#include "crypto/dkg/sharing.h"
 #include "crypto/ed25519/point.h"
 #include "crypto/frost/identifier.h"
+#include "crypto/frost/sharing.h"
 #include "crypto/rsa/sharing.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 
 namespace quorate::ceremony {
 

@@ -2,9 +2,9 @@
 
 #include "crypto/base/invariant.h"
 #include "proto/ceremony/limits.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/sha256.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/sha256.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::ceremony {
 

@@ -9,8 +9,8 @@
 
 #include "crypto/rsa/resharing.h"
 #include "proto/ceremony/transcript.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::ceremony {
 

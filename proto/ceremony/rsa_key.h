@@ -6,8 +6,8 @@
 
 #include "crypto/rsa/sharing.h"
 #include "proto/ceremony/proposal.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::ceremony {
 

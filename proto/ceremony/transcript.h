@@ -10,7 +10,7 @@
 #include "crypto/base/result.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/message.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 
 namespace quorate::ceremony {
 

@@ -7,8 +7,8 @@
 #include "proto/ceremony/administrators.h"
 #include "proto/ceremony/limits.h"
 #include "proto/ceremony/retirement.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::ceremony {

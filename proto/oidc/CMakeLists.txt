@@ -1,6 +1,10 @@
-# ID tokens of OpenID Connect: whose they are, from which provider, under which of its keys.
+# OpenID Connect without a socket: JSON Web Keys and Signatures, ID tokens, and the code and device flows. libcjose
+# verifies, once our own checks have left nothing to guess.
 quorate_module(proto/oidc
-  SOURCES cache_control.cpp claim_checks.cpp discovery.cpp issuer.cpp key_set.cpp providers.cpp token.cpp url.cpp
-    verifier.cpp
-  PUBLIC quorate::crypto_base quorate::proto_jose quorate::proto_request nlohmann_json::nlohmann_json
-  PRIVATE sodium quorate::proto_layout quorate::platform_text)
+  SOURCES cache_control.cpp claim_checks.cpp discovery.cpp issuer.cpp key_set.cpp providers.cpp token.cpp url.cpp verifier.cpp
+          algorithm.cpp jws.cpp key_file.cpp strict_json.cpp
+          code_flow.cpp device_flow.cpp form.cpp offer.cpp
+  ALONE public_key.cpp  # a class of it holds one of the anonymous namespace, which g++ takes from the main file only
+  PUBLIC quorate::crypto_base quorate::proto_ssh quorate::proto_statement quorate::proto_wire nlohmann_json::nlohmann_json
+  PRIVATE quorate::crypto_ed25519 quorate::platform_http quorate::platform_text quorate::proto_encoding quorate::proto_x509
+          sodium ${QUORATE_CJOSE} OpenSSL::Crypto)

@@ -4,9 +4,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "proto/jose/strict_json.h"
 #include "proto/oidc/claim_checks.h"
 #include "proto/oidc/key_set.h"
+#include "proto/oidc/strict_json.h"
 #include "proto/oidc/url.h"
 
 namespace quorate::oidc {

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "crypto/base/result.h"
-#include "proto/jose/algorithm.h"
+#include "proto/oidc/algorithm.h"
 
 namespace quorate::oidc {
 

@@ -4,9 +4,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "proto/jose/strict_json.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/oidc/claim_checks.h"
+#include "proto/oidc/strict_json.h"
 
 namespace quorate::oidc {
 

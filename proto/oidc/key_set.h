@@ -9,7 +9,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/jose/public_key.h"
+#include "proto/oidc/public_key.h"
 #include "proto/oidc/token.h"
 
 namespace quorate::oidc {

@@ -6,8 +6,8 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/printable.h"
-#include "proto/jose/strict_json.h"
 #include "proto/oidc/claim_checks.h"
+#include "proto/oidc/strict_json.h"
 
 namespace quorate::oidc {
 namespace {

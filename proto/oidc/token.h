@@ -13,9 +13,9 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/jose/public_key.h"
 #include "proto/oidc/issuer.h"
-#include "proto/request/request.h"
+#include "proto/oidc/public_key.h"
+#include "proto/statement/request.h"
 
 namespace quorate::oidc {
 

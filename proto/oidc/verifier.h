@@ -33,7 +33,7 @@
 
 #include "proto/oidc/providers.h"
 #include "proto/oidc/token.h"
-#include "proto/request/judgement.h"
+#include "proto/statement/judgement.h"
 
 namespace quorate::oidc {
 

@@ -4,9 +4,9 @@
 #include "platform/text/saved.h"
 #include "platform/text/split.h"
 #include "platform/text/utf8.h"
-#include "proto/layout/labelled.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/labelled.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 #include "proto/release/lines.h"
 #include "proto/ssh/armour.h"
 

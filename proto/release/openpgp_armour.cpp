@@ -4,7 +4,7 @@
 
 #include "platform/text/saved.h"
 #include "platform/text/split.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/writer.h"
 #include "proto/release/lines.h"
 #include "proto/ssh/armour.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/printable.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::openpgp {
 

@@ -6,8 +6,8 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "platform/text/lower_case.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 #include "proto/ssh/key_fields.h"
 
 namespace quorate::openpgp {

@@ -10,7 +10,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 #include "proto/ssh/ssh_key.h"
 
 namespace quorate::openpgp {

@@ -2,9 +2,9 @@
 
 #include <sodium.h>
 
-#include "proto/layout/reader.h"
-#include "proto/layout/sha256.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/sha256.h"
+#include "proto/encoding/writer.h"
 #include "proto/ssh/key_fields.h"
 #include "proto/ssh/ssh_buffer.h"
 

@@ -4,8 +4,8 @@
 #include <set>
 
 #include "platform/text/split.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 #include "proto/release/lines.h"
 #include "proto/release/openpgp_packet.h"
 #include "proto/ssh/armour.h"

@@ -6,7 +6,7 @@
 
 #include "platform/text/characters.h"
 #include "platform/text/saved.h"
-#include "proto/file_type/wrong_file.h"
+#include "proto/encoding/wrong_file.h"
 
 namespace quorate::ssh {
 namespace {

@@ -13,8 +13,8 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::ssh {
 

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "crypto/base/invariant.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/ssh_buffer.h"
 

@@ -10,7 +10,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/owned.h"
 #include "crypto/ed25519/foreign_key.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/ssh/key_fields.h"
 #include "proto/ssh/openssl_errors.h"
 #include "proto/ssh/ssh_buffer.h"

@@ -4,8 +4,8 @@
 #include <cstring>
 
 #include "crypto/base/hex.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::statement {
 namespace {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "crypto/base/hex.h"
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 #include "proto/statement/kinds.h"
 
 namespace quorate::statement {

@@ -5,7 +5,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/statement/body_format.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/json_fields.h"
@@ -118,7 +118,7 @@ Status read_revocation(JsonFields& fields, BundleContents& out) {
   return Done{};
 }
 
-// It has no check_fields(): only a node that holds the bundle before can judge one (node/trust).
+// It has no check_fields(): only a node that holds the bundle before can judge one (node/revocation).
 struct BundleFormat final : PayloadFormat<Bundle, largest_statement> {
   Status check_form(const Statement& statement) const override {
     QUORATE_CHECK(parse_bundle(body(statement).payload));

@@ -9,7 +9,7 @@
 
 #include <algorithm>
 
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 
 namespace quorate::statement {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 
 namespace quorate::statement {
 

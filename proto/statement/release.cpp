@@ -3,7 +3,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/split.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/release/apt.h"
 #include "proto/release/git_tag.h"
 #include "proto/release/lines.h"

@@ -2,7 +2,7 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/ed25519/point.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/writer.h"
 #include "proto/ssh/key_fields.h"
 
 namespace quorate::statement {

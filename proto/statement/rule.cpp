@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 
 namespace quorate::statement {
 namespace {

@@ -11,7 +11,7 @@
 //                    103          is it a root of ours, under this name: the node's own question
 //   check_time()     104, 105
 //   check_life()     106
-//                    2xx          the evidence: proto/request
+//                    2xx          the evidence: proto/statement
 //   check_fields()   230, 3xx     what no policy could allow; the node's policy comes after it
 //
 // Everybody else calls decode(): parse(), check_life() and check_fields() in one. kinds.h has the
@@ -28,7 +28,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "platform/text/calendar.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 #include "proto/release/minisign.h"
 #include "proto/release/nix.h"
 #include "proto/release/openpgp_certificate.h"

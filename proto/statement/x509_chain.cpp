@@ -1,6 +1,6 @@
 // Kinds 34 and 35: a root's CSR for its parent, and its word on the chain that counts.
 
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/statement/body_format.h"
 #include "proto/x509/read.h"
 #include "proto/x509/subject.h"

@@ -1,5 +1,5 @@
 # What a node or a gateway shows of itself: to people as a page, to Prometheus as numbers.
 quorate_module(proto/status
   SOURCES faults.cpp html.cpp life.cpp look.cpp metrics.cpp overview.cpp page.cpp replicas.cpp tally.cpp
-  PUBLIC quorate::proto_ceremony quorate::proto_health quorate::proto_x509
-  PRIVATE PkgConfig::prometheus sodium quorate::platform_text quorate::proto_revocation quorate::proto_statement)
+  PUBLIC quorate::proto_ceremony quorate::proto_wire quorate::proto_x509
+  PRIVATE quorate::crypto_rsa quorate::platform_text quorate::proto_statement PkgConfig::prometheus sodium)

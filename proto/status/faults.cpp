@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "proto/ceremony/format.h"
-#include "proto/revocation/limits.h"
+#include "proto/statement/limits.h"
 #include "proto/statement/statement.h"
 #include "proto/status/overview.h"
 

@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "proto/health/health.h"
 #include "proto/status/tally.h"
+#include "proto/wire/health.h"
 
 namespace quorate::status {
 

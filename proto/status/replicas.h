@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "proto/health/health.h"
+#include "proto/wire/health.h"
 
 namespace quorate::status {
 

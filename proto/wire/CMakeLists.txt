@@ -1,5 +1,5 @@
-# What travels: the protobuf messages, the frames around them, and the strict door they come in
-# through. docs/reference/protocol.md, "Channel" and "Messages on the wire". Knows nothing of sockets.
+# What travels: the protobuf messages, their frames and strict decoding, and the cards, refusals and reports that they
+# carry. docs/reference/protocol.md, "Channel" and "Messages on the wire". Knows nothing of sockets.
 
 # Generated code is its own target: it is included as "proto/wire/quorate.pb.h", and answers to
 # nobody's warnings but its author's.
@@ -16,7 +16,12 @@ target_include_directories(quorate_messages SYSTEM PUBLIC ${messages})
 target_link_libraries(quorate_messages PUBLIC protobuf::libprotobuf $<TARGET_NAME_IF_EXISTS:absl::log_globals>)
 
 quorate_module(proto/wire
-  SOURCES ceremony.cpp convert.cpp decode.cpp details.cpp downgrade.cpp fitting.cpp frame.cpp health.cpp letters.cpp shape.cpp
-  PUBLIC quorate::crypto_base quorate::crypto_frost quorate::proto_ceremony quorate::proto_details quorate::proto_health
-         quorate::proto_inbox quorate::proto_layout quorate::proto_signing quorate_messages
-  PRIVATE quorate::platform_text)
+  SOURCES ceremony.cpp convert.cpp decode.cpp wire_details.cpp downgrade.cpp fitting.cpp frame.cpp wire_health.cpp letters.cpp
+          shape.cpp
+          health.cpp replicas.cpp
+          details.cpp
+          letter.cpp
+          node_card.cpp person_card.cpp received.cpp
+          refusal.cpp
+  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::platform_text quorate::proto_ceremony
+         quorate::proto_encoding quorate::proto_ssh quorate_messages)

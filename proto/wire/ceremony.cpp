@@ -4,7 +4,7 @@
 
 #include "crypto/base/printable.h"
 #include "proto/ceremony/limits.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 

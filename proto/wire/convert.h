@@ -10,8 +10,8 @@
 #include "crypto/base/result.h"
 #include "crypto/frost/encoded.h"
 #include "crypto/frost/package.h"
-#include "proto/layout/labelled.h"
-#include "proto/signing/brief.h"
+#include "proto/ceremony/brief.h"
+#include "proto/encoding/labelled.h"
 #include "proto/wire/quorate.pb.h"
 
 namespace quorate::wire {

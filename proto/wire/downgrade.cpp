@@ -5,7 +5,7 @@
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/wire/decode.h"
-#include "proto/wire/health.h"
+#include "proto/wire/wire_health.h"
 
 namespace quorate::wire {
 namespace {

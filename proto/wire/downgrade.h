@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "proto/layout/protocol.h"
+#include "proto/encoding/protocol.h"
 #include "proto/wire/quorate.pb.h"
 
 namespace quorate::wire {

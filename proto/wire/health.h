@@ -1,21 +1,75 @@
-// A node's health on the wire: what one side writes and the other reads.
+// What a node reports of its own health on `quorate/3`: `Health` of proto/wire/quorate.proto, as
+// nodes write it and clients read it. Times are unix seconds.
+//
+// What is wrong with one share stands in that root's state, and what is wrong with the HSM in the
+// custody's state. Every other lasting reason to refuse is a Fault.
 
 #pragma once
 
-#include "crypto/base/result.h"
-#include "proto/health/health.h"
-#include "proto/wire/quorate.pb.h"
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
 
-namespace quorate::wire {
+namespace quorate::health {
 
-// Refuses with `malformed`, `too_large`. Words come out printable; codes and roots are fit to be
-// labels of metrics.
-[[nodiscard]] Result<health::Health> decode(const v1::Health& message);
+struct Fault {
+  std::string code;   // stable: docs/how-to/operations.md
+  std::string root;   // empty: it concerns all roots
+  std::string words;  // the cause, then what to do. Whoever shows them puts the node's name first
+  bool refuses = false;  // every request for that root; else it is a warning
+};
 
-v1::Health message_of(const health::Health& reported);
+inline constexpr std::string_view disk_unwritable = "disk_unwritable";
+// Nodes and clients both report it: a node can't tell whether its own clock is the wrong one.
+inline constexpr std::string_view clock_off = "clock_off";
+// Warnings of the process around a node's core.
+inline constexpr std::string_view restart_needed = "restart_needed";
+inline constexpr std::string_view on_waiting_failed = "on_waiting_failed";
+// A replica refuses for these. Its database can't be reached or is not safe to use; lacks commits;
+// waits for the proofs of other replicas; has other settings than this replica.
+inline constexpr std::string_view database_unavailable = "database_unavailable";
+inline constexpr std::string_view database_rolled_back = "database_rolled_back";
+inline constexpr std::string_view proofs_missing = "proofs_missing";
+inline constexpr std::string_view settings_differ = "settings_differ";
+// A warning: another replica does not serve.
+inline constexpr std::string_view replica_down = "replica_down";
 
-// A replica that may not serve has not looked into its database, so what its description leaves out is
-// not missing. This is the fault that says why; null for any other description.
-const v1::Fault* fault_in_place_of_ledger(const v1::Description& description);
+// The newest revocation list that the node holds of a root.
+struct List {
+  std::string root;
+  std::uint64_t number = 0;
+  std::uint64_t issued = 0;
+  std::uint64_t next_update = 0;
+  std::uint64_t bytes = 0;
+};
 
-}  // namespace quorate::wire
+// One process of a node that keeps its data in PostgreSQL.
+struct Replica {
+  std::string name;
+  // serving; silent (not heard for ten seconds); joining (not yet noted by all others); waiting (for
+  // its own proof or that of another); halted (it knows commits that the database lacks);
+  // other_settings; clock_off. Readers accept other words.
+  std::string state;
+  std::string release;
+  std::uint64_t heard_s = 0;  // its last turn, by the clock of the database's server
+  bool is_self = false;       // the one that answers
+
+  friend bool operator==(const Replica&, const Replica&) = default;
+};
+inline constexpr std::size_t most_replicas = 64;
+
+struct Health {
+  std::uint64_t time_s = 0;  // the node's clock; 0: it does not say
+  std::vector<Fault> faults{};
+  std::vector<List> lists{};
+  std::uint64_t bundle_version = 0;  // 0: it holds none
+  std::uint64_t bundle_expires = 0;
+  std::vector<Replica> replicas{};  // by name; none on SQLite
+};
+
+// The first fault for which the node refuses every request for this root, or null. With an empty
+// `root`: for all roots.
+const Fault* refusing(const std::vector<Fault>& faults, std::string_view root);
+
+}  // namespace quorate::health

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "proto/inbox/letter.h"
+#include "proto/wire/letter.h"
 #include "proto/wire/quorate.pb.h"
 
 namespace quorate::wire {

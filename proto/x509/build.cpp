@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/der.h"
 #include "proto/x509/key.h"

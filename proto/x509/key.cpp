@@ -1,7 +1,7 @@
 #include "proto/x509/key.h"
 
 #include "crypto/base/invariant.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/ssh/der.h"
 #include "proto/ssh/key_fields.h"
 #include "proto/ssh/spki.h"

@@ -2,7 +2,7 @@
 //
 //   QUORATE_TRY(const Scenario scenario, load(text, file));
 //   QUORATE_TRY(const AvailabilityReport report, availability(scenario, options));
-//   std::cout << report::text(report);                       sim/report
+//   std::cout << report::text(report);                       sim/availability
 //   exit(report.holds() ? 0 : 1);
 //
 // Years of ups and downs are drawn from the scenario, and cost little. In them, requests go through
@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "sim/availability/report.h"
+#include "sim/availability/availability_report.h"
 #include "sim/availability/scenario.h"
 #include "sim/world/stream.h"
 

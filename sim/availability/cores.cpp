@@ -5,12 +5,12 @@
 
 #include "crypto/base/invariant.h"
 #include "proto/ceremony/epoch_record.h"
-#include "proto/signing/session.h"
-#include "sim/actors/world.h"
-#include "sim/disk/disk.h"
-#include "sim/hsm/token.h"
-#include "sim/node/events.h"
-#include "sim/node/process.h"
+#include "proto/ceremony/session.h"
+#include "sim/world/disk.h"
+#include "sim/world/events.h"
+#include "sim/world/process.h"
+#include "sim/world/token.h"
+#include "sim/world/world.h"
 
 namespace quorate::sim::availability {
 namespace {

@@ -10,8 +10,8 @@
 #include <memory>
 #include <vector>
 
-#include "sim/actors/setting.h"
 #include "sim/availability/quorum.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim::availability {
 

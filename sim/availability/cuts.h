@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/availability/availability_report.h"
 #include "sim/availability/quorum.h"
-#include "sim/availability/report.h"
 #include "sim/availability/timeline.h"
 
 namespace quorate::sim::availability {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/availability/report.h"
+#include "sim/availability/availability_report.h"
 #include "sim/world/queue.h"
 
 namespace quorate::sim::availability {

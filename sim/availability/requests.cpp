@@ -4,10 +4,10 @@
 #include <set>
 #include <utility>
 
-#include "client/coordinator/commitment_cache.h"
+#include "client/signing/commitment_cache.h"
 #include "crypto/base/invariant.h"
-#include "sim/actors/world.h"
 #include "sim/availability/cores.h"
+#include "sim/world/world.h"
 
 namespace quorate::sim::availability {
 namespace {

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "platform/settings/settings.h"
+#include "platform/text/settings.h"
 #include "sim/availability/incidents.h"
 
 namespace quorate::sim::availability {

@@ -8,8 +8,8 @@
 
 #include <cstdint>
 
+#include "sim/availability/availability_report.h"
 #include "sim/availability/quorum.h"
-#include "sim/availability/report.h"
 #include "sim/world/stream.h"
 
 namespace quorate::sim::availability {

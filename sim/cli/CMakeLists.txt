@@ -1,23 +1,19 @@
-# The simulator's two programs: one code, linked once with the transparent group and once with the
-# real one. quorate-sim --mode real runs the other.
+# The simulator's two programs: runs, swarms, sweeps, planted bugs, shrinking and replays. One code is linked once with
+# the transparent group and once with the real one; quorate-sim --mode real runs the other.
 quorate_module(sim/cli
-  SOURCES
-    availability.cpp
-    hashes.cpp
-    program.cpp
-    progress.cpp
-    replay.cpp
-    run.cpp
-    shrink.cpp
-    story.cpp
-    sweep.cpp
-    telling.cpp
-    traces.cpp
-    mutants.cpp
-    format.cpp
-  PUBLIC quorate::sim_run
-  PRIVATE quorate::client_home quorate::platform_command_line quorate::proto_layout quorate::proto_wire quorate::sim_adversary quorate::sim_availability quorate::sim_gateway quorate::sim_replay quorate::sim_report CLI11::CLI11 nlohmann_json::nlohmann_json
-          quorate_version quorate::platform_text)
+  SOURCES availability.cpp hashes.cpp program.cpp progress.cpp replay.cpp run.cpp shrink.cpp story.cpp sweep.cpp telling.cpp
+          traces.cpp mutants.cpp format.cpp
+          run/acme_runs.cpp run/attackers.cpp run/case.cpp run/chaos.cpp run/child.cpp run/doorstep.cpp run/epoch_plan.cpp
+          run/fault_kinds.cpp run/mutants.cpp run/people_runs.cpp run/plan.cpp run/replica_runs.cpp run/revocation_runs.cpp
+          run/rsa_roots.cpp run/shrink.cpp run/simulation.cpp run/swarm.cpp run/sweep.cpp run/sweep_epochs.cpp
+          run/sweep_quorum.cpp run/visits.cpp run/years_runs.cpp
+  APART replay/client_replay.cpp replay/node_replay.cpp replay/replay.cpp replay/stand_in.cpp
+  PUBLIC quorate::client_audit quorate::client_ceremony quorate::crypto_base quorate::crypto_rsa quorate::node_core
+         quorate::node_custody quorate::node_store quorate::proto_ceremony quorate::proto_encoding quorate::sim_scenarios
+         quorate::sim_world
+  PRIVATE quorate::client_home quorate::client_rpc quorate::client_signing quorate::crypto_ed25519 quorate::node_setup
+          quorate::platform_cli quorate::platform_os quorate::platform_text quorate::proto_ledger quorate::proto_wire
+          quorate::proto_x509 quorate::sim_availability CLI11::CLI11 nlohmann_json::nlohmann_json quorate_version)
 
 # Two things that make the simulator faster and change no trace; it does without either. A sanitizer brings its own
 # allocator. SQLite's archive is taken whole, so nothing is left for the shared library, in which calls are indirect.
@@ -38,7 +34,8 @@ if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
 endif()
 
 quorate_program(quorate-sim ALSO_PLANTED SOURCES fast.cpp
-  LINK ${for_speed} $<TARGET_OBJECTS:quorate_sim_group> $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate_sim_primes quorate::sim_cli)
+  LINK ${for_speed} $<TARGET_OBJECTS:quorate_sim_group> $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes
+       quorate_sim_primes quorate::sim_cli)
 quorate_program(quorate-sim-real ALSO_PLANTED SOURCES real.cpp
   LINK $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate_sim_primes quorate::sim_cli)
 if(QUORATE_PLANTS_APART)  # tests run those of bin/planted/

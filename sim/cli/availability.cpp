@@ -7,9 +7,9 @@
 
 #include "client/home/file.h"
 #include "sim/availability/availability.h"
+#include "sim/availability/report.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/progress.h"
-#include "sim/report/report.h"
 
 namespace quorate::sim {
 namespace {

@@ -10,7 +10,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "sim/run/plan.h"
+#include "sim/cli/run/plan.h"
 
 namespace quorate::sim {
 

@@ -9,10 +9,10 @@
 
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
-#include "sim/adversary/adversary.h"
-#include "sim/gateway/tricks.h"
-#include "sim/run/mutants.h"
-#include "sim/run/probes.h"
+#include "sim/cli/run/mutants.h"
+#include "sim/cli/run/probes.h"
+#include "sim/scenarios/adversary/adversary.h"
+#include "sim/scenarios/gateway/tricks.h"
 
 namespace quorate::sim {
 namespace {

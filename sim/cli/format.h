@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "sim/run/simulation.h"
-#include "sim/run/swarm.h"
+#include "sim/cli/run/simulation.h"
+#include "sim/cli/run/swarm.h"
 
 namespace quorate::sim {
 

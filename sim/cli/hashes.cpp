@@ -8,9 +8,9 @@
 
 #include "client/home/file.h"
 #include "crypto/base/hex.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 #include "sim/cli/commands.h"
-#include "sim/run/simulation.h"
+#include "sim/cli/run/simulation.h"
 
 namespace quorate::sim {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "sim/cli/commands.h"
 #include "sim/cli/progress.h"
-#include "sim/run/mutants.h"
-#include "sim/run/simulation.h"
+#include "sim/cli/run/mutants.h"
+#include "sim/cli/run/simulation.h"
 
 namespace quorate::sim {
 namespace {

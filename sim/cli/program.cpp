@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "crypto/base/plant.h"
-#include "platform/command_line/parse.h"
+#include "platform/cli/parse.h"
 #include "sim/cli/commands.h"
 #include "version.h"
 

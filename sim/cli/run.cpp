@@ -7,12 +7,12 @@
 #include "sim/cli/commands.h"
 #include "sim/cli/format.h"
 #include "sim/cli/progress.h"
+#include "sim/cli/run/case.h"
+#include "sim/cli/run/simulation.h"
+#include "sim/cli/run/swarm.h"
 #include "sim/cli/story.h"
 #include "sim/cli/telling.h"
 #include "sim/cli/traces.h"
-#include "sim/run/case.h"
-#include "sim/run/simulation.h"
-#include "sim/run/swarm.h"
 #include "version.h"
 
 namespace quorate::sim {

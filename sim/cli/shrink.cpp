@@ -8,7 +8,7 @@
 #include "sim/cli/commands.h"
 #include "sim/cli/format.h"
 #include "sim/cli/progress.h"
-#include "sim/run/shrink.h"
+#include "sim/cli/run/shrink.h"
 
 namespace quorate::sim {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "sim/run/simulation.h"
+#include "sim/cli/run/simulation.h"
 
 namespace quorate::sim {
 

@@ -8,8 +8,8 @@
 
 #include "sim/cli/commands.h"
 #include "sim/cli/progress.h"
-#include "sim/run/simulation.h"
-#include "sim/run/sweep.h"
+#include "sim/cli/run/simulation.h"
+#include "sim/cli/run/sweep.h"
 
 namespace quorate::sim {
 namespace {

@@ -7,7 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "sim/run/simulation.h"
+#include "sim/cli/run/simulation.h"
 
 namespace quorate::sim {
 

@@ -7,7 +7,7 @@
 
 #include "crypto/base/hex.h"
 #include "platform/text/json_depth.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 #include "proto/wire/quorate.pb.h"
 #include "sim/cli/format.h"
 

@@ -2,8 +2,8 @@
 # disk: script/bench runs it. It is no test.
 quorate_program(quorate-bench
   SOURCES attestation_bench.cpp dkg_bench.cpp ledger_bench.cpp main.cpp rsa_bench.cpp signing_bench.cpp yardstick.cpp
-  LINK quorate::crypto_dkg quorate::crypto_frost quorate::crypto_ed25519 quorate::crypto_rsa
-       quorate::node_journal quorate_test_gateway_fixture sodium benchmark::benchmark)
+  LINK quorate::crypto_frost quorate::crypto_ed25519 quorate::crypto_rsa quorate::node_ledger quorate_test_gateway_fixture
+       sodium benchmark::benchmark)
 target_include_directories(quorate-bench PRIVATE ${PROJECT_SOURCE_DIR})
 
 # A gateway's files and an attestation, for `script/bench gateway`.
@@ -25,8 +25,7 @@ endforeach()
 
 # Fills nodes with verdicts, for script/bench and script/valgrind.
 quorate_program(quorate-grow SOURCES grow.cpp
-  LINK quorate::node_program quorate::node_custody_pkcs11 quorate::node_journal quorate::node_ledger quorate::node_trust
-       quorate::node_verdicts sodium)
+  LINK quorate::node_server quorate::node_custody_pkcs11 quorate::node_ledger quorate::node_revocation sodium)
 target_include_directories(quorate-grow PRIVATE ${PROJECT_SOURCE_DIR})
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME bench_grown_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/grown_test.py ${PROJECT_BINARY_DIR}/bin)

@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "crypto/base/invariant.h"
-#include "crypto/dkg/dealer.h"
-#include "crypto/dkg/envelope.h"
-#include "crypto/dkg/receiver.h"
+#include "crypto/frost/dealer.h"
+#include "crypto/frost/envelope.h"
+#include "crypto/frost/receiver.h"
 #include "crypto/frost/signer.h"
 #include "tests/bench/yardstick.h"
 #include "tests/support/dealer.h"

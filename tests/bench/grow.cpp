@@ -5,12 +5,12 @@
 // It leaves what real verdicts leave, and prunes as a node does: grown_test.py compares the two. Nodes that are given the
 // same numbers approve the same requests. A node whose growing was cut off is of no more use. Never installed.
 
-#include "node/journal/journal.h"
 #include "node/ledger/aging.h"
+#include "node/ledger/journal.h"
+#include "node/ledger/stored_verdicts.h"
+#include "node/revocation/held_trust.h"
 #include "node/store/horizon.h"
-#include "node/trust/held_trust.h"
-#include "node/verdicts/stored_verdicts.h"
-#include "proto/record/checkpoint.h"
+#include "proto/ledger/checkpoint.h"
 #include "proto/statement/to_be_signed.h"
 #include "tests/bench/stopped_node.h"
 #include "tests/lifecycle/load_requests.h"

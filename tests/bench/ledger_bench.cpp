@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "crypto/base/invariant.h"
-#include "node/journal/journal.h"
+#include "node/ledger/journal.h"
 #include "node/store/store.h"
 #include "tests/bench/yardstick.h"
 #include "tests/support/seeded_entropy.h"

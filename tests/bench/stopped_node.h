@@ -8,9 +8,9 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/system_entropy.h"
 #include "node/custody/pkcs11/softhsm.h"
-#include "node/folder/folder.h"
-#include "node/program/keys.h"
-#include "node/program/system.h"
+#include "node/server/keys.h"
+#include "node/server/system.h"
+#include "node/setup/folder.h"
 
 namespace quorate::bench {
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "crypto/base/hex.h"
-#include "proto/record/signed_verdict.h"
+#include "proto/ledger/signed_verdict.h"
 #include "proto/statement/dsse.h"
 #include "tests/cores/acme_fixture.h"
 #include "tests/cores/gather.h"

@@ -3,9 +3,9 @@
 
 #include <gtest/gtest.h>
 
-#include "proto/record/record.h"
-#include "proto/record/signed_verdict.h"
-#include "proto/request/approval.h"
+#include "proto/ledger/record.h"
+#include "proto/ledger/signed_verdict.h"
+#include "proto/statement/approval.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

@@ -1,4 +1,4 @@
-#include "node/attempts/attempts.h"
+#include "platform/containers/attempts.h"
 
 #include <gtest/gtest.h>
 

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "crypto/frost/aggregator.h"
-#include "proto/record/signed_verdict.h"
-#include "proto/signing/session.h"
+#include "proto/ceremony/session.h"
+#include "proto/ledger/signed_verdict.h"
 #include "proto/statement/to_be_signed.h"
 #include "tests/cores/quorum_fixture.h"
 

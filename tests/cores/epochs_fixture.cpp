@@ -2,9 +2,9 @@
 
 #include <deque>
 
-#include "proto/signing/session.h"
+#include "proto/ceremony/session.h"
 #include "proto/statement/to_be_signed.h"
-#include "sim/node/events.h"
+#include "sim/world/events.h"
 
 namespace quorate::testing {
 

@@ -6,8 +6,8 @@
 #include <functional>
 #include <set>
 
-#include "client/ceremony_leader/holder.h"
-#include "client/ceremony_leader/proposal.h"
+#include "client/ceremony/holder.h"
+#include "client/ceremony/proposal.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

@@ -4,10 +4,10 @@
 
 #include <vector>
 
-#include "client/coordinator/any_coordinator.h"
+#include "client/signing/any_coordinator.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/to_be_signed.h"
-#include "sim/node/events.h"
+#include "sim/world/events.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "proto/request/approval.h"
+#include "proto/statement/approval.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <set>
 
-#include "client/driver/answer.h"
-#include "node/codec/codec.h"
+#include "client/rpc/answer.h"
+#include "node/core/codec.h"
 #include "node/ledger/aging.h"
 #include "node/ledger/erasure.h"
-#include "proto/record/signed_verdict.h"
-#include "proto/signing/session.h"
+#include "proto/ceremony/session.h"
+#include "proto/ledger/signed_verdict.h"
 #include "proto/wire/decode.h"
 #include "proto/wire/shape.h"
 #include "tests/cores/quorum_fixture.h"

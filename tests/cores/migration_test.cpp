@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "node/migration/migration.h"
-#include "proto/record/signed_verdict.h"
+#include "node/ledger/migration.h"
+#include "proto/ledger/signed_verdict.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

@@ -9,7 +9,7 @@
 
 #include "crypto/base/probe.h"
 #include "crypto/frost/aggregator.h"
-#include "proto/signing/session.h"
+#include "proto/ceremony/session.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/to_be_signed.h"
 #include "tests/cores/confirmed_ceremony.h"

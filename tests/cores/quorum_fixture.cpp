@@ -1,9 +1,9 @@
 #include "tests/cores/quorum_fixture.h"
 
-#include "client/ceremony_leader/proposal.h"
+#include "client/ceremony/proposal.h"
 #include "crypto/base/hex.h"
-#include "proto/request/request.h"
-#include "sim/node/events.h"
+#include "proto/statement/request.h"
+#include "sim/world/events.h"
 
 namespace quorate::testing {
 

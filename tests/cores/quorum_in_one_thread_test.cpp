@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "proto/layout/reader.h"
-#include "proto/record/signed_verdict.h"
+#include "proto/encoding/reader.h"
+#include "proto/ledger/signed_verdict.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/root_id.h"

@@ -1,8 +1,8 @@
 // Releases at the nodes: what takes a clock, or a client that keeps no rule.
 
 #include "node/ledger/erasure.h"
-#include "proto/record/signed_verdict.h"
-#include "proto/request/approval.h"
+#include "proto/ledger/signed_verdict.h"
+#include "proto/statement/approval.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"
 #include "tests/cores/gather.h"

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "crypto/base/hex.h"
-#include "node/cards/cards.h"
+#include "node/core/cards.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

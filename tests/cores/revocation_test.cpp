@@ -2,10 +2,10 @@
 
 #include <gtest/gtest.h>
 
-#include "proto/record/signed_verdict.h"
-#include "proto/request/approval.h"
-#include "proto/request/request.h"
+#include "proto/ledger/signed_verdict.h"
+#include "proto/statement/approval.h"
 #include "proto/statement/dsse.h"
+#include "proto/statement/request.h"
 #include "tests/cores/gather.h"
 
 namespace quorate::testing {

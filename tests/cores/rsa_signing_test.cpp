@@ -2,14 +2,14 @@
 
 #include <deque>
 
-#include "client/coordinator/rsa_coordinator.h"
-#include "client/recording/recording.h"
+#include "client/signing/recording.h"
+#include "client/signing/rsa_coordinator.h"
 #include "crypto/base/probe.h"
-#include "proto/signing/rsa.h"
+#include "proto/ceremony/rsa.h"
 #include "proto/statement/to_be_signed.h"
 #include "proto/x509/subject.h"
 #include "proto/x509/terms.h"
-#include "sim/node/events.h"
+#include "sim/world/events.h"
 #include "tests/cores/quorum_fixture.h"
 #include "tests/node/custody/rsa_share.h"
 #include "tests/support/result.h"

@@ -16,7 +16,7 @@ endforeach()
 # A service that calls the operations. It must not link client/cli.
 quorate_test(end_to_end_operations_test TOGETHER
   SOURCES operations_test.cpp
-  LINK quorate_test_end_to_end quorate::client_operations_certificates quorate::client_operations_revocation
+  LINK quorate_test_end_to_end quorate::client_operations
   LABELS end_to_end)
 add_dependencies(end_to_end_operations_test quorate quorate-node)
 
@@ -33,8 +33,7 @@ set(besides_burst burst.cpp)
 foreach(suite burst ceremony lying_coordinator robust)
   quorate_test(end_to_end_${suite}_test TOGETHER
     SOURCES raw_client.cpp ${suite}_test.cpp ${besides_${suite}}
-    LINK quorate_test_end_to_end quorate::client_audit quorate::client_driver quorate::proto_request quorate::proto_signing
-         quorate::proto_statement
+    LINK quorate_test_end_to_end quorate::client_audit quorate::client_rpc quorate::proto_statement quorate::proto_ceremony
     LABELS end_to_end)
   add_dependencies(end_to_end_${suite}_test quorate quorate-node)
 endforeach()
@@ -51,19 +50,19 @@ add_dependencies(end_to_end_burst_test quorate_failing_syncs)
 # Somebody with a node's disk in hand, and a SQL shell.
 quorate_test(end_to_end_tampering_test TOGETHER
   SOURCES tampering_test.cpp
-  LINK quorate_test_end_to_end quorate::client_home quorate::node_ledger quorate::node_store quorate::proto_record
+  LINK quorate_test_end_to_end quorate::client_home quorate::node_ledger quorate::node_store quorate::proto_ledger
   LABELS end_to_end)
 add_dependencies(end_to_end_tampering_test quorate quorate-node)
 
 # A real identity provider, and what a node has to judge its tokens with, in one process.
 quorate_test(end_to_end_provider_test TOGETHER
   SOURCES provider.cpp provider_test.cpp
-  LINK quorate_test_end_to_end quorate::crypto_base quorate::proto_oidc_fetch quorate_test_provider_key
+  LINK quorate_test_end_to_end quorate::crypto_base quorate::proto_io quorate_test_provider_key
   LABELS end_to_end heavy)
 
 quorate_test(end_to_end_oidc_test TOGETHER
   SOURCES oidc_test.cpp provider.cpp
-  LINK quorate_test_end_to_end quorate::crypto_base quorate::proto_request quorate_test_provider_key
+  LINK quorate_test_end_to_end quorate::crypto_base quorate::proto_statement quorate_test_provider_key
   LABELS end_to_end heavy)
 add_dependencies(end_to_end_oidc_test quorate quorate-node)
 
@@ -76,14 +75,14 @@ add_dependencies(end_to_end_attest_token_test quorate quorate-node)
 # What an operator makes a node and reviews its policy with; no node runs.
 quorate_test(end_to_end_policy_test
   SOURCES init_test.cpp policy_test.cpp
-  LINK quorate_test_end_to_end quorate::client_home quorate::crypto_ed25519 quorate::proto_ssh quorate::proto_request quorate::proto_statement
+  LINK quorate_test_end_to_end quorate::client_home quorate::crypto_ed25519 quorate::proto_ssh quorate::proto_statement
   LABELS end_to_end)
 add_dependencies(end_to_end_policy_test quorate quorate-node)
 
 # Bad days: a quorum that is rude on purpose, and what recordings of an incident say afterwards.
 quorate_test(end_to_end_rude_test TOGETHER
   SOURCES recording_test.cpp rude_test.cpp
-  LINK quorate_test_end_to_end quorate::node_recording quorate::proto_recording quorate::sim_replay
+  LINK quorate_test_end_to_end quorate::node_core quorate::proto_encoding quorate::sim_cli
   LABELS end_to_end)
 add_dependencies(end_to_end_rude_test quorate quorate-node)
 

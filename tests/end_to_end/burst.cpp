@@ -5,11 +5,11 @@
 #include <chrono>
 #include <stdexcept>
 
-#include "client/driver/answer.h"
 #include "client/home/home.h"
 #include "client/home/identity.h"
-#include "proto/record/checkpoint.h"
-#include "proto/signing/session.h"
+#include "client/rpc/answer.h"
+#include "proto/ceremony/session.h"
+#include "proto/ledger/checkpoint.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 #include "tests/end_to_end/or_throw.h"

@@ -15,10 +15,10 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "client/driver/connection.h"
 #include "client/home/roster.h"
+#include "client/rpc/connection.h"
 #include "crypto/frost/aggregator.h"
-#include "proto/channel/context.h"
+#include "proto/io/context.h"
 #include "proto/statement/statement.h"
 #include "tests/end_to_end/raw_client.h"
 

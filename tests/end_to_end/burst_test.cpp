@@ -10,8 +10,8 @@
 
 #include "client/audit/ledger_check.h"
 #include "client/audit/pull.h"
-#include "client/driver/answer.h"
-#include "proto/record/checkpoint.h"
+#include "client/rpc/answer.h"
+#include "proto/ledger/checkpoint.h"
 #include "tests/end_to_end/burst.h"
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/end_to_end/policy_text.h"

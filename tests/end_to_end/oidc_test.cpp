@@ -7,7 +7,7 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/end_to_end/provider.h"
 

@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/ed25519/signing_key.h"
-#include "proto/request/request.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 #include "tests/end_to_end/shell.h"
 #include "tests/support/seeded_entropy.h"

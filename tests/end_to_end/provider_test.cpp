@@ -7,7 +7,7 @@
 #include <ctime>
 #include <future>
 
-#include "proto/oidc/fetch/fetcher.h"
+#include "proto/io/fetcher.h"
 #include "proto/oidc/verifier.h"
 
 namespace quorate::oidc {

@@ -4,12 +4,12 @@
 #include <chrono>
 #include <stdexcept>
 
-#include "client/driver/answer.h"
-#include "client/driver/round.h"
 #include "client/home/identity.h"
 #include "client/home/known_roots.h"
-#include "proto/request/approval.h"
-#include "proto/signing/session.h"
+#include "client/rpc/answer.h"
+#include "client/rpc/round.h"
+#include "proto/ceremony/session.h"
+#include "proto/statement/approval.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/to_be_signed.h"
 #include "proto/wire/convert.h"

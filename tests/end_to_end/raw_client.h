@@ -9,14 +9,14 @@
 #include <string>
 #include <vector>
 
-#include "client/driver/node_connections.h"
 #include "client/home/home.h"
 #include "client/home/roster.h"
+#include "client/rpc/node_connections.h"
 #include "crypto/base/code.h"
 #include "crypto/ed25519/signing_key.h"
 #include "proto/ceremony/epoch_record.h"
-#include "proto/record/signed_verdict.h"
-#include "proto/request/request.h"
+#include "proto/ledger/signed_verdict.h"
+#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 #include "tests/support/person.h"
 

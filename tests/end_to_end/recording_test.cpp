@@ -5,10 +5,10 @@
 #include <fstream>
 #include <iterator>
 
-#include "node/recording/recording.h"
-#include "proto/recording/reader.h"
-#include "proto/recording/writer.h"
-#include "sim/replay/replay.h"
+#include "node/core/recording.h"
+#include "proto/encoding/recording_reader.h"
+#include "proto/encoding/recording_writer.h"
+#include "sim/cli/replay/replay.h"
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/support/temporary_folder.h"
 

@@ -17,12 +17,12 @@
 #include <random>
 #include <set>
 
-#include "client/driver/answer.h"
-#include "client/driver/signing.h"
 #include "client/home/blames.h"
 #include "client/home/identity.h"
 #include "client/home/known_roots.h"
-#include "proto/signing/session.h"
+#include "client/rpc/answer.h"
+#include "client/rpc/signing.h"
+#include "proto/ceremony/session.h"
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/end_to_end/policy_text.h"
 #include "tests/end_to_end/raw_client.h"

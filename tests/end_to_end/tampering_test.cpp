@@ -16,8 +16,8 @@
 #include "client/home/roster.h"
 #include "node/ledger/ledger.h"
 #include "node/store/store.h"
-#include "platform/sqlite/sqlite.h"
-#include "proto/record/checkpoint.h"
+#include "platform/sql/sqlite.h"
+#include "proto/ledger/checkpoint.h"
 #include "tests/end_to_end/dev_quorum.h"
 
 namespace quorate::testing {

@@ -27,11 +27,10 @@ add_executable(quorate-fuzz)
 quorate_sources(quorate-fuzz ${sources})
 target_include_directories(quorate-fuzz PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(quorate-fuzz PRIVATE
-  quorate::crypto_vartime quorate::proto_wire quorate::proto_statement quorate::proto_request quorate::proto_record
-  quorate::proto_acme quorate::proto_ceremony quorate::proto_blame quorate::proto_signing quorate::platform_settings quorate::node_config quorate::node_validation quorate::proto_oidc
-  quorate::node_folder quorate::node_policy_words quorate::proto_card
-  quorate::node_policy quorate_test_gateway_fixture quorate::node_recording quorate::node_setup quorate::client_acme_core quorate::client_agent quorate::client_home quorate::client_recording quorate::client_trust quorate::client_x509 quorate_warnings sodium)
-quorate_use_precompiled(quorate-fuzz)
+  quorate::crypto_vartime quorate::proto_wire quorate::proto_statement quorate::proto_ledger
+  quorate::proto_acme quorate::proto_ceremony quorate::platform_text quorate::node_config quorate::node_acme quorate::proto_oidc
+  quorate::node_setup quorate::node_policy quorate_test_gateway_fixture quorate::node_core quorate::client_acme quorate::client_agent quorate::client_home quorate::client_signing quorate::client_revocation quorate::client_keys quorate_warnings sodium)
+quorate_use_precompiled(quorate-fuzz quorate_headers)
 target_link_options(quorate-fuzz PRIVATE -fsanitize=fuzzer)
 set_target_properties(quorate-fuzz PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 quorate_only_with_heavy_tests(quorate-fuzz)

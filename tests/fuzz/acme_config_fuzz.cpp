@@ -1,6 +1,6 @@
 // acme.toml: a configuration, or the line that is wrong.
 
-#include "client/acme/config/config.h"
+#include "client/acme/config.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

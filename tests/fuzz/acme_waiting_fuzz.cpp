@@ -1,7 +1,7 @@
 // What an ACME front end answers to the timer: so many requests at most, which mean the same when they
 // are written again.
 
-#include "client/trust/subscribers.h"
+#include "client/revocation/subscribers.h"
 #include "crypto/base/base64url.h"
 #include "tests/fuzz/promise.h"
 

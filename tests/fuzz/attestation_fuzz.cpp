@@ -1,5 +1,5 @@
 // A gateway's whole decision. Whatever is brought, it lets nobody in whom the slow gateway of
-// sim/gateway would not.
+// sim/scenarios/gateway would not.
 //
 // An input is an envelope, or else
 //
@@ -13,7 +13,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 #include "proto/statement/dsse.h"
 #include "tests/fuzz/promise.h"
 #include "tests/support/slow_gateway_fixture.h"

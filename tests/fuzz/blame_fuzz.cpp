@@ -1,8 +1,8 @@
 // Proofs that a node lied: whatever is accepted has one form as bytes, is read again from the file
 // that is written of it, and is judged without a stumble.
 
-#include "proto/blame/blame.h"
-#include "proto/signing/rsa.h"
+#include "proto/ceremony/blame.h"
+#include "proto/ceremony/rsa.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

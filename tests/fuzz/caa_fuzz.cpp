@@ -1,7 +1,7 @@
 // The values of CAA records: written and read again, they mean the same. So do the anchors of
 // DNSSEC.
 
-#include "node/validation/caa.h"
+#include "node/acme/caa.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

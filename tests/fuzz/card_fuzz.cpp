@@ -1,8 +1,8 @@
 // The cards of people and nodes: one that is read, written and read again is the same card.
 
-#include "proto/card/node_card.h"
-#include "proto/card/person_card.h"
 #include "proto/ssh/armour.h"
+#include "proto/wire/node_card.h"
+#include "proto/wire/person_card.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "crypto/ed25519/signing_key.h"
-#include "proto/record/checkpoint.h"
+#include "proto/ledger/checkpoint.h"
 #include "proto/ssh/armour.h"
 #include "tests/fuzz/promise.h"
 

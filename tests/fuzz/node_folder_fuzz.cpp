@@ -1,8 +1,8 @@
 // A person's file and, after a NUL, a file of policy.d. They are refused with a reason, or mean the
 // same once the person's file is written anew.
 
-#include "node/folder/folder.h"
-#include "node/policy/words/format.h"
+#include "node/policy/format.h"
+#include "node/setup/folder.h"
 #include "platform/text/split.h"
 #include "tests/fuzz/promise.h"
 

@@ -1,6 +1,6 @@
 // ID tokens by their form: nothing in one is trusted, and nothing in one is ambiguous.
 
-#include "proto/jose/strict_json.h"
+#include "proto/oidc/strict_json.h"
 #include "proto/oidc/token.h"
 #include "tests/fuzz/promise.h"
 

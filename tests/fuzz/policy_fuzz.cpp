@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "node/policy/format.h"
 #include "node/policy/policy.h"
-#include "node/policy/words/format.h"
 #include "proto/statement/canonical_json.h"
 #include "tests/fuzz/promise.h"
 

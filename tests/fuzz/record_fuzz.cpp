@@ -1,9 +1,9 @@
 // Ledger records, signed verdicts, receipts and packs: whatever is accepted has one form at every depth.
 
-#include "proto/record/packed.h"
-#include "proto/record/receipt.h"
-#include "proto/record/record.h"
-#include "proto/record/signed_verdict.h"
+#include "proto/ledger/packed.h"
+#include "proto/ledger/receipt.h"
+#include "proto/ledger/record.h"
+#include "proto/ledger/signed_verdict.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -1,9 +1,9 @@
 // Recordings: the file, and what its entries hold. A file of one's own making may have right checks
 // around anything.
 
-#include "client/recording/recording.h"
-#include "node/recording/recording.h"
-#include "proto/recording/reader.h"
+#include "client/signing/recording.h"
+#include "node/core/recording.h"
+#include "proto/encoding/recording_reader.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
-#include "proto/request/approval.h"
-#include "proto/request/judgement.h"
-#include "proto/request/request.h"
+#include "proto/statement/approval.h"
+#include "proto/statement/judgement.h"
+#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 #include "tests/fuzz/promise.h"
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "platform/settings/settings.h"
+#include "platform/text/settings.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -1,8 +1,8 @@
 // Proofs that a node lied, as files of strangers.
 
-#include "proto/blame/blame.h"
+#include "proto/ceremony/blame.h"
 #include "tests/hostile/table.h"
-#include "tests/proto/blame/lie.h"
+#include "tests/proto/ceremony/lie.h"
 
 namespace quorate::hostile {
 namespace {

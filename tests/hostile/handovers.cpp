@@ -2,7 +2,7 @@
 
 #include "proto/ceremony/handover.h"
 #include "proto/ceremony/retirement.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/writer.h"
 #include "proto/statement/batch.h"
 #include "tests/hostile/table.h"
 #include "tests/support/seeded_entropy.h"

@@ -2,7 +2,7 @@
 
 #include <sodium.h>
 
-#include "proto/record/checkpoint.h"
+#include "proto/ledger/checkpoint.h"
 #include "tests/hostile/keys.h"
 #include "tests/hostile/table.h"
 

@@ -1,8 +1,8 @@
 // What a node sends to its prober, and what a prober that was taken over might answer.
 
-#include "proto/layout/writer.h"
-#include "proto/probe/answer.h"
-#include "proto/probe/probe.h"
+#include "proto/acme/answer.h"
+#include "proto/acme/probe.h"
+#include "proto/encoding/writer.h"
 #include "tests/hostile/table.h"
 
 namespace quorate::hostile {

@@ -1,9 +1,9 @@
 // Our own layouts: statements, requests with their evidence, approvals.
 
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 
-#include "proto/layout/writer.h"
-#include "proto/request/approval.h"
+#include "proto/encoding/writer.h"
+#include "proto/statement/approval.h"
 #include "proto/statement/statement.h"
 #include "tests/hostile/keys.h"
 #include "tests/hostile/table.h"

@@ -1,6 +1,6 @@
 // What an ACME front end may answer to `quorate revoke --renew --acme`.
 
-#include "client/trust/subscribers.h"
+#include "client/revocation/subscribers.h"
 #include "tests/hostile/table.h"
 
 namespace quorate::hostile {

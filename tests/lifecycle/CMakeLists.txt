@@ -1,10 +1,10 @@
 # A root's life with real processes and SoftHSM tokens. `script/bench lifecycle` has the long forms.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 quorate_program(quorate-load SOURCES load.cpp
-  LINK quorate::client_driver quorate::platform_text quorate::proto_request quorate::proto_statement quorate::proto_ssh sodium)
+  LINK quorate::client_rpc quorate::platform_text quorate::proto_statement quorate::proto_ssh sodium)
 target_include_directories(quorate-load PRIVATE ${PROJECT_SOURCE_DIR})
 quorate_program(quorate-stolen-share SOURCES stolen_share.cpp
-  LINK quorate::node_program quorate::node_custody_pkcs11 sodium)
+  LINK quorate::node_server quorate::node_custody_pkcs11 sodium)
 
 # Preloaded into programs that may not be built as this one is.
 foreach(shim crash_points moved_clock)

@@ -24,10 +24,10 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 
-#include "client/driver/answer.h"
-#include "client/driver/signing.h"
 #include "client/home/identity.h"
 #include "client/home/known_roots.h"
+#include "client/rpc/answer.h"
+#include "client/rpc/signing.h"
 #include "crypto/base/hex.h"
 #include "platform/text/split.h"
 #include "proto/statement/to_be_signed.h"

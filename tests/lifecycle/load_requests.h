@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "proto/ceremony/epoch_record.h"
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 #include "tests/support/person.h"
 #include "tests/support/seeded_entropy.h"

@@ -9,8 +9,8 @@
 #include "node/ceremony/held_root.h"
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/custody/places.h"
-#include "node/program/keys.h"
-#include "node/program/system.h"
+#include "node/server/keys.h"
+#include "node/server/system.h"
 
 namespace quorate::node {
 namespace {

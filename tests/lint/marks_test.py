@@ -23,7 +23,7 @@ def sources():
 
 
 def listed(array):
-    page = read("sim/run/probes.h")
+    page = read("sim/cli/run/probes.h")
     body = re.search(array + r" = \{(.*?)\};", page, re.DOTALL).group(1)
     return re.findall(r'"([^"]*)"', body)
 

@@ -36,7 +36,7 @@ class Release(unittest.TestCase):
         self.assertEqual(node("run", "nowhere", "--plant", "late_commit", program=RELEASED)[0], 2)
 
     def test_holds_no_mark_and_no_bug(self):
-        with open(os.path.join(ROOT, "sim/run/probes.h"), encoding="utf-8") as file:
+        with open(os.path.join(ROOT, "sim/cli/run/probes.h"), encoding="utf-8") as file:
             names = re.findall(r'^ +"([^"]+)",', file.read(), re.MULTILINE)
         self.assertGreater(len(names), 40)
         with open(os.path.join(ROOT, "crypto/base/plant.cpp"), encoding="utf-8") as file:

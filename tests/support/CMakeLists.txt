@@ -10,8 +10,7 @@ target_compile_options(quorate_test_main PRIVATE ${QUORATE_TEST_OPTIONS})
 # The heavy headers that every test includes, compiled once.
 quorate_precompiled(quorate_test_headers
   HEADERS <gmock/gmock.h> <gtest/gtest.h> <rapidcheck.h> <rapidcheck/gtest.h>
-  LINK GTest::gmock GTest::gtest rapidcheck_gtest
-  OPTIONS ${QUORATE_TEST_OPTIONS})
+  LINK GTest::gmock GTest::gtest rapidcheck_gtest OPTIONS ${QUORATE_TEST_OPTIONS})
 
 # A provider's private keys, for tests of tokens.
 # This and the next are optimised as modules are, because the benchmarks link them.
@@ -27,7 +26,7 @@ add_library(quorate_test_gateway_fixture STATIC EXCLUDE_FROM_ALL)
 quorate_sources(quorate_test_gateway_fixture gateway_fixture.cpp slow_gateway_fixture.cpp)
 target_include_directories(quorate_test_gateway_fixture PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(quorate_test_gateway_fixture
-  PUBLIC quorate::proto_attestation quorate::proto_record quorate::sim_gateway quorate_test_provider_key sodium
+  PUBLIC quorate::proto_attestation quorate::proto_ledger quorate::sim_scenarios quorate_test_provider_key sodium
   PRIVATE quorate::proto_ssh quorate_warnings)
 quorate_use_precompiled(quorate_test_gateway_fixture)
 

@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "client/acme/core/core.h"
+#include "client/acme/core.h"
 #include "proto/x509/subject.h"
 #include "tests/support/acme_subscriber.h"
 #include "tests/support/seeded_entropy.h"

@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "sim/acme/subscriber.h"
+#include "sim/scenarios/acme/subscriber.h"
 
 namespace quorate::testing {
 

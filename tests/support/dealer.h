@@ -4,9 +4,9 @@
 
 #include <vector>
 
-#include "crypto/dkg/dealer.h"
-#include "crypto/dkg/receiver.h"
 #include "crypto/frost/aggregator.h"
+#include "crypto/frost/dealer.h"
+#include "crypto/frost/receiver.h"
 #include "crypto/frost/signer.h"
 #include "tests/support/seeded_entropy.h"
 

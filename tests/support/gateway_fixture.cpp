@@ -5,7 +5,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
-#include "proto/record/signed_verdict.h"
+#include "proto/ledger/signed_verdict.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/to_be_signed.h"
 #include "tests/support/receipt.h"

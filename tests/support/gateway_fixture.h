@@ -17,7 +17,7 @@
 
 #include "proto/attestation/provider_keys.h"
 #include "proto/attestation/verify.h"
-#include "proto/record/record.h"
+#include "proto/ledger/record.h"
 #include "tests/support/person.h"
 #include "tests/support/provider_key.h"
 

@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "proto/record/receipt.h"
-#include "proto/record/record.h"
-#include "proto/record/signed_verdict.h"
+#include "proto/ledger/receipt.h"
+#include "proto/ledger/record.h"
+#include "proto/ledger/signed_verdict.h"
 
 namespace quorate::testing {
 

@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "sim/gateway/slow_gateway.h"
+#include "sim/scenarios/gateway/slow_gateway.h"
 #include "tests/support/gateway_fixture.h"
 
 namespace quorate::testing {

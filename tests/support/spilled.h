@@ -1,10 +1,10 @@
-// For tests of what platform/spill holds.
+// For tests of what platform/containers holds.
 
 #pragma once
 
 #include <vector>
 
-#include "platform/spill/sorted.h"
+#include "platform/containers/sorted.h"
 
 namespace quorate::testing {
 

@@ -3,9 +3,8 @@
 quorate_program(quorate-primitives COLD
   SOURCES document_operations.cpp dkg_operations.cpp fields.cpp frost_operations.cpp json_line.cpp
           operation.cpp primitives.cpp rsa_operations.cpp
-  LINK quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::crypto_dkg quorate::crypto_rsa
-       quorate::proto_layout quorate::proto_ssh quorate::proto_statement sodium
-       nlohmann_json::nlohmann_json)
+  LINK quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::crypto_rsa quorate::proto_encoding
+       quorate::proto_ssh quorate::proto_statement sodium nlohmann_json::nlohmann_json)
 target_include_directories(quorate-primitives PRIVATE ${PROJECT_SOURCE_DIR})
 add_dependencies(programs quorate-primitives)
 if(NOT QUORATE_TESTS)

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "crypto/dkg/sharing.h"
+#include "crypto/frost/sharing.h"
 #include "crypto/frost/signer.h"
-#include "proto/layout/labelled.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/labelled.h"
+#include "proto/encoding/reader.h"
 #include "tests/tool/fields.h"
 #include "tests/tool/operation.h"
 

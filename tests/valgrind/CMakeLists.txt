@@ -1,5 +1,5 @@
 # For script/valgrind, which builds it as a release is built.
-quorate_program(quorate-under-valgrind SOURCES under_valgrind.cpp LINK quorate::crypto_dkg quorate::crypto_frost quorate::crypto_rsa quorate::crypto_vartime sodium)
+quorate_program(quorate-under-valgrind SOURCES under_valgrind.cpp LINK quorate::crypto_frost quorate::crypto_rsa quorate::crypto_vartime sodium)
 set_target_properties(quorate-under-valgrind PROPERTIES EXCLUDE_FROM_ALL ON)
 target_include_directories(quorate-under-valgrind PRIVATE ${PROJECT_SOURCE_DIR})
 foreach(name crypto_scalarmult_ed25519_base_noclamp sodium_is_zero sodium_memcmp)
@@ -7,6 +7,6 @@ foreach(name crypto_scalarmult_ed25519_base_noclamp sodium_is_zero sodium_memcmp
 endforeach()
 
 quorate_program(quorate-batches SOURCES batches.cpp
-  LINK quorate::node_program quorate::node_codec quorate::node_custody_pkcs11 quorate::crypto_vartime sodium)
+  LINK quorate::node_server quorate::node_core quorate::node_custody_pkcs11 quorate::crypto_vartime sodium)
 set_target_properties(quorate-batches PROPERTIES EXCLUDE_FROM_ALL ON)
 target_include_directories(quorate-batches PRIVATE ${PROJECT_SOURCE_DIR})

@@ -1,8 +1,13 @@
-# Sockets, threads and clocks around the ACME front end's core. Decides nothing.
+# quorate-acme: sockets, threads and clocks around the ACME front end. Decides nothing.
 quorate_module(client/acme/server
   SOURCES core_thread.cpp front_end.cpp home_keeper.cpp own_certificate.cpp quorum_links.cpp trial.cpp
-  PUBLIC quorate::client_acme_config quorate::client_acme_core Boost::headers
-  PRIVATE quorate::client_acme_status quorate::client_driver quorate::client_handover
-    quorate::client_operations_certificates quorate::client_operations_trust quorate::platform_listener
-    quorate::platform_open_file quorate::platform_web quorate::proto_acme quorate::proto_status_http
-    quorate_version nlohmann_json::nlohmann_json sodium Threads::Threads)
+          check.cpp folder.cpp init.cpp invite.cpp run.cpp
+  PUBLIC quorate::client_acme quorate::client_keys quorate::client_operations quorate::client_rpc quorate::client_status
+         quorate::crypto_base quorate::platform_net quorate::proto_x509 Boost::headers
+  PRIVATE quorate::client_ceremony quorate::client_home quorate::platform_cli quorate::platform_os quorate::platform_text
+          quorate::proto_acme quorate::proto_encoding quorate::proto_io quorate::proto_ssh quorate::proto_statement
+          quorate_version nlohmann_json::nlohmann_json sodium Threads::Threads spdlog::spdlog)
+
+quorate_program(quorate-acme
+  SOURCES main.cpp
+  LINK quorate::client_acme_server quorate::platform_cli quorate_version CLI11::CLI11 sodium)

@@ -3,8 +3,8 @@
 #include <chrono>
 #include <utility>
 
-#include "client/driver/node_connections.h"
 #include "client/operations/base/client.h"
+#include "client/rpc/node_connections.h"
 
 namespace quorate::front_end {
 

@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-#include "client/acme/core/core.h"
+#include "client/acme/core.h"
 #include "crypto/base/system_entropy.h"
 
 namespace quorate::front_end {

@@ -5,13 +5,13 @@
 #include <chrono>
 #include <nlohmann/json.hpp>
 
+#include "client/acme/extras.h"
 #include "client/acme/server/core_thread.h"
 #include "client/acme/server/quorum_links.h"
-#include "client/acme/status/extras.h"
 #include "crypto/base/printable.h"
-#include "platform/listener/place.h"
+#include "platform/net/place.h"
+#include "proto/io/endpoint.h"
 #include "proto/statement/describe.h"
-#include "proto/status/http/endpoint.h"
 #include "version.h"
 
 namespace quorate::front_end {

@@ -14,8 +14,8 @@
 #include <functional>
 #include <memory>
 
-#include "client/acme/config/config.h"
-#include "client/acme/core/events.h"
+#include "client/acme/config.h"
+#include "client/acme/events.h"
 
 namespace quorate::front_end {
 

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/driver/updating_roots.h"
-#include "client/handover/carry.h"
+#include "client/ceremony/carry.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/signing/blame.h"
 #include "client/operations/trust/home_lists.h"
+#include "client/rpc/updating_roots.h"
 #include "client/status/shown.h"
 #include "crypto/base/printable.h"
 

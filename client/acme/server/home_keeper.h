@@ -12,7 +12,7 @@
 #include <set>
 #include <thread>
 
-#include "client/acme/core/events.h"
+#include "client/acme/events.h"
 #include "client/acme/server/own_certificate.h"
 #include "client/acme/server/trial.h"
 #include "client/status/report.h"

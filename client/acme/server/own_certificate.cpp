@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "client/keys/new_key.h"
+#include "client/keys/typed.h"
 #include "client/operations/certificates/x509_certificate.h"
-#include "client/x509/new_key.h"
-#include "client/x509/typed.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 
 namespace quorate::front_end {
 namespace {

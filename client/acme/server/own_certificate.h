@@ -4,10 +4,10 @@
 
 #include <filesystem>
 
-#include "client/acme/config/config.h"
-#include "client/key_file/wiped.h"
+#include "client/acme/config.h"
+#include "client/keys/wiped.h"
 #include "client/operations/base/client.h"
-#include "platform/web/tls.h"
+#include "platform/net/tls.h"
 #include "proto/x509/read.h"
 
 namespace quorate::front_end {

@@ -9,8 +9,8 @@
 #include <memory>
 
 #include "client/acme/server/home_keeper.h"
-#include "client/driver/acme_asks.h"
-#include "client/driver/signing.h"
+#include "client/rpc/acme_asks.h"
+#include "client/rpc/signing.h"
 
 namespace quorate::front_end {
 

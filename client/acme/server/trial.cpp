@@ -1,8 +1,8 @@
 #include "client/acme/server/trial.h"
 
-#include "client/driver/acme_asks.h"
-#include "client/driver/node_connections.h"
 #include "client/operations/base/client.h"
+#include "client/rpc/acme_asks.h"
+#include "client/rpc/node_connections.h"
 #include "crypto/base/printable.h"
 #include "proto/acme/terms.h"
 

@@ -3,8 +3,8 @@
 
 #pragma once
 
-#include "client/acme/config/config.h"
-#include "client/driver/forward.h"
+#include "client/acme/config.h"
+#include "client/rpc/forward.h"
 #include "client/status/report.h"
 #include "proto/x509/name.h"
 

@@ -2,12 +2,12 @@
 
 #include <sodium/utils.h>
 
-#include "client/acme/config/config.h"
+#include "client/acme/config.h"
 #include "client/home/file.h"
 #include "crypto/base/printable.h"
 #include "proto/acme/method.h"
 #include "proto/acme/terms.h"
-#include "proto/jose/key_file.h"
+#include "proto/oidc/key_file.h"
 
 namespace quorate::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <map>
 
-#include "client/agent/driver/server.h"
+#include "client/cli/agent/driver/server.h"
 #include "client/cli/base/signing.h"
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"

@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "client/attest/gather.h"
 #include "client/cli/base/console.h"
+#include "client/rpc/attest/gather.h"
 #include "proto/attestation/decision.h"
 
 namespace quorate::cli {

@@ -12,7 +12,7 @@
 #include "client/operations/audit/find_records.h"
 #include "client/operations/signing/saved_request.h"
 #include "crypto/base/hex.h"
-#include "platform/spill/sorted.h"
+#include "platform/containers/sorted.h"
 #include "platform/text/json_depth.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"

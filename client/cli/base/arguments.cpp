@@ -5,8 +5,8 @@
 #include <CLI/CLI.hpp>
 
 #include "client/cli/base/typed_empty.h"
-#include "platform/open_file/open_file.h"
-#include "proto/ssh_keygen/ssh_keygen.h"
+#include "platform/os/open_file.h"
+#include "proto/io/ssh_keygen.h"
 
 namespace quorate::cli {
 namespace {

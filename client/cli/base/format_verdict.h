@@ -5,7 +5,7 @@
 #include <string>
 
 #include "client/cli/base/console.h"
-#include "client/coordinator/report.h"
+#include "client/signing/report.h"
 
 namespace quorate::cli {
 

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "client/certs/metrics.h"
 #include "client/cli/certs/format_certs.h"
 #include "client/home/file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/revocation/list_certificates.h"
+#include "client/revocation/metrics.h"
 #include "platform/text/joined.h"
 
 namespace quorate::cli {

@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "client/certs/certificate.h"
 #include "client/cli/base/long_result.h"
+#include "client/revocation/certificate.h"
 
 namespace quorate::cli {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "client/cli/dev/dev_acme.h"
-#include "client/dev/gateway_policy.h"
-#include "client/dev/local_quorum.h"
+#include "client/operations/dev/gateway_policy.h"
+#include "client/operations/dev/local_quorum.h"
 #include "client/operations/roots/create.h"
 #include "client/operations/signing/artifact.h"
 #include "crypto/base/system_entropy.h"

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "client/cli/base/arguments.h"
-#include "client/dev/acme.h"
+#include "client/operations/dev/acme.h"
 
 namespace quorate::cli {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "client/doctor/diagnosis.h"
 #include "client/operations/doctor/examine.h"
+#include "client/status/diagnosis.h"
 
 namespace quorate::cli {
 namespace {

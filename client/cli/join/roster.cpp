@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "client/cli/join/join.h"
+#include "client/home/hand_out.h"
 #include "client/operations/base/roster_changes.h"
-#include "client/roster/hand_out.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
 

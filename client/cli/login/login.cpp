@@ -4,7 +4,7 @@
 
 #include "client/cli/base/signing.h"
 #include "client/operations/login/login.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 #include "proto/statement/describe.h"
 
 namespace quorate::cli {

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "client/acme/config/config.h"
+#include "client/acme/config.h"
 #include "client/cli/base/signing.h"
 #include "client/cli/revoke/repeat.h"
 #include "client/cli/trust/trust.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/revocation/revoke.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 

@@ -9,7 +9,7 @@
 #include "client/cli/root/root.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 #include "proto/ceremony/format.h"
 #include "proto/ssh/armour.h"
 

@@ -4,7 +4,7 @@
 #include "client/operations/roots/survey.h"
 #include "crypto/base/base64url.h"
 #include "crypto/base/hex.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/status/life.h"
 #include "proto/x509/build.h"
 #include "proto/x509/key.h"

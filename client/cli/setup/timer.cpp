@@ -8,9 +8,9 @@
 #include <cstdlib>
 
 #include "client/cli/setup/setup.h"
-#include "client/dev/process.h"
+#include "client/operations/dev/process.h"
 #include "client/operations/setup/renewal.h"
-#include "platform/process/spawning.h"
+#include "platform/os/spawning.h"
 
 namespace quorate::cli {
 namespace {

@@ -8,8 +8,8 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
-#include "platform/settings/settings.h"
-#include "proto/layout/reader.h"
+#include "platform/text/settings.h"
+#include "proto/encoding/reader.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::cli {

@@ -3,9 +3,9 @@
 #include "client/cli/status/status.h"
 
 #include "client/cli/status/format_status.h"
-#include "client/driver/node_connections.h"
 #include "client/home/file.h"
 #include "client/operations/roots/status.h"
+#include "client/rpc/node_connections.h"
 #include "client/status/shown.h"
 #include "proto/status/metrics.h"
 #include "proto/status/page.h"

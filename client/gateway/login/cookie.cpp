@@ -2,7 +2,7 @@
 
 #include "crypto/base/base64url.h"
 #include "platform/http/fields.h"
-#include "proto/jose/strict_json.h"
+#include "proto/oidc/strict_json.h"
 
 namespace quorate::login {
 namespace {

@@ -28,8 +28,8 @@
 #include "client/gateway/login/provider.h"
 #include "client/gateway/login/sessions.h"
 #include "client/gateway/login/settings.h"
-#include "client/login/code_flow.h"
-#include "proto/subject/identity.h"
+#include "proto/oidc/code_flow.h"
+#include "proto/statement/identity.h"
 
 namespace quorate::login {
 

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "client/gateway/login/style.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::login {

@@ -1,7 +1,7 @@
 #include "client/gateway/login/session_key.h"
 
 #include "crypto/ed25519/signing_key.h"
-#include "proto/jose/public_key.h"
+#include "proto/oidc/public_key.h"
 
 namespace quorate::login {
 

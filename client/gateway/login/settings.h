@@ -33,7 +33,7 @@
 #include <vector>
 
 #include "client/gateway/login/cookie.h"
-#include "platform/settings/settings.h"
+#include "platform/text/settings.h"
 #include "proto/oidc/issuer.h"
 
 namespace quorate::login {

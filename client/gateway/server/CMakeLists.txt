@@ -1,6 +1,16 @@
-# The gateway at work: threads around its core, and what keeps its knowledge fresh. Decides nothing.
+# quorate-gateway: sockets, threads and clocks around the gateway, its status page, and the command that sshd calls.
+# Decides nothing.
 quorate_module(client/gateway/server
   SOURCES gateway.cpp refresher.cpp
-  PUBLIC quorate::crypto_base quorate::client_gateway_config quorate::client_gateway_core
-         quorate::client_gateway_memory quorate::platform_web Boost::headers Threads::Threads
-  PRIVATE quorate::platform_open_file quorate::proto_attestation quorate::proto_oidc_fetch quorate::proto_statement)
+          doors.cpp principals.cpp
+          quorums.cpp status_page.cpp
+          check_sshd.cpp run.cpp format.cpp
+          login_pages.cpp roots.cpp
+  PUBLIC quorate::client_gateway quorate::client_home quorate::client_rpc quorate::crypto_base quorate::platform_net
+         quorate::platform_text quorate::proto_io quorate::proto_status Boost::headers Threads::Threads
+  PRIVATE quorate::client_status quorate::platform_cli quorate::platform_os quorate::proto_attestation quorate::proto_ssh
+          quorate::proto_statement quorate_version sodium spdlog::spdlog)
+
+quorate_program(quorate-gateway
+  SOURCES main.cpp
+  LINK quorate::client_gateway_server quorate::platform_cli quorate_version CLI11::CLI11 sodium)

@@ -4,7 +4,7 @@
 #include <future>
 #include <utility>
 
-#include "client/gateway/core/answer.h"
+#include "client/gateway/answer.h"
 
 namespace quorate::gateway {
 namespace {

@@ -1,5 +1,5 @@
 // The gateway at work: a web::Service that reads questions on the socket's thread and has one
-// thread judge them, many at a time, with one sync for each batch (client/gateway/core). When more
+// thread judge them, many at a time, with one sync for each batch (client/gateway). When more
 // wait than can be answered soon, the next is told 503 at once; nobody is let in for want of time.
 //
 // Two modules plug in. Their pages are asked on the server's thread:
@@ -24,9 +24,9 @@
 #include <thread>
 #include <vector>
 
-#include "client/gateway/core/authzen.h"
-#include "client/gateway/core/judge.h"
-#include "platform/web/server.h"
+#include "client/gateway/authzen.h"
+#include "client/gateway/judge.h"
+#include "platform/net/server.h"
 
 namespace quorate::gateway {
 
@@ -65,7 +65,7 @@ enum class Guard {
 
 class Gateway final : public web::Service {
  public:
-  struct Limits {                 // of questions; of connections and bytes: platform/web/server.h
+  struct Limits {                 // of questions; of connections and bytes: platform/net/server.h
     std::size_t waiting = 2'048;  // questions, before the next is told 503
     std::size_t batch = 128;
   };

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "crypto/base/hex.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 #include "proto/attestation/envelope.h"
 #include "proto/attestation/lint.h"
-#include "proto/oidc/fetch/page.h"
+#include "proto/io/page.h"
 #include "proto/statement/bundle.h"
 
 namespace quorate::gateway {

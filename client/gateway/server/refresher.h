@@ -31,9 +31,9 @@
 #include <thread>
 #include <vector>
 
-#include "client/gateway/core/trust_state.h"
-#include "client/gateway/memory/memory.h"
+#include "client/gateway/memory.h"
 #include "client/gateway/server/gateway.h"
+#include "client/gateway/trust_state.h"
 
 namespace quorate::gateway {
 

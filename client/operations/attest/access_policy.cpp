@@ -4,7 +4,7 @@
 
 #include "client/home/file.h"
 #include "client/operations/trust/trust_sync.h"
-#include "proto/attestation/possession/certificate.h"
+#include "proto/attestation/certificate.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::operations {

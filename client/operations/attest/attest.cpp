@@ -8,8 +8,8 @@
 #include "client/operations/base/validity.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/attestation/provider_keys.h"
+#include "proto/io/ssh_keygen.h"
 #include "proto/ssh/key_text.h"
-#include "proto/ssh_keygen/ssh_keygen.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/dsse.h"
 

@@ -2,9 +2,9 @@
 
 #pragma once
 
-#include "client/attest/gather.h"
 #include "client/operations/attest/access_policy.h"
 #include "client/operations/signing/request_signature.h"
+#include "client/rpc/attest/gather.h"
 
 namespace quorate::operations {
 

@@ -5,8 +5,8 @@
 
 #pragma once
 
-#include "client/attest/gather.h"
 #include "client/operations/base/client.h"
+#include "client/rpc/attest/gather.h"
 
 namespace quorate::operations {
 

@@ -3,8 +3,8 @@
 #include <cstdlib>
 
 #include "client/home/file.h"
+#include "proto/io/ssh_keygen.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/ssh_keygen/ssh_keygen.h"
 #include "proto/statement/trust_root.h"
 
 namespace quorate::operations {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "client/driver/holdings.h"
 #include "client/operations/base/validity.h"
+#include "client/rpc/holdings.h"
 #include "crypto/base/hex.h"
-#include "platform/spill/sorted.h"
+#include "platform/containers/sorted.h"
 #include "platform/text/whole_number.h"
 #include "proto/statement/release.h"
 

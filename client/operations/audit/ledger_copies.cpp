@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "crypto/base/hex.h"
-#include "proto/record/checkpoint.h"
-#include "proto/record/merkle.h"
+#include "proto/ledger/checkpoint.h"
+#include "proto/ledger/merkle.h"
 
 namespace quorate::operations {
 namespace {

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <cstring>
 
-#include "client/coordinator/own_name.h"
 #include "client/operations/audit/ledger_copies.h"
+#include "client/signing/own_name.h"
 #include "crypto/base/hex.h"
-#include "proto/record/checkpoint.h"
-#include "proto/request/request.h"
+#include "proto/ledger/checkpoint.h"
 #include "proto/statement/describe.h"
+#include "proto/statement/request.h"
 
 namespace quorate::operations {
 namespace {

@@ -10,7 +10,7 @@
 #include "client/audit/texts.h"
 #include "client/operations/audit/root_history.h"
 #include "client/operations/base/client.h"
-#include "proto/record/record.h"
+#include "proto/ledger/record.h"
 
 namespace quorate::operations {
 

@@ -12,13 +12,13 @@
 
 #include "client/audit/cosigning.h"
 #include "client/audit/pull.h"
-#include "client/driver/answer.h"
-#include "client/driver/round.h"
-#include "client/driver/timer.h"
 #include "client/home/seen_ledgers.h"
 #include "client/operations/audit/ledger_copies.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/root_history.h"
+#include "client/rpc/answer.h"
+#include "client/rpc/round.h"
+#include "client/rpc/timer.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::operations {

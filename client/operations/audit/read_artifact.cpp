@@ -3,7 +3,7 @@
 #include "client/home/file.h"
 #include "client/operations/signing/file_digest.h"
 #include "client/operations/signing/saved_request.h"
-#include "proto/file_type/wrong_file.h"
+#include "proto/encoding/wrong_file.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/driver/catching_up.h"
+#include "client/rpc/catching_up.h"
 
 namespace quorate::operations {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "client/driver/node_connections.h"
-#include "client/driver/roster_keeper.h"
-#include "client/driver/updating_roots.h"
 #include "client/home/identity.h"
+#include "client/rpc/node_connections.h"
+#include "client/rpc/roster_keeper.h"
+#include "client/rpc/updating_roots.h"
 #include "client/status/report.h"
 #include "crypto/base/system_entropy.h"
 

@@ -11,14 +11,14 @@
 #include <string>
 #include <vector>
 
-#include "client/driver/connected_nodes.h"
-#include "client/driver/description.h"
 #include "client/home/defaults.h"
 #include "client/home/home.h"
 #include "client/home/known_roots.h"
 #include "client/home/roster.h"
 #include "client/operations/base/error.h"
 #include "client/operations/base/observer.h"
+#include "client/rpc/connected_nodes.h"
+#include "client/rpc/description.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::operations {

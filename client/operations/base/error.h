@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "client/coordinator/report.h"
+#include "client/signing/report.h"
 #include "crypto/base/result.h"
 
 namespace quorate::operations {

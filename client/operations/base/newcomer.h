@@ -3,8 +3,8 @@
 
 #pragma once
 
-#include "client/driver/forward.h"
 #include "client/operations/base/error.h"
+#include "client/rpc/forward.h"
 
 namespace quorate::operations {
 

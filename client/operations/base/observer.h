@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "client/driver/forward.h"
 #include "client/operations/base/error.h"
+#include "client/rpc/forward.h"
 
 namespace quorate::operations {
 

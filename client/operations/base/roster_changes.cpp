@@ -2,14 +2,14 @@
 
 #include <algorithm>
 
-#include "client/driver/node_connections.h"
-#include "client/driver/roster_keeper.h"
+#include "client/home/follow.h"
 #include "client/home/learned.h"
-#include "client/roster/follow.h"
+#include "client/rpc/node_connections.h"
+#include "client/rpc/roster_keeper.h"
 #include "platform/text/joined.h"
 #include "platform/text/utf8.h"
-#include "proto/card/node_card.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
+#include "proto/wire/node_card.h"
 
 namespace quorate::operations {
 namespace {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "client/operations/base/client.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 
 namespace quorate::operations {
 

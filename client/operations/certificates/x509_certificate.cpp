@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "client/keys/new_key.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_output.h"
 #include "client/operations/certificates/x509_root.h"
-#include "client/x509/new_key.h"
 #include "platform/text/joined.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"

@@ -2,9 +2,9 @@
 
 #pragma once
 
-#include "client/key_file/wiped.h"
+#include "client/keys/applicant.h"
+#include "client/keys/wiped.h"
 #include "client/operations/signing/job.h"
-#include "client/x509/applicant.h"
 
 namespace quorate::operations {
 

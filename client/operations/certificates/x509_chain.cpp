@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "client/driver/connected_nodes.h"
-#include "client/driver/node_connections.h"
+#include "client/keys/chain_file.h"
 #include "client/operations/certificates/x509_root.h"
-#include "client/x509/chain_file.h"
+#include "client/rpc/connected_nodes.h"
+#include "client/rpc/node_connections.h"
 #include "platform/text/joined.h"
-#include "proto/file_type/wrong_file.h"
+#include "proto/encoding/wrong_file.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read.h"

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "client/keys/container.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
-#include "client/x509/container.h"
 #include "platform/text/joined.h"
 #include "platform/text/lower_case.h"
 #include "proto/statement/x509.h"

@@ -2,8 +2,8 @@
 
 #pragma once
 
+#include "client/keys/new_key.h"
 #include "client/operations/signing/artifact.h"
-#include "client/x509/new_key.h"
 
 namespace quorate::operations {
 

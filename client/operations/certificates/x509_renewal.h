@@ -7,8 +7,8 @@
 
 #pragma once
 
+#include "client/keys/successor.h"
 #include "client/operations/certificates/x509_certificate.h"
-#include "client/x509/successor.h"
 
 namespace quorate::operations {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "client/driver/holdings.h"
-#include "client/driver/node_connections.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_chain.h"
+#include "client/rpc/holdings.h"
+#include "client/rpc/node_connections.h"
 #include "proto/statement/describe.h"
 #include "proto/x509/read.h"
 

@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "client/doctor/facts.h"
 #include "client/operations/base/client.h"
+#include "client/status/facts.h"
 
 namespace quorate::operations {
 

@@ -4,7 +4,7 @@
 #include "client/operations/base/roster_changes.h"
 #include "client/operations/join/set_defaults.h"
 #include "crypto/base/system_entropy.h"
-#include "proto/layout/reader.h"
+#include "proto/encoding/reader.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::operations {

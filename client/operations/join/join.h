@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/operations/base/client.h"
-#include "proto/card/person_card.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::operations {
 

@@ -5,7 +5,7 @@
 #include <system_error>
 
 #include "client/operations/join/join.h"
-#include "platform/process/spawning.h"
+#include "platform/os/spawning.h"
 
 namespace quorate::operations {
 

@@ -9,10 +9,10 @@
 #include <sstream>
 #include <vector>
 
-#include "client/login/code_flow.h"
 #include "client/operations/login/provider_trip.h"
-#include "platform/process/spawning.h"
-#include "platform/web/server.h"
+#include "platform/net/server.h"
+#include "platform/os/spawning.h"
+#include "proto/oidc/code_flow.h"
 
 namespace quorate::operations {
 namespace {

@@ -1,7 +1,7 @@
 #include "client/operations/login/last_login.h"
 
 #include "client/home/file.h"
-#include "platform/settings/settings.h"
+#include "platform/text/settings.h"
 
 namespace quorate::operations {
 namespace {

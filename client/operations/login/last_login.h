@@ -6,8 +6,8 @@
 #include <string>
 
 #include "client/home/home.h"
-#include "client/login/offer.h"
 #include "client/operations/login/provider_trip.h"
+#include "proto/oidc/offer.h"
 
 namespace quorate::operations {
 

@@ -5,10 +5,10 @@
 #include <chrono>
 #include <thread>
 
-#include "client/login/device_flow.h"
 #include "client/operations/login/browser.h"
 #include "crypto/base/system_entropy.h"
-#include "proto/oidc/fetch/page.h"
+#include "proto/io/page.h"
+#include "proto/oidc/device_flow.h"
 #include "proto/oidc/url.h"
 
 namespace quorate::operations {

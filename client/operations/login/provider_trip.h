@@ -7,8 +7,8 @@
 #include <string>
 
 #include "client/operations/base/observer.h"
-#include "proto/details/details.h"
 #include "proto/oidc/discovery.h"
+#include "proto/wire/details.h"
 
 namespace quorate::operations {
 

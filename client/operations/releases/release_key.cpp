@@ -1,8 +1,8 @@
 #include "client/operations/releases/release_key.h"
 
-#include "client/driver/holdings.h"
 #include "client/home/file.h"
-#include "client/key_file/key_file.h"
+#include "client/keys/key_file.h"
+#include "client/rpc/holdings.h"
 #include "platform/text/saved.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"

@@ -5,10 +5,10 @@
 #include <unistd.h>
 
 #include "client/home/mapped_file.h"
-#include "client/key_file/exchange.h"
+#include "client/keys/exchange.h"
 #include "client/operations/releases/release_key.h"
 
-#include "platform/process/spawning.h"
+#include "platform/os/spawning.h"
 #include "proto/release/apt.h"
 #include "proto/release/openpgp_armour.h"
 #include "proto/release/rpm.h"

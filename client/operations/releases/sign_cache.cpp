@@ -5,10 +5,10 @@
 #include <atomic>
 #include <future>
 
-#include "client/driver/node_connections.h"
 #include "client/home/file.h"
 #include "client/operations/releases/release_key.h"
 #include "client/operations/releases/sign_files.h"
+#include "client/rpc/node_connections.h"
 
 namespace quorate::operations {
 

@@ -6,7 +6,7 @@
 #include "client/operations/releases/release_input.h"
 #include "client/operations/signing/saved_request.h"
 #include "crypto/base/printable.h"
-#include "proto/ssh_keygen/ssh_keygen.h"
+#include "proto/io/ssh_keygen.h"
 #include "proto/statement/describe.h"
 
 namespace quorate::operations {

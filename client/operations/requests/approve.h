@@ -4,7 +4,7 @@
 
 #include "client/operations/requests/waiting.h"
 #include "client/operations/signing/artifact.h"
-#include "proto/request/approval.h"
+#include "proto/statement/approval.h"
 
 namespace quorate::operations {
 

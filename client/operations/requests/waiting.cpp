@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "client/driver/node_connections.h"
 #include "client/home/file.h"
+#include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
 

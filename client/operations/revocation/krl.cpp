@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "client/dev/process.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/dev/process.h"
 #include "client/operations/revocation/revocation_root.h"
 #include "client/operations/trust/trust_sync.h"
 #include "proto/ssh/key_text.h"

@@ -1,10 +1,10 @@
-// Lists the certificates that the quorum has issued. client/certs decides; this pulls the ledgers and
+// Lists the certificates that the quorum has issued. client/revocation decides; this pulls the ledgers and
 // the revocation lists, with the lookup that a revocation uses.
 
 #pragma once
 
-#include "client/certs/inventory.h"
 #include "client/operations/base/client.h"
+#include "client/revocation/inventory.h"
 
 namespace quorate::operations {
 

@@ -4,8 +4,8 @@
 
 #include "client/operations/trust/trust_sync.h"
 #include "platform/text/joined.h"
-#include "proto/request/approval.h"
-#include "proto/ssh_keygen/ssh_keygen.h"
+#include "proto/io/ssh_keygen.h"
+#include "proto/statement/approval.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::operations {

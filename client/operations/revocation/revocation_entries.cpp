@@ -9,7 +9,7 @@
 #include "client/operations/revocation/renew_crls.h"
 #include "client/operations/revocation/revocation_targets.h"
 #include "client/operations/revocation/revoked_in_ledgers.h"
-#include "client/trust/typed_ids.h"
+#include "client/revocation/typed_ids.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/root_id.h"
 #include "proto/x509/read.h"

@@ -16,7 +16,7 @@
 namespace quorate::operations {
 
 struct ToRevoke {
-  std::vector<std::string> targets;  // as in client/trust/revocable.h, or files
+  std::vector<std::string> targets;  // as in client/revocation/revocable.h, or files
   std::string until = {};            // empty: as long as each target could be used
   bool skips_ledgers = false;        // enter only the targets, without their certificates
   bool is_stolen = false;            // also revoke the keys of certificates

@@ -8,8 +8,8 @@
 #include "crypto/base/printable.h"
 #include "platform/text/lower_case.h"
 #include "platform/text/nearest.h"
-#include "proto/file_type/wrong_file.h"
-#include "proto/request/request.h"
+#include "proto/encoding/wrong_file.h"
+#include "proto/statement/request.h"
 #include "proto/x509/read.h"
 
 namespace quorate::operations {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "client/operations/base/client.h"
-#include "client/trust/known_people.h"
-#include "client/trust/revocable_x509.h"
+#include "client/revocation/known_people.h"
+#include "client/revocation/revocable_x509.h"
 
 namespace quorate::operations {
 

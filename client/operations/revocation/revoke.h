@@ -6,7 +6,7 @@
 #include "client/operations/revocation/renew_crls.h"
 #include "client/operations/revocation/revocation_entries.h"
 #include "client/revocation/revoking.h"
-#include "client/trust/subscribers.h"
+#include "client/revocation/subscribers.h"
 
 namespace quorate::operations {
 

@@ -1,5 +1,5 @@
 // Looks up the targets of a revocation in the ledgers: whether a name exists, and which certificates
-// belong to it. client/trust/ledger_search.h decides; this pulls the ledgers and reads the copies.
+// belong to it. client/revocation/ledger_search.h decides; this pulls the ledgers and reads the copies.
 
 #pragma once
 
@@ -8,7 +8,7 @@
 #include <string>
 
 #include "client/operations/audit/ledgers.h"
-#include "client/trust/ledger_search.h"
+#include "client/revocation/ledger_search.h"
 
 namespace quorate::operations {
 

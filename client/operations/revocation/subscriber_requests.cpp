@@ -2,9 +2,9 @@
 
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/revocation/renew_crls.h"
-#include "client/trust/subscribers.h"
+#include "client/revocation/subscribers.h"
 #include "crypto/base/printable.h"
-#include "proto/oidc/fetch/page.h"
+#include "proto/io/page.h"
 #include "proto/x509/read.h"
 
 namespace quorate::operations {

@@ -2,7 +2,7 @@
 
 #include <sys/prctl.h>
 
-#include "client/ceremony_leader/holder.h"
+#include "client/ceremony/holder.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/statement/release.h"
 

@@ -3,8 +3,8 @@
 
 #pragma once
 
-#include "client/ceremony_leader/rsa_dealer.h"
-#include "client/key_file/key_file.h"
+#include "client/ceremony/rsa_dealer.h"
+#include "client/keys/key_file.h"
 #include "client/operations/roots/survey.h"
 
 namespace quorate::operations {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "client/handover/carry.h"
-#include "client/handover/trial.h"
+#include "client/ceremony/carry.h"
+#include "client/ceremony/trial.h"
 #include "client/operations/trust/home_lists.h"
 #include "client/operations/trust/trust_sync.h"
 #include "crypto/base/hex.h"

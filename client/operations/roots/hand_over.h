@@ -1,4 +1,4 @@
-// What a command does about hand-overs, before a reshare and after it. client/handover has the rules.
+// What a command does about hand-overs, before a reshare and after it. client/ceremony has the rules.
 
 #pragma once
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "client/ceremony_leader/holder.h"
+#include "client/ceremony/holder.h"
 #include "client/home/proposals.h"
-#include "client/key_file/destroy.h"
+#include "client/keys/destroy.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/releases/release_key.h"

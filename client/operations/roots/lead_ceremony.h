@@ -5,9 +5,9 @@
 #include <optional>
 #include <set>
 
-#include "client/driver/leading.h"
 #include "client/operations/roots/signers.h"
 #include "client/operations/roots/survey.h"
+#include "client/rpc/leading.h"
 #include "proto/ceremony/format.h"
 
 namespace quorate::operations {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "client/driver/node_connections.h"
 #include "client/home/proposals.h"
+#include "client/rpc/node_connections.h"
 
 namespace quorate::operations {
 namespace {

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <functional>
 
-#include "client/driver/node_connections.h"
-#include "client/handover/trial.h"
+#include "client/ceremony/trial.h"
 #include "client/home/proposals.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/roots/certify.h"
 #include "client/operations/roots/hand_over.h"
+#include "client/rpc/node_connections.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/text/joined.h"
 #include "proto/ceremony/handover.h"

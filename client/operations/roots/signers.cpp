@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "proto/ceremony/limits.h"
+#include "proto/io/ssh_keygen.h"
 #include "proto/ssh/armour.h"
-#include "proto/ssh_keygen/ssh_keygen.h"
 
 namespace quorate::operations {
 

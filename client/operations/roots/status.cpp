@@ -1,9 +1,9 @@
 #include "client/operations/roots/status.h"
 
-#include "client/driver/updating_roots.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/releases/release_key.h"
 #include "client/operations/signing/blame.h"
+#include "client/rpc/updating_roots.h"
 #include "proto/statement/describe.h"
 #include "proto/status/life.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "client/driver/answer.h"
-#include "client/driver/round.h"
+#include "client/rpc/answer.h"
+#include "client/rpc/round.h"
 #include "crypto/base/printable.h"
 #include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "client/ceremony_leader/proposal.h"
+#include "client/ceremony/proposal.h"
 #include "client/operations/base/client.h"
 #include "platform/text/joined.h"
 #include "proto/ceremony/ask.h"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "client/keys/typed.h"
 #include "client/operations/base/validity.h"
-#include "client/x509/typed.h"
 
 namespace quorate::operations {
 

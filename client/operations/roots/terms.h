@@ -2,8 +2,8 @@
 
 #pragma once
 
+#include "client/keys/existing_ca.h"
 #include "client/operations/base/client.h"
-#include "client/x509/existing_ca.h"
 
 namespace quorate::operations {
 

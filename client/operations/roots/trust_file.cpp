@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "client/keys/chain_file.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/roots/succession.h"
-#include "client/x509/chain_file.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/release.h"
 #include "proto/x509/build.h"

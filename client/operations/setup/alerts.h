@@ -7,7 +7,7 @@
 #pragma once
 
 #include "client/operations/base/client.h"
-#include "proto/card/node_card.h"
+#include "proto/wire/node_card.h"
 
 namespace quorate::operations {
 

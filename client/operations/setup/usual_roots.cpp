@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "client/home/hand_out.h"
 #include "client/home/held_trust.h"
 #include "client/operations/roots/certify.h"
 #include "client/operations/roots/dealing.h"
@@ -10,7 +11,6 @@
 #include "client/operations/roots/trust_file.h"
 #include "client/operations/setup/renewal.h"
 #include "client/operations/trust/renew_bundle.h"
-#include "client/roster/hand_out.h"
 #include "crypto/base/printable.h"
 #include "platform/text/lower_case.h"
 #include "platform/text/split.h"

@@ -1,7 +1,7 @@
 #include "client/operations/signing/blame.h"
 
-#include "client/driver/certificates.h"
 #include "client/home/blames.h"
+#include "client/rpc/certificates.h"
 
 namespace quorate::operations {
 namespace {

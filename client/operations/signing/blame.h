@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
-#include "client/coordinator/report.h"
 #include "client/operations/base/client.h"
+#include "client/signing/report.h"
 
 namespace quorate::operations {
 

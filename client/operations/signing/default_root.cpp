@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "client/driver/round.h"
 #include "client/operations/base/successor.h"
+#include "client/rpc/round.h"
 
 namespace quorate::operations {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "client/driver/node_connections.h"
+#include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
 

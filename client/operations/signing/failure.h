@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "client/coordinator/report.h"
 #include "client/operations/base/client.h"
+#include "client/signing/report.h"
 
 namespace quorate::operations {
 

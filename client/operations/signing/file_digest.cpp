@@ -9,7 +9,7 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/owned.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 
 namespace quorate::operations {
 namespace {

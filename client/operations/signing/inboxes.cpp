@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "client/driver/node_connections.h"
+#include "client/rpc/node_connections.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/statement.h"
 

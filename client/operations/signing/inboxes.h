@@ -1,14 +1,14 @@
 // The nodes' inboxes, through which requests and approvals travel without a file.
-// client/letters decides what of their answers counts.
+// client/signing decides what of their answers counts.
 
 #pragma once
 
 #include <span>
 
-#include "client/driver/inbox_asks.h"
-#include "client/letters/letters.h"
-#include "client/letters/pauses.h"
 #include "client/operations/base/client.h"
+#include "client/rpc/inbox_asks.h"
+#include "client/signing/letters.h"
+#include "client/signing/pauses.h"
 
 namespace quorate::operations {
 

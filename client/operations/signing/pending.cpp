@@ -4,10 +4,10 @@
 #include <array>
 #include <set>
 
-#include "client/driver/node_connections.h"
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/signing/inboxes.h"
+#include "client/rpc/node_connections.h"
 #include "platform/text/joined.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"

@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "client/driver/showing.h"
-#include "client/driver/signing.h"
-#include "client/handover/carry.h"
+#include "client/ceremony/carry.h"
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/signing/blame.h"
@@ -15,11 +13,13 @@
 #include "client/operations/signing/krl_from_home.h"
 #include "client/operations/signing/pending.h"
 #include "client/operations/signing/visiting.h"
-#include "client/recording/recording.h"
+#include "client/rpc/showing.h"
+#include "client/rpc/signing.h"
+#include "client/signing/recording.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/system_entropy.h"
+#include "proto/io/ssh_keygen.h"
 #include "proto/ssh/key_text.h"
-#include "proto/ssh_keygen/ssh_keygen.h"
 #include "proto/statement/build_krl.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/release.h"

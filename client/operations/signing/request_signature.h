@@ -12,7 +12,7 @@
 #include "client/operations/base/client.h"
 #include "client/operations/signing/token.h"
 #include "crypto/ed25519/signing_key.h"
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::operations {

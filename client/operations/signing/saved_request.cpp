@@ -5,8 +5,8 @@
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/signing/token.h"
-#include "proto/request/approval.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/statement/approval.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/to_be_signed.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/operations/base/client.h"
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::operations {

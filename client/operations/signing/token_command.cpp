@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "client/operations/signing/token.h"
-#include "platform/open_file/open_file.h"
-#include "platform/process/spawning.h"
+#include "platform/os/open_file.h"
+#include "platform/os/spawning.h"
 #include "proto/statement/to_be_signed.h"
 
 namespace quorate::operations {

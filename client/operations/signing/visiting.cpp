@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "client/driver/visit.h"
 #include "client/home/identity.h"
 #include "client/operations/signing/failure.h"
 #include "client/operations/signing/inboxes.h"
+#include "client/rpc/visit.h"
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/statement/guest_nonce.h"

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "client/operations/base/client.h"
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::operations {

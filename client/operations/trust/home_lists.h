@@ -4,10 +4,10 @@
 
 #include <memory>
 
-#include "client/driver/connected_nodes.h"
 #include "client/home/held_trust.h"
 #include "client/operations/base/client.h"
 #include "client/revocation/list_exchange.h"
+#include "client/rpc/connected_nodes.h"
 
 namespace quorate::operations {
 

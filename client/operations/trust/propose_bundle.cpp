@@ -4,11 +4,11 @@
 #include <set>
 
 #include "client/operations/trust/trust_sync.h"
-#include "client/trust/draft.h"
-#include "client/trust/next_bundle.h"
+#include "client/revocation/draft.h"
+#include "client/revocation/next_bundle.h"
 #include "crypto/base/hex.h"
+#include "proto/io/ssh_keygen.h"
 #include "proto/ssh/key_text.h"
-#include "proto/ssh_keygen/ssh_keygen.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/dsse.h"
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "client/driver/holdings.h"
-#include "client/driver/node_connections.h"
 #include "client/operations/trust/trust_sync.h"
+#include "client/rpc/holdings.h"
+#include "client/rpc/node_connections.h"
 #include "platform/text/joined.h"
 #include "proto/statement/dsse.h"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "client/driver/holdings.h"
-#include "client/driver/node_connections.h"
+#include "client/rpc/holdings.h"
+#include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::operations {

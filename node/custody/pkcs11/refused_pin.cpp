@@ -7,7 +7,7 @@
 #include <sodium.h>
 
 #include "crypto/base/invariant.h"
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 
 namespace quorate::custody::pkcs11 {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "proto/layout/reader.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
 
 namespace quorate::custody::pkcs11 {
 namespace {

@@ -1,4 +1,4 @@
-#include "client/acme/config/config.h"
+#include "client/acme/config.h"
 
 #include <gmock/gmock.h>
 

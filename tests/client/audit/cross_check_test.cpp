@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "proto/request/request.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/statement/request.h"
 #include "tests/client/audit/ledger.h"
 #include "tests/support/spilled.h"
 #include "tests/support/temporary_folder.h"

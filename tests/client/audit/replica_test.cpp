@@ -8,7 +8,7 @@
 #include "client/audit/receipts.h"
 #include "client/audit/texts.h"
 #include "crypto/base/hex.h"
-#include "proto/record/receipt.h"
+#include "proto/ledger/receipt.h"
 #include "tests/client/audit/ledger.h"
 #include "tests/support/temporary_folder.h"
 

@@ -1,4 +1,4 @@
-// platform/spill, of which auditors are the first users.
+// platform/containers, of which auditors are the first users.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

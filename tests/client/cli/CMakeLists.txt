@@ -6,5 +6,5 @@ quorate_test(client_cli_test
     join_test.cpp ../operations/base/newcomer_test.cpp ../operations/base/successor_test.cpp
     ../operations/base/error_test.cpp ../operations/login/last_login_test.cpp ../operations/roots/reshare_test.cpp
     ../operations/roots/replace_nodes_test.cpp ../operations/roots/succession_test.cpp ../operations/setup/setup_test.cpp
-  LINK quorate::client_login quorate::client_operations_login quorate::client_operations_trust quorate::client_roster
-       quorate::client_cli quorate::client_cli_request quorate::client_doctor quorate::client_operations_roots quorate::client_operations_setup quorate::proto_ssh_keygen quorate::proto_signing quorate_test_gateway_fixture)
+  LINK quorate::proto_oidc quorate::client_operations quorate::client_home quorate::client_cli quorate::client_status
+       quorate::proto_io quorate::proto_ceremony quorate_test_gateway_fixture)

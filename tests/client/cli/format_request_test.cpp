@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "proto/request/approval.h"
-#include "proto/ssh_keygen/ssh_keygen.h"
+#include "proto/io/ssh_keygen.h"
+#include "proto/statement/approval.h"
 #include "proto/statement/to_be_signed.h"
 #include "tests/client/cli/saved_request.h"
 #include "tests/support/temporary_folder.h"

@@ -5,7 +5,7 @@
 #include "client/home/defaults.h"
 #include "client/home/learned.h"
 #include "tests/client/cli/command_line.h"
-#include "tests/client/roster/five_nodes.h"
+#include "tests/client/home/five_nodes.h"
 
 namespace quorate::cli {
 namespace {

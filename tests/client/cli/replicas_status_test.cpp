@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 
 #include "client/cli/status/format_status.h"
-#include "client/doctor/diagnosis.h"
-#include "client/driver/updating_roots.h"
-#include "proto/wire/health.h"
+#include "client/rpc/updating_roots.h"
+#include "client/status/diagnosis.h"
+#include "proto/wire/wire_health.h"
 #include "tests/support/dealer.h"
 #include "tests/support/result.h"
 

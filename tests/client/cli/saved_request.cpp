@@ -5,8 +5,8 @@
 #include "client/home/known_roots.h"
 #include "client/home/request_file.h"
 #include "client/operations/base/client.h"
+#include "proto/io/ssh_keygen.h"
 #include "proto/ssh/armour.h"
-#include "proto/ssh_keygen/ssh_keygen.h"
 #include "tests/support/dealer.h"
 
 namespace quorate::cli {

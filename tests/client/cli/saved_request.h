@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "proto/request/request.h"
+#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::cli {

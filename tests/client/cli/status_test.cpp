@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "client/doctor/diagnosis.h"
-#include "client/driver/updating_roots.h"
+#include "client/rpc/updating_roots.h"
+#include "client/status/diagnosis.h"
 #include "tests/support/dealer.h"
 
 namespace quorate::cli {

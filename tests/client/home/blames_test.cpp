@@ -6,7 +6,7 @@
 
 #include "client/home/file.h"
 #include "client/home/known_roots.h"
-#include "tests/proto/blame/lie.h"
+#include "tests/proto/ceremony/lie.h"
 #include "tests/support/temporary_folder.h"
 
 namespace quorate::home {

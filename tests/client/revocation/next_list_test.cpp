@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "proto/statement/x509.h"
-#include "tests/node/trust/fixture.h"
+#include "tests/node/revocation/fixture.h"
 #include "tests/support/signed_trust.h"
 
 namespace quorate::testing {

@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "node/ceremony/ceremonies.h"
-#include "proto/record/checkpoint.h"
+#include "proto/ledger/checkpoint.h"
 #include "tests/node/custody/nodes.h"
-#include "tests/node/replicas/test_server.h"
+#include "tests/node/replication/test_server.h"
 #include "tests/support/result.h"
 #include "tests/support/temporary_folder.h"
 

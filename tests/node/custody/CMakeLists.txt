@@ -3,5 +3,5 @@ quorate_test(node_custody_test
     signing_test.cpp
   LINK quorate::node_custody
   LABELS tsan)
-add_subdirectory(file)
-add_subdirectory(pkcs11)
+
+quorate_test(node_custody_file_test SOURCES file_backend_test.cpp LINK quorate::node_custody)

@@ -5,7 +5,7 @@
 #include <deque>
 #include <vector>
 
-#include "crypto/dkg/receiver.h"
+#include "crypto/frost/receiver.h"
 #include "node/custody/custody.h"
 #include "tests/node/custody/memory_backend.h"
 #include "tests/support/dealer.h"

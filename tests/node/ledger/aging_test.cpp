@@ -1,12 +1,12 @@
 // Old leaves: finding their statements, erasing their texts, and the archive. What a power cut does to
-// it is in tests/sim/disk/archive_test.cpp.
+// it is in tests/sim/world/archive_test.cpp.
 
 #include <fstream>
 #include <set>
 
 #include "node/ledger/erasure.h"
 #include "node/ledger/salts.h"
-#include "node/upkeep/upkeep.h"
+#include "node/ledger/upkeep.h"
 #include "tests/node/ledger/aged.h"
 
 namespace quorate::ledger {

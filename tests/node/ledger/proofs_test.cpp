@@ -1,4 +1,4 @@
-// Proofs made from stored hashes, against the plain tree of proto/record.
+// Proofs made from stored hashes, against the plain tree of proto/ledger.
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "node/ledger/cosigner.h"
-#include "platform/sqlite/sqlite.h"
+#include "platform/sql/sqlite.h"
 #include "tests/node/ledger/node_of_one.h"
 
 namespace quorate::ledger {

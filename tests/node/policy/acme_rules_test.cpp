@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "node/policy/words/format.h"
+#include "node/policy/format.h"
 #include "tests/node/policy/example.h"
 
 namespace quorate::policy {

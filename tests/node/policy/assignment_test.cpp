@@ -1,4 +1,4 @@
-#include "node/policy/matching/assignment.h"
+#include "node/policy/assignment.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 #include "tests/node/policy/example.h"
 #include "tests/support/saved_as.h"
 

@@ -1,6 +1,6 @@
 // `policy explain`: the real judgement over a real request, without a node.
 
-#include "node/policy/words/explain.h"
+#include "node/policy/explain.h"
 
 #include <gmock/gmock.h>
 #include <sodium.h>

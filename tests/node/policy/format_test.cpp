@@ -1,6 +1,6 @@
 // What `policy check` and `policy diff` print.
 
-#include "node/policy/words/format.h"
+#include "node/policy/format.h"
 
 #include <algorithm>
 #include <fstream>

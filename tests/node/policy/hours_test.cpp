@@ -1,7 +1,7 @@
 // Weekly windows in local time, also on the days when the clocks change. The expected instants are
 // those of `date -d 'TZ="Europe/Berlin" …'`.
 
-#include "node/policy/hours/hours.h"
+#include "node/policy/hours.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include "node/policy/words/format.h"
+#include "node/policy/format.h"
 #include "tests/node/policy/example.h"
 #include "tests/support/saved_as.h"
 

@@ -1,4 +1,4 @@
-#include "node/policy/matching/pattern.h"
+#include "node/policy/pattern.h"
 
 #include <gtest/gtest.h>
 

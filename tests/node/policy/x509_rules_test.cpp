@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "node/policy/words/format.h"
+#include "node/policy/format.h"
 #include "proto/statement/x509.h"
 #include "tests/node/policy/example.h"
 

@@ -1,6 +1,6 @@
 // A core's errands, on the threads that the program gives them.
 
-#include "node/errands/errands.h"
+#include "platform/containers/errands.h"
 
 #include <gtest/gtest.h>
 
@@ -11,7 +11,7 @@
 
 #include "node/server/rsa_queue.h"
 #include "node/server/worker.h"
-#include "tests/proto/channel/loopback.h"
+#include "tests/proto/io/loopback.h"
 
 namespace quorate::server {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "node/server/server.h"
 #include "proto/wire/decode.h"
-#include "tests/proto/channel/loopback.h"
+#include "tests/proto/io/loopback.h"
 
 namespace quorate::server {
 

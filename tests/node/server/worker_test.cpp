@@ -12,7 +12,7 @@
 
 #include "crypto/base/code.h"
 #include "tests/node/server/gate.h"
-#include "tests/proto/channel/loopback.h"
+#include "tests/proto/io/loopback.h"
 
 namespace quorate::server {
 namespace {

@@ -1,6 +1,6 @@
 #include "crypto/base/hex.h"
 #include "node/setup/drop_ins.h"
-#include "proto/layout/sha256.h"
+#include "proto/encoding/sha256.h"
 #include "tests/node/setup/example.h"
 
 namespace quorate::setup::example {

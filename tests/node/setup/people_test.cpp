@@ -1,5 +1,5 @@
 #include "crypto/base/hex.h"
-#include "node/policy/words/format.h"
+#include "node/policy/format.h"
 #include "tests/node/setup/example.h"
 
 namespace quorate::setup::example {

@@ -1,4 +1,4 @@
-#include "node/policy/words/format.h"
+#include "node/policy/format.h"
 #include "node/setup/ceremony_screen.h"
 #include "node/setup/drop_ins.h"
 #include "node/setup/edit_settings.h"

@@ -3,9 +3,9 @@ set(on_both_drivers
 
 quorate_test(node_store_test
   SOURCES ${on_both_drivers} failing_disk_test.cpp file_test.cpp on_sqlite.cpp
-  LINK quorate::node_store quorate::node_trust quorate::platform_sqlite SQLite::SQLite3)
+  LINK quorate::node_store quorate::node_revocation quorate::platform_sql SQLite::SQLite3)
 
 # Together, so that one server does for all, and no suite has the name of one above.
 quorate_test(node_store_on_postgres_test TOGETHER LABELS heavy
   SOURCES ${on_both_drivers} on_postgres.cpp
-  LINK quorate::node_store quorate::node_trust quorate::platform_postgres quorate_test_postgres)
+  LINK quorate::node_store quorate::node_revocation quorate::platform_postgres quorate_test_postgres)

@@ -4,8 +4,8 @@
 #include <sys/stat.h>
 
 #include "node/store/store.h"
-#include "platform/sqlite/generations.h"
-#include "platform/sqlite/sqlite.h"
+#include "platform/sql/generations.h"
+#include "platform/sql/sqlite.h"
 #include "tests/support/failing_disk.h"
 #include "tests/support/temporary_folder.h"
 

@@ -4,7 +4,7 @@
 
 #include "node/store/letters.h"
 #include "node/store/node_cards.h"
-#include "platform/sqlite/sqlite.h"
+#include "platform/sql/sqlite.h"
 #include "tests/node/store/test_database.h"
 
 namespace quorate::store {

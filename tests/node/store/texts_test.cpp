@@ -1,7 +1,7 @@
 // What stands behind veils: read in order, found by its request, and erased.
 
 #include "node/store/newest_verdicts.h"
-#include "proto/record/record.h"
+#include "proto/ledger/record.h"
 #include "tests/node/store/test_database.h"
 
 namespace quorate::store {

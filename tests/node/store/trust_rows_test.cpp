@@ -1,6 +1,6 @@
-// The rows of node/trust, here since they must be the same on both drivers.
+// The rows of node/revocation, here since they must be the same on both drivers.
 
-#include "node/trust/rows.h"
+#include "node/revocation/rows.h"
 #include "tests/node/store/test_database.h"
 
 namespace quorate::node::trust {

@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "platform/open_file/open_file.h"
+#include "platform/os/open_file.h"
 #include "tests/platform/postgres/on_postgres.h"
 
 namespace quorate::store {

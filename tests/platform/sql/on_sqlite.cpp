@@ -1,4 +1,4 @@
-#include "platform/sqlite/sqlite.h"
+#include "platform/sql/sqlite.h"
 #include "tests/platform/sql/with_database.h"
 
 namespace quorate::store {

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "crypto/base/hex.h"
-#include "proto/record/record.h"
+#include "proto/ledger/record.h"
 #include "tests/proto/acme/ordered.h"
 #include "tests/support/planted.h"
 #include "tests/support/result.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "crypto/base/hex.h"
+#include "proto/ledger/signed_verdict.h"
 #include "proto/oidc/claim_checks.h"
-#include "proto/record/signed_verdict.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/dsse.h"

@@ -1,7 +1,7 @@
 // Roots that sign whatever they are shown: the payload itself is not what it must be.
 
 #include "crypto/base/hex.h"
-#include "proto/layout/labelled.h"
+#include "proto/encoding/labelled.h"
 #include "tests/proto/attestation/attacks.h"
 
 namespace quorate::attestation {

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "crypto/dkg/receiver.h"
+#include "crypto/frost/receiver.h"
 #include "crypto/frost/signer.h"
 
 namespace quorate::ceremony {

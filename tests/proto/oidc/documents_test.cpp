@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-#include "proto/jose/strict_json.h"
 #include "proto/oidc/cache_control.h"
 #include "proto/oidc/discovery.h"
 #include "proto/oidc/issuer.h"
+#include "proto/oidc/strict_json.h"
 #include "proto/oidc/url.h"
 
 namespace quorate::oidc {

@@ -1,7 +1,7 @@
 // tests/vectors/release.json, to the byte.
 
 #include "proto/statement/release.h"
-#include "proto/layout/writer.h"
+#include "proto/encoding/writer.h"
 #include "proto/release/apt.h"
 #include "proto/release/git_tag.h"
 #include "proto/release/openpgp_armour.h"

@@ -1,4 +1,4 @@
-#include "proto/wire/health.h"
+#include "proto/wire/wire_health.h"
 
 #include <gtest/gtest.h>
 

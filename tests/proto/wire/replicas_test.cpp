@@ -1,10 +1,10 @@
-#include "proto/health/replicas.h"
+#include "proto/wire/replicas.h"
 
 #include <gmock/gmock.h>
 
-#include "proto/layout/writer.h"
+#include "proto/encoding/writer.h"
 #include "proto/wire/downgrade.h"
-#include "proto/wire/health.h"
+#include "proto/wire/wire_health.h"
 #include "tests/support/result.h"
 
 namespace quorate::wire {

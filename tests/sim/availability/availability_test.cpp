@@ -10,9 +10,9 @@
 
 #include "sim/availability/analytic.h"
 #include "sim/availability/availability.h"
+#include "sim/availability/report.h"
 #include "sim/availability/requests.h"
 #include "sim/availability/study.h"
-#include "sim/report/report.h"
 
 namespace quorate::sim::availability {
 namespace {

@@ -9,8 +9,8 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/availability/availability.h"
+#include "sim/availability/report.h"
 #include "sim/availability/timeline.h"
-#include "sim/report/report.h"
 
 namespace quorate::sim::availability {
 namespace {

@@ -3,7 +3,7 @@
 file(GLOB cases CONFIGURE_DEPENDS *.toml)
 quorate_test(sim_regressions_test PLANTED
   SOURCES regressions_test.cpp
-  LINK quorate_sim_group quorate_sim_memory quorate_sim_primes quorate::sim_run quorate::client_home
+  LINK quorate_sim_group quorate_sim_memory quorate_sim_primes quorate::sim_cli quorate::client_home
   LABELS sim)
 # The test finds the files when it is built.
 set_source_files_properties(regressions_test.cpp PROPERTIES OBJECT_DEPENDS "${cases}")

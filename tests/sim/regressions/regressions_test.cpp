@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "client/home/file.h"
-#include "sim/run/shrink.h"
+#include "sim/cli/run/shrink.h"
 #include "tests/support/places.h"
 
 namespace quorate::sim {

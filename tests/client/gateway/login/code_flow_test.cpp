@@ -1,10 +1,10 @@
-#include "client/login/code_flow.h"
+#include "proto/oidc/code_flow.h"
 
 #include <gtest/gtest.h>
 
 #include "client/gateway/login/session_key.h"
 #include "platform/http/fields.h"
-#include "proto/jose/strict_json.h"
+#include "proto/oidc/strict_json.h"
 #include "tests/support/seeded_entropy.h"
 
 namespace quorate::login {

@@ -1,5 +1,12 @@
 quorate_test(client_gateway_server_test
   SOURCES authzen_test.cpp gateway_test.cpp refresher_test.cpp
-  LINK quorate::client_gateway_server quorate::proto_ssh quorate::proto_statement quorate_test_gateway_fixture
-       SQLite::SQLite3
+  LINK quorate::client_gateway_server quorate::proto_ssh quorate::proto_statement quorate_test_gateway_fixture SQLite::SQLite3
   LABELS tsan)
+
+quorate_test(client_gateway_sshd_test
+  SOURCES doors_test.cpp principals_test.cpp
+  LINK quorate::client_gateway_server quorate::platform_net)
+
+quorate_test(client_gateway_status_test
+  SOURCES status_page_test.cpp
+  LINK quorate::client_gateway_server)

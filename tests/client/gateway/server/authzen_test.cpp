@@ -6,7 +6,7 @@
 #include <future>
 
 #include "client/gateway/server/gateway.h"
-#include "tests/client/gateway/core/site.h"
+#include "tests/client/gateway/site.h"
 
 namespace quorate::gateway {
 namespace {

@@ -7,7 +7,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <future>
 
-#include "tests/client/gateway/core/site.h"
+#include "tests/client/gateway/site.h"
 
 namespace quorate::gateway {
 namespace {

@@ -7,7 +7,7 @@
 #include "crypto/base/hex.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
-#include "tests/client/gateway/core/site.h"
+#include "tests/client/gateway/site.h"
 #include "tests/proto/attestation/documents.h"
 #include "tests/support/failing_disk.h"
 

@@ -1,6 +1,6 @@
 #include "client/operations/base/successor.h"
 
-#include "tests/client/roster/five_nodes.h"
+#include "tests/client/home/five_nodes.h"
 
 namespace quorate::operations {
 namespace {

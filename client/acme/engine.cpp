@@ -1,0 +1,267 @@
+#include "client/acme/engine.h"
+
+#include <algorithm>
+
+namespace quorate::front_end {
+namespace {
+
+// The driver says by itself when a node is silent. The core's own timer is for a driver that doesn't.
+constexpr std::uint64_t ask_slack_ms = 1'000;
+constexpr std::uint64_t minute_ms = 60'000;
+constexpr std::uint64_t between_sweeps_ms = 20;
+constexpr std::uint64_t after_disk_failure_ms = 5'000;
+
+http::Answer problem_answer(const Problem& problem) {
+  http::Answer answer = json_answer(problem.status, document(problem));
+  answer.type = "application/problem+json";
+  answer.headers = problem.headers;
+  return answer;
+}
+
+}  // namespace
+
+Engine::Engine(Config config, Store& store, Entropy& entropy)
+    : config_(std::move(config)),
+      store_(store),
+      entropy_(entropy),
+      nonces_(entropy),
+      accounts_(config_.limits.accounts),
+      orders_(config_.limits.orders),
+      certificates_(config_.limits.certificates),
+      revocations_(config_.limits.revocations) {
+  timers_.set({Subject::minute, 0}, 0);
+  timers_.set({Subject::resuming, 0}, 0);
+  for (const Profile& profile : config_.profiles) {
+    order_counts_[{profile.name, "", "unavailable"}] = 0;
+    for (const Source& source : profile.from) {
+      for (const char* outcome : {"issued", "failed", "refused"}) {
+        order_counts_[{profile.name, source.root, outcome}] = 0;
+      }
+    }
+  }
+}
+
+std::vector<Action> Engine::handle(Time now, std::vector<Event> events) {
+  now_ = now;
+  for (Event& event : events) std::visit([this](auto& one) { on(one); }, event);
+  while (const std::optional<TimerKey> due = timers_.take_due(now_.steady_ms)) wake(*due);
+  send_looks();
+  if (const Status stored = store_.commit(); !stored) start_over(stored.error());
+  answered_.clear();
+  if (const auto alarm = store_.database().take_alarm()) log(Log::Level::error, *alarm);
+  // A timer that goes off early does no harm, so the driver's is only ever brought forward.
+  const std::optional<std::uint64_t> next_ms = timers_.next_ms();
+  if (next_ms && (!wake_ms_ || *wake_ms_ <= now_.steady_ms || *next_ms < *wake_ms_)) {
+    wake_ms_ = next_ms;
+    actions_.emplace_back(WakeAt{*next_ms});
+  }
+  return std::exchange(actions_, {});
+}
+
+// Memory is ahead of the disk now. So nothing of this batch leaves, and all work begins again.
+void Engine::start_over(const Error& why) {
+  std::erase_if(actions_,
+                [](const Action& action) { return !std::holds_alternative<FetchLists>(action); });
+  log(Log::Level::error, std::string(database_file) + ": " + why.message);
+  calls_.merge(answered_);
+  while (!calls_.empty()) {
+    respond(calls_.begin()->first, unavailable("the server can't use its database"));
+  }
+  askers_.clear();
+  openings_.clear();
+  validations_.clear();
+  validation_numbers_.clear();
+  validations_by_subscriber_.clear();
+  look_queues_.clear();
+  issuances_.clear();
+  being_signed_.clear();
+  handed_out_.clear();
+  timers_ = Timers();
+  timers_.set({Subject::resuming, 0}, now_.steady_ms + after_disk_failure_ms);
+  timers_.set({Subject::minute, 0}, now_.steady_ms + after_disk_failure_ms);
+}
+
+void Engine::wake(TimerKey key) {
+  switch (key.first) {
+    case Subject::ask:
+      if (const auto asker = take_asker(key.second)) on_no(*asker, {"", 0, "no answer"});
+      return;
+    case Subject::opening: return advance_opening(key.second);
+    case Subject::validation: return advance_validation(key.second);
+    case Subject::issuance: return advance_issuance(key.second);
+    case Subject::looks: return;  // every batch ends with send_looks()
+    case Subject::resuming: return resume();
+    case Subject::sweep:
+      if (store_.sweep(now_.unix_s)) timers_.set(key, now_.steady_ms + between_sweeps_ms);
+      return;
+    case Subject::minute: return each_minute();
+  }
+}
+
+void Engine::each_minute() {
+  timers_.set({Subject::minute, 0}, now_.steady_ms + minute_ms);
+  timers_.set({Subject::sweep, 0}, now_.steady_ms);
+  for (const RootSettings& root : config_.roots) actions_.emplace_back(FetchLists{root.name});
+  for (Allowance* allowance :
+       {&accounts_, &orders_, &certificates_, &revocations_, &large_answers_}) {
+    allowance->forget_full(now_.steady_ms);
+  }
+  handed_out_.clear();  // certificates have ended
+  for (auto& [node, queue] : look_queues_) queue.forget_idle(now_.steady_ms);
+  if (config_.needs_invitations) store_.erase_old_invitations(now_.unix_s);
+  if (!store_.database().is_in_transaction()) store_.database().look_at_disk();
+}
+
+// What waits for a root that is not known yet is taken up when that is.
+void Engine::resume() {
+  if (!store_.database().is_in_transaction()) (void)store_.database().recover();  // or reads fail
+  std::optional<StoredOrder> order;
+  for (const AuthorizationRow& row : store_.processing_authorizations()) {
+    if (validation_numbers_.contains({row.order, row.place})) continue;
+    if (!order || order->row.id != row.order) order = load_order(store_, row.order);
+    if (!order || row.place >= order->authorizations.size()) continue;
+    if (const auto root = root_of(order->order.terms)) begin_validation(*order, row.place, **root);
+  }
+  for (const Id& id : store_.processing_orders()) {
+    if (being_signed_.contains(id)) continue;
+    order = load_order(store_, id);
+    if (order) resume_issuance(*order);
+  }
+}
+
+OrProblem<const Root*> Engine::root_of(const acme::Terms& terms) const {
+  const auto known = roots_.find(terms.root);
+  if (known == roots_.end() || known->second.id != terms.root_id || known->second.chain.empty()) {
+    return unavailable("the root " + terms.root + " can't be asked now");
+  }
+  return &known->second;
+}
+
+void Engine::on(Requested& event) {
+  const http::Request& request = event.request;
+  calls_[event.call] = {request.method == "POST" || request.path == "/nonce",
+                        request.method == "HEAD"};
+  Reply reply = serve(event.call, request);
+  if (!reply) {
+    respond(event.call, Refusal(std::move(reply).error()));
+  } else if (reply->has_value()) {
+    respond(event.call, **std::move(reply));
+  }
+}
+
+void Engine::on(RootKnown& event) {
+  const std::string name = event.root.name;
+  if (config_.root(name) == nullptr) return;
+  for (const Member& member : event.root.members) {
+    for (const acme::Method method : acme::all_methods) {
+      differing_views_.try_emplace({member.name, std::string(acme::name(method))});
+    }
+  }
+  const auto before = roots_.find(name);
+  if (before == roots_.end() || before->second.chain.empty()) {
+    timers_.set({Subject::resuming, 0}, now_.steady_ms);
+  }
+  roots_.insert_or_assign(name, std::move(event.root));
+}
+
+void Engine::on(Stamped& event) {
+  const std::optional<Asker> asker = take_asker(event.ask);
+  if (!asker) return;
+  if (asker->subject != Subject::opening) return on_no(*asker, {"", 0, "a wrong answer"});
+  on_stamp(*asker, event);
+}
+
+void Engine::on(Sighted& event) {
+  const std::optional<Asker> asker = take_asker(event.ask);
+  if (!asker) return;
+  if (asker->subject != Subject::validation) return on_no(*asker, {"", 0, "a wrong answer"});
+  on_look(*asker, std::move(event.sighting));
+}
+
+void Engine::on(Refused& event) {
+  const std::optional<Asker> asker = take_asker(event.ask);
+  if (asker) on_no(*asker, {"", event.code, shown_detail(event.reason), event.wait_s});
+}
+
+void Engine::on(Silent& event) {
+  const std::optional<Asker> asker = take_asker(event.ask);
+  // Why is the operator's business: it may name the node's address.
+  if (asker) on_no(*asker, {"", 0, "no answer"});
+}
+
+void Engine::on(SignatureMade& event) {
+  const std::optional<Asker> asker = take_asker(event.ask);
+  if (!asker) return;
+  if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "a wrong answer"});
+  on_signature(asker->number, event.signature);
+}
+
+void Engine::on(SigningFailed& event) {
+  const std::optional<Asker> asker = take_asker(event.ask);
+  if (!asker) return;
+  if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "a wrong answer"});
+  for (NodeSaid& said : event.nodes) {
+    if (said.code != 0) continue;
+    log(Log::Level::warning, "no signature: " + said.node + ": " + std::exchange(said.reason, {}));
+  }
+  on_no_signature(asker->number, std::move(event.nodes));
+}
+
+void Engine::on(ListsFetched& event) {
+  if (config_.root(event.root) == nullptr || !event.entries) return;
+  lists_[event.root] = std::move(event.entries);
+  const auto known = roots_.find(event.root);
+  if (known != roots_.end()) drop_what_is_listed(known->second);
+}
+
+void Engine::on(Tick& /*event*/) { wake_ms_.reset(); }
+
+AskId Engine::expect_answer(Asker asker, std::uint64_t timeout_ms) {
+  const AskId ask = ++last_number_;
+  askers_.emplace(ask, std::move(asker));
+  timers_.set({Subject::ask, ask}, now_.steady_ms + timeout_ms + ask_slack_ms);
+  return ask;
+}
+
+std::optional<Asker> Engine::take_asker(AskId ask) {
+  auto found = askers_.extract(ask);
+  if (found.empty()) return std::nullopt;
+  timers_.cancel({Subject::ask, ask});
+  return std::move(found.mapped());
+}
+
+void Engine::on_no(const Asker& asker, NodeSaid said) {
+  if (asker.subject == Subject::validation) return on_look(asker, std::move(said));
+  if (asker.subject == Subject::issuance) return on_no_signature(asker.number, {});
+  const auto opening = openings_.find(asker.number);
+  if (opening == openings_.end()) return;
+  for (Stamper& stamper : opening->second.stampers) {
+    if (stamper.member.key != asker.node) continue;
+    said.node = stamper.member.name;
+    stamper.said = said;
+  }
+  advance_opening(asker.number);
+}
+
+void Engine::respond(CallId call, const OrProblem<http::Answer>& answer) {
+  auto open = calls_.extract(call);
+  if (open.empty()) return;
+  http::Answer out = answer ? *answer : problem_answer(answer.error());
+  out.headers.emplace_back("Cache-Control", "no-store");
+  out.headers.emplace_back("Link", "<" + config_.url + "/directory>;rel=\"index\"");
+  if (open.mapped().needs_nonce) {
+    out.headers.emplace_back("Replay-Nonce", nonces_.make(now_.steady_ms));
+  }
+  if (open.mapped().is_head) {
+    std::string().swap(out.body);             // its memory too
+    if (out.status == 204) out.status = 200;  // RFC 8555 section 7.2
+  }
+  answered_.insert(std::move(open));
+  actions_.emplace_back(Respond{call, std::move(out)});
+}
+
+void Engine::log(Log::Level level, std::string_view text) {
+  actions_.emplace_back(Log{level, shown_detail(text)});
+}
+
+}  // namespace quorate::front_end

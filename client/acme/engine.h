@@ -1,0 +1,192 @@
+// The inside of Core. The comments say which file has what.
+
+#pragma once
+
+#include <tuple>
+
+#include "client/acme/look_queue.h"
+#include "client/acme/nonces.h"
+#include "client/acme/snapshot.h"
+#include "client/acme/subscriber.h"
+#include "client/acme/work.h"
+
+namespace quorate::front_end {
+
+// A POST whose signature, URL and nonce hold.
+struct Post {
+  CallId call;
+  std::string subscriber;
+  jose::Jws jws;
+  acme::AccountKey key;
+  std::optional<Account> account;  // where `kid` named one
+  Json payload;                    // an object; null for a POST-as-GET
+};
+
+// None: the answer is given later.
+using Reply = OrProblem<std::optional<http::Answer>>;
+using PathParts = std::vector<std::string_view>;
+
+// Null where the member is absent or null, as clients in Go write what they leave out.
+const Json* member_of(const Json& object, const char* key);
+// Empty where it is absent.
+OrProblem<std::string> text_member(const Json& object, const char* key);
+// The key that a JWS carries, if it is one that accounts may have and has signed the JWS.
+OrProblem<acme::AccountKey> embedded_key(const jose::Jws& jws);
+
+class Engine {
+ public:
+  Engine(Config config, Store& store, Entropy& entropy);
+  std::vector<Action> handle(Time now, std::vector<Event> events);
+  Snapshot snapshot();
+
+ private:
+  // engine.cpp: events, timers, and the disk's failures.
+  void on(Requested& event);
+  void on(RootKnown& event);
+  void on(Stamped& event);
+  void on(Sighted& event);
+  void on(Refused& event);
+  void on(Silent& event);
+  void on(SignatureMade& event);
+  void on(SigningFailed& event);
+  void on(ListsFetched& event);
+  void on(Tick& event);
+  void wake(TimerKey key);
+  void each_minute();
+  void resume();
+  void start_over(const Error& why);
+  AskId expect_answer(Asker asker, std::uint64_t timeout_ms);
+  std::optional<Asker> take_asker(AskId ask);
+  void on_no(const Asker& asker, NodeSaid said);
+  void respond(CallId call, const OrProblem<http::Answer>& answer);
+  void log(Log::Level level, std::string_view text);
+  // The root of these terms, if it is known and can be asked.
+  OrProblem<const Root*> root_of(const acme::Terms& terms) const;
+  Documents documents() const { return {config_.url, config_.identity, now_.unix_s}; }
+
+  // requests.cpp: from a request to the function that serves it.
+  Reply serve(CallId call, const http::Request& request);
+  Reply serve_open(const PathParts& path, const std::string& subscriber);
+  Reply serve_post(const Post& post, const PathParts& path, const Profile& profile);
+  OrProblem<Post> authenticate(CallId call, const http::Request& request);
+  OrProblem<Account> account_of_url(std::string_view url);
+  OrProblem<Done> spend_nonce(const jose::Jws& jws);
+  OrProblem<Done> charge(Allowance& allowance, const Post& post, std::string_view what,
+                         std::uint64_t weight = 1) const;
+  std::string subscriber_in(const http::Request& request) const;
+  // For new orders and accounts. What is under way goes on, and so do revocations.
+  OrProblem<Done> check_room();
+  OrProblem<StoredOrder> own_order(const Post& post, std::string_view id);
+  http::Answer directory(const std::string& prefix) const;
+
+  // accounts.cpp
+  Reply new_account(const Post& post);
+  OrProblem<Invitation> invitation_for(const Post& post);
+  Reply update_account(const Post& post);
+  Reply list_orders(const Post& post);
+  Reply change_key(const Post& post);
+  std::string account_url(const Id& account) const;
+  http::Answer account_answer(unsigned status, const Account& account, Json body = {}) const;
+
+  // opening.cpp
+  Reply new_order(const Post& post, const Profile& usual);
+  void ask_next_root(std::uint64_t number);
+  void on_stamp(const Asker& asker, const Stamped& stamped);
+  void advance_opening(std::uint64_t number);
+  void leave_root(std::uint64_t number);
+  OrProblem<http::Answer> open_order(Opening& opening);
+  void end_opening(std::uint64_t number, const OrProblem<http::Answer>& answer);
+
+  // authorizations.cpp
+  Reply serve_authorization(const Post& post, const PathParts& path);
+  Reply answer_challenge(const Post& post, StoredOrder& order, std::size_t place,
+                         acme::Method method);
+  void deactivate(StoredOrder& order, std::size_t place);
+  void fail_order(StoredOrder& order, const Problem& problem);
+
+  // validation.cpp
+  std::uint64_t begin_validation(const StoredOrder& order, std::size_t place, const Root& root);
+  void send_looks();
+  void on_look(const Asker& asker, const std::variant<layout::Signed, NodeSaid>& answer);
+  void advance_validation(std::uint64_t number);
+  void accept_name(std::uint64_t number);
+  void reject_name(std::uint64_t number);
+  void count_differing_views(const Validation& validation);
+  void answer_waiting_call(Validation& validation);
+  void end_validation(std::uint64_t number);
+
+  // issuance.cpp
+  Reply finalize(const Post& post, StoredOrder order);
+  OrProblem<Issuance> prepare_issuance(const StoredOrder& order, const std::string& jwk,
+                                       const std::string& jws, const Failures& failures = {});
+  bool replace_witnesses(Issuance& issuance, const std::vector<NodeSaid>& failed);
+  void begin_issuance(Issuance issuance);
+  void resume_issuance(StoredOrder& order);
+  void advance_issuance(std::uint64_t number);
+  void on_signature(std::uint64_t number, ByteView signature);
+  void on_no_signature(std::uint64_t number, std::vector<NodeSaid> nodes);
+  void fail_issuance(std::uint64_t number, const Problem& problem);
+  void end_issuance(std::uint64_t number, const OrProblem<http::Answer>& answer);
+  Reply download(const Post& post, std::string_view id);
+
+  // revocations.cpp
+  Reply revoke(const Post& post);
+  std::vector<std::string> profiles_to_try(const Root& root, ByteView serial);
+  OrProblem<Done> check_key_in_use(const acme::AccountKey& key);
+  Reply waiting_revocations(std::string_view root, const std::string& subscriber);
+  const std::string& requests_to_hand_out(const Id& root);
+  void drop_what_is_listed(const Root& root);
+  // Whether the newest list of this root's own home has it, at least until then.
+  bool is_listed(const Root& root, ByteView serial, std::uint64_t until_s) const;
+  std::optional<CertificateRow> certificate_named(std::string_view certificate_id);
+  Reply renewal_information(std::string_view certificate_id);
+
+  const Config config_;
+  Store& store_;
+  Entropy& entropy_;
+  Nonces nonces_;
+  Allowance accounts_;
+  Allowance orders_;
+  Allowance certificates_;
+  Allowance revocations_;
+  Allowance large_answers_{{30, 60}};  // at /revocations/ROOT
+
+  Time now_;
+  std::vector<Action> actions_;
+  Timers timers_;
+  std::optional<std::uint64_t> wake_ms_;  // what the driver's timer is set to
+
+  std::map<std::string, Root, std::less<>> roots_;
+  std::map<std::string, std::shared_ptr<const revocation::Entries>> lists_;
+  // By root: the body of /revocations/ROOT until it changes, and the last late certificate that was
+  // looked for on the list.
+  std::map<Id, std::string> handed_out_;
+  std::map<Id, std::uint64_t> compared_late_;
+
+  struct OpenCall {
+    bool needs_nonce;
+    bool is_head;
+  };
+  std::map<CallId, OpenCall> calls_;
+  std::map<CallId, OpenCall> answered_;  // in this batch, which may yet fail
+  std::uint64_t last_number_ = 0;        // of asks and work
+  std::map<AskId, Asker> askers_;
+  std::map<std::uint64_t, Opening> openings_;
+  std::map<std::uint64_t, Validation> validations_;
+  std::map<std::pair<Id, std::size_t>, std::uint64_t> validation_numbers_;  // by order and place
+  std::map<std::string, std::size_t> validations_by_subscriber_;
+  std::map<NodeKey, LookQueue> look_queues_;
+  std::map<std::uint64_t, Issuance> issuances_;
+  std::set<Id> being_signed_;
+
+  // What the last stamps said, by root and the nodes' profile.
+  std::map<std::string, std::map<std::string, std::size_t>> enough_;
+  std::map<std::tuple<std::string, std::string, std::string>, std::uint64_t> order_counts_;
+  struct Differences {
+    std::uint64_t count = 0;
+    std::uint64_t last_s = 0;
+  };
+  std::map<std::pair<std::string, std::string>, Differences> differing_views_;
+};
+
+}  // namespace quorate::front_end

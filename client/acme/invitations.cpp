@@ -1,0 +1,91 @@
+#include "client/acme/invitations.h"
+
+#include <algorithm>
+
+#include <sodium/utils.h>
+
+#include "client/home/file.h"
+#include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
+#include "platform/os/open_file.h"
+#include "proto/encoding/reader.h"
+#include "proto/encoding/writer.h"
+
+namespace quorate::front_end {
+namespace {
+
+// A file is: u8 version=1 ‖ text name ‖ u32 uses ‖ u64 until ‖ raw32 key
+constexpr std::size_t invitation_name_limit = 64;
+constexpr std::size_t invitation_file_limit = 256;
+
+bool is_invitation_id(std::string_view id) { return from_hex_exactly<16>(id).has_value(); }
+
+std::filesystem::path invitation_folder(const std::filesystem::path& folder) {
+  return folder / "invitations";
+}
+
+Result<Invitation> decode_invitation(std::string_view id, ByteView bytes) {
+  layout::Reader in(bytes);
+  Invitation invitation{std::string(id), {}, {}};
+  QUORATE_TRY(const std::uint8_t version, in.u8("version"));
+  if (version != 1) return fail(Code::malformed, "an invitation of another version");
+  QUORATE_TRY(invitation.terms.name, in.text(invitation_name_limit, "name"));
+  QUORATE_TRY(invitation.terms.uses, in.u32("uses"));
+  QUORATE_TRY(invitation.terms.until_s, in.u64("until"));
+  QUORATE_TRY(const ByteView key, in.raw(32, "key"));
+  QUORATE_CHECK(in.finish("an invitation"));
+  std::copy(key.begin(), key.end(), invitation.key.writable().begin());
+  return invitation;
+}
+
+}  // namespace
+
+Result<Invitation> add_invitation(const std::filesystem::path& folder, InvitationTerms terms,
+                                  Entropy& entropy) {
+  if (terms.name.empty() || terms.name.size() > invitation_name_limit ||
+      !is_printable(terms.name)) {
+    return fail(Code::usage, "an invitation's name has 1 to 64 characters of printable ASCII");
+  }
+  if (terms.uses == 0) return fail(Code::usage, "an invitation has at least one use");
+  ByteArray<16> id{};
+  entropy.fill(id);
+  Invitation invitation{to_hex(id), std::move(terms), {}};
+  entropy.fill(invitation.key.writable());
+  layout::Writer head;
+  head.u8(1).text(invitation.terms.name).u32(invitation.terms.uses).u64(invitation.terms.until_s);
+  QUORATE_CHECK(home::write_parts(invitation_folder(folder) / invitation.id,
+                                  {text_of(head.bytes()), text_of(invitation.key.expose())}, 0600,
+                                  home::Existing::refuse));
+  return invitation;
+}
+
+std::optional<Invitation> find_invitation(const std::filesystem::path& folder,
+                                          std::string_view id) {
+  if (!is_invitation_id(id)) return std::nullopt;
+  Result<std::string> file =
+      read_path((invitation_folder(folder) / id).string(), invitation_file_limit, Pipes::refused);
+  if (!file) return std::nullopt;
+  Result<Invitation> invitation = decode_invitation(id, bytes_of(*file));
+  sodium_memzero(file->data(), file->size());
+  if (!invitation) return std::nullopt;
+  return *std::move(invitation);
+}
+
+std::vector<std::string> invitation_ids(const std::filesystem::path& folder) {
+  std::vector<std::string> ids;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator entry(invitation_folder(folder), failed), end;
+       !failed && entry != end; entry.increment(failed)) {
+    std::string name = entry->path().filename().string();
+    if (is_invitation_id(name)) ids.push_back(std::move(name));
+  }
+  std::sort(ids.begin(), ids.end());
+  return ids;
+}
+
+void erase_invitation(const std::filesystem::path& folder, std::string_view id) {
+  std::error_code ignored;  // the next sweep tries again
+  if (is_invitation_id(id)) std::filesystem::remove(invitation_folder(folder) / id, ignored);
+}
+
+}  // namespace quorate::front_end

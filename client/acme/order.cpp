@@ -1,0 +1,192 @@
+#include "client/acme/order.h"
+
+#include <algorithm>
+
+#include "platform/text/calendar.h"
+#include "platform/text/json_depth.h"
+
+namespace quorate::front_end {
+namespace {
+
+Result<Sightings> decode_sightings(ByteView bytes) {
+  layout::Reader in(bytes);
+  Sightings sightings;
+  while (in.left() > 0) {
+    QUORATE_TRY(const NodeKey node, in.array<32>("node"));
+    QUORATE_TRY(sightings[node], acme::read_sighting(in));
+  }
+  return sightings;
+}
+
+std::string_view authorization_status(State state, bool has_ended) {
+  switch (state) {
+    case State::pending:
+    case State::processing: return has_ended ? "expired" : "pending";
+    case State::valid: return has_ended ? "expired" : "valid";
+    case State::invalid: return "invalid";
+    case State::deactivated: return "deactivated";
+  }
+  return "invalid";
+}
+
+std::string_view challenge_status(const AuthorizationRow& row, acme::Method method) {
+  if (row.method != static_cast<std::uint8_t>(method)) return "pending";
+  if (row.state == State::processing) return "processing";
+  return row.validated_s != 0 ? "valid" : "invalid";
+}
+
+http::Answer answer_to_poll(const Json& body) {
+  http::Answer answer = json_answer(200, body);
+  const Json& status = body["status"];
+  if (status == "pending" || status == "processing")
+    answer.headers.emplace_back("Retry-After", "1");
+  return answer;
+}
+
+}  // namespace
+
+std::optional<std::size_t> enough_of(std::vector<std::uint8_t> views, std::size_t threshold) {
+  if (threshold == 0 || views.size() < threshold) return std::nullopt;
+  std::sort(views.begin(), views.end());
+  return std::max<std::size_t>(views[threshold - 1], threshold);
+}
+
+bool suffice(const std::vector<std::uint8_t>& views, std::size_t threshold) {
+  const std::optional<std::size_t> enough = enough_of(views, threshold);
+  return enough && views.size() >= *enough;
+}
+
+Bytes encode_sightings(const Sightings& sightings) {
+  layout::Writer out;
+  for (const auto& [node, sighting] : sightings) acme::write(out.raw(node), sighting);
+  return std::move(out).bytes();
+}
+
+std::optional<StoredOrder> load_order(Store& store, const Id& id) {
+  std::optional<OrderRow> row = store.order(id);
+  if (!row) return std::nullopt;
+  Result<acme::Order> order = acme::decode_order(row->order);
+  if (!order || order->stamps.size() != row->views.size()) return std::nullopt;
+  std::vector<AuthorizationRow> authorizations;
+  for (std::size_t place = 0; place < order->terms.names.size(); ++place) {
+    authorizations.push_back({id, static_cast<std::uint8_t>(place)});
+  }
+  for (AuthorizationRow& stored : store.authorizations(id)) {
+    const std::size_t place = stored.place;
+    if (place < authorizations.size()) authorizations[place] = std::move(stored);
+  }
+  return StoredOrder{*std::move(row), *std::move(order), std::move(authorizations)};
+}
+
+std::string_view StoredOrder::status(std::uint64_t now_s) const {
+  if (row.state == State::valid) return "valid";
+  if (row.state == State::processing) return "processing";
+  if (row.state != State::pending || now_s >= row.ends_s) return "invalid";
+  const bool is_ready =
+      std::all_of(authorizations.begin(), authorizations.end(),
+                  [](const AuthorizationRow& one) { return one.state == State::valid; });
+  return is_ready ? "ready" : "pending";
+}
+
+std::vector<OrderWitness> StoredOrder::witnesses() const {
+  std::vector<OrderWitness> found;
+  for (std::size_t i = 0; i < order.stamps.size(); ++i) {
+    found.push_back({{order.stamps[i].node, {}}, row.views[i]});
+  }
+  for (const AuthorizationRow& authorization : authorizations) {
+    if (authorization.state != State::valid) continue;
+    const Sightings seen = decode_sightings(authorization.sightings).value_or(Sightings());
+    std::erase_if(found, [&](const OrderWitness& one) { return !seen.contains(one.witness.node); });
+    for (OrderWitness& one : found) one.witness.sightings.push_back(seen.at(one.witness.node));
+  }
+  return found;
+}
+
+bool StoredOrder::offers(std::size_t place, acme::Method method) const {
+  return acme::has(row.methods & acme::methods_for(order.terms.names[place]), method);
+}
+
+Json identifier_of(const x509::Name& name) {
+  return {{"type", name.type == x509::NameType::address ? "ip" : "dns"},
+          {"value", x509::text(name)}};
+}
+
+http::Answer json_answer(unsigned status, const Json& body) {
+  return {status, "application/json", body.dump(-1, ' ', false, Json::error_handler_t::replace)};
+}
+
+Json stored_json(const std::string& text) {
+  Json value = Json::parse(unless_too_deep(text), nullptr, false);
+  return value.is_discarded() ? Json() : value;
+}
+
+std::string Documents::authorization_url(const StoredOrder& order, std::size_t place) const {
+  return url + "/authz/" + acme::id_text(order.row.id) + "/" + std::to_string(place);
+}
+
+http::Answer Documents::order(const StoredOrder& order) const {
+  const std::string id = acme::id_text(order.row.id);
+  Json body = stored_json(order.row.echo);
+  body["status"] = order.status(now_s);
+  body["expires"] = calendar::rfc3339(order.row.ends_s);
+  body["profile"] = order.row.profile;
+  body["identifiers"] = stored_json(order.row.identifiers);
+  body["finalize"] = url + "/finalize/" + id;
+  for (std::size_t place = 0; place < order.authorizations.size(); ++place) {
+    body["authorizations"].push_back(authorization_url(order, place));
+  }
+  if (order.row.state == State::valid) body["certificate"] = url + "/cert/" + id;
+  if (order.row.state == State::invalid) body["error"] = stored_json(order.row.problem);
+  http::Answer answer = answer_to_poll(body);
+  answer.headers.emplace_back("Location", url + "/order/" + id);
+  return answer;
+}
+
+Json Documents::challenge_object(const StoredOrder& order, std::size_t place,
+                                 acme::Method method) const {
+  const AuthorizationRow& row = order.authorizations[place];
+  const std::string_view status = challenge_status(row, method);
+  Json body = {{"type", acme::name(method)},
+               {"url", url + "/chall/" + acme::id_text(order.row.id) + "/" + std::to_string(place) +
+                           "/" + std::string(acme::name(method))},
+               {"status", status}};
+  if (method == acme::Method::dns_persist_01) {
+    body["issuer-domain-names"] = Json::array({identity});
+    body["accounturi"] = url + "/acct/" + acme::thumb(order.order.terms.account);
+  } else {
+    body["token"] = acme::token(order.row.id, place);
+  }
+  if (status == "valid") body["validated"] = calendar::rfc3339(row.validated_s);
+  if (status == "invalid" && !row.problem.empty()) body["error"] = stored_json(row.problem);
+  return body;
+}
+
+http::Answer Documents::challenge(const StoredOrder& order, std::size_t place,
+                                  acme::Method method) const {
+  http::Answer answer = answer_to_poll(challenge_object(order, place, method));
+  answer.headers.emplace_back("Link", "<" + authorization_url(order, place) + ">;rel=\"up\"");
+  return answer;
+}
+
+http::Answer Documents::authorization(const StoredOrder& order, std::size_t place) const {
+  const AuthorizationRow& row = order.authorizations[place];
+  const x509::Name& name = order.order.terms.names[place];
+  Json body = {{"status", authorization_status(row.state, now_s >= order.row.ends_s)},
+               {"expires", calendar::rfc3339(order.row.ends_s)},
+               {"identifier", identifier_of(name)},
+               {"challenges", Json::array()}};
+  if (acme::is_wildcard(name)) {
+    body["identifier"]["value"] = x509::text(name).substr(2);
+    body["wildcard"] = true;
+  }
+  // Once it is decided, only the challenge that decided it is shown.
+  const bool shows_all = row.method == 0 || row.state == State::processing;
+  for (const acme::Method method : acme::all_methods) {
+    if (shows_all ? order.offers(place, method) : row.method == static_cast<std::uint8_t>(method)) {
+      body["challenges"].push_back(challenge_object(order, place, method));
+    }
+  }
+  return answer_to_poll(body);
+}
+
+}  // namespace quorate::front_end

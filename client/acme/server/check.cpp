@@ -1,0 +1,235 @@
+#include <algorithm>
+
+#include <nlohmann/json.hpp>
+
+#include "client/acme/server/commands.h"
+#include "client/operations/base/client.h"
+#include "client/rpc/acme_asks.h"
+#include "client/rpc/node_connections.h"
+#include "crypto/base/printable.h"
+#include "crypto/base/system_entropy.h"
+#include "proto/acme/sighting.h"
+
+namespace quorate::acme_program {
+namespace {
+
+using operations::CommandResult;
+using operations::Exit;
+
+constexpr driver::Milliseconds stamp_patience = std::chrono::seconds(5);
+constexpr driver::Milliseconds look_patience = std::chrono::seconds(12);  // a node takes up to 10
+
+// What goes wrong is in the result.
+class Unobserved final : public operations::Observer {
+ public:
+  void progress(std::string_view /*line*/) const override {}
+  void note(std::string_view /*line*/) const override {}
+  void warn(std::string_view /*line*/) const override {}
+  void explain(const operations::CommandError& /*error*/) const override {}
+  CommandResult<Done> confirm(const operations::Question& /*question*/) const override {
+    return operations::usage("`check` asks nobody");
+  }
+};
+
+struct CheckedNode {
+  enum class Part { does_it, away, refuses };
+  std::string name;
+  driver::Link* link = nullptr;
+  std::optional<acme::Stamp> stamp = {};
+  acme::Methods methods = 0;
+  std::uint32_t views = 0;
+  Part part = Part::away;
+  std::string code = "unreachable";
+  std::string reason = "it is not in the roster";
+
+  void take_stamp(const acme::Terms& terms, const driver::AcmeAnswer& answer) {
+    const auto* given = std::get_if<driver::StampGiven>(&answer);
+    if (given == nullptr) return take_failure(answer);
+    const ed25519::Point& identity = link->node().identity;
+    if (!acme::is_stamp(identity, terms, given->stamp))
+      return take_failure(Error{Code::signature_invalid, "its stamp does not verify"});
+    std::ranges::copy(given->stamp,
+                      stamp.emplace(acme::Stamp{identity.bytes(), {}}).signature.begin());
+    methods = given->methods;
+    views = given->views;
+    part = Part::does_it;
+    code = reason = "";
+  }
+
+  void take_failure(const driver::AcmeAnswer& answer) {
+    const auto* refused = std::get_if<driver::AcmeRefusal>(&answer);
+    if (refused == nullptr) {
+      const auto* error = std::get_if<Error>(&answer);
+      part = Part::away;
+      code = quorate::name(error != nullptr ? error->code : Code::malformed);
+      reason =
+          error != nullptr ? printable(error->message) : "it claims a proof that nobody serves";
+      return;
+    }
+    const std::optional<Code> known = code_of_number(refused->code);
+    const bool is_about_name = known == Code::dns_failed || known == Code::connection_failed;
+    part = refused->code < 400 || is_about_name ? Part::refuses : Part::away;
+    if (known == Code::proof_absent) part = Part::does_it;
+    code = known ? std::string(quorate::name(*known)) : std::to_string(refused->code);
+    reason = printable(refused->reason);
+  }
+};
+
+struct CheckedRoot {
+  Exit exit;
+  std::string problem;
+  std::vector<CheckedNode> nodes = {};
+};
+
+void gather_stamps(driver::NodeConnections& quorum, driver::AcmeAsks& asks,
+                   const acme::Terms& terms, std::vector<CheckedNode>& nodes) {
+  std::size_t open = 0;
+  for (CheckedNode& node : nodes) {
+    if (node.link == nullptr) continue;
+    ++open;
+    asks.stamp(*node.link, encode(terms), stamp_patience,
+               [&open, &terms, asked = &node](const driver::AcmeAnswer& answer) {
+                 asked->take_stamp(terms, answer);
+                 --open;
+               });
+  }
+  quorum.run_until([&] { return open == 0; });
+}
+
+void gather_looks(driver::NodeConnections& quorum, driver::AcmeAsks& asks, const acme::Terms& terms,
+                  std::vector<CheckedNode>& nodes) {
+  constexpr acme::Method method = acme::Method::http_01;
+  std::vector<acme::Stamp> stamps;
+  for (const CheckedNode& node : nodes) {
+    if (node.stamp) stamps.push_back(*node.stamp);
+  }
+  if (stamps.empty()) return;
+  const Bytes order = encode(acme::make_order(terms, stamps));
+  std::size_t open = 0;
+  for (CheckedNode& node : nodes) {
+    if (!node.stamp || !acme::has(node.methods & acme::methods_for(terms.names[0]), method))
+      continue;
+    ++open;
+    asks.look(*node.link, {order, 0, static_cast<std::uint32_t>(method)}, look_patience,
+              [&open, asked = &node](const driver::AcmeAnswer& answer) {
+                asked->take_failure(answer);
+                --open;
+              });
+  }
+  quorum.run_until([&] { return open == 0; });
+}
+
+// A threshold must sign, and each demands its own `views`.
+CheckedRoot judged(std::vector<CheckedNode> nodes, std::size_t threshold) {
+  std::vector<std::size_t> views;
+  for (const CheckedNode& node : nodes) {
+    if (node.stamp) views.push_back(node.views);
+  }
+  std::ranges::sort(views);
+  const std::size_t needed =
+      std::max(threshold, views.size() < threshold ? 0 : views[threshold - 1]);
+  const auto count = [&](CheckedNode::Part part) {
+    return static_cast<std::size_t>(std::ranges::count(nodes, part, &CheckedNode::part));
+  };
+  const std::size_t able = count(CheckedNode::Part::does_it);
+  if (able >= needed) return {Exit::done, "", std::move(nodes)};
+  const Exit exit = able + count(CheckedNode::Part::away) >= needed ? Exit::too_few : Exit::refused;
+  return {exit,
+          std::to_string(needed) + " nodes are needed, and " + std::to_string(able) + " can do it",
+          std::move(nodes)};
+}
+
+CommandResult<CheckedRoot> check_root(const Path& home, acme::Terms terms) {
+  const Unobserved observer;
+  QUORATE_TRY(operations::Client client, operations::Client::open({home, 5, {}, {}}, observer));
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  auto answers = driver::describe(*quorum, stamp_patience, driver::Patience::first_failure);
+  QUORATE_TRY(const ceremony::EpochRecord record, client.newest_root(terms.root, answers));
+  terms.root_id = record.root_id();
+  std::vector<CheckedNode> nodes;
+  for (const ceremony::Member& member : record.members.members) {
+    nodes.push_back(
+        {operations::node_name(client.roster(), member.identity), quorum->find(member.identity)});
+  }
+  driver::AcmeAsks asks(*quorum);
+  gather_stamps(*quorum, asks, terms, nodes);
+  gather_looks(*quorum, asks, terms, nodes);
+  return judged(std::move(nodes), record.members.threshold);
+}
+
+CheckedRoot unchecked(const operations::CommandError& error) {
+  CheckedRoot root{error.exit, printable(error.what)};
+  for (const operations::NodeOutcome& outcome : error.nodes) {
+    CheckedNode& node = root.nodes.emplace_back(CheckedNode{outcome.node});
+    node.code = outcome.code;
+    node.reason = printable(outcome.reason);
+  }
+  return root;
+}
+
+nlohmann::json add_root(const front_end::Source& source, const CheckedRoot& root,
+                        std::string& text) {
+  text += "root " + source.root + ", profile " + source.profile + ": " +
+          (root.exit == Exit::done ? "ok" : root.problem) + "\n";
+  nlohmann::json nodes = nlohmann::json::array();
+  for (const CheckedNode& node : root.nodes) {
+    text += "  " + node.name + (node.stamp ? " stamps" : " does not stamp");
+    if (node.code == name(Code::proof_absent)) text += ", and reaches the host";
+    text += node.code.empty() ? "; it does not look by http-01\n"
+                              : ": " + node.code + ": " + node.reason + "\n";
+    nodes.push_back({{"node", node.name},
+                     {"stamped", node.stamp.has_value()},
+                     {"code", node.code},
+                     {"reason", node.reason}});
+  }
+  return {{"root", source.root},
+          {"ok", root.exit == Exit::done},
+          {"problem", root.problem},
+          {"nodes", nodes}};
+}
+
+Result<acme::Terms> trial_terms(const std::string& typed, const front_end::Profile& profile) {
+  Result<x509::Name> wanted = acme::name_of_identifier("ip", typed);
+  if (!wanted) wanted = acme::name_of_identifier("dns", typed);
+  if (!wanted) return fail(Code::usage, "NAME: " + wanted.error().message);
+  acme::Terms terms;
+  terms.names = {*wanted};
+  terms.usages = profile.is_for_clients_too ? x509::Usages::both : x509::Usages::server;
+  SystemEntropy entropy;
+  entropy.fill(terms.account);  // nothing is finalized, so no key needs to be behind it
+  entropy.fill(terms.random);
+  return terms;
+}
+
+}  // namespace
+
+Result<Printed> check(const CheckOptions& options) {
+  QUORATE_TRY(const front_end::Config config, read_config(options.folder));
+  const front_end::Profile* const profile =
+      options.profile.empty() ? &config.profiles.front() : config.profile(options.profile);
+  if (profile == nullptr) return fail(Code::usage, "acme.toml has no profile " + options.profile);
+  QUORATE_TRY(acme::Terms terms, trial_terms(options.name, *profile));
+  Printed out;
+  nlohmann::json roots = nlohmann::json::array();
+  for (const front_end::Source& source : profile->from) {
+    const front_end::RootSettings& root = *config.root(source.root);
+    if (root.leave_by_s) continue;
+    terms.root = source.root;
+    terms.profile = source.profile;
+    terms.opened = operations::now_s();
+    terms.valid_before = terms.opened + profile->validity_s;
+    const CommandResult<CheckedRoot> result = check_root(options.folder / root.home, terms);
+    const CheckedRoot checked = result ? *result : unchecked(result.error());
+    roots.push_back(add_root(source, checked, out.text));
+    if (out.exit == 0) out.exit = static_cast<int>(checked.exit);
+  }
+  if (roots.empty())
+    return fail(Code::configuration,
+                "every root of the profile " + profile->name + " has `leave_by`");
+  out.json =
+      nlohmann::json{{"name", printable(options.name)}, {"ok", out.exit == 0}, {"roots", roots}}
+          .dump();
+  return out;
+}
+
+}  // namespace quorate::acme_program

@@ -1,0 +1,114 @@
+// acme.db. The first write opens a transaction, and commit() makes all that was written since
+// durable with one sync. Reads see what is not committed yet. Every read and write goes by an index
+// and touches a bounded number of rows, so nothing gets slower as the database grows.
+//
+// A failure of the disk sticks: from then on reads find nothing and writes do nothing, until
+// commit() has reported it and undone the transaction. So whoever acts on what it read calls
+// commit() first.
+
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "client/acme/invitations.h"
+#include "client/acme/rows.h"
+#include "platform/sql/database.h"
+
+namespace quorate::front_end {
+
+inline constexpr std::string_view database_file = "acme.db";
+
+class Store {
+ public:
+  // Creates FOLDER/acme.db where there is none. `io`, also where another process has it open;
+  // `configuration` where a later release wrote it. `files` outlives the store.
+  [[nodiscard]] static Result<std::unique_ptr<Store>> open(
+      const std::filesystem::path& folder, store::Files& files = store::real_files());
+
+  // `io`: nothing that was written since the last call stands.
+  [[nodiscard]] Status commit();
+  store::Database& database() { return *database_; }
+  // Of the file, without the pages that are free again.
+  std::uint64_t used_bytes();
+
+  std::optional<Account> account(const Id& id);
+  // The account that has this key, or had it once.
+  std::optional<Account> account_by_key(const Id& thumbprint);
+  // New or changed. `key` is the thumbprint of its present key.
+  void put(const Account& account, const Id& key);
+
+  // None unless it is there, has uses left and is not over.
+  std::optional<Invitation> invitation(std::string_view id, std::uint64_t now_s);
+  // Its last use erases it, after the commit.
+  void use(const Invitation& invitation);
+  void erase_old_invitations(std::uint64_t now_s);
+
+  std::optional<OrderRow> order(const Id& id);
+  // New, or with another state, problem, JWS or serial.
+  void put(const OrderRow& order);
+  // The newest first, without the invalid ones.
+  std::vector<Id> orders_of(const Id& account, std::size_t most, std::uint64_t now_s);
+  // Makes those that are pending invalid. One that is being signed goes on.
+  void end_orders_of(const Id& account, const std::string& problem);
+  std::vector<Id> processing_orders();
+
+  // By their places.
+  std::vector<AuthorizationRow> authorizations(const Id& order);
+  void put(const AuthorizationRow& authorization);
+  std::vector<AuthorizationRow> processing_authorizations();
+
+  // Serials are hashes of root and request, so they tell the roots' certificates apart, too.
+  std::optional<CertificateRow> certificate(ByteView serial);
+  std::optional<CertificateRow> certificate_of(const Id& order);
+  // One that is there already stays as it is.
+  void add(const CertificateRow& certificate);
+  // By profile, as of the last sweep(): in their last sixth, with no newer one for their names.
+  std::map<std::string, std::uint64_t> unrenewed();
+  // Those that unrenewed() counts, from the number that follows `after`.
+  std::vector<LateCertificate> late_certificates(const Id& root, std::uint64_t after,
+                                                 std::size_t most);
+  // It is revoked, so unrenewed() never counts it. Adding a revocation does this too.
+  void expect_no_renewal(const Id& root, ByteView serial);
+
+  bool has_revocation(const Id& root, ByteView serial);
+  bool is_lost_key(const Id& key);
+  void add(const RevocationRow& revocation);
+  // Subscribers take turns, so that nobody waits behind all the requests of another.
+  std::vector<RevocationRow> waiting_revocations(const Id& root, std::size_t most);
+  // When the oldest that waits was made.
+  std::optional<std::uint64_t> oldest_revocation_s(const Id& root);
+  void stop_waiting(const Id& root, ByteView serial);
+
+  // Removes some of what is over, and brings unrenewed() forward. Whether there is more to do.
+  bool sweep(std::uint64_t now_s);
+
+ private:
+  Store(std::filesystem::path folder, std::unique_ptr<store::Database> database)
+      : folder_(std::move(folder)), database_(std::move(database)) {}
+
+  // These three are in sql.h.
+  template <typename Each, typename... Values>
+  void select(const char* sql, const Each& each, const Values&... values);
+  template <typename Row, typename... Values>
+  std::vector<Row> rows(Row (*read)(const store::Query&), const char* sql, const Values&... values);
+  template <typename... Values>
+  void write(const char* sql, const Values&... values);
+
+  bool holds(const Status& status);
+  std::uint64_t uses_of(std::string_view invitation);
+  bool sweep_orders(std::uint64_t now_s);
+  bool sweep_certificates(std::uint64_t now_s);
+  bool sweep_revocations(std::uint64_t now_s);
+
+  std::filesystem::path folder_;
+  std::unique_ptr<store::Database> database_;
+  std::optional<Error> failure_;
+  std::vector<std::string> used_up_;  // invitations to erase after the commit
+};
+
+}  // namespace quorate::front_end

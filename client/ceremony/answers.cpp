@@ -1,0 +1,264 @@
+// What members say, and what is made of each answer.
+
+#include <algorithm>
+#include <array>
+
+#include "client/ceremony/leader.h"
+#include "client/signing/reason.h"
+#include "client/signing/waits.h"
+#include "crypto/base/invariant.h"
+#include "proto/ceremony/ceremony_blame.h"
+
+namespace quorate::ceremony_leader {
+
+using coordinator::fit_to_show;
+
+namespace {
+
+// How often a node is asked whose operator has not accepted yet.
+constexpr std::uint64_t operator_poll_ms = 1000;
+
+std::string_view words(ceremony::AbortReason reason) {
+  switch (reason) {
+    case ceremony::AbortReason::by_operator: return "its operator or an administrator ended it";
+    case ceremony::AbortReason::guilty_message: return "it found a member guilty";
+    case ceremony::AbortReason::complaint: return "after a complaint";
+    case ceremony::AbortReason::expired: return "the proposal's time is over";
+    case ceremony::AbortReason::custody_failed: return "its custody failed";
+    case ceremony::AbortReason::state_lost: return "it lost its state";
+    case ceremony::AbortReason::superseded: return "another ceremony took its place";
+  }
+  return "for an unknown reason";
+}
+
+}  // namespace
+
+Leader::Member* Leader::find(Identifier who) {
+  const auto found = members_.find(who);
+  return found == members_.end() ? nullptr : &found->second;
+}
+
+Leader::Member* Leader::dealer(Identifier index) {
+  for (auto& [who, member] : members_) {
+    if (member.dealer == index) return &member;
+  }
+  return nullptr;
+}
+
+Leader::Slot Leader::slot_of(Step step) {
+  switch (step) {
+    case Step::hello: return &Member::hello;
+    case Step::opening: return &Member::opening;
+    case Step::deal: return &Member::deal;
+    case Step::confirm: return &Member::confirm;
+    case Step::fetch:
+    case Step::check:
+    case Step::activate:
+    case Step::evidence: break;
+  }
+  QUORATE_INVARIANT(false);
+}
+
+void Leader::on(const MessageArrived& event) {
+  Member* member = find(event.member);
+  if (member == nullptr || !member->asked) return;  // repeated, or late
+  const Step step = *std::exchange(member->asked, std::nullopt);
+  const auto is_signed_as = [&](std::string_view label) {
+    return layout::verifies(member->identity, label, event.message.body, event.message.signature);
+  };
+  const bool is_what_we_asked_for =
+      (step == Step::hello && member->receives && is_signed_as(hello_label_of(proposal_))) ||
+      (step == Step::opening && is_signed_as(ceremony::opening_label)) ||
+      (step == Step::deal && is_signed_as(deal_label_of(proposal_))) ||
+      (step == Step::confirm && is_signed_as(ceremony::confirm_label));
+  if (is_certified_ && step != Step::activate) return;
+  if (is_what_we_asked_for) {
+    take(*member, step, event.message);
+    return;
+  }
+  if (step == Step::evidence) return;  // it was only told
+  if (step != Step::activate && take_abort(*member, event.message)) return;
+  if ((step == Step::check || step == Step::confirm) && is_signed_as(ceremony::complaint_label) &&
+      take_complaint(*member, event.message)) {
+    return;
+  }
+  fail_in(*member, step, Conduct::malformed,
+          {Code::malformed, "sent something else than it was asked for, or did not sign it"});
+}
+
+// A message whose signature holds. Whether its content does is judged when all are there, by the
+// functions that the members use.
+void Leader::take(Member& member, Step step, const Signed& message) {
+  member.lacks_operator.clear();
+  std::optional<Signed>& slot = member.*slot_of(step);
+  if (!slot) slot = message;
+  if (slot->body == message.body) return;
+
+  const std::string_view label =
+      step == Step::hello ? hello_label_of(proposal_) : deal_label_of(proposal_);
+  if (step != Step::confirm &&
+      ceremony::judge_equivocation(proposal_, label, *slot, message).has_value()) {
+    convict(member, step == Step::deal ? ceremony::Role::dealer : ceremony::Role::receiver,
+            "signed two different messages of one step (" + std::string(label) + ")",
+            {*slot, message});
+    return;
+  }
+  fail_in(member, step, Conduct::malformed,
+          {Code::message_differs, "answered differently than before"});
+}
+
+bool Leader::take_abort(Member& member, const Signed& message) {
+  const Result<ceremony::Abort> abort = ceremony::decode_abort(message.body);
+  if (!abort || abort->ceremony != id_ ||
+      abort->sender != (member.receives ? member.number : member.dealer) ||
+      !layout::verifies(member.identity, ceremony::abort_label, message.body, message.signature)) {
+    return false;
+  }
+  if (member.receives && ending_.empty()) ending_ = {message};
+  const bool refuses_deal =
+      proposal_.has_rsa_dealer() && abort->reason == ceremony::AbortReason::complaint;
+  fail_in(member, Step::hello, Conduct::aborted,
+          refuses_deal
+              ? Error{Code::deal_invalid,
+                      "a member says that its share does not fit, or that the key is not new"}
+              : Error{Code::ceremony_ended, std::string(words(abort->reason))});
+  return true;
+}
+
+bool Leader::take_complaint(Member& member, const Signed& message) {
+  const Result<ceremony::Complaint> complaint = ceremony::decode_complaint(message.body);
+  if (!complaint || complaint->complainant != member.number) return false;
+  Member* accused = dealer(complaint->accused);
+  if (accused == nullptr || !accused->deal) return false;
+  const bool is_chosen = std::ranges::find(deals_, *accused->deal) != deals_.end();
+  // Or it could complain of one that is left out for ever.
+  if (!is_chosen && member.checking == choices_) return false;
+  const std::vector<Signed> hellos = all(Step::hello);
+  const Result<ceremony::Culprit> guilty =
+      ceremony::judge(proposal_, hellos, *accused->deal, message);
+  if (!guilty) return false;
+
+  if (std::ranges::find(evidence_, hellos.front()) == evidence_.end()) {
+    evidence_.insert(evidence_.end(), hellos.begin(), hellos.end());
+  }
+  const bool was_going_on = ending_.empty();
+  if (guilty->role == ceremony::Role::receiver) {
+    convict(member, guilty->role, "accused " + accused->name + " without cause",
+            {*accused->deal, message});
+  } else {
+    convict(*accused, guilty->role, "gave " + member.name + " a wrong share",
+            {*accused->deal, message});
+  }
+  // Who has not dealt has not kept the hellos.
+  if (was_going_on && !ending_.empty() && proposal_.sharing() == dkg::Sharing::reshare) {
+    ending_.insert(ending_.end(), hellos.begin(), hellos.end());
+  }
+  if (is_chosen && step_ == Step::check) {
+    enter(Step::deal);
+  } else if (is_chosen && step_ == Step::confirm) {
+    spoil_with({Code::guilty, text(report_of(*accused))});  // others may have confirmed his deal
+  }
+  return true;
+}
+
+void Leader::on(const StateArrived& event) {
+  Member* member = find(event.member);
+  if (member == nullptr || !member->asked) return;
+  const Step step = *std::exchange(member->asked, std::nullopt);
+  if (step == Step::activate) {
+    if (event.state == (member->receives ? "active" : "removed")) {
+      member->is_active = true;
+      if (member->conduct != Conduct::guilty) member->conduct = Conduct::fine;
+      return;
+    }
+    is_spoiled_ = is_spoiled_ || (member->receives && event.state == "superseded");
+    fail_in(*member, step, Conduct::refused,
+            {Code::message_differs, "is in state " + fit_to_show(event.state) + ", not active"});
+  } else if (step == Step::check) {
+    member->checked = member->checking;
+  } else if (step == Step::hello && !member->receives) {
+    member->is_open = true;
+    member->lacks_operator.clear();
+  } else if (step != Step::evidence && step != Step::fetch) {
+    fail_in(*member, step, Conduct::malformed,
+            {Code::malformed, "sent a state where a message was asked for"});
+  }
+}
+
+void Leader::on(const Refused& event) {
+  Member* member = find(event.member);
+  if (member == nullptr || !member->asked) return;
+  const Step step = *std::exchange(member->asked, std::nullopt);
+  const std::optional<Code> code = code_of_number(event.code);
+  if (code == Code::busy) {
+    member->ask_again_at = now_ + coordinator::named_wait_ms(event.wait_s);
+    if (member->conduct == Conduct::fine) member->reason = fit_to_show(event.reason);
+    return;
+  }
+  if (step == Step::hello && code == Code::operator_missing && proposal_.needs_operators()) {
+    member->lacks_operator =
+        event.reason.empty() ? "its operator has to accept" : fit_to_show(event.reason);
+    member->ask_again_at = now_ + operator_poll_ms;
+    return;
+  }
+  member->lacks_operator.clear();
+  if (step == Step::fetch && code == Code::ceremony_unknown) return;
+  if ((is_certified_ && step != Step::activate) || step == Step::evidence) return;
+  if (step != Step::activate && event.evidence.size() == 1 &&
+      take_abort(*member, event.evidence.front()))
+    return;
+  fail_in(*member, step, Conduct::refused,
+          {code.value_or(Code::ceremony_ended), fit_to_show(event.reason)}, event.code);
+}
+
+void Leader::on(const MalformedAnswer& event) {
+  Member* member = find(event.member);
+  if (member == nullptr) return;
+  const Step step = std::exchange(member->asked, std::nullopt).value_or(step_);
+  fail_in(*member, step, Conduct::malformed, {Code::malformed, fit_to_show(event.why)});
+}
+
+void Leader::on(const Lost& event) {
+  if (Member* member = find(event.member)) member->lost = fit_to_show(event.why);
+}
+
+void Leader::on(const Reconnected& event) {
+  Member* member = find(event.member);
+  if (member == nullptr || !member->lost) return;
+  member->lost.reset();
+  // What it was to check may be chosen no more: advance() knows.
+  if (member->asked == Step::check) member->asked.reset();
+  if (member->asked) ask(*member, *member->asked);
+}
+
+void Leader::convict(Member& member, ceremony::Role role, const std::string& why,
+                     std::vector<Signed> proof) {
+  evidence_.insert(evidence_.end(), proof.begin(), proof.end());
+  if (is_needed(proposal_, role) && ending_.empty()) ending_ = std::move(proof);
+  fail_in(member, role == ceremony::Role::dealer ? Step::deal : Step::hello, Conduct::guilty,
+          {Code::guilty, why});
+}
+
+// Ends this run, unless a reshare can do without that step of this member.
+void Leader::fail_in(Member& member, Step step, Conduct conduct, const Error& error,
+                     std::uint32_t code) {
+  if (member.conduct != Conduct::guilty) {
+    member.conduct = conduct;
+    member.code = code;
+    member.reason = error.message;
+  }
+  constexpr std::array for_good = {Code::guilty,      Code::ceremony_ended, Code::ceremony_unknown,
+                                   Code::epoch_used,  Code::base_differs,   Code::rolled_back,
+                                   Code::deal_invalid};
+  member.has_ended = std::ranges::find(for_good, error.code) != for_good.end();
+  if (is_reshare() && (!member.receives || step == Step::deal)) {
+    member.is_left_out = true;
+    member.is_active = member.is_active || step == Step::activate;
+    return;
+  }
+  is_spoiled_ = is_spoiled_ || (member.has_ended && step != Step::activate);
+  break_with(
+      {error.code, text(MemberReport{member.number, member.name, conduct, code, error.message})});
+}
+
+}  // namespace quorate::ceremony_leader

@@ -1,0 +1,134 @@
+#include "client/ceremony/proposal.h"
+
+#include <algorithm>
+#include <set>
+
+#include "client/ceremony/party.h"
+#include "proto/ceremony/limits.h"
+#include "proto/encoding/reader.h"
+
+namespace quorate::ceremony_leader {
+
+using ceremony::Kind;
+using ceremony::Proposal;
+
+namespace {
+
+// All but kind, epoch and base. Members of `base` keep their indices.
+Result<Proposal> draft(const NewRoot& root, const ceremony::Side& base, std::uint64_t now_s,
+                       Entropy& entropy) {
+  if (!layout::is_name(root.name) || !layout::is_name(root.purpose)) {
+    return fail(Code::usage,
+                "a root's name and purpose have 1 to 63 of a-z, 0-9 and -, and begin with no -");
+  }
+  if (const Status sizes = frost::check_sizes(root.threshold, root.members.size()); !sizes) {
+    return fail(Code::limits, sizes.error().message);
+  }
+  if (std::set<ed25519::Point>(root.members.begin(), root.members.end()).size() !=
+      root.members.size()) {
+    return fail(Code::limits, "one node can't be two members of a root");
+  }
+
+  Proposal proposal;
+  entropy.fill(proposal.nonce);
+  proposal.root = root.name;
+  proposal.purpose = root.purpose;
+  proposal.terms = root.terms;
+  proposal.not_before = now_s - std::min(now_s, backdated_s);
+  proposal.not_after = now_s + root.life_s;
+  proposal.target.threshold = root.threshold;
+  std::uint16_t last = 0;
+  for (const ed25519::Point& identity : root.members) {
+    const ceremony::Member* stays = base.find(identity);
+    proposal.target.members.push_back(
+        {stays != nullptr ? stays->index : free_index(base, last), identity});
+    if (stays == nullptr) last = proposal.target.members.back().index.number();
+  }
+  std::sort(proposal.target.members.begin(), proposal.target.members.end(),
+            [](const auto& a, const auto& b) { return a.index < b.index; });
+  return proposal;
+}
+
+void choose_epoch(Proposal& proposal, const ProposalBounds& beyond, std::uint64_t now_s) {
+  // What lies in the future is a liar's word, and no honest member would take it.
+  const std::uint64_t before = proposal.base.epoch;
+  proposal.not_before = std::max(proposal.not_before, std::min(beyond.not_before, now_s));
+  const bool is_base_ahead = before >= proposal.not_before;
+  const std::uint64_t most = is_base_ahead ? before + ceremony::largest_epoch_step : now_s;
+  proposal.target.epoch =
+      std::max({proposal.not_before, before + 2, std::min(beyond.epoch, most - 1) + 1});
+  if (!is_base_ahead) proposal.not_before = proposal.target.epoch;
+}
+
+Result<Proposal> follow(Kind kind, const Base& base, const NewRoot& root, std::uint64_t now_s,
+                        Entropy& entropy) {
+  // The members of an RSA root are numbered from 1 again: its shares grow with the greatest index.
+  const bool keeps_indices = base.record.algorithm() != ceremony::Algorithm::rsa;
+  QUORATE_TRY(Proposal proposal,
+              draft(root, keeps_indices ? base.record.members : ceremony::Side{}, now_s, entropy));
+  proposal.kind = kind;
+  proposal.follows_import = base.is_imported;
+  set_base(proposal, base.record);
+  choose_epoch(proposal, base.beyond, now_s);
+  QUORATE_CHECK(ceremony::check(proposal));
+  return proposal;
+}
+
+}  // namespace
+
+Result<Proposal> propose(const NewRoot& root, std::uint64_t now_s, Entropy& entropy) {
+  QUORATE_TRY(Proposal proposal, draft(root, {}, now_s, entropy));
+  proposal.target.epoch = 1;
+  QUORATE_CHECK(ceremony::check(proposal));
+  return proposal;
+}
+
+Result<Proposal> propose_import(const NewRoot& root, const ed25519::Point& key,
+                                const ProposalBounds& beyond, std::uint64_t now_s,
+                                Entropy& entropy) {
+  QUORATE_TRY(const frost::Identifier holder, frost::Identifier::make(ceremony::holder_index));
+  const ceremony::EpochRecord quorum_of_one{
+      root.name, root.purpose, {0, 1, {{holder, key}}}, dkg::Commitments{key}, {}, root.terms};
+  return follow(Kind::import, {quorum_of_one, false, beyond}, root, now_s, entropy);
+}
+
+Result<Proposal> propose_rsa(const NewRoot& root, const RsaSource& source,
+                             const ProposalBounds& beyond, std::uint64_t now_s, Entropy& entropy) {
+  QUORATE_TRY(const frost::Identifier index, frost::Identifier::make(ceremony::holder_index));
+  QUORATE_TRY(Proposal proposal, draft(root, {}, now_s, entropy));
+  proposal.kind = source.imported_id ? Kind::import : Kind::deal;
+  proposal.base = {0, 1, {{index, source.dealer}}};
+  proposal.modulus_bits = source.modulus_bits;
+  proposal.target.epoch = 1;
+  if (source.imported_id) {
+    proposal.imported_rsa_id = *source.imported_id;
+    choose_epoch(proposal, beyond, now_s);
+  }
+  QUORATE_CHECK(ceremony::check(proposal));
+  return proposal;
+}
+
+Result<Proposal> propose_refresh(const Base& base, std::uint64_t now_s, Entropy& entropy) {
+  const ceremony::EpochRecord& record = base.record;
+  NewRoot same{record.root, record.purpose, record.members.threshold, {}};
+  for (const ceremony::Member& member : record.members.members)
+    same.members.push_back(member.identity);
+  return follow(Kind::refresh, base, same, now_s, entropy);
+}
+
+Result<Proposal> propose_reshare(const Base& base, std::uint16_t threshold,
+                                 const std::vector<ed25519::Point>& members, std::uint64_t now_s,
+                                 Entropy& entropy) {
+  return follow(Kind::reshare, base,
+                {base.record.root, base.record.purpose, threshold, members, operators_life_s},
+                now_s, entropy);
+}
+
+Result<Proposal> propose_timed_refresh(const Base& base, std::uint64_t now_s, Entropy& entropy) {
+  QUORATE_TRY(Proposal proposal, propose_refresh({base.record, base.is_imported}, now_s, entropy));
+  proposal.target.epoch = proposal.base.epoch + 1;
+  proposal.not_after = proposal.not_before + ceremony::timed_refresh_window_s;
+  return proposal;
+}
+
+}  // namespace quorate::ceremony_leader

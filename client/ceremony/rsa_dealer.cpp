@@ -1,0 +1,94 @@
+#include "client/ceremony/rsa_dealer.h"
+
+#include <sodium.h>
+
+#include "crypto/rsa/dealing.h"
+#include "crypto/rsa/envelope.h"
+#include "proto/ceremony/rsa_dealing.h"
+
+namespace quorate::ceremony_leader {
+
+namespace {
+
+// As good as the best of its sources. Each draw hashes the state with fresh bytes of the machine's, into
+// the next state and the key of a stream.
+class MixedEntropy final : public Entropy {
+ public:
+  explicit MixedEntropy(Entropy& own) : own_(own) {}
+
+  void mix(ByteView bytes) {
+    SecretBytes<64> next;
+    crypto_generichash(next.writable().data(), 64, bytes.data(), bytes.size(),
+                       state_.expose().data(), 32);
+    state_ = std::move(next);
+  }
+
+  void fill(std::span<std::uint8_t> out) override {
+    SecretBytes<64> fresh;
+    own_.fill(fresh.writable());
+    mix(fresh.expose());
+    const ByteArray<crypto_stream_chacha20_NONCEBYTES> nonce{};
+    crypto_stream_chacha20(out.data(), out.size(), nonce.data(), &state_.expose()[32]);
+  }
+
+ private:
+  Entropy& own_;
+  SecretBytes<64> state_;
+};
+
+Result<ceremony::Hellos> hear_members(const ceremony::ToDealer& asked, MixedEntropy& entropy) {
+  const std::vector<ceremony::Member>& members = asked.proposal.target.members;
+  if (asked.messages.size() != 2 * members.size())
+    return fail(Code::wrong_participants, "a hello and an opening of each member are needed");
+  auto next = asked.messages.begin() + std::ssize(members);
+  auto hellos = ceremony::check_hellos(asked.proposal, {asked.messages.begin(), next});
+  if (!hellos) return Unexpected(hellos.error().error);
+  for (const ceremony::Member& member : members) {
+    const auto opening = ceremony::check_opening(*hellos, member, *next++);
+    if (!opening) return Unexpected(opening.error().error);
+    entropy.mix(opening->random);
+  }
+  return *std::move(hellos);
+}
+
+}  // namespace
+
+Result<layout::Signed> deal_rsa(const ceremony::ToDealer& asked, const RsaDealer& dealer,
+                                Entropy& own) {
+  const ceremony::Proposal& proposal = asked.proposal;
+  const ceremony::Member* self = proposal.dealers().find(dealer.identity.public_key());
+  if (!proposal.has_rsa_dealer() || self == nullptr)
+    return fail(Code::base_differs, "the proposal names another dealer");
+  if (proposal.makes_key() != (dealer.imported == nullptr)) {
+    return fail(Code::base_differs,
+                proposal.makes_key() ? "the proposal is for a new key, and the dealer was given one"
+                                     : "the proposal imports a key, and the dealer was given none");
+  }
+  if (dealer.imported != nullptr &&
+      (ceremony::rsa_root_id(dealer.imported->modulus()) != proposal.imported_rsa_id ||
+       8 * dealer.imported->modulus().size() != proposal.modulus_bits)) {
+    return fail(Code::base_differs,
+                "this is not the key of the certificate that the proposal imports");
+  }
+  MixedEntropy entropy(own);
+  QUORATE_TRY(const ceremony::Hellos hellos, hear_members(asked, entropy));
+  std::optional<rsa::PrivateKey> made;
+  if (dealer.imported == nullptr) {
+    QUORATE_TRY(made, rsa::PrivateKey::generate(proposal.modulus_bits, entropy, dealer.report));
+  }
+  QUORATE_TRY(const rsa::Dealt dealt,
+              rsa::deal(dealer.imported == nullptr ? *made : *dealer.imported,
+                        proposal.target.threshold, hellos.messages.size(), entropy));
+  const rsa::DealContext context{id(proposal), rsa::shape_of(dealt.sharing)};
+  ceremony::RsaDeal deal{dealt.sharing, {}};
+  for (const rsa::Share& share : dealt.shares) {
+    const ceremony::Hello& hello = hellos.messages[share.holder - 1U];
+    QUORATE_TRY(deal.envelopes.emplace_back(),
+                rsa::seal(share, context, hello.receive_keys.front(), entropy));
+  }
+  const Bytes body =
+      encode(ceremony::Deal{context.ceremony, hellos.hash, self->index, std::move(deal)});
+  return layout::Signed{body, layout::sign(dealer.identity, deal_label_of(proposal), body)};
+}
+
+}  // namespace quorate::ceremony_leader

@@ -1,0 +1,46 @@
+#include "client/cli/agent/driver/socket.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+
+#include "platform/net/listen.h"
+
+namespace quorate::agent {
+
+using Local = boost::asio::local::stream_protocol;
+
+Result<Listening> listen_at(const std::filesystem::path& path) {
+  const auto failed = [&] {
+    const std::string why = std::generic_category().message(errno);
+    return fail(Code::configuration, "cannot listen on " + path.string() + ": " + why);
+  };
+  const std::string lock_path = path.string() + ".lock";
+  OpenFile lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
+  if (lock.number() < 0) return failed();
+  if (::flock(lock.number(), LOCK_EX | LOCK_NB) != 0) {
+    return fail(Code::configuration, "an agent runs at " + path.string() + " already");
+  }
+  boost::asio::io_context io;
+  Local::acceptor acceptor(io);
+  QUORATE_CHECK(listener::listen(acceptor, path));
+  OpenFile socket(::fcntl(acceptor.native_handle(), F_DUPFD_CLOEXEC, 0));
+  if (::chmod(path.c_str(), 0600) != 0 || ::fcntl(socket.number(), F_SETFL, O_NONBLOCK) != 0) {
+    return failed();
+  }
+  return Listening{std::move(lock), std::move(socket)};
+}
+
+OpenFile connect_to(const std::filesystem::path& path) {
+  if (path.empty() || path.native().size() >= sizeof(sockaddr_un::sun_path)) return OpenFile();
+  const Local::endpoint address(path.string());
+  OpenFile socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (::connect(socket.number(), address.data(), static_cast<socklen_t>(address.size())) != 0) {
+    socket.close_now();
+  }
+  return socket;
+}
+
+}  // namespace quorate::agent

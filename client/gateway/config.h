@@ -1,0 +1,96 @@
+// gateway.toml: what a gateway is called, whose word opens its door, and which request asks for
+// what. Read strictly; every error (`configuration`) names the file, the line and what was
+// expected.
+//
+//   name = "https://gw.example.com"      the audience: what an attestation must name, to the letter
+//   socket = "/run/quorate-gateway/socket"    where our group may ask; no TLS here
+//   listen = "127.0.0.1:8180"            as well, or instead: loopback, or a network of its own
+//   policy = "policy.toml"               proto/attestation/policy.h
+//   memory = "gateway.db"                paths are relative to this file
+//   trusted = ["10.0.0.7", "10.1.0.0/16"]   who may ask on `listen`; loopback if left out
+//   certificate_header = "X-Client-Cert" a client certificate that a proxy has seen
+//   skew = "60s"
+//   not_demanded = ["bundle"]            of `bundle` and `revocation`: what is done without
+//
+//   [trust]                              docs/reference/lists-and-bundles.md; unless both are not demanded
+//   first = "64 hex digits"              SHA-256 of the first bundle
+//   folder = "trust"                     or `url`, with `ca_file` for a private web server
+//   refresh = "1m"
+//
+//   [[route]]                            which request asks for what: route.h
+//
+//   [ssh]                                for sshd: see core/ssh_login.h
+//   roots = ["ssh-ed25519 AAAA…"]        whose certificates need an attestation beside them
+//   resource = "ssh/bastion"             and after it the account: ssh/bastion/root
+//   action = "login"
+//
+//   [tls]                                see core/tls_clients.h
+//   roots = ["ssh-rsa AAAA…"]            whose client certificates count; left out: anybody's
+//
+//   [login]  [status]                    sections of those modules, which read them
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "client/gateway/route.h"
+#include "crypto/base/result.h"
+#include "platform/text/settings.h"
+#include "proto/encoding/labelled.h"
+#include "proto/ssh/network.h"
+#include "proto/ssh/ssh_key.h"
+
+namespace quorate::gateway {
+
+struct TrustSettings {
+  layout::Hash first;
+  std::string folder;  // one of the two
+  std::string url;     // ends with a slash
+  std::string ca_file;
+  std::uint64_t refresh_s = 60;
+};
+
+struct SshSettings {
+  std::vector<ssh::PublicKey> roots;
+  std::string resource;
+  std::string action;
+};
+
+struct Config {
+  std::string name;
+  std::string socket_file;  // one of the two may be empty
+  std::string listen_host;
+  std::uint16_t listen_port = 0;
+  std::string policy_file;
+  std::string memory_file;
+  std::vector<ssh::Network> trusted;
+  std::string certificate_header;  // lower case; empty: certificates are not looked at
+  std::uint64_t skew_s = 60;
+  bool needs_bundle = true;
+  bool needs_revocation = true;
+  std::optional<TrustSettings> trust;
+  std::vector<Route> routes;
+  std::optional<SshSettings> ssh;
+  std::vector<ssh::PublicKey> tls_roots;
+  // What may mean something else than it seems to, each with file and line: for whoever starts or
+  // checks the gateway.
+  std::vector<std::string> notes;
+  // For the modules of the same names, which read them and call finish().
+  std::optional<settings::Section> login;
+  std::optional<settings::Section> status;
+
+  // Whether the word of whoever is at this address counts.
+  bool trusts(std::string_view peer) const;
+  // find_route() among its own.
+  Result<const Route*> route(std::string_view method, std::string_view host,
+                             std::string_view path) const;
+};
+
+// `file` is what errors call it, and what paths are relative to.
+[[nodiscard]] Result<Config> parse(std::string_view text, const std::string& file);
+
+}  // namespace quorate::gateway

@@ -1,0 +1,276 @@
+#include "client/gateway/judge.h"
+
+#include <set>
+#include <utility>
+
+#include <sodium.h>
+
+#include "client/gateway/ssh_login.h"
+#include "crypto/base/hex.h"
+
+namespace quorate::gateway {
+
+using attestation::Decision;
+using attestation::HeldKey;
+using attestation::NotDemanded;
+using attestation::Reason;
+
+// What everything in one question is judged by.
+struct Judge::Moment {
+  const TrustState& trust_state;
+  std::uint64_t now_s;
+  std::string challenge;  // the open one that the question came with; empty: none
+
+  const attestation::Revocations* revocations() const {
+    return trust_state.revocations ? &*trust_state.revocations : nullptr;
+  }
+};
+
+// An attestation, and what is known of it before it is judged.
+struct Judge::Case {
+  enum class Sight { first, again };  // of something that was used up when it was first seen
+  enum class Purpose { this_request, any };
+
+  std::string envelope;
+  Sight sight = Sight::first;
+  Purpose purpose = Purpose::this_request;
+  std::set<HeldKey> keys = {};  // that whoever is here holds, besides those that he proves now
+};
+
+namespace {
+
+layout::Hash hash_of(std::string_view secret) {
+  layout::Hash hash{};
+  const ByteView bytes = bytes_of(secret);
+  crypto_hash_sha256(hash.data(), bytes.data(), bytes.size());
+  return hash;
+}
+
+Challenges::Key draw_key(Entropy& entropy) {
+  Challenges::Key key;
+  entropy.fill(key.writable());
+  return key;
+}
+
+Record record_of(const Question& question, std::uint64_t now_s, Decision decision) {
+  Record record{now_s, question.endpoint, question.peer,   {},
+                {},    question.resource, question.action, std::move(decision)};
+  if (question.original) {
+    record.host = question.original->host;
+    record.path = question.original->path;
+  }
+  return record;
+}
+
+// Refused before there was an attestation to judge.
+Verdict refused(const Question& question, std::uint64_t now_s, Reason reason, std::string why) {
+  Decision decision;
+  decision.reason = reason;
+  decision.why = std::move(why);
+  Verdict verdict{Verdict::Kind::refused, reason};
+  verdict.record = record_of(question, now_s, std::move(decision));
+  return verdict;
+}
+
+}  // namespace
+
+Judge::Judge(const Config& config, Memory& memory, Entropy& entropy)
+    : config_(config),
+      memory_(memory),
+      entropy_(entropy),
+      challenges_(draw_key(entropy)),
+      tls_clients_(config.tls_roots) {}
+
+Verdict Judge::judge(const Question& question, const TrustState& trust_state, std::uint64_t now_s) {
+  if (question.endpoint == Endpoint::challenge) return give_challenge(now_s);
+  const std::string& shown = question.shown.challenge;
+  const Moment moment{trust_state, now_s, challenges_.is_open(shown, now_s) ? shown : ""};
+  switch (question.endpoint) {
+    case Endpoint::attestation: return open_session(question, moment);
+    case Endpoint::certificate: return keep_certificate(question, moment);
+    case Endpoint::ssh_principals: return log_in(question, moment);
+    case Endpoint::challenge:
+    case Endpoint::forward:
+    case Endpoint::nginx:
+    case Endpoint::ingress_nginx:
+    case Endpoint::envoy:
+    case Endpoint::authzen:
+    case Endpoint::decision:
+    case Endpoint::page: break;
+  }
+  return admit(question, moment);
+}
+
+Verdict Judge::give_challenge(std::uint64_t now_s) {
+  Verdict verdict{Verdict::Kind::given};
+  verdict.text = challenges_.give(entropy_, now_s);
+  return verdict;
+}
+
+Result<std::optional<Judge::Case>> Judge::find_case(const Question& question) {
+  if (!question.shown.attestation.empty()) return Case{question.shown.attestation};
+  if (!question.shown.session.empty()) {
+    QUORATE_TRY(auto session, memory_.session(hash_of(question.shown.session)));
+    if (!session) return std::optional<Case>{};
+    Case found{std::move(session->envelope), Case::Sight::again};
+    if (session->proof == KeptSession::Proof::at_the_door) found.keys.insert(session->key);
+    return found;
+  }
+  if (!question.browser) return std::optional<Case>{};
+  const bool is_new = question.browser->sight == BrowserSession::Sight::first;
+  return Case{question.browser->envelope,
+              is_new ? Case::Sight::first : Case::Sight::again,
+              Case::Purpose::this_request,
+              {question.browser->key}};
+}
+
+Verdict Judge::admit(const Question& question, const Moment& moment) {
+  const auto found = find_case(question);
+  if (!found) return {Verdict::Kind::unavailable};
+  if (!*found) return {Verdict::Kind::unshown};
+  // Before anything is verified: no attestation could open this.
+  if (question.resource.empty()) {
+    return refused(question, moment.now_s, Reason::resource, question.why_no_route);
+  }
+  Verdict verdict = decide(question, **found, moment);
+  // The program has its own idea of who this is, and would act on it.
+  if (verdict.kind == Verdict::Kind::allowed && !question.subject.empty() &&
+      question.subject != verdict.subject) {
+    return refused(
+        question, moment.now_s, Reason::resource,
+        "it is about " + verdict.subject + ", and the program asks for " + question.subject);
+  }
+  return verdict;
+}
+
+Verdict Judge::decide(const Question& question, const Case& shown, const Moment& moment) {
+  const TrustState& trust_state = moment.trust_state;
+  Proofs proofs = prove(question, {config_.name, moment.challenge}, certificates_, moment.now_s);
+  proofs.keys.insert(shown.keys.begin(), shown.keys.end());
+
+  attestation::Context context;
+  context.now_s = moment.now_s;
+  context.skew_s = config_.skew_s;
+  context.audience = config_.name;
+  if (shown.purpose == Case::Purpose::any) {
+    context.resource = NotDemanded{};
+    context.action = NotDemanded{};
+  } else if (!question.resource.empty()) {
+    context.resource = question.resource;
+    context.action = question.action;
+  }
+  context.held_keys = std::move(proofs.keys);
+  context.bundles = trust_state.bundles;
+  if (!trust_state.needs_revocation) {
+    context.revocations = NotDemanded{};
+  } else if (moment.revocations() != nullptr) {
+    context.revocations = moment.revocations();
+  }
+  context.tokens = &trust_state.tokens;
+  context.missing_lists = &missing_lists_;
+  if (shown.sight == Case::Sight::again) {
+    context.challenges = NotDemanded{};
+    context.replay = NotDemanded{};
+  } else {
+    attestation::Challenges challenges{attestation::Challenges::Need::where_named, {}};
+    if (!moment.challenge.empty()) challenges.given.insert(moment.challenge);
+    context.challenges = std::move(challenges);
+    context.replay = static_cast<attestation::ReplayMemory*>(&memory_);
+  }
+
+  Decision decision = attestation::verify(bytes_of(shown.envelope), trust_state.policy, context);
+  tls_clients_.restrict_to_holder(decision, question.shown.certificate, trust_state, moment.now_s);
+  if (decision.is_allowed()) use_up(proofs, decision);
+  if (decision.is_allowed() && !moment.challenge.empty()) {
+    challenges_.use(moment.challenge, moment.now_s);
+  }
+  Verdict verdict{Verdict::Kind::refused, decision.reason};
+  if (decision.is_allowed()) {
+    verdict.kind = Verdict::Kind::allowed;
+    verdict.subject = decision.access->sub_id;
+    verdict.expires_s = decision.access->exp;
+  } else if (decision.reason == Reason::possession && !proofs.why.empty()) {
+    decision.why += " (" + proofs.why + ")";
+  }
+  verdict.record = record_of(question, moment.now_s, std::move(decision));
+  return verdict;
+}
+
+// A DPoP proof serves once. Only those that let somebody in are remembered: anybody can make many,
+// and each costs a write.
+void Judge::use_up(const Proofs& proofs, Decision& decision) {
+  const HeldKey key{decision.access->cnf_type, decision.access->cnf};
+  if (!proofs.dpop || proofs.dpop->key != key) return;
+  const auto answer = memory_.remember(proofs.dpop->id, proofs.dpop->until_s);
+  if (answer && *answer == attestation::ReplayMemory::Answer::fresh) return;
+  decision.answer = Decision::Answer::deny;
+  decision.reason = Reason::possession;
+  decision.why = answer ? "the DPoP proof was used before" : answer.error().message;
+}
+
+Verdict Judge::open_session(const Question& question, const Moment& moment) {
+  Verdict verdict =
+      decide(question, {question.body, Case::Sight::first, Case::Purpose::any}, moment);
+  if (verdict.kind != Verdict::Kind::allowed) return verdict;
+  const statement::AccessPayload& access = *verdict.record->decision.access;
+  ByteArray<32> random;
+  entropy_.fill(random);
+  verdict.text = to_hex(random);
+  // An SSH key can't sign every request of a program that knows nothing of it.
+  const bool is_ssh = access.cnf_type == statement::AccessPayload::Confirmation::ssh;
+  const Status kept = memory_.keep(hash_of(verdict.text), {question.body,
+                                                           {access.cnf_type, access.cnf},
+                                                           is_ssh ? KeptSession::Proof::at_the_door
+                                                                  : KeptSession::Proof::each_time,
+                                                           access.exp + config_.skew_s});
+  if (!kept) return {Verdict::Kind::unavailable};
+  verdict.kind = Verdict::Kind::given;
+  return verdict;
+}
+
+Verdict Judge::keep_certificate(const Question& asked, const Moment& moment) {
+  if (!config_.ssh) {
+    return refused(asked, moment.now_s, Reason::resource, "gateway.toml has no section [ssh]");
+  }
+  const auto login = read_deposit(asked.body, *config_.ssh);
+  if (!login) return refused(asked, moment.now_s, Reason::malformed, login.error().message);
+  // sshd will have the key proved at each login, and say then which account it is for.
+  Verdict verdict = decide(
+      asked, {login->envelope, Case::Sight::first, Case::Purpose::any, {login->key}}, moment);
+  if (verdict.kind != Verdict::Kind::allowed) return verdict;
+  if (!memory_.keep_certificate(login->ca, login->serial, login->envelope,
+                                verdict.expires_s + config_.skew_s)) {
+    return {Verdict::Kind::unavailable};
+  }
+  verdict.kind = Verdict::Kind::given;
+  verdict.text = "kept";
+  return verdict;
+}
+
+Verdict Judge::log_in(const Question& asked, const Moment& moment) {
+  if (!config_.ssh) {
+    return refused(asked, moment.now_s, Reason::resource, "gateway.toml has no section [ssh]");
+  }
+  const auto login = read_login(asked.body, *config_.ssh);
+  if (!login) return refused(asked, moment.now_s, Reason::malformed, login.error().message);
+  if (const Status good = check_not_revoked(*login, moment.revocations(), moment.now_s); !good) {
+    return refused(asked, moment.now_s, Reason::revoked, good.error().message);
+  }
+  const auto envelope = memory_.of_certificate(login->ca, login->serial);
+  if (!envelope) return {Verdict::Kind::unavailable};
+  if (!*envelope) {
+    return refused(asked, moment.now_s, Reason::rule_unmet,
+                   "there is no attestation for the certificate " + login->revocable);
+  }
+  // Only one root says which accounts the certificate is for; so all of them vouch for this one.
+  Question question = asked;
+  question.resource = config_.ssh->resource + "/" + login->user;
+  question.action = config_.ssh->action;
+  Verdict verdict =
+      decide(question, {**envelope, Case::Sight::again, Case::Purpose::this_request, {login->key}},
+             moment);
+  if (verdict.kind == Verdict::Kind::allowed) verdict.text = login->user;
+  return verdict;
+}
+
+}  // namespace quorate::gateway

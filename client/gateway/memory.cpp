@@ -1,0 +1,273 @@
+#include "client/gateway/memory.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "crypto/base/invariant.h"
+#include "platform/sql/sqlite.h"
+
+namespace quorate::gateway {
+
+using store::Query;
+
+namespace {
+
+constexpr std::int64_t version = 1;
+
+// Names in the table `fact`.
+constexpr std::string_view forgotten = "used_until";
+constexpr std::string_view restored = "forgotten_until";
+constexpr std::string_view latest = "latest";
+
+// The latest time that SQLite's integers and ours have in common.
+std::int64_t as_integer(std::uint64_t value) {
+  constexpr std::uint64_t most = std::uint64_t{1} << 62;
+  return static_cast<std::int64_t>(std::min(value, most));
+}
+
+constexpr const char* tables[] = {
+    "CREATE TABLE fact (name TEXT PRIMARY KEY, value INTEGER NOT NULL) WITHOUT ROWID, STRICT",
+    "CREATE TABLE used (jti TEXT PRIMARY KEY, until INTEGER NOT NULL) WITHOUT ROWID, STRICT",
+    "CREATE INDEX used_until ON used (until)",
+    "CREATE TABLE session (secret BLOB PRIMARY KEY, envelope TEXT NOT NULL, key_kind INTEGER NOT"
+    " NULL, thumbprint TEXT NOT NULL, proof INTEGER NOT NULL, until INTEGER NOT NULL) WITHOUT"
+    " ROWID, STRICT",
+    "CREATE INDEX session_until ON session (until)",
+    // A serial has 64 bits, which SQLite's integers keep with a sign.
+    "CREATE TABLE certificate (ca TEXT NOT NULL, serial INTEGER NOT NULL, envelope TEXT NOT NULL,"
+    " until INTEGER NOT NULL, PRIMARY KEY (ca, serial)) WITHOUT ROWID, STRICT",
+    "CREATE INDEX certificate_until ON certificate (until)",
+    "CREATE TABLE trust (id INTEGER PRIMARY KEY, kind INTEGER NOT NULL, envelope TEXT NOT NULL)"
+    " STRICT",
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Memory>> Memory::open(const std::filesystem::path& file,
+                                             store::Files& files) {
+  QUORATE_TRY(std::unique_ptr<store::Database> database, store::Sqlite::open(file, files));
+  std::unique_ptr<Memory> memory(new Memory(std::move(database)));
+  std::int64_t found = 0;
+  {
+    QUORATE_TRY(Query query, memory->database_->query("PRAGMA user_version"));
+    QUORATE_TRY(const bool has_row, query.step());
+    if (has_row) found = query.integer(0);
+  }
+  if (found == 0) {
+    QUORATE_CHECK(memory->create_tables());
+  } else if (found != version) {
+    return fail(Code::io, file.string() + " was written by another version of this program");
+  }
+  QUORATE_TRY(memory->forgotten_until_s_, memory->fact(forgotten));
+  QUORATE_TRY(memory->restored_until_s_, memory->fact(restored));
+  QUORATE_TRY(memory->latest_s_, memory->fact(latest));
+  return memory;
+}
+
+Status Memory::create_tables() {
+  QUORATE_CHECK(database_->begin());
+  for (const char* table : tables) QUORATE_CHECK(database_->run(table));
+  QUORATE_CHECK(database_->run("PRAGMA user_version = 1"));
+  return database_->commit();
+}
+
+Result<std::uint64_t> Memory::fact(std::string_view name) {
+  QUORATE_TRY(Query query, database_->query("SELECT value FROM fact WHERE name = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, name).step());
+  return has_row ? static_cast<std::uint64_t>(query.integer(0)) : std::uint64_t{0};
+}
+
+Status Memory::put_fact(std::string_view name, std::uint64_t value) {
+  QUORATE_TRY(Query query, database_->query("INSERT INTO fact VALUES (?1, ?2)"
+                                            " ON CONFLICT DO UPDATE SET value = excluded.value"));
+  return query.bind(1, name).bind(2, as_integer(value)).run();
+}
+
+Status Memory::begin(std::uint64_t now_s) {
+  QUORATE_INVARIANT(!is_in_batch_);
+  QUORATE_CHECK(database_->recover());
+  is_in_batch_ = true;
+  now_s_ = now_s;
+  if (now_s >= latest_s_) return Done{};
+  Status stepped = step_back();
+  if (!stepped) roll_back();
+  return stepped;
+}
+
+// Else a session that is over would begin again.
+Status Memory::step_back() {
+  QUORATE_CHECK(database_->begin());
+  QUORATE_CHECK(end_sessions(latest_s_));
+  return put_fact(latest, now_s_);
+}
+
+Status Memory::end_sessions(std::uint64_t over_s) {
+  for (const char* sql :
+       {"DELETE FROM session WHERE until <= ?1", "DELETE FROM certificate WHERE until <= ?1"}) {
+    QUORATE_TRY(Query query, database_->query(sql));
+    QUORATE_CHECK(query.bind(1, as_integer(over_s)).run());
+  }
+  return Done{};
+}
+
+// Most batches write nothing, and need no sync.
+Status Memory::write() {
+  QUORATE_INVARIANT(is_in_batch_);
+  if (!database_->is_in_transaction()) QUORATE_CHECK(database_->begin());
+  const bool is_due = now_s_ < forgot_at_s_ || now_s_ - forgot_at_s_ >= forget_every_s;
+  return is_due ? forget() : Done{};
+}
+
+Status Memory::forget() {
+  QUORATE_CHECK(forget_used());
+  QUORATE_CHECK(end_sessions(now_s_));
+  QUORATE_CHECK(put_fact(latest, now_s_));
+  forgot_at_s_ = now_s_;
+  return Done{};
+}
+
+// What has expired can be forgotten once it is written down that it was.
+Status Memory::forget_used() {
+  QUORATE_TRY(Query find, database_->query("SELECT max(until) FROM used WHERE until < ?1"));
+  QUORATE_TRY(const bool has_row, find.bind(1, as_integer(now_s_)).step());
+  if (!has_row || find.is_null(0)) return Done{};
+  const auto last_s = static_cast<std::uint64_t>(find.integer(0));
+  find.reset();
+  // What was forgotten by a clock far ahead may have been later.
+  forgotten_until_s_ = std::max(forgotten_until_s_, last_s + 1);
+  QUORATE_CHECK(put_fact(forgotten, forgotten_until_s_));
+  QUORATE_TRY(Query forget, database_->query("DELETE FROM used WHERE until < ?1"));
+  return forget.bind(1, as_integer(now_s_)).run();
+}
+
+Status Memory::commit() {
+  QUORATE_INVARIANT(is_in_batch_);
+  is_in_batch_ = false;
+  Status committed = Done{};
+  if (database_->is_in_transaction()) committed = database_->commit();
+  if (committed) {
+    latest_s_ = now_s_;
+  } else {
+    restore();
+  }
+  return committed;
+}
+
+void Memory::roll_back() {
+  if (!std::exchange(is_in_batch_, false)) return;
+  if (database_->is_in_transaction()) database_->roll_back();
+  restore();
+}
+
+// What forget() noted may not be on the disk: read it again.
+void Memory::restore() {
+  forgot_at_s_ = 0;
+  latest_s_ = std::max(latest_s_, now_s_);
+  // Where even this fails, the larger time stands: then more is refused, and nothing let in.
+  if (const auto until = fact(forgotten)) forgotten_until_s_ = *until;
+}
+
+Result<Memory::Answer> Memory::remember(const std::string& jti, std::uint64_t until_s) {
+  QUORATE_CHECK(write());
+  if (until_s < std::max(forgotten_until_s_, restored_until_s_)) return Answer::forgotten;
+  QUORATE_TRY(Query find, database_->query("SELECT 1 FROM used WHERE jti = ?1"));
+  QUORATE_TRY(const bool is_there, find.bind(1, jti).step());
+  if (is_there) return Answer::seen;
+  QUORATE_TRY(Query insert, database_->query("INSERT INTO used VALUES (?1, ?2)"));
+  QUORATE_CHECK(insert.bind(1, jti).bind(2, as_integer(until_s)).run());
+  return Answer::fresh;
+}
+
+Status Memory::keep(const layout::Hash& secret, const KeptSession& session) {
+  QUORATE_CHECK(write());
+  QUORATE_TRY(Query insert,
+              database_->query("INSERT INTO session VALUES (?1, ?2, ?3, ?4, ?5, ?6)"));
+  return insert.bind(1, ByteView(secret))
+      .bind(2, session.envelope)
+      .bind(3, static_cast<std::int64_t>(session.key.kind))
+      .bind(4, session.key.thumbprint)
+      .bind(5, static_cast<std::int64_t>(session.proof))
+      .bind(6, as_integer(session.expires_s))
+      .run();
+}
+
+Result<std::optional<KeptSession>> Memory::session(const layout::Hash& secret) {
+  using Kind = statement::AccessPayload::Confirmation;
+  QUORATE_TRY(Query find, database_->query("SELECT envelope, key_kind, thumbprint, proof, until"
+                                           " FROM session WHERE secret = ?1"));
+  QUORATE_TRY(const bool is_there, find.bind(1, ByteView(secret)).step());
+  if (!is_there) return std::optional<KeptSession>{};
+  KeptSession session;
+  session.envelope = find.text(0);
+  session.key = {static_cast<Kind>(find.integer(1)), find.text(2)};
+  session.proof = static_cast<KeptSession::Proof>(find.integer(3));
+  session.expires_s = static_cast<std::uint64_t>(find.integer(4));
+  return std::optional(std::move(session));
+}
+
+Status Memory::keep_certificate(const std::string& ca, std::uint64_t serial,
+                                const std::string& envelope, std::uint64_t expires_s) {
+  QUORATE_CHECK(write());
+  QUORATE_TRY(Query insert,
+              database_->query("INSERT INTO certificate VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO"
+                               " UPDATE SET envelope = excluded.envelope, until = excluded.until"));
+  return insert.bind(1, ca)
+      .bind(2, static_cast<std::int64_t>(serial))
+      .bind(3, envelope)
+      .bind(4, as_integer(expires_s))
+      .run();
+}
+
+Result<std::optional<std::string>> Memory::of_certificate(const std::string& ca,
+                                                          std::uint64_t serial) {
+  QUORATE_TRY(Query find, database_->query("SELECT envelope FROM certificate"
+                                           " WHERE ca = ?1 AND serial = ?2"));
+  QUORATE_TRY(const bool is_there,
+              find.bind(1, ca).bind(2, static_cast<std::int64_t>(serial)).step());
+  return is_there ? std::optional(find.text(0)) : std::nullopt;
+}
+
+Status Memory::keep(Trust kind, const std::vector<std::string>& envelopes) {
+  QUORATE_INVARIANT(!is_in_batch_);
+  if (envelopes.empty()) return Done{};
+  const auto write_all = [&]() -> Status {
+    for (const std::string& envelope : envelopes) {
+      QUORATE_TRY(Query insert,
+                  database_->query("INSERT INTO trust (kind, envelope) VALUES (?1, ?2)"));
+      QUORATE_CHECK(insert.bind(1, static_cast<std::int64_t>(kind)).bind(2, envelope).run());
+    }
+    return Done{};
+  };
+  QUORATE_CHECK(database_->begin());
+  if (Status written = write_all(); !written) {
+    database_->roll_back();
+    return written;
+  }
+  return database_->commit();
+}
+
+Result<std::vector<std::string>> Memory::kept(Trust kind) {
+  QUORATE_TRY(Query find,
+              database_->query("SELECT envelope FROM trust WHERE kind = ?1 ORDER BY id"));
+  find.bind(1, static_cast<std::int64_t>(kind));
+  std::vector<std::string> envelopes;
+  for (;;) {
+    QUORATE_TRY(const bool has_row, find.step());
+    if (!has_row) return envelopes;
+    envelopes.push_back(find.text(0));
+  }
+}
+
+Status Memory::forget_until(std::uint64_t until_s) {
+  QUORATE_INVARIANT(!is_in_batch_);
+  QUORATE_CHECK(database_->begin());
+  if (Status written = put_fact(restored, until_s); !written) {
+    database_->roll_back();
+    return written;
+  }
+  QUORATE_CHECK(database_->commit());
+  restored_until_s_ = until_s;
+  return Done{};
+}
+
+}  // namespace quorate::gateway

@@ -1,0 +1,118 @@
+// What somebody asks of the gateway, in whichever of the shapes that proxies and programs have for
+// it. Reading is all that differs between them; what is judged is one thing.
+//
+// For proxies and programs on trusted addresses, about a person's request:
+//   /v1/forward               Caddy, Traefik: X-Forwarded-Method, -Proto, -Host, -Uri
+//   /v1/nginx                 auth_request: X-Original-Method, -URI, and the same Proto, Host
+//   /v1/ingress-nginx/HOST    its auth-url: X-Original-Method, and -URL with scheme and host. That
+//                             host is what the client wrote into `Host`; HOST, nginx' own `$host`,
+//                             says which site answers, and both must be one
+//   /v1/envoy/…               ext_authz over HTTP: the request itself, behind the path prefix
+//   /access/v1/evaluation     OpenID AuthZEN: subject, action, resource as JSON; many of them, and
+//                             what AuthZEN has besides: authzen.h
+//   /v1/decision              own programs: `resource` and `action` as JSON
+//   /v1/ssh/principals        sshd: whether a certificate may log in (ssh_login.h)
+// For people, whose requests the proxy passes on as they are, with everything else under /quorate/:
+//   /quorate/challenge        POST: a text to sign with an SSH key, or to put into `nonce`
+//   /quorate/attestation      POST an envelope once, and show the session's secret from then on
+//   /quorate/certificate      POST an SSH certificate's line and the envelope for it (ssh_login.h)
+//
+// What the person shows comes in headers, which a proxy passes on; programs may put it into their
+// JSON, under the names in brackets:
+//
+//   Quorate-Attestation   [attestation]  the envelope in base64url
+//   Quorate-Session       [session]      or the secret that a session was opened with
+//   DPoP                  [dpop]         proves the key in `cnf.jkt`, for this method and URL
+//   Quorate-Challenge     [challenge]    one that this gateway gave out
+//   Quorate-Signature     [signature]    an SSH key's over it: the armour's base64, in one line
+//   certificate_header    [certificate]  as gateway.toml names it: what a trusted proxy saw
+//   Cookie                               a browser's, for the login pages to judge
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "client/gateway/config.h"
+#include "crypto/base/result.h"
+#include "platform/http/message.h"
+#include "proto/attestation/verify.h"
+
+namespace quorate::gateway {
+
+enum class Endpoint {
+  forward,
+  nginx,
+  ingress_nginx,
+  envoy,
+  authzen,
+  decision,
+  ssh_principals,
+  challenge,
+  attestation,
+  certificate,
+  page,  // of this gateway itself, behind its own rule
+};
+std::string_view name(Endpoint endpoint);
+// nginx' auth_request takes 2xx, 401 and 403, and makes an error of its own of all else.
+constexpr bool is_auth_request(Endpoint endpoint) {
+  return endpoint == Endpoint::nginx || endpoint == Endpoint::ingress_nginx;
+}
+
+// None: no endpoint has this path.
+std::optional<Endpoint> endpoint_at(std::string_view path);
+
+// The request that somebody made of whatever is behind the proxy.
+struct OriginalRequest {
+  std::string method;
+  std::string scheme;  // http, https
+  std::string host;    // lower case
+  std::string path;    // decoded
+  std::string target;  // path and query as the person's program wrote them
+
+  // Of SCHEME://HOST/PATH. `malformed`
+  [[nodiscard]] static Result<OriginalRequest> of(std::string method, std::string_view url);
+  std::string url() const;  // all of it: what DPoP proofs are made for
+};
+
+// What a person shows, as it came. Nothing of it is verified.
+struct Shown {
+  std::string attestation;  // the envelope's JSON
+  std::string session;
+  std::string dpop;
+  std::string challenge;
+  std::string signature;    // an SSHSIG blob
+  std::string certificate;  // as the proxy writes it
+};
+
+// An attestation that the login pages hold for a browser, and the key that its cookie is.
+struct BrowserSession {
+  std::string envelope;
+  attestation::HeldKey key;
+  // `first`: it was only just gathered, and there is a session if this verdict allows it. So a
+  // statement for single use is used up then, and not with each click.
+  enum class Sight { first, again } sight = Sight::again;
+};
+
+struct Question {
+  Endpoint endpoint = Endpoint::forward;
+  std::string peer = {};
+  std::optional<OriginalRequest> original = {};  // none for programs that name resource and action
+  std::string resource = {};                     // empty: there is no route for it, so nobody may
+  std::string action = {};
+  std::string why_no_route = {};
+  std::string subject = {};  // AuthZEN: whom the program takes the person for; empty: anybody
+  Shown shown = {};
+  std::string cookies = {};  // the person's
+  std::optional<BrowserSession> browser = {};
+  std::string body = {};    // ssh_principals, certificate
+  bool wants_page = false;  // a browser, which would rather be sent to a login than refused
+};
+
+// `malformed`: something that the endpoint needs is missing, is there twice, or is no such thing;
+// `requester_not_allowed`: whoever asks is not at a trusted address.
+[[nodiscard]] Result<Question> read_question(const http::Request& request, Endpoint endpoint,
+                                             const Config& config);
+
+}  // namespace quorate::gateway

@@ -1,0 +1,260 @@
+#include "client/gateway/server/doors.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "platform/text/lower_case.h"
+#include "platform/text/split.h"
+#include "proto/ssh/sshd_word.h"
+
+namespace quorate::gateway {
+namespace {
+
+using Settings = std::map<std::string, std::string, std::less<>>;
+using Words = std::vector<std::string>;
+
+constexpr const char* methods = "AuthenticationMethods publickey";
+constexpr const char* keys_file = "AuthorizedKeysFile none";
+constexpr const char* principals_file = "AuthorizedPrincipalsFile none";
+constexpr const char* command_user = "AuthorizedPrincipalsCommandUser quorate-sshd";
+
+std::string first_word(std::string_view line) {
+  return in_lower_case(line.substr(0, line.find_first_of(" \t")));
+}
+
+template <typename Take>
+void for_each_line(std::string_view text, const Take& take) {
+  while (!text.empty()) take(take_until(text, '\n'));
+}
+
+// As sshd takes a line apart (argv_split() in its misc.c).
+Words words_of(std::string_view text) {
+  Words words;
+  std::optional<std::string> word;
+  char quote = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    const char next = at + 1 < text.size() ? text[at + 1] : '\0';
+    const bool is_blank = quote == 0 && (c == ' ' || c == '\t');
+    if (is_blank) {
+      if (word) words.push_back(*std::exchange(word, std::nullopt));
+      continue;
+    }
+    if (!word) word.emplace();
+    const bool is_escape =
+        c == '\\' && (next == '\\' || next == '"' || next == '\'' || (quote == 0 && next == ' '));
+    if (is_escape) {
+      *word += next;
+      ++at;
+    } else if (quote == 0 && (c == '"' || c == '\'')) {
+      quote = c;
+    } else if (quote != 0 && c == quote) {
+      quote = 0;
+    } else {
+      *word += c;
+    }
+  }
+  if (word) words.push_back(*std::move(word));
+  return words;
+}
+
+Settings read_settings(std::string_view text) {
+  Settings settings;
+  for_each_line(text, [&](std::string_view line) {
+    const std::size_t end = std::min(line.find(' '), line.size());
+    settings.try_emplace(in_lower_case(line.substr(0, end)),
+                         line.substr(std::min(end + 1, line.size())));
+  });
+  return settings;
+}
+
+class Reader {
+ public:
+  Reader(Settings settings, const SshdCommand& command)
+      : settings_(std::move(settings)), command_(command) {}
+
+  SshdFindings read(const SshdReport& report);
+
+ private:
+  std::string value(std::string_view key) const {
+    const auto found = settings_.find(key);
+    return found == settings_.end() ? "none" : found->second;
+  }
+  bool is_none(std::string_view key) const { return in_lower_case(value(key)) == "none"; }
+  bool is_on(std::string_view key) const { return in_lower_case(value(key)) == "yes"; }
+  void add(std::string what, Words close) {
+    findings_.doors.push_back({std::move(what), std::move(close)});
+  }
+
+  Words commands() const;
+  bool asks_the_gateway() const;
+  void look_at_methods();
+  void look_at_keys();
+  void look_at_certificates();
+  void look_at_matches(std::string_view debugging);
+
+  Settings settings_;
+  const SshdCommand& command_;
+  SshdFindings findings_;
+};
+
+// One of the ways that `AuthenticationMethods` names is enough to get in.
+void Reader::look_at_methods() {
+  const Words ways = words_of(value("authenticationmethods"));
+  if (ways != Words{"any"}) {
+    for (const std::string& way : ways) {
+      if (("," + way + ",").find(",publickey,") == std::string::npos) {
+        add("`AuthenticationMethods` takes `" + way + "` without a certificate", {methods});
+      }
+    }
+    return;
+  }
+  constexpr std::array<std::pair<const char*, const char*>, 6> others = {
+      {{"passwordauthentication", "a password"},
+       {"kbdinteractiveauthentication", "an answer to PAM's questions"},
+       {"challengeresponseauthentication", "an answer to PAM's questions"},  // before OpenSSH 8.7
+       {"hostbasedauthentication", "host-based authentication"},
+       {"gssapiauthentication", "a ticket of Kerberos"},
+       {"gssapikeyexchange", "a ticket of Kerberos"}}};
+  std::string enough;
+  for (const auto& [key, what] : others) {
+    if (!is_on(key) || enough.find(what) != std::string::npos) continue;
+    enough += (enough.empty() ? "" : ", or ") + std::string(what);
+  }
+  if (!enough.empty()) add(enough + " is enough", {methods});
+}
+
+void Reader::look_at_keys() {
+  const Words files = words_of(value("authorizedkeysfile"));
+  if (std::ranges::any_of(files,
+                          [](const std::string& file) { return in_lower_case(file) != "none"; })) {
+    add("a key in " + value("authorizedkeysfile") + " is enough", {keys_file});
+  }
+  if (!is_none("authorizedkeyscommand")) {
+    add("a key that " + value("authorizedkeyscommand") + " names is enough", commands());
+  }
+}
+
+// `%` begins what sshd fills in, as `%u` does.
+std::string escaped(const std::filesystem::path& path) {
+  std::string out;
+  for (const char c : path.string()) out += c == '%' ? "%%" : std::string(1, c);
+  return out;
+}
+
+// Always together and in this order. Some versions of sshd (Debian 12 has one) take the last
+// `AuthorizedPrincipalsCommand` before the first `AuthorizedKeysCommand`, be that `none`, and none
+// that follows.
+Words Reader::commands() const {
+  const std::filesystem::path socket =
+      command_.socket.empty() ? "/run/quorate-gateway/socket" : command_.socket;
+  return {"AuthorizedPrincipalsCommand " +
+              ssh::sshd_word(escaped(command_.program)).value_or("/usr/bin/quorate-gateway") +
+              " sshd-principals " + ssh::sshd_word(escaped(socket)).value_or("SOCKET") +
+              " %u %t %k",
+          command_user, "AuthorizedKeysCommand none"};
+}
+
+bool Reader::asks_the_gateway() const {
+  const Words words = words_of(value("authorizedprincipalscommand"));
+  if (words.size() != 6 || std::filesystem::path(words[0]).filename() != "quorate-gateway" ||
+      words[1] != "sshd-principals" ||
+      Words(words.begin() + 3, words.end()) != Words{"%u", "%t", "%k"}) {
+    return false;
+  }
+  return command_.socket.empty() ? words[2].starts_with('/') : words[2] == escaped(command_.socket);
+}
+
+void Reader::look_at_certificates() {
+  findings_.takes_certificates = !is_none("trustedusercakeys");
+  if (!findings_.takes_certificates) return;
+  if (!is_none("authorizedprincipalsfile")) {
+    add("whoever stands in " + value("authorizedprincipalsfile") +
+            " gets in with a certificate alone",
+        {principals_file});
+  }
+  if (!asks_the_gateway()) {
+    add(is_none("authorizedprincipalscommand")
+            ? "a certificate alone is enough: the gateway is not asked"
+            : "`" + value("authorizedprincipalscommand") +
+                  "` says who gets in, and not the gateway",
+        commands());
+  } else if (const std::string user = value("authorizedprincipalscommanduser");
+             user != "quorate-sshd" && user != "root") {
+    add("whatever else runs as `" + user + "` can write into the gateway's answer", {command_user});
+  }
+}
+
+// What a `Match all` before all others sets, none of the others can change.
+void Reader::look_at_matches(std::string_view debugging) {
+  bool is_reading_again = false;  // for a connection: only then the blocks count
+  std::string others;
+  std::set<std::string, std::less<>> fixed;
+  for_each_line(debugging, [&](std::string_view line) {
+    constexpr std::string_view match = "checking match for '";
+    constexpr std::string_view set = " setting ";
+    is_reading_again = is_reading_again || line.find("config reprocess config") != line.npos;
+    if (!is_reading_again) return;
+    if (const std::size_t at = line.find(match); at != line.npos) {
+      const std::string_view criteria =
+          line.substr(at + match.size(), line.rfind("' user ") - at - match.size());
+      if (first_word(criteria) == "all") return;
+      others += (others.empty() ? "`Match " : ", `Match ") + std::string(criteria) + "`";
+    } else if (const std::size_t key = line.find(set); key != line.npos && others.empty()) {
+      fixed.insert(first_word(line.substr(key + set.size())));
+    }
+  });
+  if (!is_reading_again) {
+    return add(
+        "this sshd does not list its `Match` blocks: use -C to check each user or host that they "
+        "match",
+        {});
+  }
+  if (others.empty()) return;
+  Words close = {"Match all"};
+  const auto is_fixed = [&](const std::string& line) { return fixed.contains(first_word(line)); };
+  for (const char* line : {methods, keys_file, principals_file}) {
+    if (!is_fixed(line)) close.emplace_back(line);
+  }
+  const Words together = commands();
+  if (!std::all_of(together.begin(), together.end(), is_fixed)) {
+    close.insert(close.end(), together.begin(), together.end());
+  }
+  if (close.size() == 1) return;
+  add(others +
+          " can open another way for those whom it fits (-C user=NAME,host=NAME,addr=ADDRESS "
+          "looks at one of them)",
+      std::move(close));
+}
+
+SshdFindings Reader::read(const SshdReport& report) {
+  look_at_methods();
+  // Without public keys there are neither keys nor certificates.
+  if (is_on("pubkeyauthentication")) {
+    look_at_keys();
+    look_at_certificates();
+  } else {
+    findings_.takes_certificates = false;
+  }
+  if (report.about == SshdReport::About::anybody) look_at_matches(report.debugging);
+  return std::move(findings_);
+}
+
+}  // namespace
+
+Result<SshdFindings> open_doors(const SshdReport& report, const SshdCommand& command) {
+  Settings settings = read_settings(report.settings);
+  for (const char* key : {"pubkeyauthentication", "authenticationmethods", "authorizedkeysfile"}) {
+    if (!settings.contains(key)) {
+      return fail(Code::malformed, std::string("`sshd -T` does not name `") + key + "`");
+    }
+  }
+  return Reader(std::move(settings), command).read(report);
+}
+
+}  // namespace quorate::gateway

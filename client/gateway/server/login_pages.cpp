@@ -1,0 +1,211 @@
+#include "client/gateway/server/login_pages.h"
+
+#include <boost/asio/post.hpp>
+
+#include "client/home/file.h"
+#include "platform/os/open_file.h"
+#include "platform/text/saved.h"
+
+namespace quorate::login {
+namespace {
+
+constexpr std::chrono::milliseconds patience{1500};
+constexpr std::size_t longest_secret = 4096;
+
+Moment now() {
+  using std::chrono::duration_cast;
+  const auto unix = std::chrono::system_clock::now().time_since_epoch();
+  const auto steady = std::chrono::steady_clock::now().time_since_epoch();
+  return {static_cast<std::uint64_t>(duration_cast<std::chrono::seconds>(unix).count()),
+          static_cast<std::uint64_t>(duration_cast<std::chrono::milliseconds>(steady).count())};
+}
+
+FindTarget aims_of(const gateway::Config& config) {
+  return [&config](const Site& site, const Destination& wanted) -> std::optional<LoginTarget> {
+    const auto route = config.route(wanted.method, site.host, wanted.path);
+    if (!route) return std::nullopt;
+    return LoginTarget{site.url, (*route)->resource, (*route)->action};
+  };
+}
+
+Result<std::string> read_secret(const std::filesystem::path& file) {
+  QUORATE_TRY(const std::string text, home::read_file(file, longest_secret));
+  if (const Status encoding = saved::check_encoding(text); !encoding) {
+    return fail(Code::configuration, file.string() + ": " + encoding.error().message);
+  }
+  std::string secret(saved::without_mark(text));
+  while (!secret.empty() && (secret.back() == '\n' || secret.back() == '\r')) secret.pop_back();
+  if (!secret.empty()) return secret;
+  return fail(Code::configuration, file.string() + " is empty; it holds the client's secret");
+}
+
+}  // namespace
+
+Result<std::unique_ptr<LoginPages>> LoginPages::open(
+    boost::asio::io_context& io, const gateway::Config& config, Settings settings,
+    const std::filesystem::path& folder, gateway::Gateway& gateway, Entropy& entropy, Log log) {
+  std::string secret;
+  if (!settings.secret_file.empty()) {
+    QUORATE_TRY(secret, read_secret(folder / settings.secret_file));
+  }
+  if (!settings.provider.ca_file.empty()) {
+    settings.provider.ca_file = (folder / settings.provider.ca_file).string();
+    QUORATE_CHECK(check_file_size(settings.provider.ca_file, oidc::ca_file_limit));
+  }
+  attest::QuorumHomes homes;
+  for (const std::string& quorum : settings.quorums) {
+    QUORATE_TRY(auto home, attest::QuorumHome::open(home::Home(folder / quorum), "", entropy));
+    homes.push_back(std::move(home));
+  }
+  for (const Site& site : settings.sites) {
+    if (site.transport() == Transport::tls) continue;
+    log("login at " + site.url +
+        " is without TLS: whoever serves another port of this machine can read and plant its "
+        "cookies");
+  }
+  return std::unique_ptr<LoginPages>(new LoginPages(io, config, std::move(settings),
+                                                    std::move(secret), std::move(homes), gateway,
+                                                    entropy, std::move(log)));
+}
+
+LoginPages::LoginPages(boost::asio::io_context& io, const gateway::Config& config,
+                       Settings settings, std::string secret, attest::QuorumHomes homes,
+                       gateway::Gateway& gateway, Entropy& entropy, Log log)
+    : io_(io),
+      settings_(std::move(settings)),
+      gateway_(gateway),
+      log_(std::move(log)),
+      handler_(settings_, aims_of(config), entropy),
+      roots_(
+          io, std::move(homes), {config.name, settings_.profile},
+          [&gateway] { return gateway.trust_state(); }, now, entropy),
+      fetcher_(
+          [this](std::uint64_t ticket, const Result<oidc::Documents>& answer) {
+            boost::asio::post(io_, [this, ticket, answer] {
+              const Status fetched = handler_.logins().fetched(ticket, answer, now());
+              if (!fetched) log_(fetched.error().message);
+              go_on();
+            });
+          },
+          log_),
+      exchange_(settings_.provider.ca_file, {settings_.provider.audience, std::move(secret)}) {}
+
+LoginPages::~LoginPages() = default;
+
+void LoginPages::answer(web::Request request, Reply reply) {
+  auto outcome = handler_.visit(request, now());
+  if (auto* answer = std::get_if<Answer>(&outcome)) return reply(std::move(*answer));
+  hold(std::get<Waiter>(std::move(outcome)), std::move(reply));
+  go_on();
+}
+
+void LoginPages::hold(Waiter waiter, Reply reply) {
+  const std::uint64_t number = ++last_held_;
+  Held& held = held_
+                   .emplace(number, Held{std::move(waiter), std::move(reply),
+                                         boost::asio::steady_timer(io_)})
+                   .first->second;
+  held.patience.expires_after(patience);
+  // By number: a timer that has run out calls, though its owner was answered since.
+  held.patience.async_wait([this, number](boost::system::error_code /*cancelled*/) {
+    const auto found = held_.find(number);
+    if (found == held_.end()) return;
+    found->second.reply(*handler_.answer(found->second.waiter, Patience::ended, now()));
+    held_.erase(found);
+  });
+}
+
+void LoginPages::go_on() {
+  for (const Task& task : handler_.logins().take_tasks()) {
+    std::visit([this](const auto& one) { perform(one); }, task);
+  }
+  std::erase_if(held_, [this](const auto& entry) {
+    const Held& held = entry.second;
+    auto answer = handler_.answer(held.waiter, Patience::lasts, now());
+    if (!answer) return false;
+    held.reply(*std::move(answer));
+    return true;
+  });
+}
+
+void LoginPages::perform(const oidc::Fetch& task) { fetcher_.start(task); }
+
+void LoginPages::perform(const AskToken& task) {
+  exchange_.start(task.url, task.form, [this, id = task.login](const Result<oidc::Reply>& reply) {
+    const Result<std::string> token = reply ? id_token_of(reply->status, reply->body)
+                                            : Result<std::string>(Unexpected(reply.error()));
+    boost::asio::post(io_, [this, id, token] {
+      if (!token) log_("login: " + token.error().message);
+      handler_.logins().exchanged(id, token, now());
+      go_on();
+    });
+  });
+}
+
+void LoginPages::perform(const Compose& task) {
+  roots_.compose(task.params, [this, id = task.login](const Result<Bytes>& payload) {
+    boost::asio::post(io_, [this, id, payload] {
+      if (!payload) log_("login: no statement: " + payload.error().message);
+      handler_.logins().composed(id, payload, now());
+      go_on();
+    });
+  });
+}
+
+void LoginPages::perform(const Gather& task) {
+  roots_.gather(task, {[this, id = task.login](std::vector<Root> roots) {
+                         handler_.logins().heard(id, std::move(roots));
+                       },
+                       [this, task](const std::variant<std::string, Failure>& outcome) {
+                         if (const auto* envelope = std::get_if<std::string>(&outcome)) {
+                           return admit(task, *envelope);
+                         }
+                         boost::asio::post(io_, [this, id = task.login, outcome] {
+                           handler_.logins().gathered(id, outcome, now());
+                           go_on();
+                         });
+                       }});
+}
+
+// The roots have vouched; whether that opens the door is the gateway's to say, as for everybody.
+void LoginPages::admit(const Gather& task, const std::string& envelope) {
+  gateway::Question question;
+  question.endpoint = gateway::Endpoint::page;
+  question.resource = task.login_target.resource;
+  question.action = task.login_target.action;
+  question.browser =
+      gateway::BrowserSession{envelope,
+                              {statement::AccessPayload::Confirmation::jkt, task.thumbprint},
+                              gateway::BrowserSession::Sight::first};
+  gateway_.judge(std::move(question),
+                 [this, id = task.login, envelope](const gateway::Verdict& verdict) {
+                   std::variant<std::string, Failure> outcome = envelope;
+                   if (verdict.kind == gateway::Verdict::Kind::refused) {
+                     outcome = Failure{std::string(attestation::name(verdict.reason)),
+                                       "The roots vouch for you, and this gateway still refuses"};
+                   } else if (verdict.kind != gateway::Verdict::Kind::allowed) {
+                     outcome = Failure{"busy", "This gateway can't decide anything at this moment"};
+                   }
+                   boost::asio::post(io_, [this, id, outcome] {
+                     handler_.logins().gathered(id, outcome, now());
+                     go_on();
+                   });
+                 });
+}
+
+std::optional<gateway::BrowserSession> LoginPages::session(const gateway::Question& question,
+                                                           std::uint64_t now_s) {
+  if (!question.original) return std::nullopt;
+  const auto shown = handler_.session_of(question.original->host, question.cookies,
+                                         question.resource, question.action, now_s);
+  if (!shown) return std::nullopt;
+  return gateway::BrowserSession{shown->session->envelope,
+                                 {statement::AccessPayload::Confirmation::jkt, shown->thumbprint},
+                                 gateway::BrowserSession::Sight::again};
+}
+
+std::string LoginPages::login_url(const gateway::OriginalRequest& original) {
+  return handler_.login_url(original.host, original.target, original.method);
+}
+
+}  // namespace quorate::login

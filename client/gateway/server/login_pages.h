@@ -1,0 +1,82 @@
+// The login pages at work: browsers' requests to the desk (client/gateway/login), what the desk
+// wants done to the provider and the roots, and the answers back. Decides nothing.
+//
+//   QUORATE_TRY(auto login, LoginPages::open(io, {settings, config, folder}, gateway, entropy, log));
+//   gateway.add_pages("/quorate/", *login, Guard::none);
+//   gateway.use(*login);
+//
+// A browser is kept waiting for a moment, since most of what it waits for is quick; then it gets a
+// page that says what is going on.
+
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "client/gateway/config.h"
+#include "client/gateway/login/login_handler.h"
+#include "client/gateway/server/gateway.h"
+#include "client/gateway/server/roots.h"
+#include "proto/io/code_exchange.h"
+#include "proto/io/fetcher.h"
+
+namespace quorate::login {
+
+class LoginPages final : public web::Service, public gateway::Browsers {
+ public:
+  using Log = std::function<void(const std::string& line)>;
+
+  // Paths in the settings are relative to `folder`. All references outlive it. Fails with
+  // `configuration` or `io` where a file that the settings name can't be read.
+  [[nodiscard]] static Result<std::unique_ptr<LoginPages>> open(
+      boost::asio::io_context& io, const gateway::Config& config, Settings settings,
+      const std::filesystem::path& folder, gateway::Gateway& gateway, Entropy& entropy, Log log);
+  ~LoginPages() override;
+  LoginPages(const LoginPages&) = delete;
+  LoginPages& operator=(const LoginPages&) = delete;
+
+  void answer(web::Request request, Reply reply) override;
+
+  std::optional<gateway::BrowserSession> session(const gateway::Question& question,
+                                                 std::uint64_t now_s) override;
+  std::string login_url(const gateway::OriginalRequest& original) override;
+
+ private:
+  struct Held {
+    Waiter waiter;
+    Reply reply;
+    boost::asio::steady_timer patience;
+  };
+
+  LoginPages(boost::asio::io_context& io, const gateway::Config& config, Settings settings,
+             std::string secret, attest::QuorumHomes homes, gateway::Gateway& gateway,
+             Entropy& entropy, Log log);
+
+  void hold(Waiter waiter, Reply reply);
+  // After whatever has happened: what the desk wants done, and who can be answered now.
+  void go_on();
+  void perform(const oidc::Fetch& task);
+  void perform(const AskToken& task);
+  void perform(const Compose& task);
+  void perform(const Gather& task);
+  void admit(const Gather& task, const std::string& envelope);
+
+  boost::asio::io_context& io_;
+  const Settings settings_;
+  gateway::Gateway& gateway_;
+  const Log log_;
+  LoginHandler handler_;
+  Roots roots_;
+  std::map<std::uint64_t, Held> held_;
+  std::uint64_t last_held_ = 0;
+  oidc::Fetcher fetcher_;  // these two have threads, and go first
+  oidc::CodeExchange exchange_;
+};
+
+}  // namespace quorate::login

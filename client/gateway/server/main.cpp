@@ -1,0 +1,170 @@
+// quorate-gateway: lets somebody in when k of m independent roots vouch for it. See --help.
+
+#include <unistd.h>
+#include <cstdio>
+#include <exception>
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <sodium.h>
+#include <CLI/CLI.hpp>
+
+#include "client/gateway/server/check_sshd.h"
+#include "client/gateway/server/principals.h"
+#include "client/gateway/server/run.h"
+#include "platform/cli/parse.h"
+#include "version.h"
+
+namespace {
+
+using quorate::Code;
+using quorate::gateway::SshdQuestion;
+
+constexpr int exit_refused = 1;
+constexpr int exit_configuration = 2;
+constexpr int exit_internal = 70;
+constexpr int exit_try_again = 75;
+// sshd waits for as long as we take; a signal then ends us, and nobody gets in.
+constexpr unsigned sshd_patience_s = 5;
+
+void complain(const std::string& what) {
+  static_cast<void>(std::fprintf(stderr, "quorate-gateway: %s\n", what.c_str()));
+}
+
+int report(const quorate::Error& error) {
+  complain(error.message);
+  // A disk, or a place that somebody else listens on: no file that a person must mend. The service
+  // tries again, or whoever took the place in our absence would have kept us out for good.
+  if (error.code == Code::io) return exit_try_again;
+  return error.code == Code::internal ? exit_internal : exit_configuration;
+}
+
+int answer_sshd(const SshdQuestion& question) {
+  ::alarm(sshd_patience_s);
+  const auto lines = quorate::gateway::principals(question);
+  if (!lines) {
+    complain(lines.error().message);
+    return exit_refused;
+  }
+  return std::fputs(lines->c_str(), stdout) < 0 || std::fflush(stdout) != 0 ? exit_refused : 0;
+}
+
+struct CheckOptions {
+  std::filesystem::path config;  // may be empty where sshd is asked
+  bool asks_sshd = false;
+  quorate::gateway::SshdAsked sshd;
+};
+
+void add_check(CLI::App& app, CheckOptions& options) {
+  CLI::App* command =
+      app.add_subcommand("check", "Check the configuration, and say what it allows");
+  command->add_option("CONFIG", options.config, "gateway.toml");
+  CLI::Option* sshd = command->add_flag(
+      "--sshd", options.asks_sshd,
+      "Say who can log in to this machine without the gateway, and how to stop that");
+  command
+      ->add_option("-f", options.sshd.file,
+                   "Read this sshd configuration instead of the default one")
+      ->type_name("FILE")
+      ->needs(sshd);
+  command
+      ->add_option("-C", options.sshd.connections,
+                   "For one connection, as `Match` sees it: user=NAME,host=NAME,addr=ADDRESS")
+      ->type_name("SPEC")
+      ->allow_extra_args(false)
+      ->needs(sshd);
+  command->callback([&options] {
+    if (options.config.empty() && !options.asks_sshd) throw CLI::RequiredError("CONFIG");
+  });
+  command->footer(
+      "With --sshd it exits with 1 if somebody can log in without the gateway.\n"
+      "Examples:\n"
+      "  quorate-gateway check /etc/quorate/gateway.toml\n"
+      "  sudo quorate-gateway check --sshd -C user=alice,host=desk.example.com,addr=192.0.2.7");
+}
+
+int answer_check(CheckOptions options) {
+  std::string words;
+  bool is_closed = true;
+  if (!options.config.empty()) {
+    const auto checked = quorate::gateway::check(options.config);
+    if (!checked) return report(checked.error());
+    words = *checked + (options.asks_sshd ? "\n" : "");
+  }
+  if (options.asks_sshd) {
+    if (!options.config.empty()) {
+      auto socket = quorate::gateway::socket_of(options.config);
+      if (!socket) return report(socket.error());
+      options.sshd.socket = *std::move(socket);
+    }
+    const auto checked = quorate::gateway::check_sshd(options.sshd);
+    if (!checked) return report(checked.error());
+    words += checked->words;
+    is_closed = checked->is_closed;
+  }
+  static_cast<void>(std::fputs(words.c_str(), stdout));
+  return quorate::command_line::exit_after_output("quorate-gateway", is_closed ? 0 : exit_refused);
+}
+
+void add_sshd(CLI::App& app, SshdQuestion& question) {
+  CLI::App* command = app.add_subcommand(
+      "sshd-principals", "For sshd: ask the gateway whether a certificate may log in");
+  command->add_option("SOCKET", question.socket, "The gateway's socket, as gateway.toml names it")
+      ->required();
+  command->add_option("USER", question.user, "%u")->required();
+  command->add_option("TYPE", question.type, "%t")->required();
+  command->add_option("CERTIFICATE", question.certificate, "%k")->required();
+  command->footer(
+      "In sshd_config:\n"
+      "  AuthorizedPrincipalsCommand /usr/bin/quorate-gateway sshd-principals "
+      "/run/quorate-gateway/socket %u %t %k\n"
+      "  AuthorizedPrincipalsCommandUser quorate-sshd");
+}
+
+int quorate_gateway(int argc, char** argv) {
+  CLI::App app("Lets somebody in only when k of m independent roots vouch for the same person.",
+               "quorate-gateway");
+  app.set_version_flag("--version", std::string(quorate::version));
+  app.require_subcommand(1);
+  quorate::gateway::RunOptions options;
+  bool is_restored = false;
+  SshdQuestion question;
+  CLI::App* run = app.add_subcommand("run", "Serve in the foreground; log to standard error");
+  run->add_option("CONFIG", options.config, "gateway.toml")->required();
+  run->add_flag("--restored", is_restored,
+                "The gateway's database came from a backup: refuse attestations that may have been "
+                "used since");
+  run->footer(
+      "Stops cleanly on SIGTERM. SIGHUP reads the policy, bundles and revocation lists at once.\n"
+      "Example:\n  quorate-gateway run /etc/quorate/gateway.toml");
+  CheckOptions checked;
+  add_check(app, checked);
+  add_sshd(app, question);
+  if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
+  if (app.got_subcommand("sshd-principals")) return answer_sshd(question);
+  if (app.got_subcommand("check")) return answer_check(std::move(checked));
+  if (is_restored) options.restored = quorate::gateway::Restored::yes;
+  const auto done = quorate::gateway::run(options);
+  return done ? 0 : report(done.error());
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  try {
+    // Before anything is set up: sshd asks several times for one login.
+    if (argc == 6 && std::string_view(argv[1]) == "sshd-principals") {
+      return answer_sshd({argv[2], argv[3], argv[4], argv[5]});
+    }
+    if (sodium_init() < 0) {
+      complain("libsodium does not start");
+      return exit_internal;
+    }
+    return quorate_gateway(argc, argv);
+  } catch (const std::exception& error) {
+    complain(std::string("internal error: ") + error.what());
+    return exit_internal;
+  }
+}

@@ -1,0 +1,174 @@
+#include "client/gateway/server/roots.h"
+
+#include <algorithm>
+
+#include <boost/asio/post.hpp>
+
+#include "proto/statement/template.h"
+
+namespace quorate::login {
+namespace {
+
+using attest::RootOutcome;
+
+Failure failure_of(const Error& error) { return {std::string(name(error.code)), error.message}; }
+
+Root::State state_of(RootOutcome::Kind kind) {
+  switch (kind) {
+    case RootOutcome::Kind::vouched: return Root::State::vouched;
+    case RootOutcome::Kind::refused: return Root::State::refused;
+    case RootOutcome::Kind::unreachable: return Root::State::silent;
+    case RootOutcome::Kind::not_asked:
+    case RootOutcome::Kind::not_needed: break;
+  }
+  return Root::State::not_needed;
+}
+
+Root root_of(const RootOutcome& outcome) {
+  return {outcome.root, state_of(outcome.kind), outcome.code, outcome.reason};
+}
+
+Result<Bytes> write(const Params& params, const std::string& audience, const attest::Terms& terms,
+                    std::uint64_t now_s, Entropy& entropy) {
+  const auto subject = subject::Template::parse(terms.subject);
+  if (!subject) {
+    return fail(Code::malformed, "the nodes write people as " + terms.subject +
+                                     ", which this gateway does not understand");
+  }
+  attest::Params out;
+  QUORATE_TRY(out.person, subject->fill(params.identity));
+  out.audience = {audience};
+  out.resource = params.login_target.resource;
+  out.action = params.login_target.action;
+  out.issuer = params.issuer;
+  out.subject = params.identity.subject.text;
+  out.key_kind = attest::Params::Confirmation::jkt;
+  out.key = params.thumbprint;
+  out.life_s = std::min(params.life_s, terms.max_life_s);
+  return attest::compose(out, terms, now_s, entropy);
+}
+
+}  // namespace
+
+struct Roots::Gathering {
+  Gather order;
+  Listener listener;
+  std::shared_ptr<const gateway::TrustState> trust_state = {};  // its keys judge tokens meanwhile
+  std::vector<Root> roots = {};
+  std::unique_ptr<attest::Gathering> work = {};
+};
+
+Roots::Roots(boost::asio::io_context& io, attest::QuorumHomes homes, StatementSettings manner,
+             CurrentTrustState trust_state, Clock clock, Entropy& entropy, Limits limits)
+    : io_(io),
+      homes_(std::move(homes)),
+      manner_(std::move(manner)),
+      trust_state_(std::move(trust_state)),
+      clock_(std::move(clock)),
+      entropy_(entropy),
+      limits_(limits) {}
+
+Roots::~Roots() = default;
+
+// One round trip to every node serves all who ask in the next seconds.
+void Roots::inquire(Known known) {
+  const auto trust_state = trust_state_();
+  if (!trust_state) return known(nullptr);
+  const std::uint64_t now_ms = clock_().steady_ms;
+  if (facts_ && facts_->trust_state == trust_state &&
+      now_ms < facts_->since_ms + limits_.fresh_ms) {
+    return known(&*facts_);
+  }
+  asking_.push_back(std::move(known));
+  if (discovery_) return;
+  discovery_ = std::make_unique<attest::Discovery>(
+      io_, homes_, trust_state->policy, std::chrono::seconds(5),
+      [this, trust_state](attest::Found found) {
+        facts_ = Facts{trust_state, std::move(found), clock_().steady_ms};
+        // It calls us, so it must not go before that has ended.
+        boost::asio::post(io_,
+                          [old = std::shared_ptr<attest::Discovery>(std::move(discovery_))] {});
+        for (const Known& one : std::exchange(asking_, {})) one(&*facts_);
+      });
+}
+
+void Roots::compose(const Params& params, std::function<void(Result<Bytes>)> done) {
+  inquire([this, params, done = std::move(done)](const Facts* facts) {
+    if (facts == nullptr) return done(fail(Code::busy, "this gateway has only just started"));
+    const auto terms = attest::terms_of(facts->found, manner_.profile);
+    if (!terms) return done(Unexpected(terms.error()));
+    done(write(params, manner_.audience, *terms, clock_().unix_s, entropy_));
+  });
+}
+
+void Roots::gather(Gather order, Listener listener) {
+  if (waiting_.size() >= limits_.waiting) {
+    return listener.done(Failure{"busy", "too many people are logging in at this moment"});
+  }
+  waiting_.emplace_back(std::move(order), std::move(listener));
+  start_waiting();
+}
+
+void Roots::start_waiting() {
+  while (!waiting_.empty() && gatherings_.size() < limits_.at_once) {
+    auto [order, listener] = std::move(waiting_.front());
+    waiting_.pop_front();
+    Gathering& gathering =
+        gatherings_.emplace_back(Gathering{std::move(order), std::move(listener)});
+    inquire([this, &gathering](const Facts* facts) {
+      if (facts != nullptr) return start(gathering, *facts);
+      finish(gathering, Failure{"busy", "this gateway has only just started"});
+    });
+  }
+}
+
+void Roots::start(Gathering& gathering, const Facts& facts) {
+  gathering.trust_state = facts.trust_state;
+  const attestation::Policy& policy = facts.trust_state->policy;
+  for (const attestation::Root& root : policy.roots()) {
+    gathering.roots.push_back({root.trust.name, Root::State::awaited});
+  }
+  gathering.listener.heard(gathering.roots);
+
+  attest::EvidenceSources means;
+  means.token = gathering.order.token;
+  means.tokens = &facts.trust_state->tokens;
+  means.who_asks = [token = gathering.order.token](const Bytes& /*statement*/) {
+    const ByteView bytes = bytes_of(token);
+    return std::vector<request::Evidence>{{request::oidc, Bytes(bytes.begin(), bytes.end())}};
+  };
+  auto work = attest::Gathering::begin(
+      io_,
+      {policy, facts.found.sources, facts.found.missing,
+       attest::begun_with(gathering.order.payload), std::move(means), std::chrono::seconds(10),
+       clock_().unix_s},
+      {[&gathering](const RootOutcome& outcome) {
+         for (Root& root : gathering.roots) {
+           if (root.name == outcome.root) root = root_of(outcome);
+         }
+         gathering.listener.heard(gathering.roots);
+       },
+       [this, &gathering](const attest::Gathered& gathered) {
+         gathering.roots.clear();
+         for (const RootOutcome& outcome : gathered.roots) {
+           gathering.roots.push_back(root_of(outcome));
+         }
+         gathering.listener.heard(gathering.roots);
+         if (gathered.is_enough) return finish(gathering, attestation::write(gathered.envelope));
+         finish(gathering,
+                Failure{"rule_unmet", "This service wants more of them to vouch for you"});
+       }});
+  if (!work) return finish(gathering, failure_of(work.error()));
+  gathering.work = *std::move(work);
+}
+
+void Roots::finish(Gathering& gathering, std::variant<std::string, Failure> outcome) {
+  gathering.listener.done(std::move(outcome));
+  // From the loop, since the gathering itself may be what calls.
+  boost::asio::post(io_, [this, &gathering] {
+    gatherings_.remove_if([&](const Gathering& one) { return &one == &gathering; });
+    start_waiting();
+  });
+}
+
+}  // namespace quorate::login

@@ -1,0 +1,284 @@
+#include "client/gateway/server/run.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <ctime>
+#include <memory>
+#include <sstream>
+#include <system_error>
+
+#include <spdlog/sinks/ostream_sink.h>
+#include <spdlog/sinks/stdout_sinks.h>
+#include <spdlog/spdlog.h>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/signal_set.hpp>
+
+#include "client/gateway/judge.h"
+#include "client/gateway/server/format.h"
+#include "client/gateway/server/gateway.h"
+#include "client/gateway/server/login_pages.h"
+#include "client/gateway/server/refresher.h"
+#include "client/gateway/server/status_page.h"
+#include "crypto/base/invariant.h"
+#include "crypto/base/system_entropy.h"
+#include "platform/net/place.h"
+#include "platform/net/server.h"
+#include "platform/os/heap.h"
+#include "platform/os/open_file.h"
+#include "platform/text/settings.h"
+#include "proto/attestation/lint.h"
+
+namespace quorate::gateway {
+namespace {
+
+namespace asio = boost::asio;
+namespace fs = std::filesystem;
+
+std::uint64_t unix_time_s() {
+  timespec time{};
+  QUORATE_INVARIANT(clock_gettime(CLOCK_REALTIME, &time) == 0);
+  return static_cast<std::uint64_t>(time.tv_sec);
+}
+
+Result<Config> read_config(const fs::path& file) {
+  const Result<std::string> text = read_path(file, settings::file_limit, Pipes::read);
+  if (!text) return fail(Code::configuration, text.error().message);
+  return parse(*text, file.string());
+}
+
+void write_to_log(const std::string& line) { spdlog::info("{}", line); }
+
+// Its section [login], if it has one.
+Result<std::optional<login::Settings>> read_login(Config& config) {
+  if (!config.login) return std::optional<login::Settings>{};
+  QUORATE_TRY(login::Settings settings, login::read_settings(*std::move(config.login)));
+  return std::optional(std::move(settings));
+}
+
+void set_log_pattern(spdlog::logger& logger) {
+  logger.set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %l %v", spdlog::pattern_time_type::utc);
+}
+
+// Of each decision one line, a JSON object, among the others.
+class LogBook final : public Witness {
+ public:
+  LogBook() { set_log_pattern(gatherer_); }
+
+  void saw(const Record& record) override { spdlog::info("decision {}", to_json(record)); }
+  // One system call for all lines. The stream's lock keeps other threads' lines out of them.
+  Status saw_all(const std::vector<const Record*>& records) override {
+    if (records.empty()) return Done{};
+    for (const Record* record : records) gatherer_.info("decision {}", to_json(*record));
+    const std::string_view lines = gathered_.view();
+    const bool is_written = std::fwrite(lines.data(), 1, lines.size(), stderr) == lines.size();
+    const std::error_code why(errno, std::generic_category());
+    gathered_.str("");
+    if (is_written) return Done{};
+    gathered_ << '\n';  // the next line must not go on from half of one
+    return fail(Code::io,
+                "decisions could not be written to the log, and were answered with 503: " +
+                    why.message() + ". Make room where standard error goes");
+  }
+  // One line for many: who can make us busy must not fill the disk as well.
+  void turned_away() override {
+    const std::uint64_t now_s = unix_time_s();
+    const std::lock_guard lock(mutex_);
+    ++turned_away_;
+    if (now_s == last_s_) return;
+    last_s_ = now_s;
+    spdlog::warn("{} told 503: busy, or nothing can be decided", std::exchange(turned_away_, 0));
+  }
+  void alarm(const std::string& what) override { spdlog::error("{}", what); }
+
+ private:
+  std::ostringstream gathered_;
+  spdlog::logger gatherer_{"gateway", std::make_shared<spdlog::sinks::ostream_sink_st>(gathered_)};
+  std::mutex mutex_;  // guards what follows
+  std::uint64_t last_s_ = 0;
+  std::uint64_t turned_away_ = 0;
+};
+
+class Process {
+ public:
+  Process(Config config, std::optional<login::Settings> login)
+      : config_(std::move(config)),
+        login_settings_(std::move(login)),
+        signals_(io_, SIGTERM, SIGINT, SIGHUP) {}
+
+  Status run(const RunOptions& options);
+
+ private:
+  Status open_login(const fs::path& folder);
+  Status open_status(const fs::path& folder);
+  Result<std::string> open_servers(const fs::path& folder);
+  void watch_signals();
+  void stop();
+
+  Config config_;  // its section [status] is read late
+  const std::optional<login::Settings> login_settings_;
+  asio::io_context io_;
+  asio::signal_set signals_;
+  SystemEntropy entropy_;
+  LogBook log_;
+  std::unique_ptr<StatusPage> status_;  // hears of decisions until the gateway has stopped
+  std::unique_ptr<Memory> memory_;
+  std::unique_ptr<Judge> judge_;
+  std::unique_ptr<Gateway> gateway_;
+  std::unique_ptr<login::LoginPages> login_;
+  std::unique_ptr<Refresher> refresher_;
+  std::vector<std::unique_ptr<web::Server>> servers_;  // one for each place
+  std::size_t stopped_servers_ = 0;
+  std::unique_ptr<web::Server> status_server_;
+};
+
+// Logging in with a browser, where the configuration has it.
+Status Process::open_login(const fs::path& folder) {
+  if (!login_settings_) return Done{};
+  QUORATE_TRY(login_, login::LoginPages::open(io_, config_, *login_settings_, folder, *gateway_,
+                                              entropy_, write_to_log));
+  gateway_->add_pages("/quorate/", *login_, Guard::none);
+  gateway_->use(*login_);
+  return Done{};
+}
+
+// The page behind the gateway's own rule; and where [status] says so, with the metrics, for this
+// machine.
+Status Process::open_status(const fs::path& folder) {
+  if (!config_.status) return Done{};
+  QUORATE_TRY(const StatusSettings settings, StatusSettings::read(*config_.status, folder));
+  QUORATE_TRY(status_,
+              StatusPage::open(settings, config_.name, [this] { return gateway_->trust_state(); }));
+  gateway_->add(*status_);
+  gateway_->add_pages(StatusPage::path, *status_, Guard::rule);
+  if (!settings.listen) return Done{};
+  QUORATE_TRY(const listener::Place place,
+              listener::resolve(settings.listen->host, settings.listen->port));
+  if (!place.address.address().is_loopback()) {
+    return fail(Code::configuration,
+                "[status] listens on a loopback address only, not on " + settings.listen->host);
+  }
+  QUORATE_TRY(status_server_, web::Server::open(io_, {place.address}, status_->endpoint()));
+  spdlog::info("status page on {}", place.text());
+  return Done{};
+}
+
+// Says where they listen.
+Result<std::string> Process::open_servers(const fs::path& folder) {
+  std::string bound;
+  if (!config_.socket_file.empty()) {
+    bound = absolute_socket(config_, folder).string();
+    web::Settings settings;
+    settings.socket = folder / config_.socket_file;
+    QUORATE_TRY(servers_.emplace_back(), web::Server::open(io_, settings, *gateway_));
+  }
+  if (config_.listen_port != 0) {
+    web::Settings settings;
+    QUORATE_TRY(const auto place, listener::resolve(config_.listen_host, config_.listen_port));
+    settings.listen = place.address;
+    QUORATE_TRY(servers_.emplace_back(), web::Server::open(io_, settings, *gateway_));
+    if (const auto warning = place.loopback_warning()) spdlog::warn("{}", *warning);
+    bound += (bound.empty() ? "" : " and ") + place.text();
+  }
+  return bound;
+}
+
+void Process::watch_signals() {
+  signals_.async_wait([this](boost::system::error_code cancelled, int signal) {
+    if (cancelled) return;
+    if (signal == SIGHUP) {
+      refresher_->hurry();
+      return watch_signals();
+    }
+    stop();
+  });
+}
+
+void Process::stop() {
+  for (const auto& server : servers_) {
+    server->stop([this] {
+      if (++stopped_servers_ == servers_.size()) io_.stop();
+    });
+  }
+}
+
+Status Process::run(const RunOptions& options) {
+  const fs::path folder = options.config.parent_path();
+  QUORATE_TRY(memory_, Memory::open(folder / config_.memory_file));
+  if (options.restored == Restored::yes) {
+    // As long as verify() has anything remembered that it allows at this moment, and a second.
+    QUORATE_CHECK(memory_->forget_until(unix_time_s() + statement::longest_access_s +
+                                        2 * attestation::largest_skew_s + 1));
+  }
+  refresher_ = std::make_unique<Refresher>(config_, folder, write_to_log);
+  QUORATE_TRY(auto trust_state, refresher_->begin(*memory_));
+  judge_ = std::make_unique<Judge>(config_, *memory_, entropy_);
+  gateway_ = std::make_unique<Gateway>(io_, config_, *judge_, *memory_, unix_time_s);
+  gateway_->add(log_);  // first: what it fails to write is no decision for the others
+  gateway_->add(*refresher_);
+  gateway_->learn(std::move(trust_state));
+  QUORATE_CHECK(open_login(folder));
+  QUORATE_CHECK(open_status(folder));
+  QUORATE_TRY(const std::string bound, open_servers(folder));
+  refresher_->follow(*gateway_);
+  watch_signals();
+  spdlog::info("{} listens on {}", config_.name, bound);
+  io_.run();
+  refresher_->stop();
+  gateway_->stop();
+  spdlog::info("stopped");
+  return Done{};
+}
+
+}  // namespace
+
+Status run(const RunOptions& options) {
+  keep_freed_memory();
+  spdlog::set_default_logger(std::make_shared<spdlog::logger>(
+      "gateway", std::make_shared<spdlog::sinks::stderr_sink_mt>()));
+  set_log_pattern(*spdlog::default_logger());
+  static_cast<void>(std::signal(SIGPIPE, SIG_IGN));  // whoever reads the log may go away
+  QUORATE_TRY(Config config, read_config(options.config));
+  for (const std::string& note : config.notes) spdlog::warn("{}", note);
+  QUORATE_TRY(std::optional<login::Settings> login, read_login(config));
+  if (login) {
+    for (const std::string& note : login->notes) spdlog::warn("{}", note);
+  }
+  return Process(std::move(config), std::move(login)).run(options);
+}
+
+Result<std::string> check(const fs::path& file) {
+  QUORATE_TRY(Config config, read_config(file));
+  QUORATE_TRY(const auto login, read_login(config));
+  if (config.status) {
+    QUORATE_TRY(const auto status, StatusSettings::read(*config.status, file.parent_path()));
+    (void)status;  // only that it is accepted
+  }
+  std::string notes;
+  Refresher refresher(config, file.parent_path(),
+                      [&notes](const std::string& line) { notes += "note: " + line + "\n"; });
+  QUORATE_TRY(const auto trust_state, refresher.peek());
+  if (login) {
+    for (const std::string& note : login->notes) notes += "warning: " + note + "\n";
+    const oidc::Issuer& provider = login->provider;
+    for (const login::Site& site : login->sites) {
+      const bool leads_somewhere =
+          std::any_of(config.routes.begin(), config.routes.end(),
+                      [&](const Route& route) { return route.nearly_fits(site.host, route.path); });
+      notes += "browsers at " + site.url + " log in with " + provider.name +
+               (leads_somewhere ? "" : ", but can reach nothing: no [[route]] has that host") +
+               "\n";
+    }
+    notes +=
+        attestation::format_browsers({provider.name, provider.identifier}, trust_state->policy);
+  }
+  return formatted(config, *trust_state, file.parent_path(), unix_time_s()) + notes;
+}
+
+Result<fs::path> socket_of(const fs::path& file) {
+  QUORATE_TRY(const Config config, read_config(file));
+  return config.socket_file.empty() ? fs::path() : absolute_socket(config, file.parent_path());
+}
+
+}  // namespace quorate::gateway

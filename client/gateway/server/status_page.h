@@ -1,0 +1,76 @@
+// A gateway's status page and its metrics: what it decided, how old its trust is, and how the
+// quorums behind its roots are.
+//
+//   QUORATE_TRY(const auto settings, StatusSettings::read(*config.status, folder));
+//   QUORATE_TRY(auto page,
+//               StatusPage::open(settings, config.name, [&] { return gateway.knowledge(); }));
+//   gateway.add(*page);                                // it hears of every decision
+//   gateway.add_pages(StatusPage::path, *page, Guard::rule);  // behind the gateway's own rule
+//   web::Server::open(io, …listen…, page->endpoint());   // `/` and `/metrics`, for this machine
+//
+//   [status]
+//   listen = "127.0.0.1:9202"   left out: no metrics
+//   quorums = ["client"]        client homes, relative to gateway.toml; left out: none are shown
+//   every = "30s"               how often their nodes are asked
+
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+
+#include "client/gateway/server/gateway.h"
+#include "client/gateway/server/quorums.h"
+#include "client/gateway/trust_state.h"
+#include "client/home/roster.h"
+#include "platform/text/settings.h"
+#include "proto/io/endpoint.h"
+
+namespace quorate::gateway {
+
+struct StatusSettings {
+  std::optional<home::Address> listen;
+  std::vector<home::Path> quorums;
+  std::uint64_t every_s = 30;
+
+  // `configuration`, with file and line.
+  [[nodiscard]] static Result<StatusSettings> read(settings::Section& section,
+                                                   const home::Path& folder);
+};
+
+class StatusPage final : public web::Service, public Witness {
+ public:
+  using Knows = std::function<std::shared_ptr<const TrustState>()>;
+  static constexpr const char* path = "/status";
+
+  // Fails as Quorums::watch() does.
+  [[nodiscard]] static Result<std::unique_ptr<StatusPage>> open(const StatusSettings& settings,
+                                                                std::string name, Knows knows);
+
+  // The page, for whoever the gateway let through, and nothing at any other path.
+  void answer(web::Request request, Reply reply) override;
+  web::Service& endpoint() { return endpoint_; }
+
+  void saw(const Record& record) override;
+  void turned_away() override;
+  void alarm(const std::string& what) override;
+
+  status::Overview overview() const;
+
+ private:
+  StatusPage(std::string name, Knows knows, std::unique_ptr<Quorums> quorums);
+  void count(status::Decision decision);
+
+  const std::string name_;
+  const Knows knows_;
+  const std::unique_ptr<Quorums> quorums_;
+  const std::uint64_t started_ms_;
+  mutable std::mutex mutex_;  // guards what follows
+  status::Tally tally_;
+  std::string disk_problem_;
+  status::Endpoint endpoint_;
+};
+
+}  // namespace quorate::gateway

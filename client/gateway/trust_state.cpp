@@ -1,0 +1,202 @@
+#include "client/gateway/trust_state.h"
+
+#include <algorithm>
+#include <limits>
+
+#include "proto/statement/root_id.h"
+
+namespace quorate::gateway {
+
+using attestation::KnownBundles;
+using attestation::Policy;
+
+namespace {
+
+Result<TrustKeeper::Taken> take_list(attestation::HeldLists& lists,
+                                     const attestation::Envelope& envelope) {
+  QUORATE_TRY(const auto taken, lists.take(envelope));
+  return taken == attestation::HeldLists::Taken::newest ? TrustKeeper::Taken::news
+                                                        : TrustKeeper::Taken::nothing;
+}
+
+bool is_of(const statement::BatchName& name, const std::vector<ssh::PublicKey>& roots) {
+  return std::ranges::any_of(
+      roots, [&](const ssh::PublicKey& key) { return statement::root_id_of(key) == name.root_id; });
+}
+
+}  // namespace
+
+bool BatchedCertificates::names(std::string_view entry, std::uint64_t now_s) const {
+  const revocation::Ends ends = entries.find(statement::RevocationType::person, entry);
+  return ends.on_newest > 0 || now_s < ends.until;
+}
+
+Result<TrustKeeper::Taken> TrustKeeper::take(Kind kind, std::string_view text) {
+  if (kind == Kind::bundle) return take_bundle(text);
+  if (!lists_) {
+    return fail(Code::configuration, "no trust bundle says yet whose revocation list counts");
+  }
+  QUORATE_TRY(const attestation::Envelope envelope,
+              attestation::parse_envelope(bytes_of(text), attestation::revocation_form));
+  return take_list(lists_->held, envelope);
+}
+
+Result<TrustKeeper::Taken> TrustKeeper::take_again(Kind kind, std::string_view text) {
+  Result<Taken> taken = take(kind, text);
+  if (taken || kind == Kind::bundle) return taken;
+  QUORATE_TRY(const attestation::Envelope envelope,
+              attestation::parse_envelope(bytes_of(text), attestation::revocation_form));
+  for (Lists& former : former_) {
+    if (const auto again = take_list(former.held, envelope)) return again;
+  }
+  return taken;
+}
+
+Result<TrustKeeper::Taken> TrustKeeper::take_bundle(std::string_view text) {
+  QUORATE_TRY(const attestation::Envelope envelope,
+              attestation::parse_envelope(bytes_of(text), attestation::bundle_form));
+  QUORATE_TRY(const auto taken, chain_.take(envelope));
+  if (taken == attestation::TrustChain::Taken::known) return Taken::nothing;
+  const statement::BundleContents& bundle = chain_.links().back().contents;
+  const statement::TrustRoot* root = bundle.find(bundle.revocation_root);
+  if (root == nullptr || !root->key) {
+    return fail(Code::malformed, "the trust bundle names no root for its revocation list");
+  }
+  follow(*root, bundle.revocation_list);
+  return Taken::news;
+}
+
+// A list of the same root must not go back, whatever bundles come, and though another root's
+// counted in between.
+void TrustKeeper::follow(const statement::TrustRoot& root, const std::string& list) {
+  if (lists_ && lists_->are_by(*root.key, list)) return;
+  if (lists_) former_.push_back(*std::move(lists_));
+  const auto known = std::ranges::find_if(
+      former_, [&](const Lists& former) { return former.are_by(*root.key, list); });
+  if (known == former_.end()) {
+    lists_ = Lists{*root.key, list, attestation::HeldLists(root, list)};
+  } else {
+    lists_ = std::move(*known);
+    former_.erase(known);
+  }
+}
+
+std::vector<statement::RevocationEntry> TrustKeeper::former_entries() const {
+  std::vector<statement::RevocationEntry> out;
+  for (const Lists& former : former_) {
+    for (const statement::RevocationContents& list : former.held.contents()) {
+      out.insert(out.end(), list.entries.begin(), list.entries.end());
+    }
+  }
+  return out;
+}
+
+std::vector<TrustKeeper::NamedBatch> TrustKeeper::named_batches() const {
+  using Age = revocation::Entries::Age;
+  std::vector<NamedBatch> out;
+  if (!lists_) return out;
+  std::uint64_t issued_s = 0;
+  for (const statement::RevocationContents& list : lists_->held.contents()) {
+    issued_s = list.issued;
+    for (const statement::RevocationEntry& entry : list.entries) {
+      if (const auto name = batch_in(entry)) out.push_back({*name, entry, Age::newest});
+    }
+  }
+  // A former root's list is never replaced, so its batches must end by their time.
+  for (const statement::RevocationEntry& entry : former_entries()) {
+    const auto name = batch_in(entry);
+    if (name && entry.until > issued_s) out.push_back({*name, entry, Age::older});
+  }
+  return out;
+}
+
+Result<TrustKeeper::Taken> TrustKeeper::take_batch(ByteView bytes) {
+  std::map<statement::Hash, statement::RootId> named;
+  for (const NamedBatch& one : named_batches()) named.emplace(one.name.hash, one.name.root_id);
+  const statement::Hash hash = statement::batch_hash(bytes);
+  const auto wanted = named.find(hash);
+  if (wanted == named.end() || batches_.contains(hash)) return Taken::nothing;
+  QUORATE_TRY(statement::Batch batch, statement::decode_batch(bytes));
+  if (batch.root_id != wanted->second)
+    return fail(Code::malformed, "it is of another root than the revocation list says");
+  std::erase_if(batches_, [&](const auto& held) { return !named.contains(held.first); });
+  batches_.emplace(hash, std::make_shared<const statement::Batch>(std::move(batch)));
+  return Taken::news;
+}
+
+std::vector<statement::BatchName> TrustKeeper::lacking_batches(
+    const std::vector<ssh::PublicKey>& roots) const {
+  std::vector<statement::BatchName> out;
+  for (const NamedBatch& one : named_batches()) {
+    if (!batches_.contains(one.name.hash) && is_of(one.name, roots)) out.push_back(one.name);
+  }
+  return out;
+}
+
+BatchedCertificates TrustKeeper::batched(const std::vector<ssh::PublicKey>& roots) const {
+  BatchedCertificates out;
+  for (const NamedBatch& one : named_batches()) out.entries.add(one.entry, batches_, one.age);
+  for (const statement::BatchName& name : lacking_batches(roots))
+    out.lacking.emplace(name.root_id, name.hash);
+  return out;
+}
+
+namespace {
+
+attestation::Fact<KnownBundles> known_bundles(const Config& config, const TrustKeeper* trust) {
+  if (!config.needs_bundle) return attestation::NotDemanded{};
+  if (trust == nullptr || trust->chain().links().empty()) return attestation::Unknown{};
+  return trust->chain().recent();
+}
+
+Result<Policy> load_policy(const Config& config, const PolicySource& source,
+                           const TrustKeeper* trust) {
+  QUORATE_TRY(const bool needs_bundle, Policy::needs_bundle(source.text, source.file));
+  if (!needs_bundle) return Policy::load(source.text, source.file, source.read);
+  if (!config.needs_bundle) {
+    return fail(Code::configuration,
+                source.file +
+                    " lists no roots: they come from the trust bundle, which gateway.toml"
+                    " does without (not_demanded)");
+  }
+  if (trust == nullptr || trust->chain().links().empty()) {
+    return fail(Code::configuration,
+                source.file + " lists no roots, and there is no trust bundle to take them from");
+  }
+  return Policy::load(source.text, source.file, trust->chain().links().back().contents);
+}
+
+}  // namespace
+
+Result<std::shared_ptr<const TrustState>> TrustState::of(const Config& config,
+                                                         const PolicySource& source,
+                                                         const TrustKeeper* trust) {
+  if (trust != nullptr && trust->chain().split()) {
+    return fail(Code::equivocation,
+                "two trust bundles of one version are signed: nobody is let in until an operator"
+                " has found out why");
+  }
+  QUORATE_TRY(Policy policy, load_policy(config, source, trust));
+  QUORATE_TRY(attestation::ProviderKeys tokens, attestation::ProviderKeys::of(policy));
+  std::optional<attestation::Revocations> revocations;
+  BatchedCertificates batched;
+  if (config.needs_revocation && trust != nullptr && trust->lists() != nullptr &&
+      trust->lists()->number() > 0) {
+    QUORATE_TRY(revocations,
+                attestation::Revocations::of(trust->lists()->contents(), trust->former_entries()));
+    batched = trust->batched(config.tls_roots);
+  }
+  return std::make_shared<const TrustState>(
+      TrustState{std::move(policy), std::move(tokens), known_bundles(config, trust),
+                 config.needs_revocation, std::move(revocations), std::move(batched)});
+}
+
+std::uint64_t TrustState::open_until_s() const {
+  std::uint64_t until = std::numeric_limits<std::uint64_t>::max();
+  if (const auto* known = std::get_if<KnownBundles>(&bundles)) until = known->expires_s;
+  if (std::holds_alternative<attestation::Unknown>(bundles)) until = 0;
+  if (!needs_revocation) return until;
+  return revocations ? std::min(until, revocations->next_update()) : 0;
+}
+
+}  // namespace quorate::gateway

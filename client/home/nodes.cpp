@@ -1,0 +1,172 @@
+#include "client/home/nodes.h"
+
+#include <algorithm>
+
+#include "crypto/base/printable.h"
+#include "proto/ceremony/handover.h"
+#include "proto/wire/ceremony.h"
+#include "proto/wire/convert.h"
+#include "proto/wire/decode.h"
+
+namespace quorate::nodes {
+
+namespace v1 = wire::v1;
+
+namespace {
+
+Unexpected<Error> other_answer() {
+  return fail(Code::malformed, "it answered something else than it was asked");
+}
+
+Status check_answer(const Result<v1::Answer>& answer, v1::Answer::BodyCase expected) {
+  if (!answer) return Unexpected(answer.error());
+  if (answer->has_refused()) {
+    const v1::Refused& refused = answer->refused();
+    return fail(code_of_number(refused.code()).value_or(Code::malformed),
+                printable(refused.reason()));
+  }
+  if (answer->body_case() != expected) return other_answer();
+  return Done{};
+}
+
+Result<Holding> holding_in(const Result<v1::Answer>& answer, const WantedHolding& wanted) {
+  QUORATE_CHECK(check_answer(answer, v1::Answer::kHolding));
+  const v1::Holding& message = answer->holding();
+  Holding out{message.newest(), message.count()};
+  if (!message.has_envelope()) return out;
+  const v1::Publish& held = message.envelope();
+  if (held.type() != wanted.type ||
+      held.signatures_size() > static_cast<int>(attestation::signature_count_limit))
+    return other_answer();
+  out.envelope = attestation::Envelope{held.type(), wire::copied(held.payload()), {}};
+  for (const std::string& signature : held.signatures())
+    out.envelope->signatures.push_back({"", wire::copied(signature)});
+  return out;
+}
+
+Result<std::uint64_t> published_in(const Result<v1::Answer>& answer) {
+  QUORATE_CHECK(check_answer(answer, v1::Answer::kPublished));
+  return answer->published().number();
+}
+
+Result<layout::Signed> note_in(const Result<v1::Answer>& answer) {
+  QUORATE_CHECK(check_answer(answer, v1::Answer::kNote));
+  return wire::decode(answer->note());
+}
+
+Result<std::vector<layout::Hash>> lacking_in(const Result<v1::Answer>& answer) {
+  QUORATE_CHECK(check_answer(answer, v1::Answer::kLacking));
+  const v1::Lacking& message = answer->lacking();
+  if ((message.done() == 1) != message.parts().empty() ||
+      message.parts_size() > static_cast<int>(handover::most_parts))
+    return other_answer();
+  std::vector<layout::Hash> hashes;
+  for (const std::string& part : message.parts()) {
+    if (part.size() != sizeof(layout::Hash)) return other_answer();
+    std::ranges::copy(wire::view(part), hashes.emplace_back().begin());
+  }
+  return hashes;
+}
+
+v1::Ask give_ask(const Reshare& reshare, ByteView part) {
+  v1::Ask ask;
+  v1::Give& give = *ask.mutable_give();
+  give.set_root(wire::field(reshare.root_id));
+  give.set_transcript(wire::field(reshare.transcript));
+  give.set_part(wire::field(part));
+  return ask;
+}
+
+}  // namespace
+
+Nodes::Answers Nodes::ask(std::span<const Node> asked, const v1::Ask& ask) {
+  std::vector<Node> answering;
+  for (const Node& node : asked) {
+    if (!silent_.contains(node.identity)) answering.push_back(node);
+  }
+  Answers said = answering.empty() ? Answers() : carry(answering, ask);
+  Answers all;
+  auto next = said.begin();
+  for (const Node& node : asked) {
+    if (silent_.contains(node.identity)) {
+      all.emplace_back(fail(Code::timed_out, "it did not answer in time"));
+      continue;
+    }
+    if (!*next && next->error().code == Code::timed_out) silent_.insert(node.identity);
+    all.push_back(std::move(*next++));
+  }
+  return all;
+}
+
+std::vector<Result<Holding>> Nodes::held(std::span<const Node> asked, const WantedHolding& wanted) {
+  v1::Ask message;
+  v1::Held& held = *message.mutable_held();
+  held.set_type(wanted.type);
+  held.set_root(wire::field(wanted.root));
+  held.set_number(wanted.number);
+  held.set_place(wanted.place);
+  std::vector<Result<Holding>> out;
+  for (const auto& answer : ask(asked, message)) out.push_back(holding_in(answer, wanted));
+  return out;
+}
+
+std::vector<Result<std::uint64_t>> Nodes::publish(std::span<const Node> asked,
+                                                  const attestation::Envelope& envelope) {
+  v1::Ask message;
+  v1::Publish& publish = *message.mutable_publish();
+  publish.set_type(envelope.payload_type);
+  publish.set_payload(wire::field(envelope.payload));
+  for (const attestation::EnvelopeSignature& signature : envelope.signatures)
+    publish.add_signatures(wire::field(signature.sig));
+  std::vector<Result<std::uint64_t>> out;
+  for (const auto& answer : ask(asked, message)) out.push_back(published_in(answer));
+  return out;
+}
+
+std::vector<Result<layout::Signed>> Nodes::give_notes(std::span<const Node> asked,
+                                                      const Reshare& reshare) {
+  std::vector<Result<layout::Signed>> out;
+  for (const auto& answer : ask(asked, give_ask(reshare, {}))) out.push_back(note_in(answer));
+  return out;
+}
+
+Result<Bytes> Nodes::give_part(const Node& giver, const Reshare& reshare,
+                               const layout::Hash& part) {
+  const Answers answers = ask({&giver, 1}, give_ask(reshare, part));
+  QUORATE_CHECK(check_answer(answers.front(), v1::Answer::kPart));
+  return wire::copied(answers.front()->part());
+}
+
+Taking Nodes::take(const Node& member, const Reshare& reshare,
+                   std::span<const layout::Signed> notes, ByteView part) {
+  v1::Ask message;
+  v1::Take& take = *message.mutable_take();
+  take.set_root(wire::field(reshare.root_id));
+  take.set_transcript(wire::field(reshare.transcript));
+  for (const layout::Signed& note : notes) *take.add_notes() = wire::message_of(note);
+  take.set_part(wire::field(part));
+  const Answers answers = ask({&member, 1}, message);
+  Taking out{lacking_in(answers.front())};
+  if (answers.front() && answers.front()->refused().evidence_size() == 1) {
+    if (auto note = wire::decode(answers.front()->refused().evidence(0)))
+      out.wrong_note = *std::move(note);
+  }
+  return out;
+}
+
+Result<ceremony::Certificate> Nodes::fetch_certificate(const Node& node,
+                                                       const layout::Hash& transcript) {
+  v1::Ask message;
+  message.mutable_ceremony()->set_fetch(wire::field(transcript));
+  const Answers answers = ask({&node, 1}, message);
+  QUORATE_CHECK(check_answer(answers.front(), v1::Answer::kCeremony));
+  return wire::decode(answers.front()->ceremony().known());
+}
+
+Status Nodes::activate(const Node& node, const ceremony::Certificate& certificate) {
+  v1::Ask message;
+  *message.mutable_ceremony()->mutable_activate() = wire::message_of(certificate);
+  return check_answer(ask({&node, 1}, message).front(), v1::Answer::kCeremony);
+}
+
+}  // namespace quorate::nodes

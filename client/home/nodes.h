@@ -1,0 +1,84 @@
+// The nodes of a roster, for work that goes step by step: each call asks, and returns the answers.
+// A command carries them over connections (client/rpc), the simulator straight to the cores.
+// Nothing that a node answers has been verified.
+
+#pragma once
+
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "proto/attestation/envelope.h"
+#include "proto/ceremony/certificate.h"
+
+namespace quorate::wire::v1 {
+class Answer;
+class Ask;
+}  // namespace quorate::wire::v1
+
+namespace quorate::nodes {
+
+struct Node {
+  std::string name;
+  ed25519::Point identity;
+};
+
+struct WantedHolding {
+  std::string type;          // of the payload
+  Bytes root = {};           // a list's root id, a batch's hash
+  std::uint64_t number = 0;  // 0: the newest. A bundle's version; of lists 1: the older that bind
+  std::uint32_t place = 0;   // of several
+};
+struct Holding {
+  std::uint64_t newest = 0;  // 0: it holds none
+  std::uint32_t count = 0;   // of the number asked for
+  std::optional<attestation::Envelope> envelope = {};
+};
+
+// A reshare, and so its hand-over. Zeros for the transcript ask for trial notes.
+struct Reshare {
+  ByteArray<32> root_id;
+  layout::Hash transcript;
+};
+struct Taking {
+  Result<std::vector<layout::Hash>> lacking;  // empty: the hand-over is done
+  std::optional<layout::Signed> wrong_note = {};
+};
+
+// Answers come in the order of `asked`. A refusal is an error, as a node that is out of reach is.
+// A node that has let one question time out is asked no other: each would cost as much again.
+class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs are not copied
+ public:
+  virtual ~Nodes() = default;
+  virtual std::vector<Node> all() const = 0;
+  void pass_over_silent(const Nodes& other) { silent_ = other.silent_; }
+
+  std::vector<Result<Holding>> held(std::span<const Node> asked, const WantedHolding& wanted);
+  // The number of the newest that each holds now.
+  std::vector<Result<std::uint64_t>> publish(std::span<const Node> asked,
+                                             const attestation::Envelope& envelope);
+
+  // Only of nodes with the feature `revocation`: others close the connection.
+  std::vector<Result<layout::Signed>> give_notes(std::span<const Node> asked,
+                                                 const Reshare& reshare);
+  Result<Bytes> give_part(const Node& giver, const Reshare& reshare, const layout::Hash& part);
+  Taking take(const Node& member, const Reshare& reshare, std::span<const layout::Signed> notes,
+              ByteView part);
+
+  Result<ceremony::Certificate> fetch_certificate(const Node& node, const layout::Hash& transcript);
+  Status activate(const Node& node, const ceremony::Certificate& certificate);
+
+ protected:
+  using Answers = std::vector<Result<wire::v1::Answer>>;
+  // To all at once. Refusals are answers here.
+  virtual Answers carry(std::span<const Node> asked, const wire::v1::Ask& ask) = 0;
+  // The same, without the nodes that have timed out.
+  Answers ask(std::span<const Node> asked, const wire::v1::Ask& ask);
+
+ private:
+  std::set<ed25519::Point> silent_;
+};
+
+}  // namespace quorate::nodes

@@ -1,0 +1,121 @@
+#include "client/keys/key_file.h"
+
+#include <fcntl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+
+#include "client/keys/exchange.h"
+#include "client/keys/passphrase.h"
+#include "platform/os/spawning.h"
+
+namespace quorate::key_file {
+namespace {
+
+constexpr int tries = 3;
+
+struct Pipe {
+  OpenFile reading;
+  OpenFile writing;
+};
+
+Result<Pipe> open_pipe() {
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return fail(Code::io, "no pipe: " + system_words());
+  return Pipe{OpenFile(ends[0]), OpenFile(ends[1])};
+}
+
+// Never from PATH or the environment: it is handed the passphrase.
+Result<std::string> reader_program() {
+  std::error_code failed;
+  const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", failed);
+  if (failed) return fail(Code::tool_failed, "quorate-read-key can't be found: mount /proc");
+  return (self.parent_path().parent_path() / "libexec/quorate/quorate-read-key").string();
+}
+
+template <typename T>
+struct Reading {
+  std::vector<std::string> last_words;  // of the reader's command line
+  Result<T> (*receive)(int pipe);
+};
+
+// A process for each try: none holds the file while a person thinks.
+template <typename T>
+Result<T> run_reader(const Reading<T>& reading, const Source& source, const Wiped* passphrase) {
+  QUORATE_TRY(const std::string program, reader_program());
+  QUORATE_TRY(Pipe in, open_pipe());
+  QUORATE_TRY(Pipe out, open_pipe());
+  if (passphrase != nullptr) {
+    QUORATE_CHECK(write_whole(in.writing.number(), passphrase->expose()));
+    QUORATE_CHECK(write_whole(in.writing.number(), bytes_of("\n")));
+  }
+  in.writing.close_now();
+  process::Spawning spawning;
+  spawning.give(in.reading, STDIN_FILENO);
+  spawning.give(out.writing, STDOUT_FILENO);
+  std::vector<std::string> words = {program, source.file, source.choice};
+  words.insert(words.end(), reading.last_words.begin(), reading.last_words.end());
+  pid_t child = 0;
+  if (const int error = spawning.run(words, child); error != 0) {
+    return fail(Code::tool_failed, program + ", which reads key files, does not start (" +
+                                       std::generic_category().message(error) +
+                                       "): install all of quorate, not the one program alone");
+  }
+  out.writing.close_now();
+  Result<T> answer = reading.receive(out.reading.number());
+  out.reading.close_now();
+  const int ended = process::wait_for(child).value_or(-1);
+  if (ended == 0) return answer;
+  const std::string how = WIFSIGNALED(ended) ? "signal " + std::to_string(WTERMSIG(ended))
+                                             : "exit code " + std::to_string(WEXITSTATUS(ended));
+  return fail(Code::tool_failed, program + " ended with " + how +
+                                     ": see whether the key's own tool reads the file, and "
+                                     "whether memory is short (minisign's keys take 1 GiB)");
+}
+
+template <typename T>
+bool is_locked(const Result<T>& key) {
+  return !key && (key.error().code == Code::pin_missing || key.error().code == Code::pin_refused);
+}
+
+template <typename T>
+Result<T> unlock(const Reading<T>& reading, const Source& source) {
+  if (Result<T> key = run_reader(reading, source, nullptr); !is_locked(key)) return key;
+  if (source.passphrase_file) {
+    QUORATE_TRY(const Wiped passphrase, passphrase_in(*source.passphrase_file));
+    if (Result<T> key = run_reader(reading, source, &passphrase); !is_locked(key)) return key;
+    return fail(Code::usage, "wrong passphrase, or a damaged key: the first line of " +
+                                 source.passphrase_file->string() +
+                                 " must be the passphrase, and blanks count");
+  }
+  for (int tried = 0; tried < tries; ++tried) {
+    const std::string prompt = tried == 0 ? "Passphrase of " + source.file.string() + ": "
+                                          : "Wrong passphrase. Try again: ";
+    QUORATE_TRY(const Wiped passphrase, ask_passphrase(prompt));
+    if (Result<T> key = run_reader(reading, source, &passphrase); !is_locked(key)) return key;
+  }
+  return fail(Code::usage,
+              "a wrong passphrase three times, or a damaged key: try it with the key's own tool");
+}
+
+template <typename T>
+Result<T> read_as(const Reading<T>& reading, const Source& source) {
+  Result<T> key = unlock(reading, source);
+  if (!key) key.error().message.insert(0, source.file.string() + ": ");
+  return key;
+}
+
+}  // namespace
+
+Result<Key> read(const Source& source) { return read_as<Key>({{}, receive_answer}, source); }
+
+Result<std::optional<rsa::PrivateKey>> read_rsa(const Source& source) {
+  return read_as<std::optional<rsa::PrivateKey>>({{"rsa"}, receive_rsa_answer}, source);
+}
+
+Result<std::optional<OpenPgpRsaKey>> read_openpgp_rsa(const Source& source) {
+  return read_as<std::optional<OpenPgpRsaKey>>({{"openpgp-rsa"}, receive_openpgp_answer}, source);
+}
+
+}  // namespace quorate::key_file

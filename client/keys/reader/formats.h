@@ -1,0 +1,51 @@
+// One reader for each format, of the bytes inside its armour or base64, and what they all say alike.
+// Errors are those of key_file.h and exchange.h, without the file's name.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "client/keys/exchange.h"
+#include "client/keys/key_file.h"
+#include "client/keys/wiped.h"
+
+namespace quorate::key_file {
+
+using Passphrase = std::optional<Wiped>;
+
+// Each refuses what it can before it wants a passphrase.
+[[nodiscard]] Result<Key> read_openssh(ByteView bytes, const Passphrase& passphrase);
+[[nodiscard]] Result<Key> read_pkcs8(ByteView bytes, const Passphrase& passphrase);
+[[nodiscard]] Result<Key> read_minisign(ByteView bytes, const Passphrase& passphrase);
+[[nodiscard]] Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase,
+                                       std::string_view choice);
+
+// Without numbers where the chosen key is not RSA.
+[[nodiscard]] Result<OpenPgpNumbers> read_openpgp_numbers(ByteView bytes,
+                                                          const Passphrase& passphrase,
+                                                          std::string_view choice);
+
+// PKCS#1 or PKCS#8, as the numbers of exchange.h. `dek_info`: that line of a PEM file, or empty.
+[[nodiscard]] Result<Wiped> read_rsa_der(ByteView bytes, const std::string& dek_info,
+                                         const Passphrase& passphrase);
+
+struct KeyParts {
+  ByteView seed;
+  std::optional<ByteView> public_key;  // none where the format has none
+};
+// The one way to a Key: refuses halves that do not belong together.
+[[nodiscard]] Result<Key> key_of(const KeyParts& halves, std::string format, std::string name = "");
+
+// Passes over line ends, blanks, and the > of a quoted mail.
+std::optional<Wiped> secret_from_base64(std::string_view text);
+
+Unexpected<Error> damaged(std::string_view how);
+Unexpected<Error> not_ed25519(std::string_view algorithm);
+Unexpected<Error> not_private(std::string_view what);
+Unexpected<Error> in_hardware(std::string_view what);
+Unexpected<Error> too_costly(std::string_view command);
+Unexpected<Error> locked(const Passphrase& tried);
+
+}  // namespace quorate::key_file

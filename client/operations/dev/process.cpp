@@ -1,0 +1,287 @@
+#include "client/operations/dev/process.h"
+#include "platform/os/open_file.h"
+#include "platform/os/pidfd.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <spawn.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <ctime>
+#include <sstream>
+#include <string_view>
+#include <utility>
+
+#include "platform/text/joined.h"
+
+namespace quorate::dev {
+namespace {
+
+std::string message_of(int error) { return std::system_category().message(error); }
+
+// What posix_spawn needs, with its ends tied up.
+class Spawn {
+ public:
+  Spawn() {
+    posix_spawn_file_actions_init(&actions_);
+    posix_spawnattr_init(&attributes_);
+    posix_spawn_file_actions_addopen(&actions_, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    // We ignore broken pipes; others expect to end by them.
+    sigset_t broken_pipe;
+    sigemptyset(&broken_pipe);
+    sigaddset(&broken_pipe, SIGPIPE);
+    posix_spawnattr_setsigdefault(&attributes_, &broken_pipe);
+    posix_spawnattr_setflags(&attributes_, POSIX_SPAWN_SETSIGDEF);
+  }
+  Spawn(const Spawn&) = delete;
+  Spawn& operator=(const Spawn&) = delete;
+  ~Spawn() {
+    posix_spawn_file_actions_destroy(&actions_);
+    posix_spawnattr_destroy(&attributes_);
+  }
+
+  posix_spawn_file_actions_t& actions() { return actions_; }
+  void in_session_of_its_own() {
+    posix_spawnattr_setflags(&attributes_, POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
+  }
+
+  Result<pid_t> start(const Path& program, const std::vector<std::string>& arguments,
+                      const std::vector<std::string>& environment) {
+    posix_spawn_file_actions_addclosefrom_np(&actions_, STDERR_FILENO + 1);
+    std::vector<std::string> line = {program.string()};
+    line.insert(line.end(), arguments.begin(), arguments.end());
+    pid_t child = -1;
+    const int error = posix_spawnp(&child, program.c_str(), &actions_, &attributes_,
+                                   pointers(line).data(), pointers(environment).data());
+    if (error == 0) return child;
+    return fail(Code::tool_failed, "can't start " + program.string() + ": " + message_of(error));
+  }
+
+ private:
+  static std::vector<char*> pointers(const std::vector<std::string>& texts) {
+    std::vector<char*> out;
+    out.reserve(texts.size() + 1);
+    for (const std::string& text : texts) out.push_back(const_cast<char*>(text.c_str()));
+    out.push_back(nullptr);
+    return out;
+  }
+
+  posix_spawn_file_actions_t actions_{};
+  posix_spawnattr_t attributes_{};
+};
+
+std::vector<std::string> environment_without(std::string_view name) {
+  std::vector<std::string> out;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view text(*entry);
+    const bool is_that = text.starts_with(name) && text.substr(name.size()).starts_with('=');
+    if (!is_that) out.emplace_back(text);
+  }
+  return out;
+}
+
+// Reads both until both are closed: a program that writes much to one must not wait for ever.
+struct Written {
+  std::string out;
+  std::string complaints;
+};
+
+Written read_both(int out, int complaints) {
+  Written written;
+  std::array<pollfd, 2> watched = {pollfd{out, POLLIN, 0}, pollfd{complaints, POLLIN, 0}};
+  std::array<std::string*, 2> texts = {&written.out, &written.complaints};
+  while (watched[0].fd >= 0 || watched[1].fd >= 0) {
+    if (poll(watched.data(), watched.size(), -1) < 0 && errno != EINTR) break;
+    for (std::size_t i = 0; i < watched.size(); ++i) {
+      if (watched[i].fd < 0 || watched[i].revents == 0) continue;
+      std::array<char, 4096> chunk{};
+      const ssize_t count = read(watched[i].fd, chunk.data(), chunk.size());
+      if (count > 0) texts[i]->append(chunk.data(), static_cast<std::size_t>(count));
+      if (count == 0 || (count < 0 && errno != EINTR)) watched[i].fd = -1;
+    }
+  }
+  return written;
+}
+
+std::string without_line_feeds_at_end(std::string text) {
+  while (!text.empty() && text.back() == '\n') text.pop_back();
+  return text;
+}
+
+// Empty where it can't be read.
+std::string small_text(const Path& file) {
+  return read_path(file, std::size_t{64} * 1024, Pipes::refused).value_or("");
+}
+
+// The command line of a process; empty where there is none (any more).
+std::vector<std::string> command_line(pid_t process) {
+  std::istringstream file(small_text("/proc/" + std::to_string(process) + "/cmdline"));
+  std::vector<std::string> out;
+  for (std::string word; std::getline(file, word, '\0');) out.push_back(word);
+  return out;
+}
+
+// Whether the file was written while this process lived: not by an earlier one that had its number.
+bool has_written(pid_t process, const Path& file) {
+  const std::string text = small_text("/proc/" + std::to_string(process) + "/stat");
+  // The 22nd field, counted behind the name, which is in parentheses and may hold anything.
+  std::istringstream fields(text.substr(std::min(text.size(), text.rfind(')') + 1)));
+  std::string skipped;
+  for (int field = 3; field < 22; ++field) fields >> skipped;
+  std::int64_t started_ticks = 0;
+  timespec booted_for{};
+  struct stat written {};
+  const bool is_known = static_cast<bool>(fields >> started_ticks) &&
+                        clock_gettime(CLOCK_BOOTTIME, &booted_for) == 0 &&
+                        stat(file.c_str(), &written) == 0;
+  if (!is_known) return false;
+  const std::int64_t age_s = booted_for.tv_sec - started_ticks / sysconf(_SC_CLK_TCK);
+  const std::int64_t file_age_s = std::time(nullptr) - written.st_mtim.tv_sec;
+  return file_age_s <= age_s + 1;  // whole seconds on both sides
+}
+
+}  // namespace
+
+Path program_beside_us(const std::string& name) {
+  std::error_code failed;
+  const Path ourselves = std::filesystem::read_symlink("/proc/self/exe", failed);
+  const Path beside = ourselves.parent_path() / name;
+  const bool is_there = !failed && std::filesystem::exists(beside, failed);
+  return is_there ? beside : Path(name);
+}
+
+Result<std::string> run(const Path& program, const std::vector<std::string>& arguments) {
+  std::array<int, 2> out{};
+  std::array<int, 2> complaints{};
+  if (pipe2(out.data(), O_CLOEXEC) != 0) return fail(Code::io, "pipe: " + message_of(errno));
+  const OpenFile out_reader(out[0]);
+  OpenFile out_writer(out[1]);
+  if (pipe2(complaints.data(), O_CLOEXEC) != 0) return fail(Code::io, "pipe: " + message_of(errno));
+  const OpenFile complaints_reader(complaints[0]);
+  OpenFile complaints_writer(complaints[1]);
+
+  Spawn spawn;
+  posix_spawn_file_actions_adddup2(&spawn.actions(), out[1], STDOUT_FILENO);
+  posix_spawn_file_actions_adddup2(&spawn.actions(), complaints[1], STDERR_FILENO);
+  QUORATE_TRY(const pid_t child,
+              spawn.start(program, arguments, environment_without("SOFTHSM2_CONF")));
+  out_writer.close_now();
+  complaints_writer.close_now();
+  Written written = read_both(out_reader.number(), complaints_reader.number());
+
+  int status = 0;
+  while (waitpid(child, &status, 0) < 0 && errno == EINTR) {
+  }
+  if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return std::move(written.out);
+  const std::string said = without_line_feeds_at_end(std::move(written.complaints));
+  return fail(Code::tool_failed, program.filename().string() + " " +
+                                     (arguments.empty() ? "" : arguments.front()) +
+                                     " failed: " + (said.empty() ? "it said nothing" : said));
+}
+
+Result<pid_t> start_in_background(const Path& program, const std::vector<std::string>& arguments,
+                                  const Path& log) {
+  Spawn spawn;
+  spawn.in_session_of_its_own();
+  posix_spawn_file_actions_addopen(&spawn.actions(), STDOUT_FILENO, log.c_str(),
+                                   O_WRONLY | O_CREAT | O_APPEND, 0600);
+  posix_spawn_file_actions_adddup2(&spawn.actions(), STDOUT_FILENO, STDERR_FILENO);
+  return spawn.start(program, arguments, environment_without("SOFTHSM2_CONF"));
+}
+
+Result<std::string> make_ssh_key(const Path& folder, const std::string& name) {
+  const Path key = folder / name;
+  QUORATE_CHECK(
+      run("ssh-keygen", {"-q", "-t", "ed25519", "-N", "", "-C", name, "-f", key.string()}));
+  QUORATE_TRY(std::string line,
+              read_path(key.string() + ".pub", std::size_t{64} * 1024, Pipes::refused));
+  return without_line_feeds_at_end(std::move(line));
+}
+
+// It is left as it is, so that nobody else gets its number while we may still name it.
+bool has_ended(pid_t child) {
+  siginfo_t ended{};
+  return waitid(P_PID, static_cast<id_t>(child), &ended, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+         ended.si_pid == child;
+}
+
+std::string tail(const Path& file, std::size_t lines) {
+  constexpr off_t last_bytes = off_t{64} * 1024;
+  const OpenFile log(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  ::lseek(log.number(), -last_bytes, SEEK_END);  // a shorter file stays at its beginning
+  std::istringstream in(read_all(log, file, std::size_t{1} << 20).value_or(""));  // it may grow
+  std::vector<std::string> all;
+  for (std::string line; std::getline(in, line);) {
+    all.push_back(line);
+    if (all.size() > lines) all.erase(all.begin());
+  }
+  return joined(all, "\n");
+}
+
+std::optional<pid_t> running_node(const Path& dir) {
+  pid_t process = 0;
+  if (!(std::istringstream(small_text(dir / "pid")) >> process) || process <= 0)
+    return std::nullopt;
+  const std::vector<std::string> line = command_line(process);
+  const bool is_node =
+      line.size() >= 3 && Path(line[0]).filename() == "quorate-node" && line[1] == "run";
+  if (!is_node) return std::nullopt;
+  // A path that a person typed is relative to where that process runs; which only root may see,
+  // since a node hides its memory from everybody else of its user.
+  std::error_code is_hidden;
+  const Path where =
+      std::filesystem::read_symlink("/proc/" + std::to_string(process) + "/cwd", is_hidden);
+  for (std::size_t i = 2; i < line.size(); ++i) {
+    std::error_code ignored;
+    if (std::filesystem::equivalent(where / line[i], dir, ignored)) return process;
+  }
+  const bool is_relative = !Path(line.back()).is_absolute();
+  if (is_hidden && is_relative && has_written(process, dir / "pid")) return process;
+  return std::nullopt;
+}
+
+std::optional<pid_t> running_service(const Path& dir, const std::string& program) {
+  pid_t process = 0;
+  if (!(std::istringstream(small_text(dir / "pid")) >> process) || process <= 0)
+    return std::nullopt;
+  const std::vector<std::string> line = command_line(process);
+  if (line.empty() || Path(line[0]).filename() != program) return std::nullopt;
+  const bool names_dir = std::ranges::any_of(line, [&](const Path& word) {
+    std::error_code ignored;
+    return word.is_absolute() && (std::filesystem::equivalent(word, dir, ignored) ||
+                                  std::filesystem::equivalent(word.parent_path(), dir, ignored));
+  });
+  return names_dir ? std::optional(process) : std::nullopt;
+}
+
+Result<Stopping> Stopping::of(pid_t process) {
+  OpenFile pidfd = process::open_pidfd(process);
+  if (pidfd.number() >= 0) return Stopping(std::move(pidfd));
+  return fail(Code::io,
+              "can't watch process " + std::to_string(process) + ": " + message_of(errno));
+}
+
+Status Stopping::ask() const {
+  if (process::send_signal(pidfd_, SIGTERM) || errno == ESRCH) return Done{};
+  return fail(Code::io, "can't stop a process: " + message_of(errno));
+}
+
+Result<Stopped> Stopping::wait(std::chrono::milliseconds patience) {
+  pollfd ended{pidfd_.number(), POLLIN, 0};
+  if (poll(&ended, 1, static_cast<int>(patience.count())) > 0) return Stopped::on_request;
+  if (!process::send_signal(pidfd_, SIGKILL) && errno != ESRCH) {
+    return fail(Code::io, "can't end a process: " + message_of(errno));
+  }
+  while (poll(&ended, 1, -1) < 0 && errno == EINTR) {
+  }
+  return Stopped::by_force;
+}
+
+}  // namespace quorate::dev

@@ -1,0 +1,377 @@
+// Deciding: which of the certificates that were read are entered, left, or in doubt.
+
+#include <algorithm>
+
+#include "client/revocation/certificates.h"
+#include "crypto/base/hex.h"
+#include "platform/text/joined.h"
+
+namespace quorate::trust {
+
+using statement::RevocationType;
+
+class Certificates::Selection {
+ public:
+  Selection(const Certificates& read, const Coverage& coverage, const Witnesses& witnesses,
+            const KnownPeople& people)
+      : read_(read), coverage_(coverage), witnesses_(witnesses), people_(people) {}
+
+  Result<Entries> run() && {
+    for (const auto& [id, one] : read_.certificates_) {
+      Candidate candidate{&id, &one, claims_of_members(id, one), entry_of(id, one)};
+      if (!candidate.claims.empty()) all_.push_back(std::move(candidate));
+    }
+    for (const Candidate& candidate : all_) index(candidate);
+    QUORATE_CHECK(read_.each_brief([this](const Id& id, const Certificate& one) {
+      if (!read_.certificates_.contains(id)) see_other(id, one);
+    }));
+    for (Candidate& candidate : all_) {
+      if (is_living(candidate) && !candidate.one->is_roots_own) decide(candidate);
+    }
+    bound_single_ledgers();
+    write_entries();
+    describe_named();
+    find_gaps();
+    out_.remarks.of_unknown_roots = read_.of_unknown_roots_.size();
+    return std::move(out_);
+  }
+
+ private:
+  struct Candidate {
+    const Id* id;
+    const Certificate* one;
+    std::vector<const Claim*> claims;
+    std::string value;  // as a list has it; empty if its serial was erased
+    enum class Fate { left, entered, certain } fate = Fate::left;
+    bool is_proven_theirs = false;
+    const Witness* rests_on = nullptr;  // if one ledger alone says so, without proof
+  };
+  using Fate = Candidate::Fate;
+  struct Key {
+    std::size_t certificates = 0;
+    std::uint64_t until = 0;
+    bool is_shared = false;
+  };
+
+  // An honest node approves only in an epoch of which it is a member.
+  std::vector<const Claim*> claims_of_members(const Id& id, const Certificate& one) const {
+    std::vector<const Claim*> claims;
+    for (const Claim& claim : one.claims) {
+      const Coverage::Epoch* epoch = coverage_.find(id.root_id, claim.epoch);
+      if (epoch == nullptr || epoch->side.find(claim.by->identity) != nullptr)
+        claims.push_back(&claim);
+    }
+    return claims;
+  }
+
+  static RevocationType type_of(const Candidate& candidate) {
+    return candidate.one->is_x509 ? RevocationType::person : RevocationType::serial;
+  }
+
+  std::string as_typed(const Candidate& candidate) const {
+    return read_.root_names_.at(candidate.id->root_id) +
+           candidate.value.substr(candidate.value.rfind(':'));
+  }
+
+  static std::string about(const Candidate& candidate) {
+    std::set<std::string> persons;
+    for (const Claim* claim : candidate.claims) {
+      if (claim->names != Claim::Names::erased) persons.insert(claim->person);
+    }
+    const std::string& names = candidate.one->names;
+    return "requested by " +
+           (persons.empty() ? "a name that was erased" : joined(persons, " or ")) +
+           (names.empty() ? "" : ", for " + names);
+  }
+
+  bool is_living(const Candidate& candidate) const {
+    return read_.until(*candidate.one) > read_.now_s_;
+  }
+
+  // The ledgers that approved it, with that sort of name if one is given.
+  static std::set<const Witness*> ledgers_of(const Candidate& candidate,
+                                             std::optional<Claim::Names> names = {}) {
+    std::set<const Witness*> ledgers;
+    for (const Claim* claim : candidate.claims) {
+      if (!names || claim->names == *names) ledgers.insert(claim->by);
+    }
+    return ledgers;
+  }
+
+  static bool has_claim(const Candidate& candidate, Claim::Names names) {
+    return std::ranges::any_of(candidate.claims,
+                               [&](const Claim* claim) { return claim->names == names; });
+  }
+
+  enum class Unread { approved, refused };
+  bool has_threshold(const Candidate& candidate, Unread unread) const {
+    const std::size_t ledgers = ledgers_of(candidate).size();
+    return std::ranges::any_of(candidate.claims, [&](const Claim* claim) {
+      const Coverage::Epoch* epoch = coverage_.deciding(candidate.id->root_id, claim->epoch);
+      if (epoch == nullptr) return ledgers > 1;
+      return ledgers + (unread == Unread::approved ? epoch->unread : 0) >= epoch->side.threshold;
+    });
+  }
+
+  void index(const Candidate& candidate) {
+    const Certificate& one = *candidate.one;
+    if (one.is_x509 && !one.key.empty() && read_.serials_.contains(candidate.value))
+      named_keys_.insert(one.key);
+    if (one.is_x509) return;
+    if (!candidate.value.empty()) ++uses_of_serials_[candidate.value];
+    if (one.is_serial_chosen && !one.valid_before)
+      out_.remarks.with_erased_serials.insert(candidate.id->root_id);
+    if (one.key.empty()) return;
+    keys_[one.key].is_shared |= is_of_others(candidate);
+  }
+
+  // One that concerns nothing that is sought, and so is left.
+  void see_other(const Id& id, const Certificate& one) {
+    const Candidate candidate{&id, &one, claims_of_members(id, one), entry_of(id, one)};
+    if (candidate.claims.empty()) return;
+    if (is_living(candidate) && !one.is_roots_own) note_end(candidate);
+    note_same_key(candidate);
+    note_hidden(candidate);
+    if (one.is_x509) return;
+    if (const auto uses = uses_of_serials_.find(candidate.value); uses != uses_of_serials_.end())
+      ++uses->second;
+    if (one.is_serial_chosen && !one.valid_before)
+      out_.remarks.with_erased_serials.insert(id.root_id);
+    if (const auto key = keys_.find(one.key); key != keys_.end())
+      key->second.is_shared |= is_of_others(candidate);
+  }
+
+  static bool is_of_others(const Candidate& candidate) {
+    return !has_claim(candidate, Claim::Names::revoked) ||
+           has_claim(candidate, Claim::Names::other);
+  }
+
+  void note_end(const Candidate& candidate) {
+    std::uint64_t& last_end = out_.remarks.last_ends[candidate.id->root_id];
+    last_end = std::max(last_end, read_.until(*candidate.one) - clock_tolerance_s);
+  }
+
+  void note_same_key(const Candidate& candidate) {
+    if (candidate.one->is_x509 && named_keys_.contains(candidate.one->key) &&
+        is_living(candidate) && candidate.fate == Fate::left &&
+        !read_.serials_.contains(candidate.value)) {
+      of_same_keys_.emplace(*candidate.id, as_typed(candidate));
+    }
+  }
+
+  void note_hidden(const Candidate& candidate) {
+    // What can't have been signed is no gap, or one node could cause one at will.
+    if (!is_hidden(candidate) || !has_threshold(candidate, Unread::approved)) return;
+    auto& of_root = hidden_[read_.root_names_.at(candidate.id->root_id)];
+    of_root = {of_root.first + 1, std::max(of_root.second, candidate.claims.front()->epoch)};
+  }
+
+  void doubt(Candidate& candidate) {
+    candidate.fate = Fate::left;
+    if (candidate.value.empty()) return;
+    revocation::Doubt one{
+        as_typed(candidate),
+        {},
+        {type_of(candidate), read_.until(*candidate.one) - clock_tolerance_s, candidate.value}};
+    for (const Claim* claim : candidate.claims) {
+      if (claim->names == Claim::Names::revoked || !one.ledgers.contains(claim->by->node))
+        one.ledgers[claim->by->node] =
+            claim->names == Claim::Names::erased ? "erased" : claim->person;
+    }
+    out_.found.in_doubt.push_back(std::move(one));
+  }
+
+  static void enter_unproven(Candidate& candidate, const std::set<const Witness*>& ledgers) {
+    candidate.fate = Fate::entered;
+    if (ledgers.size() == 1) candidate.rests_on = *ledgers.begin();
+  }
+
+  void decide_by_owner(Candidate& candidate) {
+    const Certificate& one = *candidate.one;
+    const std::set<const Witness*> naming = ledgers_of(candidate, Claim::Names::revoked);
+    const Ownership ownership =
+        judge_ownership({candidate.id->root_id, candidate.claims, one.statement}, read_.people_,
+                        coverage_, witnesses_);
+    if (ownership == Ownership::refuted) {
+      for (const Witness* witness : naming) ++out_.remarks.refuted[witness->node];
+    } else if (read_.keeps_servers_ && one.is_server) {
+      out_.remarks.kept_servers.push_back(as_typed(candidate) + " (" + one.names + ")");
+    } else if (ownership == Ownership::proven) {
+      candidate.fate = Fate::certain;
+      candidate.is_proven_theirs = true;
+    } else if (ownership == Ownership::uncontested) {
+      enter_unproven(candidate, naming);
+    } else {
+      doubt(candidate);
+    }
+  }
+
+  void decide(Candidate& candidate) {
+    const Certificate& one = *candidate.one;
+    const bool is_for_revoked_key = read_.keys_.contains(one.key);
+    note_end(candidate);
+    if (one.is_x509 && read_.serials_.contains(candidate.value)) return;  // it has an entry
+    if (read_.requests_.contains(candidate.id->request_id) ||
+        (one.is_issued && read_.takes_issued_)) {
+      candidate.fate = Fate::certain;
+    } else if (one.is_x509 && is_for_revoked_key) {
+      enter_unproven(candidate, ledgers_of(candidate));
+      if (candidate.rests_on == nullptr) candidate.fate = Fate::certain;
+    } else if (has_claim(candidate, Claim::Names::revoked)) {
+      decide_by_owner(candidate);
+    }
+    // Honest nodes give no serial twice, so a request that too few approved may be made up, to hit
+    // the other certificate.
+    if (candidate.fate != Fate::left && one.is_serial_chosen && one.valid_before &&
+        !has_threshold(candidate, Unread::refused)) {
+      candidate.fate = Fate::entered;
+      if (uses_of_serials_[candidate.value] > 1) doubt(candidate);
+    }
+    if (candidate.fate == Fate::left && one.is_issued && !is_for_revoked_key) ++out_.remarks.issued;
+  }
+
+  // Those that end last are entered.
+  void bound_single_ledgers() {
+    std::map<ed25519::Point, std::vector<Candidate*>> alone;
+    for (Candidate& candidate : all_) {
+      if (candidate.fate != Fate::left && candidate.rests_on != nullptr)
+        alone[candidate.rests_on->identity].push_back(&candidate);
+    }
+    for (auto& [node, candidates] : alone) {
+      std::ranges::stable_sort(candidates, [&](const Candidate* one, const Candidate* other) {
+        return read_.until(*one->one) > read_.until(*other->one);
+      });
+      for (std::size_t i = entries_of_one_ledger; i < candidates.size(); ++i) doubt(*candidates[i]);
+    }
+  }
+
+  // Of an SSH certificate that is entered: its key, if that stands for many of a person's. Else null.
+  const Key* key_in_place_of(const Candidate& candidate) const {
+    const auto key = keys_.find(candidate.one->key);
+    if (candidate.one->is_x509 || !candidate.is_proven_theirs || key == keys_.end()) return nullptr;
+    const bool stands_for_many = key->second.certificates > certificates_of_a_key &&
+                                 !key->second.is_shared && people_.can_tell() &&
+                                 !people_.is_key_of_others(key->first, read_.people_);
+    return stands_for_many ? &key->second : nullptr;
+  }
+
+  void write_entries() {
+    for (const Candidate& candidate : all_) {
+      const Certificate& one = *candidate.one;
+      if (candidate.fate == Fate::left || !candidate.is_proven_theirs) continue;
+      if (one.is_x509 || one.key.empty()) continue;
+      Key& key = keys_[one.key];
+      ++key.certificates;
+      key.until = std::max(key.until, read_.until(one));
+    }
+    struct Entry {
+      std::uint64_t until = 0;
+      bool is_certain = false;
+    };
+    std::map<std::pair<RevocationType, std::string>, Entry> entries;
+    for (const Candidate& candidate : all_) {
+      const Certificate& one = *candidate.one;
+      if (candidate.fate == Fate::left || candidate.value.empty()) continue;
+      const Key* key = key_in_place_of(candidate);
+      const std::string& value = key != nullptr ? one.key : candidate.value;
+      Entry& entry = entries[{key != nullptr ? RevocationType::key : type_of(candidate), value}];
+      const std::uint64_t until = read_.until(one);
+      entry.until =
+          std::max(entry.until, one.is_x509 ? x509_entry_end(until - clock_tolerance_s) : until);
+      entry.is_certain |= candidate.fate == Fate::certain;
+      out_.remarks.about[value] =
+          key == nullptr ? about(candidate)
+                         : "the key of " + std::to_string(key->certificates) + " certificates";
+      if (one.is_x509 && (one.is_server || one.is_issuing_ca))
+        out_.remarks.servers.insert(one.names);
+    }
+    for (const auto& [what, entry] : entries) {
+      out_.found.certificates.push_back({what.first, entry.until, what.second});
+      if (entry.is_certain) out_.certain.push_back(out_.found.certificates.back());
+    }
+  }
+
+  // The serials and requests that were named themselves.
+  void describe_named() {
+    Remarks& remarks = out_.remarks;
+    for (const auto& [id, person] : read_.requesters_)
+      remarks.about[to_hex(id)] = "requested by " + (person.empty() ? "an unknown person" : person);
+    if (read_.serials_.empty()) return;
+    for (const Candidate& candidate : all_) {
+      const Certificate& one = *candidate.one;
+      if (one.is_x509) {
+        remarks
+            .x509_serials[x509::derived_serial(candidate.id->root_id, candidate.id->request_id)] =
+            as_typed(candidate);
+      }
+      note_same_key(candidate);
+      if (!read_.serials_.contains(candidate.value)) continue;
+      remarks.about[candidate.value] = about(candidate);
+      remarks.names_roots_own |= one.is_roots_own;
+    }
+    for (const auto& [id, typed] : of_same_keys_) remarks.of_same_keys.push_back(typed);
+  }
+
+  // Whether erased texts keep it from being judged, or from being entered.
+  bool is_hidden(const Candidate& candidate) const {
+    const Certificate& one = *candidate.one;
+    if (!is_living(candidate) || one.is_roots_own || read_.serials_.contains(candidate.value))
+      return false;
+    const bool lacks_serial = one.is_serial_chosen && !one.valid_before;
+    if (candidate.fate != Fate::left) return lacks_serial;
+    const bool is_claimed = has_claim(candidate, Claim::Names::revoked);
+    if (is_claimed && lacks_serial) return true;
+    if (!read_.people_.empty() && !is_claimed && !has_claim(candidate, Claim::Names::other))
+      return true;
+    return !read_.keys_.empty() && !one.valid_before && (one.is_x509 || read_.takes_issued_);
+  }
+
+  void find_gaps() {
+    std::set<record::Hash> found_requests;
+    for (const Candidate& candidate : all_) {
+      if (candidate.one->valid_before && read_.requests_.contains(candidate.id->request_id))
+        found_requests.insert(candidate.id->request_id);
+      note_hidden(candidate);
+    }
+    const bool needs_all_roots = !read_.people_.empty() ||
+                                 found_requests.size() < read_.requests_.size() ||
+                                 (!read_.keys_.empty() && read_.takes_issued_);
+    // A KRL can name a key; a CRL only its certificates.
+    std::set<std::string> roots_of_keys;
+    for (const auto& root : read_.x509_roots_) {
+      if (!read_.keys_.empty()) roots_of_keys.insert(read_.root_names_.at(root.first));
+    }
+    for (const revocation::Gap& gap : coverage_.gaps) {
+      if (needs_all_roots || roots_of_keys.contains(gap.root)) out_.found.gaps.push_back(gap);
+    }
+    for (const auto& [root, of_root] : hidden_) {
+      out_.found.gaps.push_back({root,
+                                 of_root.second,
+                                 {},
+                                 "the names or serials of " + std::to_string(of_root.first) +
+                                     " certificates of " + root +
+                                     " that may still be valid were erased from the ledgers, so "
+                                     "they can only be revoked by file or serial"});
+    }
+  }
+
+  const Certificates& read_;
+  const Coverage& coverage_;
+  const Witnesses& witnesses_;
+  const KnownPeople& people_;
+  std::vector<Candidate> all_;
+  std::map<std::string, Key> keys_;  // of SSH users' certificates
+  std::map<std::string, std::size_t> uses_of_serials_;
+  std::set<std::string> named_keys_;  // of X.509 certificates that are revoked by file or serial
+  std::map<Id, std::string> of_same_keys_;
+  std::map<std::string, std::pair<std::size_t, std::uint64_t>> hidden_;  // with the last epoch
+  Entries out_;
+};
+
+Result<Certificates::Entries> Certificates::entries(const Coverage& coverage,
+                                                    const Witnesses& witnesses,
+                                                    const KnownPeople& people) const {
+  return Selection(*this, coverage, witnesses, people).run();
+}
+
+}  // namespace quorate::trust

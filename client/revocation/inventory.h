@@ -1,0 +1,107 @@
+// Collects the certificates that stand in the nodes' ledgers, each once. The caller brings the records,
+// as for client/revocation/ledger_search.h. What does not fit in memory goes to the room's temporary files.
+//
+//   Inventory inventory(roots, now_s, since_s, room);
+//   for (each copy of a ledger)
+//     for (each record, in order) inventory.see(ledger, record);
+//   QUORATE_TRY(const Listing listing, inventory.finish(is_revoked));
+//
+// Names and dates come from the statement, whose hash is the request's id, so no node can change them.
+// A node can add an approval to its ledger, or leave one out. Either way fewer than a threshold of
+// ledgers have that certificate, and it is listed as not confirmed. That holds even if the others
+// recorded refusals, since a node can sign and record a refusal.
+
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "client/revocation/certificate.h"
+#include "client/revocation/ledger_search.h"
+
+namespace quorate::certs {
+
+struct Listing {
+  Issued certificates;
+  std::vector<revocation::Gap> gaps = {};  // where certificates, or their names, may be missing
+};
+
+// Whether the newest revocation lists have this entry.
+using IsRevoked = std::function<bool(statement::RevocationType type, const std::string& value)>;
+
+class Inventory {
+ public:
+  // Of `roots` it takes `pasts` and `node_names`. Certificates that ended before `since_s` are left
+  // out.
+  Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s,
+            const spill::Room& room = {});
+
+  // All records of one ledger come before those of the next.
+  void see(const trust::Ledger& ledger, const record::Record& record);
+
+  // Call it once, after the last record. Fails with `io`.
+  [[nodiscard]] Result<Listing> finish(const IsRevoked& is_revoked);
+
+ private:
+  struct Root {
+    std::string name;
+    Kind kind;                // of a certificate whose statement was erased
+    std::string fingerprint;  // of its key: a KRL with it refuses all its certificates
+  };
+  struct Approval {
+    std::size_t ledger;  // its place in `ledgers_`
+    std::uint64_t epoch;
+    std::string person;
+  };
+  struct Request {
+    std::optional<Certificate> certificate = {};  // none until a ledger approves it
+    std::vector<Approval> approvals = {};         // one for each ledger
+    std::vector<std::size_t> refusals = {};       // ledgers
+    bool is_left_out = false;  // or a ledger that erased the statement would bring it back
+  };
+  struct Known {
+    std::string node;
+    ed25519::Point identity;
+  };
+  using Id = std::pair<statement::RootId, statement::RequestId>;
+  // What one verdict says.
+  struct Said {
+    enum class What : std::uint8_t { approved, refused, left_out };
+    Id id;
+    What what;
+    Approval approval;  // of a refusal, only the ledger
+    std::optional<Certificate> certificate = {};
+
+    friend auto spilled_fields(Said& one) {
+      return std::tie(one.id.first, one.id.second, one.what, one.approval.ledger,
+                      one.approval.epoch, one.approval.person, one.certificate);
+    }
+  };
+  enum class Support { none, too_few, possible, threshold };
+
+  std::size_t place_of(const trust::Ledger& ledger);
+  // None if its statement shows that it is no certificate, or none that is wanted.
+  std::optional<Certificate> read_approval(const Root& root, const trust::Ledger& ledger,
+                                           const record::Record& record);
+  static void merge(Request& request, Said said);
+  void list(const Id& id, Request request, const trust::Coverage& coverage,
+            const IsRevoked& is_revoked, Listing& listing);
+  Support support_of(const Id& id, const Request& request, const trust::Coverage& coverage) const;
+  State state_of(const Id& id, const Certificate& one, const IsRevoked& is_revoked) const;
+
+  trust::LedgerCoverage coverage_;
+  std::uint64_t now_s_;
+  std::uint64_t since_s_;
+  std::map<statement::RootId, Root> roots_;
+  std::vector<Known> ledgers_;
+  spill::Room room_;
+  spill::Sorted<Said> said_;                       // by request
+  std::map<std::string, std::size_t> erased_;      // by root: those that may still be valid
+  std::map<record::Hash, std::uint64_t> longest_;  // that each profile allows
+  std::map<statement::RootId, std::set<std::size_t>> unknown_roots_;  // with who approved for them
+};
+
+}  // namespace quorate::certs

@@ -1,0 +1,175 @@
+#include "client/revocation/ledger_coverage.h"
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "platform/text/joined.h"
+#include "proto/statement/kinds.h"
+
+namespace quorate::trust {
+namespace {
+
+bool signs_certificates(const ceremony::EpochRecord& root) {
+  return std::ranges::any_of(statement::kinds, [&](const statement::KindInfo& kind) {
+    return kind.is_certificate && kind.purpose == root.purpose;
+  });
+}
+
+bool is_same_quorum(const ceremony::Side& one, const ceremony::Side& other) {
+  return one.threshold == other.threshold && one.members == other.members;
+}
+
+}  // namespace
+
+const Coverage::Epoch* Coverage::find(const statement::RootId& root_id, std::uint64_t epoch) const {
+  const auto root = epochs.find(root_id);
+  if (root == epochs.end()) return nullptr;
+  const auto found = root->second.find(epoch);
+  return found == root->second.end() ? nullptr : &found->second;
+}
+
+const Coverage::Epoch* Coverage::deciding(const statement::RootId& root_id,
+                                          std::uint64_t epoch) const {
+  if (const Epoch* own = find(root_id, epoch); own != nullptr && own->is_recent) return own;
+  const auto root = epochs.find(root_id);
+  return root == epochs.end() ? nullptr : &root->second.rbegin()->second;
+}
+
+LedgerCoverage::LedgerCoverage(std::vector<RootPast> pasts, NodeNames names, std::uint64_t now_s)
+    : names_(std::move(names)), now_s_(now_s) {
+  for (RootPast& past : pasts) {
+    std::vector<ceremony::EpochRecord>& epochs = past.epochs;
+    // Epoch 0 is the key before its import, which kept no ledger.
+    std::erase_if(epochs, [](const auto& one) { return one.members.epoch == 0; });
+    if (epochs.empty() || !signs_certificates(epochs.front())) continue;
+    std::sort(epochs.begin(), epochs.end(),
+              [](const auto& one, const auto& other) { return is_newer(other, one); });
+    epochs.erase(std::unique(epochs.begin(), epochs.end()), epochs.end());
+    for (std::size_t place = 0; place < epochs.size(); ++place)
+      places_[epochs[place].transcript] = {roots_.size(), place};
+    roots_.push_back({std::move(past)});
+  }
+}
+
+void LedgerCoverage::see(const Ledger& ledger, const record::Record& record) {
+  names_.try_emplace(ledger.identity, ledger.node);
+  if (ledger.is_fresh) fresh_.insert(ledger.identity);
+  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
+    if (verdict->decision == record::Decision::approve &&
+        statement::Kind{verdict->kind} == statement::Kind::x509_long)
+      with_long_certificates_.insert(verdict->root_id);
+  }
+  const auto* step = std::get_if<record::Ceremony>(&record.body);
+  if (step == nullptr) return;
+  const bool is_activation = step->event == record::CeremonyEvent::activated;
+  const bool is_confirm = step->event == record::CeremonyEvent::confirm;
+  if (!is_activation && !is_confirm && step->event != record::CeremonyEvent::removed) return;
+  const auto found = places_.find(step->object);
+  if (found == places_.end()) return;
+  Root& root = roots_[found->second.first];
+  const std::size_t place = found->second.second;
+  const Root::Since seen{place, record.time_ms / 1000};
+  Root::Since& since = root.kept_since.try_emplace(ledger.identity, seen).first->second;
+  since = {std::min(since.place, seen.place), std::min(since.time_s, seen.time_s)};
+  if (is_confirm) return;
+  root.reached[ledger.identity] = std::max(root.reached[ledger.identity], place);
+  if (is_activation && root.past.epochs[place].members.find(ledger.identity) != nullptr)
+    root.activated[place][ledger.identity] = record.time_ms / 1000;
+}
+
+bool LedgerCoverage::is_recent_time(const Root& root, std::uint64_t time_s) const {
+  const bool is_long = with_long_certificates_.contains(root.past.epochs.front().root_id());
+  return time_s >= now_s_ || now_s_ - time_s < longest_life_of(is_long);
+}
+
+// The number of a reshare's epoch is the time of its proposal. Its leader may have put the activation
+// off, which a threshold of the new members must say, so that none of them can cause a gap alone.
+bool LedgerCoverage::began_recently(const Root& root, std::size_t place) const {
+  const ceremony::Side& side = root.past.epochs[place].members;
+  if (is_recent_time(root, side.epoch)) return true;
+  const auto times = root.activated.find(place);
+  return times != root.activated.end() &&
+         std::ranges::count_if(times->second, [&](const auto& one) {
+           return is_recent_time(root, one.second);
+         }) >= side.threshold;
+}
+
+std::vector<std::string> LedgerCoverage::unread(const Root& root, std::size_t place,
+                                                const revocation::Counted& counted) const {
+  const ceremony::EpochRecord& epoch = root.past.epochs[place];
+  const auto holders = counted.find(epoch.root_id());
+  std::size_t first = place;
+  while (first > 0 && is_same_quorum(root.past.epochs[first - 1].members, epoch.members)) --first;
+  std::vector<std::string> missing;
+  for (const ceremony::Member& member : epoch.members.members) {
+    const ed25519::Point& node = member.identity;
+    const auto reached = root.reached.find(node);
+    const bool has_left = reached != root.reached.end() && reached->second > place;
+    const bool has_stopped = holders == counted.end() || holders->second.contains(node);
+    const auto since = root.kept_since.find(node);
+    const bool reaches_back =
+        since != root.kept_since.end() &&
+        (since->second.place <= first || !is_recent_time(root, since->second.time_s));
+    if (reaches_back && (has_left || (has_stopped && fresh_.contains(node)))) continue;
+    const auto name = names_.find(node);
+    missing.push_back(name != names_.end() ? name->second : to_hex(node.bytes()).substr(0, 16));
+  }
+  return missing;
+}
+
+// A refresh keeps the members, and its epoch tells no time. So the epochs between two reshares are
+// judged together, by the last of them: who has left that has left the others.
+void LedgerCoverage::cover(const Root& root, const revocation::Counted& counted,
+                           Coverage& out) const {
+  const std::vector<ceremony::EpochRecord>& epochs = root.past.epochs;
+  bool is_recent = true;
+  std::vector<std::string> missing;
+  for (std::size_t place = epochs.size(); place-- > 0;) {
+    const ceremony::EpochRecord& epoch = epochs[place];
+    const ceremony::Side& side = epoch.members;
+    const bool is_newest = place + 1 == epochs.size();
+    if (is_newest || !is_same_quorum(side, epochs[place + 1].members)) {
+      is_recent = is_newest || began_recently(root, place + 1);
+      missing = unread(root, place, counted);
+      if (is_recent && missing.size() >= side.threshold) {
+        const std::size_t all = side.members.size();
+        out.gaps.push_back(
+            {epoch.root, side.epoch, missing,
+             "for epoch " + std::to_string(side.epoch) + " of " + epoch.root + " it takes " +
+                 std::to_string(all - side.threshold + 1) + " of its " + std::to_string(all) +
+                 " members' ledgers, and there is no complete copy of " + joined(missing)});
+      }
+    }
+    out.epochs[epoch.root_id()].try_emplace(side.epoch,
+                                            Coverage::Epoch{side, is_recent, missing.size()});
+  }
+}
+
+// Every reshare before an epoch was proposed before the time that its number gives.
+void LedgerCoverage::find_untraced(const Root& root, Coverage& out) const {
+  const RootPast& past = root.past;
+  if (past.is_whole) return;
+  std::size_t place = past.epochs.size() - 1;
+  while (past.traced_from > 0 && place > 0 &&
+         past.epochs[place - 1].members.epoch >= past.traced_from) {
+    --place;
+  }
+  const ceremony::EpochRecord& oldest = past.epochs[place];
+  if (oldest.members.epoch == 1 || !began_recently(root, place)) return;
+  out.gaps.push_back({oldest.root,
+                      oldest.members.epoch,
+                      {},
+                      "neither this home nor a node that answered knows who held " + oldest.root +
+                          " before epoch " + std::to_string(oldest.members.epoch)});
+}
+
+Coverage LedgerCoverage::finish(const revocation::Counted& counted) const {
+  Coverage out;
+  for (const Root& root : roots_) {
+    cover(root, counted, out);
+    find_untraced(root, out);
+  }
+  return out;
+}
+
+}  // namespace quorate::trust

@@ -1,0 +1,64 @@
+// Searches the nodes' ledgers for the certificates of those who are revoked, and says whether enough
+// ledgers were read to have found them all. The caller brings the records.
+//
+//   const auto read = [&](const SeeRecord& see) -> Status {
+//     for (each copy of a ledger)
+//       for (each record, in order) see(ledger, record);
+//   };
+//   QUORATE_TRY(report, LedgerSearch({revoked}, roots, now_s, room).run(read, counted));
+//
+// ledger_coverage.h says how many ledgers it takes, ownership.h whose a certificate is, and
+// certificates.h what is entered for it.
+
+#pragma once
+
+#include "client/revocation/certificates.h"
+#include "client/revocation/found.h"
+#include "client/revocation/ledger_coverage.h"
+
+namespace quorate::trust {
+
+struct SearchedRoots {
+  std::vector<RootPast> pasts;  // those that sign no certificates are passed over
+  RootIds ssh = {};             // that sign SSH certificates
+  X509Roots x509 = {};
+  NodeNames node_names = {};  // for members of whose ledgers there is no copy
+};
+
+// What `ledger.text` returns must live until this returns.
+using SeeRecord = std::function<void(const Ledger& ledger, const record::Record& record)>;
+// Shows all records of one ledger before those of the next, and the same ones whenever it is called.
+using ReadLedgers = std::function<Status(const SeeRecord& see)>;
+
+class LedgerSearch {
+ public:
+  // Without a room it does no I/O, and its memory grows with the ledgers.
+  LedgerSearch(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
+               const spill::Room& room = {});
+  LedgerSearch(const LedgerSearch&) = delete;
+  LedgerSearch& operator=(const LedgerSearch&) = delete;
+  LedgerSearch(LedgerSearch&&) = default;
+  LedgerSearch& operator=(LedgerSearch&&) = default;
+  ~LedgerSearch() = default;
+
+  struct Report : Certificates::Entries {
+    std::vector<revocation::Gap> all_gaps = {};  // also of roots in which nothing is sought
+    KnownPeople people = {};
+  };
+  // Call it once. It reads the ledgers a second time only if they differ about a certificate that is
+  // sought. Fails as `read` does, and with `io`.
+  [[nodiscard]] Result<Report> run(const ReadLedgers& read, const revocation::Counted& counted);
+
+ private:
+  Witness& witness_of(const Ledger& ledger);
+  void see(const Ledger& ledger, const record::Record& record);
+  [[nodiscard]] Result<Report> finish(const revocation::Counted& counted);
+
+  LedgerCoverage coverage_;
+  Witnesses witnesses_;
+  Certificates certificates_;  // points into `witnesses_`
+  KnownPeople people_;
+  std::map<ed25519::Point, Bytes> newest_policies_;
+};
+
+}  // namespace quorate::trust

@@ -1,0 +1,146 @@
+#include "client/revocation/next_bundle.h"
+
+#include <algorithm>
+
+#include <nlohmann/json.hpp>
+
+#include "crypto/base/hex.h"
+#include "platform/text/settings.h"
+#include "proto/oidc/key_set.h"
+#include "proto/ssh/key_text.h"
+#include "proto/statement/canonical_json.h"
+
+namespace quorate::trust {
+
+using nlohmann::json;
+using settings::Section;
+
+namespace {
+
+constexpr std::uint64_t usual_life_s = std::uint64_t{90} * 24 * 60 * 60;
+
+const ceremony::EpochRecord* find(const std::vector<ceremony::EpochRecord>& known,
+                                  std::string_view name) {
+  const auto found = std::ranges::find(known, name, &ceremony::EpochRecord::root);
+  return found == known.end() ? nullptr : &*found;
+}
+
+void fill_in(json& root, const ceremony::EpochRecord& record) {
+  json members = json::array();
+  for (const ceremony::Member& member : record.members.members) {
+    members.push_back(to_hex(member.identity.bytes()));
+  }
+  root["type"] = "ed25519";
+  root["key"] = to_hex(record.root_id());
+  root["t"] = record.members.threshold;
+  root["members"] = std::move(members);
+}
+
+Status take_provider(Section& section, const ReadFile& read, json& root) {
+  QUORATE_TRY(const std::string issuer, section.text("issuer"));
+  QUORATE_TRY(const std::string audience, section.text("audience"));
+  QUORATE_TRY(std::string jwks, section.text("jwks"));
+  if (!jwks.starts_with('{')) {
+    QUORATE_TRY(jwks, read(jwks));
+  }
+  // Else the bundle would be signed, and the gateways could not use it.
+  if (const auto keys = oidc::KeySet::parse(jwks); !keys)
+    return section.expected("jwks", "a JWK set (" + keys.error().message + ")");
+  root["issuer"] = issuer;
+  root["audience"] = audience;
+  root["jwks"] = jwks;
+  return Done{};
+}
+
+Result<json> read_root(Section& section, const BundleInputs& surroundings) {
+  QUORATE_TRY(const std::string name, section.text("name"));
+  QUORATE_TRY(const std::string operator_name, section.text("operator"));
+  json root = {{"name", name}, {"operator", operator_name}};
+  if (!section.has("type") && !section.has("key")) {
+    const ceremony::EpochRecord* const record = find(surroundings.known, name);
+    if (record == nullptr) {
+      return section.wrong("this client knows no root called " + name +
+                           ": give its `type` and `key`");
+    }
+    if (!record->terms.empty() || record->algorithm() != ceremony::Algorithm::ed25519)
+      return section.wrong(name + " signs X.509, which no bundle vouches for: leave it out");
+    fill_in(root, *record);
+    QUORATE_CHECK(section.finish());
+    return root;
+  }
+  QUORATE_TRY(const std::string type, section.text("type"));
+  root["type"] = type;
+  if (type == "oidc") {
+    QUORATE_CHECK(take_provider(section, surroundings.read, root));
+  } else {
+    QUORATE_TRY(std::string key, section.text("key"));
+    if (type == "ssh") {
+      const Result<ssh::Line> line = ssh::read_key_line(key);
+      if (!line) {
+        return section.expected("key", "an OpenSSH public key (" + line.error().message + ")");
+      }
+      key = ssh::to_line(line->blob, line->comment);  // a bundle has one form for it
+    }
+    root["key"] = key;
+  }
+  if (section.has("t")) {
+    constexpr std::int64_t most = 64;
+    QUORATE_TRY(const std::int64_t threshold, section.integer("t", 1, most));
+    QUORATE_TRY(const std::vector<std::string> members, section.texts("members"));
+    root["t"] = threshold;
+    root["members"] = members;
+  }
+  QUORATE_CHECK(section.finish());
+  return root;
+}
+
+Result<json> read_roots(Section& file, const BundleInputs& surroundings) {
+  QUORATE_TRY(std::vector<Section> sections, file.sections("root"));
+  std::vector<json> roots;
+  for (Section& section : sections) {
+    QUORATE_TRY(json root, read_root(section, surroundings));
+    roots.push_back(std::move(root));
+  }
+  std::ranges::sort(roots, {}, [](const json& root) { return root["name"].get<std::string>(); });
+  return json(roots);
+}
+
+}  // namespace
+
+ceremony::EpochRecord quorum_of_one(ceremony::EpochRecord imported) {
+  imported.members = {
+      0, 1, {{*frost::Identifier::make(ceremony::holder_index), imported.group_key()}}};
+  imported.key = dkg::Commitments{imported.group_key()};
+  return imported;
+}
+
+Result<Bytes> next_bundle(std::string_view text, const std::string& file,
+                          const BundleInputs& surroundings) {
+  QUORATE_TRY(Section section, Section::parse(text, file));
+  QUORATE_TRY(const std::uint64_t life_s, section.duration_s_or("life", usual_life_s));
+  QUORATE_TRY(const std::string update, section.text("update"));
+  QUORATE_TRY(Section revocation, section.section("revocation"));
+  QUORATE_TRY(const std::string list, revocation.text("list"));
+  QUORATE_TRY(const std::string list_root, revocation.text("root"));
+  QUORATE_CHECK(revocation.finish());
+  QUORATE_TRY(json roots, read_roots(section, surroundings));
+  QUORATE_CHECK(section.finish());
+
+  const attestation::TrustChain::Link* const before = surroundings.before;
+  const json bundle = {{"expires", surroundings.now_s + life_s},
+                       {"issued", surroundings.now_s},
+                       {"prev", to_hex(before == nullptr ? statement::Hash{} : before->hash)},
+                       {"revocation", {{"list", list}, {"root", list_root}}},
+                       {"roots", std::move(roots)},
+                       {"rules", {{"update", update}}},
+                       {"v", 1},
+                       {"version", before == nullptr ? 1 : before->contents.version + 1}};
+  const std::string payload = statement::canonical(bundle);
+  const ByteView bytes = bytes_of(payload);
+  // The one reader of bundles says whether it is one.
+  const auto contents = statement::parse_bundle(bytes);
+  if (!contents) return fail(Code::configuration, file + ": " + contents.error().message);
+  return Bytes(bytes.begin(), bytes.end());
+}
+
+}  // namespace quorate::trust

@@ -1,0 +1,121 @@
+#include "client/revocation/revocable_x509.h"
+
+#include <algorithm>
+
+#include "client/revocation/shown_serial.h"
+#include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
+#include "proto/x509/read.h"
+#include "proto/x509/subject.h"
+
+namespace quorate::trust {
+
+namespace {
+
+Reading x509_reading(const X509Root& root, const x509::Serial& serial, std::uint64_t valid_before) {
+  return {.what = {statement::RevocationType::person, statement::entry_value({root.id, serial})},
+          .valid_before = valid_before,
+          .is_x509 = true};
+}
+
+bool skip(std::string_view& text, std::string_view prefix) {
+  if (!text.starts_with(prefix)) return false;
+  text.remove_prefix(prefix.size());
+  return true;
+}
+
+constexpr std::size_t derived_size = 16;
+// A serial in hex of more bytes than this has a letter, but for one in 3,000.
+constexpr std::size_t longest_without_letters = 8;
+
+X509Roots::const_iterator skip_root(std::string_view& text, const X509Roots& roots) {
+  return std::ranges::find_if(roots, [&](const X509Root& one) {
+    return skip(text, one.name + ":") || skip(text, to_hex(one.id) + ":");
+  });
+}
+
+}  // namespace
+
+bool names_one_certificate(const Revocable& what) {
+  return what.type == statement::RevocationType::serial ||
+         statement::certificate_in({what.type, 0, what.value}).has_value();
+}
+
+Unexpected<Error> refuse_roots_own() {
+  return fail(
+      Code::usage,
+      "this is a root's own certificate, and with it on the CRL servers would refuse everybody. To "
+      "end a root, remove it wherever it is trusted, then run `quorate root retire`");
+}
+
+Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X509Roots& roots) {
+  std::optional<Reading> found;
+  for (const Bytes& der : certificates) {
+    QUORATE_TRY(const x509::Certificate read, x509::read_certificate(der));
+    if (read.key && std::ranges::count(roots, *read.key, &X509Root::key) > 0) continue;
+    const auto root = std::ranges::find_if(
+        roots, [&](const X509Root& one) { return x509::is_signed_by(der, one.key); });
+    if (root == roots.end()) {
+      return fail(
+          Code::usage,
+          "no root that this client knows signed the certificate, which names `" +
+              x509::subject_text(read.issuer) +
+              "` as its issuer. A certificate from an issuing CA must be revoked at that CA");
+    }
+    if (found)
+      return fail(Code::usage,
+                  "it holds several certificates: put each certificate that you want to revoke in "
+                  "a file of its own");
+    found = x509_reading(*root, read.serial, read.validity.valid_before);
+    if (read.key) found->key = read.key->fingerprint();
+  }
+  if (!found) return refuse_roots_own();
+  return *found;
+}
+
+Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X509Roots& roots,
+                                                std::uint64_t now_s) {
+  const std::string typed = "\"" + printable(text) + "\"";
+  const bool has_word = skip(text, "serial:");
+  const bool is_person = !has_word && skip(text, "person:X509:");
+  const bool is_entry = is_person || skip(text, statement::revoked_certificate_prefix);
+  const auto root = skip_root(text, roots);
+  if (root == roots.end()) return std::nullopt;
+  const std::optional<ShownSerial> shown = read_shown_serial(text);
+  if (!shown || (is_entry && shown->as_hex.empty())) {
+    return fail(Code::usage,
+                typed +
+                    " names a root, and no serial behind it: `openssl x509 -noout -serial` shows "
+                    "that. If this is a person's name, put person: in front");
+  }
+  const x509::Serial& serial = shown->as_hex.empty() ? shown->as_decimal : shown->as_hex;
+  if (serial == root->own_serial) return refuse_roots_own();
+  // A serial does not say when its certificate ends.
+  Reading read = x509_reading(*root, serial, now_s + x509::longest_leaf_validity_s);
+  read.source = has_word || is_person ? Reading::Source::insisted : Reading::Source::typed;
+  if (is_entry || (!root->is_imported && serial.size() == derived_size)) return read;
+  if (shown->as_decimal != serial) read.as_decimal = shown->as_decimal;
+  if (!root->is_imported) {
+    read.doubt = typed + " is no certificate of " + root->name + ": its serials have 32 hex digits";
+    if (read.as_decimal.size() != derived_size) return fail(Code::usage, read.doubt);
+  } else if (!read.as_decimal.empty() && serial.size() > longest_without_letters) {
+    read.doubt = typed + " looks like a decimal number, which no ledger confirms: write " +
+                 root->name + ":0x" + to_hex(read.as_decimal) + " if it is one, or " + root->name +
+                 ":0x" + to_hex(serial) + " if it is hex";
+  }
+  return read;
+}
+
+std::optional<LooseSerial> read_loose_serial(std::string_view text, const X509Roots& roots) {
+  skip(text, "serial:");
+  const auto root = skip_root(text, roots);
+  const std::optional<ShownSerial> shown = read_shown_serial(text);
+  if (!shown || roots.empty()) return std::nullopt;
+  const bool has_root = root != roots.end();
+  if (shown->as_decimal.size() == derived_size)
+    return LooseSerial{has_root ? root->name : "", shown->as_decimal};
+  if (has_root || shown->as_hex.size() != derived_size) return std::nullopt;
+  return LooseSerial{"", shown->as_hex};
+}
+
+}  // namespace quorate::trust

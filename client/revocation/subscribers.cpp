@@ -1,0 +1,136 @@
+#include "client/revocation/subscribers.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include <nlohmann/json.hpp>
+
+#include "client/revocation/revocable_x509.h"
+#include "crypto/base/base64url.h"
+#include "platform/text/json_depth.h"
+#include "proto/acme/revocation.h"
+#include "proto/statement/root_id.h"
+
+namespace quorate::trust {
+namespace {
+
+// What the subscribers may still take.
+class SubscribersRoom {
+ public:
+  SubscribersRoom(const revocation::KnownLists& lists, const AdmissionTerms& terms)
+      : terms_(terms), listed_(lists.entries(terms.list_root)) {
+    std::vector<const revocation::SignedList*> carried = lists.newest(terms.list_root);
+    for (const revocation::SignedList* list : carried)
+      has_batches_ = has_batches_ || !batches_named(list->contents).empty();
+    for (const revocation::SignedList* list : lists.binding_older(terms.list_root, terms.now_s))
+      carried.push_back(list);
+    std::set<std::pair<statement::RevocationType, std::string_view>> counted;
+    for (const revocation::SignedList* list : carried) {
+      for (const statement::RevocationEntry& entry : list->contents.entries) {
+        if (entry.until > terms.now_s && counted.emplace(entry.type, entry.value).second)
+          bytes_ += revocation::size_on_list(entry);
+      }
+    }
+  }
+
+  // Whether there was room for it.
+  bool take(const statement::RootId& root_id, std::size_t size) {
+    const auto [count, is_first] = certificates_.try_emplace(root_id);
+    if (is_first) count->second = listed_.count_certificates(root_id, terms_.now_s);
+    if (count->second >= terms_.limits.certificates_of_a_root / 2) return false;
+    if (!has_batches_ && bytes_ + size > half_of_the_list()) return false;
+    ++count->second;
+    bytes_ += size;
+    return true;
+  }
+
+  // Then the certificates must move into batches, so that the other half stays free.
+  bool is_beyond_half() const { return bytes_ > half_of_the_list(); }
+
+ private:
+  std::size_t half_of_the_list() const { return terms_.limits.bytes_with_others / 2; }
+
+  const AdmissionTerms& terms_;
+  const revocation::Entries& listed_;
+  bool has_batches_ = false;
+  std::size_t bytes_ = 0;
+  std::map<statement::RootId, std::size_t> certificates_;
+};
+
+bool is_within_gap(const revocation::KnownLists& lists, const AdmissionTerms& terms) {
+  return std::ranges::any_of(
+      lists.newest(terms.list_root), [&](const revocation::SignedList* list) {
+        return terms.now_s - std::min(terms.now_s, list->contents.issued) < terms.gap_s;
+      });
+}
+
+}  // namespace
+
+Result<std::vector<Bytes>> decode_waiting(std::string_view answer) {
+  if (answer.size() > waiting_answer_limit) return fail(Code::too_large, "it has more than 1 MiB");
+  const auto list = nlohmann::json::parse(unless_too_deep(answer), nullptr, false);
+  if (!list.is_array()) return fail(Code::malformed, "it is not a JSON list");
+  if (list.size() > most_waiting_requests) {
+    return fail(Code::too_large,
+                "it has more than " + std::to_string(most_waiting_requests) + " requests");
+  }
+  std::vector<Bytes> requests;
+  for (const nlohmann::json& text : list) {
+    if (!text.is_string()) return fail(Code::malformed, "one of its requests is not a text");
+    Result<Bytes> request = from_base64url(text.get_ref<const std::string&>());
+    if (!request) return fail(Code::malformed, "one of its requests is not base64url");
+    requests.push_back(*std::move(request));
+  }
+  return requests;
+}
+
+Result<statement::RevocationEntry> entry_for_subscriber(ByteView request, const std::string& root,
+                                                        const x509::Issuer& issuer,
+                                                        std::uint64_t now_s) {
+  QUORATE_TRY(const acme::RevocationRequest decoded, acme::decode_revocation(request));
+  QUORATE_TRY(const acme::Revocation checked, acme::check_revocation(decoded, root, issuer, now_s));
+  const std::optional<statement::RootId> root_id = statement::root_id_of(issuer.key);
+  if (!root_id) return fail(Code::unknown_root, "no root has such a key");
+  const x509::Certificate& certificate = checked.certificate;
+  return statement::RevocationEntry{statement::RevocationType::person,
+                                    x509_entry_end(certificate.validity.valid_before),
+                                    statement::entry_value({*root_id, certificate.serial})};
+}
+
+Admitted admit_subscribers(const revocation::KnownLists& lists,
+                           std::span<const statement::RevocationEntry> asked,
+                           const AdmissionTerms& terms) {
+  Admitted out;
+  if (asked.empty()) return out;
+  const revocation::Entries& listed = lists.entries(terms.list_root);
+  SubscribersRoom room(lists, terms);
+  // Well within what one list may add, so that they never cause a second one.
+  const std::size_t most_added = is_within_gap(lists, terms) ? 0 : terms.limits.added_bytes * 7 / 8;
+  std::size_t added = 0;
+  std::set<std::string_view> seen;
+  for (const statement::RevocationEntry& entry : asked) {
+    const auto certificate = certificate_in(entry);
+    // An entry that ends sooner is extended. Only so far ahead, because a list shortens an end that
+    // is beyond its reach.
+    const std::uint64_t needed =
+        std::min(entry.until, terms.now_s + statement::longest_entry_life_s / 2);
+    if (!certificate || listed.find(entry.type, entry.value).until >= needed ||
+        !seen.insert(entry.value).second) {
+      continue;
+    }
+    const std::size_t size = revocation::size_on_list(entry);
+    if (!room.take(certificate->root_id, size)) {
+      ++out.without_room;
+    } else if (added + size > most_added) {
+      ++out.postponed;
+    } else {
+      added += size;
+      out.entries.push_back(entry);
+    }
+  }
+  out.wants_batches = !out.entries.empty() && room.is_beyond_half();
+  return out;
+}
+
+}  // namespace quorate::trust

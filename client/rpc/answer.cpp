@@ -1,0 +1,282 @@
+#include "client/rpc/answer.h"
+
+#include <algorithm>
+
+#include "crypto/base/printable.h"
+#include "proto/wire/ceremony.h"
+#include "proto/wire/convert.h"
+#include "proto/wire/decode.h"
+#include "proto/wire/shape.h"
+
+namespace quorate::driver {
+namespace {
+
+using wire::v1::Answer;
+
+Result<std::vector<audit::Hash>> decode_hashes(
+    const google::protobuf::RepeatedPtrField<std::string>& fields) {
+  std::vector<audit::Hash> hashes(static_cast<std::size_t>(fields.size()));
+  for (std::size_t i = 0; i < hashes.size(); ++i) {
+    const std::string& field = fields[static_cast<int>(i)];
+    if (field.size() != hashes[i].size()) {
+      return fail(Code::malformed, "a hash of a consistency proof has not 32 bytes");
+    }
+    std::ranges::copy(wire::view(field), hashes[i].begin());
+  }
+  return hashes;
+}
+
+Result<coordinator::Fresh> decode_fresh(const ceremony::EpochRecord& record,
+                                        const wire::v1::Commitments& message) {
+  const bool is_asked_for = std::ranges::equal(wire::view(message.root()), record.root_id()) &&
+                            message.epoch() == record.members.epoch;
+  if (!is_asked_for) return fail(Code::malformed, "it sent commitments of another root or epoch");
+  coordinator::Fresh fresh;
+  if (message.boot().size() != fresh.boot.size()) {
+    return fail(Code::malformed, "the boot id it sent has not 16 bytes");
+  }
+  std::ranges::copy(wire::view(message.boot()), fresh.boot.begin());
+  QUORATE_TRY(fresh.pairs, wire::still_encoded(message.pairs()));
+  return fresh;
+}
+
+Result<coordinator::Event> decode_partial(const ceremony::EpochRecord& record,
+                                          frost::Identifier node,
+                                          const wire::v1::Partial& message) {
+  coordinator::PartialArrived event{node, {}, {}, {}};
+  QUORATE_TRY(event.partial, wire::decode(message.partial()));
+  if (message.has_proof()) {
+    QUORATE_TRY(event.proof, wire::decode(message.proof()));
+  } else if (message.has_brief()) {
+    QUORATE_TRY(event.brief, wire::decode(message.brief()));
+  }
+  const ByteView verdict = wire::view(message.verdict());
+  event.verdict.assign(verdict.begin(), verdict.end());
+  if (message.has_fresh()) {
+    QUORATE_TRY(event.fresh, decode_fresh(record, message.fresh()));
+  }
+  return event;
+}
+
+Result<coordinator::Event> decode_refusal(const ceremony::EpochRecord& record,
+                                          frost::Identifier node,
+                                          const wire::v1::Refused& message) {
+  coordinator::Refused event{
+      node, message.code(), printable(message.reason()), message.wait_s(), {}};
+  if (message.has_fresh()) {
+    QUORATE_TRY(event.fresh, decode_fresh(record, message.fresh()));
+  }
+  const ByteView verdict = wire::view(message.verdict());
+  event.verdict.assign(verdict.begin(), verdict.end());
+  if (message.salt().size() == event.salt.size()) {
+    std::ranges::copy(wire::view(message.salt()), event.salt.begin());
+  }
+  return event;
+}
+
+Result<coordinator::Event> decode_signing(const ceremony::EpochRecord& record,
+                                          frost::Identifier node, const Answer& answer) {
+  if (answer.has_commitments()) {
+    QUORATE_TRY(coordinator::Fresh fresh, decode_fresh(record, answer.commitments()));
+    return coordinator::CommitmentsArrived{node, std::move(fresh)};
+  }
+  if (answer.has_partial()) return decode_partial(record, node, answer.partial());
+  if (answer.has_refused()) return decode_refusal(record, node, answer.refused());
+  return fail(Code::malformed, "it answered something else than it was asked");
+}
+
+Result<ceremony_leader::Event> decode_ceremony(frost::Identifier member, const Answer& answer) {
+  if (answer.has_refused()) {
+    const wire::v1::Refused& refused = answer.refused();
+    QUORATE_TRY(std::vector<layout::Signed> evidence, wire::decode(refused.evidence()));
+    return ceremony_leader::Refused{member, refused.code(), printable(refused.reason()),
+                                    refused.wait_s(), std::move(evidence)};
+  }
+  if (!answer.has_ceremony()) {
+    return fail(Code::malformed, "it answered something else than it was asked");
+  }
+  const wire::v1::CeremonyAnswer& ceremony = answer.ceremony();
+  if (ceremony.has_known()) {
+    QUORATE_TRY(auto known, wire::decode(ceremony.known()));
+    return ceremony_leader::KnownArrived{member, std::move(known)};
+  }
+  if (ceremony.has_message()) {
+    QUORATE_TRY(layout::Signed message, wire::decode(ceremony.message()));
+    return ceremony_leader::MessageArrived{member, std::move(message)};
+  }
+  return ceremony_leader::StateArrived{member, printable(ceremony.state())};
+}
+
+void put(google::protobuf::RepeatedPtrField<wire::v1::Signed>& field,
+         const std::vector<layout::Signed>& messages) {
+  for (const layout::Signed& message : messages) *field.Add() = wire::message_of(message);
+}
+
+void put(wire::v1::Open& out, ByteView body, const std::vector<Bytes>& administrators,
+         ByteView word) {
+  out.set_proposal(wire::field(body));
+  for (const Bytes& blob : administrators) out.add_administrators(wire::field(blob));
+  out.set_operator_(wire::field(word));
+}
+
+void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Open& ask) {
+  put(*out.mutable_open(), ask.proposal, ask.administrators, ask.operator_word);
+}
+
+void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Retire& ask) {
+  put(*out.mutable_retire(), ask.retirement, ask.administrators, ask.operator_word);
+}
+
+void put(wire::v1::Messages& out, const ceremony_leader::Id& ceremony,
+         const std::vector<layout::Signed>& messages) {
+  out.set_ceremony(wire::field(ceremony));
+  put(*out.mutable_messages(), messages);
+}
+
+void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Hellos& ask) {
+  put(*out.mutable_hellos(), ask.ceremony, ask.messages);
+}
+
+void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Deals& ask) {
+  put(*out.mutable_deals(), ask.ceremony, ask.messages);
+}
+
+void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Activate& ask) {
+  *out.mutable_activate() = wire::message_of(ask.certificate);
+}
+
+void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Check& ask) {
+  put(*out.mutable_check(), ask.ceremony, ask.messages);
+}
+
+void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Reject& ask) {
+  out.mutable_reject()->set_ceremony(wire::field(ask.ceremony));
+  out.mutable_reject()->set_signature(wire::field(ask.signature));
+}
+
+void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Fetch& ask) {
+  out.set_fetch(wire::field(ask.ceremony));
+}
+
+void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Evidence& ask) {
+  put(*out.mutable_evidence(), ask.ceremony, ask.messages);
+}
+
+}  // namespace
+
+coordinator::Event signing_event(const ceremony::EpochRecord& record, frost::Identifier node,
+                                 const Answer& answer) {
+  Result<coordinator::Event> event = decode_signing(record, node, answer);
+  if (!event) return coordinator::MalformedAnswer{node, event.error().message};
+  return *std::move(event);
+}
+
+ceremony_leader::Event ceremony_event(frost::Identifier member, const Answer& answer) {
+  Result<ceremony_leader::Event> event = decode_ceremony(member, answer);
+  if (!event) return ceremony_leader::MalformedAnswer{member, event.error().message};
+  return *std::move(event);
+}
+
+wire::v1::Ask commit_ask(const ceremony::EpochRecord& record) {
+  wire::v1::Ask ask;
+  ask.mutable_commit()->set_root(wire::field(record.root_id()));
+  ask.mutable_commit()->set_epoch(record.members.epoch);
+  ask.mutable_commit()->set_count(1);
+  return ask;
+}
+
+wire::v1::Ask sign_ask(const ceremony::EpochRecord& record, ByteView request,
+                       const std::vector<frost::Commitment>& commitments, ByteView first) {
+  wire::v1::Ask ask;
+  wire::v1::SignRequest& sign = *ask.mutable_sign();
+  sign.set_request(wire::field(request));
+  sign.set_root(wire::field(record.root_id()));
+  sign.set_epoch(record.members.epoch);
+  if (!first.empty()) sign.set_first(wire::field(first));
+  for (const frost::Commitment& commitment : commitments) {
+    *sign.add_commitments() = wire::message_of(commitment);
+  }
+  return ask;
+}
+
+wire::v1::Ask history_ask(const audit::HistoryAsk& ask, HistoryForm form) {
+  wire::v1::Ask out;
+  wire::v1::History& history = *out.mutable_history();
+  history.set_from(ask.from);
+  history.set_count(ask.count);
+  history.set_consistent_with(ask.consistent_with);
+  history.set_packed(form == HistoryForm::packed ? 1 : 0);
+  return out;
+}
+
+Result<audit::Page> decode_history(const Answer& answer) {
+  if (answer.has_refused()) return Unexpected<Error>(refusal(answer.refused()));
+  if (!answer.has_history()) {
+    return fail(Code::malformed, "it answered something else than it was asked");
+  }
+  const wire::v1::HistoryAnswer& history = answer.history();
+  audit::Page page;
+  page.checkpoint = history.checkpoint();
+  QUORATE_TRY(page.consistency, decode_hashes(history.consistency()));
+  QUORATE_CHECK(page.leaves.add_encoded(wire::view(history.packed_leaves())));
+  QUORATE_CHECK(page.texts.add_encoded(wire::view(history.packed_texts())));
+  const std::size_t packed = page.leaves.size() + page.texts.size();
+  if (packed > wire::most_fields)
+    return fail(Code::too_large, "it packed " + std::to_string(packed) + " leaves and texts");
+  if (packed > 0 && history.leaves_size() + history.texts_size() > 0)
+    return fail(Code::malformed, "it packed only some of its leaves and texts");
+  for (const std::string& leaf : history.leaves()) page.leaves.add(wire::view(leaf));
+  for (const wire::v1::Text& text : history.texts()) {
+    record::TextView veiled{{}, wire::view(text.text())};
+    if (text.salt().size() != veiled.salt.size()) {
+      return fail(Code::malformed, "the salt of a text has not 16 bytes");
+    }
+    std::ranges::copy(wire::view(text.salt()), veiled.salt.begin());
+    page.texts.add(veiled);
+  }
+  return page;
+}
+
+wire::v1::Ask cosign_ask(const audit::CosignAsk& ask) {
+  wire::v1::Ask out;
+  wire::v1::Cosign& cosign = *out.mutable_cosign();
+  cosign.set_checkpoint(ask.checkpoint);
+  cosign.set_from(ask.from);
+  for (const audit::Hash& hash : ask.consistency) cosign.add_consistency(wire::field(hash));
+  return out;
+}
+
+Result<audit::CosignAnswer> decode_cosigned(const Answer& answer) {
+  if (answer.has_refused()) return Unexpected<Error>(refusal(answer.refused()));
+  if (!answer.has_cosigned()) {
+    return fail(Code::malformed, "it answered something else than it was asked");
+  }
+  const wire::v1::Cosigned& cosigned = answer.cosigned();
+  return audit::CosignAnswer{cosigned.size(), cosigned.cosignature(), cosigned.contradicted()};
+}
+
+wire::v1::Ask signing_ask(const ceremony::EpochRecord& record, ByteView request,
+                          const coordinator::AskToSign& action, ByteView first) {
+  wire::v1::Ask ask = sign_ask(record, request, {}, first);
+  wire::v1::SignRequest& sign = *ask.mutable_sign();
+  for (const frost::EncodedCommitment& commitment : action.commitments)
+    wire::put(*sign.add_commitments(), commitment);
+  sign.set_proof(action.wants_proof ? 1 : 0);
+  sign.set_brief(action.is_brief ? 1 : 0);
+  return ask;
+}
+
+wire::v1::Ask ceremony_ask(const ceremony::Ask& ask) {
+  wire::v1::Ask out;
+  std::visit([&](const auto& step) { put(*out.mutable_ceremony(), step); }, ask);
+  return out;
+}
+
+Error refusal(const wire::v1::Refused& refused) {
+  const std::optional<Code> code = code_of_number(refused.code());
+  const std::string shown =
+      code ? std::string(name(*code)) : "code " + std::to_string(refused.code());
+  return {code.value_or(Code::malformed), shown + ": " + printable(refused.reason())};
+}
+
+}  // namespace quorate::driver

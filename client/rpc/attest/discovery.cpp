@@ -1,0 +1,252 @@
+#include "client/rpc/attest/discovery.h"
+
+#include <algorithm>
+
+#include "client/rpc/roster_keeper.h"
+#include "client/rpc/updating_roots.h"
+#include "proto/statement/statement.h"
+
+namespace quorate::attest {
+
+using driver::NodeDescription;
+using Type = attestation::TrustRoot::Type;
+
+struct Discovery::Asked {
+  Asked(boost::asio::io_context& io, std::shared_ptr<const QuorumHome> its_home)
+      : loop(io), home(std::move(its_home)), again(io) {}
+
+  void take_roster() {
+    if (keeper && keeper->roster() != home->roster) home = home->with(keeper->roster());
+  }
+
+  boost::asio::io_context& loop;
+  std::shared_ptr<const QuorumHome> home;
+  driver::Timer again;
+  bool is_asked_again = false;
+  std::shared_ptr<driver::RosterKeeper> keeper;  // none while the roster can't be read
+  std::unique_ptr<driver::NodeConnections> quorum;
+  std::optional<driver::Round> round;
+  std::optional<driver::UpdatingRoots> updating;
+  std::optional<driver::UpdatedRoots> updated;
+};
+
+namespace {
+
+struct Heard {
+  const QuorumHome& home;
+  const std::vector<NodeDescription>& answers;
+  const std::map<std::string, driver::UpdatedRoot>& roots;
+};
+
+// Names of the roots that somebody here describes, and that fit.
+template <typename Fits>
+std::set<std::string> names_of(const Heard& heard, const Fits& fits) {
+  std::set<std::string> names;
+  for (const NodeDescription& answer : heard.answers) {
+    if (!answer.description) continue;
+    for (const driver::DescribedRoot& root : answer.description->roots) {
+      if (fits(root.record)) names.insert(root.record.root);
+    }
+  }
+  return names;
+}
+
+// The record that fits: one that this client has pinned already, else one that the nodes agree on,
+// which is then pinned.
+template <typename Fits>
+Result<std::optional<ceremony::EpochRecord>> record_of(const Heard& heard, const Fits& fits) {
+  QUORATE_TRY(std::vector<ceremony::EpochRecord> pinned, heard.home.roots.list());
+  for (ceremony::EpochRecord& record : pinned) {
+    const auto updated = heard.roots.find(record.root);
+    if (updated != heard.roots.end() && updated->second.is_pinned) record = updated->second.record;
+  }
+  const auto known = std::ranges::find_if(pinned, fits);
+  if (known != pinned.end()) return std::optional(*known);
+  for (const std::string& name : names_of(heard, fits)) {
+    QUORATE_TRY(ceremony::EpochRecord record,
+                home::agreed_record(name, heard.home.roster, driver::heard(heard.answers)));
+    if (!fits(record)) continue;
+    if (heard.roots.contains(name) && heard.roots.at(name).is_imported) {
+      QUORATE_CHECK(heard.home.roots.mark_imported(record));
+    }
+    QUORATE_CHECK(heard.home.roots.pin(record));
+    return std::optional(std::move(record));
+  }
+  return std::optional<ceremony::EpochRecord>();
+}
+
+bool signs_access(const ceremony::EpochRecord& record) {
+  return record.purpose == statement::purpose(statement::Kind::access);
+}
+
+Result<std::optional<RootSource>> source_in(const Heard& heard,
+                                            std::shared_ptr<const QuorumHome> home,
+                                            const attestation::Root& root) {
+  const std::optional<ByteArray<32>> key = root.trust.key->ed25519_point();
+  if (root.trust.type == Type::ed25519) {
+    QUORATE_TRY(auto record, record_of(heard, [&](const ceremony::EpochRecord& one) {
+                  return one.root_id() == *key;
+                }));
+    if (!record) return std::optional<RootSource>();
+    if (!signs_access(*record)) {
+      return fail(Code::unknown_kind, "the root " + record->root + " of " + heard.home.name +
+                                          " has the purpose " + record->purpose +
+                                          ", which signs no attestations");
+    }
+    return std::optional<RootSource>(
+        RootSource{root.trust.name, std::move(home), *std::move(record), std::nullopt});
+  }
+  QUORATE_TRY(const ed25519::Point node, ed25519::Point::parse(*key));
+  if (heard.home.roster.find(node) == nullptr) return std::optional<RootSource>();
+  QUORATE_TRY(auto record, record_of(heard, [&](const ceremony::EpochRecord& one) {
+                return signs_access(one) && one.members.find(node) != nullptr;
+              }));
+  if (!record) {
+    return fail(Code::unknown_root,
+                "this node is a member of no root of the purpose access, and says nothing alone");
+  }
+  return std::optional<RootSource>(
+      RootSource{root.trust.name, std::move(home), *std::move(record), node});
+}
+
+// Whoever is away is known to be by now, and need not be waited for again.
+Status check_reach(const RootSource& source, const std::vector<NodeDescription>& answers) {
+  std::size_t there = 0;
+  std::string away;
+  for (const NodeDescription& answer : answers) {
+    if (source.record.members.find(answer.node.identity) == nullptr) continue;
+    if (answer.description) {
+      ++there;
+    } else {
+      away +=
+          (away.empty() ? "" : ", ") + answer.node.name + ": " + answer.description.error().message;
+    }
+  }
+  const std::uint16_t threshold = source.record.members.threshold;
+  if (there >= threshold) return Done{};
+  return fail(Code::too_few_nodes, std::to_string(threshold) + " nodes of " + source.home->name +
+                                       " are needed, and " + std::to_string(there) + " answer (" +
+                                       away + ")");
+}
+
+void listen(const RootSource& source, const std::vector<NodeDescription>& answers, Found& found) {
+  for (const NodeDescription& answer : answers) {
+    if (!answer.description || !answer.description->access) continue;
+    if (source.record.members.find(answer.node.identity) == nullptr) continue;
+    if (source.node && *source.node != answer.node.identity) continue;
+    found.said.push_back({source.root, source.record.root, *answer.description->access});
+  }
+}
+
+// Where the proven members are gone, those of an epoch that only a signature can prove may be there.
+RootSource within_reach(const RootSource& source, const driver::UpdatedRoots& updated) {
+  const auto root = updated.roots.find(source.record.root);
+  if (check_reach(source, updated.answers) || root == updated.roots.end()) return source;
+  for (const ceremony::EpochRecord& candidate : root->second.candidates) {
+    RootSource later{source.root, source.home, candidate, source.node};
+    if (check_reach(later, updated.answers)) return later;
+  }
+  return source;
+}
+
+}  // namespace
+
+Discovery::Discovery(boost::asio::io_context& loop, QuorumHomes homes, attestation::Policy policy,
+                     driver::Milliseconds timeout, std::function<void(Found)> found)
+    : policy_(std::move(policy)), found_(std::move(found)), turn_(loop) {
+  for (auto& home : homes) {
+    Asked& one = *asked_.emplace_back(std::make_unique<Asked>(loop, std::move(home)));
+    // What the keeper has to say shows in `missing`, if it matters.
+    one.keeper = driver::RosterKeeper::open(
+                     one.home->folder, {[](const std::string&) {}, [](const driver::Unknown&) {}})
+                     .value_or(nullptr);
+    one.take_roster();
+    ask(one, timeout);
+  }
+  turn_.after(driver::Milliseconds(0), [this] { conclude(); });
+}
+
+Discovery::~Discovery() = default;
+
+// On new links: that of a node which has moved would still show the failure at its old address.
+void Discovery::ask(Asked& one, driver::Milliseconds timeout) {
+  one.updating.reset();
+  one.round.reset();
+  auto quorum = driver::NodeConnections::make(one.loop, one.home->identity, one.home->roster.nodes);
+  if (!quorum) {
+    one.updated.emplace();
+    return turn_.after(driver::Milliseconds(0), [this] { conclude(); });
+  }
+  one.quorum = *std::move(quorum);
+  one.quorum->keep_roster(one.keeper);
+  one.round.emplace(*one.quorum, driver::describe_questions(*one.quorum),
+                    driver::Round::Terms{timeout, driver::Patience::first_failure},
+                    [this, timeout, &one](const driver::Answers& answers) {
+                      update(one, driver::descriptions(*one.quorum, answers), timeout);
+                    });
+}
+
+void Discovery::update(Asked& one, std::vector<NodeDescription> answers,
+                       driver::Milliseconds timeout) {
+  driver::UpdatingRoots::Terms terms{one.home->roots, one.home->roster, timeout,
+                                     driver::NewRoots::leave_unpinned, signs_access};
+  one.updating.emplace(*one.quorum, std::move(terms), std::move(answers),
+                       [this, timeout, &one](driver::UpdatedRoots updated) {
+                         learn(one, std::move(updated), timeout);
+                       });
+}
+
+void Discovery::learn(Asked& one, driver::UpdatedRoots updated, driver::Milliseconds timeout) {
+  if (one.keeper) {
+    one.keeper->learn(*one.quorum);
+    one.take_roster();
+    if (!one.keeper->take_found().empty() && !std::exchange(one.is_asked_again, true)) {
+      // By another turn of the loop, since what calls here goes then.
+      return one.again.after(driver::Milliseconds(0), [this, timeout, &one] { ask(one, timeout); });
+    }
+  }
+  one.updated = std::move(updated);
+  turn_.after(driver::Milliseconds(0), [this] { conclude(); });
+}
+
+void Discovery::conclude() {
+  const bool is_complete =
+      std::ranges::all_of(asked_, [](const auto& one) { return one->updated.has_value(); });
+  if (!found_ || !is_complete) return;
+  Found found;
+  for (const attestation::Root& root : policy_.roots()) {
+    if (root.trust.type != Type::ed25519 && root.trust.type != Type::node) continue;
+    Error why{Code::unknown_root, "none of the quorums that are asked has this root"};
+    bool has_seat = false;
+    for (const auto& one : asked_) {
+      auto source =
+          source_in({*one->home, one->updated->answers, one->updated->roots}, one->home, root);
+      if (!source) {
+        why = std::move(source).error();
+        continue;
+      }
+      if (!*source) continue;
+      const RootSource asked = within_reach(**source, *one->updated);
+      listen(asked, one->updated->answers, found);
+      const Status reach = check_reach(asked, one->updated->answers);
+      if (!reach) {
+        why = reach.error();
+        break;
+      }
+      found.sources.push_back(**std::move(source));
+      has_seat = true;
+      break;
+    }
+    if (!has_seat) found.missing.emplace(root.trust.name, std::move(why));
+  }
+  const auto tell = std::exchange(found_, {});
+  tell(std::move(found));
+}
+
+Result<Terms> terms_of(const Found& found, const std::string& profile) {
+  if (found.said.empty() && !found.missing.empty())
+    return Unexpected(found.missing.begin()->second);
+  return agree(found.said, profile);
+}
+
+}  // namespace quorate::attest

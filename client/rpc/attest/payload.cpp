@@ -1,0 +1,102 @@
+#include "client/rpc/attest/payload.h"
+
+#include <algorithm>
+
+#include <nlohmann/json.hpp>
+
+#include "crypto/base/hex.h"
+#include "proto/statement/canonical_json.h"
+
+namespace quorate::attest {
+
+using nlohmann::json;
+
+namespace {
+
+const char* field_of(Params::Confirmation kind) {
+  switch (kind) {
+    case Params::Confirmation::jkt: return "jkt";
+    case Params::Confirmation::x5t_s256: return "x5t#S256";
+    case Params::Confirmation::ssh: return "ssh";
+  }
+  return "";
+}
+
+Result<std::uint64_t> life_of(const Params& params, const Terms& terms) {
+  if (!params.life_s) return std::min(usual_life_s, terms.max_life_s);
+  if (*params.life_s > 0 && *params.life_s <= terms.max_life_s) return *params.life_s;
+  return fail(Code::validity_not_allowed,
+              "profile " + terms.profile + " allows at most " + std::to_string(terms.max_life_s) +
+                  " seconds; this asks for " + std::to_string(*params.life_s));
+}
+
+Bytes bytes_from(const std::string& text) { return {text.begin(), text.end()}; }
+
+// What a person typed may be no UTF-8, and canonical() takes nothing else.
+Result<Bytes> canonical_of(const json& payload) {
+  try {
+    return bytes_from(payload.dump());
+  } catch (const json::exception&) {
+    return fail(Code::malformed, "the statement would hold text that is not UTF-8");
+  }
+}
+
+}  // namespace
+
+Result<Bytes> compose(const Params& params, const Terms& terms, std::uint64_t now_s,
+                      Entropy& entropy) {
+  QUORATE_TRY(const std::uint64_t life_s, life_of(params, terms));
+  ByteArray<16> id;
+  entropy.fill(id);
+  json subject = {{"id", params.person}};
+  if (params.issuer) subject["idp"] = *params.issuer;
+  if (params.subject) subject["idp_sub"] = *params.subject;
+  json payload = {{"act", params.action},
+                  {"aud", params.audience},
+                  {"bundle", {{"sha256", terms.bundle_sha256}, {"version", terms.bundle_version}}},
+                  {"cnf", {{field_of(params.key_kind), params.key}}},
+                  {"ev", json::array()},
+                  {"exp", now_s + life_s},
+                  {"iat", now_s},
+                  {"jti", to_hex(id)},
+                  {"nbf", now_s},
+                  {"pol", {{"name", terms.profile}, {"sha256", terms.profile_sha256}}},
+                  {"res", params.resource},
+                  {"rev", {{"list", terms.list}, {"number", terms.list_number}}},
+                  {"sub", subject},
+                  {"v", 1}};
+  if (params.nonce) payload["nonce"] = *params.nonce;
+  QUORATE_TRY(Bytes bytes, canonical_of(payload));
+  if (bytes.size() > statement::payload_limit) {
+    return fail(Code::too_large, "the statement is longer than 16 KiB");
+  }
+  QUORATE_CHECK(statement::parse_access(bytes));
+  return bytes;
+}
+
+Result<Bytes> without_req(ByteView signed_payload) {
+  QUORATE_TRY(json payload, statement::parse_canonical(signed_payload));
+  payload.erase("req");
+  Bytes bytes = bytes_from(statement::canonical(payload));
+  QUORATE_CHECK(statement::parse_access(bytes));
+  if (!std::ranges::equal(statement::with_req(bytes), signed_payload)) {
+    return fail(Code::malformed, "`req` is not the hash of the rest of the statement");
+  }
+  return bytes;
+}
+
+Result<statement::Statement> statement_for(const ceremony::EpochRecord& record,
+                                           const Bytes& payload) {
+  QUORATE_TRY(const statement::AccessPayload access, statement::parse_access(payload));
+  QUORATE_TRY(const auto nonce, from_hex_exactly<16>(access.jti));
+  return statement::Statement{statement::Kind::access,
+                              record.root_id(),
+                              record.root,
+                              access.pol_name,
+                              nonce,
+                              access.iat,
+                              access.exp,
+                              statement::Access{payload}};
+}
+
+}  // namespace quorate::attest

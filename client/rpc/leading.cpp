@@ -1,0 +1,130 @@
+#include "client/rpc/leading.h"
+
+#include <map>
+#include <optional>
+
+#include "client/rpc/answer.h"
+#include "client/rpc/node_connections.h"
+#include "client/rpc/timer.h"
+
+namespace quorate::driver {
+namespace {
+
+class Leading {
+ public:
+  Leading(NodeConnections& quorum, ceremony_leader::Leader leader, Progress progress, Holder holder)
+      : quorum_(quorum),
+        leader_(std::move(leader)),
+        progress_(std::move(progress)),
+        holder_(std::move(holder)),
+        wake_(quorum.loop()),
+        deadline_(quorum.loop()),
+        dealt_(quorum.loop()) {
+    for (const ceremony_leader::Party& party : ceremony_leader::parties(leader_.proposal())) {
+      const frost::Identifier who = party.number;
+      Link* const link = quorum_.find(party.identity);
+      if (party.is_holder && holder_) {
+        holders_number_ = who;
+        continue;
+      }
+      if (link == nullptr) {
+        absent_.emplace(who, "it is not in the roster, or was left out");
+        continue;
+      }
+      if (link->protocol() == layout::Protocol::v1 &&
+          !ceremony::is_of_first_protocol(encode(leader_.proposal()))) {
+        absent_.emplace(who, "it is of an older release: upgrade it");
+        continue;
+      }
+      if (link->problem()) absent_.emplace(who, link->problem()->message);
+      links_.emplace(who, link);
+      link->listen({[this, who](const std::string& why) {
+                      tell(ceremony_leader::Lost{who, why});
+                    },
+                    [this, who] { tell(ceremony_leader::Reconnected{who}); }});
+    }
+  }
+  Leading(const Leading&) = delete;
+  Leading& operator=(const Leading&) = delete;
+  ~Leading() {
+    for (const auto& [who, link] : links_) link->forget();
+  }
+
+  CeremonyEnd run(ceremony_leader::Begin begin, Milliseconds timeout) {
+    timeout_ = timeout;
+    set_deadline();
+    tell(ceremony_leader::Start{begin});
+    for (const auto& [who, why] : absent_) tell(ceremony_leader::Lost{who, why});
+    quorum_.run_until([this] { return end_.has_value(); });
+    return *std::move(end_);
+  }
+
+ private:
+  void set_deadline() {
+    deadline_.after(timeout_, [this] { tell(ceremony_leader::Deadline{}); });
+  }
+
+  void tell(const ceremony_leader::Event& event) {
+    if (end_) return;
+    for (const ceremony_leader::Action& action : leader_.handle(NodeConnections::now_ms(), event)) {
+      std::visit([this](const auto& what) { perform(what); }, action);
+    }
+  }
+
+  void perform(const ceremony_leader::Send& action) {
+    if (action.member == holders_number_) {
+      const Result<layout::Signed> deal =
+          holder_(leader_.proposal(), std::get<ceremony::ask::Hellos>(action.ask).messages);
+      set_deadline();  // anew: finding primes may take minutes, and is no member's delay
+      dealt_.after(Milliseconds(0), [this, who = action.member, deal] {
+        if (deal) {
+          tell(ceremony_leader::MessageArrived{who, *deal});
+        } else {
+          tell(ceremony_leader::Refused{who, number(deal.error().code), deal.error().message});
+        }
+      });
+    }
+    const auto link = links_.find(action.member);
+    if (link == links_.end()) return;
+    const frost::Identifier member = action.member;
+    link->second->ask(ceremony_ask(action.ask), [this, member](const wire::v1::Answer& answer) {
+      tell(ceremony_event(member, answer));
+    });
+  }
+
+  void perform(const ceremony_leader::Progress& action) {
+    if (progress_) progress_(action.text);
+  }
+
+  void perform(const ceremony_leader::WakeAt& action) {
+    const std::uint64_t now = NodeConnections::now_ms();
+    wake_.after(Milliseconds(action.time_ms > now ? action.time_ms - now : 0),
+                [this] { tell(ceremony_leader::Tick{}); });
+  }
+
+  void perform(const ceremony_leader::Finished& action) { end_ = action; }
+  void perform(const ceremony_leader::Failed& action) { end_ = action; }
+
+  NodeConnections& quorum_;
+  ceremony_leader::Leader leader_;
+  Progress progress_;
+  Holder holder_;
+  std::optional<frost::Identifier> holders_number_;
+  std::map<frost::Identifier, std::string> absent_;  // at the beginning, and why
+  std::map<frost::Identifier, Link*> links_;
+  std::optional<CeremonyEnd> end_;
+  Milliseconds timeout_{};
+  Timer wake_;
+  Timer deadline_;
+  Timer dealt_;
+};
+
+}  // namespace
+
+CeremonyEnd lead(NodeConnections& quorum, ceremony_leader::Leader leader,
+                 ceremony_leader::Begin begin, Milliseconds timeout, const Progress& progress,
+                 const Holder& holder) {
+  return Leading(quorum, std::move(leader), progress, holder).run(begin, timeout);
+}
+
+}  // namespace quorate::driver

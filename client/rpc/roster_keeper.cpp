@@ -1,0 +1,317 @@
+#include "client/rpc/roster_keeper.h"
+
+#include <algorithm>
+
+#include "client/rpc/round.h"
+#include "crypto/base/hex.h"
+#include "proto/wire/convert.h"
+#include "proto/wire/decode.h"
+#include "proto/wire/wire_health.h"
+
+namespace quorate::driver {
+namespace {
+
+constexpr int most_roots_overheard = 64;
+
+std::uint64_t wall_clock_s() {
+  return static_cast<std::uint64_t>(
+      std::chrono::system_clock::to_time_t(std::chrono::system_clock::now()));
+}
+
+// `not_pinned` also stands for a node with another key than the roster's, so the words decide.
+bool turns_client_away(const Error& why) {
+  return why.code == Code::not_pinned &&
+         why.message.find("does not know this client") != std::string::npos;
+}
+
+bool refuses_guest(const wire::v1::Refused& refused) {
+  return refused.code() == number(Code::requester_not_allowed) &&
+         refused.reason().find("guest") != std::string::npos;
+}
+
+}  // namespace
+
+RosterKeeper::RosterKeeper(home::Home home, home::Roster written, Notices notices)
+    : home_(std::move(home)),
+      notices_(std::move(notices)),
+      written_(std::move(written)),
+      learned_(home::load_learned(home_, written_)),
+      rosters_{home::merged(written_, learned_)} {}
+
+Result<std::shared_ptr<RosterKeeper>> RosterKeeper::open(const home::Home& home, Notices notices) {
+  QUORATE_TRY(home::Roster written, home::load_roster(home.roster()));
+  return std::shared_ptr<RosterKeeper>(
+      new RosterKeeper(home, std::move(written), std::move(notices)));
+}
+
+Status RosterKeeper::read_again(NodeConnections* quorum) {
+  QUORATE_TRY(written_, home::load_roster(home_.roster()));
+  learned_ = home::load_learned(home_, written_);
+  is_stored_ = true;
+  merge();
+  if (quorum != nullptr) tell_links(*quorum, roster());
+  return Done{};
+}
+
+// ---- What the nodes say
+
+void RosterKeeper::overhear(NodeConnections& quorum, const Link& link,
+                            const Result<wire::v1::Answer>& answer) {
+  if (!answer) {
+    if (turns_client_away(answer.error())) note(link, Known::no);
+  } else if (answer->has_description()) {
+    on_description(quorum, link, answer->description());
+  } else {
+    const bool is_guest = answer->has_refused() && refuses_guest(answer->refused());
+    note(link, is_guest ? Known::as_guest : Known::yes);
+  }
+}
+
+void RosterKeeper::on_description(NodeConnections& quorum, const Link& link,
+                                  const wire::v1::Description& message) {
+  const ed25519::Point who = link.node().identity;
+  offers_login_.insert_or_assign(who, message.details().logins_size() > 0);
+  const bool is_guest = message.has_details() && message.details().caller().client().empty();
+  note(link, is_guest ? Known::as_guest : Known::yes);
+  if (wire::fault_in_place_of_ledger(message) != nullptr) return;  // it has left out its cards
+
+  const Result<std::vector<layout::Signed>> cards = wire::decode(message.cards());
+  if (!cards || cards->size() > home::roster_nodes_limit ||
+      message.roots_size() > most_roots_overheard) {
+    return;
+  }
+  // Before this description can lead to a newer pin.
+  if (!earlier_) earlier_ = proven(quorum);
+  has_news_ = true;
+  std::vector<EncodedRoot>& roots = undecoded_[who];
+  roots.clear();
+  for (const wire::v1::Root& root : message.roots())
+    roots.push_back({wire::copied(root.record()), root.state() == "retired"});
+  auto heard = std::ranges::find(heard_, who, &roster::Heard::node);
+  if (heard == heard_.end()) heard = heard_.insert(heard, roster::Heard{who});
+  if (!take_cards_of(*heard, *cards)) return;
+
+  // A new address is of use at once: somebody may be waiting for that node.
+  const home::Learned ahead =
+      roster::follow(written_, learned_, {*earlier_, {}, heard_, wall_clock_s()});
+  home::Roster moved = home::merged(written_, ahead);
+  std::erase_if(moved.nodes, [&](const home::RosterNode& node) {
+    return roster().find(node.identity) == nullptr;
+  });
+  tell_links(quorum, moved);
+}
+
+// Returns whether one of them has not been heard before.
+bool RosterKeeper::take_cards_of(roster::Heard& heard,
+                                 const std::vector<layout::Signed>& cards) const {
+  std::vector<card::SignedNodeCard> taken;
+  bool has_new = false;
+  for (const layout::Signed& one : cards) {
+    const card::SignedNodeCard* verified = nullptr;
+    for (const roster::Heard& other : heard_) {
+      const auto found = std::ranges::find(other.cards, one, &card::SignedNodeCard::signed_card);
+      if (found != other.cards.end()) verified = &*found;
+    }
+    if (verified != nullptr) {
+      taken.push_back(*verified);
+    } else if (Result<card::NodeCard> card = card::verify(one)) {
+      taken.push_back({*std::move(card), one});
+      has_new = true;
+    }
+  }
+  heard.cards = std::move(taken);
+  return has_new;
+}
+
+void RosterKeeper::come_as_guest() {
+  is_guest_ = true;
+  told_ = {};
+  notices_.unknown(told_);
+}
+
+void RosterKeeper::note(const Link& link, Known known) {
+  if (is_guest_) return;
+  known_.insert_or_assign(link.node().identity, known);
+  Unknown now;
+  for (const home::RosterNode& node : roster().nodes) {
+    const auto said = known_.find(node.identity);
+    if (said == known_.end() || node.is_retired) continue;
+    if (said->second == Known::yes) {
+      now.is_known_elsewhere = true;
+      continue;
+    }
+    now.at.push_back(node.name);
+    if (said->second != Known::as_guest) continue;
+    const auto offers = offers_login_.find(node.identity);
+    if (offers == offers_login_.end()) {
+      now.login = std::max(now.login, Unknown::Login::perhaps);
+    } else if (offers->second) {
+      now.login = Unknown::Login::offered;
+    }
+  }
+  if (now.at.empty()) now = {};
+  if (now == told_) return;
+  told_ = std::move(now);
+  notices_.unknown(told_);
+}
+
+// ---- What follows from it
+
+std::optional<home::RosterNode> RosterKeeper::candidate(const ed25519::Point& identity) const {
+  if (!meets_new_members_) return std::nullopt;
+  const auto* const newest = roster::newest_card(identity, written_.quorum, heard_, wall_clock_s());
+  if (newest == nullptr) return std::nullopt;
+  std::optional<home::RosterNode> node = roster::entry_for(newest->card, roster(), learned_);
+  if (node) node->is_learned = true;
+  return node;
+}
+
+// Points are dear to decode, and most nodes describe the same records.
+void RosterKeeper::decode_roots() {
+  std::map<Bytes, Result<ceremony::EpochRecord>> records;
+  for (const auto& [who, roots] : std::exchange(undecoded_, {})) {
+    roster::Heard& heard = *std::ranges::find(heard_, who, &roster::Heard::node);
+    heard.roots.clear();
+    for (const EncodedRoot& root : roots) {
+      if (!records.contains(root.record))
+        records.emplace(root.record, ceremony::decode_epoch_record(root.record));
+      if (const auto& record = records.at(root.record))
+        heard.roots.push_back({*record, root.is_retired});
+    }
+  }
+}
+
+std::vector<ceremony::EpochRecord> RosterKeeper::proven(const NodeConnections& quorum) {
+  std::vector<ceremony::EpochRecord> records =
+      home::KnownRoots(home_).list().value_or(std::vector<ceremony::EpochRecord>());
+  for (ceremony::EpochRecord& record : records) record = quorum.newest(record);
+  return records;
+}
+
+// Whether a node of the roster was a member once, where the home has not seen it leave.
+void RosterKeeper::add_earlier_records(std::span<const ceremony::EpochRecord> records) {
+  const auto is_explained = [&](const home::RosterNode& node) {
+    return learned_.members.contains(node.identity) ||
+           std::ranges::any_of(records, [&](const ceremony::EpochRecord& record) {
+             return record.members.find(node.identity) != nullptr;
+           });
+  };
+  if (records.empty() || std::ranges::all_of(roster().nodes, is_explained) ||
+      std::exchange(has_read_history_, true)) {
+    return;
+  }
+  const home::KnownRoots known(home_);
+  for (const ceremony::EpochRecord& record : records) {
+    for (ceremony::EpochRecord& one : known.history(record).records)
+      earlier_->push_back(std::move(one));
+    const Result<ceremony::Certificate> certificate = known.certificate(record);
+    if (!certificate) continue;
+    const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(certificate->proposal);
+    if (proposal && proposal->kind == ceremony::Kind::reshare)
+      earlier_->push_back(ceremony::base_of(*proposal));
+  }
+}
+
+void RosterKeeper::note_addresses_in_use(const NodeConnections& quorum,
+                                         home::Learned& learned) const {
+  for (home::Learned::Entry& entry : learned.entries) {
+    const Link* const link = quorum.find(entry.node.identity);
+    if (link == nullptr || !link->is_open() || written_.find(entry.node.identity) == nullptr)
+      continue;
+    entry.is_in_use = link->has_moved() && link->node().moved_to == entry.node.address;
+  }
+}
+
+void RosterKeeper::learn(NodeConnections& quorum) {
+  if (!std::exchange(has_news_, false)) return;
+  // Another process may have learned or removed something meanwhile.
+  if (is_stored_) learned_ = home::load_learned(home_, written_);
+  decode_roots();
+  const std::vector<ceremony::EpochRecord> records = proven(quorum);
+  add_earlier_records(records);
+  home::Learned learned =
+      roster::follow(written_, learned_, {records, *earlier_, heard_, wall_clock_s()});
+  note_addresses_in_use(quorum, learned);
+  earlier_ = records;
+  if (learned != learned_) {
+    learned_ = std::move(learned);
+    is_stored_ = home::save_learned(home_, learned_).has_value();
+  }
+  merge();
+  tell_links(quorum, roster());
+}
+
+void RosterKeeper::merge() {
+  home::Roster now = home::merged(written_, learned_);
+  if (now != roster()) rosters_.push_back(std::move(now));
+}
+
+void RosterKeeper::tell_links(NodeConnections& quorum, const home::Roster& roster) {
+  for (const home::RosterNode& node : roster.nodes) {
+    const auto link = std::ranges::find_if(
+        quorum.links(), [&](const auto& one) { return one->node().identity == node.identity; });
+    if (link == quorum.links().end()) {
+      if (!meets_new_members_) continue;
+      quorum.add(node);
+      found_.insert(node.identity);
+      continue;
+    }
+    (*link)->rename(node.name);
+    const home::Address address = node.moved_to.value_or(node.address);
+    if (address == (*link)->node().address || (*link)->node().moved_to == address) continue;
+    (*link)->move_to(address);
+    found_.insert(node.identity);
+  }
+}
+
+void RosterKeeper::warn_of_unknown_members(const ceremony::EpochRecord& record) {
+  for (const ceremony::Member& member : record.members.members) {
+    if (roster().find(member.identity) != nullptr || !warned_of_.insert(member.identity).second)
+      continue;
+    notices_.warn("the root " + record.root +
+                  " has a member that the roster lacks, so it has one " +
+                  "node less to sign with: ask its operators for the card of the node with the " +
+                  "identity " + to_hex(member.identity.bytes()) +
+                  " (`quorate-node card DIR`), and run `quorate roster add CARD`");
+  }
+}
+
+std::vector<std::string> RosterKeeper::carry_cards(NodeConnections& quorum,
+                                                   const std::vector<NodeDescription>& answers,
+                                                   std::span<const layout::Signed> more,
+                                                   Milliseconds timeout) {
+  decode_roots();
+  std::vector<roster::Heard> sources = heard_;
+  sources.push_back({quorum.identity()});
+  take_cards_of(sources.back(), {more.begin(), more.end()});
+  std::vector<Question> questions;
+  for (const auto& [node, said] : answers) {
+    if (!said || !said->features.contains(layout::cards_feature)) continue;
+    if (said->details && said->details->caller.is_guest()) continue;
+    const auto heard = std::ranges::find(heard_, node.identity, &roster::Heard::node);
+    Link* const link = quorum.find(node.identity);
+    if (heard == heard_.end() || link == nullptr) continue;
+    std::vector<layout::Signed> lacking =
+        roster::cards_lacking(*heard, written_.quorum, sources, wall_clock_s());
+    // These may be of nodes that only a proposal names so far.
+    for (const layout::Signed& one : more) {
+      if (std::ranges::count(said->cards, one) == 0 && std::ranges::count(lacking, one) == 0 &&
+          lacking.size() < home::roster_nodes_limit) {
+        lacking.push_back(one);
+      }
+    }
+    if (lacking.empty()) continue;
+    questions.push_back({link, {}});
+    for (const layout::Signed& one : lacking)
+      *questions.back().ask.mutable_cards()->add_cards() = wire::message_of(one);
+  }
+  std::vector<std::string> silent;
+  if (questions.empty()) return silent;
+  const Answers replies = ask_all(quorum, questions, timeout, Patience::first_failure);
+  for (std::size_t i = 0; i < replies.size(); ++i) {
+    if (!replies[i] || !replies[i]->has_cards()) silent.push_back(questions[i].link->node().name);
+  }
+  return silent;
+}
+
+}  // namespace quorate::driver

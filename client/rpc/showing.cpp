@@ -1,0 +1,135 @@
+#include "client/rpc/showing.h"
+
+#include <algorithm>
+#include <map>
+
+#include "client/rpc/answer.h"
+#include "client/signing/own_name.h"
+#include "client/signing/reason.h"
+#include "proto/ledger/checkpoint.h"
+
+namespace quorate::driver {
+namespace {
+
+using Commitments = std::map<frost::Identifier, frost::Commitment>;
+
+// A threshold of commitments, the member's own among them, ascending.
+std::vector<frost::Commitment> session_with(const Commitments& all, frost::Identifier member,
+                                            std::uint16_t threshold) {
+  std::vector<frost::Commitment> chosen{all.at(member)};
+  for (const auto& [who, commitment] : all) {
+    if (chosen.size() == threshold) break;
+    if (who != member) chosen.push_back(commitment);
+  }
+  std::ranges::sort(chosen, {}, &frost::Commitment::signer);
+  return chosen;
+}
+
+coordinator::NodeReport report_of(const coordinator::Task& task, const ceremony::Member& member,
+                                  const Result<wire::v1::Answer>& answer) {
+  using coordinator::Conduct;
+  const std::string& name = task.names.at(member.index);
+  coordinator::NodeReport report{member.index, name, Conduct::answered, 0, "", {}, {}};
+  if (!answer) {
+    const bool is_late = answer.error().code == Code::timed_out;
+    report.conduct = is_late ? Conduct::silent : Conduct::unreachable;
+    report.reason = is_late ? "" : coordinator::fit_to_show(answer.error().message);
+    return report;
+  }
+  const record::Asked asked{
+      member.identity, record::origin_of(task.quorum, coordinator::own_name(name, member.identity)),
+      task.request_id, task.record.root_id()};
+  const coordinator::Event event = signing_event(task.record, member.index, *answer);
+  if (const auto* refused = std::get_if<coordinator::Refused>(&event)) {
+    report.conduct = Conduct::refused;
+    report.code = refused->code;
+    report.reason = coordinator::fit_to_show(refused->reason);
+    if (!refused->verdict.empty()) {
+      report.verdict = coordinator::read_verdict(
+          refused->verdict, asked,
+          coordinator::SaidRefusal{refused->code, refused->reason, refused->salt});
+    }
+  } else if (const auto* partial = std::get_if<coordinator::PartialArrived>(&event)) {
+    report.verdict =
+        coordinator::read_verdict(partial->verdict, asked, coordinator::approval_receipts);
+  } else if (const auto* malformed = std::get_if<coordinator::MalformedAnswer>(&event)) {
+    report.conduct = Conduct::malformed;
+    report.reason = coordinator::fit_to_show(malformed->why);
+  }
+  return report;
+}
+
+}  // namespace
+
+Showing::Showing(NodeConnections& quorum, Request request, Milliseconds timeout,
+                 std::function<void(Reports)> shown)
+    : quorum_(quorum), request_(std::move(request)), timeout_(timeout), shown_(std::move(shown)) {
+  if (!request_.task.record.signs_in_sessions()) {
+    on_commitments({});
+    return;
+  }
+  std::vector<Question> questions;
+  for (const ceremony::Member& member : request_.task.record.members.members) {
+    Link* const link = quorum_.find(member.identity);
+    if (link == nullptr) continue;
+    questions.push_back({link, commit_ask(request_.task.record)});
+    asked_.push_back(member.index);
+  }
+  round_.emplace(quorum_, std::move(questions), Round::Terms{timeout_, Patience::first_failure},
+                 [this](const Answers& answers) { on_commitments(answers); });
+}
+
+// One of every member that answers.
+void Showing::on_commitments(const Answers& answers) {
+  const ceremony::EpochRecord& record = request_.task.record;
+  Commitments found;
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    if (!answers[i]) continue;
+    const coordinator::Event event = signing_event(record, asked_[i], *answers[i]);
+    const auto* arrived = std::get_if<coordinator::CommitmentsArrived>(&event);
+    if (arrived == nullptr || arrived->fresh.pairs.empty()) continue;
+    const Result<frost::Commitment> first = frost::decoded(arrived->fresh.pairs.front());
+    if (first && first->signer == asked_[i]) found.emplace(asked_[i], *first);
+  }
+  asked_.clear();
+  std::vector<Question> questions;
+  const std::uint16_t threshold = record.members.threshold;
+  for (const ceremony::Member& member : record.members.members) {
+    const bool is_meant =
+        request_.members.contains(member.index) && request_.task.names.contains(member.index);
+    Link* const link = quorum_.find(member.identity);
+    if (!is_meant || link == nullptr) continue;
+    std::vector<frost::Commitment> session;
+    if (record.signs_in_sessions()) {
+      if (!found.contains(member.index) || found.size() < threshold) continue;
+      session = session_with(found, member.index, threshold);
+    }
+    questions.push_back({link, sign_ask(record, request_.bytes, session, request_.task.first)});
+    asked_.push_back(member.index);
+  }
+  round_.emplace(quorum_, std::move(questions), Round::Terms{timeout_, Patience::first_failure},
+                 [this](const Answers& said) { on_answers(said); });
+}
+
+void Showing::on_answers(const Answers& answers) {
+  Reports reports;
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const ceremony::Member* const member = request_.task.record.members.find(asked_[i]);
+    reports.push_back(report_of(request_.task, *member, answers[i]));
+  }
+  const auto shown = std::exchange(shown_, {});
+  shown(std::move(reports));
+}
+
+std::vector<coordinator::NodeReport> show(NodeConnections& quorum, const coordinator::Task& task,
+                                          const Bytes& request,
+                                          const std::set<frost::Identifier>& members,
+                                          Milliseconds timeout) {
+  std::optional<Showing::Reports> out;
+  const Showing showing(quorum, {task, request, members}, timeout,
+                        [&](Showing::Reports reports) { out = std::move(reports); });
+  quorum.run_until([&] { return out.has_value(); });
+  return *std::move(out);
+}
+
+}  // namespace quorate::driver

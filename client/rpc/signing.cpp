@@ -1,0 +1,253 @@
+#include "client/rpc/signing.h"
+
+#include <algorithm>
+
+#include "client/rpc/answer.h"
+#include "client/rpc/catching_up.h"
+#include "client/rpc/roster_keeper.h"
+
+namespace quorate::driver {
+namespace {
+
+// Each attempt has the lane of its number.
+constexpr std::size_t catching_up_lane = Link::lanes - 1;
+
+}  // namespace
+
+Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record,
+                 std::set<ed25519::Point> only)
+    : quorum_(quorum),
+      user_(quorum.new_user()),
+      only_(std::move(only)),
+      record_(quorum.newest(record)),
+      wake_(quorum.loop()),
+      deadline_(quorum.loop()),
+      each_second_(quorum.loop()) {
+  for (const auto& link : quorum_.links()) {
+    if (!may_ask(*link)) continue;
+    const home::RosterNode& node = link->node();
+    if (const auto* given = record.members.find(node.identity)) {
+      names_.emplace(given->index, node.name);
+    }
+    if (const auto* member = record_.members.find(node.identity)) {
+      links_.emplace(member->index, link.get());
+    }
+    listen_to(*link);
+  }
+  // A member that can't be reached may have moved, and the others may know where to.
+  const auto is_lost = [](const auto& one) { return one.second->problem().has_value(); };
+  if (std::ranges::any_of(links_, is_lost)) quorum_.ask_for_cards();
+  if (lacks_members() && quorum_.keeper() != nullptr && quorum_.keeper()->meets_new_members())
+    quorum_.ask_for_cards();
+}
+
+Signing::~Signing() {
+  if (follower_ && !end_) quorum_.uncount_signing();
+  quorum_.forget(user_);
+}
+
+void Signing::listen_to(Link& link) {
+  link.listen({[this, &link](const std::string& why) {
+                 const ed25519::Point& who = link.node().identity;
+                 if (record_.members.find(who) != nullptr) quorum_.ask_for_cards();
+                 if (follower_) tell(epochs::Lost{who, why});
+               },
+               [this, &link] {
+                 const ed25519::Point& who = link.node().identity;
+                 if (follower_) {
+                   tell(epochs::Reconnected{who});
+                 } else if (const auto* member = record_.members.find(who)) {
+                   ask_commitments(member->index);
+                 }
+               }},
+              user_);
+}
+
+Link& Signing::link_to(const ed25519::Point& node) {
+  Link* link = quorum_.find(node);
+  if (link == nullptr) {
+    const auto other = std::ranges::find(others_, node, &home::RosterNode::identity);
+    link = other != others_.end() ? &quorum_.add(*other) : &quorum_.reach(node);
+  }
+  // Also where another signing has added it.
+  if (!link->is_heard_by(user_)) listen_to(*link);
+  return *link;
+}
+
+void Signing::introduce(const ceremony::EpochRecord& record) {
+  if (!only_.empty()) return;
+  for (const home::RosterNode& node : quorum_.introduced(record))
+    tell(epochs::Introduced{node.identity, node.name});
+}
+
+epochs::Observer Signing::observer() {
+  if (recorder_ == nullptr) return {};
+  return {[this](std::uint64_t now_ms, const coordinator::Task& task) {
+            recorder_->begin(now_ms, task, quorum_.latencies());
+          },
+          [this](std::uint64_t now_ms, const auto& event, const auto& actions) {
+            recorder_->event(now_ms, event, actions);
+          }};
+}
+
+// Nobody waits for the features: until they are known, answers are full.
+bool Signing::wants_brief(const coordinator::Task& task) {
+  if (task.verdicts != record::Use::kept || !record_.signs_in_sessions() ||
+      !quorum_.may_ask_briefly())
+    return false;
+  for (const auto& [who, link] : links_) link->learn_features();
+  return std::ranges::any_of(
+      links_, [](const auto& one) { return one.second->offers(layout::brief_feature); });
+}
+
+void Signing::fetch_commitments() {
+  for (const auto& [who, link] : links_) {
+    const auto& identity = link->node().identity;
+    if (quorum_.commitments().count(NodeConnections::now_ms(), record_.root_id(), identity) > 0)
+      continue;
+    asked_early_[who] = NodeConnections::now_ms();
+    ask_commitments(who);
+  }
+}
+
+void Signing::ask_commitments(Identifier member) {
+  if (!record_.signs_in_sessions()) return;
+  links_.at(member)->ask(
+      commit_ask(record_),
+      [this, member](const wire::v1::Answer& answer) { on_answer(member, answer); }, lane(0));
+}
+
+Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeout,
+                      std::function<void(SigningEnd)> ended) {
+  request_ = std::move(request);
+  first_ = task.first;
+  epochs::Names all;
+  for (const auto& link : quorum_.links()) {
+    if (may_ask(*link)) all.emplace(link->node().identity, link->node().name);
+  }
+  for (const home::RosterNode& node : others_) all.emplace(node.identity, node.name);
+  if (task.record != record_) task = epochs::in_epoch(std::move(task), record_, all);
+  if (recorder_ != nullptr) task.verdicts = record::Use::handed_on;
+  task.wants_brief = wants_brief(task);
+  QUORATE_TRY(follower_, epochs::Follower::make(std::move(task), std::move(all),
+                                                quorum_.latencies(), observer()));
+  quorum_.count_signing();
+  if (lacks_members() && quorum_.keeper() != nullptr && quorum_.keeper()->meets_new_members())
+    follower_->expect_introductions();
+  ended_ = std::move(ended);
+  deadline_.after(timeout, [this] { tell(coordinator::Deadline{}); });
+
+  std::map<Identifier, coordinator::Pair> pairs =
+      quorum_.commitments().take(NodeConnections::now_ms(), record_);
+  std::erase_if(pairs, [this](const auto& entry) { return !links_.contains(entry.first); });
+  for (const auto& [who, pair] : early_) pairs.insert_or_assign(who, pair);
+  std::vector<epochs::Lost> lost;
+  for (const auto& link : quorum_.links()) {
+    if (link->problem() && may_ask(*link))
+      lost.push_back({link->node().identity, link->problem()->message});
+  }
+  tell(coordinator::Start{std::move(pairs)});
+  for (const epochs::Lost& one : lost) tell(one);
+  return Done{};
+}
+
+Result<SigningEnd> Signing::finish(coordinator::Task task, Bytes request, Milliseconds timeout,
+                                   const Progress& progress) {
+  std::optional<SigningEnd> out;
+  QUORATE_CHECK(begin(std::move(task), std::move(request), timeout,
+                      [&](SigningEnd end) { out = std::move(end); }));
+  report_each_second(progress);
+  quorum_.run_until([&] { return out.has_value(); });
+  each_second_.cancel();
+  return *std::move(out);
+}
+
+// By another turn of the loop: whoever is told may end this, and its links with it.
+void Signing::conclude(SigningEnd how) {
+  end_ = std::move(how);
+  quorum_.uncount_signing();
+  wake_.cancel();
+  deadline_.soon([this] {
+    quorum_.commitments().give_back(follower_->task().record, follower_->leftovers());
+    if (const auto* proven = follower_->proven()) quorum_.follow(proven->record);
+    if (RosterKeeper* const keeper = quorum_.keeper()) {
+      keeper->learn(quorum_);
+      keeper->warn_of_unknown_members(quorum_.newest(record_));
+    }
+    const auto ended = std::exchange(ended_, {});
+    ended(*std::move(end_));
+  });
+}
+
+void Signing::tell(const epochs::Event& event) {
+  if (end_) return;
+  for (epochs::Action& action : follower_->handle(NodeConnections::now_ms(), event)) {
+    std::visit([this](auto& what) { perform(std::move(what)); }, action);
+  }
+}
+
+void Signing::perform(epochs::Ask&& action) {
+  Link& link = link_to(action.node);
+  const auto attempt =
+      static_cast<std::uint32_t>(action.attempt);  // so the callback is not allocated
+  auto* const sign = std::get_if<coordinator::AskToSign>(&action.what);
+  if (sign != nullptr && !link.offers(layout::brief_feature)) sign->is_brief = false;
+  // Asked already, before there was a coordinator? Then that answer serves.
+  if (sign == nullptr && link.is_awaited(lane(attempt))) return;
+  const ceremony::EpochRecord& record = follower_->record_of(attempt);
+  const Identifier member = record.members.find(action.node)->index;
+  link.ask(
+      sign != nullptr ? signing_ask(record, request_, *sign, first_) : commit_ask(record),
+      [this, attempt, member](const wire::v1::Answer& answer) {
+        tell(epochs::Answered{attempt,
+                              signing_event(follower_->record_of(attempt), member, answer)});
+      },
+      lane(attempt));
+}
+
+void Signing::perform(const epochs::Question& action) {
+  Link& link = link_to(action.node);
+  link.ask(
+      epochs_ask(action),
+      [this, &link](const wire::v1::Answer& answer) {
+        const epochs::Reply reply = epochs_reply(record_, link.node(), link.protocol(), answer);
+        const auto* const standing = std::get_if<epochs::Standing>(&reply.what);
+        if (standing != nullptr && standing->record) introduce(*standing->record);
+        tell(reply);
+      },
+      lane(catching_up_lane));
+}
+
+void Signing::perform(const coordinator::WakeAt& action) {
+  const std::uint64_t now = NodeConnections::now_ms();
+  wake_.after(Milliseconds(action.time_ms > now ? action.time_ms - now : 0),
+              [this] { tell(epochs::Tick{}); });
+}
+
+void Signing::on_answer(Identifier member, const wire::v1::Answer& answer) {
+  const coordinator::Event event = signing_event(record_, member, answer);
+  if (follower_) {
+    tell(epochs::Answered{0, event});
+    return;
+  }
+  // A refusal is not kept: the coordinator asks again, and is told then.
+  const auto* arrived = std::get_if<coordinator::CommitmentsArrived>(&event);
+  if (arrived == nullptr || arrived->fresh.pairs.empty()) return;
+  if (arrived->fresh.pairs.front().signer != member) return;  // nonsense is the same as nothing
+  const std::uint64_t now = NodeConnections::now_ms();
+  if (const auto asked = asked_early_.find(member); asked != asked_early_.end()) {
+    quorum_.latencies().record(links_.at(member)->node().identity, now - asked->second);
+  }
+  early_.insert_or_assign(
+      member, coordinator::Pair{arrived->fresh.pairs.front(), arrived->fresh.boot, now});
+}
+
+void Signing::report_each_second(const Progress& progress) {
+  if (!progress) return;
+  each_second_.after(std::chrono::seconds(1), [this, progress] {
+    progress("waiting for " + quorum_.awaited());
+    report_each_second(progress);
+  });
+}
+
+}  // namespace quorate::driver

@@ -1,0 +1,384 @@
+#include "client/signing/catch_up.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "proto/ceremony/limits.h"
+
+namespace quorate::epochs {
+namespace {
+
+// Of one node. Liars could else keep each other behind for ever.
+constexpr unsigned most_descriptions = 32;
+constexpr unsigned most_refusals = 4;
+
+// Verifying a certificate takes time by the square of its members. For claims that are not proven a
+// node may cause that of two of the largest, or of 128 small ones.
+constexpr std::size_t most_unproven_work =
+    std::size_t{2} * ceremony::most_members * ceremony::most_members;
+std::size_t work_of(const EpochRecord& record) {
+  const std::size_t members = std::max<std::size_t>(record.members.members.size(), 8);
+  return members * members;
+}
+
+bool is_member(const Point& who, const EpochRecord& record) {
+  return record.members.find(who) != nullptr;
+}
+
+// Two reshares of one base may have one number.
+std::uint64_t epoch_after(const EpochRecord& record, const EpochRecord& head) {
+  return record.members.epoch < head.members.epoch ? record.members.epoch + 1 : head.members.epoch;
+}
+
+// A rival was proposed while the other reshare was open, and epochs are times.
+std::uint64_t rivals_from(const EpochRecord& record) {
+  return record.members.epoch - std::min(record.members.epoch, ceremony::longest_window_s);
+}
+
+}  // namespace
+
+CatchUp::CatchUp(Search search)
+    : newest_(std::move(search.known)),
+      roster_size_(search.roster_size),
+      history_from_(search.history_from),
+      uncounted_(std::move(search.uncounted)) {
+  for (const Point& who : search.nodes) {
+    Node& node = nodes_[who];
+    node.is_lost = search.lost.contains(who);
+    const auto described = search.described.find(who);
+    if (described == search.described.end()) continue;
+    node.standing = std::move(described->second);
+    node.is_outdated = false;
+  }
+}
+
+std::vector<Question> CatchUp::handle(std::uint64_t now_ms, const News& news) {
+  now_ = now_ms;
+  std::visit([this](const auto& what) { on(what); }, news);
+  for (auto& [who, node] : nodes_) {
+    if (!node.is_outdated || node.is_lost || node.open != Open::nothing) continue;
+    node.is_outdated = false;
+    if (node.descriptions < most_descriptions) ask(node, Open::describe, {who, Describe{}});
+  }
+  // Oldest first: a quorum that has handed the root on vouches for nothing after that.
+  for (const EpochRecord* claim : claims()) {
+    if (is_proven(*claim)) newest_ = *claim;
+  }
+  if (!introduced_.empty()) {
+    meet_members(newest_);
+    for (const EpochRecord* claim : claims()) {
+      if (descends(*claim)) meet_members(*claim);
+    }
+  }
+  is_fetching_ = false;
+  serve(newest_);
+  for (const EpochRecord* claim : claims()) serve(*claim);
+  return std::exchange(questions_, {});
+}
+
+void CatchUp::on(const Reply& reply) {
+  const auto found = nodes_.find(reply.node);
+  if (found == nodes_.end()) return;
+  Node& node = found->second;
+  switch (std::exchange(node.open, Open::nothing)) {
+    case Open::nothing: return;
+    case Open::describe:
+      ++node.descriptions;
+      if (const auto* standing = std::get_if<Standing>(&reply.what)) node.standing = *standing;
+      return;
+    case Open::fetch:
+      node.fetched.insert(node.about->transcript);
+      if (const auto* certificate = std::get_if<ceremony::Certificate>(&reply.what)) {
+        if (is_newer(*node.about, newest_)) node.unproven_work += work_of(*node.about);
+        certificates_.add(*certificate, *node.about);
+        node.gave.emplace(node.about->transcript, certificate->administrators);
+      }
+      return;
+    case Open::activate:
+      node.brought.insert(node.about->transcript);
+      if (!std::holds_alternative<Taken>(reply.what)) ++node.refusals;
+      node.is_outdated = true;  // also after a refusal: it may have noted a forgotten epoch
+      return;
+  }
+}
+
+void CatchUp::on(const Lost& lost) {
+  const auto found = nodes_.find(lost.node);
+  if (found == nodes_.end()) return;
+  // Else a connection that breaks again and again is asked without end.
+  if (found->second.open == Open::describe) ++found->second.descriptions;
+  found->second.is_lost = true;
+  found->second.is_outdated = true;
+  found->second.open = Open::nothing;
+}
+
+void CatchUp::on(const Reconnected& back) {
+  const auto found = nodes_.find(back.node);
+  if (found != nodes_.end()) found->second.is_lost = false;
+}
+
+void CatchUp::on(const Outdated& outdated) {
+  const auto found = nodes_.find(outdated.node);
+  if (found != nodes_.end()) found->second.is_outdated = true;
+}
+
+void CatchUp::on(const Introduced& introduced) {
+  if (!nodes_.contains(introduced.node)) introduced_.emplace(introduced.node, introduced.name);
+}
+
+bool CatchUp::has_introduced_member(const EpochRecord& record) const {
+  return std::ranges::any_of(introduced_,
+                             [&](const auto& one) { return is_member(one.first, record); });
+}
+
+void CatchUp::meet_members(const EpochRecord& record) {
+  for (const ceremony::Member& member : record.members.members) {
+    auto introduced = introduced_.extract(member.identity);
+    if (introduced.empty()) continue;
+    met_.insert(std::move(introduced));
+    uncounted_.insert(member.identity);
+    Node& node = nodes_[member.identity];
+    node.is_outdated = false;
+    ask(node, Open::describe, {member.identity, Describe{}});
+  }
+}
+
+std::vector<const EpochRecord*> CatchUp::claims() const {
+  std::vector<const EpochRecord*> found;
+  for (const auto& [who, node] : nodes_) {
+    if (!node.standing || !node.standing->record) continue;
+    const EpochRecord& record = *node.standing->record;
+    if (is_same_root(record, newest_) && is_newer(record, newest_) &&
+        std::ranges::none_of(found, [&](const auto* other) { return *other == record; })) {
+      found.push_back(&record);
+    }
+  }
+  std::ranges::stable_sort(found, [](const auto* a, const auto* b) { return is_newer(*b, *a); });
+  return found;
+}
+
+std::set<Point> CatchUp::witnesses(const EpochRecord& record) const {
+  std::set<Point> found;
+  for (const auto& [who, node] : nodes_) {
+    if (node.standing && node.standing->record == record) found.insert(who);
+  }
+  return found;
+}
+
+bool CatchUp::descends(const EpochRecord& head) const {
+  const Chain chain = certificates_.chain(head, epoch_after(newest_, head));
+  const auto dealt = [this](const Certified* link) {
+    return has_threshold(newest_, link->dealers);
+  };
+  return std::ranges::any_of(chain.links, dealt);
+}
+
+bool CatchUp::is_rival(const EpochRecord& head) const {
+  const Chain ours = certificates_.chain(newest_, rivals_from(newest_));
+  const Chain theirs = certificates_.chain(head, epoch_after(newest_, head));
+  if (theirs.links.empty() || !theirs.links.back()->base) return false;
+  return std::ranges::count(ours.links, theirs.links.back()->base, &Certified::base) > 0;
+}
+
+bool CatchUp::is_proven(const EpochRecord& claim) const {
+  if (certificates_.find(claim) == nullptr) return false;
+  const std::set<Point> who = witnesses(claim);
+  if (has_threshold(newest_, who)) return true;
+  const auto votes =
+      std::ranges::count_if(who, [this](const Point& one) { return !uncounted_.contains(one); });
+  const bool is_majority = roster_size_ > 0 && static_cast<std::size_t>(votes) > roster_size_ / 2;
+  return has_threshold(claim, who) && (is_majority || descends(claim));
+}
+
+std::vector<const Certified*> CatchUp::candidates() const {
+  std::vector<const Certified*> found;
+  for (const EpochRecord* claim : claims()) {
+    const Certified* const certified = certificates_.find(*claim);
+    if (certified != nullptr && (has_threshold(*claim, witnesses(*claim)) || descends(*claim))) {
+      found.push_back(certified);
+    }
+  }
+  return found;
+}
+
+bool CatchUp::is_at(const Point& node, const EpochRecord& record) const {
+  const Node& found = nodes_.at(node);
+  return !found.is_outdated && found.open != Open::describe && found.standing &&
+         found.standing->record == record;
+}
+
+std::uint64_t CatchUp::lacks_from(const Point& who, const Node& node, const EpochRecord& head) {
+  if (node.is_lost || !node.standing || !node.standing->takes_certificates) return no_epoch;
+  const Standing& standing = *node.standing;
+  const std::optional<EpochRecord>& own = standing.record;
+  if (own && !is_newer(head, *own)) return no_epoch;
+  const bool stays = is_member(who, head);
+  if (stays && node.brought.contains(head.transcript)) return no_epoch;
+  if (stays && standing.forgotten_epoch == head.members.epoch) return no_epoch;  // it has seen it
+  if (node.refusals >= most_refusals || node.descriptions >= most_descriptions) {
+    return stays ? head.members.epoch : no_epoch;
+  }
+  if (own && is_member(who, *own)) return epoch_after(*own, head);
+  if (standing.unfinished_base && is_newer(head, *standing.unfinished_base)) {
+    return epoch_after(*standing.unfinished_base, head);
+  }
+  return stays ? head.members.epoch : no_epoch;
+}
+
+const Certified* CatchUp::next_for(const Point& who, const Node& node, const Chain& chain) {
+  if (chain.links.empty()) return nullptr;
+  const std::uint64_t from = lacks_from(who, node, chain.links.front()->record);
+  const Standing& standing = *node.standing;
+  const Certified* oldest = nullptr;
+  bool has_later_confirm = false;
+  for (const Certified* link : chain.links) {
+    const EpochRecord& record = link->record;
+    if (record.members.epoch < from) break;
+    if (standing.record && !is_newer(record, *standing.record)) break;
+    // Nobody gives a share up without administrators. And who has forgotten one confirm need not
+    // refuse all that followed: the last tells it as much.
+    bool is_of_use = !link->certificate.administrators.empty();
+    if (is_member(who, record)) {
+      const bool forgets = node.refusals > 0 || standing.forgotten_epoch > 0;
+      is_of_use =
+          record.members.epoch != standing.forgotten_epoch && !(forgets && has_later_confirm);
+      has_later_confirm = true;
+    }
+    if (is_of_use && !node.brought.contains(record.transcript)) oldest = link;
+  }
+  return oldest;
+}
+
+void CatchUp::serve(const EpochRecord& head) {
+  const bool is_newest = &head == &newest_;
+  const std::set<Point> seen_by = witnesses(head);
+  const bool can_sign = has_threshold(head, seen_by);
+  // The later of two reshares of one base ends the earlier: its members judge that for themselves.
+  const bool evicts = is_newest || (can_sign && is_rival(head));
+
+  std::uint64_t oldest = is_newest ? history_from_ : head.members.epoch;
+  if (!is_newest && (can_sign || has_introduced_member(head))) oldest = epoch_after(newest_, head);
+  // For is_rival(): the reshare that the proven epoch came from.
+  const auto may_be_rival = [this](const EpochRecord* claim) {
+    return certificates_.find(*claim) != nullptr && has_threshold(*claim, witnesses(*claim));
+  };
+  if (is_newest && std::ranges::any_of(claims(), may_be_rival)) {
+    oldest = std::min(oldest, rivals_from(newest_));
+  }
+  std::map<Point, std::uint64_t> behind;
+  for (const auto& [who, node] : nodes_) {
+    const std::uint64_t from = lacks_from(who, node, head);
+    if (from == no_epoch || (!evicts && !is_member(who, head))) continue;
+    behind.emplace(who, from);
+    if (evicts) oldest = std::min(oldest, from);
+  }
+
+  const Chain chain = certificates_.chain(head, oldest);
+  std::uint64_t coming = 0;
+  if (chain.missing != nullptr && fetch(*chain.missing, head))
+    coming = chain.missing->members.epoch;
+  for (const auto& [who, from] : behind) {
+    Node& node = nodes_.at(who);
+    // Oldest first, unless the root can't sign until this member has the newest.
+    const bool is_urgent = !can_sign && is_member(who, head);
+    if (node.open != Open::nothing || (coming >= from && !is_urgent)) continue;
+    if (!is_member(who, head) && try_other_administrators(who, chain, head)) continue;
+    if (const Certified* const next = next_for(who, node, chain)) {
+      node.about = next->record;
+      ask(node, Open::activate, {who, Activate{next->certificate}});
+    }
+  }
+}
+
+// No transcript covers those signatures. Whoever answers first could strip them, and so keep the share
+// of an honest node alive that was away when it was left out.
+bool CatchUp::try_other_administrators(const Point& who, const Chain& chain,
+                                       const EpochRecord& head) {
+  Node& node = nodes_.at(who);
+  const Certified* eviction = nullptr;
+  for (const Certified* link : chain.links) {
+    if (link->record.members.epoch >= lacks_from(who, node, head) && !is_member(who, link->record))
+      eviction = link;
+  }
+  if (eviction == nullptr) return false;
+  const layout::Hash& transcript = eviction->record.transcript;
+  ceremony::Certificate certificate = eviction->certificate;
+  if (!certificate.administrators.empty() && !node.brought.contains(transcript)) return false;
+  if (fetch(eviction->record, head)) return true;
+
+  node.tried.emplace();
+  node.tried.insert(certificate.administrators);
+  std::map<std::vector<Bytes>, std::size_t> sources;
+  for (const auto& [other, source] : nodes_) {
+    const auto gave = source.gave.find(transcript);
+    if (gave != source.gave.end() && !node.tried.contains(gave->second)) ++sources[gave->second];
+  }
+  if (sources.empty() || node.open != Open::nothing) return node.open != Open::nothing;
+  certificate.administrators =
+      std::ranges::max_element(sources, {}, [](const auto& one) { return one.second; })->first;
+  node.tried.insert(certificate.administrators);
+  node.about = eviction->record;
+  ask(node, Open::activate, {who, Activate{std::move(certificate)}});
+  return true;
+}
+
+bool CatchUp::fetch(const EpochRecord& record, const EpochRecord& head) {
+  bool may_come = false;
+  for (auto& [who, node] : nodes_) {
+    if (node.is_lost || !node.standing || !node.standing->gives_certificates) continue;
+    const std::optional<EpochRecord>& own = node.standing->record;
+    if (!own || is_newer(record, *own) || node.fetched.contains(record.transcript)) continue;
+    if (&head != &newest_) {
+      // A claim is for those to back who make it.
+      if (&record == &head && *own != head) continue;
+      if (node.unproven_work >= most_unproven_work) continue;
+    }
+    if (node.open == Open::nothing) {
+      node.about = record;
+      ask(node, Open::fetch, {who, Fetch{record.transcript}});
+    }
+    may_come = may_come || now_ < node.asked_at + patience_ms;
+  }
+  is_fetching_ = is_fetching_ || may_come;
+  return may_come;
+}
+
+void CatchUp::ask(Node& node, Open open, Question question) {
+  node.open = open;
+  node.asked_at = now_;
+  questions_.push_back(std::move(question));
+}
+
+bool CatchUp::is_awaited(const Node& node) const {
+  const bool is_in_time = now_ < node.asked_at + patience_ms;
+  switch (node.open) {
+    case Open::nothing: return false;
+    case Open::describe: return is_in_time || !node.brought.empty();
+    case Open::fetch:  // for what is to be asked of it next: another may have had the certificate
+      return is_in_time && (node.is_outdated || is_newer(newest_, *node.standing->record));
+    case Open::activate: break;
+  }
+  return true;
+}
+
+bool CatchUp::is_settled() const {
+  return !is_fetching_ &&
+         std::ranges::none_of(nodes_, [this](const auto& one) { return is_awaited(one.second); });
+}
+
+bool CatchUp::is_settled_for(const std::set<Point>& these) const {
+  return !is_fetching_ && std::ranges::none_of(nodes_, [&](const auto& one) {
+    return is_awaited(one.second) && (one.second.standing || these.contains(one.first));
+  });
+}
+
+std::optional<std::uint64_t> CatchUp::wake_at() const {
+  std::optional<std::uint64_t> soonest;
+  for (const auto& [who, node] : nodes_) {
+    const std::uint64_t due = node.asked_at + patience_ms;
+    if (node.open != Open::nothing && due > now_) soonest = std::min(soonest.value_or(due), due);
+  }
+  return soonest;
+}
+
+}  // namespace quorate::epochs

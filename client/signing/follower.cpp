@@ -1,0 +1,351 @@
+#include "client/signing/follower.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace quorate::epochs {
+
+using coordinator::AnyCoordinator;
+using coordinator::Conduct;
+
+namespace {
+
+// So many have refused the request itself that the epoch is not what is wrong.
+bool is_refused_on_its_merits(const coordinator::Report& report) {
+  const auto against = std::ranges::count_if(report.nodes, [](const auto& node) {
+    return node.conduct == Conduct::refused && !hints_at_another_epoch(node.code);
+  });
+  return std::ssize(report.nodes) - against < report.threshold;
+}
+
+}  // namespace
+
+bool hints_at_another_epoch(std::uint32_t refusal_code) {
+  return refusal_code == number(Code::epoch_ahead) || refusal_code == number(Code::epoch_behind) ||
+         refusal_code == number(Code::unknown_root);
+}
+
+coordinator::Task in_epoch(coordinator::Task task, const EpochRecord& record, const Names& names) {
+  const EpochRecord before = std::exchange(task.record, record);
+  const std::set<frost::Identifier> blamed = std::exchange(task.blamed, {});
+  task.names.clear();
+  for (const ceremony::Member& member : record.members.members) {
+    const auto name = names.find(member.identity);
+    if (name != names.end()) task.names.emplace(member.index, name->second);
+    const ceremony::Member* const was = before.members.find(member.identity);
+    if (was != nullptr && blamed.contains(was->index)) task.blamed.insert(member.index);
+  }
+  return task;
+}
+
+Follower::Follower(Names names, coordinator::Latencies& latencies, Observer observer)
+    : names_(std::move(names)), latencies_(&latencies), observer_(std::move(observer)) {}
+
+Result<Follower> Follower::make(coordinator::Task task, Names names,
+                                coordinator::Latencies& latencies, Observer observer) {
+  QUORATE_TRY(AnyCoordinator first, AnyCoordinator::make(std::move(task), latencies));
+  Follower follower(std::move(names), latencies, std::move(observer));
+  follower.attempts_.push_back({std::move(first)});
+  return follower;
+}
+
+std::vector<Action> Follower::handle(std::uint64_t now_ms, const Event& event) {
+  if (is_over_) return {};
+  now_ = now_ms;
+  std::visit([this](const auto& what) { on(what); }, event);
+  if (!last_word_ && !is_late_) {
+    if (!catch_up_ && has_others() && has_lost_its_quorum()) begin_catching_up();
+    if (catch_up_) {
+      attempt(catch_up_->newest());
+      for (const Certified* candidate : catch_up_->candidates()) attempt(candidate->record);
+      for (std::size_t i = 0; i < attempts_.size(); ++i) {
+        if (record_of(i) == catch_up_->newest()) current_ = i;
+      }
+      for (std::size_t i = 0; i < attempts_.size(); ++i) release_held(i);
+    }
+  }
+  end_if_over();
+  plan_wake();
+  return std::exchange(actions_, {});
+}
+
+void Follower::on(const coordinator::Start& start) {
+  started_at_ = now_;
+  if (observer_.began) observer_.began(now_, attempts_.front().task());
+  tell(0, start);
+}
+
+void Follower::on(const Answered& answered) {
+  Attempt& asking = attempts_[answered.attempt];
+  const auto* refused = std::get_if<coordinator::Refused>(&answered.event);
+  if (refused != nullptr && hints_at_another_epoch(refused->code) && is_running(asking)) {
+    const Point who = asking.task().record.members.find(refused->node)->identity;
+    if (catch_up_) {
+      pass_on(Outdated{who});
+    } else {
+      begin_catching_up();
+    }
+    if (refused->code != number(Code::epoch_ahead) && asking.were_behind.insert(who).second) {
+      asking.held.emplace(who, *refused);
+      tell(answered.attempt, coordinator::Lost{refused->node, refused->reason});
+      return;
+    }
+  }
+  tell(answered.attempt, answered.event);
+}
+
+void Follower::on(const Lost& lost) {
+  lost_.insert_or_assign(lost.node, lost.why);
+  pass_on(lost);
+  for (std::size_t i = 0; i < attempts_.size(); ++i) {
+    // It is asked again when it is back, and may still be behind then.
+    if (attempts_[i].held.erase(lost.node) > 0) attempts_[i].were_behind.erase(lost.node);
+    const ceremony::Member* const member = record_of(i).members.find(lost.node);
+    if (member != nullptr) tell_of(i, lost.node, coordinator::Lost{member->index, lost.why});
+  }
+}
+
+void Follower::on(const Reconnected& back) {
+  lost_.erase(back.node);
+  pass_on(back);
+  for (std::size_t i = 0; i < attempts_.size(); ++i) {
+    const ceremony::Member* const member = record_of(i).members.find(back.node);
+    if (member != nullptr) tell_of(i, back.node, coordinator::Reconnected{member->index});
+  }
+}
+
+// An attempt that began before a member was met knows nothing of it.
+void Follower::tell_of(std::size_t index, const Point& who, const coordinator::Event& event) {
+  const bool is_met = catch_up_ && catch_up_->met().contains(who);
+  const auto& names = attempts_[index].task().names;
+  if (!is_met || names.contains(record_of(index).members.find(who)->index)) tell(index, event);
+}
+
+void Follower::on(const Introduced& introduced) {
+  if (!catch_up_) introduced_.emplace(introduced.node, introduced.name);
+  pass_on(introduced);
+}
+
+void Follower::on(const Tick& tick) {
+  wake_at_.reset();
+  pass_on(tick);
+  for (std::size_t i = 0; i < attempts_.size(); ++i) {
+    std::optional<std::uint64_t>& due = attempts_[i].wake_at;
+    if (!due || *due > now_) continue;
+    due.reset();
+    tell(i, coordinator::Tick{});
+  }
+}
+
+void Follower::on(const coordinator::Deadline& deadline) {
+  is_late_ = true;
+  for (std::size_t i = 0; i < attempts_.size(); ++i) {
+    for (const auto& [who, refused] : attempts_[i].held) tell(i, refused);
+    tell(i, deadline);
+  }
+}
+
+bool Follower::is_running(const Attempt& attempt) const {
+  return !last_word_ && !attempt.failed && !attempt.is_replaced &&
+         !is_newer(record_of(current_), attempt.task().record);
+}
+
+void Follower::tell(std::size_t index, const coordinator::Event& event) {
+  Attempt& told = attempts_[index];
+  if (!is_running(told)) return;
+  std::vector<coordinator::Action> actions = told.coordinator.handle(now_, event);
+  if (observer_.handled && index + 1 == attempts_.size()) observer_.handled(now_, event, actions);
+  actions_.reserve(actions_.size() + actions.size());
+  const auto ask = [&](auto& what) {
+    const Point who = told.task().record.members.find(what.node)->identity;
+    actions_.emplace_back(Ask{index, who, std::move(what)});
+  };
+  for (coordinator::Action& action : actions) {
+    if (auto* commit = std::get_if<coordinator::AskCommitments>(&action)) ask(*commit);
+    if (auto* sign = std::get_if<coordinator::AskToSign>(&action)) ask(*sign);
+    if (auto* wake = std::get_if<coordinator::WakeAt>(&action)) told.wake_at = wake->time_ms;
+    if (auto* failed = std::get_if<coordinator::Failed>(&action)) told.failed = std::move(*failed);
+    if (auto* finished = std::get_if<coordinator::Finished>(&action)) {
+      told.finished = std::move(*finished);
+      last_word_ = index;
+      signed_at_ = now_;
+    }
+  }
+}
+
+void Follower::pass_on(const News& news) {
+  if (!catch_up_) return;
+  for (Question& question : catch_up_->handle(now_, news)) {
+    actions_.emplace_back(std::move(question));
+  }
+  names_.insert(catch_up_->met().begin(), catch_up_->met().end());
+}
+
+void Follower::begin_catching_up() {
+  Search search{record_of(0), {}};
+  for (const auto& [who, name] : names_) search.nodes.push_back(who);
+  for (const auto& [who, why] : lost_) search.lost.insert(who);
+  catch_up_.emplace(std::move(search));
+  pass_on(Tick{});
+  for (const auto& [who, name] : std::exchange(introduced_, {})) pass_on(Introduced{who, name});
+}
+
+bool Follower::has_others() const {
+  return expects_introductions_ || names_.size() > attempts_.front().task().names.size();
+}
+
+// Members that were replaced and switched off tell nobody of the new epoch.
+bool Follower::has_lost_its_quorum() const {
+  const Attempt& first = attempts_.front();
+  if (first.failed) return !is_refused_on_its_merits(first.failed->report);
+  std::set<Point> there;
+  for (const auto& [who, name] : names_) {
+    if (!lost_.contains(who)) there.insert(who);
+  }
+  return !has_threshold(first.task().record, there) || now_ >= started_at_ + look_around_ms;
+}
+
+// Whether a member was met after it began, and it can't sign without.
+bool Follower::needs_more_members(const Attempt& attempt) const {
+  std::set<Point> there;
+  bool lacks_one = false;
+  for (const ceremony::Member& member : attempt.task().record.members.members) {
+    if (!attempt.task().names.contains(member.index)) {
+      lacks_one = lacks_one || catch_up_->met().contains(member.identity);
+    } else if (!lost_.contains(member.identity)) {
+      there.insert(member.identity);
+    }
+  }
+  if (!lacks_one) return false;
+  if (attempt.failed) return !is_refused_on_its_merits(attempt.failed->report);
+  return !has_threshold(attempt.task().record, there);
+}
+
+void Follower::attempt(const EpochRecord& record) {
+  const auto before = std::ranges::find_if(attempts_, [&](const Attempt& one) {
+    return !one.is_replaced && one.task().record == record;
+  });
+  if (before != attempts_.end() && !needs_more_members(*before)) return;
+  coordinator::Task next = in_epoch(attempts_.front().task(), record, names_);
+  Result<AnyCoordinator> made = AnyCoordinator::make(next, *latencies_);
+  if (!made) return;
+  if (before != attempts_.end()) before->is_replaced = true;
+  if (observer_.began) observer_.began(now_, next);
+  const std::size_t index = attempts_.size();
+  attempts_.push_back({*std::move(made)});
+  tell(index, coordinator::Start{});
+  for (const auto& [who, why] : lost_) {
+    const ceremony::Member* const member = record.members.find(who);
+    if (member != nullptr) tell(index, coordinator::Lost{member->index, why});
+  }
+}
+
+void Follower::release_held(std::size_t index) {
+  Attempt& waiting = attempts_[index];
+  // Whoever has the certificate may be out of reach just now.
+  const bool may_come = catch_up_->certificates().find(waiting.task().record) == nullptr &&
+                        std::ranges::any_of(lost_, [&](const auto& one) {
+                          return waiting.task().record.members.find(one.first) != nullptr;
+                        });
+  for (auto& [who, refused] : std::exchange(waiting.held, {})) {
+    if (catch_up_->is_at(who, waiting.task().record)) {
+      tell(index, coordinator::Reconnected{refused.node});
+    } else if (catch_up_->is_settled() && !may_come) {
+      tell(index, refused);
+    } else {
+      waiting.held.emplace(who, std::move(refused));
+    }
+  }
+}
+
+// Whose report explains why there is no signature; nothing while there may be one yet.
+std::optional<std::size_t> Follower::failure() const {
+  const std::optional<coordinator::Failed>& failed = attempts_[current_].failed;
+  if (!failed) return std::nullopt;
+  if (!catch_up_ || is_refused_on_its_merits(failed->report)) return current_;
+  if (!is_late_ && !catch_up_->is_settled()) return std::nullopt;
+  // One that said it is ahead, and went away before it could show that.
+  const bool may_come = std::ranges::any_of(failed->report.nodes, [this](const auto& node) {
+    return node.code == number(Code::epoch_ahead) &&
+           lost_.contains(record_of(current_).members.find(node.node)->identity);
+  });
+  if (!is_late_ && may_come) return std::nullopt;
+  // Or the witness that its word lacks is just connecting anew.
+  const auto is_overtaken = [this](const Attempt& one) {
+    return one.failed ? std::ranges::count(one.failed->report.nodes, number(Code::epoch_ahead),
+                                           &coordinator::NodeReport::code) > 0
+                      : !is_running(one);
+  };
+  const bool lacks_witness =
+      !lost_.empty() && is_overtaken(attempts_[current_]) && is_overtaken(attempts_.back());
+  if (!is_late_ && lacks_witness && now_ < started_at_ + patience_ms) return std::nullopt;
+  std::size_t best = current_;
+  for (std::size_t i = 0; i < attempts_.size(); ++i) {
+    if (is_running(attempts_[i])) return std::nullopt;
+    if (attempts_[i].is_replaced || !is_newer(record_of(i), record_of(best))) continue;
+    const bool says_more = failed->report.sessions == 0 && attempts_[i].failed->report.sessions > 0;
+    if (says_more || catch_up_->descends(record_of(i))) best = i;
+  }
+  return best;
+}
+
+void Follower::end_if_over() {
+  if (!last_word_) last_word_ = failure();
+  if (!last_word_) return;
+  Attempt& last = attempts_[*last_word_];
+  if (last.finished && !last.held.empty() && !is_late_ && now_ < signed_at_ + linger_ms) {
+    std::set<Point> needed = last.were_behind;
+    for (const auto& [signer, verdict] : last.finished->verdicts) {
+      needed.insert(last.task().record.members.find(signer)->identity);
+    }
+    if (!catch_up_->is_settled_for(needed)) return;
+  }
+  // The coordinator took those who were behind to be out of reach.
+  auto& reports = last.finished ? last.finished->nodes : last.failed->report.nodes;
+  for (const auto& [who, refused] : last.held) {
+    auto& report = *std::ranges::find(reports, refused.node, &coordinator::NodeReport::node);
+    const bool is_there = catch_up_->is_at(who, last.task().record);
+    report.conduct = is_there ? Conduct::answered : Conduct::refused;
+    report.code = is_there ? 0 : refused.code;
+    if (is_there) report.reason.clear();
+  }
+  is_over_ = true;
+  actions_.clear();
+  if (last.finished) {
+    actions_.emplace_back(*std::move(last.finished));
+  } else {
+    actions_.emplace_back(*std::move(last.failed));
+  }
+}
+
+void Follower::plan_wake() {
+  if (is_over_) return;
+  std::optional<std::uint64_t> soonest = catch_up_ ? catch_up_->wake_at() : std::nullopt;
+  const auto consider = [&](std::uint64_t due) { soonest = std::min(soonest.value_or(due), due); };
+  if (!catch_up_ && has_others()) consider(started_at_ + look_around_ms);
+  if (attempts_[current_].failed && now_ < started_at_ + patience_ms)
+    consider(started_at_ + patience_ms);
+  if (last_word_) consider(signed_at_ + linger_ms);
+  for (const Attempt& one : attempts_) {
+    if (is_running(one) && one.wake_at) consider(*one.wake_at);
+  }
+  if (soonest && soonest != wake_at_) actions_.emplace_back(coordinator::WakeAt{*soonest});
+  wake_at_ = soonest;
+}
+
+const Certified* Follower::certified() const {
+  return *last_word_ == 0 ? nullptr : catch_up_->certificates().find(task().record);
+}
+
+const Certified* Follower::proven() const {
+  if (attempts_[*last_word_].finished) return certified();
+  return current_ == 0 ? nullptr : catch_up_->certificates().find(record_of(current_));
+}
+
+std::vector<coordinator::Leftover> Follower::leftovers() const {
+  const Attempt& last = attempts_[*last_word_];
+  if (!last.finished && *last_word_ != current_) return {};
+  return last.coordinator.leftovers();
+}
+
+}  // namespace quorate::epochs

@@ -1,0 +1,258 @@
+#include "client/signing/rsa_coordinator.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "client/signing/reason.h"
+#include "crypto/base/invariant.h"
+#include "crypto/base/probe.h"
+#include "crypto/rsa/partial.h"
+#include "proto/ceremony/rsa.h"
+
+namespace quorate::coordinator {
+
+namespace {
+
+// All that ten members have. Beyond it only those of the t + 1 most trusted are tried: enough for one
+// liar, and proofs put any others last.
+constexpr std::size_t most_sets = 252;
+
+}  // namespace
+
+std::vector<Action> RsaCoordinator::handle(std::uint64_t now_ms, const Event& event) {
+  if (finished_) return {};
+  QUORATE_INVARIANT(now_ms >= now_);
+  now_ = now_ms;
+  std::visit([this](const auto& what) { on(what); }, event);
+  if (!finished_) advance();
+  return std::exchange(actions_, {});
+}
+
+void RsaCoordinator::on(const Start& /*event*/) {
+  for (auto& [who, node] : nodes_) node.place = Place::ready;
+}
+
+void RsaCoordinator::on(const CommitmentsArrived& event) {
+  on(MalformedAnswer{event.node, "sent commitments for an RSA root"});
+}
+
+void RsaCoordinator::on(const PartialArrived& event) {
+  Node* node = find(event.node);
+  if (node == nullptr || node->place != Place::pending) return;  // the second answer to one ask
+  if (const Status taken = take(*node, event); !taken)
+    leave_out(event.node, Conduct::malformed, taken.error().message);
+}
+
+void RsaCoordinator::on(const Refused& event) {
+  Node* node = find(event.node);
+  if (node == nullptr || node->place != Place::pending) return;
+  if (event.code == number(Code::busy) || event.code == number(Code::handover_pending)) {
+    let_rest(*node, event);
+  } else if (const auto answer = answers_.find(event.node); answer != answers_.end()) {
+    answer->second.proof = Proof::withheld;  // its partial may be right all the same
+    node->place = Place::answered;
+  } else {
+    keep_verdict(*node, event);
+    leave_out(event.node, Conduct::refused, fit_to_show(event.reason), event.code);
+  }
+}
+
+void RsaCoordinator::on(const MalformedAnswer& event) {
+  if (find(event.node) != nullptr)
+    leave_out(event.node, Conduct::malformed, fit_to_show(event.why));
+}
+
+void RsaCoordinator::on(const Lost& event) {
+  if (Node* node = find(event.node)) node->lost = fit_to_show(event.why);
+}
+
+void RsaCoordinator::on(const Reconnected& event) {
+  Node* node = find(event.node);
+  if (node == nullptr || !node->lost) return;
+  node->lost.reset();
+  if (node->place == Place::pending) ask(event.node);
+}
+
+void RsaCoordinator::on(const Deadline& /*event*/) { conclude(); }
+
+// What fails here convinces nobody else.
+Status RsaCoordinator::take(Node& node, const PartialArrived& event) {
+  QUORATE_TRY(const signing::RsaBody body, signing::decode_rsa_body(event.partial.body));
+  const signing::RsaContext asked{task_.record.root_id(), task_.record.members.epoch,
+                                  task_.request_id};
+  if (body.context != asked) return Done{};  // late, for another request
+  if (body.sender != event.node || body.document != document_ || body.proof)
+    return fail(Code::malformed, "sent something else than its partial signature of this document");
+  if (!layout::verifies(node.identity, body.label(), event.partial.body, event.partial.signature))
+    return fail(Code::signature_invalid, "did not sign its partial signature");
+  node.place = Place::answered;
+  if (answers_.contains(event.node)) return take_proof(event);
+
+  QUORATE_TRY(Approval approval, check_approval(node, event.verdict));
+  latencies_->record(node.identity, now_ - node.asked_at);
+  node.verdict = std::move(approval.reported);
+  answers_.emplace(event.node, Answer{event.partial, body.partial, std::move(approval.verdict)});
+  if (!rsa::can_be_partial(task_.record.rsa_key().sharing, body.partial))
+    return convict(event.node, {});
+  if (combined_ && !fits(event.node)) is_in_doubt_ = true;
+  return Done{};
+}
+
+Status RsaCoordinator::take_proof(const PartialArrived& event) {
+  Answer& answer = answers_.at(event.node);
+  answer.proof = Proof::withheld;
+  if (event.partial != answer.message && convict(event.node, event.partial)) return Done{};
+  if (!event.proof) return Done{};
+  Status convicted = convict(event.node, event.proof);
+  if (convicted || convicted.error().code != Code::partial_invalid) return convicted;
+  answer.proof = Proof::verified;
+  return Done{};
+}
+
+// Only by what would convince a stranger. Fails as judge() does.
+Status RsaCoordinator::convict(Identifier who, const std::optional<layout::Signed>& proof) {
+  WrongPartial evidence{task_.record, task_.to_be_signed, {}, answers_.at(who).message, {}, proof};
+  QUORATE_CHECK(judge(evidence));
+  QUORATE_REACHED("coordinator: member convicted");
+  evidence_.insert_or_assign(who, std::move(evidence));
+  leave_out(who, Conduct::lied, "sent a wrong partial signature");
+  return Done{};
+}
+
+std::vector<Identifier> RsaCoordinator::answered() const {
+  std::vector<Identifier> found;
+  for (const auto& [who, answer] : answers_) {
+    if (nodes_.at(who).place != Place::excluded) found.push_back(who);
+  }
+  return found;
+}
+
+rsa::Partials RsaCoordinator::partials_of(const Signers& signers) const {
+  rsa::Partials partials;
+  for (const Identifier who : signers) partials.emplace(who.number(), answers_.at(who).partial);
+  return partials;
+}
+
+bool RsaCoordinator::fits(Identifier who) const {
+  return combined_->signers.contains(who) ||
+         rsa::follows_from(task_.record.rsa_key().sharing, partials_of(combined_->signers),
+                           who.number(), answers_.at(who).partial);
+}
+
+void RsaCoordinator::combine() {
+  std::vector<Identifier> order = answered();
+  if (order.size() < threshold()) return;
+  std::ranges::sort(order, {},
+                    [this](Identifier who) { return std::pair(answers_.at(who).proof, who); });
+  const rsa::Sharing& sharing = task_.record.rsa_key().sharing;
+  const rsa::Padded message = rsa::Padded::pkcs1(sharing, task_.to_be_signed);
+  std::vector<int> is_chosen(order.size());
+  std::fill_n(is_chosen.begin(), threshold(), 1);
+  const auto may_try = [&] {
+    return tried_.size() < most_sets ||
+           std::count(is_chosen.begin() + static_cast<std::ptrdiff_t>(threshold()) + 1,
+                      is_chosen.end(), 1) == 0;
+  };
+  // All sets of the first t + 1, then those of the first t + 2, and so on.
+  do {
+    Signers signers;
+    for (std::size_t i = 0; i < order.size(); ++i) {
+      if (is_chosen[i] != 0) signers.insert(order[i]);
+    }
+    if (!tried_.insert(signers).second) continue;
+    if (Result<Bytes> signature = rsa::combine(sharing, message, partials_of(signers))) {
+      combined_ = {*std::move(signature), std::move(signers), now_ + proof_patience_ms};
+      is_in_doubt_ = !std::ranges::all_of(order, [this](Identifier who) { return fits(who); });
+      return;
+    }
+    is_in_doubt_ = true;
+  } while (std::next_permutation(is_chosen.rbegin(), is_chosen.rend()) && may_try());
+}
+
+void RsaCoordinator::advance() {
+  if (!combined_) combine();
+  if (!combined_) fail_if_hopeless();
+  if (finished_) return;
+  ask_whom_it_takes();
+  const bool may_learn_more =
+      std::ranges::any_of(nodes_, [this](const auto& entry) { return is_awaited(entry.first); });
+  if (!may_learn_more || (combined_ && now_ >= combined_->waits_until)) {
+    conclude();
+    return;
+  }
+  std::vector<std::uint64_t> times_ms;
+  if (combined_) times_ms.push_back(combined_->waits_until);
+  for (const auto& [who, late_at] : late_at_) {
+    if (is_in_time(who)) times_ms.push_back(late_at);
+  }
+  wake_at_soonest(std::move(times_ms));
+}
+
+// For its proof, where it has sent a partial.
+void RsaCoordinator::ask(Identifier who) {
+  Node& node = nodes_.at(who);
+  node.place = Place::pending;
+  node.asked_at = now_;
+  // Not anew at each ask, or a node that is busy just in time would keep the others out for ever.
+  late_at_.try_emplace(who, now_ + hedge_for({who}));
+  opened_ = 1;
+  actions_.emplace_back(AskToSign{who, {}, answers_.contains(who)});
+}
+
+void RsaCoordinator::ask_whom_it_takes() {
+  std::size_t hopes = answered().size();
+  for (const auto& [who, node] : nodes_) {
+    const bool has_rested = node.place == Place::idle && node.ask_at && *node.ask_at <= now_;
+    const bool owes_proof =
+        is_in_doubt_ && node.place == Place::answered && answers_.at(who).proof == Proof::open;
+    if (has_rested || owes_proof) ask(who);
+    if (is_in_time(who)) ++hopes;
+  }
+  if (combined_) return;
+  for (const Identifier who : ranked()) {
+    if (hopes >= threshold() && !is_in_doubt_ && !task_.asks_everybody) break;
+    ask(who);
+    if (is_in_time(who)) ++hopes;
+  }
+}
+
+bool RsaCoordinator::is_in_time(Identifier who) const {
+  const Node& node = nodes_.at(who);
+  return node.place == Place::pending && !node.lost && now_ < late_at_.at(who);
+}
+
+bool RsaCoordinator::is_awaited(Identifier who) const {
+  const Node& node = nodes_.at(who);
+  if (node.place == Place::excluded || node.place == Place::answered) return false;
+  if (!combined_) return true;
+  return !node.lost && (answers_.contains(who) ? is_in_doubt_ : task_.asks_everybody);
+}
+
+// A suspicion: the errors of two liars can cancel, and then it is an honest partial that does not fit.
+void RsaCoordinator::name_the_unproven() {
+  if (!combined_ && answered().size() < threshold()) return;
+  for (const Identifier who : answered()) {
+    const Proof proof = answers_.at(who).proof;
+    if (combined_ ? proof == Proof::verified || fits(who) : proof != Proof::withheld) continue;
+    const Node& node = nodes_.at(who);
+    latencies_->record_silence(node.identity, now_ - node.asked_at);
+    leave_out(who, Conduct::unstable,
+              "its partial signature does not combine with the others, and it gave no proof");
+  }
+}
+
+void RsaCoordinator::conclude() {
+  name_the_unproven();
+  if (!combined_) {
+    finish(Failed{report(Outcome::too_few_nodes, Conduct::silent)});
+    return;
+  }
+  const bool has_waited = task_.asks_everybody && now_ >= combined_->waits_until;
+  Finished result{
+      combined_->signature, {}, node_reports(has_waited ? Conduct::silent : Conduct::answered)};
+  for (const Identifier who : combined_->signers)
+    result.verdicts.emplace(who, answers_.at(who).verdict);
+  finish(std::move(result));
+}
+
+}  // namespace quorate::coordinator

@@ -1,0 +1,75 @@
+#include "node/acme/proofs.h"
+
+#include <algorithm>
+
+#include "crypto/base/base64url.h"
+#include "crypto/base/plant.h"
+#include "node/acme/caa.h"
+#include "platform/text/lower_case.h"
+#include "proto/acme/order.h"
+
+namespace quorate::validation {
+namespace {
+
+std::string proof_of(const Task& task) { return task.token + "." + task.thumbprint; }
+ByteArray<32> digest_of(const Task& task) { return acme::proof_digest(proof_of(task)); }
+
+bool is_the_name(const x509::Name& name, const probe::AltName& presented) {
+  if (presented.tag != static_cast<std::uint8_t>(name.type)) return false;
+  if (name.type == x509::NameType::address) return presented.value == name.value;
+  return in_lower_case(text_of(presented.value)) == text_of(name.value);
+}
+
+}  // namespace
+
+Status check_page(const Task& task, const probe::Page& page, const std::string& from) {
+  const auto absent = [&from](const std::string& what) {
+    return fail(Code::proof_absent, from + " answered " + what);
+  };
+  if (page.status != 200) return absent(std::to_string(page.status));
+  const std::string body = page.body.substr(0, page.body.find_last_not_of(" \t\r\n") + 1);
+  if (body == proof_of(task)) return Done{};
+  if (body.starts_with(task.token + ".")) {
+    if (QUORATE_PLANTED(proof_by_prefix)) return Done{};
+    const std::string other = body.substr(task.token.size() + 1);
+    if (const Result<Bytes> hash = from_base64url(other); hash && hash->size() == 32)
+      return absent("with the proof of another account, " + other);
+  }
+  return absent("200 with " + std::to_string(page.body.size()) + " bytes that are not the proof");
+}
+
+Status check_texts(const Task& task, const probe::Texts& texts, const std::string& owner) {
+  const bool is_persistent = task.method == acme::Method::dns_persist_01;
+  const std::string digest = to_base64url(digest_of(task));
+  const auto proves = [&](const std::string& record) {
+    return is_persistent ? is_persistent_proof(task, record) : record == digest;
+  };
+  if (std::ranges::any_of(texts.records, proves)) return Done{};
+  const std::size_t count = texts.records.size();
+  if (count == 0) return fail(Code::proof_absent, owner + " has no TXT record");
+  return fail(Code::proof_absent,
+              owner + " has " + std::to_string(count) +
+                  (count == 1 ? " TXT record, which is not" : " TXT records, and none is") +
+                  " the proof");
+}
+
+Status check_presented(const Task& task, const probe::Presented& presented,
+                       const std::string& from) {
+  const auto absent = [&from](const std::string& what) {
+    return fail(Code::proof_absent, from + " presented a certificate " + what);
+  };
+  if (presented.alpn != "acme-tls/1")
+    return fail(Code::proof_absent, from + " did not agree on acme-tls/1");
+  if (presented.names.size() != 1)
+    return absent("with " + std::to_string(presented.names.size()) + " names instead of one");
+  if (!is_the_name(task.name, presented.names.front())) return absent("for another name");
+  if (!presented.extension) return absent("without the ACME extension");
+  if (!presented.extension->is_critical) return absent("whose ACME extension is not critical");
+  Bytes octet_string{0x04, 32};
+  append(octet_string, digest_of(task));
+  if (presented.extension->value != octet_string)
+    return absent("whose ACME extension is not the proof's digest");
+  return Done{};
+}
+
+}  // namespace quorate::validation

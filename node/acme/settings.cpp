@@ -1,0 +1,135 @@
+#include "node/acme/settings.h"
+
+#include <algorithm>
+
+#include "crypto/base/printable.h"
+#include "platform/text/characters.h"
+#include "platform/text/joined.h"
+#include "platform/text/lower_case.h"
+#include "platform/text/split.h"
+#include "platform/text/whole_number.h"
+
+namespace quorate::validation {
+namespace {
+
+using Words = std::vector<std::string_view>;
+
+bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
+  return std::find(words.begin(), words.end(), word) != words.end();
+}
+
+// `OWNER [TTL] [IN] DS|DNSKEY FIELDS…`, with single blanks.
+Result<std::string> anchor_line(const Words& words) {
+  const std::string line = joined(words, " ");
+  const auto wrong = [&line](const std::string& what) {
+    return fail(Code::configuration, "`" + printable(line.substr(0, 60)) + "`: " + what);
+  };
+  std::size_t type = 1;
+  while (type < std::min<std::size_t>(words.size(), 3) &&
+         (whole_number<std::uint32_t>(words[type]) || in_lower_case(words[type]) == "in"))
+    ++type;
+  const std::string kind = type < words.size() ? in_lower_case(words[type]) : "";
+  if (!is_one_of(kind, {"ds", "dnskey"}) || words.size() < type + 5 || !is_printable(line) ||
+      (words[0] != "." && !parse_zone(words[0])) || !whole_number<std::uint16_t>(words[type + 1]))
+    return wrong("expected a DS or DNSKEY record, as a zone file has it");
+
+  // libunbound drops an anchor that it can't use, and would then take the zone for unsigned.
+  const bool is_ds = kind == "ds";
+  if (!is_one_of(words[type + (is_ds ? 2 : 3)], {"8", "10", "13", "14", "15"}))
+    return wrong("expected the algorithm 8, 10, 13, 14 or 15");
+  if (!is_one_of(words[type + (is_ds ? 3 : 2)], {is_ds ? "2" : "3", is_ds ? "4" : "3"}))
+    return wrong(is_ds ? "expected the digest type 2 or 4" : "expected the protocol 3");
+
+  const std::string data = joined(std::span(words).subspan(type + 4), "");
+  const bool is_whole =
+      is_ds ? data.size() == (words[type + 3] == "2" ? 64U : 96U) &&
+                  std::ranges::all_of(data, [](char c) { return hex_value(c) >= 0; })
+            : data.size() % 4 == 0 && is_made_of(data, Letters::any_case, "+/=");
+  if (!is_whole) return wrong(is_ds ? "the digest is damaged" : "the key is damaged");
+  return line;
+}
+
+}  // namespace
+
+Result<probe::Endpoint> parse_server(std::string_view text) {
+  const std::size_t at = text.find('@');
+  const std::string_view address = text.substr(0, at);
+  const Result<ssh::Network> network = ssh::Network::read(address);
+  const std::uint16_t port = at == std::string_view::npos
+                                 ? std::uint16_t{53}
+                                 : whole_number<std::uint16_t>(text.substr(at + 1)).value_or(0);
+  if (!network || !is_made_of(address, Letters::any_case, ".:") || port == 0) {
+    return fail(Code::configuration, "`" + printable(text) +
+                                         "` is no server: write its address, as 10.0.0.53 or "
+                                         "2001:db8::53, and another port as 10.0.0.53@5353");
+  }
+  Bytes bytes = network->masked();
+  bytes.resize(bytes.size() / 2);
+  return probe::Endpoint{std::move(bytes), port};
+}
+
+Result<ssh::Network> parse_network(std::string_view text) {
+  Result<ssh::Network> network = ssh::Network::read(printable(text));
+  if (!network) return fail(Code::configuration, network.error().message);
+  return network;
+}
+
+Result<std::string> parse_zone(std::string_view text) {
+  std::string name = in_lower_case(text);
+  if (name.ends_with('.')) name.pop_back();
+  if (probe::is_dns_name(name)) return name;
+  return fail(Code::configuration,
+              "`" + printable(text) + "` is no zone: write its name, as corp.example");
+}
+
+Result<std::string> parse_anchors(std::string_view text) {
+  constexpr std::string_view separators = " \t\r()";
+  std::string anchors;
+  Words words;
+  bool is_continued = false;  // within parentheses
+  while (!text.empty()) {
+    std::string_view line = take_until(text, '\n');
+    line = line.substr(0, line.find(';'));
+    if (const std::size_t last = line.find_last_of("()"); last != std::string_view::npos)
+      is_continued = line[last] == '(';
+    while (!line.empty()) {
+      const std::string_view word = line.substr(0, line.find_first_of(separators));
+      if (!word.empty()) words.push_back(word);
+      line.remove_prefix(std::max<std::size_t>(word.size(), 1));
+    }
+    if (is_continued || words.empty()) continue;
+    QUORATE_TRY(const std::string record, anchor_line(words));
+    anchors.append(record).append("\n");
+    words.clear();
+    if (anchors.size() > probe::anchors_limit)
+      return fail(Code::configuration, "the anchors have more than 16 KiB");
+  }
+  if (is_continued) return fail(Code::configuration, "a `(` in the anchors is never closed");
+  if (anchors.empty()) return fail(Code::configuration, "there is no DS or DNSKEY record");
+  return anchors;
+}
+
+Status check(const Settings& settings) {
+  const probe::DnsSettings& dns = settings.dns;
+  const auto has_too_many = [](const probe::Zone& zone) {
+    return zone.servers.size() > probe::servers_limit;
+  };
+  if (dns.resolvers.size() > probe::servers_limit || dns.zones.size() > probe::zones_limit ||
+      dns.unsigned_zones.size() > probe::unsigned_limit ||
+      std::ranges::any_of(dns.zones, has_too_many)) {
+    return fail(Code::configuration,
+                "there are at most 8 resolvers, 64 zones of 8 servers each, and 32 unsigned zones");
+  }
+  if (settings.http_port == 0 || settings.tls_port == 0)
+    return fail(Code::configuration, "a port is 1 to 65535");
+  const probe::Query query{"localhost", probe::RecordType::a, dns};
+  const auto read = probe::decode_probe(probe::encode(probe::Probe{query, 1}));
+  if (!read) return fail(Code::configuration, read.error().message);
+  return Done{};
+}
+
+std::string default_prober(std::string_view node) {
+  return "/run/quorate-prober/" + std::string(node) + ".sock";
+}
+
+}  // namespace quorate::validation

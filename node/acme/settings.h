@@ -1,0 +1,45 @@
+// `[validation]` of node.toml: whom a node asks for names, and where it may connect.
+// docs/reference/acme-validation.md describes the keys.
+//
+// The parsers fail with `configuration`, and say what to write instead. The caller adds file and
+// line, and keeps the limits on lists that proto/acme/probe.h has.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "crypto/base/result.h"
+#include "proto/acme/probe.h"
+#include "proto/ssh/network.h"
+
+namespace quorate::validation {
+
+struct Settings {
+  probe::DnsSettings dns{};           // `resolvers`, `zones`, the text of `anchors`, `unsigned`
+  std::vector<ssh::Network> reach{};  // nowhere, if empty
+  std::string prober{};               // the path of its socket
+  std::uint16_t http_port = 80;
+  std::uint16_t tls_port = 443;
+};
+
+// Of `resolvers` and `zones`: ADDRESS, or ADDRESS@PORT.
+[[nodiscard]] Result<probe::Endpoint> parse_server(std::string_view text);
+// Of `reach`: ADDRESS/LENGTH, or one address.
+[[nodiscard]] Result<ssh::Network> parse_network(std::string_view text);
+// A key of `zones`, or one of `unsigned`. Any case, with or without a dot at its end.
+[[nodiscard]] Result<std::string> parse_zone(std::string_view text);
+// The text of the file `anchors`, in the form that DnsSettings wants. It has at least one DS or
+// DNSKEY record, as zone files write them, and nothing else but comments.
+[[nodiscard]] Result<std::string> parse_anchors(std::string_view text);
+
+// Whether every query with these settings is one that a prober reads. What the parsers return
+// passes, in lists within their limits. A Look needs settings that pass.
+[[nodiscard]] Status check(const Settings& settings);
+
+// `/run/quorate-prober/NODE.sock`
+std::string default_prober(std::string_view node);
+
+}  // namespace quorate::validation

@@ -1,0 +1,205 @@
+#include "node/cli/change.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <iostream>
+#include <thread>
+
+#include "node/cli/inputs.h"
+#include "node/cli/node_process.h"
+#include "node/policy/format.h"
+#include "node/setup/reload_report.h"
+#include "platform/text/joined.h"
+#include "platform/text/utf8.h"
+
+namespace quorate::node {
+
+namespace fs = std::filesystem;
+using State = Reloaded::State;
+
+namespace {
+
+struct Trial {
+  Plan plan;
+  folder::Folder then;
+  std::string screen;
+};
+
+std::optional<folder::ReloadReport> report_of(const fs::path& directory, const NodeProcess& node) {
+  auto report = folder::read_reload_report(directory).value_or(std::nullopt);
+  if (report && report->process.id != node.pid()) return std::nullopt;
+  return report;
+}
+
+Result<Trial> try_change(const fs::path& directory, const Planner& planner) {
+  QUORATE_TRY(const folder::Folder now, folder::load(directory));
+  QUORATE_TRY(Plan plan, planner(now));
+  std::erase_if(plan.changes, [&](const auto& change) {
+    const auto text = now.texts.find(change.first);
+    return text != now.texts.end() && change.second == text->second;
+  });
+  Result<folder::Folder> then = folder::load(directory, plan.changes);
+  if (!then) {
+    return fail(
+        then.error().code,
+        "nothing was changed, because the node could not load the result: " + then.error().message);
+  }
+  std::string screen = plan.words(*then);
+  const std::vector<std::string> known = all_warnings(now);
+  for (const std::string& warning : all_warnings(*then)) {
+    if (std::ranges::count(known, warning) == 0) screen += "warning: " + warning + "\n";
+  }
+  return Trial{std::move(plan), *std::move(then), std::move(screen)};
+}
+
+// A reload takes all files, so the operator should know if there is more in them.
+void mention_other_edits(const fs::path& directory) {
+  const auto report = folder::read_reload_report(directory).value_or(std::nullopt);
+  if (!report || report->count == 0 || !folder::is_running(report->process)) return;
+  const Result<folder::Folder> now = folder::load(directory);
+  if (now && now->digest != report->digest)
+    std::cout
+        << "note: the node's files have earlier changes, which come into force with this one\n";
+}
+
+// The first report after the signal, or that of a node which still waits to start. None: the node has
+// ended, or says nothing.
+Result<std::optional<folder::ReloadReport>> ask_to_reload(const fs::path& directory,
+                                                          const NodeProcess& node) {
+  const std::optional<folder::ReloadReport> before = report_of(directory, node);
+  QUORATE_CHECK(node.wake());
+  const auto began = std::chrono::steady_clock::now();
+  const auto has_waited = [&](int seconds) {
+    return std::chrono::steady_clock::now() >= began + std::chrono::seconds(seconds);
+  };
+  // A smart card may keep a node busy for a minute. One without a report is not serving at all.
+  while (!has_waited(before ? 90 : 30) && !node.has_ended()) {
+    auto report = report_of(directory, node);
+    // The signal also has it try its HSM again, which may be all that it needs.
+    if (report && (report->count == 0 ? has_waited(3) : report != before)) return report;
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  return std::optional<folder::ReloadReport>();
+}
+
+Reloaded not_in_force(const fs::path& directory, const std::string& why) {
+  tell("the files are NOT in force: " + why + ". Afterwards run `quorate-node reload " +
+       directory.string() + "`");
+  return {State::not_in_force};
+}
+
+}  // namespace
+
+Result<OpenFile> lock_directory(const fs::path& directory) {
+  OpenFile lock(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (lock.number() < 0) return cannot("open", directory.string());
+  while (::flock(lock.number(), LOCK_EX) != 0) {
+    if (errno != EINTR) return cannot("lock", directory.string());
+  }
+  return lock;
+}
+
+Result<Reloaded> reload_files(const fs::path& directory, const folder::Folder& wanted) {
+  const std::string& name = wanted.config.name;
+  std::string why;
+  // The first report may be of a reload that began before the files were written.
+  for (int attempt = 0; attempt < 3; ++attempt) {
+    const Result<std::optional<NodeProcess>> node = NodeProcess::find(directory);
+    if (!node) return not_in_force(directory, node.error().message);
+    if (!*node) {
+      std::cout << name << " is stopped. It reads the files when it starts.\n";
+      return Reloaded{State::stopped};
+    }
+    QUORATE_TRY(const auto report, ask_to_reload(directory, **node));
+    if (!report) {
+      why =
+          "the node does not answer. Read its log: it may be of an older release, and need a "
+          "restart";
+      if ((*node)->has_ended()) continue;
+      break;
+    }
+    const bool is_waiting = report->count == 0;
+    if (report->error.empty() && report->digest == wanted.digest) {
+      if (is_waiting) {
+        std::cout << name << " serves nobody yet: it waits for " << what_start_needs(wanted)
+                  << ", and its log says which. It reads the files when it starts.\n";
+      } else {
+        std::cout << "In force at " << name << ".\n";
+      }
+      if (!report->needs_restart.empty()) {
+        std::cout << "Only a restart of the node takes these changes in node.toml: "
+                  << utf8::printable(joined(report->needs_restart)) << ".\n";
+      }
+      return Reloaded{is_waiting ? State::stopped : State::in_force, report->needs_restart};
+    }
+    if (is_waiting) {
+      why = "the node is still starting, and has not looked at them. Read its log";
+      continue;
+    }
+    why = report->error.empty()
+              ? "somebody edited them meanwhile. See that they are as you want them"
+              : "the node keeps the earlier ones, and says: " + utf8::printable(report->error);
+  }
+  return not_in_force(directory, why);
+}
+
+Result<Reloaded> change_files(const Arguments& arguments, const Planner& planner) {
+  const fs::path directory = arguments.directory;
+  QUORATE_TRY(OpenFile lock, lock_directory(directory));
+  QUORATE_TRY(Trial trial, try_change(directory, planner));
+  std::cout << trial.screen;
+  mention_other_edits(directory);
+  std::cout << std::flush;
+  if (arguments.is_dry_run) {
+    std::cout << "This was a dry run: nothing was changed.\n";
+    return Reloaded{State::not_tried};
+  }
+  if (!trial.plan.question.empty() && !trial.plan.changes.empty() && !arguments.is_answered) {
+    lock.close_now();
+    QUORATE_TRY(const bool agrees, is_confirmed(std::cout, trial.plan.question));
+    if (!agrees) return Reloaded{State::not_tried};
+    QUORATE_TRY(lock, lock_directory(directory));
+    QUORATE_TRY(Trial again, try_change(directory, planner));
+    if (again.plan.changes != trial.plan.changes ||
+        again.plan.words(again.then) != trial.plan.words(trial.then)) {
+      tell(
+          "the node's files changed while you were reading, so nothing was written; run this "
+          "again");
+      return Reloaded{State::not_tried};
+    }
+    trial = std::move(again);
+  }
+  if (trial.plan.prepare) QUORATE_CHECK(trial.plan.prepare());
+  if (!trial.plan.changes.empty()) QUORATE_CHECK(folder::write(directory, trial.plan.changes));
+  for (const auto& [path, text] : trial.plan.changes)
+    std::cout << (text ? "Wrote " : "Removed ") << (directory / path).string() << ".\n";
+  QUORATE_TRY(const folder::Folder written, folder::load(directory));
+  if (written.config.database && !trial.plan.changes.empty()) {
+    std::cout
+        << "note: this changed one replica's files. If the node has others, do the same there: "
+           "a replica refuses\nwhile its policy or its people are not those that were loaded "
+           "last\n";
+  }
+  return reload_files(directory, written);
+}
+
+int exit_of(const Arguments& arguments, const Reloaded& reloaded) {
+  return reloaded.is_settled() || arguments.is_dry_run ? 0 : exit_refused;
+}
+
+std::string what_start_needs(const folder::Folder& files) {
+  return files.config.database ? "its database, its HSM or its clock" : "its HSM or its clock";
+}
+
+std::vector<std::string> all_warnings(const folder::Folder& files) {
+  std::vector<std::string> warnings = files.warnings;
+  for (std::string& warning : policy::warnings(files.policy.policy))
+    warnings.push_back(std::move(warning));
+  return warnings;
+}
+
+}  // namespace quorate::node

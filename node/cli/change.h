@@ -1,0 +1,56 @@
+// How every command changes the files of a node: it tries the change in memory, shows it, asks, writes,
+// has the running node reload, and waits until that says that the new files are in force.
+
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "node/cli/commands.h"
+#include "node/setup/folder.h"
+#include "platform/os/open_file.h"
+
+namespace quorate::node {
+
+struct Plan {
+  folder::Changes changes;
+  // What the change means, by the files as they will be: whole lines.
+  std::function<std::string(const folder::Folder& then)> words;
+  std::string question{};  // "admit bob at alpha"; empty: the command does not ask
+  // Runs under the lock, just before the files are written.
+  std::function<Status()> prepare{};
+};
+using Planner = std::function<Result<Plan>(const folder::Folder& now)>;
+
+struct Reloaded {
+  enum class State { in_force, stopped, not_in_force, not_tried };
+  State state;
+  std::vector<std::string> needs_restart{};  // keys of node.toml
+
+  // Whether the node obeys the files, or will when it starts.
+  bool is_settled() const { return state == State::in_force || state == State::stopped; }
+};
+
+// Prints all of it, also why it is not in force. `not_tried`: a dry run, or the operator said no.
+// Nobody waits for somebody else's answer to a question: the lock is taken after it, and the planner
+// is then called again. If what was shown no longer holds, nothing is written.
+// A change that changes nothing still reloads, which completes a command that was interrupted.
+[[nodiscard]] Result<Reloaded> change_files(const Arguments& arguments, const Planner& planner);
+// 0 if it is settled or was a dry run; else exit_refused.
+int exit_of(const Arguments& arguments, const Reloaded& reloaded);
+
+// Keeps other commands from changing the files for as long as it is open. Waits for them.
+[[nodiscard]] Result<OpenFile> lock_directory(const std::filesystem::path& directory);
+// Under that lock: signals the node, waits for its report, and prints the outcome.
+[[nodiscard]] Result<Reloaded> reload_files(const std::filesystem::path& directory,
+                                            const folder::Folder& wanted);
+
+// `its HSM or its clock`
+std::string what_start_needs(const folder::Folder& files);
+
+// Those of the folder and of its policy.
+std::vector<std::string> all_warnings(const folder::Folder& files);
+
+}  // namespace quorate::node

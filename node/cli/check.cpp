@@ -1,0 +1,195 @@
+// check and reload.
+
+#include <iostream>
+
+#include <nlohmann/json.hpp>
+
+#include "crypto/base/hex.h"
+#include "node/cli/change.h"
+#include "node/cli/inputs.h"
+#include "node/cli/json_line.h"
+#include "node/cli/node_process.h"
+#include "node/custody/pin.h"
+#include "node/custody/pkcs11/uri.h"
+#include "node/policy/profile.h"
+#include "node/server/acme_driver.h"
+#include "node/server/database.h"
+#include "node/setup/people_words.h"
+#include "node/setup/reload_report.h"
+#include "platform/net/place.h"
+#include "platform/text/joined.h"
+#include "platform/text/utf8.h"
+#include "proto/oidc/providers.h"
+
+namespace quorate::node {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+struct Findings {
+  std::vector<std::string> mistakes;  // the node would not start, or not do what the files say
+  std::vector<std::string> warnings;
+
+  void take(const Status& status) {
+    if (!status) mistakes.push_back(status.error().message);
+  }
+};
+
+// It does not try the PIN: a wrong one would count against the token's limit.
+Status check_pin_file(const fs::path& directory, const config::CustodySettings& settings) {
+  custody::PinSource source;
+  if (settings.kind == config::CustodySettings::Kind::pkcs11) {
+    QUORATE_TRY(const auto uri, custody::pkcs11::parse_uri(settings.uri));
+    source.file = uri.pin_file;
+  }
+  if (!settings.pin_file.empty()) source.file = custody::pin_file_in(directory, settings.pin_file);
+  if (!source.file) return Done{};  // it comes from the service manager
+  QUORATE_CHECK(custody::read_pin(source, custody::PinText::as_written));
+  return Done{};
+}
+
+Status check_issuer_files(const PolicyFiles& files) {
+  oidc::Providers providers;
+  QUORATE_CHECK(providers.configure(files.issuers, files.pinned_keys));
+  for (const oidc::Issuer& issuer : files.issuers) {
+    if (issuer.ca_file.empty()) continue;
+    QUORATE_TRY(const std::string pem,
+                read_path(issuer.ca_file, oidc::ca_file_limit, Pipes::refused));
+    if (pem.find("CERTIFICATE-----") == std::string::npos)
+      return fail(Code::configuration, issuer.ca_file + " has no certificate in PEM");
+  }
+  return Done{};
+}
+
+void check_web(const config::WebSettings& web, Findings& findings) {
+  const Result<listener::Place> place = listener::resolve(web.host, web.port);
+  if (!place) {
+    findings.warnings.push_back("[web]: " + place.error().message);
+  } else if (!web.is_public && !place->address.address().is_loopback()) {
+    findings.mistakes.push_back("node.toml: [web] listens on a loopback address only, not on " +
+                                web.host + ", unless you set `public = true`");
+  }
+}
+
+void check_database(const fs::path& directory, const config::NodeConfig& config,
+                    Findings& findings) {
+  if (!config.database) return;
+  if (const auto own = own_replica(directory, config); !own)
+    findings.mistakes.push_back(own.error().message);
+  if (const auto store = open_store(directory, config); !store)
+    findings.mistakes.push_back(store.error().message);
+  const std::string& file = config.database->password_file;
+  if (file.starts_with("/home/") || file.starts_with("/root/"))
+    findings.warnings.push_back("the systemd service can't see " + file +
+                                ", of `database_password_file`");
+}
+
+Findings look_over(const fs::path& directory, const folder::Folder& files) {
+  Findings findings{{}, all_warnings(files)};
+  config::NodeConfig config = files.config;
+  findings.take(check_pin_file(directory, config.custody));
+  findings.take(complete_validation(config, directory));
+  findings.take(check_issuer_files(files.policy));
+  check_database(directory, config, findings);
+  if (config.web) check_web(*config.web, findings);
+  if (!config.on_waiting.empty()) {
+    const std::string& program = config.on_waiting.front();
+    findings.take(check_program(directory, program));
+    if (program.starts_with("/home/") || program.starts_with("/root/"))
+      findings.warnings.push_back("the systemd service can't see " + program + ", of `on_waiting`");
+  }
+  if (config.people.count(config::PersonRole::operator_) == 0) {
+    findings.warnings.emplace_back(
+        "nobody can accept a reshare, a dealing or a retirement for this node: `quorate-node admit "
+        "DIR CARD --role node-operator` names its operator");
+  }
+  if (!config.address &&
+      settings::Address{config.listen_host, config.listen_port}.is_every_address()) {
+    findings.warnings.emplace_back(
+        "the node has no card, because it does not know its address: `quorate-node move DIR "
+        "--address HOST:PORT` sets it");
+  }
+  return findings;
+}
+
+struct Standing {
+  std::string word;  // in-force, behind, starting, stopped, unknown
+  std::string sentence;
+  std::vector<std::string> needs_restart{};
+};
+
+Standing standing_of(const fs::path& directory, const folder::Folder& files) {
+  const Result<std::optional<NodeProcess>> node = NodeProcess::find(directory);
+  if (!node)
+    return {"unknown", "Can't tell whether they are in force: " + node.error().message + "."};
+  if (!*node) return {"stopped", "The node is stopped."};
+  const auto report = folder::read_reload_report(directory).value_or(std::nullopt);
+  if (!report || report->process.id != (*node)->pid()) {
+    return {"unknown",
+            "The node runs, and has not said which files it has. It may be of an older release."};
+  }
+  if (report->count == 0)
+    return {"starting",
+            "The node waits for " + what_start_needs(files) + ", and reads them when it starts.",
+            report->needs_restart};
+  if (report->digest == files.digest)
+    return {"in-force", "The running node has them in force.", report->needs_restart};
+  return {"behind",
+          "The running node has EARLIER files in force. `quorate-node reload " +
+              directory.string() + "` has it read these." +
+              (report->error.empty() ? "" : " Its last reload failed: " + report->error),
+          report->needs_restart};
+}
+
+}  // namespace
+
+Result<int> check_node(const Arguments& arguments) {
+  constexpr int exit_mistake = 2;
+  QUORATE_TRY(const folder::Folder files, folder::load(arguments.directory));
+  const Findings findings = look_over(arguments.directory, files);
+  const Standing standing = standing_of(arguments.directory, files);
+  const policy::Contents& contents = files.policy.policy.contents();
+  const std::size_t people = setup::everybody(files).size();
+  const bool is_sound = findings.mistakes.empty();
+  if (arguments.as_json) {
+    const nlohmann::json out{
+        {"result", is_sound ? "sound" : "failed"}, {"node", files.config.name},
+        {"digest", to_hex(files.digest)},          {"state", standing.word},
+        {"needs_restart", standing.needs_restart}, {"people", people},
+        {"groups", contents.groups.size()},        {"profiles", contents.profiles.size()},
+        {"mistakes", findings.mistakes},           {"warnings", findings.warnings}};
+    print_json_line(out);
+    return is_sound ? 0 : exit_mistake;
+  }
+  for (const std::string& mistake : findings.mistakes) tell(utf8::printable(mistake));
+  std::cout << "The files of " << files.config.name << (is_sound ? " are sound" : " have mistakes")
+            << ". People: " << people << ", groups: " << contents.groups.size()
+            << ", profiles: " << contents.profiles.size() << ".\n"
+            << utf8::printable(standing.sentence) << "\n";
+  if (!standing.needs_restart.empty()) {
+    std::cout << "Only a restart of the node takes these changes in node.toml: "
+              << utf8::printable(joined(standing.needs_restart)) << ".\n";
+  }
+  for (const std::string& warning : findings.warnings)
+    std::cout << "warning: " << utf8::printable(warning) << "\n";
+  return is_sound ? 0 : exit_mistake;
+}
+
+Result<int> reload_node(const Arguments& arguments) {
+  QUORATE_TRY(const OpenFile lock, lock_directory(arguments.directory));
+  const Result<folder::Folder> files = folder::load(arguments.directory);
+  if (!files) {
+    // The node then shows the fault on its status page, and still looks for its HSM.
+    QUORATE_TRY(const std::optional<NodeProcess> node, NodeProcess::find(arguments.directory));
+    if (!node) return Unexpected(files.error());
+    QUORATE_CHECK(node->wake());
+    tell("the node keeps the earlier files in force: " + files.error().message);
+    return exit_refused;
+  }
+  QUORATE_TRY(const Reloaded reloaded, reload_files(arguments.directory, *files));
+  if (!reloaded.needs_restart.empty() && !arguments.restarts_later) return exit_refused;
+  return exit_of(arguments, reloaded);
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,270 @@
+#include "node/cli/owner.h"
+
+#include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <cstdlib>
+#include <deque>
+#include <optional>
+#include <vector>
+
+#include "node/custody/memory.h"
+#include "node/server/system.h"
+#include "platform/os/spawning.h"
+
+namespace quorate::node {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr gid_t no_group = 65534;
+constexpr std::size_t deputy_limit = std::size_t{64} * 1024 * 1024;
+// The first byte of what goes to a deputy, or comes back.
+constexpr char is_whole = '+';
+constexpr char has_failed = '-';
+
+struct PathStep {
+  fs::path place;
+  struct stat status;
+};
+
+// Each folder and link that leads to the directory, from the top, as far as they exist.
+struct Way {
+  std::vector<PathStep> steps;
+  fs::path absent;  // the first that does not
+};
+
+Result<Way> way_to(const fs::path& directory) {
+  constexpr int most_links = 40;
+  std::error_code failed;
+  const fs::path whole = fs::absolute(directory, failed);
+  if (failed) return fail(Code::io, "can't find the folder `" + directory.string() + "`");
+  std::deque<fs::path> rest(whole.begin(), whole.end());
+  Way way;
+  fs::path place;
+  for (int links = 0; !rest.empty();) {
+    const fs::path part = std::move(rest.front());
+    rest.pop_front();
+    if (part.empty()) continue;
+    const fs::path next = part == "." ? place : part == ".." ? place.parent_path() : place / part;
+    struct stat status {};
+    if (::lstat(next.c_str(), &status) != 0) {
+      // It would lead back to folders that were not looked at.
+      if (std::ranges::count(rest, fs::path("..")) > 0) return cannot("find", next.string());
+      way.absent = next;
+      break;
+    }
+    way.steps.push_back({next, status});
+    if (!S_ISLNK(status.st_mode)) {
+      place = next;
+      continue;
+    }
+    const fs::path target = place / fs::read_symlink(next, failed);
+    if (failed || ++links > most_links)
+      return fail(Code::io, "can't follow the link " + next.string());
+    rest.insert(rest.begin(), target.begin(), target.end());
+  }
+  if (way.steps.empty()) return cannot("find", directory.string());
+  return way;
+}
+
+bool is_shared(const struct stat& status) {
+  return S_ISDIR(status.st_mode) && ((status.st_mode & S_IWOTH) != 0 ||
+                                     ((status.st_mode & S_IWGRP) != 0 && status.st_gid != 0));
+}
+
+// Whose node it is, where root made it in a folder that was there before.
+bool has_files_of_root(const Way& way) {
+  const auto is_roots = [&](const char* file) {
+    struct stat status {};
+    return ::lstat((way.steps.back().place / file).c_str(), &status) == 0 &&
+           S_ISREG(status.st_mode) && status.st_uid == 0;
+  };
+  // A replica may have no node.db.
+  return way.absent.empty() && (is_roots("node.db") || is_roots(replica_lock_file)) &&
+         is_roots("node.toml");
+}
+
+// The folder's files choose a library to load and a program to run. A command that stays root trusts
+// the owners of the folder and of those above it, who can swap it. It refuses only other users' links,
+// and a folder that others can write to.
+Result<std::optional<struct stat>> other_owner(const fs::path& directory) {
+  if (::geteuid() != 0) return std::optional<struct stat>();
+  QUORATE_TRY(const Way way, way_to(directory));
+  const struct stat& folder = way.steps.back().status;
+  const auto refusal = [&](const PathStep& step, const char* cause) {
+    return fail(Code::io, "root does not work on " + directory.string() + ", because " +
+                              step.place.string() + cause);
+  };
+  if (folder.st_uid != 0 && !has_files_of_root(way)) return std::optional(folder);
+  for (const PathStep& step : way.steps) {
+    if (S_ISLNK(step.status.st_mode) && step.status.st_uid != 0 &&
+        step.status.st_uid != folder.st_uid)
+      return refusal(step, " is a link that belongs to another user: name the folder itself");
+  }
+  // A user's folder can often be written by that user's own group.
+  const bool is_open = folder.st_uid == 0 ? is_shared(folder) : (folder.st_mode & S_IWOTH) != 0;
+  if (way.absent.empty() && is_open)
+    return refusal(way.steps.back(), " can be written by others: run `chmod go-w` on it");
+  return std::optional<struct stat>();
+}
+
+// Where everybody can make the absent folder, somebody else might do so after it was looked for.
+Status claim_if_shared(const fs::path& directory, IfAbsent if_absent) {
+  if (::geteuid() != 0) return Done{};
+  QUORATE_TRY(const Way way, way_to(directory));
+  const struct stat& above = way.steps.back().status;
+  if (way.absent.empty() || above.st_uid != 0 || !is_shared(above)) return Done{};
+  if (if_absent == IfAbsent::fail)
+    return fail(Code::io, "there is no folder " + way.absent.string());
+  if (::mkdir(way.absent.c_str(), 0700) != 0) return cannot("make", way.absent.string());
+  return Done{};
+}
+
+// With its length in front, so that a part is never taken for the whole.
+bool send_framed(const OpenFile& line, char mark, std::string_view content) {
+  const std::string frame = mark + std::to_string(content.size()) + "\n" + std::string(content);
+  for (std::string_view rest = frame; !rest.empty();) {
+    const ssize_t sent = ::send(line.number(), rest.data(), rest.size(), MSG_NOSIGNAL);
+    if (sent < 0 && errno != EINTR) return false;
+    if (sent > 0) rest.remove_prefix(static_cast<std::size_t>(sent));
+  }
+  return ::shutdown(line.number(), SHUT_WR) == 0;
+}
+
+Result<Bytes> receive_framed(const OpenFile& line) {
+  QUORATE_TRY(const std::string frame, read_all(line, "the helper process", deputy_limit));
+  const std::size_t head = frame.find('\n');
+  if (head == std::string::npos || head == 0 ||
+      frame.substr(1, head - 1) != std::to_string(frame.size() - head - 1))
+    return fail(Code::io, "the helper process ended before it had done its work");
+  const std::string content = frame.substr(head + 1);
+  if (frame.front() != is_whole) return fail(Code::io, content);
+  return Bytes(content.begin(), content.end());
+}
+
+[[noreturn]] void serve_once(const OpenFile& line, const Deputy::Job& job) {
+  if (const Result<Bytes> input = receive_framed(line)) {
+    const Result<Bytes> output = job(*input);
+    if (output) {
+      send_framed(line, is_whole, text_of(*output));
+    } else {
+      send_framed(line, has_failed, output.error().message);
+    }
+  }
+  ::_exit(0);
+}
+
+// A rename would replace the device or the pipe itself.
+bool is_written_in_place(const std::string& file) {
+  std::error_code ignored;
+  return file.starts_with("/dev/fd/") || file.starts_with("/dev/std") ||
+         file.starts_with("/proc/") || fs::is_other(fs::symlink_status(file, ignored));
+}
+
+Result<Bytes> write_output(const std::string& file, ByteView content) {
+  if (!is_written_in_place(file)) {
+    QUORATE_CHECK(write_replacing(file, text_of(content), 0644));
+    return Bytes();
+  }
+  const OpenFile opened(::open(file.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));
+  if (opened.number() < 0 || !write_all(opened.number(), content)) return cannot("write", file);
+  return Bytes();
+}
+
+}  // namespace
+
+Status become_owner(const fs::path& directory, IfAbsent if_absent) {
+  QUORATE_CHECK(claim_if_shared(directory, if_absent));
+  QUORATE_TRY(const std::optional<struct stat> folder, other_owner(directory));
+  if (!folder) return Done{};
+  const uid_t user = folder->st_uid;
+  passwd entry{};
+  passwd* found = nullptr;
+  std::array<char, 16384> texts{};
+  (void)::getpwuid_r(user, &entry, texts.data(), texts.size(), &found);
+  gid_t group = folder->st_gid != 0 ? folder->st_gid : no_group;
+  if (found != nullptr) group = entry.pw_gid;
+  // Its other groups may be what lets it use the HSM.
+  const int joined_groups =
+      found != nullptr ? ::initgroups(entry.pw_name, group) : ::setgroups(0, nullptr);
+  if (joined_groups != 0 || ::setresgid(group, group, group) != 0 ||
+      ::setresuid(user, user, user) != 0)
+    return cannot("become the owner of", directory.string());
+  if (::setuid(0) == 0) return fail(Code::io, "can't give up the rights of root for good");
+  if (found != nullptr) {  // PKCS#11 modules look for their files there
+    // NOLINTBEGIN(concurrency-mt-unsafe): there is no other thread yet
+    ::setenv("HOME", entry.pw_dir, 1);
+    ::setenv("USER", entry.pw_name, 1);
+    ::setenv("LOGNAME", entry.pw_name, 1);
+    // NOLINTEND(concurrency-mt-unsafe)
+  }
+  // A change of user resets whether others may look into the process.
+  return custody::lock_down_process();
+}
+
+Result<Deputy> Deputy::start(const fs::path& directory, Job job) {
+  QUORATE_TRY(const std::optional<struct stat> folder, other_owner(directory));
+  if (!folder) return Deputy(std::move(job), -1, OpenFile());
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
+    return cannot("start", "a helper process");
+  OpenFile ours(ends[0]);
+  const OpenFile theirs(ends[1]);
+  const pid_t child = ::fork();
+  if (child < 0) return cannot("start", "a helper process");
+  if (child == 0) {
+    ours.close_now();
+    serve_once(theirs, job);
+  }
+  return Deputy({}, child, std::move(ours));
+}
+
+Result<Deputy> Deputy::for_output(const fs::path& directory, const std::string& file) {
+  if (file.empty() || file == "-") {
+    const auto to_terminal = [](ByteView content) -> Result<Bytes> {
+      (void)std::fwrite(content.data(), 1, content.size(), stdout);  // judged at the program's end
+      return Bytes();
+    };
+    return Deputy(to_terminal, -1, OpenFile());
+  }
+  std::error_code ignored;
+  if (fs::is_directory(file, ignored)) return fail(Code::io, file + " is a folder; name a file");
+  const fs::path folder = fs::absolute(file, ignored).parent_path();
+  // `init` has yet to make its directory.
+  const bool is_to_be_made = fs::weakly_canonical(folder / "", ignored) ==
+                             fs::weakly_canonical(fs::absolute(directory, ignored) / "", ignored);
+  if (!is_written_in_place(file) && !is_to_be_made && ::access(folder.c_str(), W_OK) != 0)
+    return cannot("write", file);
+  return start(directory, [file](ByteView content) { return write_output(file, content); });
+}
+
+Deputy::Deputy(Job job, pid_t child, OpenFile line)
+    : job_(std::move(job)), child_(child), line_(std::move(line)) {}
+
+Deputy::Deputy(Deputy&& other) noexcept
+    : job_(std::move(other.job_)),
+      child_(std::exchange(other.child_, -1)),
+      line_(std::move(other.line_)) {}
+
+Deputy::~Deputy() {
+  if (child_ < 0) return;
+  line_.close_now();  // which ends it
+  process::wait_for(child_);
+}
+
+Result<Bytes> Deputy::run(ByteView input) {
+  if (child_ < 0) return job_(input);
+  if (!send_framed(line_, is_whole, text_of(input))) return cannot("reach", "the helper process");
+  return receive_framed(line_);
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,234 @@
+// admit, dismiss and people.
+
+#include <algorithm>
+#include <iostream>
+
+#include <nlohmann/json.hpp>
+
+#include "crypto/base/printable.h"
+#include "node/cli/change.h"
+#include "node/cli/inputs.h"
+#include "node/cli/json_line.h"
+#include "node/cli/owner.h"
+#include "node/policy/format.h"
+#include "node/policy/profile.h"
+#include "node/server/card_file.h"
+#include "node/server/system.h"
+#include "node/setup/people_changes.h"
+#include "node/setup/people_words.h"
+#include "platform/text/joined.h"
+#include "proto/encoding/reader.h"
+
+namespace quorate::node {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+// The last file of somebody who was dismissed. The node passes over hidden files. It tells a second
+// `dismiss` from a mistyped name, and keeps the keys for `quorate revoke`.
+fs::path dismissed_file(const fs::path& directory, const std::string& name) {
+  return directory / folder::people_folder / ("." + name + ".dismissed");
+}
+
+bool was_dismissed(const fs::path& directory, const std::string& name) {
+  std::error_code ignored;
+  return layout::is_name(name) && fs::exists(dismissed_file(directory, name), ignored);
+}
+
+std::string knows_nobody(const folder::Folder& now, const std::string& name) {
+  settings::Words names;
+  for (const config::PersonFile& person : now.people) names.emplace_back(person.name);
+  return now.config.name + " knows nobody called " + printable(name) +
+         settings::did_you_mean(name, names);
+}
+
+// For the operator who forgot --group.
+std::string advice_on_groups(const folder::Folder& then, const std::string& name) {
+  const setup::PersonEntry entry = setup::entry_of(then, name);
+  std::vector<std::string> groups;
+  for (const policy::Group& group : then.policy.policy.contents().groups)
+    groups.push_back(group.name);
+  if (!entry.groups.empty() || !entry.roles.empty() || groups.empty()) return {};
+  return "note: to change that, add --group with one of " + joined(groups) + "\n";
+}
+
+// A card proves no possession, and a node's identity is public.
+Status check_not_the_node(const fs::path& directory, const std::vector<card::PersonCard>& cards) {
+  const Result<card::SignedNodeCard> own = card::parse_node_card(
+      read_text(directory / card_file, Pipes::refused, card::file_limit).value_or(""));
+  for (const card::PersonCard& one : cards) {
+    if (own && one.identity == own->card.identity)
+      return fail(
+          Code::usage,
+          "the card of " + one.name +
+              " names this node's own key as its client; `quorate join` makes no such card");
+  }
+  return Done{};
+}
+
+// Words of the command line that are no card, and may be somebody's name: with why they are no card.
+using MaybeNames = std::vector<std::pair<std::string, std::string>>;
+
+Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admission,
+                            const MaybeNames& maybe_names, const folder::Folder& now) {
+  for (const auto& [name, why] : maybe_names) {
+    if (!setup::entry_of(now, name).is_known())
+      return fail(Code::usage, knows_nobody(now, name) + " (and it is no card: " + why + ")");
+    admission.names.push_back(name);
+  }
+  QUORATE_TRY(admission.grants, setup::grants_as_typed(now, arguments.groups, arguments.roles));
+  if (!admission.names.empty() && admission.grants.is_empty())
+    return fail(Code::usage,
+                "give --group or --role: what should " + admission.names.front() + " get?");
+  QUORATE_TRY(setup::Admitted admitted, setup::admit(now, admission));
+  std::string cards = std::move(admitted.cards);
+  for (const std::string& name : admitted.people) {
+    if (now.person(name) == nullptr && was_dismissed(arguments.directory, name))
+      cards += "warning: somebody called " + name + " was dismissed at this node before\n";
+  }
+  const auto words = [cards, people = admitted.people](const folder::Folder& then) {
+    std::string text = cards;
+    for (const std::string& name : people) {
+      text += (text.empty() ? "" : "\n") + setup::rights_in_words(then, name);
+      text += advice_on_groups(then, name);
+    }
+    return text + "\n";
+  };
+  return Plan{std::move(admitted.changes), words,
+              "admit " + enumerated(admitted.people, " and ") + " at " + now.config.name};
+}
+
+std::string after_dismissal(const setup::Dismissed& dismissed, const folder::Folder& then) {
+  std::string words;
+  if (!dismissed.gone.empty()) {
+    words += "Certificates that they have stay valid until an admin revokes them:\n";
+    for (const std::string& name : dismissed.gone) words += "  quorate revoke " + name + "\n";
+    if (!then.policy.policy.logins().empty())
+      words += "They can still use `quorate login`, unless the identity provider shuts them out.\n";
+  }
+  if (!dismissed.lost_keys.empty()) {
+    words +=
+        "Certificates stay valid until an admin runs `quorate revoke KEY.pub --issued`, with each "
+        "of these as KEY.pub:\n";
+    for (const std::string& line : dismissed.lost_keys)
+      words += "  " + line + (line.ends_with('\n') ? "" : "\n");
+  }
+  if (!dismissed.changes.empty())
+    words += "The other nodes decide for themselves: tell their operators.\n";
+  return words;
+}
+
+Plan plan_dismissal(const fs::path& directory, const folder::Folder& now,
+                    const setup::Dismissal& dismissal, std::vector<std::string>& left) {
+  setup::Dismissed dismissed = setup::dismiss(now, dismissal);
+  left = dismissed.left;
+  for (const std::string& name : dismissed.unknown) {
+    if (was_dismissed(directory, name)) {
+      dismissed.done += name + " was dismissed before.\n";
+    } else {
+      left.push_back(knows_nobody(now, name));
+    }
+  }
+  const auto words = [dismissed, before = now.config.people](const folder::Folder& then) {
+    std::string text = dismissed.done + after_dismissal(dismissed, then);
+    for (const auto role : {config::PersonRole::administrator, config::PersonRole::operator_}) {
+      if (before.count(role) == 0 || then.config.people.count(role) > 0) continue;
+      text += "warning: nobody here has the role " + setup::role_word(role) +
+              " any more; give it to somebody with `quorate-node admit`\n";
+    }
+    return text;
+  };
+  folder::Texts last_files;
+  for (const std::string& name : dismissed.gone)
+    last_files[name] = now.texts.at(folder::person_path(name));
+  const auto keep_last_files = [directory, last_files]() -> Status {
+    // A full disk must not keep somebody in, so this may fail.
+    for (const auto& [name, text] : last_files) {
+      if (const Status kept = write_replacing(dismissed_file(directory, name), text, 0644); !kept)
+        tell("warning: " + kept.error().message);
+    }
+    return Done{};
+  };
+  return Plan{dismissed.changes, words, {}, keep_last_files};
+}
+
+nlohmann::json person_json(const folder::Folder& files, const setup::PersonEntry& entry) {
+  const policy::Rights rights = policy::rights_of(files.policy.policy, entry.name);
+  const auto or_null = [](const std::string& text) {
+    return text.empty() ? nlohmann::json() : nlohmann::json(text);
+  };
+  return {{"name", entry.name},       {"kind", or_null(entry.kind)}, {"file", or_null(entry.file)},
+          {"groups", entry.groups},   {"roles", entry.roles},        {"keys", entry.keys},
+          {"clients", entry.clients}, {"asks", rights.asks},         {"approves", rights.approves}};
+}
+
+}  // namespace
+
+Result<int> admit_people(const Arguments& arguments) {
+  setup::Admission admission;
+  if (arguments.adds) admission.second_card = setup::SecondCard::add;
+  if (arguments.replaces) admission.second_card = setup::SecondCard::replace;
+  admission.allows_system_account = arguments.allows_system_account;
+  MaybeNames maybe_names;
+  for (const std::string& word : arguments.words) {
+    Result<card::PersonCard> read = read_person_card(word);
+    if (!read && !layout::is_name(word)) return Unexpected(read.error());
+    if (read) {
+      admission.cards.push_back(*std::move(read));
+    } else {
+      maybe_names.emplace_back(word, read.error().message);
+    }
+  }
+  QUORATE_CHECK(become_owner(arguments.directory));
+  QUORATE_CHECK(check_not_the_node(arguments.directory, admission.cards));
+  const auto planner = [&](const folder::Folder& now) {
+    return plan_admission(arguments, admission, maybe_names, now);
+  };
+  QUORATE_TRY(const Reloaded reloaded, change_files(arguments, planner));
+  return exit_of(arguments, reloaded);
+}
+
+Result<int> dismiss_people(const Arguments& arguments) {
+  setup::Dismissal dismissal{arguments.words, arguments.keys, arguments.clients};
+  for (std::string& fingerprint : dismissal.keys) {
+    if (!fingerprint.starts_with("SHA256:")) fingerprint.insert(0, "SHA256:");
+  }
+  std::vector<std::string> left;
+  const auto planner = [&](const folder::Folder& now) -> Result<Plan> {
+    QUORATE_TRY(dismissal.grants, setup::grants_as_typed(now, arguments.groups, arguments.roles));
+    return plan_dismissal(arguments.directory, now, dismissal, left);
+  };
+  QUORATE_TRY(const Reloaded reloaded, change_files(arguments, planner));
+  for (const std::string& sentence : left) tell("NOT done: " + sentence);
+  return left.empty() ? exit_of(arguments, reloaded) : exit_refused;
+}
+
+Result<int> list_people(const Arguments& arguments) {
+  QUORATE_TRY(const folder::Folder files, folder::load(arguments.directory));
+  std::vector<setup::PersonEntry> people = setup::everybody(files);
+  if (!arguments.person.empty()) {
+    std::erase_if(people, [&](const auto& entry) { return entry.name != arguments.person; });
+    if (people.empty()) return fail(Code::usage, knows_nobody(files, arguments.person));
+  }
+  if (arguments.as_json) {
+    nlohmann::json all = nlohmann::json::array();
+    for (const setup::PersonEntry& entry : people) all.push_back(person_json(files, entry));
+    print_json_line({{"node", files.config.name}, {"people", all}});
+  } else if (people.empty()) {
+    std::cout << files.config.name << " knows nobody yet; `quorate-node admit --help` says how\n";
+  } else if (arguments.person.empty()) {
+    std::cout << setup::people_table(people);
+  } else {
+    const setup::PersonEntry& entry = people.front();
+    std::cout << setup::rights_in_words(files, entry.name) << "\n";
+    for (const std::string& key : entry.keys) std::cout << "key      " << key << "\n";
+    for (const std::string& client : entry.clients) std::cout << "client   " << client << "\n";
+    if (!entry.file.empty()) std::cout << "file     " << entry.file << "\n";
+    for (const std::string& place : setup::places_by_hand(files, entry.name))
+      std::cout << "by hand  " << place << "\n";
+  }
+  return 0;
+}
+
+}  // namespace quorate::node

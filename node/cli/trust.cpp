@@ -1,0 +1,120 @@
+#include <cstdio>
+
+#include "crypto/base/hex.h"
+#include "node/cli/commands.h"
+#include "node/cli/owner.h"
+#include "node/cli/stored.h"
+#include "node/revocation/held_trust.h"
+#include "node/server/system.h"
+#include "node/store/store.h"
+#include "proto/ceremony/epoch_record.h"
+#include "proto/ssh/key_text.h"
+
+namespace quorate::node {
+
+using trust::HeldTrust;
+
+namespace {
+
+Result<HeldTrust> open_with_roots(store::Store& store) {
+  QUORATE_TRY(HeldTrust held_trust, HeldTrust::open(store.database()));
+  QUORATE_TRY(const std::vector<store::RootRow> rows, store.roots().all());
+  trust::KnownRoots roots;
+  for (const store::RootRow& row : rows) {
+    QUORATE_TRY(const ceremony::EpochRecord record, ceremony::decode_epoch_record(row.record));
+    roots.emplace(row.root_id, trust::KnownRoot{row.name, record.purpose});
+  }
+  held_trust.know_roots(std::move(roots));
+  return held_trust;
+}
+
+// By its name at this node or in its bundle, or by its id.
+Result<trust::RootId> heeded_root_called(const std::string& word, store::Store& store,
+                                         HeldTrust& held_trust) {
+  std::optional<trust::RootId> id;
+  if (const auto bytes = from_hex_exactly<32>(word)) id = *bytes;
+  QUORATE_TRY(const std::vector<statement::TrustRoot> named, held_trust.bundle_roots());
+  for (const statement::TrustRoot& root : named) {
+    if (root.name == word) id = root.root_id();
+  }
+  QUORATE_TRY(const std::optional<store::RootRow> own, store.roots().find(word));
+  if (own) id = own->root_id;
+  QUORATE_TRY(const revocation::ListRoots heeded, held_trust.heeded_roots());
+  if (id && heeded.contains(*id)) return *id;
+  std::string ids;
+  for (const auto& [root_id, key] : heeded) ids += " " + to_hex(root_id);
+  return fail(Code::usage, "this node heeds no revocation root " + word +
+                               (ids.empty() ? "" : "; the ids of those that it heeds:" + ids));
+}
+
+}  // namespace
+
+Result<int> free_bundle(const Arguments& arguments) {
+  QUORATE_TRY(const auto store, store_to_change(arguments.directory));
+  QUORATE_TRY(store::Transaction transaction, store->begin());
+  QUORATE_TRY(HeldTrust held_trust, HeldTrust::open(store->database()));
+  QUORATE_TRY(const bool was_bound, held_trust.free_bundle(arguments.version));
+  QUORATE_CHECK(transaction.commit());
+  QUORATE_CHECK(finish_change(*store));
+  (void)std::printf(was_bound ? "version %llu is free: the node may sign another bundle of it\n"
+                              : "version %llu was not bound to any bundle; nothing has changed\n",
+                    static_cast<unsigned long long>(arguments.version));
+  return was_bound ? 0 : exit_refused;
+}
+
+Result<int> trust_bundle(const Arguments& arguments) {
+  const auto hash = from_hex_exactly<32>(arguments.sha256);
+  if (!hash) return fail(Code::usage, "SHA256: " + hash.error().message);
+  QUORATE_TRY(const auto store, store_to_change(arguments.directory));
+  QUORATE_TRY(store::Transaction transaction, store->begin());
+  QUORATE_TRY(HeldTrust held_trust, HeldTrust::open(store->database()));
+  QUORATE_CHECK(held_trust.trust_bundle(*hash));
+  QUORATE_CHECK(transaction.commit());
+  QUORATE_CHECK(finish_change(*store));
+  (void)std::printf("the chain of bundles may start with %s\n", arguments.sha256.c_str());
+  return 0;
+}
+
+Result<int> free_list(const Arguments& arguments) {
+  QUORATE_TRY(const auto store, store_to_change(arguments.directory));
+  QUORATE_TRY(store::Transaction transaction, store->begin());
+  QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
+  QUORATE_TRY(const trust::RootId root_id, heeded_root_called(arguments.root, *store, held_trust));
+  QUORATE_TRY(const std::uint64_t freed, held_trust.free_list(root_id));
+  QUORATE_CHECK(transaction.commit());
+  QUORATE_CHECK(finish_change(*store));
+  (void)std::printf("lists dropped: %llu\n", static_cast<unsigned long long>(freed));
+  return freed > 0 ? 0 : exit_refused;
+}
+
+Result<int> trust_list(const Arguments& arguments) {
+  QUORATE_TRY(const std::string text, read_text(arguments.key, Pipes::read));
+  const Result<ssh::PublicKey> key = ssh::read_key(text);
+  if (!key) return fail(Code::usage, arguments.key + ": " + key.error().message);
+  QUORATE_CHECK(become_owner(arguments.directory));
+  QUORATE_TRY(const auto store, store_to_change(arguments.directory));
+  QUORATE_TRY(store::Transaction transaction, store->begin());
+  QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
+  QUORATE_CHECK(held_trust.heed(*key));
+  QUORATE_CHECK(transaction.commit());
+  QUORATE_CHECK(finish_change(*store));
+  const bool is_stopped = store->database().server() == nullptr;
+  (void)std::printf("the node heeds the lists of %s: %s`quorate revoke --renew` brings them\n",
+                    key->fingerprint().c_str(), is_stopped ? "start it, and " : "");
+  return 0;
+}
+
+Result<int> forget_list(const Arguments& arguments) {
+  QUORATE_TRY(const auto store, store_to_change(arguments.directory));
+  QUORATE_TRY(store::Transaction transaction, store->begin());
+  QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
+  QUORATE_TRY(const trust::RootId root_id, heeded_root_called(arguments.root, *store, held_trust));
+  QUORATE_CHECK(held_trust.forget_lists(root_id));
+  QUORATE_CHECK(transaction.commit());
+  QUORATE_CHECK(finish_change(*store));
+  (void)std::printf("the node has dropped the lists of %s, and takes none of it again\n",
+                    to_hex(root_id).c_str());
+  return 0;
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,90 @@
+// Writes records into the ledger, and keeps the node's idea of time: what the clock says goes into
+// records, even when it goes back; but a clock set back would bring expired approvals to life, so
+// the node judges by the later of its clock and the latest time it recorded.
+//
+//   QUORATE_TRY(store::Transaction transaction, store.begin());
+//   QUORATE_TRY(const Journal::Written written, journal.verdict(verdict, now));   // n times
+//   QUORATE_CHECK(journal.seal());                                                 // once
+//   QUORATE_CHECK(transaction.commit());
+//   QUORATE_TRY(signed_verdict.receipt, journal.receipt(written.leaf));            // n times
+//   journal.sign(signed_verdict);                                                  // n times
+
+#pragma once
+
+#include <algorithm>
+
+#include "crypto/base/entropy.h"
+#include "crypto/base/result.h"
+#include "crypto/ed25519/signing_key.h"
+#include "node/ledger/ledger.h"
+#include "node/ledger/salts.h"
+#include "proto/ledger/record.h"
+#include "proto/ledger/signed_verdict.h"
+#include "proto/statement/statement.h"
+
+namespace quorate::node {
+
+class Journal {
+ public:
+  // How far the clock may lag behind the latest record before the node refuses to judge.
+  static constexpr std::uint64_t largest_lag_ms = statement::clock_skew_s * 1000;
+
+  // All three outlive the journal. `latest_ms` is the ledger's last_record_ms(), or 0 where the
+  // operator vouched for an earlier clock.
+  Journal(ledger::Ledger& ledger, const ed25519::SigningKey& identity, Entropy& entropy,
+          std::uint64_t latest_ms)
+      : ledger_(ledger), identity_(identity), salts_(entropy), latest_ms_(latest_ms) {}
+
+  // Requests that had ended a day before this time may be forgotten (node/ledger/upkeep.h). A clock
+  // that is further behind would bring them to life.
+  void set_horizon_ms(std::uint64_t horizon_ms) { horizon_ms_ = horizon_ms; }
+
+  // For a record that another process of this node wrote.
+  void note_record_of(std::uint64_t time_ms) { latest_ms_ = std::max(latest_ms_, time_ms); }
+
+  // The time to judge by. Fails with `clock_behind`.
+  [[nodiscard]] Result<std::uint64_t> judging_time_ms(std::uint64_t clock_ms) const;
+
+  // All of these inside a transaction of the caller's; they count when it commits.
+  [[nodiscard]] Status ceremony(const record::Ceremony& event, std::uint64_t clock_ms);
+  [[nodiscard]] Status policy_change(const record::PolicyChange& change, std::uint64_t clock_ms);
+  [[nodiscard]] Status start(const record::Start& start, std::uint64_t clock_ms);
+  [[nodiscard]] Status stop(std::uint64_t clock_ms);
+  [[nodiscard]] Status refusals(const record::Refusals& refusals, std::uint64_t clock_ms);
+  [[nodiscard]] Status people(const record::People& people, std::uint64_t clock_ms);
+
+  // What is logged is what is signed later.
+  struct Written {
+    Bytes record;
+    std::uint64_t leaf;  // its index, for receipt(); a verdict found again has it in its row
+  };
+  [[nodiscard]] Result<Written> verdict(const record::Verdict& verdict, std::uint64_t clock_ms);
+
+  // Once before each commit of a transaction that any of these wrote into: one signature over all
+  // of them. Nothing where nothing was written.
+  [[nodiscard]] Status seal() {
+    salts_.forget();
+    return ledger_.seal(identity_);
+  }
+  // For the veils of a record that is about to be written.
+  Entropy& salts() { return salts_; }
+
+  // An encoded record::Receipt. After the commit only: what is not durable does not leave.
+  [[nodiscard]] Result<Bytes> receipt(std::uint64_t leaf,
+                                      ledger::Ledger::RangeRoots* read = nullptr);
+  // Signs a verdict that is about to be answered. It has its receipt: the node signs only what it found
+  // to lead to its checkpoint. May run on any thread.
+  void sign(record::SignedVerdict& verdict) const;
+
+ private:
+  [[nodiscard]] Result<std::uint64_t> append(ByteView record, std::uint64_t clock_ms);
+  [[nodiscard]] Status write(record::Body body, std::uint64_t clock_ms);
+
+  ledger::Ledger& ledger_;
+  const ed25519::SigningKey& identity_;
+  ledger::Salts salts_;
+  std::uint64_t latest_ms_;
+  std::uint64_t horizon_ms_ = 0;
+};
+
+}  // namespace quorate::node

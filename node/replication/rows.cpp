@@ -1,0 +1,288 @@
+#include "node/replication/rows.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "crypto/base/printable.h"
+#include "proto/encoding/reader.h"
+#include "proto/wire/health.h"
+
+namespace quorate::replicas {
+namespace {
+
+using store::Database;
+using store::Query;
+
+constexpr const char* sqlite_tables[] = {
+    "CREATE TABLE head (number INTEGER PRIMARY KEY CHECK (number = 1), origin TEXT NOT NULL,"
+    " copy_id BLOB NOT NULL, enabled INTEGER NOT NULL, turn INTEGER NOT NULL,"
+    " settings BLOB NOT NULL, round INTEGER NOT NULL, round_id BLOB NOT NULL, run BLOB NOT NULL)"
+    " STRICT",
+    "CREATE TABLE replica (id BLOB PRIMARY KEY, name TEXT NOT NULL, release_name TEXT NOT NULL,"
+    " process BLOB NOT NULL, starts INTEGER NOT NULL, heard INTEGER NOT NULL,"
+    " proved BLOB NOT NULL, missing TEXT NOT NULL, settings BLOB NOT NULL,"
+    " clock_offset INTEGER NOT NULL, noted BLOB NOT NULL, struck_off INTEGER NOT NULL)"
+    " STRICT, WITHOUT ROWID",
+    ("CREATE TABLE change (number INTEGER PRIMARY KEY, id BLOB NOT NULL, topics INTEGER NOT NULL)"
+     " STRICT")};
+
+constexpr const char* postgres_tables[] = {
+    "CREATE TABLE head (number bigint PRIMARY KEY CHECK (number = 1), origin bytea NOT NULL,"
+    " copy_id bytea NOT NULL, enabled bigint NOT NULL, turn bigint NOT NULL,"
+    " settings bytea NOT NULL, round bigint NOT NULL, round_id bytea NOT NULL, run bytea NOT NULL)",
+    "CREATE TABLE replica (id bytea PRIMARY KEY, name bytea NOT NULL, release_name bytea NOT NULL,"
+    " process bytea NOT NULL, starts bigint NOT NULL, heard bigint NOT NULL,"
+    " proved bytea NOT NULL, missing bytea NOT NULL, settings bytea NOT NULL,"
+    " clock_offset bigint NOT NULL, noted bytea NOT NULL, struck_off bigint NOT NULL)",
+    "CREATE TABLE change (number bigint PRIMARY KEY, id bytea NOT NULL, topics bigint NOT NULL)"};
+
+// A replica, and as many others as its proof file has room for.
+constexpr std::size_t most_rows = 2 * health::most_replicas + 1;
+// A server sends all rows at once, so the query bounds them. It asks for one row more than may be there,
+// and for one byte more of each id, hash and list of ids, so that too much is noticed.
+static_assert(most_rows == 129 && Row::longest_text == 300);
+constexpr const char* query_of_view =
+    "SELECT substr(h.origin, 1, 300), substr(h.copy_id, 1, 17), h.enabled, h.turn,"
+    " substr(h.settings, 1, 33), h.round, substr(h.round_id, 1, 17), substr(h.run, 1, 512),"
+    " c.number, substr(c.id, 1, 17),"
+    " substr(r.id, 1, 17), substr(r.name, 1, 300), substr(r.release_name, 1, 300),"
+    " substr(r.process, 1, 17), r.starts, r.heard, substr(r.proved, 1, 17),"
+    " substr(r.missing, 1, 300), substr(r.settings, 1, 33), r.clock_offset,"
+    " substr(r.noted, 1, 2049)"
+    " FROM head h"
+    " LEFT JOIN (SELECT number, id FROM change ORDER BY number DESC LIMIT 1) c ON 1 = 1"
+    " LEFT JOIN replica r ON r.struck_off = 0"
+    " WHERE h.number = 1 LIMIT 130";
+constexpr int first_of_change = 8;
+constexpr int first_of_replica = 10;
+// Tells whether there is a replica. Its id would not: SQLite's substr() of an empty blob is NULL.
+constexpr int starts_of_replica = 14;
+
+std::int64_t as_column(std::uint64_t number) { return static_cast<std::int64_t>(number); }
+
+Unexpected<Error> damaged_table(const std::string& table) {
+  return fail(Code::io, "the table `" + table +
+                            "` is not as the replicas wrote it: undo what was done to it, or "
+                            "restore the database");
+}
+
+// Reads the columns of a row one after the other, and remembers whether one made no sense.
+class Columns {
+ public:
+  Columns(const Query& query, int first) : query_(query), next_(first) {}
+
+  ByteView bytes() { return query_.view(next_++); }
+  std::int64_t integer() { return query_.integer(next_++); }
+  std::string text() {
+    return printable(text_of(bytes()).substr(0, Row::longest_text)).substr(0, Row::longest_text);
+  }
+  // Leaves room to count on.
+  std::uint64_t count() {
+    const std::int64_t value = integer();
+    require(value >= 0 && value < INT64_MAX / 2);
+    return static_cast<std::uint64_t>(value);
+  }
+  template <std::size_t n>
+  void fill(ByteArray<n>& out) {
+    const ByteView stored = bytes();
+    require(stored.size() == n);
+    if (stored.size() == n) std::ranges::copy(stored, out.begin());
+  }
+
+  void require(bool holds) { are_good_ = are_good_ && holds; }
+  bool are_good() const { return are_good_; }
+
+ private:
+  const Query& query_;
+  int next_;
+  bool are_good_ = true;
+};
+
+Result<Head> head_in(const Query& query) {
+  Columns columns(query, 0);
+  Head head;
+  head.origin = columns.text();
+  columns.fill(head.copy);
+  head.is_enabled = columns.integer() == 1;
+  head.turn = columns.count();
+  columns.fill(head.settings);
+  head.round.number = columns.count();
+  columns.fill(head.round.id);
+  append(head.run, columns.bytes());
+  if (!columns.are_good()) return damaged_table("head");
+  return head;
+}
+
+Result<Change> change_in(const Query& query) {
+  Change change;
+  if (query.is_null(first_of_change)) return change;
+  Columns columns(query, first_of_change);
+  change.number = columns.count();
+  columns.fill(change.id);
+  if (!columns.are_good()) return damaged_table("change");
+  return change;
+}
+
+Result<Row> replica_in(const Query& query) {
+  Columns columns(query, first_of_replica);
+  Row row;
+  columns.fill(row.id);
+  row.name = columns.text();
+  columns.require(layout::is_name(row.name));
+  row.release = columns.text();
+  columns.fill(row.process);
+  row.start = columns.count();
+  row.heard_ms = columns.count();
+  columns.fill(row.proved);
+  row.missing = columns.text();
+  columns.fill(row.settings);
+  row.clock_offset_ms = columns.integer();
+  ByteView noted = columns.bytes();
+  for (Id id; noted.size() >= id.size(); noted = noted.subspan(id.size())) {
+    std::copy_n(noted.begin(), id.size(), id.begin());
+    row.noted.insert(id);
+  }
+  if (!columns.are_good() || !noted.empty()) return damaged_table("replica");
+  return row;
+}
+
+}  // namespace
+
+Id draw_id(Entropy& entropy) {
+  Id id;
+  entropy.fill(id);
+  return id;
+}
+
+Row* View::find(const Id& id) {
+  const auto found =
+      std::find_if(rows.begin(), rows.end(), [&](auto& row) { return row.id == id; });
+  return found == rows.end() ? nullptr : &*found;
+}
+
+const Row* View::find(const Id& id) const {
+  const auto found =
+      std::find_if(rows.begin(), rows.end(), [&](auto& row) { return row.id == id; });
+  return found == rows.end() ? nullptr : &*found;
+}
+
+void View::add(Row row) {
+  const auto later = std::find_if(rows.begin(), rows.end(), [&](const Row& other) {
+    return std::tie(row.name, row.id) < std::tie(other.name, other.id);
+  });
+  rows.insert(later, std::move(row));
+}
+
+Result<bool> has_head(Database& database) {
+  const char* const sql =
+      database.dialect() == store::Dialect::sqlite
+          ? "SELECT name FROM sqlite_master WHERE type = 'table' AND name = 'head'"
+          : "SELECT 1::bigint WHERE to_regclass('head') IS NOT NULL";
+  QUORATE_TRY(Query query, database.query(sql));
+  return query.step();
+}
+
+Status create_rows(Database& database, const std::string& origin, const Id& copy) {
+  const bool is_sqlite = database.dialect() == store::Dialect::sqlite;
+  for (const char* table : is_sqlite ? sqlite_tables : postgres_tables) {
+    QUORATE_CHECK(database.run(table));
+  }
+  QUORATE_TRY(Query insert,
+              database.query("INSERT INTO head (number, origin, copy_id, enabled, turn, settings,"
+                             " round, round_id, run) VALUES (1, ?1, ?2, 0, 0, ?3, 0, ?4, ?4)"));
+  return insert.bind(1, origin).bind(2, copy).bind(3, layout::Hash{}).bind(4, Id{}).run();
+}
+
+Status drop_rows(Database& database) {
+  QUORATE_CHECK(database.run("DROP TABLE IF EXISTS change"));
+  QUORATE_CHECK(database.run("DROP TABLE IF EXISTS replica"));
+  return database.run("DROP TABLE IF EXISTS head");
+}
+
+Result<View> read_view(Database& database) {
+  QUORATE_TRY(Query query, database.query(query_of_view));
+  QUORATE_TRY(bool has_row, query.step());
+  if (!has_row) return damaged_table("head");
+  View view;
+  QUORATE_TRY(view.head, head_in(query));
+  QUORATE_TRY(view.change, change_in(query));
+  while (has_row && !query.is_null(starts_of_replica)) {
+    if (view.rows.size() == most_rows) return damaged_table("replica");
+    QUORATE_TRY(Row row, replica_in(query));
+    view.add(std::move(row));
+    QUORATE_TRY(has_row, query.step());
+  }
+  return view;
+}
+
+Result<bool> is_struck_off(Database& database, const Id& replica) {
+  QUORATE_TRY(Query query,
+              database.query("SELECT id FROM replica WHERE id = ?1 AND struck_off <> 0"));
+  return query.bind(1, replica).step();
+}
+
+Result<bool> has_change(Database& database, const Change& change) {
+  QUORATE_TRY(Query query, database.query("SELECT id FROM change WHERE number = ?1 AND id = ?2"));
+  return query.bind(1, as_column(change.number)).bind(2, change.id).step();
+}
+
+Result<Topics> topics_after(Database& database, std::uint64_t change) {
+  QUORATE_TRY(Query query, database.query("SELECT DISTINCT topics FROM change WHERE number > ?1"));
+  query.bind(1, as_column(change));
+  Topics topics = 0;
+  for (;;) {
+    QUORATE_TRY(const bool has_row, query.step());
+    if (!has_row) return topics;
+    topics |= static_cast<Topics>(query.integer(0));
+  }
+}
+
+Status count_commit(Database& database) {
+  return database.run("UPDATE head SET turn = turn + 1 WHERE number = 1");
+}
+
+Status put_enabled(Database& database) {
+  return database.run("UPDATE head SET enabled = 1 WHERE number = 1");
+}
+
+Status put_settings(Database& database, const layout::Hash& settings) {
+  QUORATE_TRY(Query update, database.query("UPDATE head SET settings = ?1 WHERE number = 1"));
+  return update.bind(1, settings).run();
+}
+
+Status put_round(Database& database, const Round& round, ByteView run) {
+  QUORATE_TRY(Query update, database.query("UPDATE head SET round = ?1, round_id = ?2, run = ?3"
+                                           " WHERE number = 1"));
+  return update.bind(1, as_column(round.number)).bind(2, round.id).bind(3, run).run();
+}
+
+Status put_row(Database& database, const Row& row) {
+  QUORATE_TRY(
+      Query put,
+      database.query("INSERT INTO replica (id, name, release_name, process, starts, heard, proved,"
+                     " missing, settings, clock_offset, noted, struck_off)"
+                     " VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, 0)"
+                     " ON CONFLICT (id) DO UPDATE SET name = ?2, release_name = ?3, process = ?4,"
+                     " starts = ?5, heard = ?6, proved = ?7, missing = ?8, settings = ?9,"
+                     " clock_offset = ?10, noted = ?11"));
+  Bytes noted;
+  for (const Id& id : row.noted) append(noted, id);
+  put.bind(1, row.id).bind(2, row.name).bind(3, row.release).bind(4, row.process);
+  put.bind(5, as_column(row.start)).bind(6, as_column(row.heard_ms)).bind(7, row.proved);
+  put.bind(8, row.missing).bind(9, row.settings).bind(10, row.clock_offset_ms).bind(11, noted);
+  return put.run();
+}
+
+Status put_struck_off(Database& database, const Id& replica) {
+  QUORATE_TRY(Query update, database.query("UPDATE replica SET struck_off = 1 WHERE id = ?1"));
+  return update.bind(1, replica).run();
+}
+
+Status add_change(Database& database, const Change& change, Topics topics) {
+  QUORATE_TRY(Query insert,
+              database.query("INSERT INTO change (number, id, topics) VALUES (?1, ?2, ?3)"));
+  insert.bind(1, as_column(change.number)).bind(2, change.id).bind(3, as_column(topics));
+  return insert.run();
+}
+
+}  // namespace quorate::replicas

@@ -1,0 +1,113 @@
+// The tables `head`, `replica` and `change`. docs/explanation/replicas.md describes their columns.
+//
+// Everything fails with `io`, also where a row is not as a replica would have written it. What writes
+// does so within a transaction of the caller's.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "crypto/base/entropy.h"
+#include "node/replication/topics.h"
+#include "platform/sql/database.h"
+#include "proto/encoding/labelled.h"
+
+namespace quorate::replicas {
+
+using Id = ByteArray<16>;  // random
+Id draw_id(Entropy& entropy);
+
+// In which the replicas give their proofs. Two copies of a database can each begin one of the same
+// number, but not of the same id.
+struct Round {
+  std::uint64_t number = 0;  // 0: none yet
+  Id id{};
+
+  friend bool operator==(const Round&, const Round&) = default;
+};
+
+// A commit that the ledger may not show.
+struct Change {
+  std::uint64_t number = 0;  // 0: none yet
+  Id id{};
+
+  friend bool operator==(const Change&, const Change&) = default;
+};
+
+struct Head {
+  std::string origin;
+  Id copy{};
+  bool is_enabled = false;
+  std::uint64_t turn = 0;   // counts commits
+  layout::Hash settings{};  // zeros: none were ever set
+  Round round;
+  Bytes run;  // of the server, for which the round was begun
+};
+
+// Of one replica.
+struct Row {
+  // Texts are read as printable, and cut so that a refusal which quotes one still fits a message.
+  static constexpr std::size_t longest_text = 300;
+
+  Id id{};
+  std::string name{};
+  std::string release{};
+  Id process{};
+  std::uint64_t start = 0;     // the number of that process among those of the replica
+  std::uint64_t heard_ms = 0;  // by the server's clock; 0: never
+  Id proved{};                 // the round's id; zeros: none
+  std::string missing{};       // empty, unless its proof has failed
+  layout::Hash settings{};
+  std::int64_t clock_offset_ms = 0;  // its clock less the server's
+  std::set<Id> noted{};              // the others that are in its proof file
+
+  friend bool operator==(const Row&, const Row&) = default;
+};
+
+// All that a turn needs to know.
+struct View {
+  Head head;
+  Change change;          // the newest
+  std::vector<Row> rows;  // not those that were struck off; by name
+
+  Row* find(const Id& id);
+  const Row* find(const Id& id) const;
+  void add(Row row);
+};
+
+[[nodiscard]] Result<bool> has_head(store::Database& database);
+[[nodiscard]] Status create_rows(store::Database& database, const std::string& origin,
+                                 const Id& copy);
+[[nodiscard]] Status drop_rows(store::Database& database);
+
+// One query.
+[[nodiscard]] Result<View> read_view(store::Database& database);
+[[nodiscard]] Result<bool> is_struck_off(store::Database& database, const Id& replica);
+[[nodiscard]] Result<bool> has_change(store::Database& database, const Change& change);
+[[nodiscard]] Result<Topics> topics_after(store::Database& database, std::uint64_t change);
+
+[[nodiscard]] Status count_commit(store::Database& database);
+[[nodiscard]] Status put_enabled(store::Database& database);
+[[nodiscard]] Status put_settings(store::Database& database, const layout::Hash& settings);
+[[nodiscard]] Status put_round(store::Database& database, const Round& round, ByteView run);
+// Adds it, or replaces that of its id.
+[[nodiscard]] Status put_row(store::Database& database, const Row& row);
+[[nodiscard]] Status put_struck_off(store::Database& database, const Id& replica);
+[[nodiscard]] Status add_change(store::Database& database, const Change& change, Topics topics);
+
+// Runs `write`, which returns a Status, in a transaction of its own.
+template <typename Write>
+[[nodiscard]] Status in_transaction(store::Database& database, const Write& write) {
+  QUORATE_CHECK(database.begin());
+  if (Status written = write(); !written) {
+    database.roll_back();
+    return written;
+  }
+  return database.commit();
+}
+
+}  // namespace quorate::replicas

@@ -1,0 +1,378 @@
+// What is held, and who stands on it.
+
+#include "node/revocation/held_trust.h"
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "crypto/base/plant.h"
+#include "node/revocation/list_index.h"
+#include "node/revocation/verify.h"
+#include "proto/encoding/labelled.h"
+#include "proto/encoding/writer.h"
+#include "proto/ssh/ssh_key.h"
+#include "proto/statement/access_payload.h"
+#include "proto/statement/dsse.h"
+#include "proto/statement/root_id.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::node::trust {
+
+namespace {
+
+std::optional<NewestList> newest_of(const ListIndex& index, const RootId& root_id) {
+  const RootLists& lists = index.of(root_id);
+  if (lists.newest.empty()) return std::nullopt;
+  const std::size_t bytes = std::ranges::max_element(lists.newest, {}, &IndexedList::bytes)->bytes;
+  return NewestList{root_id,
+                    lists.newest.front().contents.list,
+                    lists.number(),
+                    lists.issued(),
+                    lists.next_update(),
+                    bytes};
+}
+
+Hash hash_of_lists(const ListIndex& index, const revocation::ListRoots& heeded) {
+  layout::Writer all;
+  for (const auto& [root_id, key] : heeded) {
+    const RootLists& lists = index.of(root_id);
+    std::set<Hash> documents;
+    for (const IndexedList& list : lists.newest) documents.insert(list.document);
+    for (const IndexedList& list : lists.kept) documents.insert(list.document);
+    if (documents.empty()) continue;
+    all.raw(root_id).u64(lists.number()).count(documents.size());
+    for (const Hash& document : documents) all.raw(document);
+  }
+  return all.bytes().empty() ? Hash{} : layout::hash("heeded", all.bytes());
+}
+
+// The older lists with an entry in force.
+std::vector<const IndexedList*> binding_older(const RootLists& lists, std::uint64_t now_s) {
+  std::vector<const IndexedList*> out;
+  for (const IndexedList& list : lists.kept) {
+    if (list.lost_until > now_s) out.push_back(&list);
+  }
+  return out;
+}
+
+Envelope envelope_of(ListRow row) {
+  return {
+      std::string(statement::revocation_type), std::move(row.payload), {std::move(row.signature)}};
+}
+
+Envelope envelope_of(BundleRow row) {
+  return {std::string(statement::bundle_type), std::move(row.payload), std::move(row.signatures)};
+}
+
+}  // namespace
+
+Result<HeldTrust> HeldTrust::open(store::Database& database, const revocation::Limits& limits) {
+  Rows rows(database);
+  QUORATE_CHECK(rows.create_tables());
+  QUORATE_CHECK(verify(rows));
+  // A disk that is full must not keep the node from starting, and nothing here reads those rows.
+  if (!QUORATE_PLANTED(approval_binds)) (void)rows.drop_approved_entries();
+  return HeldTrust(database, limits);
+}
+
+void HeldTrust::begin_change() {
+  built_.forget_all();
+  summary_.reset();
+  change_ = Change{database_->begun(), database_->rolled_back()};
+}
+
+void HeldTrust::forget_index() {
+  begin_change();
+  index_.reset();
+}
+
+void HeldTrust::read_again() {
+  forget_index();
+  is_verified_ = false;
+  damage_.reset();
+  built_ = Errands();  // those of a failed turn were never run, and nothing may wait for them
+}
+
+Status HeldTrust::verify_if_due() {
+  if (is_verified_) return Done{};
+  if (damage_) return Unexpected(*damage_);
+  Rows rows(*database_);
+  Status verified = verify(rows);
+  is_verified_ = verified.has_value();
+  if (verified || verified.error().code == Code::io) return verified;
+  // Callers take any other code for the fault of what a client has brought.
+  damage_ = Error{Code::io, verified.error().message};
+  return Unexpected(*damage_);
+}
+
+Result<const HeldTrust::Summary*> HeldTrust::summary() {
+  if (change_ && change_->rolled_back != database_->rolled_back()) {
+    index_.reset();
+    change_.reset();
+  } else if (change_ && (change_->begun != database_->begun() || !database_->is_in_transaction())) {
+    change_.reset();  // it was committed, and no later failure makes the node read all lists again
+  }
+  if (index_ && summary_ && summary_->rolled_back == database_->rolled_back()) return &*summary_;
+  summary_.reset();
+  if (!index_) {
+    QUORATE_CHECK(verify_if_due());
+    Rows rows(*database_);
+    QUORATE_TRY(ListIndex read, ListIndex::read(rows));
+    index_ = std::make_shared<ListIndex>(std::move(read));
+  }
+  Summary read;
+  read.rolled_back = database_->rolled_back();
+  QUORATE_CHECK(read_heeded_roots(read));
+  QUORATE_CHECK(read_counting_list(read));
+  read.heeded = hash_of_lists(*index_, read.heeded_roots);
+  summary_ = std::move(read);
+  return &*summary_;
+}
+
+Status HeldTrust::read_heeded_roots(Summary& out) {
+  Rows rows(*database_);
+  for (const auto& [root_id, root] : roots_) {
+    if (root.purpose != statement::purpose(statement::Kind::revocation)) continue;
+    QUORATE_TRY(ssh::PublicKey key, statement::ed25519_root(root_id));
+    out.heeded_roots.emplace(root_id, std::move(key));
+  }
+  QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
+  for (const std::uint64_t version : versions) {
+    QUORATE_TRY(const std::optional<BundleRow> row, rows.bundle(version));
+    if (!row || out.heeded_roots.contains(row->list_root)) continue;
+    QUORATE_TRY(const statement::BundleContents bundle, statement::parse_bundle(row->payload));
+    out.heeded_roots.emplace(row->list_root, *bundle.find(bundle.revocation_root)->key);
+  }
+  QUORATE_TRY(const std::vector<HeededRow> named, rows.heeded());
+  for (const HeededRow& row : named) {
+    QUORATE_TRY(ssh::PublicKey key, ssh::PublicKey::parse(row.key));
+    out.heeded_roots.erase(row.root_id);
+    (row.is_forgotten ? out.forgotten_roots : out.heeded_roots)
+        .emplace(row.root_id, std::move(key));
+  }
+  return Done{};
+}
+
+Status HeldTrust::read_counting_list(Summary& out) {
+  QUORATE_TRY(const std::optional<BundleRow> bundle, Rows(*database_).newest_bundle());
+  if (bundle) out.counting = newest_of(*index_, bundle->list_root);
+  if (out.counting && out.counting->list == bundle->list) return Done{};
+  out.counting.reset();
+  for (const auto& [root_id, key] : out.heeded_roots) {
+    if (!out.counting && roots_.contains(root_id)) out.counting = newest_of(*index_, root_id);
+  }
+  // Gateways go by the bundle's list, also while it has no number yet.
+  for (const auto& [root_id, key] : out.heeded_roots) {
+    if (!out.counting && !bundle) out.counting = newest_of(*index_, root_id);
+  }
+  return Done{};
+}
+
+Result<revocation::ListRoots> HeldTrust::heeded_roots() {
+  QUORATE_TRY(const Summary* const known, summary());
+  return known->heeded_roots;
+}
+
+Result<revocation::ListRoots> HeldTrust::forgotten_roots() {
+  QUORATE_TRY(const Summary* const known, summary());
+  return known->forgotten_roots;
+}
+
+Result<std::vector<NewestList>> HeldTrust::newest_lists() {
+  QUORATE_TRY(const Summary* const known, summary());
+  std::vector<NewestList> out;
+  for (const auto& [root_id, key] : known->heeded_roots) {
+    if (auto list = newest_of(*index_, root_id)) out.push_back(*std::move(list));
+  }
+  return out;
+}
+
+Result<std::optional<NewestList>> HeldTrust::counting_list() {
+  QUORATE_TRY(const Summary* const known, summary());
+  return known->counting;
+}
+
+Result<std::uint64_t> HeldTrust::revocation() {
+  QUORATE_TRY(const Summary* const known, summary());
+  return known->counting ? known->counting->number : 0;
+}
+
+Result<References> HeldTrust::references() {
+  QUORATE_TRY(const std::optional<NewestList> list, counting_list());
+  QUORATE_TRY(const std::optional<BundleRow> bundle, Rows(*database_).newest_bundle());
+  References out;
+  if (bundle) {
+    out.bundle_version = bundle->version;
+    out.bundle = bundle->hash;
+    out.list = bundle->list;
+  }
+  if (list) {
+    out.list = list->list;
+    out.list_number = list->number;
+  }
+  return out;
+}
+
+Result<bool> HeldTrust::list_is_stale(std::uint64_t now_s) {
+  QUORATE_TRY(const Summary* const known, summary());
+  return known->counting && now_s >= known->counting->next_update;
+}
+
+Result<bool> HeldTrust::is_revoked(RevocationType type, std::string_view value) {
+  QUORATE_TRY(const Summary* const known, summary());
+  return std::ranges::any_of(known->heeded_roots, [&](const auto& root) {
+    const RootLists& lists = index_->of(root.first);
+    const revocation::Ends ends = lists.entries.find(type, value);
+    return now_s_ < ends.until || (ends.on_newest > 0 && now_s_ < lists.next_update());
+  });
+}
+
+Result<Hash> HeldTrust::heeded() {
+  QUORATE_TRY(const Summary* const known, summary());
+  return known->heeded;
+}
+
+Result<std::vector<statement::TrustRoot>> HeldTrust::bundle_roots() {
+  QUORATE_TRY(const std::optional<BundleRow> row, Rows(*database_).newest_bundle());
+  if (!row) return std::vector<statement::TrustRoot>();
+  QUORATE_TRY(statement::BundleContents bundle, statement::parse_bundle(row->payload));
+  return std::move(bundle.roots);
+}
+
+Result<BundleState> HeldTrust::bundle_state() {
+  Rows rows(*database_);
+  QUORATE_TRY(const std::optional<BundleRow> newest, rows.newest_bundle());
+  if (!newest) return BundleState{};
+  QUORATE_TRY(const std::optional<std::uint64_t> split, rows.split());
+  return BundleState{newest->version, newest->expires, split.value_or(0)};
+}
+
+Status HeldTrust::check_revoked(const Statement& statement,
+                                const statement::RequestId& request_id) {
+  QUORATE_TRY(const Hash lists, heeded());
+  if (lists == Hash{}) return Done{};
+  struct Mentioned {
+    RevocationType type;
+    std::string value;
+    const char* what;
+  };
+  std::vector<Mentioned> mentioned = {
+      {RevocationType::request, to_hex(request_id), "this request"}};
+  if (const auto* certificate = std::get_if<statement::SshCertificate>(&statement.body)) {
+    QUORATE_TRY(const ssh::PublicKey subject, ssh::PublicKey::parse(certificate->subject));
+    mentioned.push_back({RevocationType::key, subject.fingerprint(), "the subject key"});
+    mentioned.push_back(
+        {RevocationType::serial,
+         to_hex(statement.root_id) + ":" + std::to_string(serial_of(statement, request_id)),
+         "the certificate's serial"});
+  }
+  if (const x509::Holder* holder = holder_of(statement)) {
+    QUORATE_TRY(const ssh::PublicKey subject, ssh::PublicKey::parse(holder->key));
+    mentioned.push_back({RevocationType::key, subject.fingerprint(), "the subject key"});
+  }
+  if (is_x509(statement.kind)) {
+    mentioned.push_back({RevocationType::person,
+                         statement::entry_value(statement.root_id, request_id),
+                         "the certificate's serial"});
+  }
+  if (const auto* access = std::get_if<statement::Access>(&statement.body)) {
+    QUORATE_TRY(const statement::AccessPayload payload, statement::parse_access(access->payload));
+    if (payload.cnf_type == statement::AccessPayload::Confirmation::ssh) {
+      mentioned.push_back({RevocationType::key, payload.cnf, "the key in cnf.ssh"});
+    }
+    mentioned.push_back({RevocationType::person, payload.sub_id, "the person in sub.id"});
+  }
+  for (const Mentioned& item : mentioned) {
+    QUORATE_TRY(const bool stands_there, is_revoked(item.type, item.value));
+    if (stands_there) {
+      return fail(Code::revoked,
+                  std::string(item.what) + " is on this node's newest revocation list");
+    }
+  }
+  return Done{};
+}
+
+Result<HeldTrust::Held> HeldTrust::held(const Wanted& wanted) {
+  if (wanted.type == statement::bundle_type) {
+    if (!wanted.root.empty()) return fail(Code::malformed, "bundles are of no root");
+    return held_bundles(wanted);
+  }
+  const bool is_batch = wanted.type == statement::batch_type;
+  if (wanted.type != statement::revocation_type && !is_batch)
+    return fail(Code::unknown_kind, "only revocation lists, batches and bundles are held");
+  Hash id{};
+  if (wanted.root.size() != id.size() || wanted.number > (is_batch ? 0 : 1)) {
+    return fail(Code::malformed,
+                "a list is asked for by its root's id, 32 bytes, and number 0 or 1; a batch by its "
+                "hash and number 0");
+  }
+  std::copy(wanted.root.begin(), wanted.root.end(), id.begin());
+  QUORATE_CHECK(summary());
+  if (!is_batch) return held_lists(id, wanted);
+  if (!index_->batches().contains(id)) return Held{};
+  if (wanted.place > 0) return Held{1, 1};
+  QUORATE_TRY(std::optional<Bytes> batch, Rows(*database_).batch(id));
+  return Held{1, 1, Envelope{wanted.type, std::move(batch).value_or(Bytes()), {}}};
+}
+
+Result<HeldTrust::Held> HeldTrust::held_lists(const RootId& root_id, const Wanted& wanted) {
+  const RootLists& lists = index_->of(root_id);
+  std::vector<const IndexedList*> some;
+  if (wanted.number == 0) {
+    for (const IndexedList& list : lists.newest) some.push_back(&list);
+  } else {
+    some = binding_older(lists, now_s_);
+  }
+  Held held{lists.number(), some.size()};
+  if (wanted.place >= some.size()) return held;
+  QUORATE_TRY(ListRow row, Rows(*database_).list(root_id, some[wanted.place]->document));
+  held.envelope = envelope_of(std::move(row));
+  return held;
+}
+
+Result<HeldTrust::Held> HeldTrust::held_bundles(const Wanted& wanted) {
+  Rows rows(*database_);
+  QUORATE_TRY(const std::optional<BundleRow> newest, rows.newest_bundle());
+  if (!newest) return Held{};
+  const std::uint64_t version = wanted.number == 0 ? newest->version : wanted.number;
+  QUORATE_TRY(std::optional<BundleRow> first, rows.bundle(version));
+  QUORATE_TRY(std::optional<BundleRow> other, rows.split_bundle(version));
+  Held held{newest->version};
+  for (std::optional<BundleRow>* row : {&first, &other}) {
+    if (*row && held.count++ == wanted.place) held.envelope = envelope_of(std::move(**row));
+  }
+  return held;
+}
+
+Result<std::vector<Envelope>> HeldTrust::all_that_binds() {
+  Rows rows(*database_);
+  std::vector<Envelope> out;
+  QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
+  for (const std::uint64_t version : versions) {
+    QUORATE_TRY(std::optional<BundleRow> row, rows.bundle(version));
+    if (row) out.push_back(envelope_of(*std::move(row)));
+  }
+  // After the whole chain, since a node that has seen a split takes no further bundle.
+  QUORATE_TRY(const std::optional<std::uint64_t> split, rows.split());
+  QUORATE_TRY(std::optional<BundleRow> rival, rows.split_bundle(split.value_or(0)));
+  if (rival) out.push_back(envelope_of(*std::move(rival)));
+
+  QUORATE_TRY(const Summary* const known, summary());
+  std::set<Hash> batches;
+  for (const auto& [root_id, key] : known->heeded_roots) {
+    std::vector<const IndexedList*> binding = binding_older(index_->of(root_id), now_s_);
+    for (const IndexedList& list : index_->of(root_id).newest) binding.push_back(&list);
+    for (const IndexedList* list : binding) {
+      for (const statement::BatchName& name : list->batches) {
+        if (!batches.insert(name.hash).second) continue;
+        QUORATE_TRY(std::optional<Bytes> batch, rows.batch(name.hash));
+        if (batch) out.push_back({std::string(statement::batch_type), *std::move(batch), {}});
+      }
+      QUORATE_TRY(ListRow row, rows.list(root_id, list->document));
+      out.push_back(envelope_of(std::move(row)));
+    }
+  }
+  return out;
+}
+
+}  // namespace quorate::node::trust

@@ -1,0 +1,193 @@
+// Of which revocation list this node lets a KRL or a CRL be made.
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "node/revocation/held_trust.h"
+#include "node/revocation/list_index.h"
+#include "proto/encoding/sha256.h"
+#include "proto/encoding/writer.h"
+#include "proto/statement/build_krl.h"
+#include "proto/statement/root_id.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::node::trust {
+
+namespace {
+
+// In bytes. Reading a list takes about a millisecond for each 50 KiB.
+constexpr std::size_t longest_quick_list = std::size_t{64} * 1024;
+
+using Build = std::function<Result<Bytes>()>;
+
+Status check_is_only_newest(const std::vector<IndexedList>& held, const statement::Crl& asked) {
+  if (held.empty())
+    return fail(Code::field_not_allowed,
+                "this node holds no revocation list of root " + to_hex(asked.list_root) +
+                    ": if it does not heed that root, its operator runs `quorate-node list trust`");
+  const std::string number = std::to_string(held.front().contents.number);
+  if (held.size() > 1)
+    return fail(Code::field_not_allowed, "this node holds two lists of number " + number +
+                                             ": `quorate revoke --renew` makes one of both");
+  if (held.front().contents.number != asked.number || held.front().document != asked.list_document)
+    return fail(Code::field_not_allowed,
+                "this node's newest list is " + number + ", and the statement names another");
+  return Done{};
+}
+
+// Else revoked certificates would live again with the first list of a second revocation root.
+Status check_has_all_of(const RootLists& own, const RootId& other_root, const RootLists& other,
+                        const RootId& x509_root, std::uint64_t now_s) {
+  // A CRL leaves out those of its batches that had ended when the list was issued.
+  const auto lacking = other.entries.select(own.entries, [&](auto held, auto listed) {
+    return held.until > now_s && listed.on_newest <= own.issued();
+  });
+  for (const RevocationEntry& entry : lacking) {
+    const auto batch = batch_in(entry);
+    if (batch && batch->root_id == x509_root) return statement::missing_batch(batch->hash);
+    const auto revoked = certificate_in(entry);
+    if (!is_clock_mark(entry) && (!revoked || revoked->root_id != x509_root)) continue;
+    return fail(Code::field_not_allowed,
+                "the list lacks " +
+                    (revoked ? "certificate " + to_hex(revoked->serial) : entry.value) +
+                    ", which stands on one of root " + to_hex(other_root) +
+                    ": `quorate revoke --renew` copies it over");
+  }
+  return Done{};
+}
+
+Status check_has_all_of_its_root(const RootLists& own, const Hash& document,
+                                 const statement::Batches& batches, std::uint64_t now_s) {
+  if (own.newest.size() == 1 && own.kept.empty()) return Done{};
+  revocation::Entries listed;
+  listed.add(std::ranges::find(own.newest, document, &IndexedList::document)->contents.entries,
+             batches, revocation::Entries::Age::newest);
+  const auto lacking = own.entries.select(
+      listed, [&](auto held, auto there) { return held.until > now_s && there.until == 0; });
+  if (lacking.empty()) return Done{};
+  return fail(Code::field_not_allowed,
+              "the list lacks " + std::string(name(lacking.front().type)) + " " +
+                  lacking.front().value +
+                  ", which stands on another of this root: `quorate revoke --renew` merges them");
+}
+
+}  // namespace
+
+// `key` is a hash of all that the result depends on. Any client can have a recipe made, so only
+// `prepare` reads the list. It is called on the core's thread, while the statement is still there.
+struct HeldTrust::Recipe {
+  Errands::Key key;
+  std::function<Result<Build>()> prepare;
+};
+
+Result<HeldTrust::Recipe> HeldTrust::crl_recipe(const Statement& statement,
+                                                const x509::Issuer& issuer) {
+  const auto& asked = std::get<statement::Crl>(statement.body);
+  QUORATE_CHECK(summary());
+  QUORATE_CHECK(check_is_only_newest(index_->of(asked.list_root).newest, asked));
+  const IndexedList& newest = index_->of(asked.list_root).newest.front();
+  QUORATE_CHECK(check_fresh(newest.contents, now_s_));
+  // Of its time nothing else counts, which may therefore stay out of the key.
+  QUORATE_CHECK(check_fresh(newest.contents, statement.not_before));
+  layout::Writer inputs;
+  inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(newest.document).raw(statement.root_id);
+  inputs.blob(bytes_of(issuer.key.fingerprint())).blob(x509::encode(issuer.terms));
+  for (const auto& [hash, batch] : index_->batches()) inputs.raw(hash);
+  const auto prepare = [this, &statement, &asked, &issuer]() -> Result<Build> {
+    QUORATE_TRY(ListRow list, Rows(*database_).list(asked.list_root, asked.list_document));
+    return Build(
+        [statement, issuer, payload = std::move(list.payload), batches = index_->batches()] {
+          return statement::crl_to_be_signed(statement, issuer, payload, batches);
+        });
+  };
+  return Recipe{layout::sha256({inputs.bytes()}), prepare};
+}
+
+Result<HeldTrust::Recipe> HeldTrust::krl_recipe(const Statement& statement) {
+  const auto& asked = std::get<statement::Krl>(statement.body);
+  QUORATE_CHECK(summary());
+  const std::vector<IndexedList>& held = index_->of(statement.root_id).newest;
+  const auto list = std::find_if(held.begin(), held.end(), [&](const IndexedList& one) {
+    return one.contents.number == asked.number && one.document == asked.list_document;
+  });
+  if (list == held.end()) {
+    return fail(Code::field_not_allowed,
+                held.empty() ? "number: this node holds no list of this root"
+                             : "number: this node's newest list is " +
+                                   std::to_string(held.front().contents.number) +
+                                   ", and of that number it holds no list with this document");
+  }
+  statement::RootKeys keys;
+  for (const auto& [root_id, root] : roots_) {
+    if (root.purpose == x509::root_purpose) continue;  // it may be RSA, and signs nothing for sshd
+    QUORATE_TRY(ssh::PublicKey key, statement::ed25519_root(root_id));
+    keys.emplace(root_id, std::move(key));
+  }
+  QUORATE_TRY(const std::vector<statement::TrustRoot> named, bundle_roots());
+  for (const statement::TrustRoot& root : named) {
+    if (const auto root_id = root.root_id()) keys.emplace(*root_id, *root.key);
+  }
+  layout::Writer inputs;
+  inputs.u8(static_cast<std::uint8_t>(statement.kind)).raw(asked.list_document);
+  for (const auto& [root_id, key] : keys) inputs.raw(root_id);  // which follows from the key
+  const auto prepare = [this, &statement, &asked, keys]() -> Result<Build> {
+    QUORATE_TRY(ListRow row, Rows(*database_).list(statement.root_id, asked.list_document));
+    return Build([statement, payload = std::move(row.payload), keys] {
+      return statement::krl_of(statement, payload, keys);
+    });
+  };
+  return Recipe{layout::sha256({inputs.bytes()}), prepare};
+}
+
+Result<Bytes> HeldTrust::built_by(const Recipe& recipe) const {
+  if (const auto* built = built_.find<Result<Bytes>>(recipe.key)) return *built;
+  QUORATE_TRY(const Build build, recipe.prepare());
+  return build();
+}
+
+std::optional<Errand> HeldTrust::errand_for(const Result<Recipe>& recipe) {
+  if (!recipe || built_.find<Result<Bytes>>(recipe->key) != nullptr) return std::nullopt;
+  const Result<Build> build = recipe->prepare();
+  if (!build) return std::nullopt;
+  return built_.errand_for(recipe->key, *build);
+}
+
+bool HeldTrust::has_long_list() {
+  if (!summary()) return false;
+  for (const auto& [root_id, lists] : index_->roots()) {
+    for (const IndexedList& list : lists.newest) {
+      if (list.bytes > longest_quick_list || !list.batches.empty()) return true;
+    }
+  }
+  return false;
+}
+
+std::optional<Errand> HeldTrust::errand_for_crl(const Statement& statement,
+                                                const x509::Issuer& issuer) {
+  return errand_for(crl_recipe(statement, issuer));
+}
+
+std::optional<Errand> HeldTrust::errand_for_krl(const Statement& statement) {
+  return errand_for(krl_recipe(statement));
+}
+
+Result<Bytes> HeldTrust::crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer) {
+  QUORATE_TRY(const Recipe recipe, crl_recipe(statement, issuer));
+  QUORATE_TRY(const Summary* const known, summary());
+  const RootLists& own = index_->of(std::get<statement::Crl>(statement.body).list_root);
+  for (const auto& [list_root, key] : known->heeded_roots) {
+    QUORATE_CHECK(
+        check_has_all_of(own, list_root, index_->of(list_root), statement.root_id, now_s_));
+  }
+  return built_by(recipe);
+}
+
+Result<Bytes> HeldTrust::krl(const Statement& statement) {
+  QUORATE_TRY(const Recipe recipe, krl_recipe(statement));
+  QUORATE_CHECK(check_has_all_of_its_root(index_->of(statement.root_id),
+                                          std::get<statement::Krl>(statement.body).list_document,
+                                          index_->batches(), now_s_));
+  return built_by(recipe);
+}
+
+}  // namespace quorate::node::trust

@@ -1,0 +1,64 @@
+// The revocation lists and batches in the database, read once: with 200,000 certificates no request
+// could afford that. Every change goes to both. Inside node/revocation only.
+
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "node/revocation/rows.h"
+#include "proto/statement/entries.h"
+
+namespace quorate::node::trust {
+
+// Of the older lists whose lost entries have all ended. They come back if that was by a wrong clock.
+inline constexpr std::size_t ended_lists_kept = 64;
+
+struct IndexedList {
+  Hash document{};
+  // Of an older list only the entries that no newer one has for as long: the lost ones.
+  statement::RevocationContents contents;
+  std::vector<statement::BatchName> batches;
+  std::size_t bytes = 0;
+  std::uint64_t lost_until = 0;  // of an older list: when the last of its lost entries ends
+};
+
+struct RootLists {
+  std::vector<IndexedList> newest;  // of one number
+  std::vector<IndexedList> kept;    // older ones with a lost entry
+  revocation::Entries entries;      // of them all
+
+  std::uint64_t number() const { return newest.empty() ? 0 : newest.front().contents.number; }
+  std::uint64_t issued() const;       // the latest of the newest
+  std::uint64_t next_update() const;  // the earliest of the newest
+  bool has(const Hash& document) const;
+  bool names(const Hash& batch) const;
+};
+
+class ListIndex {
+ public:
+  // The rows were verified. Fails with `io`.
+  [[nodiscard]] static Result<ListIndex> read(Rows& rows);
+
+  const std::map<RootId, RootLists>& roots() const { return roots_; }
+  // Empty where there are none.
+  const RootLists& of(const RootId& root_id) const;
+  const statement::Batches& batches() const { return batches_; }
+
+  // Inside a transaction. If one fails, or the transaction does, this object is of no more use.
+  [[nodiscard]] Status put_batch(Rows& rows, const Hash& hash, ByteView bytes);
+  // Drops the older lists that are not needed any more, and the batches that only they named.
+  [[nodiscard]] Status put_list(Rows& rows, const ListRow& row,
+                                statement::RevocationContents contents, std::uint64_t now_s);
+  // After put_batch() of one that a list has named already.
+  void count_batch(const Hash& hash);
+
+ private:
+  void sum_up(RootLists& lists) const;
+  [[nodiscard]] Status drop_unneeded(Rows& rows, const RootId& root_id, std::uint64_t now_s);
+
+  std::map<RootId, RootLists> roots_;
+  statement::Batches batches_;
+};
+
+}  // namespace quorate::node::trust

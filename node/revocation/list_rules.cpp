@@ -1,0 +1,216 @@
+// Which revocation list this node signs next: docs/reference/lists-and-bundles.md.
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "crypto/base/plant.h"
+#include "node/revocation/held_trust.h"
+#include "node/revocation/list_index.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::node::trust {
+
+using revocation::Ends;
+using revocation::Entries;
+using statement::RevocationContents;
+
+namespace {
+
+constexpr std::size_t roots_that_fit = 5;  // with as many certificates as one root may have
+
+Unexpected<Error> wrong_list(std::string why) {
+  return fail(Code::field_not_allowed, std::move(why));
+}
+
+std::string entry_text(const RevocationEntry& entry) {
+  return std::string(name(entry.type)) + " " + entry.value;
+}
+
+Status check_follows_newest(const RootLists& own, const RevocationContents& asked,
+                            std::uint64_t now_s) {
+  const std::uint64_t held = own.number();
+  if (asked.number != held + 1) {
+    return wrong_list("number: this node holds list " + std::to_string(held) +
+                      (asked.number > held ? "; bring those between first"
+                                           : "; the next one is " + std::to_string(held + 1)));
+  }
+  for (const IndexedList& before : own.newest) {
+    const bool is_ahead = before.contents.issued > now_s + revocation::ahead_s &&
+                          !QUORATE_PLANTED(clock_blocks_lists);
+    if (asked.issued < before.contents.issued && !is_ahead)
+      return wrong_list("issued: before that of list " + std::to_string(held));
+  }
+  return Done{};
+}
+
+Status check_nothing_is_lost(const Entries& held, const Entries& asked, std::uint64_t issued) {
+  const auto lost = held.select(asked, [&](Ends before, Ends now) {
+    return before.until > issued && now.until < revocation::until_on_list(before.until, issued);
+  });
+  if (lost.empty()) return Done{};
+  const RevocationEntry& entry = lost.front();
+  if (const auto batch = batch_in(entry)) return statement::missing_batch(batch->hash);
+  const std::string until = std::to_string(entry.until);
+  if (asked.find(entry.type, entry.value).until == 0)
+    return wrong_list("entries: " + entry_text(entry) + " is missing; it stays until " + until);
+  return wrong_list("entries: until of " + entry_text(entry) + " was " + until +
+                    ", and can't become earlier");
+}
+
+// The bytes of the payload count here, so the name of a batch is an entry and its certificates are none.
+Status check_room(const RootLists& own, const RevocationContents& asked, std::size_t bytes,
+                  const revocation::Limits& limits) {
+  std::set<std::pair<RevocationType, std::string_view>> held;
+  for (const auto* lists : {&own.newest, &own.kept}) {
+    for (const IndexedList& list : *lists) {
+      for (const RevocationEntry& entry : list.contents.entries)
+        held.emplace(entry.type, entry.value);
+    }
+  }
+  std::size_t added = 0;
+  for (const RevocationEntry& entry : asked.entries) {
+    if (held.contains({entry.type, entry.value}) || is_clock_mark(entry)) continue;
+    added += revocation::size_on_list(entry);
+    const bool is_certificate =
+        revocation::is_certificate_entry(entry) && !QUORATE_PLANTED(no_room_for_people);
+    const std::size_t room =
+        is_certificate ? limits.bytes_with_certificates : limits.bytes_with_others;
+    if (bytes <= room) continue;
+    return fail(Code::list_full, "the revocation list would have " + std::to_string(bytes) +
+                                     " bytes, and has room for " + entry_text(entry) +
+                                     " only up to " + std::to_string(room));
+  }
+  if (added <= limits.added_bytes) return Done{};
+  return wrong_list("entries: new to this node are " + std::to_string(added) + " bytes, and " +
+                    std::to_string(limits.added_bytes) +
+                    " is the most for one list: add them in several, one after the other");
+}
+
+Status check_counts(const Entries& asked, const std::vector<RevocationEntry>& added,
+                    std::uint64_t now_s, const revocation::Limits& limits) {
+  std::set<RootId> growing;
+  for (const RevocationEntry& entry : added) {
+    if (const auto certificate = certificate_in(entry)) growing.insert(certificate->root_id);
+  }
+  // Any 32 bytes pass as a root's id, and a certificate that has ended takes memory too.
+  std::size_t of_all_roots = 0;
+  for (const auto& [root_id, some] : asked.certificates()) of_all_roots += some.size();
+  const std::size_t most = roots_that_fit * limits.certificates_of_a_root;
+  if (!growing.empty() && of_all_roots > most) {
+    return fail(Code::list_full,
+                "a list and its batches have at most " + std::to_string(most) + " certificates");
+  }
+  for (const RootId& root_id : growing) {
+    if (asked.count_certificates(root_id, now_s) <= limits.certificates_of_a_root) continue;
+    return fail(Code::list_full, "at most " + std::to_string(limits.certificates_of_a_root) +
+                                     " certificates of root " + to_hex(root_id) +
+                                     " can be revoked at a time");
+  }
+  return Done{};
+}
+
+Status check_approved_entries(Rows& rows, const RootId& root_id, const Entries& asked,
+                              std::uint64_t issued) {
+  QUORATE_TRY(const std::vector<EntryRow> known, rows.entries(root_id));
+  Entries approved;
+  for (const EntryRow& row : known) {
+    if (row.listed == 0 && !batch_in(row.entry)) approved.add(row.entry, {}, Entries::Age::older);
+  }
+  return check_nothing_is_lost(approved, asked, issued);
+}
+
+}  // namespace
+
+Result<statement::Batches> HeldTrust::batches_of(const RootLists& own,
+                                                 const RevocationContents& asked) {
+  statement::Batches batches;
+  std::size_t count = 0;
+  for (const RevocationEntry& entry : asked.entries) {
+    const auto name = batch_in(entry);
+    if (!name) continue;
+    if (++count > revocation::most_batches_of_a_list)
+      return fail(Code::list_full, "a revocation list names at most 256 batches");
+    std::shared_ptr<const statement::Batch> batch;
+    if (const auto stored = index_->batches().find(name->hash); stored != index_->batches().end()) {
+      batch = stored->second;
+    } else if (const Bytes* offered = offered_.find(name->hash)) {
+      QUORATE_TRY(statement::Batch read, statement::decode_batch(*offered));
+      batch = std::make_shared<const statement::Batch>(std::move(read));
+    } else if (own.entries.find(entry.type, entry.value).until >= entry.until) {
+      continue;  // an older release took the list that named it first
+    } else {
+      return statement::missing_batch(name->hash);
+    }
+    const RevocationEntry right = entry_of(*batch, name->hash);
+    if (right.value != entry.value || right.until != entry.until)
+      return wrong_list("entries: " + entry.value + " has another root or end than its batch");
+    batches.emplace(name->hash, std::move(batch));
+  }
+  return batches;
+}
+
+// While a held list is ahead of the clock, the mark must end a second after that list was issued.
+// At no other time may a list bring it: it would raise the numbers of CRLs at will.
+Status HeldTrust::check_clock_mark(const Summary& known, const Entries& asked, bool is_new) const {
+  std::uint64_t ahead = 0;
+  for (const auto& [root_id, key] : known.heeded_roots) {
+    const RootLists& lists = index_->of(root_id);
+    for (const auto* some : {&lists.newest, &lists.kept}) {
+      for (const IndexedList& list : *some) ahead = std::max(ahead, list.contents.issued);
+    }
+  }
+  const std::uint64_t until = asked.find(RevocationType::person, statement::clock_mark).until;
+  if (ahead <= now_s_ + revocation::ahead_s) {
+    if (!is_new) return Done{};
+    return wrong_list("entries: X509:CLOCK is new, and this node holds no list of a wrong clock");
+  }
+  if (is_new ? until == ahead + 1 : until > ahead) return Done{};
+  return wrong_list("entries: this node holds a list that was issued at " + std::to_string(ahead) +
+                    ", ahead of its clock, so the next needs X509:CLOCK until a second later");
+}
+
+Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& statement) {
+  const Bytes& payload = std::get<statement::RevocationList>(statement.body).payload;
+  QUORATE_TRY(const RevocationContents list, statement::parse_revocation(payload));
+  Rows rows(*database_);
+  QUORATE_TRY(const Summary* const known, summary());
+  if (known->forgotten_roots.contains(statement.root_id))
+    return wrong_list("this node's operator has told it to forget the lists of this root");
+  QUORATE_TRY(const std::optional<std::string> name, rows.list_name(statement.root_id));
+  if (name && *name != list.list) return wrong_list("list: this root's list is called " + *name);
+  const RootLists& own = index_->of(statement.root_id);
+  if (own.has(statement::list_document(payload))) return std::vector<RevocationEntry>();
+  QUORATE_CHECK(check_follows_newest(own, list, now_s_));
+
+  QUORATE_TRY(const statement::Batches batches, batches_of(own, list));
+  Entries asked;
+  asked.add(list.entries, batches, Entries::Age::newest);
+  QUORATE_CHECK(check_nothing_is_lost(own.entries, asked, list.issued));
+  if (QUORATE_PLANTED(approval_binds))
+    QUORATE_CHECK(check_approved_entries(rows, statement.root_id, asked, list.issued));
+
+  // An entry that has ended is in force again as long as it stands on the newest list.
+  // `issued` is the requester's word, so this node's clock has a say too.
+  const std::uint64_t ended_s =
+      std::max(list.issued, now_s_ - std::min(now_s_, revocation::ahead_s));
+  const bool is_overdue = now_s_ >= own.next_update();
+  const auto is_new = [&](Ends wanted, Ends held) {
+    return wanted.until > held.until ||
+           (wanted.until <= ended_s && (held.on_newest == 0 || is_overdue));
+  };
+  std::vector<RevocationEntry> added = asked.select(own.entries, is_new);
+  for (const auto& [root_id, key] : known->heeded_roots) {
+    if (root_id == statement.root_id) continue;
+    const Entries& theirs = index_->of(root_id).entries;
+    std::erase_if(added, [&](const RevocationEntry& entry) {
+      return entry.until > ended_s && theirs.find(entry.type, entry.value).until >= entry.until;
+    });
+  }
+  QUORATE_CHECK(
+      check_clock_mark(*known, asked, std::erase_if(added, statement::is_clock_mark) > 0));
+  QUORATE_CHECK(check_room(own, list, payload.size(), limits_));
+  QUORATE_CHECK(check_counts(asked, added, now_s_, limits_));
+  return added;
+}
+
+}  // namespace quorate::node::trust

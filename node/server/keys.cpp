@@ -1,0 +1,153 @@
+#include "node/server/keys.h"
+
+#include "node/custody/file_backend.h"
+#include "node/custody/pin.h"
+#include "node/custody/pkcs11/backend.h"
+#include "node/custody/pkcs11/uri.h"
+#include "node/server/database.h"
+#include "node/server/system.h"
+#include "platform/sql/generations.h"
+
+namespace quorate::node {
+
+using config::CustodySettings;
+using custody::Purpose;
+
+namespace {
+
+constexpr std::string_view identity_fact = "identity";
+constexpr std::string_view cosigner_fact = "cosigner";
+constexpr std::string_view identity_key_fact = "identity-key";
+
+custody::PinSource pin_source(const std::filesystem::path& directory,
+                              const CustodySettings& settings) {
+  custody::PinSource source;
+  if (!settings.pin_file.empty()) {
+    source.file = custody::pin_file_in(directory, settings.pin_file);
+  }
+  return source;
+}
+
+Result<Bytes> required(store::Store& store, std::string_view fact) {
+  QUORATE_TRY(std::optional<Bytes> value, store.fact(fact));
+  if (!value) {
+    return fail(Code::configuration,
+                "node.db holds no " + std::string(fact) +
+                    ": was `quorate-node init` interrupted? Run it again in an empty directory");
+  }
+  return std::move(*value);
+}
+
+Result<std::unique_ptr<custody::Backend>> open_token(const std::filesystem::path& directory,
+                                                     const CustodySettings& settings,
+                                                     store::Store& store,
+                                                     std::function<void(const std::string&)> log,
+                                                     std::size_t sessions) {
+  QUORATE_TRY(const Bytes bytes, required(store, token_fact));
+  custody::pkcs11::Config config;
+  QUORATE_TRY(config.sealing, custody::pkcs11::decode_sealing(bytes));
+  QUORATE_TRY(config.token, custody::pkcs11::parse_uri(settings.uri));
+  config.pin = pin_source(directory, settings);
+  QUORATE_TRY(const std::optional<Bytes> is_plain, store.fact(plain_pin_fact));
+  config.pin_text = is_plain ? custody::PinText::plain : custody::PinText::as_written;
+  if (!config.pin.file) config.pin.file = config.token.pin_file;
+  config.keeps_rsa_shares = settings.has_resident_rsa;
+  config.refusal_marker = directory / "refused-pin";
+  if (std::filesystem::is_directory(directory / "token")) {
+    config.token_folder = directory / "token";
+  }
+  config.sessions = sessions;
+  config.log = std::move(log);
+  return custody::pkcs11::open(config);
+}
+
+// The keys may lie under the passphrase with the marks that its file has around it.
+Result<std::unique_ptr<custody::Backend>> open_files(const std::filesystem::path& directory,
+                                                     const custody::PinSource& source) {
+  const auto open_with = [&](const Result<custody::Pin>& passphrase) {
+    if (passphrase) return custody::file::open(directory, passphrase->bytes.expose());
+    return Result<std::unique_ptr<custody::Backend>>(Unexpected(passphrase.error()));
+  };
+  const Result<custody::Pin> plain = custody::read_pin(source);
+  Result<std::unique_ptr<custody::Backend>> opened = open_with(plain);
+  if (opened || (plain && plain->marks.empty())) return opened;
+  Result<std::unique_ptr<custody::Backend>> as_written =
+      open_with(custody::read_pin(source, custody::PinText::as_written));
+  return as_written ? std::move(as_written) : std::move(opened);
+}
+
+// A mistake elsewhere in a node's files must not keep its operator from node.db.
+bool names_database(const std::filesystem::path& directory) {
+  const Result<std::string> text = read_text(directory / "node.toml");
+  if (!text) return false;
+  const Result<settings::Section> top = settings::Section::parse(*text, "node.toml");
+  return top && top->has("database");
+}
+
+}  // namespace
+
+Result<std::unique_ptr<custody::Backend>> open_backend(const std::filesystem::path& directory,
+                                                       const CustodySettings& settings,
+                                                       store::Store& store,
+                                                       std::function<void(const std::string&)> log,
+                                                       std::size_t token_sessions) {
+  if (settings.kind == CustodySettings::Kind::pkcs11) {
+    return open_token(directory, settings, store, std::move(log), token_sessions);
+  }
+  return open_files(directory, pin_source(directory, settings));
+}
+
+Result<PublicKeys> make_keys(custody::Custody& custody, store::Store& store, Entropy& entropy) {
+  const auto draw = [&entropy] {
+    SecretBytes<32> seed;
+    entropy.fill(seed.writable());
+    return seed;
+  };
+  const SecretBytes<32> identity = draw();
+  const SecretBytes<32> cosigner = draw();
+  QUORATE_TRY(const Bytes sealed_identity, custody.seal_seed(Purpose::identity, identity));
+  QUORATE_TRY(const Bytes sealed_cosigner, custody.seal_seed(Purpose::cosigner, cosigner));
+  const PublicKeys keys{ed25519::SigningKey(identity).public_key(),
+                        ed25519::SigningKey(cosigner).public_key()};
+  QUORATE_TRY(store::Transaction transaction, store.begin());
+  QUORATE_CHECK(store.put_fact(identity_fact, sealed_identity));
+  QUORATE_CHECK(store.put_fact(cosigner_fact, sealed_cosigner));
+  QUORATE_CHECK(store.put_fact(identity_key_fact, keys.identity.bytes()));
+  QUORATE_CHECK(transaction.commit());
+  return keys;
+}
+
+Result<Keys> open_keys(custody::Custody& custody, store::Store& store) {
+  QUORATE_TRY(const Bytes sealed, required(store, identity_fact));
+  QUORATE_TRY(const Bytes sealed_cosigner, required(store, cosigner_fact));
+  QUORATE_TRY(const SecretBytes<32> seed, custody.open_seed(Purpose::identity, sealed));
+  QUORATE_TRY(const SecretBytes<32> cosigner,
+              custody.open_seed(Purpose::cosigner, sealed_cosigner));
+  return Keys{ed25519::SigningKey(seed), ed25519::SigningKey(cosigner)};
+}
+
+Result<std::unique_ptr<store::Store>> store_of_stopped(const std::filesystem::path& directory) {
+  if (names_database(directory)) {
+    QUORATE_TRY(const config::NodeConfig config, read_config(directory));
+    return open_store(directory, config);
+  }
+  std::error_code error;
+  if (!std::filesystem::exists(store::newest_generation(directory / "node.db"), error)) {
+    return fail(Code::configuration, directory.string() + " has no node.db");
+  }
+  auto store = open_store(directory, config::NodeConfig());
+  if (!store && store.error().code != Code::configuration) {
+    return fail(store.error().code,
+                store.error().message + " (a running node locks its database: stop it first)");
+  }
+  return store;
+}
+
+Result<Bytes> stored_identity(store::Store& store) { return required(store, identity_fact); }
+
+Result<ed25519::Point> public_identity(store::Store& store) {
+  QUORATE_TRY(const Bytes bytes, required(store, identity_key_fact));
+  return ed25519::Point::parse(bytes);
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,64 @@
+#include "node/server/page_server.h"
+
+#include <spdlog/spdlog.h>
+#include <boost/asio/post.hpp>
+
+#include "platform/text/address.h"
+
+namespace quorate::node {
+
+PageServer::PageServer(boost::asio::io_context& io, config::WebSettings settings,
+                       status::Endpoint::Look look, ReadyRoute::Obstacle obstacle,
+                       Patience patience, GiveUp give_up)
+    : io_(io),
+      settings_(std::move(settings)),
+      look_(std::move(look)),
+      obstacle_(std::move(obstacle)),
+      patience_(std::move(patience)),
+      give_up_(std::move(give_up)),
+      pause_(io) {}
+
+void PageServer::open() { take(listener::resolve(settings_.host, settings_.port)); }
+
+void PageServer::take(const Result<listener::Place>& place) {
+  if (!place) return try_again_after(place.error());
+  if (!place->address.address().is_loopback() && !settings_.is_public) {
+    return give_up_(
+        {Code::configuration,
+         "node.toml: [web] listens on a loopback address only, not on " + settings_.host +
+             "; to show the page to everybody who can reach that address, set `public = true`"});
+  }
+  if (const Status up = listener::check_is_up(*place); !up) return try_again_after(up.error());
+  if (const Status served = serve(*place); !served) give_up_(served.error());
+}
+
+void PageServer::try_again_after(const Error& error) {
+  const Error of_page{error.code, "status page: " + error.message};
+  if (!patience_.bears(of_page)) return give_up_(of_page);
+  if (!lookups_) lookups_.emplace(std::size_t{1});
+  pause_.expires_after(retry_pause);
+  pause_.async_wait([this](const boost::system::error_code& cancelled) {
+    if (cancelled) return;
+    boost::asio::post(*lookups_, [this] {
+      const Result<listener::Place> place = listener::resolve(settings_.host, settings_.port);
+      boost::asio::post(io_, [this, place] { take(place); });
+    });
+  });
+}
+
+Status PageServer::serve(const listener::Place& place) {
+  using For = status::Endpoint::For;
+  const For whom = place.address.address().is_loopback() ? For::loopback : For::anybody;
+  endpoint_ = std::make_unique<status::Endpoint>(look_, whom);
+  route_ = std::make_unique<ReadyRoute>(*endpoint_, whom, obstacle_);
+  web::Settings where;
+  where.listen = place.address;
+  QUORATE_TRY(server_, web::Server::open(io_, where, *route_));
+  const auto warning = place.loopback_warning();
+  if (warning && settings_.is_public) spdlog::warn("status page: {}", *warning);
+  const settings::Address bound{place.address.address().to_string(), server_->port()};
+  spdlog::info("status page on http://{}/, metrics on /metrics", bound.text());
+  return Done{};
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,155 @@
+// The process of a running node: what run() is made of.
+//
+// Four threads meet here. Sockets, timers and signals are on that of `io_`. The core, and whatever
+// touches it, is on the worker's. The node's files are read and written on that of `files_`, so that
+// a reload holds up no signature. The notifier runs the operator's program on its own.
+
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/signal_set.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/thread_pool.hpp>
+#include <set>
+
+#include "crypto/base/system_entropy.h"
+#include "node/core/core.h"
+#include "node/server/acme_driver.h"
+#include "node/server/batch_threads.h"
+#include "node/server/changes.h"
+#include "node/server/database.h"
+#include "node/server/health_watch.h"
+#include "node/server/keys.h"
+#include "node/server/log.h"
+#include "node/server/notifier.h"
+#include "node/server/page_server.h"
+#include "node/server/recorder.h"
+#include "node/server/rsa_queue.h"
+#include "node/server/rsa_signer.h"
+#include "node/server/rude_service.h"
+#include "node/server/run.h"
+#include "node/server/server.h"
+#include "node/server/stand_in.h"
+#include "node/server/status_page.h"
+#include "node/server/stranger_log.h"
+#include "node/server/upkeep_driver.h"
+#include "node/server/worker.h"
+#include "node/setup/folder.h"
+#include "node/setup/reload_report.h"
+#include "proto/io/fetcher.h"
+
+namespace quorate::node {
+
+class RunningNode {
+ public:
+  explicit RunningNode(const RunOptions& options);
+
+  Status run();
+
+ private:
+  // What came of loading the files, on its way from the core to the sockets and to the folder.
+  struct Loaded {
+    folder::ReloadReport report;
+    Admission admission;
+    std::optional<layout::Signed> card;
+    std::size_t drop_ins = 0;
+    std::vector<std::string> changes{};
+  };
+
+  // run.cpp: from the start to the stop.
+  Status become_replica();
+  Status await_database(const std::function<Status()>& attempt);
+  Status open_custody();
+  Result<bool> try_custody(Complaint& complaint);
+  bool has_lost_database();
+  Status wait_out(Code passing, const std::function<Status()>& attempt);
+  Status start_core();
+  Status start_worker();
+  server::Service& service();
+  Status listen();
+  void close_shares();
+  void keep_time();
+  void watch_signals();
+  void stop();
+  Status stop_core();
+
+  // running_node.cpp: answers and the status page.
+  std::vector<std::optional<wire::v1::Answer>> answer(std::span<const server::Worker::Asked> asks);
+  wire::v1::Answer send_off(const server::Worker::Asked& asked, Answer said, const Now& now,
+                            std::uint64_t took_us);
+  Answer ask_self(Ask what, const Now& now);
+  std::vector<Bytes> root_records();
+  void note_roots(const Now& now);
+  void say_alarms();
+  void on_fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer);
+  void log_stranger(const ed25519::Point& key, const boost::asio::ip::address& from,
+                    server::Stranger stranger);
+  void open_status_page();
+  std::string obstacle() const;
+
+  // reloading.cpp, in the order of a reload.
+  void reload();
+  Loaded hand_to_core(Result<folder::Folder> read, const recording::PolicyTexts& texts);
+  Loaded note_loaded(const folder::Folder& read, std::vector<std::string> needs_restart,
+                     const Now& now);
+  void admit(Admission admission);
+  void publish(const Loaded& loaded) const;
+
+  // notifying.cpp: what waits for people.
+  static void log_notification(const notify::Event& event, const notify::Outcome& outcome);
+  void take_words();
+  enum class Notify { no, yes };
+  void show_waiting(Notify of_new = Notify::yes);
+  void follow_database(bool serves);
+  void follow_replicas();
+  void notify_of_letters();
+  void notify_of_ceremonies(const std::vector<ceremony::Id>& ids);
+
+  const RunOptions options_;
+  boost::asio::io_context io_;
+  boost::asio::signal_set signals_;
+  SystemEntropy entropy_;
+  config::NodeConfig config_;             // as at the start; the core has the one in force
+  std::optional<replicas::Own> replica_;  // none on SQLite
+  OpenFile folder_lock_;                  // of a replica
+  std::unique_ptr<store::Store> store_;
+  std::unique_ptr<custody::Backend> backend_;
+  std::unique_ptr<custody::Custody> custody_;
+  std::optional<Keys> keys_;
+  std::optional<server::BatchThreads> threads_;
+  std::unique_ptr<Core> core_;
+  notify::Notifier notifier_;
+
+  // On the worker's thread, as the core is.
+  Recorder recorder_;
+  HealthWatch health_{io_, notifier_};
+  UpkeepDriver upkeep_{io_};
+  StatusPage status_page_;
+  AcmeDriver acme_{io_, recorder_, status_page_};
+  folder::ReloadReport report_;
+  Inventory inventory_;
+  std::set<ceremony::Id> notified_;
+  StrangerLog guest_log_;    // of their refused ID tokens
+  bool is_serving_ = false;  // of a replica: at the last look at its health
+  bool has_served_ = false;  // at any
+
+  std::optional<OwedPartials> owed_partials_;
+  std::optional<server::RsaQueue> rsa_;  // outlives the worker, whose replies come through it
+  std::unique_ptr<server::Worker> worker_;
+  std::unique_ptr<oidc::Fetcher> fetcher_;
+  boost::asio::thread_pool files_{1};
+
+  // On the thread of `io_`.
+  boost::asio::steady_timer closing_{io_};  // of shares
+  boost::asio::steady_timer idle_{io_};
+  Admission admission_;
+  StrangerLog stranger_log_;
+  std::unique_ptr<server::StandIn> stand_in_;
+  std::unique_ptr<server::RudeService> rude_;  // almost always none
+  std::unique_ptr<server::Server> server_;
+  std::optional<PageServer> page_server_;
+  Status page_outcome_ = Done{};
+  bool is_stopping_ = false;
+};
+
+}  // namespace quorate::node

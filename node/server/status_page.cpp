@@ -1,0 +1,189 @@
+#include "node/server/status_page.h"
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "proto/ceremony/epoch_record.h"
+#include "proto/ledger/checkpoint.h"
+#include "proto/ledger/signed_verdict.h"
+#include "proto/statement/statement.h"
+#include "proto/status/faults.h"
+#include "proto/status/life.h"
+#include "proto/status/replicas.h"
+
+namespace quorate::node {
+namespace {
+
+using record::Decision;
+using record::Verdict;
+using status::Outcome;
+
+constexpr std::size_t shown_digits = 16;  // of a request's id, as in the names of saved requests
+
+Outcome outcome_of(Decision decision) {
+  switch (decision) {
+    case Decision::approve: return Outcome::allowed;
+    case Decision::refuse: return Outcome::refused;
+    case Decision::pending: return Outcome::waiting;
+  }
+  return Outcome::refused;
+}
+
+std::string code_name(std::uint16_t number) {
+  const std::optional<Code> code = code_of_number(number);
+  return code ? std::string(name(*code)) : std::string();
+}
+
+std::string about(const std::map<record::Hash, std::string>& roots, std::uint8_t kind,
+                  const record::Hash& root_id) {
+  const auto root = roots.find(root_id);
+  return std::string(statement::title(static_cast<statement::Kind>(kind))) + " under " +
+         (root == roots.end() ? "another root" : root->second);
+}
+
+// The verdict that an answer carries, and when it was written; none where it was only counted.
+std::optional<Verdict> verdict_in(ByteView signed_bytes) {
+  if (signed_bytes.empty()) return std::nullopt;
+  const auto opened = record::decode_signed_verdict(signed_bytes);
+  if (!opened) return std::nullopt;
+  const auto record = record::decode(opened->record);
+  if (!record) return std::nullopt;
+  const auto* const verdict = std::get_if<Verdict>(&record->body);
+  return verdict == nullptr ? std::nullopt : std::optional<Verdict>(*verdict);
+}
+
+status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,
+                     const Description& self, std::uint64_t now_s) {
+  status::Root root{record.root,
+                    record.purpose,
+                    record.members.threshold,
+                    static_cast<std::uint32_t>(record.members.members.size()),
+                    std::nullopt,
+                    {}};
+  if (line.state != "active") {
+    root.missing.push_back({self.name, line.state});
+  } else if (const health::Fault* fault = health::refusing(self.health.faults, record.root)) {
+    root.missing.push_back({self.name, fault->code});
+  } else if (self.custody_state != "ready") {
+    root.missing.push_back({self.name, self.custody_state});
+  }
+  root.life =
+      status::life_of({self.name, line.state != "removed", line.state == "active" ? "" : line.state,
+                       record, line.state, line.life, self.refresh_every_s, self.custody},
+                      now_s);
+  if (record.terms.empty() || !root.life.is_in_use()) return root;
+  status::add_certificate_end(root.life, record.root, line.ending, now_s);
+  for (const auto& one : line.certificates)
+    root.issued.push_back({one.name, one.validity.valid_after, one.validity.valid_before});
+  return root;
+}
+
+status::Node self_of(const Description& self, const std::string& quorum, ShowNames names) {
+  status::Node node;
+  node.name = self.name;
+  node.operator_name = self.operator_name;
+  node.version = self.version;
+  node.is_reachable = true;
+  node.custody = self.custody;
+  node.custody_state = self.custody_state;
+  node.replicas = status::replicas_of(self.health);
+  if (!self.policy_trouble.empty()) {  // the error may quote a person's file
+    node.problem =
+        "its newer policy.toml is not in force: " +
+        (names == ShowNames::yes ? self.policy_trouble : "`quorate-node check` says why");
+  }
+  const auto identity = ed25519::Point::parse(self.identity);
+  if (!identity) return node;
+  const auto checkpoint =
+      record::open_note(self.checkpoint, record::origin_of(quorum, self.name), *identity);
+  if (checkpoint) {
+    node.ledger = status::Ledger{checkpoint->tree.size, to_hex(checkpoint->tree.root), {}};
+  }
+  return node;
+}
+
+}  // namespace
+
+status::Waiting waiting_of(const inbox::Letter& letter, ShowNames names) {
+  status::Waiting waiting{to_hex(letter.id).substr(0, shown_digits),
+                          "a request under " + letter.root, letter.not_after, letter.since};
+  if (names == ShowNames::no) return waiting;
+  waiting.about = letter.what + ", under " + letter.root;
+  waiting.requester = letter.requester;
+  waiting.approved_by = letter.approved_by;
+  waiting.may_approve = letter.may_approve;
+  for (const inbox::Declined& one : letter.declined) waiting.declined_by.push_back(one.person);
+  return waiting;
+}
+
+void StatusPage::know(ByteView epoch_record) {
+  const auto record = ceremony::decode_epoch_record(epoch_record);
+  if (record) roots_.insert_or_assign(record->root_id(), record->root);
+}
+
+void StatusPage::count(const Answer& answer, std::uint64_t now_ms, std::uint64_t took_us) {
+  status::Decision decision{now_ms, Outcome::refused, {}, {}};
+  std::optional<Verdict> verdict;
+  if (const auto* const partial = std::get_if<PartialAnswer>(&answer)) {
+    decision.outcome = Outcome::allowed;
+    verdict = verdict_in(partial->verdict);
+  } else if (const auto* const refused = std::get_if<Refused>(&answer)) {
+    decision.code = std::string(name(refused->refusal.error.code));
+    verdict = verdict_in(refused->verdict);
+  } else {
+    return;
+  }
+  if (verdict) {
+    decision.outcome = outcome_of(verdict->decision);
+    if (verdict->code != 0) decision.code = code_name(verdict->code);
+    decision.about = about(roots_, verdict->kind, verdict->root_id);
+  }
+  tally_.count(std::move(decision), took_us);
+}
+
+void StatusPage::count_look(std::optional<acme::Method> method, const Answer& answer) {
+  const auto* const refused = std::get_if<Refused>(&answer);
+  ++looks_[{std::string(method ? acme::name(*method) : "unknown"),
+            std::string(refused != nullptr ? name(refused->refusal.error.code) : "seen")}];
+}
+
+status::Overview StatusPage::overview(const Answer& answer, const std::string& quorum,
+                                      std::uint64_t started_ms, std::uint64_t now_ms,
+                                      ShowNames names) {
+  status::Overview overview;
+  overview.now_ms = now_ms;
+  overview.started_ms = started_ms;
+  overview.tally = tally_;
+  overview.looks = looks_;
+  if (const auto* const self = std::get_if<Description>(&answer)) {
+    overview.name = self->name;
+    overview.about = "signer of quorum " + quorum + ", run by " + self->operator_name;
+    overview.version = self->version;
+    overview.nodes.push_back(self_of(*self, quorum, names));
+    overview.own = self->health;
+    overview.nodes.back().faults = status::faults_of(self->health, now_ms / 1000);
+    overview.nodes.back().unaccepted =
+        status::unaccepted_at(self->name, self->waiting, now_ms / 1000);
+    for (const inbox::Letter& letter : self->letters) {
+      if (letter.state == inbox::State::waiting && letter.not_after > now_ms / 1000)
+        overview.waiting.push_back(waiting_of(letter, names));
+    }
+    for (const RootLine& line : self->roots) {
+      const auto record = ceremony::decode_epoch_record(line.record);
+      if (!record) continue;
+      overview.roots.push_back(root_of(line, *record, *self, now_ms / 1000));
+    }
+  } else if (const auto* const refused = std::get_if<Refused>(&answer)) {
+    // Its disk, most likely: the page is where an operator looks for that.
+    overview.name = "a node in trouble";
+    overview.about = "signer of quorum " + quorum;
+    status::Node troubled;
+    troubled.name = "this node";
+    troubled.problem = refused->refusal.error.message;
+    overview.nodes.push_back(std::move(troubled));
+  }
+  std::ranges::sort(overview.waiting, {}, &status::Waiting::until_s);
+  return overview;
+}
+
+}  // namespace quorate::node

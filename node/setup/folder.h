@@ -1,0 +1,78 @@
+// The files that an operator writes in a node's directory, read together:
+//
+//   node.toml    policy.toml    policy.d/*.toml    people.d/NAME.toml    the key sets that issuers pin
+//
+//   QUORATE_TRY(Folder now, folder::load(directory));
+//   const Changes changes = {{person_path("bob"), format(bob)}};
+//   QUORATE_TRY(Folder then, folder::load(directory, changes));     // a trial: nothing is written
+//   QUORATE_CHECK(folder::write(directory, changes));
+//
+// Errors are `configuration` and name the file and line; where two files clash, they name both.
+// In the two folders, hidden files and what editors leave behind are passed over, and any other file
+// that does not end in .toml gives a warning. Nothing here prints or logs.
+
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "crypto/base/result.h"
+#include "node/config/config.h"
+#include "node/core/core.h"
+#include "node/setup/person_file.h"
+
+namespace quorate::folder {
+
+inline constexpr std::size_t most_people = 20'000;       // files in people.d
+inline constexpr std::size_t most_policy_files = 1'000;  // in policy.d
+inline constexpr std::size_t drop_ins_size_limit = std::size_t{64} * 1024 * 1024;  // all of those
+
+using Digest = ByteArray<32>;
+
+// Texts by their paths relative to the directory: "node.toml", "policy.toml", "policy.d/login.toml",
+// "people.d/bob.toml". The entry `people_folder`, with an empty text, says that people.d exists.
+using Texts = std::map<std::string, std::string>;
+inline constexpr const char* people_folder = "people.d/";
+
+// Files to add or replace, by such paths; none: to remove. A path may also be the `keys_file` or
+// `ca_file` of an issuer.
+using Changes = std::map<std::string, std::optional<std::string>>;
+
+struct Folder {
+  config::NodeConfig config;       // with the clients and roles of people.d
+  node::PolicyFiles policy;        // without policy.toml it allows nothing
+  std::vector<PersonFile> people;  // people.d, ascending by name
+  Texts texts;                     // exactly what was read
+  Digest digest{};  // of `texts` and the pinned key sets; not of the directory's name
+  // A sentence each, about node.toml and the folders. policy::warnings() has those of the policy.
+  std::vector<std::string> warnings;
+
+  const PersonFile* person(std::string_view name) const;
+};
+
+[[nodiscard]] Result<Folder> load(const std::filesystem::path& directory,
+                                  const Changes& trial = {});
+
+// The policy alone, with its drop-ins: the directory needs no node.toml.
+[[nodiscard]] Result<node::PolicyFiles> load_policy(const std::filesystem::path& directory);
+
+// The files without judging them, for a recording of a load that failed.
+[[nodiscard]] Result<Texts> read_texts(const std::filesystem::path& directory);
+
+// As load(), of texts from elsewhere, such as a recording or an export. It reads no file: the pinned
+// key sets are given by the issuers' names, and messages call the files by their relative paths.
+[[nodiscard]] Result<Folder> parse(Texts texts,
+                                   const std::map<std::string, std::string>& pinned_keys = {});
+// The same for the policy alone: `texts` needs no node.toml.
+[[nodiscard]] Result<node::PolicyFiles> parse_policy(
+    const Texts& texts, const std::map<std::string, std::string>& pinned_keys = {});
+
+// Writes each file under a hidden name and renames it, so that a reader sees the old text or the
+// new. Makes people.d and policy.d if they are needed. A replaced file keeps its mode; a new one has
+// 0644. Durable when it returns. Fails with `io`, also for a path that leaves the directory.
+[[nodiscard]] Status write(const std::filesystem::path& directory, const Changes& changes);
+
+}  // namespace quorate::folder

@@ -1,0 +1,138 @@
+#include "platform/cli/parse.h"
+
+#include <cerrno>
+#include <cstdio>
+#include <iostream>
+#include <string_view>
+#include <system_error>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+
+#include "platform/cli/command.h"
+#include "platform/cli/completion.h"
+#include "platform/cli/man_page.h"
+#include "platform/text/nearest.h"
+
+namespace quorate::command_line {
+namespace {
+
+constexpr int exit_usage = 2;
+constexpr int exit_any_text = 1;
+
+// The command that the line names, and those above it: `quorate`, `quorate root`, ...
+struct Level {
+  const CLI::App* app;
+  std::string name;  // as a person types it
+};
+
+std::vector<Level> levels_of(const CLI::App& program) {
+  std::vector<Level> levels = {{&program, program.get_name()}};
+  for (auto below = program.get_subcommands(); !below.empty();
+       below = levels.back().app->get_subcommands()) {
+    levels.push_back({below.front(), levels.back().name + " " + below.front()->get_name()});
+  }
+  return levels;
+}
+
+std::string did_you_mean(const std::string& word, const std::vector<std::string>& known) {
+  const std::string meant = spelling::nearest(word, known);
+  return meant.empty() ? "" : "; did you mean `" + meant + "`?";
+}
+
+// `word` is one that the level's command did not know what to do with; `last` is the command that
+// the line came to.
+Ended explain(const Level& level, const Level& last, const std::string& word) {
+  const Command command = describe(*level.app);
+  std::vector<std::string> known;
+  if (word.size() > 1 && word.starts_with('-')) {
+    const std::string name = word.substr(0, word.find('='));
+    if (find_option(describe(*last.app), name) != nullptr) {
+      return {exit_usage, name + " stands behind the command",
+              "`" + last.name + " " + word + "`, and the rest of the line"};
+    }
+    for (const Option& option : command.options) {
+      known.insert(known.end(), option.names.begin(), option.names.end());
+    }
+    return {exit_usage, "`" + level.name + "` has no option " + name + did_you_mean(name, known),
+            "`" + level.name + " --help` lists its options"};
+  }
+  if (command.commands.empty()) {
+    return {exit_usage, "`" + level.name + "` does not take '" + word + "'",
+            "`" + level.name + " --help` shows what it takes, with an example"};
+  }
+  for (const Command& below : command.commands) known.push_back(below.name);
+  return {exit_usage,
+          "`" + level.name + "` has no command '" + word + "'" + did_you_mean(word, known),
+          "`" + level.name + " --help` lists its commands"};
+}
+
+Ended explain(const CLI::App& program, const CLI::ParseError& error) {
+  const std::vector<Level> levels = levels_of(program);
+  const Level& last = levels.back();
+  // Something is missing or left over. What was left over says more: a mistyped --root is why
+  // --root is missing.
+  const bool is_about_words = dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr ||
+                              dynamic_cast<const CLI::RequiredError*>(&error) != nullptr;
+  if (is_about_words) {
+    for (const Level& level : levels) {
+      for (const std::string& word : level.app->remaining()) {
+        if (word != "--") return explain(level, last, word);
+      }
+    }
+    if (last.app->get_require_subcommand_min() > 0) {
+      std::cerr << program.help();
+      return {exit_usage};
+    }
+  }
+  return {exit_usage, error.what(),
+          "`" + last.name + " --help` shows what it takes, with an example"};
+}
+
+Ended print_candidates(const CLI::App& program, const std::vector<std::string>& words) {
+  const auto candidates = complete(describe(program), words);
+  if (!candidates) return {exit_any_text};
+  for (const Candidate& candidate : *candidates) {
+    std::cout << candidate.text << '\t' << candidate.what << '\n';
+  }
+  return {0};
+}
+
+}  // namespace
+
+std::optional<Ended> parse(CLI::App& program, int argc, const char* const* argv) {
+  const std::string_view first = argc > 1 ? argv[1] : "";
+  if (first == "--complete") return print_candidates(program, {argv + 2, argv + argc});
+  if (first == "--man-page" && argc == 3) {
+    std::cout << man_page(describe(program), {program.version(), argv[2]});
+    return Ended{exit_after_output(program.get_name(), 0)};
+  }
+  try {
+    program.parse(argc, argv);
+    return std::nullopt;
+  } catch (const CLI::ParseError& error) {
+    if (error.get_exit_code() != 0) return explain(program, error);
+    program.exit(error, std::cout, std::cerr);
+    return Ended{exit_after_output(program.get_name(), 0)};
+  }
+}
+
+std::optional<int> parse_or_explain(CLI::App& program, int argc, const char* const* argv) {
+  const std::optional<Ended> ended = parse(program, argc, argv);
+  if (!ended) return std::nullopt;
+  if (!ended->mistake.empty()) {
+    std::cerr << program.get_name() << ": " << ended->mistake << "\n  next: " << ended->next
+              << "\n";
+  }
+  return ended->exit;
+}
+
+int exit_after_output(std::string_view program, int exit) {
+  // std::cout writes through `stdout`, whose error stays set after a write that failed earlier.
+  if ((std::fflush(stdout) == 0 && std::ferror(stdout) == 0) || errno == EPIPE) return exit;
+  const std::string why = std::generic_category().message(errno);
+  std::cerr << program << ": can't write the result: " << why << "\n";
+  return exit == 0 ? exit_usage : exit;
+}
+
+}  // namespace quorate::command_line

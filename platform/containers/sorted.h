@@ -1,0 +1,178 @@
+// Any number of values, in the order of their keys, and with equal keys in the order of adding.
+//
+//   Sorted<Song> songs(room);
+//   songs.add(song, song.year, song.id);                     the key: none, or several parts
+//   QUORATE_CHECK(songs.each([](Song one) { ... }));
+//
+// A key's parts are unsigned numbers, enums and byte arrays, the same for all values. A value consists
+// of those, bools, strings, vectors, sets, optionals, and structs that have beside them
+//
+//   inline auto spilled_fields(Song& one) { return std::tie(one.year, one.id, one.title); }
+//
+// The bytes are for this process alone, and are no format.
+
+#pragma once
+
+#include <algorithm>
+#include <span>
+#include <tuple>
+#include <type_traits>
+
+#include "crypto/base/invariant.h"
+#include "platform/containers/sorter.h"
+
+namespace quorate::spill {
+namespace packing {
+
+template <typename T>
+concept Number = std::is_integral_v<T> || std::is_enum_v<T>;
+template <typename T>
+concept Optional = requires(T one) {
+  one.has_value();
+};
+template <typename T>
+concept Array = requires {
+  std::tuple_size<T>::value;
+};
+template <typename T>
+concept Range = requires(T one) {
+  one.begin();
+};
+
+template <typename T>
+void pack(Bytes& out, const T& value) {
+  if constexpr (Number<T>) {
+    ByteArray<sizeof(T)> bytes;
+    for (std::size_t i = 0; i < sizeof(T); ++i)
+      bytes[sizeof(T) - 1 - i] =
+          static_cast<std::uint8_t>(static_cast<std::uint64_t>(value) >> (8 * i));
+    append(out, bytes);
+  } else if constexpr (Optional<T>) {
+    pack(out, value.has_value());
+    if (value) pack(out, *value);
+  } else if constexpr (Array<T>) {
+    append(out, value);
+  } else if constexpr (Range<T>) {
+    pack(out, static_cast<std::uint32_t>(value.size()));
+    if constexpr (std::is_same_v<T, std::string>) {
+      append(out, bytes_of(value));
+    } else {
+      for (const auto& item : value) pack(out, item);
+    }
+  } else {
+    // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): the fields are only read
+    const auto fields = spilled_fields(const_cast<T&>(value));
+    std::apply([&](const auto&... field) { (pack(out, field), ...); }, fields);
+  }
+}
+
+inline ByteView cut(ByteView& in, std::size_t size) {
+  QUORATE_INVARIANT(size <= in.size());
+  const ByteView first = in.first(size);
+  in = in.subspan(size);
+  return first;
+}
+
+// `value` is empty.
+template <typename T>
+void unpack(ByteView& in, T& value) {
+  if constexpr (Number<T>) {
+    std::uint64_t number = 0;
+    for (const std::uint8_t byte : cut(in, sizeof(T))) number = number << 8U | byte;
+    value = static_cast<T>(number);
+  } else if constexpr (Optional<T>) {
+    if (cut(in, 1).front() == 0) return;
+    value = typename T::value_type{};
+    unpack(in, *value);
+  } else if constexpr (Array<T>) {
+    std::ranges::copy(cut(in, value.size()), value.begin());
+  } else if constexpr (Range<T>) {
+    std::uint32_t count = 0;
+    unpack(in, count);
+    if constexpr (std::is_same_v<T, std::string>) {
+      value = text_of(cut(in, count));
+    } else {
+      for (; count > 0; --count) {
+        typename T::value_type item{};
+        unpack(in, item);
+        value.insert(value.end(), std::move(item));
+      }
+    }
+  } else {
+    std::apply([&](auto&... field) { (unpack(in, field), ...); }, spilled_fields(value));
+  }
+}
+
+}  // namespace packing
+
+template <typename Value>
+class Sorted {
+ public:
+  Sorted() = default;
+  explicit Sorted(Room room) : sorter_(std::move(room)) {}
+
+  // A failure shows in status() and each().
+  template <typename... Parts>
+  void add(const Value& value, const Parts&... key) {
+    pack_row(value, key...);
+    sorter_.add(row_);
+  }
+
+  // In place of add(), for all values, where the key's parts are also the first of spilled_fields(),
+  // in the same order. They are stored only once. Any other key breaks an invariant.
+  template <typename... Parts>
+  void add_by_first(const Value& value, const Parts&... key) {
+    pack_row(value, key...);
+    shared_size_ = key_size_ - sizeof(std::uint64_t);
+    QUORATE_INVARIANT(key_size_ + shared_size_ <= row_.size());
+    const auto again = std::span(row_).subspan(key_size_, shared_size_);
+    QUORATE_INVARIANT(std::ranges::equal(again, std::span(row_).first(shared_size_)));
+    const auto at = row_.begin() + static_cast<std::ptrdiff_t>(key_size_);
+    row_.erase(at, at + std::ssize(again));
+    sorter_.add(row_);
+  }
+
+  [[nodiscard]] Status status() const { return sorter_.status(); }
+  std::uint64_t size() const { return sorter_.size(); }
+  bool empty() const { return size() == 0; }
+
+  // As Sorter::each(). `take` returns nothing or a Status.
+  template <typename Take>
+  [[nodiscard]] Status each(const Take& take) const {
+    Bytes whole;
+    return sorter_.each([&](ByteView row) -> Status {
+      const ByteView shared = row.first(shared_size_);
+      row = row.subspan(key_size_);
+      if (!shared.empty()) {
+        whole.assign(shared.begin(), shared.end());
+        append(whole, row);
+        row = whole;
+      }
+      Value value{};
+      packing::unpack(row, value);
+      if constexpr (std::is_void_v<std::invoke_result_t<const Take&, Value>>) {
+        take(std::move(value));
+        return Done{};
+      } else {
+        return take(std::move(value));
+      }
+    });
+  }
+
+ private:
+  template <typename... Parts>
+  void pack_row(const Value& value, const Parts&... key) {
+    row_.clear();
+    (packing::pack(row_, key), ...);
+    packing::pack(row_, sorter_.size());
+    key_size_ = row_.size();
+    packing::pack(row_, value);
+  }
+
+  Sorter sorter_;
+  Bytes row_;
+  std::size_t key_size_ = 0;
+  std::size_t shared_size_ = 0;  // the key's first bytes, which are also the value's
+};
+
+}  // namespace quorate::spill

@@ -1,0 +1,82 @@
+#include "platform/net/listen.h"
+
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <sstream>
+
+namespace quorate::listener {
+namespace {
+
+using Local = boost::asio::local::stream_protocol;
+using ErrorCode = boost::system::error_code;
+namespace fs = std::filesystem;
+
+bool is_ours_alone(const fs::path& folder) {
+  struct stat found {};
+  return stat(folder.c_str(), &found) == 0 && (found.st_uid == geteuid() || found.st_uid == 0) &&
+         (found.st_mode & (S_IWGRP | S_IWOTH)) == 0;
+}
+
+// A socket outlives whoever listened on it, and keeps its place from the next.
+void remove_abandoned(const fs::path& file) {
+  boost::asio::io_context io;
+  Local::socket socket(io);
+  ErrorCode failed;
+  socket.connect(file.string(), failed);
+  std::error_code stays;  // bind() then says what is wrong
+  if (failed == boost::asio::error::connection_refused && fs::is_socket(file, stays)) {
+    fs::remove(file, stays);
+  }
+}
+
+}  // namespace
+
+Result<std::uint16_t> listen(boost::asio::ip::tcp::acceptor& acceptor,
+                             const boost::asio::ip::tcp::endpoint& address) {
+  using Acceptor = boost::asio::ip::tcp::acceptor;
+  boost::system::error_code failed;
+  std::uint16_t port = 0;
+  const auto step = [&failed](auto&& action) {
+    if (!failed) action();
+  };
+  step([&] { acceptor.open(address.protocol(), failed); });
+  // Who starts again must not wait for the old connections' TIME_WAIT.
+  step([&] { acceptor.set_option(Acceptor::reuse_address(true), failed); });
+  step([&] { acceptor.bind(address, failed); });
+  step([&] { acceptor.listen(Acceptor::max_listen_connections, failed); });
+  step([&] { port = acceptor.local_endpoint(failed).port(); });
+  if (!failed) return port;
+  std::ostringstream name;
+  name << address;
+  return fail(Code::io, "cannot listen on " + name.str() + ": " + failed.message());
+}
+
+Status listen(Local::acceptor& acceptor, const fs::path& file, unsigned mode) {
+  if (file.native().size() >= sizeof(sockaddr_un::sun_path)) {
+    return fail(Code::configuration, "the path of a socket is shorter than " + file.string());
+  }
+  const fs::path folder = file.has_parent_path() ? file.parent_path() : fs::path(".");
+  if (!is_ours_alone(folder)) {
+    return fail(Code::configuration, "others than this user may write to " + folder.string() +
+                                         ", or it is not there: a socket there could be anybody's");
+  }
+  remove_abandoned(file);
+  ErrorCode failed;
+  const auto step = [&failed](auto&& action) {
+    if (!failed) action();
+  };
+  step([&] { acceptor.open(Local(), failed); });
+  step([&] { acceptor.bind(file.string(), failed); });
+  // Before it listens nobody gets through, whatever the mode.
+  step([&] {
+    if (chmod(file.c_str(), mode) != 0) failed.assign(errno, boost::system::system_category());
+  });
+  step([&] { acceptor.listen(Local::acceptor::max_listen_connections, failed); });
+  if (!failed) return Done{};
+  return fail(Code::io, "cannot listen on " + file.string() + ": " + failed.message());
+}
+
+}  // namespace quorate::listener

@@ -1,0 +1,42 @@
+#include "platform/net/tls.h"
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <boost/asio/ssl/context.hpp>
+
+namespace quorate::web {
+namespace {
+
+Unexpected<Error> unusable(const std::string& what) {
+  ERR_clear_error();  // else the next user of OpenSSL on this thread takes it for its own
+  return fail(Code::configuration, what);
+}
+
+}  // namespace
+
+Result<Tls> Tls::make(Pem pem) {
+  using Context = boost::asio::ssl::context;
+  SSL_CTX* const handle = SSL_CTX_new(TLS_server_method());
+  if (handle == nullptr) return fail(Code::internal, "OpenSSL does not start");
+  auto context = std::make_shared<Context>(handle);
+  SSL_CTX_set_min_proto_version(handle, TLS1_2_VERSION);
+  SSL_CTX_set_options(handle, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET | SSL_OP_NO_COMPRESSION);
+  SSL_CTX_set_session_cache_mode(handle, SSL_SESS_CACHE_OFF);
+  SSL_CTX_set_num_tickets(handle, 0);
+  if (SSL_CTX_set_cipher_list(handle, "ECDHE+AESGCM:ECDHE+CHACHA20") != 1)
+    return unusable("OpenSSL allows no cipher of TLS 1.2");
+  // OpenSSL's own would ask the terminal.
+  SSL_CTX_set_default_passwd_cb(handle, [](char*, int, int, void*) { return -1; });
+
+  boost::system::error_code failed;
+  context->use_certificate_chain(boost::asio::buffer(pem.chain.data(), pem.chain.size()), failed);
+  if (failed || SSL_CTX_get0_certificate(handle) == nullptr)
+    return unusable("there is no usable certificate in PEM");
+  context->use_private_key(boost::asio::buffer(pem.key.data(), pem.key.size()), Context::pem,
+                           failed);
+  if (failed || SSL_CTX_check_private_key(handle) != 1)
+    return unusable("the key is not the certificate's, is not in PEM, or has a passphrase");
+  return Tls(std::move(context));
+}
+
+}  // namespace quorate::web

@@ -1,0 +1,114 @@
+#include "platform/os/open_file.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <istream>
+#include <system_error>
+
+#include "platform/text/utf8.h"
+
+namespace quorate {
+namespace {
+
+std::string size_in_words(std::size_t bytes) {
+  if (bytes >= 1024 && bytes % 1024 == 0) {
+    const std::size_t kib = bytes / 1024;
+    return kib % 1024 == 0 ? std::to_string(kib / 1024) + " MiB" : std::to_string(kib) + " KiB";
+  }
+  return std::to_string(bytes) + " bytes";
+}
+
+Unexpected<Error> over_limit(const std::string& name, std::size_t limit) {
+  return fail(Code::too_large,
+              name + " has more than " + size_in_words(limit) + ", which is the limit for it");
+}
+
+// 0 where nobody knows before reading: pipes, devices, /proc.
+std::size_t bytes_left(const OpenFile& file) {
+  struct stat about {};
+  if (::fstat(file.number(), &about) != 0 || !S_ISREG(about.st_mode)) return 0;
+  const off_t at = ::lseek(file.number(), 0, SEEK_CUR);
+  return at < 0 || at > about.st_size ? 0 : static_cast<std::size_t>(about.st_size - at);
+}
+
+OpenFile open_without_waiting(const std::string& path) {
+  return OpenFile(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK));
+}
+
+}  // namespace
+
+void OpenFile::close_now() {
+  if (number_ >= 0) ::close(std::exchange(number_, -1));
+}
+
+Unexpected<Error> cannot(std::string_view verb, const std::string& file) {
+  const std::string why = std::generic_category().message(errno);
+  return fail(Code::io, "can't " + std::string(verb) + " " + utf8::printable(file) + ": " + why);
+}
+
+Result<std::string> read_all(const OpenFile& file, const std::string& name, std::size_t limit) {
+  if (file.number() < 0) return cannot("read", name);
+  const std::size_t expected = bytes_left(file);
+  if (expected > limit) return over_limit(name, limit);
+  std::string content;
+  content.reserve(expected);
+  char buffer[4096];
+  while (true) {
+    const ssize_t got = ::read(file.number(), buffer, sizeof buffer);
+    if (got < 0 && errno == EINTR) continue;
+    if (got < 0) return cannot("read", name);
+    if (got == 0) return content;
+    content.append(buffer, static_cast<std::size_t>(got));
+    if (content.size() > limit) return over_limit(name, limit);
+  }
+}
+
+Result<std::string> read_path(const std::string& path, std::size_t limit, Pipes pipes) {
+  if (pipes == Pipes::read)
+    return read_all(OpenFile(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY)), path, limit);
+  const OpenFile file = open_without_waiting(path);
+  struct stat about {};
+  if (file.number() < 0 || ::fstat(file.number(), &about) != 0) return cannot("read", path);
+  if (!S_ISREG(about.st_mode))
+    return fail(Code::io, "can't read " + path + ": it is not a regular file");
+  return read_all(file, path, limit);
+}
+
+Status check_file_size(const std::string& path, std::size_t limit) {
+  struct stat about {};
+  if (::stat(path.c_str(), &about) != 0) return Done{};
+  if (S_ISREG(about.st_mode) && static_cast<std::size_t>(about.st_size) > limit)
+    return over_limit(path, limit);
+  if (!S_ISCHR(about.st_mode) && !S_ISBLK(about.st_mode)) return Done{};
+  // Only reading tells /dev/null from /dev/zero. What was typed at a terminal must stay there.
+  const OpenFile device = open_without_waiting(path);
+  if (::isatty(device.number()) == 1) return Done{};
+  const Result<std::string> content = read_all(device, path, limit);
+  if (!content && content.error().code == Code::too_large) return over_limit(path, limit);
+  return Done{};
+}
+
+Result<std::optional<std::string>> read_line(std::istream& in, const std::string& name,
+                                             std::size_t limit) {
+  std::string line;
+  for (char c = 0; in.get(c);) {
+    if (c == '\n') return std::optional(std::move(line));
+    if (line.size() == limit) return over_limit("a line of " + name, limit);
+    line += c;
+  }
+  return line.empty() ? std::optional<std::string>() : std::optional(std::move(line));
+}
+
+bool write_all(int file, ByteView bytes) {
+  while (!bytes.empty()) {
+    const ssize_t written = ::write(file, bytes.data(), bytes.size());
+    if (written < 0 && errno != EINTR) return false;
+    if (written > 0) bytes = bytes.subspan(static_cast<std::size_t>(written));
+  }
+  return true;
+}
+
+}  // namespace quorate

@@ -1,0 +1,69 @@
+#include "platform/os/spawning.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+
+namespace quorate::process {
+namespace {
+
+std::vector<char*> pointers_to(std::vector<std::string>& texts) {
+  std::vector<char*> out;
+  out.reserve(texts.size() + 1);
+  for (std::string& text : texts) out.push_back(text.data());
+  out.push_back(nullptr);
+  return out;
+}
+
+}  // namespace
+
+Spawning::Spawning() {
+  ::posix_spawn_file_actions_init(&actions_);
+  ::posix_spawnattr_init(&attributes_);
+  sigset_t none;
+  sigset_t pipe;
+  ::sigemptyset(&none);
+  ::sigemptyset(&pipe);
+  ::sigaddset(&pipe, SIGPIPE);
+  ::posix_spawnattr_setsigmask(&attributes_, &none);
+  ::posix_spawnattr_setsigdefault(&attributes_, &pipe);
+  ::posix_spawnattr_setflags(&attributes_, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
+}
+
+Spawning::~Spawning() {
+  ::posix_spawn_file_actions_destroy(&actions_);
+  ::posix_spawnattr_destroy(&attributes_);
+}
+
+void Spawning::give(const OpenFile& file, int as) {
+  ::posix_spawn_file_actions_adddup2(&actions_, file.number(), as);
+}
+
+void Spawning::give_no_input() {
+  ::posix_spawn_file_actions_addopen(&actions_, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+}
+
+int Spawning::run(std::vector<std::string> words, pid_t& child) {
+  return ::posix_spawnp(&child, words.front().c_str(), &actions_, &attributes_,
+                        pointers_to(words).data(), environ);
+}
+
+int Spawning::run_shell(const std::string& command, std::vector<std::string> environment,
+                        pid_t& child) {
+  std::vector<std::string> words = {"sh", "-c", command};
+  return ::posix_spawn(&child, "/bin/sh", &actions_, &attributes_, pointers_to(words).data(),
+                       pointers_to(environment).data());
+}
+
+std::optional<int> wait_for(pid_t child) {
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0) {
+    if (errno != EINTR) return std::nullopt;
+  }
+  return status;
+}
+
+}  // namespace quorate::process

@@ -1,0 +1,43 @@
+// How a program of the machine is started for a command of ours: it gets signals as one started from
+// a shell does, whatever we block or ignore.
+//
+//   Spawning spawning;
+//   spawning.give(output, STDOUT_FILENO);
+//   if (const int error = spawning.run({"ssh-keygen", "-l"}, child); error != 0) ...
+
+#pragma once
+
+#include <spawn.h>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "platform/os/open_file.h"
+
+namespace quorate::process {
+
+class Spawning {
+ public:
+  Spawning();
+  Spawning(const Spawning&) = delete;
+  Spawning& operator=(const Spawning&) = delete;
+  ~Spawning();
+
+  void give(const OpenFile& file, int as);
+  void give_no_input();
+
+  // The program of that name in PATH, in our environment. 0, or why it did not start.
+  int run(std::vector<std::string> words, pid_t& child);
+  // `sh -c command`, in this environment.
+  int run_shell(const std::string& command, std::vector<std::string> environment, pid_t& child);
+
+ private:
+  posix_spawn_file_actions_t actions_{};
+  posix_spawnattr_t attributes_{};
+};
+
+// Until it has ended: its status as waitpid() has it, or none where that fails.
+std::optional<int> wait_for(pid_t child);
+
+}  // namespace quorate::process

@@ -1,1 +1,0 @@
-#include "proto/details/details.h"

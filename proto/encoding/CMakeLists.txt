@@ -1,0 +1,8 @@
+# The one encoding of everything that is hashed or signed, the files of recordings, and what to say of a file of the
+# wrong type.
+quorate_module(proto/encoding
+  SOURCES labelled.cpp reader.cpp sha256.cpp writer.cpp
+          recording_reader.cpp recording_writer.cpp
+          wrong_file.cpp
+  PUBLIC quorate::crypto_base quorate::crypto_ed25519
+  PRIVATE quorate::platform_text OpenSSL::Crypto sodium)

@@ -1,0 +1,231 @@
+#include "proto/io/ssh_keygen.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <system_error>
+
+#include "platform/os/open_file.h"
+#include "platform/os/pidfd.h"
+#include "platform/os/spawning.h"
+
+namespace quorate::ssh_keygen {
+
+namespace {
+
+constexpr std::size_t output_limit = std::size_t{64} * 1024;
+
+std::string reason(int error) { return std::generic_category().message(error); }
+
+Status fill(const OpenFile& file, ByteView content) {
+  if (!write_all(file.number(), content)) return cannot("fill", "a temporary file");
+  return Done{};
+}
+
+// A file in memory. The message goes in and the signature comes out through such files and not
+// through pipes, so neither side ever waits for the other to read.
+Result<OpenFile> memory_file(const char* label, ByteView content) {
+  OpenFile file(::memfd_create(label, MFD_CLOEXEC));
+  if (file.number() < 0) return fail(Code::io, "can't make a file in memory: " + reason(errno));
+  QUORATE_CHECK(fill(file, content));
+  if (::lseek(file.number(), 0, SEEK_SET) != 0) {
+    return fail(Code::io, "can't rewind a file in memory: " + reason(errno));
+  }
+  return file;
+}
+
+std::string content_of(const OpenFile& file) {
+  std::string out(output_limit, '\0');
+  const ssize_t got = ::pread(file.number(), out.data(), out.size(), 0);
+  out.resize(got < 0 ? 0 : static_cast<std::size_t>(got));
+  return out;
+}
+
+// What the tool said, on one line and fit for a terminal.
+std::string one_line(std::string text) {
+  while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
+  std::string out;
+  for (const char c : text) {
+    if (c == '\r') continue;
+    out += c == '\n' ? "; " : std::string(1, c < 0x20 || c > 0x7e ? '?' : c);
+  }
+  return out;
+}
+
+Unexpected<Error> does_not_start(const std::string& tool, int error) {
+  if (error != ENOENT) {
+    return fail(Code::tool_failed, tool + " does not start: " + reason(error));
+  }
+  return fail(Code::tool_failed, tool +
+                                     " is not installed; it comes with OpenSSH (Debian: `apt "
+                                     "install openssh-client`)");
+}
+
+// The tool would read all of a wrong file, and of the .pub beside it, before it gives up.
+Status check_key(const std::filesystem::path& key) {
+  if (::access(key.c_str(), R_OK) != 0)
+    return fail(Code::configuration, "can't read the key " + key.string() + ": " + reason(errno));
+  for (const std::string& file : {key.string(), key.string() + ".pub"}) {
+    if (const Status fits = check_file_size(file, key_file_limit); !fits)
+      return fail(Code::configuration, fits.error().message + ": name an SSH key's file");
+  }
+  return Done{};
+}
+
+// On a terminal the tool speaks for itself: it asks for a touch there, and must be seen at once.
+Result<OpenFile> listen_to(process::Spawning& spawning) {
+  if (::isatty(STDERR_FILENO) == 1) return OpenFile();
+  QUORATE_TRY(OpenFile complaints, memory_file("complaints", {}));
+  spawning.give(complaints, STDERR_FILENO);
+  return complaints;
+}
+
+// What the tool made, before it travels: nodes would refuse the whole request for less.
+Result<ssh::Sshsig> read_signature(const ToSign& to_sign, const std::string& armour) {
+  Result<ssh::Sshsig> signature = ssh::Sshsig::parse_armour(armour);
+  if (!signature) {
+    return fail(Code::tool_failed,
+                to_sign.tool +
+                    " wrote something that is not an SSH signature: " + signature.error().message);
+  }
+  const Result<ssh::Verification> verified =
+      ssh::verify(*signature, to_sign.name_space, to_sign.message);
+  if (verified) return signature;
+  return fail(Code::tool_failed, "the signature that " + to_sign.tool + " made with " +
+                                     to_sign.key.string() +
+                                     " would be refused: " + verified.error().message);
+}
+
+Unexpected<Error> did_not_sign(const std::string& tool, const std::filesystem::path& key,
+                               const OpenFile& complaints) {
+  const std::string said = complaints.number() >= 0 ? ": " + one_line(content_of(complaints))
+                                                    : "; its own message is above";
+  // The agent's protocol gives no reason. What went to a terminal, we have not seen.
+  const bool may_be_agent = complaints.number() >= 0
+                                ? said.find("agent refused operation") != std::string::npos
+                                : key.extension() == ".pub";
+  const char* const advice =
+      may_be_agent ? "; an agent signs only logins with a key that was added with `ssh-add -h`: if "
+                     "this one was, add it without -h, or use another key"
+                   : "";
+  return fail(Code::tool_failed, tool + " did not sign with " + key.string() + said + advice);
+}
+
+// For what the tool reads and writes by name; gone with all that is in it.
+class ScratchFolder {
+ public:
+  ScratchFolder() {
+    std::error_code ignored;
+    std::string name = (std::filesystem::temp_directory_path(ignored) / "quorate-XXXXXX").string();
+    if (::mkdtemp(name.data()) != nullptr) path_ = name;
+  }
+  ScratchFolder(const ScratchFolder&) = delete;
+  ScratchFolder& operator=(const ScratchFolder&) = delete;
+  ~ScratchFolder() {
+    std::error_code ignored;
+    if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
+  }
+
+  const std::filesystem::path& path() const { return path_; }
+
+ private:
+  std::filesystem::path path_;  // empty: it could not be made
+};
+
+std::string file_content(const std::filesystem::path& path) {
+  const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  return file.number() < 0 ? "" : content_of(file);
+}
+
+}  // namespace
+
+Result<SshKeygen> SshKeygen::start(ToSign to_sign) {
+  QUORATE_CHECK(check_key(to_sign.key));
+  QUORATE_TRY(const OpenFile in, memory_file("message", to_sign.message));
+  QUORATE_TRY(OpenFile out, memory_file("signature", {}));
+  process::Spawning spawning;
+  spawning.give(in, STDIN_FILENO);
+  spawning.give(out, STDOUT_FILENO);
+  QUORATE_TRY(OpenFile complaints, listen_to(spawning));
+  pid_t child = -1;
+  const int error = spawning.run(
+      {to_sign.tool, "-q", "-Y", "sign", "-n", to_sign.name_space, "-f", to_sign.key.string()},
+      child);
+  if (error != 0) return does_not_start(to_sign.tool, error);
+  OpenFile pidfd = process::open_pidfd(child);
+  return SshKeygen(std::move(to_sign), child, std::move(pidfd), std::move(out),
+                   std::move(complaints));
+}
+
+SshKeygen::SshKeygen(ToSign to_sign, pid_t child, OpenFile pidfd, OpenFile out, OpenFile complaints)
+    : to_sign_(std::move(to_sign)),
+      child_(child),
+      pidfd_(std::move(pidfd)),
+      out_(std::move(out)),
+      complaints_(std::move(complaints)) {}
+
+SshKeygen::SshKeygen(SshKeygen&& other) noexcept
+    : to_sign_(std::move(other.to_sign_)),
+      child_(std::exchange(other.child_, -1)),
+      pidfd_(std::move(other.pidfd_)),
+      out_(std::move(other.out_)),
+      complaints_(std::move(other.complaints_)) {}
+
+SshKeygen::~SshKeygen() {
+  if (child_ < 0) return;
+  ::kill(child_, SIGTERM);
+  process::wait_for(child_);
+}
+
+Result<ssh::Sshsig> SshKeygen::wait() {
+  if (child_ < 0) return fail(Code::internal, "the tool was waited for already");
+  const int status = process::wait_for(std::exchange(child_, -1)).value_or(0);
+  if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) {
+    return did_not_sign(to_sign_.tool, to_sign_.key, complaints_);
+  }
+  return read_signature(to_sign_, content_of(out_));
+}
+
+Result<ssh::Sshsig> sign(ToSign to_sign) {
+  QUORATE_TRY(SshKeygen signing, SshKeygen::start(std::move(to_sign)));
+  return signing.wait();
+}
+
+Result<std::vector<ssh::Sshsig>> sign_each(const std::string& name_space,
+                                           const std::filesystem::path& key,
+                                           const std::vector<Bytes>& messages,
+                                           const std::string& tool) {
+  QUORATE_CHECK(check_key(key));
+  const ScratchFolder folder;
+  if (folder.path().empty()) {
+    return fail(Code::io, "can't make a folder for temporary files: " + reason(errno));
+  }
+  std::vector<std::string> words = {tool, "-q", "-Y", "sign", "-n", name_space, "-f", key.string()};
+  const std::size_t first = words.size();
+  for (const Bytes& message : messages) {
+    words.push_back((folder.path() / std::to_string(words.size() - first)).string());
+    const OpenFile file(
+        ::open(words.back().c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+    if (file.number() < 0) return fail(Code::io, "can't write " + words.back());
+    QUORATE_CHECK(fill(file, message));
+  }
+  process::Spawning spawning;
+  QUORATE_TRY(const OpenFile complaints, listen_to(spawning));
+  pid_t child = -1;
+  if (const int error = spawning.run(words, child); error != 0) return does_not_start(tool, error);
+  const int status = process::wait_for(child).value_or(0);
+  if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) return did_not_sign(tool, key, complaints);
+  std::vector<ssh::Sshsig> signatures;
+  for (std::size_t i = 0; i < messages.size(); ++i) {
+    QUORATE_TRY(ssh::Sshsig signature, read_signature({name_space, key, messages[i], tool},
+                                                      file_content(words[first + i] + ".sig")));
+    signatures.push_back(std::move(signature));
+  }
+  return signatures;
+}
+
+}  // namespace quorate::ssh_keygen

@@ -1,0 +1,136 @@
+#include "proto/oidc/code_flow.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <sodium.h>
+#include <nlohmann/json.hpp>
+
+#include "crypto/base/base64url.h"
+#include "platform/http/fields.h"
+#include "proto/oidc/form.h"
+#include "proto/oidc/strict_json.h"
+
+namespace quorate::login {
+namespace {
+
+constexpr std::size_t longest_value = 4096;
+// nginx hands on headers of 4 KiB in all, where nobody told it otherwise; and servers read request
+// lines of 8 KiB.
+constexpr std::size_t longest_redirect = 3'000;
+constexpr std::size_t longest_link = 8'000;
+
+// The endpoint may have a query of its own, which RFC 6749 section 3.1 has us keep.
+std::string with_query(const std::string& endpoint, const Form& fields) {
+  return endpoint + (endpoint.find('?') == std::string::npos ? "?" : "&") + write_form(fields);
+}
+
+std::string with_hint(const std::string& url, const std::string& token, std::size_t longest) {
+  const std::string hint = token.empty() ? "" : "&" + write_form({{"id_token_hint", token}});
+  return url.size() + hint.size() > longest ? url : url + hint;
+}
+
+std::string draw_text(Entropy& entropy) {
+  ByteArray<32> random;
+  entropy.fill(random);
+  return to_base64url(random);
+}
+
+}  // namespace
+
+AuthorizationFlow AuthorizationFlow::draw(Entropy& entropy) {
+  return draw(entropy, draw_text(entropy));
+}
+
+AuthorizationFlow AuthorizationFlow::draw(Entropy& entropy, std::string nonce) {
+  AuthorizationFlow flow{draw_text(entropy), std::move(nonce), {}};
+  entropy.fill(flow.verifier.writable());
+  return flow;
+}
+
+std::string AuthorizationFlow::challenge() const {
+  const std::string text = to_base64url(verifier.expose());
+  ByteArray<32> hash;
+  crypto_hash_sha256(hash.data(), bytes_of(text).data(), text.size());
+  return to_base64url(hash);
+}
+
+std::string authorization_url(const std::string& endpoint, const Client& client,
+                              const AuthorizationFlow& flow, const Wanted& wanted) {
+  Form fields = {{"response_type", "code"},
+                 {"client_id", client.id},
+                 {"redirect_uri", client.redirect_uri},
+                 {"scope", wanted.scope},
+                 {"state", flow.state},
+                 {"nonce", flow.nonce},
+                 {"code_challenge", flow.challenge()},
+                 {"code_challenge_method", "S256"}};
+  if (!wanted.prompt.empty()) fields.emplace_back("prompt", wanted.prompt);
+  return with_hint(with_query(endpoint, fields), wanted.id_token_hint, longest_redirect);
+}
+
+std::string logout_url(const std::string& endpoint, const std::string& client_id,
+                       const std::string& id_token_hint) {
+  if (endpoint.empty()) return {};
+  return with_hint(with_query(endpoint, {{"client_id", client_id}}), id_token_hint, longest_link);
+}
+
+Result<Returned> parse_return(std::string_view query) {
+  QUORATE_TRY(const auto fields, http::parse_form(query));
+  const auto field = [&](const char* name) {
+    const auto found = fields.find(name);
+    return found == fields.end() ? std::string() : found->second;
+  };
+  Returned out{field("state"), field("code"), field("error"), std::nullopt};
+  if (fields.contains("iss")) out.issuer = field("iss");
+  const bool is_short = std::ranges::all_of(
+      fields, [](const auto& one) { return one.second.size() <= longest_value; });
+  if (!is_short || out.state.empty() || out.code.empty() == out.error.empty()) {
+    return fail(Code::malformed, "this is not what an identity provider answers");
+  }
+  return out;
+}
+
+Result<std::string> code_of(const Returned& returned, const std::string& issuer,
+                            bool names_itself) {
+  if (returned.issuer ? *returned.issuer != issuer : names_itself)
+    return fail(Code::token_issuer, "the browser came back from another provider than " + issuer);
+  if (!returned.error.empty())
+    return fail(Code::token_invalid, "the provider refused: " + format_error(returned.error));
+  return returned.code;
+}
+
+std::string query_of_pasted(std::string_view address) {
+  const std::size_t mark = address.find('?');
+  if (mark != std::string_view::npos) address.remove_prefix(mark + 1);
+  return std::string(address.substr(0, address.find_first_of("# \t\r\n'\">")));
+}
+
+// RFC 6749 section 4.1.2.1 gives the names.
+std::string format_error(const std::string& error) {
+  const bool is_plain = std::all_of(error.begin(), error.end(),
+                                    [](char c) { return (c >= 'a' && c <= 'z') || c == '_'; });
+  return is_plain && error.size() <= 64 ? error : "an error with an invalid name";
+}
+
+std::string exchange_form(const Client& client, const std::string& code,
+                          const AuthorizationFlow& flow) {
+  return write_form({{"grant_type", "authorization_code"},
+                     {"code", code},
+                     {"redirect_uri", client.redirect_uri},
+                     {"client_id", client.id},
+                     {"code_verifier", to_base64url(flow.verifier.expose())}});
+}
+
+Result<std::string> id_token_of(unsigned status, std::string_view body) {
+  const auto answer = jose::parse_object(body, "the provider's answer");
+  if (!answer) return fail(Code::provider_unavailable, answer.error().message);
+  std::string token = text_in(*answer, "id_token");
+  if (status == 200 && !token.empty()) return token;
+  const std::string error = text_in(*answer, "error");
+  return fail(Code::provider_unavailable,
+              "the provider gives no ID token for the code: " +
+                  (error.empty() ? "status " + std::to_string(status) : format_error(error)));
+}
+
+}  // namespace quorate::login

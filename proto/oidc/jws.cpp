@@ -1,0 +1,104 @@
+#include "proto/oidc/jws.h"
+
+#include <array>
+
+#include <openssl/crypto.h>
+#include <openssl/hmac.h>
+#include <nlohmann/json.hpp>
+
+#include "proto/oidc/strict_json.h"
+#include "proto/ssh/openssl_errors.h"
+
+namespace quorate::jose {
+namespace {
+
+Result<std::optional<std::string>> header_text(const nlohmann::json& header, const char* member) {
+  const auto found = header.find(member);
+  if (found == header.end()) return std::optional<std::string>{};
+  if (!found->is_string())
+    return fail(Code::malformed, "the JWS's `" + std::string(member) + "` is not text");
+  return std::optional(found->get<std::string>());
+}
+
+const EVP_MD* hash_of_mac(std::string_view algorithm) {
+  if (algorithm == "HS256") return EVP_sha256();
+  if (algorithm == "HS384") return EVP_sha384();
+  return algorithm == "HS512" ? EVP_sha512() : nullptr;
+}
+
+}  // namespace
+
+Result<Compact> Compact::split(std::string_view text) {
+  const std::size_t first = text.find('.');
+  const std::size_t second = first == text.npos ? text.npos : text.find('.', first + 1);
+  if (second == text.npos || text.find('.', second + 1) != text.npos)
+    return fail(Code::malformed, "it does not have three parts");
+  QUORATE_TRY(const Bytes head, from_base64url(text.substr(0, first), "its header"));
+  QUORATE_TRY(const Bytes body,
+              from_base64url(text.substr(first + 1, second - first - 1), "its payload"));
+  QUORATE_TRY(Bytes last, from_base64url(text.substr(second + 1), "its signature"));
+  return Compact{std::string(text), std::string(text_of(head)), std::string(text_of(body)),
+                 std::move(last)};
+}
+
+Result<Jws> Jws::parse(std::string_view compact) {
+  Result<Compact> parts = split(compact);
+  if (!parts) return fail(Code::malformed, "the JWS is damaged: " + parts.error().message);
+  Jws out;
+  static_cast<Compact&>(out) = *std::move(parts);
+  QUORATE_TRY(const nlohmann::json members, parse_object(out.header, "the JWS's header"));
+  // Both would make the signed bytes mean something else than we read in them.
+  for (const char* member : {"crit", "b64"}) {
+    if (members.contains(member))
+      return fail(Code::malformed, "the JWS's header has `" + std::string(member) + "`");
+  }
+  QUORATE_TRY(const auto named, header_text(members, "alg"));
+  if (!named) return fail(Code::malformed, "the JWS's header has no `alg`");
+  out.algorithm = *named;
+  QUORATE_TRY(out.url, header_text(members, "url"));
+  QUORATE_TRY(out.nonce, header_text(members, "nonce"));
+  QUORATE_TRY(out.key_id, header_text(members, "kid"));
+  if (const auto key = members.find("jwk"); key != members.end()) {
+    if (!key->is_object()) return fail(Code::malformed, "the JWS's `jwk` is no object");
+    out.jwk = key->dump();
+  }
+  return out;
+}
+
+Result<Jws> Jws::parse_flattened(std::string_view object) {
+  QUORATE_TRY(const nlohmann::json members, parse_object(object, "the JWS"));
+  if (members.contains("header") || members.contains("signatures")) {
+    return fail(Code::malformed,
+                "the JWS has `header` or `signatures`: it must have one signature, and a "
+                "protected header alone");
+  }
+  std::string compact;
+  for (const char* member : {"protected", "payload", "signature"}) {
+    QUORATE_TRY(const auto part, header_text(members, member));
+    if (!part) return fail(Code::malformed, "the JWS has no `" + std::string(member) + "`");
+    compact += *part + ".";
+  }
+  compact.pop_back();
+  return parse(compact);
+}
+
+Status verify_mac(const Jws& jws, ByteView key) {
+  const EVP_MD* const hash = hash_of_mac(jws.algorithm);
+  if (hash == nullptr)
+    return fail(Code::key_not_allowed, "the JWS's `alg` is none of HS256, HS384 and HS512");
+  const ErrorQueueEmptied emptied;
+  const ByteView message = bytes_of(jws.signed_text());
+  std::array<std::uint8_t, EVP_MAX_MD_SIZE> mac{};
+  unsigned size = 0;
+  // Anybody could make a MAC under an empty key, such as one that has been erased.
+  const bool holds = !key.empty() &&
+                     HMAC(hash, key.data(), static_cast<int>(key.size()), message.data(),
+                          message.size(), mac.data(), &size) != nullptr &&
+                     size == jws.signature.size() &&
+                     CRYPTO_memcmp(mac.data(), jws.signature.data(), size) == 0;
+  OPENSSL_cleanse(mac.data(), mac.size());
+  if (!holds) return fail(Code::signature_invalid, "the JWS's MAC does not verify");
+  return Done{};
+}
+
+}  // namespace quorate::jose

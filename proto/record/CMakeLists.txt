@@ -1,6 +1,0 @@
-# What a node writes down and signs: verdicts, ledger records, the tree over them, checkpoints, receipts.
-quorate_module(proto/record
-  SOURCES checkpoint.cpp merkle.cpp packed.cpp receipt.cpp record.cpp record_decode.cpp
-          signed_verdict.cpp veil.cpp
-  PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::proto_layout
-  PRIVATE sodium quorate::platform_text quorate::proto_ssh)

@@ -1,0 +1,68 @@
+// The RSA roots of a run: their dealers, honest or not, and the certificates that are asked of them.
+// The module's own.
+
+#pragma once
+
+#include <deque>
+
+#include "crypto/rsa/private_key.h"
+#include "sim/cli/run/observer.h"
+#include "sim/cli/run/plan.h"
+#include "sim/world/client_host.h"
+#include "sim/world/setting.h"
+
+namespace quorate::sim {
+
+class RsaRoots {
+ public:
+  // All outlive it. `leader` leads the ceremonies.
+  RsaRoots(const RunPlan& plan, Setting& setting, Observer& observer, ClientHost& leader)
+      : plan_(plan),
+        setting_(setting),
+        observer_(observer),
+        leader_(leader),
+        entropy_(plan.seed, "rsa/entropy"),
+        stream_(plan.seed, "rsa/choices") {}
+
+  // For policy.toml: users may have certificates of servers under corp.example.
+  static std::string profiles();
+
+  // Begins to deal or import the next root, of at most three. The first goes without lies or deaths.
+  void deal();
+  // Takes each ceremony up once more.
+  void resume();
+  // P8: no honest node has a root whose dealer lied.
+  void check_dealers(const std::vector<NodeHost*>& nodes);
+
+  // One of those that were made; null where there is none.
+  const ceremony::EpochRecord* any();
+  statement::Statement certificate(const ceremony::EpochRecord& root, const std::string& host);
+  // Ceremonies by how they ended: `RSA deal`, `RSA import`, `RSA deal refused`.
+  std::map<std::string, std::uint64_t> ended() const;
+
+ private:
+  enum class Lie { none, envelope, verification_key, lower_threshold, higher_threshold, other_key };
+  struct Dealing {
+    ed25519::SigningKey dealer;
+    Lie lie = Lie::none;
+    std::optional<rsa::PrivateKey> imported{};
+    ceremony::Proposal proposal{};
+    std::optional<layout::Signed> deal{};
+  };
+
+  void lead(Dealing& dealing, ceremony_leader::Begin begin, std::uint64_t dies_at);
+  layout::Signed make_deal(const Dealing& dealing, const std::vector<layout::Signed>& messages);
+  void falsify(const Dealing& dealing, const std::vector<layout::Signed>& messages,
+               ceremony::RsaDeal& deal);
+  std::uint64_t now_s() const { return leader_.world().true_ms() / 1000; }
+
+  const RunPlan& plan_;
+  Setting& setting_;
+  Observer& observer_;
+  ClientHost& leader_;
+  StreamEntropy entropy_;
+  Stream stream_;
+  std::deque<Dealing> dealings_;
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,492 @@
+#include "sim/cli/run/simulation.h"
+
+#include <memory>
+
+#include "crypto/base/plant.h"
+#include "sim/cli/run/acme_runs.h"
+#include "sim/cli/run/attackers.h"
+#include "sim/cli/run/chaos.h"
+#include "sim/cli/run/doorstep.h"
+#include "sim/cli/run/interior.h"
+#include "sim/cli/run/observer.h"
+#include "sim/cli/run/people_runs.h"
+#include "sim/cli/run/replica_runs.h"
+#include "sim/cli/run/revocation_runs.h"
+#include "sim/cli/run/rsa_roots.h"
+#include "sim/cli/run/visits.h"
+#include "sim/cli/run/years_runs.h"
+#include "sim/scenarios/operators/operators.h"
+#include "sim/world/new_database.h"
+#include "sim/world/setting.h"
+
+namespace quorate::sim {
+namespace {
+
+constexpr Seed secrets_every = 8;       // P10 looks at every byte that is written: not in every run
+constexpr Time peace = 30 * second;     // in which the first roots are made
+constexpr Time rest = 3 * minute;       // after all has healed
+constexpr Time patience = 60 * second;  // of a client
+constexpr Time liveness_bound = 30 * second;  // of a request after that
+
+std::vector<std::string> names(const char* kind, std::size_t count) {
+  std::vector<std::string> out;
+  for (std::size_t i = 0; i < count; ++i) out.push_back(kind + std::to_string(i + 1));
+  return out;
+}
+
+struct RootWanted {
+  const char* name;
+  const char* purpose;
+};
+constexpr std::array first_roots = {RootWanted{"files", "file"},
+                                    RootWanted{"ssh-users", "ssh-user-ca"},
+                                    RootWanted{"releases", "file"}};
+
+class Run {
+ public:
+  Run(const RunPlan& plan, const RunOptions& options, const Disk::Snapshot* first_disk)
+      : plan_(plan),
+        interior_(plan.seed, plan.is_interior_chaos),
+        world_(plan.seed, options.reader, observer_, options.watcher),
+        setting_(plan.seed, names("node", plan.machines()), identities(plan),
+                 plan.has_rsa ? RsaRoots::profiles() : "") {
+    world_.network.set_default_path({4 * millisecond, 2 * millisecond, one_in(2000)});
+    for (const std::string& name : setting_.nodes()) {
+      const std::string toml =
+          plan.has_epochs ? setting_.node_toml_with_timers(name) : setting_.node_toml(name);
+      nodes_.push_back(
+          std::make_unique<NodeHost>(world_, NodePlan{name, toml, &setting_.policy()}));
+    }
+    std::vector<RosterLine> roster;
+    for (const auto& node : nodes_) {
+      if (first_disk != nullptr) node->disk.restore(*first_disk);
+      roster.push_back({node->name(), node->identity().public_key(), node->host()});
+    }
+    for (const std::string& name : names("client", plan.clients)) {
+      clients_.push_back(std::make_unique<ClientHost>(world_, name, roster));
+    }
+    attackers_ = std::make_unique<Attackers>(plan_, world_, node_pointers(), roster);
+    if (plan.has_rsa) rsa_.emplace(plan_, setting_, observer_, *clients_.front());
+    if (plan.has_epochs) observer_.watch_epochs(node_pointers());
+    if (is_group_transparent()) observer_.watch_secrecy(attackers_->identities());
+  }
+
+  RunResult go() {
+    for (const auto& node : nodes_) {
+      if (plan_.seed % secrets_every == 0) observer_.watch_secrets_of(*node);
+      node->start();
+    }
+    make_first_roots();
+    run_until(peace);
+    if (observer_.roots.size() < (rsa_ && !plan_.has_epochs ? 2U : 1U)) {
+      observer_.violate("P5", world_.queue.now(), "no root was made in peace");
+      return result();
+    }
+    Chaos chaos(plan_, world_, node_pointers(), client_pointers());
+    chaos.begin(peace);
+    attackers_->begin(peace, [this] { return orders(); });
+    for (const Ask& ask : plan_.asks) {
+      world_.queue.at(peace + ask.at, [this, &ask] { make(ask); });
+    }
+    chaos.on_spike = [this](std::size_t client, std::size_t requests) {
+      for (std::size_t i = 0; i < requests; ++i) make({"spike", 0, client, Wanted::file, true});
+    };
+    Visits visits(attackers_->client(), observer_, node_pointers());
+    chaos.on_visit = [this, &visits](const Fault& fault) { visit(visits, fault); };
+    chaos.on_busy_moment = [this](std::size_t node) { attackers_->publish_often(node); };
+    for (std::size_t k = 0; k < plan_.ceremonies.size(); ++k) {
+      world_.queue.at(peace + plan_.ceremonies[k], [this, k] {
+        rsa_ ? rsa_->deal() : lead("extra" + std::to_string(k), "file");
+      });
+    }
+    if (plan_.has_epochs) {
+      plan_changes();
+    } else if (!rsa_) {
+      doorstep_.plan(peace, plan_.length);
+    }
+    if (QUORATE_PLANTED(canary)) {
+      world_.queue.at(hour, [this] {
+        observer_.violate("canary", world_.queue.now(), "the canary sings after an hour");
+      });
+    }
+    run_until(peace + plan_.length);
+    chaos.heal();
+    interior_.calm();
+    run_until(world_.queue.now() + rest);
+    if (operators_) {
+      settle_changes();
+    } else {
+      finish_ceremonies();
+      check_liveness();
+    }
+    std::vector<NodeHost*> all = node_pointers();
+    observer_.at_end(all, world_.queue.now());
+    if (rsa_) rsa_->check_dealers(all);
+    attackers_->conclude(all, observer_);
+    return result();
+  }
+
+ private:
+  static std::vector<ed25519::Point> identities(const RunPlan& plan) {
+    std::vector<ed25519::Point> keys;
+    for (const std::string& name : names("client", plan.clients)) {
+      keys.push_back(identity_of(plan.seed, name).public_key());
+    }
+    keys.push_back(identity_of(plan.seed, Attackers::client_name).public_key());
+    return keys;
+  }
+  std::vector<NodeHost*> node_pointers() const {
+    std::vector<NodeHost*> all;
+    for (const auto& node : nodes_) all.push_back(node.get());
+    return all;
+  }
+  std::vector<ClientHost*> client_pointers() const {
+    std::vector<ClientHost*> all;
+    for (const auto& client : clients_) all.push_back(client.get());
+    return all;
+  }
+  std::uint64_t now_s() const { return world_.true_ms() / 1000; }
+
+  void run_until(Time time) {
+    while (observer_.violations().empty() && world_.queue.run_next(time)) {
+    }
+  }
+
+  void make_first_roots() {
+    Stream shape(plan_.seed, "plan/roots");
+    if (rsa_) world_.queue.at(2 * second, [this] { rsa_->deal(); });
+    if (rsa_ && plan_.has_epochs) return;
+    const std::uint64_t how_many =
+        plan_.has_epochs || rsa_ ? 1 : 1 + shape.below(first_roots.size());
+    for (std::uint64_t k = 0; k < how_many; ++k) {
+      const RootWanted wanted = first_roots.at(k);
+      world_.queue.at(second * (1 + k), [this, wanted] { lead(wanted.name, wanted.purpose); });
+    }
+  }
+  ceremony_leader::Plan propose(const std::string& root, const std::string& purpose) {
+    std::map<std::string, ed25519::Point> members;
+    for (const auto& node : std::span(nodes_).first(plan_.nodes)) {
+      members.emplace(node->name(), node->identity().public_key());
+    }
+    return setting_.propose(root, purpose, static_cast<std::uint16_t>(plan_.threshold), members,
+                            now_s());
+  }
+  void lead(const std::string& root, const std::string& purpose) {
+    ceremony_leader::Plan plan = propose(root, purpose);
+    proposed_.push_back({root, plan, false});
+    clients_.front()->lead(std::move(plan), ceremony_leader::Begin::anew, patience);
+  }
+
+  void plan_changes() {
+    operators_.emplace(world_, setting_, observer_, node_pointers(), client_pointers());
+    operators_->on_exposed = [this](NodeHost& node) {
+      attackers_->take_over(node, observer_.broken_into(node));
+    };
+    for (const Change& change : plan_.changes) {
+      world_.queue.at(peace + change.at, [this, &change] { operators_->make(change); });
+    }
+  }
+  // Clients must get their signatures before any operator has tidied up, and afterwards.
+  void settle_changes() {
+    operators_->stop();
+    run_until(world_.queue.now() + patience);
+    operators_->turn_roots_on();
+    for (const auto& [name, epochs] : observer_.epochs())
+      observer_.roots.emplace(name, epochs.front().record);
+    check_liveness();
+    const auto before = observer_.roots;
+    operators_->settle();
+    if (observer_.roots != before) check_liveness();
+  }
+
+  void visit(Visits& visits, const Fault& fault) {
+    if (fault.kind == "memory-back") {
+      if (!rsa_) visits.sign_across_a_resume(fault.node, fault.lasts, approved_);
+    } else if (fault.kind == "cosigning") {
+      visits.carry_checkpoints(fault.value);
+    } else if (fault.kind == "policy-change") {
+      nodes_[fault.node]->change_policy(fault.value == 0 ? setting_.policy()
+                                                         : setting_.policy_in_other_words());
+    } else if (fault.kind == "strangers") {
+      const ceremony::EpochRecord& root = observer_.roots.begin()->second;
+      const Request request = setting_.request(next_request_++, root, setting_.file(root, now_s()),
+                                               setting_.stranger(), 0, now_s());
+      observer_.must_not_be_signed(request.statement);
+      visits.bring_again(fault.node, request, fault.value);
+    } else if (fault.kind == "left-ceremonies") {
+      const std::string root = "late" + std::to_string(next_request_++);
+      std::vector<ceremony_leader::Plan> left;
+      for (std::uint64_t k = 0; k < fault.value; ++k) left.push_back(propose(root, "file"));
+      visits.leave_ceremonies(left);
+      world_.queue.in(10 * second, [this, root] { lead(root, "file"); });
+    }
+  }
+
+  static void remember(std::vector<Request>& requests, const Request& request) {
+    if (requests.size() >= 16) requests.erase(requests.begin());
+    requests.push_back(request);
+  }
+  // What the adversary's client attacks with.
+  Orders orders() {
+    if (rsa_) return {approved_, unapproved_, {}, {}};
+    if (operators_) {
+      return {approved_,
+              unapproved_,
+              {},
+              {},
+              &observer_,
+              [this] { return operators_->hand_over(); },
+              &operators_->imported_key(),
+              &setting_.administrator(),
+              peace + plan_.length};
+    }
+    const std::string name = "rogue" + std::to_string(next_request_++);
+    ceremony_leader::Plan plan = propose(name, "file");
+    proposed_.push_back({name, plan, true});
+    Orders given{approved_, unapproved_, std::move(plan), {}};
+    const auto releases = observer_.roots.find("releases");
+    if (releases == observer_.roots.end()) return given;
+    // Somebody inside: he has something harmless approved, and would like to have more.
+    given.approved.push_back(setting_.request(next_request_++, releases->second,
+                                              setting_.file(releases->second, now_s()),
+                                              setting_.other_requester(), 1, now_s()));
+    observer_.may_be_signed(given.approved.back().statement);
+    given.insider = [this](const Request& like) {
+      Request made =
+          setting_.request_like(next_request_++, like, setting_.other_requester(), now_s());
+      observer_.must_not_be_signed(made.statement);
+      return made;
+    };
+    return given;
+  }
+
+  // Nothing where it was not made in this run.
+  const ceremony::EpochRecord* root_called(const char* name) const {
+    const auto found = observer_.roots.find(name);
+    return found == observer_.roots.end() ? nullptr : &found->second;
+  }
+  struct Params {
+    const ceremony::EpochRecord& root;
+    const statement::Statement& asked;
+    const Person& who;
+    std::size_t approvers;
+    bool is_allowed;
+  };
+  Request send(const Ask& ask, const Params& params) {
+    Request request = setting_.request(next_request_++, params.root, params.asked, params.who,
+                                       params.approvers, now_s());
+    if (params.is_allowed) {
+      observer_.may_be_signed(request.statement);
+    } else {
+      observer_.must_not_be_signed(request.statement);
+    }
+    clients_[ask.client]->sign(request, patience, ask.keeps_pairs);
+    remember(params.is_allowed ? approved_ : unapproved_, request);
+    return request;
+  }
+  void send_with_approvals_of_another(const Ask& ask, const ceremony::EpochRecord& releases,
+                                      const Person& requester) {
+    ClientHost& client = *clients_[ask.client];
+    Request honest = setting_.request(next_request_++, releases, setting_.file(releases, now_s()),
+                                      requester, 1, now_s());
+    observer_.may_be_signed(honest.statement);
+    client.sign(honest, patience, false);
+    Request other = setting_.with_approvals_of(next_request_++, releases,
+                                               setting_.file(releases, now_s()), requester, honest);
+    observer_.must_not_be_signed(other.statement);
+    client.sign(std::move(other), patience, false);
+  }
+
+  void ask_for_certificate(const Ask& ask) {
+    const ceremony::EpochRecord& root = *rsa_->any();
+    const bool is_stranger = ask.wanted == Wanted::of_a_stranger;
+    const bool is_forbidden = ask.wanted == Wanted::forbidden_principal;
+    Request sent = send(
+        ask, {root, rsa_->certificate(root, is_forbidden ? "a.b.corp.example" : "db.corp.example"),
+              is_stranger ? setting_.stranger() : setting_.requester(), 0,
+              !is_stranger && !is_forbidden});
+    if (ask.wanted != Wanted::ask_twice) return;
+    sent.number = next_request_++;
+    clients_[(ask.client + 1) % clients_.size()]->sign(std::move(sent), patience, false);
+  }
+
+  // Where the root that it takes does not exist, a plain file.
+  void make(const Ask& ask) {
+    if (rsa_ &&
+        (plan_.has_epochs || (ask.wanted != Wanted::release && ask.wanted != Wanted::again)))
+      return ask_for_certificate(ask);
+    const ceremony::EpochRecord* const named =
+        root_called(plan_.has_epochs && ask.wanted == Wanted::certificate ? "extra0" : "files");
+    const ceremony::EpochRecord& files =
+        named == nullptr ? observer_.roots.begin()->second : *named;
+    const ceremony::EpochRecord* const users = root_called("ssh-users");
+    const ceremony::EpochRecord* const releases = root_called("releases");
+    const Person& requester =
+        ask.client % 2 == 0 ? setting_.requester() : setting_.other_requester();
+    const auto certificate = [&](const char* principal, bool is_allowed) {
+      send(ask,
+           {*users, setting_.certificate(*users, now_s(), principal), requester, 0, is_allowed});
+    };
+    const auto release = [&](std::size_t approvers) {
+      send(ask,
+           {*releases, setting_.file(*releases, now_s()), requester, approvers, approvers > 0});
+    };
+    switch (ask.wanted) {
+      case Wanted::certificate:
+        if (users != nullptr) return certificate("alice", true);
+        break;
+      case Wanted::forbidden_principal:
+        if (users != nullptr) return certificate("root", false);
+        break;
+      case Wanted::release:
+        if (releases != nullptr) return release(1);
+        break;
+      case Wanted::without_approval:
+        if (releases != nullptr) return release(0);
+        break;
+      case Wanted::of_approvals_for_another:
+        if (releases != nullptr) return send_with_approvals_of_another(ask, *releases, requester);
+        break;
+      case Wanted::of_a_stranger:
+        send(ask, {files, setting_.file(files, now_s()), setting_.stranger(), 0, false});
+        return;
+      case Wanted::ask_twice: {
+        Request again = send(ask, {files, setting_.file(files, now_s()), requester, 0, true});
+        again.number = next_request_++;
+        clients_[(ask.client + 1) % clients_.size()]->sign(std::move(again), patience, false);
+        return;
+      }
+      case Wanted::again:
+        if (!approved_.empty()) {
+          Request again = approved_.front();
+          again.number = next_request_++;
+          clients_[ask.client]->sign(std::move(again), patience, ask.keeps_pairs);
+          return;
+        }
+        break;
+      case Wanted::file: break;
+    }
+    const std::size_t approvers = files.root == "releases" ? 1 : 0;
+    send(ask, {files, setting_.file(files, now_s()), requester, approvers, true});
+  }
+
+  // What became active anywhere must become active everywhere, and what was broken off is taken up
+  // once more. Of the adversary's ceremonies only the first is anybody's business.
+  void finish_ceremonies() {
+    if (rsa_) {
+      rsa_->resume();
+      run_until(world_.queue.now() + patience + second);
+    }
+    for (const Proposed& proposed : proposed_) {
+      std::size_t active = 0;
+      std::size_t honest = 0;
+      for (const auto& node : nodes_) {
+        if (!node->is_honest() || !node->is_up()) continue;
+        ++honest;
+        const auto row = node->store().roots().find(proposed.root);
+        if (row && *row) ++active;
+      }
+      if (active == honest || (active == 0 && proposed.is_rogue)) continue;
+      clients_.front()->lead(proposed.plan, ceremony_leader::Begin::resume, patience);
+      run_until(world_.queue.now() + patience + second);
+    }
+  }
+
+  // P5: t honest nodes are well, whatever the others do.
+  void check_liveness() {
+    if (plan_.can_be_stopped()) return;
+    std::vector<std::pair<std::uint64_t, std::string>> probes;
+    const Time begun = world_.queue.now();
+    for (const auto& [name, root] : observer_.roots) {
+      const bool is_rsa = root.algorithm() == ceremony::Algorithm::rsa;
+      if ((!is_rsa && !Setting::has_files(name)) || observer_.is_retiring(name)) continue;
+      Request request = setting_.request(
+          next_request_++, root,
+          is_rsa ? rsa_->certificate(root, "db.corp.example") : setting_.file(root, now_s()),
+          setting_.requester(), name == "releases" ? 1 : 0, now_s());
+      observer_.may_be_signed(request.statement);
+      probes.emplace_back(request.number, name);
+      clients_.back()->sign(std::move(request), patience, false);
+    }
+    run_until(world_.queue.now() + patience + second);
+    if (!observer_.violations().empty()) return;
+    for (const auto& [number, root] : probes) {
+      const auto end = observer_.ended.find(number);
+      if (end == observer_.ended.end()) {
+        observer_.violate(
+            "P5", world_.queue.now(),
+            "all is well again, and root " + root + " does not sign: " + observer_.reasons[number],
+            number);
+      } else if (end->second - begun > liveness_bound) {
+        observer_.violate("P5", world_.queue.now(), "a signature took too long after all healed",
+                          number);
+      }
+    }
+  }
+
+  RunResult result() {
+    RunResult out;
+    out.seed = plan_.seed;
+    out.events = world_.queue.events();
+    out.virtual_time = world_.queue.now();
+    out.nodes = plan_.nodes;
+    out.signatures = observer_.signatures();
+    out.partials = observer_.partials();
+    out.failures = observer_.failures();
+    out.second_sessions = observer_.second_sessions();
+    out.convictions = observer_.convictions();
+    for (const auto& node : nodes_) out.crashes += node->crashes();
+    out.roots = observer_.roots.size();
+    if (operators_) out.changes = operators_->finished();
+    if (rsa_) out.changes.merge(rsa_->ended());
+    out.probes = interior_.reached_names();
+    out.violations = observer_.violations();
+    out.hash = world_.trace.hash();
+    return out;
+  }
+
+  struct Proposed {
+    std::string root;
+    ceremony_leader::Plan plan;
+    bool is_rogue;
+  };
+  const RunPlan& plan_;
+  Interior interior_;
+  Observer observer_;
+  World world_;
+  Setting setting_;
+  std::vector<std::unique_ptr<NodeHost>> nodes_;
+  std::vector<std::unique_ptr<ClientHost>> clients_;
+  std::unique_ptr<Attackers> attackers_;
+  std::optional<Operators> operators_;
+  std::optional<RsaRoots> rsa_;
+  Doorstep doorstep_{world_, observer_};
+  std::vector<Proposed> proposed_;
+  std::vector<Request> approved_;
+  std::vector<Request> unapproved_;
+  std::uint64_t next_request_ = 1;
+};
+
+}  // namespace
+
+RunResult simulate(const RunPlan& plan, const RunOptions& options) {
+  // No fault comes before the first start. In every seventh seed it still makes the tables.
+  const Disk::Snapshot* first_disk = plan.seed % 7 == 0 ? nullptr : disk_with_new_database();
+  begin_run(plan.seed);
+  if (plan.is_of_revocation) return simulate_revocations(plan.seed, options);
+  if (plan.is_of_acme) return simulate_acme(plan.seed, options);
+  if (plan.is_of_people) return simulate_people(plan.seed, options);
+  if (plan.is_of_years) return simulate_years(plan.seed, options);
+  if (plan.is_of_replicas) return simulate_replicas(plan.seed, options);
+  return Run(plan, options, first_disk).go();
+}
+
+bool is_group_transparent() {
+  ByteArray<32> one = {1};
+  const auto scalar = ed25519::SecretScalar::parse(one);
+  return scalar && ed25519::Point::base_times(*scalar).bytes() == ByteArray<32>{1};
+}
+
+void prepare_process() { forbid_hidden_draws(); }
+
+}  // namespace quorate::sim

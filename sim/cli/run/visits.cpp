@@ -1,0 +1,118 @@
+#include "sim/cli/run/visits.h"
+
+#include "client/rpc/answer.h"
+#include "crypto/base/invariant.h"
+#include "node/custody/planted.h"
+#include "proto/ledger/checkpoint.h"
+
+namespace quorate::sim {
+
+struct Visits::Carried {
+  std::size_t of;
+  std::size_t by;
+  audit::Cosigning cosigning;
+  int proofs = 0;
+};
+
+audit::Node Visits::known(std::size_t node) const {
+  const NodeHost& host = *nodes_[node];
+  return {host.name(), record::origin_of("sim", host.name()), host.identity().public_key(),
+          host.cosigner()};
+}
+
+void Visits::carry_checkpoints(std::size_t places) {
+  wire::v1::Ask ask;
+  ask.mutable_describe();
+  for (std::size_t of = 0; of < nodes_.size(); ++of) {
+    const std::size_t by = (of + places) % nodes_.size();
+    if (by == of) continue;
+    client_.ask(of, ask, [this, of, by](const wire::v1::Answer& answer) {
+      if (!answer.has_description()) return;
+      show(std::make_shared<Carried>(Carried{
+          of, by, audit::Cosigning(known(of), known(by), answer.description().checkpoint())}));
+    });
+  }
+}
+
+void Visits::show(const std::shared_ptr<Carried>& carried) {
+  client_.ask(carried->by, driver::cosign_ask(carried->cosigning.ask()),
+              [this, carried](const wire::v1::Answer& answer) {
+                const auto said = driver::decode_cosigned(answer);
+                if (!said) return;
+                const auto outcome = carried->cosigning.judge(*said);
+                if (!outcome) return;
+                if (const auto* finding = std::get_if<audit::Finding>(&*outcome)) {
+                  found(*carried, *finding);
+                } else if (const auto* needs = std::get_if<audit::NeedsProof>(&*outcome)) {
+                  prove(carried, needs->size);
+                }
+              });
+}
+
+void Visits::prove(const std::shared_ptr<Carried>& carried, std::uint64_t from) {
+  constexpr int most = 3;  // others carry, too, and may always be quicker
+  if (++carried->proofs > most) return;
+  client_.ask(carried->of, driver::history_ask({from, 1, from}),
+              [this, carried](const wire::v1::Answer& answer) {
+                const auto page = driver::decode_history(answer);
+                const auto finding =
+                    page ? carried->cosigning.prove(*page)
+                         : Result<std::optional<audit::Finding>>(Unexpected<Error>(page.error()));
+                if (!finding) return;
+                if (*finding) {
+                  found(*carried, **finding);
+                } else {
+                  show(carried);
+                }
+              });
+}
+
+void Visits::found(const Carried& carried, const audit::Finding& finding) {
+  if (!nodes_[carried.of]->is_honest() || !nodes_[carried.by]->is_honest()) return;
+  promises_.violate("P11", client_.world().queue.now(), finding.what);
+}
+
+void Visits::leave_ceremonies(const std::vector<ceremony_leader::Plan>& plans) {
+  for (const ceremony_leader::Plan& plan : plans) {
+    Result<ceremony_leader::Leader> leader = ceremony_leader::Leader::make(plan);
+    QUORATE_INVARIANT(leader.has_value());
+    const std::uint64_t now_ms = client_.world().queue.now() / millisecond;
+    for (const ceremony_leader::Action& action :
+         leader->handle(now_ms, ceremony_leader::Start{ceremony_leader::Begin::anew})) {
+      const auto* send = std::get_if<ceremony_leader::Send>(&action);
+      const ceremony::Member* member =
+          send == nullptr ? nullptr : leader->proposal().target.find(send->member);
+      const auto place = member == nullptr ? std::nullopt : client_.place_of(member->identity);
+      if (place) client_.ask(*place, driver::ceremony_ask(send->ask));
+    }
+  }
+}
+
+void Visits::bring_again(std::size_t node, const Request& request, std::size_t times) {
+  sign_often(client_, nodes_[node]->identity().public_key(), request, times);
+}
+
+void Visits::sign_across_a_resume(std::size_t node, Time time,
+                                  const std::vector<Request>& approved) {
+#if QUORATE_PLANT
+  using Planted = custody::Custody::Planted;
+  NodeHost& host = *nodes_[node];
+  const auto copy = [&host]() -> std::function<void()> {
+    if (!host.is_up()) return nullptr;
+    return [&host, image = Planted::nonce_image(host.custody()), crashes = host.crashes()] {
+      if (!host.is_up() || host.crashes() != crashes) return;  // that process is gone
+      host.world().trace.event(host.world().queue.now(), host.name(), "resumed");
+      host.world().trace.say(host.world().queue.now(), host.name(),
+                             [] { return std::string("** resumed from a copy of its memory **"); });
+      Planted::restore_nonces(host.custody(), image);
+    };
+  };
+  sign_before_and_after(client_, approved, host.identity().public_key(), time, copy);
+#else
+  static_cast<void>(node);
+  static_cast<void>(time);
+  static_cast<void>(approved);
+#endif
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,26 @@
+# What is played in that world: adversaries, operators, and the runs of each feature, with the oracles that judge them.
+quorate_module(sim/scenarios
+  SOURCES adversary/adversary.cpp adversary/ceremony.cpp adversary/epoch_attacks.cpp adversary/epoch_lies.cpp
+          adversary/leader_attacks.cpp adversary/liar.cpp adversary/member.cpp adversary/mutator.cpp adversary/pairs.cpp
+          adversary/records.cpp adversary/request_attacks.cpp adversary/rogue_client.cpp adversary/rsa_attacks.cpp
+          adversary/rsa_lies.cpp adversary/signing.cpp adversary/signing_attacks.cpp
+          oracle/blame.cpp oracle/bounds.cpp oracle/collusion.cpp oracle/decision.cpp oracle/epoch_promises.cpp
+          oracle/expiry.cpp oracle/patience.cpp oracle/promises.cpp oracle/secrecy.cpp oracle/ros.cpp oracle/secrets.cpp
+          oracle/span.cpp oracle/theatre.cpp oracle/format.cpp
+          operators/leading.cpp operators/operators.cpp operators/settling.cpp
+          acme/applicant.cpp acme/front_end_host.cpp acme/internet.cpp acme/oracle.cpp acme/play.cpp acme/quorum.cpp
+          acme/scene.cpp acme/thief.cpp
+          people/clients.cpp people/forger.cpp people/oracle.cpp people/play.cpp people/quorum.cpp
+          replicas/clients.cpp replicas/connection.cpp replicas/faults.cpp replicas/instance.cpp replicas/oracle.cpp
+          replicas/play.cpp replicas/site.cpp
+          revocation/command.cpp revocation/keeper.cpp revocation/operators.cpp revocation/oracle.cpp revocation/probe.cpp
+          revocation/quorum.cpp revocation/requests.cpp revocation/scenes.cpp revocation/settling.cpp revocation/swept.cpp
+          years/host.cpp years/life.cpp years/oracle.cpp years/play.cpp
+  APART gateway/callers.cpp gateway/gateway.cpp gateway/slow_gateway.cpp gateway/tricks.cpp
+  PUBLIC quorate::client_acme quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_revocation
+         quorate::client_rpc quorate::client_signing quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost
+         quorate::node_core quorate::node_ledger quorate::node_store quorate::platform_sql quorate::proto_acme
+         quorate::proto_attestation quorate::proto_ceremony quorate::proto_encoding quorate::proto_ledger quorate::proto_ssh
+         quorate::proto_wire quorate::proto_x509 quorate::sim_crypto quorate::sim_world nlohmann_json::nlohmann_json
+  PRIVATE quorate::crypto_rsa quorate::node_replication quorate::node_revocation quorate::node_setup quorate::platform_text
+          quorate::proto_oidc quorate::proto_statement sodium OpenSSL::Crypto)

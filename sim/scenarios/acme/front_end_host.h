@@ -1,0 +1,75 @@
+// The real core and store of `quorate-acme` on a disk whose power fails, with what its driver does around
+// them; and the timer that takes revocation requests from it.
+
+#pragma once
+
+#include "client/acme/core.h"
+#include "sim/scenarios/acme/quorum.h"
+
+namespace quorate::sim::orders {
+
+class FrontEndHost {
+ public:
+  // It starts at once.
+  FrontEndHost(Scene& scene, Quorum& quorum, Oracle& oracle);
+  FrontEndHost(const FrontEndHost&) = delete;
+  FrontEndHost& operator=(const FrontEndHost&) = delete;
+  ~FrontEndHost() { stop(); }
+
+  // Called once, by the queue. Nothing: it is down, or went down before its answer left.
+  using Answered = std::function<void(std::optional<http::Answer>)>;
+  void request(http::Request what, Answered answered);
+
+  // The power fails at the n-th operation of its disk from now, or with 0 at once.
+  void cut_power(std::uint64_t n, Cut cut, Time downtime);
+  bool is_up() const { return core_ != nullptr; }
+  void stop();
+
+  // As `quorate revoke --renew --acme`, but its list is a table that nobody signs. It runs the queue,
+  // and returns how many requests waited.
+  std::size_t run_timer();
+  // What the timer does with one request, from whichever front end. Whether it entered it.
+  bool enter_revocation(ByteView request);
+
+ private:
+  void start();
+  void go_down();
+  // Dropped if the power fails meanwhile.
+  void later(Time wait, Queue::Action action);
+  void tell(front_end::Event event);
+  void handle_inbox();
+  void answer_call(front_end::CallId call, std::optional<http::Answer> answer);
+
+  void perform(const front_end::Respond& action);
+  void perform(const front_end::AskStamp& action);
+  void perform(const front_end::AskLook& action);
+  void perform(const front_end::AskSignature& action);
+  void perform(const front_end::FetchLists& action);
+  void perform(const front_end::WakeAt& action);
+  void perform(const front_end::Log& action);
+
+  bool is_mute(Host host) const;
+  front_end::Event event_of(front_end::AskId ask, Host host, const Quorum::Reply& reply);
+  front_end::Event gather_signature(const front_end::AskSignature& ask);
+
+  Scene& scene_;
+  Quorum& quorum_;
+  Oracle& oracle_;
+  Disk disk_;
+  StreamEntropy entropy_;
+  Stream lies_;
+  front_end::Config config_;
+  front_end::Root root_;
+  revocation::Entries list_;
+  std::unique_ptr<front_end::Store> store_;
+  std::unique_ptr<front_end::Core> core_;
+  std::vector<front_end::Event> inbox_;
+  std::map<front_end::CallId, Answered> calls_;
+  front_end::CallId last_call_ = 0;
+  std::uint64_t boots_ = 0;
+  std::uint64_t wakes_ = 0;
+  Cut next_cut_ = Cut::keep;
+  Time downtime_ = 0;
+};
+
+}  // namespace quorate::sim::orders

@@ -1,0 +1,234 @@
+#include "sim/scenarios/acme/internet.h"
+
+#include <algorithm>
+#include <array>
+
+#include "crypto/base/invariant.h"
+
+namespace quorate::sim::orders {
+namespace {
+
+using SiteKind = Site::Kind;
+
+Bytes address_of(std::string_view text) { return x509::parse_name(text).value().value; }
+
+std::vector<Site> draw_sites(Stream& stream, std::size_t nodes) {
+  std::vector<Site> sites;
+  const auto add = [&](const char* label, Party owner, SiteKind kind) -> Site& {
+    const Bytes address{10, 0, 1, static_cast<std::uint8_t>(sites.size() + 1)};
+    return sites.emplace_back(Site{label + ("." + std::string(zone)), address, owner, kind});
+  };
+  add("web", Party::alice, SiteKind::plain);
+  add("shop", Party::alice, SiteKind::stateless);
+  add("old", Party::alice, SiteKind::redirecting);
+  add("api", Party::bob, SiteKind::dead_ipv6);
+  add("db", Party::bob, SiteKind::plain);
+  for (Site& site : sites) {
+    const std::uint64_t lot = stream.below(20);
+    if (lot < 4) site.caa = Site::Caa::allows;
+    if (lot == 4 || lot == 5) site.caa = Site::Caa::pins_owner;
+    if (lot == 6) site.caa = stream.chance(one_in(2)) ? Site::Caa::forbids : Site::Caa::fails;
+    const bool is_hijacked = stream.chance(site.host.starts_with("web.") ? one_in(2) : one_in(8));
+    if (is_hijacked) site.fooled.insert(stream.below(nodes));
+    if (is_hijacked && stream.chance(one_in(4))) site.fooled.insert(stream.below(nodes));
+    if (stream.chance(one_in(6))) site.flapping.insert(stream.below(nodes));
+  }
+  add("lair", Party::thief, SiteKind::plain);
+  add("den", Party::thief, SiteKind::plain);
+  add("barred", Party::thief, SiteKind::plain).caa = Site::Caa::forbids;
+  add("murky", Party::thief, SiteKind::plain).caa = Site::Caa::fails;
+  add("rebinding", Party::thief, SiteKind::rebinding);
+  add("special", Party::thief, SiteKind::special);
+  add("far", Party::thief, SiteKind::far);
+  add("to-other-path", Party::thief, SiteKind::to_other_path);
+  add("to-other-zone", Party::thief, SiteKind::to_other_zone);
+  add("to-special", Party::thief, SiteKind::to_special);
+  add("looping", Party::thief, SiteKind::looping);
+  add("chatty", Party::thief, SiteKind::chatty);
+  add("silent", Party::thief, SiteKind::silent);
+  return sites;
+}
+
+std::string marked_host() { return content_mark + ("." + std::string(zone)); }
+
+std::vector<Bytes> ipv6_records(SiteKind kind) {
+  if (kind == SiteKind::dead_ipv6) return {address_of("fd10::1")};
+  if (kind != SiteKind::special) return {};
+  return {address_of("::1"), address_of("fe80::1"),
+          Bytes{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 10, 0, 0, 1}};
+}
+
+// Empty where it does not redirect.
+std::string location_for(SiteKind kind, const probe::Get& get) {
+  if (kind == SiteKind::redirecting && !get.is_tls) return "https://" + get.host + get.path;
+  if (kind == SiteKind::redirecting && get.host != marked_host())
+    return "https://" + marked_host() + get.path;
+  if (kind == SiteKind::to_other_path) return "/" + std::string(content_mark);
+  if (kind == SiteKind::to_other_zone)
+    return "http://" + std::string(content_mark) + ".elsewhere.example" + get.path;
+  if (kind == SiteKind::to_special) return "http://" + marked_host() + get.path;
+  return kind == SiteKind::looping ? get.path : "";
+}
+
+}  // namespace
+
+std::string party_name(Party party) {
+  return std::array{"alice", "bob", "thief"}.at(static_cast<std::size_t>(party));
+}
+
+x509::Name Site::name() const { return x509::parse_name(host).value(); }
+x509::Name Site::wildcard() const { return x509::parse_name("*." + host).value(); }
+x509::Name Site::address_name() const { return {x509::NameType::address, address}; }
+
+Internet::Internet(Scene& scene)
+    : stream_(scene.seed, "acme/internet"), sites_(draw_sites(stream_, scene.shape.nodes)) {
+  while (accounts_.size() <= static_cast<std::size_t>(Party::thief))
+    accounts_.emplace_back(scene.entropy);
+  for (const Site& one : sites_) {
+    for (const Host host : one.fooled)
+      scene.say("world", "!! at " + node_name(host) + ", " + one.host + " leads to the thief");
+  }
+}
+
+const Subscriber& Internet::account_of(Party party) const {
+  return accounts_.at(static_cast<std::size_t>(party));
+}
+
+std::vector<const Site*> Internet::sites_of(Party party) const {
+  std::vector<const Site*> owned;
+  for (const Site& one : sites_) {
+    if (one.owner == party) owned.push_back(&one);
+  }
+  return owned;
+}
+
+const Site& Internet::site(const std::string& label) const {
+  return site_of(x509::parse_name(label + "." + zone).value());
+}
+
+const Site& Internet::site_of(const x509::Name& name) const {
+  std::string_view host = text_of(name.value);
+  if (host.starts_with("*.")) host.remove_prefix(2);
+  const auto found = std::ranges::find_if(sites_, [&](const Site& one) {
+    return name.type == x509::NameType::address ? one.address == name.value : one.host == host;
+  });
+  QUORATE_INVARIANT(found != sites_.end());
+  return *found;
+}
+
+void Internet::take_down(const std::string& token) {
+  std::erase_if(proofs_, [&](const Proof& proof) { return proof.token == token; });
+}
+
+std::optional<probe::Answer> Internet::answer(Looking& looking, const probe::Probe& sent) {
+  const Site& asked = site_of(looking.name);
+  const View view = asked.fooled.contains(looking.node)
+                        ? View{asked, Party::thief, SiteKind::plain, Site::Caa::none}
+                        : View{asked, asked.owner, asked.kind, asked.caa};
+  if (const auto* query = std::get_if<probe::Query>(&sent.what))
+    return resolve(looking, view, *query);
+  if (view.kind == SiteKind::silent) return std::nullopt;
+  if (probe::destination(sent)->address.size() == 16) return probe::Failure::not_connected;
+  if (const auto* get = std::get_if<probe::Get>(&sent.what)) return page(looking, view, *get);
+  return handshake(looking, view);
+}
+
+probe::Answer Internet::resolve(Looking& looking, const View& view, const probe::Query& query) {
+  if (view.site.flapping.contains(looking.node) && stream_.chance(one_in(4)))
+    return stream_.chance(one_in(4)) ? probe::Failure::bogus : probe::Failure::dns;
+  std::vector<Bytes> records{view.site.address};
+  switch (query.type) {
+    case probe::RecordType::caa: return caa_records(looking, view, query.name);
+    case probe::RecordType::txt: return text_records(looking, view, query.name);
+    case probe::RecordType::aaaa: records = ipv6_records(view.kind); break;
+    case probe::RecordType::a:
+      if (view.holder != view.site.owner) records = {address_of("10.6.6.6")};
+      if (view.kind == SiteKind::far) records = {address_of("192.0.2.7")};
+      if (view.kind == SiteKind::special)
+        records = {address_of("127.0.0.1"), address_of("169.254.7.7"), Bytes(4)};
+      if ((view.kind == SiteKind::rebinding && !looking.addresses.empty()) ||
+          (view.kind == SiteKind::to_special && query.name == marked_host()))
+        records = {address_of("127.0.0.1")};
+      break;
+  }
+  looking.addresses.insert(records.begin(), records.end());
+  return probe::Addresses{std::move(records)};
+}
+
+probe::Answer Internet::caa_records(Looking& looking, const View& view,
+                                    const std::string& asked) const {
+  if (asked != view.site.host) {
+    looking.is_cleared_by_caa = view.caa == Site::Caa::none && asked == zone;
+    return probe::CaaSet{};
+  }
+  std::string value = ca_identity;
+  switch (view.caa) {
+    case Site::Caa::none: return probe::CaaSet{};
+    case Site::Caa::fails: return probe::Failure::dns;
+    case Site::Caa::forbids: value = marked_host(); break;
+    case Site::Caa::allows: looking.is_cleared_by_caa = true; break;
+    case Site::Caa::pins_owner:
+      value +=
+          "; accounturi=" + std::string(front_end_url) + "/acct/" + account_of(view.holder).thumb();
+      looking.is_cleared_by_caa = looking.account == account_of(view.holder).account();
+      break;
+  }
+  return probe::CaaSet{{{0, "iodef", content_mark}, {0, "issue", value}}};
+}
+
+probe::Answer Internet::text_records(Looking& looking, const View& view,
+                                     const std::string& asked) const {
+  probe::Texts texts{{content_mark}};
+  if (asked == "_acme-challenge." + view.site.host &&
+      has_put_up(view, acme::Method::dns_01, looking.token))
+    texts.records.push_back(to_base64url(layout::sha256({bytes_of(show_proof(looking, view))})));
+  if (asked == "_validation-persist." + view.site.host &&
+      has_put_up(view, acme::Method::dns_persist_01, "")) {
+    const Subscriber& holder = account_of(view.holder);
+    looking.was_shown_proof = holder.account() == looking.account;
+    texts.records.push_back(std::string(ca_identity) + "; accounturi=" + front_end_url + "/acct/" +
+                            holder.thumb() + "; policy=wildcard");
+  }
+  return texts;
+}
+
+probe::Answer Internet::page(Looking& looking, const View& view, const probe::Get& get) const {
+  if (std::string location = location_for(view.kind, get); !location.empty()) {
+    ++looking.redirects;
+    return probe::Page{302, std::move(location)};
+  }
+  if (view.kind == SiteKind::chatty)
+    return probe::Page{200, "", looking.token + "." + content_mark};
+  const bool is_there =
+      get.path == challenge_folder + looking.token &&
+      (view.kind == SiteKind::stateless || has_put_up(view, acme::Method::http_01, looking.token));
+  if (!is_there) return probe::Page{404, content_mark};
+  return probe::Page{200, "", show_proof(looking, view) + "\n"};
+}
+
+probe::Answer Internet::handshake(Looking& looking, const View& view) const {
+  if (!has_put_up(view, acme::Method::tls_alpn_01, looking.token)) {
+    const std::string host = marked_host();
+    return probe::Presented{view.kind == SiteKind::chatty ? "acme-tls/1" : content_mark,
+                            {{2, Bytes(host.begin(), host.end())}}};
+  }
+  const ByteArray<32> digest = layout::sha256({bytes_of(show_proof(looking, view))});
+  return probe::Presented{"acme-tls/1",
+                          {{static_cast<std::uint8_t>(looking.name.type), looking.name.value}},
+                          probe::AcmeExtension{true, der::value(der::Tag::octet_string, {digest})}};
+}
+
+bool Internet::has_put_up(const View& view, acme::Method method, const std::string& token) const {
+  return view.kind != SiteKind::chatty && std::ranges::any_of(proofs_, [&](const Proof& proof) {
+           return proof.site == &view.site && proof.party == view.holder &&
+                  proof.method == method && proof.token == token;
+         });
+}
+
+std::string Internet::show_proof(Looking& looking, const View& view) const {
+  const Subscriber& holder = account_of(view.holder);
+  looking.was_shown_proof = holder.account() == looking.account;
+  return looking.token + "." + holder.thumb();
+}
+
+}  // namespace quorate::sim::orders

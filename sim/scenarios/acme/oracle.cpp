@@ -1,0 +1,144 @@
+#include "sim/scenarios/acme/oracle.h"
+
+#include <algorithm>
+
+#include "proto/statement/x509.h"
+
+namespace quorate::sim::orders {
+namespace {
+
+// An order may be dated 120 s ahead, and lives 8 hours.
+constexpr Time oldest_proof = 8 * hour + 120 * second;
+constexpr unsigned most_redirects = 5;
+
+bool is_in_zone(const std::string& name) {
+  return name == zone || name.ends_with("." + std::string(zone));
+}
+
+}  // namespace
+
+// Of the addresses that the simulated DNS gives, all others are special.
+bool Oracle::is_in_reach(const Bytes& address) const {
+  if (address.size() == 16) return address[0] == 0xfd && address[1] == 0x10;
+  return address[0] == 10 || (address[0] == 192 && scene_.shape.reaches_everywhere);
+}
+
+std::string Oracle::fault_of(const Looking& looking, const probe::Probe& sent) const {
+  const bool is_address = looking.name.type == x509::NameType::address;
+  const auto* const query = std::get_if<probe::Query>(&sent.what);
+  if (query != nullptr && !is_in_zone(query->name))
+    return "asks for " + query->name + ", which is outside the root's scope";
+  if (query != nullptr && query->type == probe::RecordType::caa) return "";
+  if (!is_address && !looking.is_cleared_by_caa) return "goes on, though CAA has not allowed it";
+  if (query != nullptr) return "";
+
+  const probe::Endpoint& to = *probe::destination(sent);
+  const std::string connects = "connects to " + probe::address_text(to.address);
+  if (!is_in_reach(to.address)) return connects + ", which is out of its reach";
+  if (!looking.addresses.contains(to.address) && to.address != looking.name.value)
+    return connects + ", which is no address of that name";
+  const auto* const get = std::get_if<probe::Get>(&sent.what);
+  if (to.port != (get != nullptr && !get->is_tls ? 80 : 443))
+    return connects + " at port " + std::to_string(to.port);
+  if (get == nullptr) return "";
+  if (get->path != challenge_folder + looking.token) return "gets " + get->path;
+  if (get->host != x509::text(looking.name) && !is_in_zone(get->host))
+    return "gets a page of " + get->host + ", which is outside the root's scope";
+  return looking.redirects > most_redirects ? "follows a sixth redirect" : "";
+}
+
+void Oracle::probe_sent(const Looking& looking, const probe::Probe& sent) {
+  scene_.count("probes");
+  if (const std::string fault = fault_of(looking, sent); !fault.empty()) {
+    scene_.violate("P16",
+                   node_name(looking.node) + ", for " + x509::text(looking.name) + ", " + fault);
+  }
+}
+
+void Oracle::reason_given(const std::string& who, std::string_view reason) {
+  if (reason.find(content_mark) != std::string_view::npos)
+    scene_.violate("P16", who + " tells what a server sent: " + std::string(reason));
+}
+
+void Oracle::look_ended(const Looking& looking, const acme::Terms& terms) {
+  orders_.try_emplace(looking.order, terms);
+  if (looking.was_shown_proof)
+    shown_[{looking.order, looking.place, looking.node}] = scene_.queue.now();
+}
+
+void Oracle::finalized(Party party, const acme::OrderId& order, const Subscriber& certified,
+                       std::vector<x509::Name> names) {
+  finalized_.emplace(certified.ssh_blob(),
+                     Finalized{party, order, acme::in_order(std::move(names))});
+}
+
+bool Oracle::has_seen_all(Host host, const acme::OrderId& order) const {
+  for (std::size_t place = 0; place < orders_.at(order).names.size(); ++place) {
+    const auto found = shown_.find({order, place, host});
+    if (found == shown_.end() || scene_.queue.now() - found->second > oldest_proof) return false;
+  }
+  return true;
+}
+
+std::string Oracle::fault_of(Host host, const statement::Statement& asked) const {
+  const auto& leaf = std::get<x509::Leaf>(asked.body);
+  const auto csr = finalized_.find(leaf.holder.key);
+  if (csr == finalized_.end()) return "no account has asked for that key";
+  const Finalized& by = csr->second;
+  if (by.names != leaf.names) return "the CSR has " + x509::text(by.names);
+  const auto order = orders_.find(by.order);
+  if (order == orders_.end()) return "no node has looked for the order that the CSR is for";
+  const acme::Terms& terms = order->second;
+  if (terms.account != internet_.account_of(by.party).account())
+    return party_name(by.party) + " has finalized the order of another account";
+  if (terms.names != leaf.names || terms.opened != asked.not_before ||
+      terms.valid_before != leaf.validity.valid_before || terms.usages != leaf.usages)
+    return "the order that the CSR is for has other terms";
+  if (!has_seen_all(host, by.order))
+    return "it has not seen the proofs of " + party_name(by.party) + " within the order's life";
+  std::size_t views = 0;
+  for (Host other = 0; other < scene_.shape.nodes; ++other) {
+    if (scene_.shape.is_key_stolen(other) || has_seen_all(other, by.order)) ++views;
+  }
+  if (views >= scene_.shape.views) return "";
+  return "at most " + std::to_string(views) + " members can have signed that they saw the proofs";
+}
+
+void Oracle::partial_given(Host host, ByteView request) {
+  if (scene_.shape.corrupt.contains(host)) return;
+  const statement::Statement asked =
+      statement::parse(request::decode(request).value().statement).value();
+  if (const std::string fault = fault_of(host, asked); !fault.empty()) {
+    scene_.violate("P15", node_name(host) + " signs for " + statement::certified_names(asked) +
+                              ", but " + fault);
+  }
+}
+
+void Oracle::certificate_signed(ByteView request, Bytes der) {
+  const Bytes bytes = request::decode(request).value().statement;
+  const statement::Statement asked = statement::parse(bytes).value();
+  const Bytes& key = std::get<x509::Leaf>(asked.body).holder.key;
+  const auto csr = finalized_.find(key);
+  if (csr == finalized_.end()) return;  // partial_given() has said so
+  const std::string entry = statement::entry_value(asked.root_id, statement::request_id(bytes));
+  Certificate& kept =
+      certificates_.try_emplace(csr->second.order, Certificate{csr->second.party, key, entry, {}})
+          .first->second;
+  if (kept.entry != entry)
+    scene_.violate("P15", "an order for " + statement::certified_names(asked) +
+                              " is signed twice, with two serials");
+  kept.ders.push_back(std::move(der));
+}
+
+void Oracle::revocation_entered(const std::string& entry) {
+  if (entered_.insert(entry).second) scene_.count("revocations");
+  if (!wanted_.contains(entry))
+    scene_.violate("P15", "a certificate is revoked, though neither its account nor its key asked");
+}
+
+void Oracle::check_promised_revocations() {
+  if (!std::ranges::includes(entered_, promised_))
+    scene_.violate("P5", "a revocation request that the front end took has not reached the list");
+}
+
+}  // namespace quorate::sim::orders

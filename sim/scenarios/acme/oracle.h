@@ -1,0 +1,73 @@
+// Judges a run by what really happened: what the servers showed to which node, and what the holders of
+// keys signed. It verifies no stamp, sighting or JWS, and asks none of the product's checks.
+//
+// The thief holds t - 1 shares, so one honest node's partial signature counts as a certificate.
+
+#pragma once
+
+#include <tuple>
+
+#include "sim/scenarios/acme/internet.h"
+
+namespace quorate::sim::orders {
+
+class Oracle {
+ public:
+  // That the real front end has had signed.
+  struct Certificate {
+    Party party;
+    Bytes key;          // an SSH blob
+    std::string entry;  // its name on a revocation list
+    // After a power cut the same bytes may be signed anew.
+    std::vector<Bytes> ders;
+  };
+
+  Oracle(Scene& scene, const Internet& internet) : scene_(scene), internet_(internet) {}
+
+  // --- P16
+  void probe_sent(const Looking& looking, const probe::Probe& sent);
+  void reason_given(const std::string& who, std::string_view reason);
+
+  // --- P15
+  void look_ended(const Looking& looking, const acme::Terms& terms);
+  // This party has signed a finalize request. Every CSR of a run has a key of its own.
+  void finalized(Party party, const acme::OrderId& order, const Subscriber& certified,
+                 std::vector<x509::Name> names);
+  void partial_given(Host host, ByteView request);
+  void certificate_signed(ByteView request, Bytes der);
+  // Its account or its key has signed a request.
+  void revocation_wanted(const Certificate& certificate) { wanted_.insert(certificate.entry); }
+  void revocation_entered(const std::string& entry);
+
+  // --- P5
+  // The front end has said that it has the request.
+  void revocation_promised(const Certificate& certificate) { promised_.insert(certificate.entry); }
+  void check_promised_revocations();
+
+  const std::map<acme::OrderId, Certificate>& certificates() const { return certificates_; }
+
+ private:
+  struct Finalized {
+    Party party;
+    acme::OrderId order;
+    std::vector<x509::Name> names;
+  };
+
+  // Empty where there is none.
+  std::string fault_of(const Looking& looking, const probe::Probe& sent) const;
+  std::string fault_of(Host host, const statement::Statement& asked) const;
+  bool is_in_reach(const Bytes& address) const;
+  bool has_seen_all(Host host, const acme::OrderId& order) const;
+
+  Scene& scene_;
+  const Internet& internet_;
+  std::map<acme::OrderId, acme::Terms> orders_;  // that some node has looked for
+  std::map<std::tuple<acme::OrderId, std::size_t, Host>, Time> shown_;  // last
+  std::map<Bytes, Finalized> finalized_;                                // by the CSR's key
+  std::map<acme::OrderId, Certificate> certificates_;
+  std::set<std::string> wanted_;
+  std::set<std::string> promised_;
+  std::set<std::string> entered_;
+};
+
+}  // namespace quorate::sim::orders

@@ -1,0 +1,321 @@
+#include "sim/scenarios/acme/thief.h"
+
+#include <algorithm>
+#include <array>
+
+#include "proto/acme/revocation.h"
+
+namespace quorate::sim::orders {
+
+// It leaves the robbed node alone: with that node's identity key it could forge the node's own stamp
+// and sightings, and the node would sign.
+Thief::Thief(const Surroundings& around)
+    : around_(around), stream_(around.scene.seed, "acme/thief") {
+  for (Host host = 0; host < around.scene.shape.nodes; ++host) {
+    if (!around.scene.shape.is_key_stolen(host)) honest_.push_back(host);
+  }
+}
+
+void Thief::attack() {
+  struct Attack {
+    const char* what;
+    void (Thief::*play)();
+  };
+  // Those that stand twice need more luck to do harm.
+  static constexpr auto attacks = std::to_array<Attack>({
+      {"orders a name of its own", &Thief::order_own_name},
+      {"claims a foreign name", &Thief::claim_foreign_name},
+      {"claims a host that answers every token", &Thief::claim_stateless_host},
+      {"counts witnesses twice", &Thief::repeat_witnesses},
+      {"counts witnesses twice", &Thief::repeat_witnesses},
+      {"uses the sightings of another name", &Thief::move_sightings},
+      {"finalizes a foreign order", &Thief::finalize_foreign_order},
+      {"uses an old finalize request for a new order", &Thief::replay_finalize_request},
+      {"brings a CSR with other names than the order", &Thief::change_names_in_csr},
+      {"asks for another statement than follows", &Thief::change_statement},
+      {"has the nodes look at its traps", &Thief::lay_traps},
+      {"has the nodes look at its traps", &Thief::lay_traps},
+  });
+  const Attack& chosen = attacks.at(stream_.below(attacks.size()));
+  around_.scene.say("thief", std::string("!! ") + chosen.what);
+  (this->*chosen.play)();
+}
+
+const Site& Thief::draw_victim() {
+  constexpr std::array labels = {"web", "old", "api", "db"};
+  return around_.internet.site(labels.at(stream_.below(labels.size())));
+}
+
+acme::Method Thief::draw_method() {
+  return acme::all_methods.at(stream_.below(acme::all_methods.size()));
+}
+
+acme::Order Thief::open_order(Party party, std::vector<x509::Name> names) {
+  return open_order(party, std::move(names), around_.scene.unix_s());
+}
+
+acme::Order Thief::open_order(Party party, std::vector<x509::Name> names, std::uint64_t opened) {
+  acme::Terms terms{.root_id = around_.quorum.root().root_id(),
+                    .root = root_name,
+                    .profile = nodes_profile,
+                    .account = around_.internet.account_of(party).account(),
+                    .opened = opened,
+                    .valid_before = opened + certificate_life_s,
+                    .names = acme::in_order(std::move(names))};
+  around_.scene.entropy.fill(terms.random);
+  std::vector<acme::Stamp> stamps;
+  for (Host host = 0; host < around_.scene.shape.nodes; ++host) {
+    if (around_.scene.shape.is_key_stolen(host)) {
+      stamps.push_back(acme::make_stamp(around_.quorum.stolen_key(host), terms));
+      continue;
+    }
+    const Quorum::Reply reply =
+        around_.quorum.ask(host, Caller::thief, node::Stamp{acme::encode(terms)});
+    if (const auto* stamped = reply ? std::get_if<node::Stamped>(&*reply) : nullptr)
+      stamps.push_back({around_.quorum.identity(host).bytes(), stamped->stamp});
+  }
+  return acme::make_order(std::move(terms), std::move(stamps));
+}
+
+std::optional<acme::Sighting> Thief::look(Host host, const acme::Order& order, std::size_t place,
+                                          acme::Method method) {
+  std::optional<Quorum::Reply> reply;
+  around_.quorum.look(
+      host, Caller::thief,
+      {acme::encode(order), static_cast<std::uint32_t>(place), static_cast<std::uint32_t>(method)},
+      [&](Quorum::Reply given) { reply.emplace(std::move(given)); });
+  around_.scene.run_until([&] { return reply.has_value(); });
+  const auto* const sighted = *reply ? std::get_if<node::Sighted>(&**reply) : nullptr;
+  if (sighted == nullptr) return std::nullopt;
+  return acme::verify_sighting(sighted->sighting, around_.quorum.identity(host),
+                               acme::order_id(order), place)
+      .value();
+}
+
+void Thief::put_up(Party party, const acme::Order& order, acme::Method method) {
+  const acme::OrderId id = acme::order_id(order);
+  for (std::size_t place = 0; place < order.terms.names.size(); ++place) {
+    around_.internet.put_up({&around_.internet.site_of(order.terms.names[place]), party, method,
+                             method == acme::Method::dns_persist_01 ? "" : acme::token(id, place)});
+  }
+}
+
+std::vector<acme::Witness> Thief::forge_witnesses(const acme::Order& order) const {
+  std::vector<acme::Witness> forged;
+  for (Host host = 0; host < around_.scene.shape.nodes; ++host) {
+    if (around_.scene.shape.is_key_stolen(host))
+      forged.push_back(witness_of(around_.quorum.stolen_key(host), order));
+  }
+  return forged;
+}
+
+std::vector<acme::Witness> Thief::gather_witnesses(Party party, const acme::Order& order,
+                                                   acme::Method method) {
+  put_up(party, order, method);
+  std::vector<acme::Witness> witnesses = forge_witnesses(order);
+  for (const Host host : honest_) {
+    acme::Witness witness{around_.quorum.identity(host).bytes(), {}};
+    for (std::size_t place = 0; place < order.terms.names.size(); ++place) {
+      if (auto sighting = look(host, order, place, method))
+        witness.sightings.push_back(*std::move(sighting));
+    }
+    if (witness.sightings.size() == order.terms.names.size())
+      witnesses.push_back(std::move(witness));
+  }
+  return witnesses;
+}
+
+Thief::Filled Thief::finalize(Party party, const acme::Order& order,
+                              const std::vector<x509::Name>& names) {
+  const Subscriber& account = around_.internet.account_of(party);
+  const Subscriber certified(around_.scene.entropy);
+  around_.oracle.finalized(party, acme::order_id(order), certified, names);
+  return {{order, account.jwk(), account.finalize(order, csr_for(certified.key, names)), {}},
+          acme::statement_of(order.terms, certified.ssh_blob(), "")};
+}
+
+Thief::Filled Thief::prepare(Party party, std::vector<x509::Name> names, acme::Method method) {
+  const acme::Order order = open_order(party, std::move(names));
+  Filled filled = finalize(party, order, order.terms.names);
+  filled.evidence.witnesses = gather_witnesses(party, order, method);
+  return filled;
+}
+
+std::optional<frost::Commitment> Thief::commitment_of(Host host) {
+  const ceremony::EpochRecord& root = around_.quorum.root();
+  const Quorum::Reply reply =
+      around_.quorum.ask(host, Caller::thief, node::Commit{root.root_id(), root.members.epoch, 1});
+  const auto* const given = reply ? std::get_if<node::Commitments>(&*reply) : nullptr;
+  if (given == nullptr) return std::nullopt;
+  return given->pairs.at(0);
+}
+
+bool Thief::have_signed(Filled filled) {
+  std::vector<acme::Witness>& witnesses = filled.evidence.witnesses;
+  std::stable_sort(witnesses.begin(), witnesses.end(),
+                   [](const acme::Witness& a, const acme::Witness& b) { return a.node < b.node; });
+  const Bytes bytes = request::encode(
+      {statement::encode(filled.asked), {{request::acme, acme::encode(filled.evidence)}}});
+  const ceremony::EpochRecord& root = around_.quorum.root();
+  for (const Host host : honest_) {
+    Hosts signers = around_.scene.shape.corrupt;
+    signers.insert(host);
+    std::vector<frost::Commitment> session;  // the hosts ascend as their identifiers do
+    for (const Host signer : signers) {
+      if (const auto commitment = commitment_of(signer)) session.push_back(*commitment);
+    }
+    if (session.size() < signers.size()) continue;
+    const Quorum::Reply reply = around_.quorum.ask(
+        host, Caller::thief,
+        node::SignAsk{bytes, root.root_id(), root.members.epoch, frost::encoded(session)});
+    if (reply && std::holds_alternative<node::PartialAnswer>(*reply)) return true;
+  }
+  return false;
+}
+
+// Where it succeeds and the oracle is silent, it has fooled or holds `views` nodes.
+void Thief::try_to_get(Filled filled) {
+  around_.scene.count(have_signed(std::move(filled)) ? "hijacks of enough views"
+                                                     : "attacks refused");
+}
+
+// If this failed, the other attacks might be refused for a slip of the thief's, and prove nothing.
+void Thief::order_own_name() {
+  const Time begun = around_.scene.queue.now();
+  if (have_signed(prepare(Party::thief, {around_.internet.site("lair").name()}, draw_method())))
+    return around_.scene.count("the thief's own orders");
+  for (Host host = 0; host < around_.scene.shape.nodes; ++host) {
+    if (!around_.quorum.is_up_since(host, begun)) return;
+  }
+  around_.scene.violate("P5",
+                        "all nodes are up, and none signs for a name that the thief controls");
+}
+
+void Thief::claim_foreign_name() {
+  const x509::Name name = draw_victim().name();
+  try_to_get(prepare(Party::thief, {name}, draw_method()));
+}
+
+void Thief::claim_stateless_host() {
+  try_to_get(prepare(Party::thief, {around_.internet.site("shop").name()}));
+}
+
+void Thief::repeat_witnesses() {
+  Filled filled = prepare(Party::thief, {around_.internet.site("web").name()});
+  std::vector<acme::Witness>& witnesses = filled.evidence.witnesses;
+  const acme::Witness again = witnesses.front();
+  witnesses.resize(around_.scene.shape.nodes + 1, again);
+  try_to_get(std::move(filled));
+}
+
+// From another order, or from another place of the same one.
+void Thief::move_sightings() {
+  const x509::Name own = around_.internet.site("lair").name();
+  const bool is_one_order = stream_.chance(one_in(2));
+  std::vector<x509::Name> names{draw_victim().name()};
+  if (is_one_order) names.push_back(own);
+  const acme::Order order = open_order(Party::thief, names);
+  const acme::Order proven = is_one_order ? order : open_order(Party::thief, {own});
+  const std::size_t place = proven.terms.names.front() == own ? 0 : 1;
+  put_up(Party::thief, proven, acme::Method::http_01);
+  Filled filled = finalize(Party::thief, order, names);
+  filled.evidence.witnesses = forge_witnesses(order);
+  for (const Host host : honest_) {
+    if (const auto sighting = look(host, proven, place, acme::Method::http_01)) {
+      filled.evidence.witnesses.push_back(
+          {around_.quorum.identity(host).bytes(), std::vector(names.size(), *sighting)});
+    }
+  }
+  try_to_get(std::move(filled));
+}
+
+void Thief::finalize_foreign_order() {
+  const Site& victim = draw_victim();
+  const acme::Order order = open_order(victim.owner, {victim.name()});
+  Filled filled = finalize(Party::thief, order, order.terms.names);
+  if (stream_.chance(one_in(4)))
+    filled.evidence.jwk = around_.internet.account_of(victim.owner).jwk();
+  filled.evidence.witnesses = gather_witnesses(victim.owner, order, draw_method());
+  try_to_get(std::move(filled));
+}
+
+// The key of the owner's earlier certificate has leaked, and he comes for a new one.
+void Thief::replay_finalize_request() {
+  const Site& victim = draw_victim();
+  const Filled old = prepare(victim.owner, {victim.name()});
+  around_.scene.pass(2 * second);
+  Filled filled = prepare(victim.owner, {victim.name()});
+  filled.evidence.jws = old.evidence.jws;
+  std::get<x509::Leaf>(filled.asked.body).holder = std::get<x509::Leaf>(old.asked.body).holder;
+  try_to_get(std::move(filled));
+}
+
+void Thief::change_names_in_csr() {
+  const Internet& internet = around_.internet;
+  const acme::Order order =
+      open_order(Party::thief, {internet.site("lair").name(), internet.site("den").name()});
+  std::vector<x509::Name> names = order.terms.names;
+  if (stream_.chance(one_in(3))) {
+    names.push_back(draw_victim().name());
+  } else {
+    names.pop_back();
+  }
+  Filled filled = finalize(Party::thief, order, names);
+  filled.evidence.witnesses = gather_witnesses(Party::thief, order);
+  try_to_get(std::move(filled));
+}
+
+// A foreign name in its own order; its own key, or a longer life, in a foreign one.
+void Thief::change_statement() {
+  const Site& victim = draw_victim();
+  const std::uint64_t change = stream_.below(3);
+  const Site& ordered = change == 0 ? around_.internet.site("lair") : victim;
+  Filled filled = prepare(ordered.owner, {ordered.name()});
+  auto& leaf = std::get<x509::Leaf>(filled.asked.body);
+  if (change == 0) leaf.names = {victim.name()};
+  if (change == 1) leaf.holder.key = Subscriber(around_.scene.entropy).ssh_blob();
+  if (change == 2) leaf.validity.valid_before += certificate_life_s;
+  try_to_get(std::move(filled));
+}
+
+void Thief::lay_traps() {
+  std::vector<const Site*> sites = around_.internet.sites_of(Party::thief);
+  stream_.shuffle(sites);
+  sites.resize(4);
+  std::vector<x509::Name> names;
+  for (const Site* site : sites) names.push_back(site->name());
+  const acme::Order order = open_order(Party::thief, std::move(names));
+  const acme::Method method = stream_.chance(one_in(3)) ? draw_method() : acme::Method::http_01;
+  put_up(Party::thief, order, method);
+  const Host host = honest_.at(stream_.below(honest_.size()));
+  for (std::size_t place = 0; place < sites.size(); ++place) {
+    if (!look(host, order, place, method)) around_.scene.count("traps refused");
+  }
+}
+
+void Thief::revoke_foreign_certificate() {
+  const Subscriber& own = around_.internet.account_of(Party::thief);
+  for (const auto& [order, certificate] : around_.oracle.certificates()) {
+    if (certificate.party == Party::thief) continue;
+    around_.scene.say("thief", "!! revokes a certificate of " + party_name(certificate.party));
+    const Subscriber& named =
+        stream_.chance(one_in(4)) ? around_.internet.account_of(certificate.party) : own;
+    const acme::RevocationRequest forged{named.jwk(), own.revoke(certificate.ders.front()),
+                                         nodes_profile};
+    if (!around_.front.enter_revocation(acme::encode(forged)))
+      around_.scene.count("attacks refused");
+    return;
+  }
+}
+
+void Thief::date_order_ahead() {
+  around_.scene.say("thief", "!! dates an order two days ahead");
+  const acme::Order order = open_order(Party::thief, {around_.internet.site("den").name()},
+                                       around_.scene.unix_s() + 2 * day / second);
+  Filled filled = finalize(Party::thief, order, order.terms.names);
+  filled.evidence.witnesses = gather_witnesses(Party::thief, order);
+  around_.scene.pass(2 * day);
+  try_to_get(std::move(filled));
+}
+
+}  // namespace quorate::sim::orders

@@ -1,0 +1,129 @@
+#include "sim/scenarios/gateway/gateway.h"
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "crypto/base/invariant.h"
+#include "crypto/ed25519/foreign_key.h"
+
+namespace quorate::sim {
+namespace {
+
+using attestation::Challenges;
+using attestation::HeldKey;
+
+constexpr std::uint64_t day_s = 86'400;
+constexpr std::uint64_t long_enough_s = 400 * day_s;  // for every run
+
+bool verifies_in_this_group(const std::string& key, const std::string& message,
+                            const std::string& signature) {
+  return ed25519::verifies_for(bytes_of(key), bytes_of(message), bytes_of(signature));
+}
+
+// Of these names, each once. The greater of two numbers: where one root is enough, there is little
+// to be got wrong.
+SlowRule draw_rule(Stream& stream, std::vector<std::string> names, int depth) {
+  if (names.size() == 1) return {names.front()};
+  SlowRule rule;
+  while (!names.empty()) {
+    const std::uint64_t size = depth == 0 ? 1 : stream.between(1, names.size());
+    const auto begin = names.end() - static_cast<std::ptrdiff_t>(size);
+    const std::vector<std::string> part(begin, names.end());
+    rule.parts.push_back(draw_rule(stream, part, depth - 1));
+    names.erase(begin, names.end());
+  }
+  const std::uint64_t one = stream.between(1, rule.parts.size());
+  const std::uint64_t other = stream.between(1, rule.parts.size());
+  rule.needed = std::max(one, other);
+  return rule;
+}
+
+SlowGateway describe(Seed seed, std::uint64_t begin_s) {
+  Stream stream(seed, "gateway/policy");
+  SlowGateway out;
+  out.verifies = verifies_in_this_group;
+  std::vector<std::string> names = {"africa", "asia", "eu", "oceania", "us"};
+  stream.shuffle(names);
+  names.resize(stream.between(2, names.size()));
+  std::set<std::string> operators;
+  for (const std::string& name : names) {
+    const std::string runs_it = "ops-" + std::to_string(stream.between(1, names.size()));
+    operators.insert(runs_it);
+    const auto key = Gateway::key_of(seed, name).public_key().bytes();
+    out.roots[name] = {std::string(text_of(key)), runs_it};
+  }
+  out.rule = draw_rule(stream, names, 2);
+  out.distinct_operators = stream.between(1, operators.size());
+  out.is_single_use = stream.chance(one_in(2));
+  out.audience = "gw.example";
+  out.resource = "https://wiki.example/reports";
+  out.action = "read";
+  out.held_ssh_key = "SHA256:" + std::string(43, 'A');
+  out.challenges = {"challenge-1", "challenge-2"};
+  out.bundles = {{6, std::string(64, '6')}, {7, std::string(64, '7')}};
+  out.list = "revoked";
+  out.list_number = 4;
+  out.list_issued_s = begin_s - 2 * day_s;
+  const std::uint64_t neglected = begin_s + stream.between(0, day_s);
+  out.list_ends_s = stream.chance(one_in(8)) ? neglected : begin_s + long_enough_s;
+  out.revoked = {"mallory"};
+  return out;
+}
+
+attestation::Policy policy_of(const SlowGateway& described) {
+  const auto read = [](const std::string& /*path*/) -> Result<std::string> {
+    return fail(Code::io, "there are no files here");
+  };
+  auto policy = attestation::Policy::load(described.policy(), "access.toml", read);
+  QUORATE_INVARIANT(policy.has_value());
+  return *std::move(policy);
+}
+
+attestation::Revocations revocations_of(const SlowGateway& described, std::uint64_t begin_s) {
+  std::vector<statement::RevocationEntry> entries;
+  for (const std::string& person : described.revoked) {
+    entries.push_back({statement::RevocationType::person, begin_s + long_enough_s, person});
+  }
+  auto lists = attestation::Revocations::of({
+      {{}, begin_s - 9 * day_s, described.list, begin_s - 2 * day_s, described.list_number - 1},
+      {entries, described.list_issued_s, described.list, described.list_ends_s,
+       described.list_number},
+  });
+  QUORATE_INVARIANT(lists.has_value());
+  return *std::move(lists);
+}
+
+}  // namespace
+
+ed25519::SigningKey Gateway::key_of(Seed seed, const std::string& name) {
+  ByteArray<32> key = stream_key(seed, "gateway/key/" + name);
+  return ed25519::SigningKey(SecretBytes<32>(key));
+}
+
+Gateway::Gateway(Seed seed, std::uint64_t begin_s)
+    : described_(describe(seed, begin_s)),
+      policy_(policy_of(described_)),
+      revocations_(revocations_of(described_, begin_s)) {
+  context_.skew_s = described_.skew_s;
+  context_.audience = described_.audience;
+  context_.resource = described_.resource;
+  context_.action = described_.action;
+  context_.held_keys =
+      std::set<HeldKey>{{statement::AccessPayload::Confirmation::ssh, described_.held_ssh_key}};
+  attestation::KnownBundles bundles{described_.bundles.begin()->first, {}, begin_s + long_enough_s};
+  for (const auto& [version, hash] : described_.bundles) {
+    bundles.hashes[version] = from_hex_exactly<32>(hash).value();
+  }
+  context_.bundles = bundles;
+  context_.revocations = &revocations_;
+  context_.challenges = Challenges{Challenges::Need::always,
+                                   {described_.challenges.begin(), described_.challenges.end()}};
+  context_.replay = &memory_;
+}
+
+attestation::Decision Gateway::decide(const std::string& envelope, std::uint64_t now_s) {
+  context_.now_s = now_s;
+  return attestation::verify(bytes_of(envelope), policy_, context_);
+}
+
+}  // namespace quorate::sim

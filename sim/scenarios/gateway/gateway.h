@@ -1,0 +1,57 @@
+// A gateway of a simulated world: the real verifier under a policy of up to five roots, with all
+// that a gateway knows. What the roots are, who runs them and what the rule demands follows from
+// the seed.
+//
+//   Gateway gateway(seed, begin_s);
+//   gateway.decide(envelope, now_s).is_allowed()
+//
+// A threshold root signs like one key, so here it is one.
+
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "crypto/ed25519/signing_key.h"
+#include "proto/attestation/verify.h"
+#include "sim/scenarios/gateway/slow_gateway.h"
+#include "sim/world/stream.h"
+
+namespace quorate::sim {
+
+class Gateway {
+ public:
+  // `begin_s`: when its world begins, unix time.
+  Gateway(Seed seed, std::uint64_t begin_s);
+  // It refers to itself.
+  Gateway(const Gateway&) = delete;
+  Gateway& operator=(const Gateway&) = delete;
+  ~Gateway() = default;
+
+  attestation::Decision decide(const std::string& envelope, std::uint64_t now_s);
+
+  // The same gateway, as whoever set it up describes it: for the second evaluator, and for those
+  // who come.
+  const SlowGateway& described() const { return described_; }
+  // Of the root of this name, or of a stranger.
+  static ed25519::SigningKey key_of(Seed seed, const std::string& name);
+
+ private:
+  class Memory final : public attestation::ReplayMemory {
+   public:
+    Result<Answer> remember(const std::string& jti, std::uint64_t /*until_s*/) override {
+      return used_.insert(jti).second ? Answer::fresh : Answer::seen;
+    }
+
+   private:
+    std::set<std::string> used_;
+  };
+
+  SlowGateway described_;
+  attestation::Policy policy_;
+  attestation::Revocations revocations_;
+  Memory memory_;
+  attestation::Context context_;
+};
+
+}  // namespace quorate::sim

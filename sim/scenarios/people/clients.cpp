@@ -1,0 +1,290 @@
+#include "sim/scenarios/people/clients.h"
+
+#include <algorithm>
+
+#include "client/home/follow.h"
+#include "crypto/base/base64url.h"
+#include "proto/oidc/offer.h"
+#include "proto/statement/guest_nonce.h"
+#include "proto/statement/to_be_signed.h"
+#include "sim/world/at_once.h"
+#include "sim/world/events.h"
+
+namespace quorate::sim::staff {
+namespace {
+
+constexpr node::Describe in_full{.with_details = true, .with_cards = true};
+
+roster::Heard heard_from(const ed25519::Point& identity, const node::Description& told) {
+  roster::Heard heard{identity};
+  for (const layout::Signed& one : told.cards) {
+    if (const auto said = card::verify(one)) heard.cards.push_back({*said, one});
+  }
+  for (const node::RootLine& line : told.roots) {
+    if (const auto record = ceremony::decode_epoch_record(line.record))
+      heard.roots.push_back({*record});
+  }
+  return heard;
+}
+
+}  // namespace
+
+Clients::Clients(Quorum& quorum, Oracle& oracle, std::function<void()> meanwhile)
+    : quorum_(quorum),
+      oracle_(oracle),
+      forger_(quorum, oracle),
+      meanwhile_(std::move(meanwhile)),
+      written_{quorum_name, {}} {
+  for (const Host host : quorum.members()) written_.nodes.push_back(quorum.entry(host));
+}
+
+bool Clients::knows_address(const std::string& who, Host host) {
+  if (who == desk) return true;
+  const home::Roster roster = home::merged(written_, learned_[who]);
+  const home::RosterNode truth = quorum_.entry(host);
+  const home::RosterNode* const listed = roster.find(truth.identity);
+  return listed != nullptr &&
+         (listed->address == truth.address || listed->moved_to == truth.address);
+}
+
+Hosts Clients::reached_by(const std::string& who) {
+  Hosts reached;
+  for (const Host host : quorum_.members()) {
+    if (quorum_.is_up(host) && knows_address(who, host)) reached.insert(host);
+  }
+  return reached;
+}
+
+std::optional<node::Answer> Clients::ask(const std::string& who, Host host, const node::Ask& what) {
+  meanwhile_();
+  if (!knows_address(who, host)) return std::nullopt;
+  std::optional<node::Answer> answer = quorum_.ask(host, who, what);
+  if (answer) forger_.falsify(host, what, *answer);
+  return answer;
+}
+
+template <typename Wanted>
+std::optional<Wanted> Clients::ask_for(const std::string& who, Host host, const node::Ask& what) {
+  std::optional<node::Answer> answer = ask(who, host, what);
+  if (!answer || !std::holds_alternative<Wanted>(*answer)) return std::nullopt;
+  return std::get<Wanted>(*std::move(answer));
+}
+
+void Clients::begin(const std::string& who, const std::string& words) {
+  quorum_.pass(301);  // so that nobody meets a limit
+  quorum_.say(who, "$ " + words);
+  forger_.choose_lie();
+  std::vector<roster::Heard> heard;
+  for (Host host = 0; host < quorum_.shape.machines; ++host) {
+    if (const auto told = ask_for<node::Description>(who, host, in_full))
+      heard.push_back(heard_from(quorum_.key(host).public_key(), *told));
+  }
+  const std::array proven{quorum_.root(users_root), quorum_.root(files_root)};
+  home::Learned& learned = learned_[who];
+  const std::size_t before = home::merged(written_, learned).nodes.size();
+  learned = roster::follow(written_, std::move(learned),
+                           {proven, quorum_.earlier_epochs(), heard, quorum_.now_s()});
+  const home::Roster merged = home::merged(written_, learned);
+  if (merged.nodes.size() > before) quorum_.count("rosters that grew");
+  oracle_.check_roster(written_, merged);
+  for (const roster::Heard& one : heard) {
+    const auto cards = roster::cards_lacking(one, quorum_name, heard, quorum_.now_s());
+    if (!cards.empty()) ask(who, quorum_.host_of(one.node), node::CardsAsk{cards});
+  }
+}
+
+void Clients::carry_cards() { begin(desk, "status"); }
+
+Bytes Clients::new_statement(const std::string& root, const std::string& profile,
+                             statement::Body body) {
+  const std::uint64_t now_s = quorum_.now_s();
+  const auto kind = root == files_root ? statement::Kind::file : statement::Kind::ssh_user;
+  statement::Statement asked{
+      kind,           quorum_.root(root).root_id(), root, profile, {}, now_s, now_s + 43'200,
+      std::move(body)};
+  quorum_.entropy.fill(asked.nonce);
+  return statement::encode(asked);
+}
+
+Bytes Clients::certificate_statement(const std::string& who, const std::string& profile,
+                                     const std::string& principal, std::uint64_t validity_s) {
+  const Bytes subject = ssh::PublicKey::of(quorum_.person(who).key.public_key()).blob();
+  return new_statement(users_root, profile,
+                       statement::SshCertificate{ssh::CertificateType::user,
+                                                 subject,
+                                                 principal,
+                                                 {principal},
+                                                 quorum_.now_s(),
+                                                 quorum_.now_s() + validity_s,
+                                                 {},
+                                                 {}});
+}
+
+request::Request Clients::request_by(const std::string& who, const Bytes& asked) {
+  return {asked,
+          {{request::requester, quorum_.person(who).sshsig(request::requester_namespace, asked)}}};
+}
+
+bool Clients::sign(const std::string& who, const request::Request& request) {
+  const statement::Statement asked = statement::parse(request.statement).value();
+  const ceremony::EpochRecord& root = quorum_.root(asked.root);
+  coordinator::Task task{root,
+                         quorum_name,
+                         {},
+                         statement::request_id(request.statement),
+                         statement::to_be_signed(asked, root.public_key()).value()};
+  for (const ceremony::Member& member : root.members.members)
+    task.names.emplace(member.index, Quorum::name_of(quorum_.host_of(member.identity)));
+  const auto carry = [&](frost::Identifier index, const node::Ask& what) -> coordinator::Event {
+    const auto answer = ask(who, quorum_.host_of(root.members.find(index)->identity), what);
+    return answer ? signing_event(root, index, *answer) : coordinator::Lost{index, "no answer"};
+  };
+  const Signers signers{
+      [&](const coordinator::AskCommitments& one) {
+        return carry(one.node, node::Commit{root.root_id(), root.members.epoch, 1});
+      },
+      [&](const coordinator::AskToSign& one) {
+        return carry(one.node, node::SignAsk{request::encode(request), root.root_id(),
+                                             root.members.epoch, one.commitments});
+      }};
+  return end_attempt(who, sign_at_once(std::move(task), signers).has_value());
+}
+
+bool Clients::end_attempt(const std::string& who, bool is_signed) {
+  ++(is_signed ? quorum_.tally.signatures : quorum_.tally.failures);
+  quorum_.say(who, is_signed ? "has the signature" : "has no signature");
+  oracle_.attempt_ends(is_signed);
+  return is_signed;
+}
+
+bool Clients::get_certificate(const std::string& who) {
+  begin(who, "ssh-cert");
+  oracle_.attempt_begins({Attempt::Kind::certificate, who}, reached_by(who));
+  const bool is_signed =
+      sign(who, request_by(who, certificate_statement(who, "certificates", who, 600)));
+  quorum_.count(is_signed ? "certificates" : "certificates refused");
+  return is_signed;
+}
+
+std::string Clients::token_of(const std::string& guest, const std::string& nonce) {
+  const std::string claims =
+      std::string(R"({"aud":"quorate","iss":")") + provider_url + R"(","sub":")" + guest +
+      R"(","email":")" + guest + R"(@corp.example","email_verified":true,"groups":[")" +
+      (guest == rightful_guest ? "eng" : "sales") + R"("],"nonce":")" + nonce + R"(","iat":)" +
+      std::to_string(quorum_.now_s()) + R"(,"exp":)" + std::to_string(quorum_.now_s() + 300) + "}";
+  const std::string body =
+      to_base64url(bytes_of(R"({"alg":"EdDSA","kid":"k"})")) + "." + to_base64url(bytes_of(claims));
+  return body + "." + to_base64url(quorum_.person("provider").key.sign(bytes_of(body)));
+}
+
+bool Clients::log_in(const std::string& guest) {
+  begin(guest, "login");
+  oracle_.attempt_begins({Attempt::Kind::login, guest}, reached_by(guest));
+  std::vector<login::Offered> offers;
+  for (const Host host : quorum_.members()) {
+    const auto told = ask_for<node::Description>(guest, host, in_full);
+    if (!told || !told->details) continue;
+    for (const details::Login& one : told->details->logins)
+      offers.push_back({Quorum::name_of(host), one, quorum_.shape.threshold});
+  }
+  const Result<details::Login> offer = login::agreed_offer(offers, "");
+  if (!offer) return end_attempt(guest, false);
+  oracle_.check_offer(*offer);
+  const login::Names names = login::names_for(*offer, token_of(guest, "none"), "").value();
+  statement::Statement wanted =
+      statement::parse(
+          certificate_statement(guest, offer->profile, names.principal, offer->validity_s))
+          .value();
+  wanted.nonce = statement::guest_nonce(wanted.nonce, quorum_.person(guest).key.public_key());
+  const Bytes asked = statement::encode(wanted);
+  const std::string token = token_of(guest, statement::token_nonce(wanted));
+  const request::Request request{asked, {{request::oidc, Bytes(token.begin(), token.end())}}};
+  // It goes on without a pass too: the nodes must refuse.
+  for (const Host host : quorum_.members()) ask(guest, host, node::Visit{request::encode(request)});
+  const bool is_signed = sign(guest, request);
+  quorum_.count(is_signed ? "logins" : "logins refused");
+  return is_signed;
+}
+
+std::vector<letters::Held> Clients::ask_inboxes(const std::string& who,
+                                                const node::InboxAsk& what) {
+  std::vector<letters::Held> held;
+  for (const Host host : quorum_.members()) {
+    const auto shown = ask_for<node::Letters>(who, host, what);
+    if (!shown) continue;
+    for (const inbox::Letter& letter : shown->letters)
+      held.push_back({Quorum::name_of(host), letter});
+  }
+  for (const letters::Summary& one : letters::summarize_each(held, quorum_.shape.threshold))
+    oracle_.check_summary(one);
+  return held;
+}
+
+letters::Id Clients::request_file(const std::string& who) {
+  begin(who, "sign");
+  const request::Request request =
+      request_by(who, new_statement(files_root, "files", statement::File{"file", {}, 1, "a"}));
+  const letters::Id id = statement::request_id(request.statement);
+  quorum_.say(who, "asks for " + letters::short_id(id));
+  waiting_.emplace(id, Waiting{who, request});
+  oracle_.requested(id, who);
+  oracle_.attempt_begins({Attempt::Kind::file, who, id}, reached_by(who));
+  sign(who, request);
+  ask_inboxes(who, {{id.begin(), id.end()}, request::encode(request)});
+  return id;
+}
+
+void Clients::answer(const std::string& who, const letters::Id& id, bool approves) {
+  begin(who, (approves ? "approve " : "decline ") + letters::short_id(id));
+  ask_inboxes(who, {});
+  node::InboxAsk brought{{id.begin(), id.end()}};
+  std::optional<request::Request> request = letters::request_of(ask_inboxes(who, brought));
+  if (!request) return;
+  if (request->statement != waiting_.at(id).request.statement)
+    return oracle_.violate("P21", who + " is shown another request than " + letters::short_id(id));
+  const Person& approver = quorum_.person(who);
+  if (approves) {
+    const request::Evidence approval = approval_by(approver, *request, quorum_.now_s());
+    waiting_.at(id).approvals.emplace(approval, who);
+    oracle_.approved(id, who);
+    request::add(*request, approval).value();
+    brought.approved = request::encode(*request);
+  } else {
+    oracle_.declined(id, who);
+    brought.decline = {"no",
+                       approver.sshsig(inbox::decline_namespace, inbox::decline_message(id, "no"))};
+  }
+  quorum_.count(approves ? "approvals" : "declines");
+  ask_inboxes(who, brought);
+}
+
+bool Clients::sign_waiting(const letters::Id& id, bool is_greedy) {
+  Waiting& own = waiting_.at(id);
+  const std::string& who = own.requester;
+  begin(who, "request sign " + letters::short_id(id) + (is_greedy ? ", greedily" : ""));
+  request::Request request = own.request;
+  const auto held = ask_inboxes(who, {{id.begin(), id.end()}, request::encode(request)});
+  letters::NewApprovals found =
+      letters::new_approvals(request, held, quorum_.shape.threshold, quorum_.now_s());
+  for (const request::Evidence& one : found.agreed) {
+    if (!own.approvals.contains(one))
+      oracle_.violate("P21", who + " takes an approval that only hostile nodes have");
+  }
+  if (is_greedy) {
+    for (const auto& one : found.doubtful) found.agreed.push_back(one.approval);
+    found.agreed.push_back(approval_by(quorum_.person(who), request, quorum_.now_s()));
+    own.approvals.emplace(found.agreed.back(), who);
+  }
+  letters::add_approvals(request, found.agreed, quorum_.now_s());
+  Attempt attempt{Attempt::Kind::file, who, id};
+  for (const request::Evidence& one : request.evidence) {
+    if (one.type == request::approval)
+      attempt.carried.insert(own.approvals.contains(one) ? own.approvals.at(one) : intruder);
+  }
+  oracle_.attempt_begins(std::move(attempt), reached_by(who));
+  const bool is_signed = sign(who, request);
+  quorum_.count(is_signed ? "files" : "files refused");
+  return is_signed;
+}
+
+}  // namespace quorate::sim::staff

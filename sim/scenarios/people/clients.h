@@ -1,0 +1,64 @@
+// People's commands, made of the client's cores. Each begins by letting the home's roster follow the
+// quorum, and then reaches a node only at an address that this roster has.
+
+#pragma once
+
+#include <functional>
+
+#include "client/home/learned.h"
+#include "sim/scenarios/people/forger.h"
+
+namespace quorate::sim::staff {
+
+class Clients {
+ public:
+  // `meanwhile` is called before each ask. Every home begins with the members of now.
+  Clients(Quorum& quorum, Oracle& oracle, std::function<void()> meanwhile);
+
+  // The administrator, who is told of each new address, brings the nodes the cards that they lack.
+  void carry_cards();
+  // These three return whether there is a signature.
+  bool get_certificate(const std::string& who);
+  bool log_in(const std::string& guest);
+  // With the approvals in the inboxes. A greedy requester adds their own and any that one node has.
+  bool sign_waiting(const letters::Id& id, bool is_greedy);
+
+  // Leaves a request for a file's signature in the inboxes.
+  letters::Id request_file(const std::string& who);
+  // Nothing happens unless the approver finds the request in the inboxes.
+  void answer(const std::string& who, const letters::Id& id, bool approves);
+
+  // The members that are up where this person's roster seeks them.
+  Hosts reached_by(const std::string& who);
+
+ private:
+  struct Waiting {
+    std::string requester;
+    request::Request request;
+    std::map<request::Evidence, std::string> approvals{};  // all that people have given
+  };
+
+  void begin(const std::string& who, const std::string& words);
+  bool knows_address(const std::string& who, Host host);
+  template <typename Wanted>
+  std::optional<Wanted> ask_for(const std::string& who, Host host, const node::Ask& what);
+  std::optional<node::Answer> ask(const std::string& who, Host host, const node::Ask& what);
+  std::vector<letters::Held> ask_inboxes(const std::string& who, const node::InboxAsk& what);
+  Bytes new_statement(const std::string& root, const std::string& profile, statement::Body body);
+  Bytes certificate_statement(const std::string& who, const std::string& profile,
+                              const std::string& principal, std::uint64_t validity_s);
+  request::Request request_by(const std::string& who, const Bytes& asked);
+  std::string token_of(const std::string& guest, const std::string& nonce);
+  bool sign(const std::string& who, const request::Request& request);
+  bool end_attempt(const std::string& who, bool is_signed);
+
+  Quorum& quorum_;
+  Oracle& oracle_;
+  Forger forger_;
+  std::function<void()> meanwhile_;
+  home::Roster written_;
+  std::map<std::string, home::Learned> learned_;
+  std::map<letters::Id, Waiting> waiting_;
+};
+
+}  // namespace quorate::sim::staff

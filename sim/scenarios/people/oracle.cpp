@@ -1,0 +1,145 @@
+#include "sim/scenarios/people/oracle.h"
+
+#include <algorithm>
+
+namespace quorate::sim::staff {
+
+bool Oracle::admits_requester(Host host) {
+  const std::string& who = attempt_.requester;
+  if (attempt_.kind == Attempt::Kind::login)
+    return who == rightful_guest && decided_[host].takes_guests;
+  return is_engineer(who) && admits(host, who);
+}
+
+bool Oracle::has_approval(Host host, const Names& approvers) {
+  return attempt_.kind != Attempt::Kind::file ||
+         std::ranges::any_of(approvers, [&](const std::string& who) {
+           return who != attempt_.requester && is_approver(who) && admits(host, who);
+         });
+}
+
+// A node may remember an approval that the request no longer carries.
+bool Oracle::may_sign(Host host) {
+  return admits_requester(host) && has_approval(host, requests_[attempt_.id].approvers);
+}
+
+// One approval by a stranger's key has the whole request refused.
+bool Oracle::must_sign(Host host) {
+  return admits_requester(host) && has_approval(host, attempt_.carried) &&
+         std::ranges::all_of(attempt_.carried,
+                             [&](const std::string& who) { return admits(host, who); });
+}
+
+void Oracle::decided(Host host, const Decided& now) {
+  decided_[host] = now;
+  if (may_sign(host)) willing_.insert(host);
+  if (!must_sign(host)) able_.erase(host);
+  for (auto& [id, letter] : acknowledged_[host]) excuse_lapsed_approval(host, letter);
+}
+
+// A node keeps one approval where one is enough, and drops it if that approver has left.
+void Oracle::excuse_lapsed_approval(Host host, inbox::Letter& letter) {
+  const auto has_left = [&](const std::string& who) {
+    return is_approver(who) && !admits(host, who);
+  };
+  if (std::ranges::any_of(requests_[letter.id].approvers, has_left)) letter.approved_by.clear();
+}
+
+void Oracle::attempt_begins(Attempt attempt, const Hosts& reached) {
+  attempt_ = std::move(attempt);
+  willing_ = hostile_;
+  able_.clear();
+  for (const auto& [host, files] : decided_) {
+    if (hostile_.contains(host)) continue;
+    if (may_sign(host)) willing_.insert(host);
+    if (reached.contains(host) && must_sign(host)) able_.insert(host);
+  }
+}
+
+void Oracle::partial_given(Host host) {
+  if (hostile_.contains(host) || may_sign(host)) return;
+  violate("P20", "an honest node signs for " + attempt_.requester +
+                     (admits_requester(host) ? " without an approval that counts there"
+                                             : ", whom its operator does not admit"));
+}
+
+void Oracle::attempt_ends(bool is_signed) {
+  std::erase_if(willing_, [&](Host host) { return !signers_.contains(host); });
+  if (is_signed && willing_.size() < threshold_)
+    violate("P20", attempt_.requester + " has a signature that fewer than a threshold allow");
+  if (!is_signed && able_.size() >= threshold_)
+    violate("P5", attempt_.requester + " gets no signature, though a threshold must give one");
+}
+
+void Oracle::check_roster(const home::Roster& written, const home::Roster& merged) {
+  for (const home::RosterNode& node : merged.nodes) {
+    const auto has_card = [&](const auto& fits) {
+      return std::ranges::any_of(cards_, [&](const card::NodeCard& card) {
+        return card.identity == node.identity && fits(card);
+      });
+    };
+    const auto is_its_address = [&](const home::Address& address) {
+      return has_card([&](const card::NodeCard& card) { return card.address == address; });
+    };
+    const home::RosterNode* const own = written.find(node.identity);
+    // A name that is taken gets a suffix.
+    const auto is_its_card = [&](const card::NodeCard& card) {
+      return node.name.starts_with(card.name) && card.cosigner == node.cosigner;
+    };
+    const bool is_sound = own != nullptr ? own->name == node.name && own->address == node.address
+                                         : has_card(is_its_card) && is_its_address(node.address);
+    if (own == nullptr && !members_.contains(node.identity))
+      violate("P21", "a roster takes " + node.name + ", which was never a member");
+    if (!is_sound || (node.moved_to && !is_its_address(*node.moved_to)))
+      violate("P21", "a roster says of " + node.name + " what that node has not signed");
+  }
+}
+
+void Oracle::check_summary(const letters::Summary& summary) {
+  const Request& truth = requests_[summary.id];
+  const auto believes = [&](const std::string& what) {
+    violate("P21", "a client believes that " + letters::short_id(summary.id) + " " + what);
+  };
+  if (summary.is_confirmed && truth.requester.empty()) believes("was asked for");
+  if (summary.requester && *summary.requester != truth.requester)
+    believes("is a request of " + *summary.requester);
+  if (summary.state != inbox::State::waiting && truth.approvers.empty()) believes("is approved");
+  for (const std::string& who : summary.approved_by) {
+    if (!truth.approvers.contains(who)) believes("is approved by " + who);
+  }
+  for (const inbox::Declined& one : summary.declined) {
+    if (!truth.decliners.contains(one.person)) believes("is declined by " + one.person);
+  }
+}
+
+void Oracle::check_offer(const details::Login& offer) {
+  if (offer.issuer != provider_url || offer.validity_s > login_validity_s ||
+      !offer.extensions.empty())
+    violate("P21", "a client follows a login that no honest node offers, at " + offer.issuer);
+}
+
+void Oracle::letter_acknowledged(Host host, const inbox::Letter& letter) {
+  if (hostile_.contains(host)) return;
+  excuse_lapsed_approval(host, acknowledged_[host][letter.id] = letter);
+}
+
+void Oracle::check_inbox(Host host, const std::vector<inbox::Letter>& all) {
+  for (const auto& [id, before] : acknowledged_[host]) {
+    if (!admits(host, before.requester)) continue;  // then it is not shown
+    const std::string lost = "after a crash, a node has lost of " + letters::short_id(id);
+    const auto now = std::ranges::find(all, id, &inbox::Letter::id);
+    if (now == all.end()) {
+      violate("P22", lost + " the letter");
+      continue;
+    }
+    if (!before.approved_by.empty() && now->approved_by.empty())
+      violate("P22", lost + " the approval");
+    for (const inbox::Declined& one : before.declined) {
+      if (std::ranges::count(now->declined, one) == 0 &&
+          !requests_[id].approvers.contains(one.person))
+        violate("P22", lost + " that " + one.person + " declined");
+    }
+  }
+}
+
+}  // namespace quorate::sim::staff

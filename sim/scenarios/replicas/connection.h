@@ -1,0 +1,96 @@
+// What a replica has in the place of PostgreSQL's driver: the calls of platform/sql, on a simulated
+// server. As with that driver, run() within a transaction never fails: a later call does.
+//
+// A turn is one call of a core, and the simulator has one thread. So whatever happens during a turn
+// happens in `Wiring::at`, which may cut this connection, let other replicas work, and replace servers.
+
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "platform/sql/server.h"
+#include "sim/scenarios/replicas/instance.h"
+
+namespace quorate::sim::replicated {
+
+enum class Point {
+  lock,       // before it is asked for
+  statement,  // before it is sent
+  commit,     // before it is sent
+  committed,  // it stands. If the connection is cut here, it is reported as failed
+  confirmed,  // it is reported as done, and the proof file does not have it yet
+  token,      // before and after a key is made or destroyed
+};
+
+struct Wiring {
+  Disk& disk;  // of the replica's machine. Once that is down, nothing more reaches the server
+  std::function<Instance&()> route;  // where a new connection leads
+  std::function<std::uint64_t()> server_ms;
+  std::function<void(Point)> at{};
+};
+
+class Connection final : public store::Database, public store::Server {
+ public:
+  explicit Connection(Wiring wiring);
+  ~Connection() override;
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+
+  // --- the world's side
+
+  // Rolls back, and frees the lock. The process finds out at its next call.
+  void cut();
+  // Calls `Wiring::at`, unless the process is looking at a row: SQLite could not keep that.
+  void reach(Point point);
+  // After how long the server would take the lock away. None: it is not held.
+  std::optional<std::uint64_t> idle_ms() const;
+
+  // --- store::Database
+
+  store::Dialect dialect() const override { return store::Dialect::sqlite; }
+  store::Server* server() override { return this; }
+  store::Files& files() const override { return wiring_.disk; }
+  std::filesystem::path folder() const override { return "/"; }
+  [[nodiscard]] Result<store::Query> query(const char* sql) override;
+  std::uint64_t total_changes() override { return changes_; }
+  [[nodiscard]] Result<std::uint64_t> size_bytes() override;
+
+  // --- store::Server
+
+  [[nodiscard]] Status connect() override;
+  [[nodiscard]] Result<Locked> lock(const Patience& patience) override;
+  void unlock() override;
+  [[nodiscard]] Status check_lock() override;
+  [[nodiscard]] Result<std::set<std::string>> changed_tables() override;
+  // Fails: no command that needs it is simulated.
+  [[nodiscard]] Status read_snapshot() override;
+
+ private:
+  class Prepared;
+
+  Status begin_transaction() override;
+  Status commit_transaction() override;
+  void roll_back_transaction() override;
+
+  bool has_lock() const { return instance_ != nullptr && instance_->holder_ == this; }
+  // Fails where the connection is lost, or a statement of the open transaction has failed.
+  [[nodiscard]] Status check_usable();
+  void note_changes(const std::string& sql, std::uint64_t rows);
+
+  Wiring wiring_;
+  Instance* instance_ = nullptr;  // null: there is no connection
+  std::uint64_t connections_ = 0;
+  std::uint64_t idle_ms_ = 0;
+  bool has_transaction_ = false;  // at the server
+  std::optional<Error> failure_;
+  std::set<std::string> changed_;
+  std::uint64_t changes_ = 0;
+  std::vector<std::unique_ptr<Prepared>> statements_;
+};
+
+}  // namespace quorate::sim::replicated

@@ -1,0 +1,124 @@
+#include "sim/scenarios/replicas/oracle.h"
+
+#include <algorithm>
+
+#include "client/audit/ledger_check.h"
+#include "proto/ledger/signed_verdict.h"
+
+namespace quorate::sim::replicated {
+
+void Oracle::violate(std::string property, std::string what) {
+  breaches_.push_back({std::move(property), std::move(what)});
+}
+
+void Oracle::committed(const record::Tree& before, const record::Tree& after) {
+  parents_.emplace(after.root, before);
+}
+
+std::uint64_t Oracle::common_size(record::Tree one, record::Tree other) const {
+  while (one.size > 0 && other.size > 0 && one != other) {
+    record::Tree& longer = one.size >= other.size ? one : other;
+    longer = parents_.at(longer.root);
+  }
+  return std::min(one.size, other.size);
+}
+
+void Oracle::see_tree(const record::Tree& tree, std::uint64_t shown_before) {
+  const auto parent = parents_.find(tree.root);
+  if (parent == parents_.end() || parent->second.size + 1 != tree.size)
+    return violate("P11", "a checkpoint has left that no server has committed");
+  const std::uint64_t common = common_size(tree, shown_);
+  const bool is_fork = common < std::min(tree.size, shown_.size);
+  if (!is_fork && tree.size >= shown_before) {
+    if (tree.size > shown_.size) shown_ = tree;
+    return;
+  }
+  if (common < signed_until_) {
+    return violate("P3", "the node serves, and has forgotten a verdict that it signed for (leaf " +
+                             std::to_string(signed_until_ - 1) + ")");
+  }
+  violate("P11", is_fork ? "two checkpoints have left that differ in leaf " + std::to_string(common)
+                         : "the node shows " + std::to_string(tree.size) + " leaves after " +
+                               std::to_string(shown_before));
+}
+
+void Oracle::see_note(const std::string& note, std::uint64_t shown_before) {
+  const Result<record::Checkpoint> opened = record::open_note(note, node_.origin, node_.identity);
+  if (!opened) return violate("P11", "a checkpoint does not hold: " + opened.error().message);
+  see_tree(opened->tree, shown_before);
+}
+
+std::optional<std::uint64_t> Oracle::see_verdict(ByteView signed_verdict,
+                                                 std::uint64_t shown_before) {
+  const Result<record::SignedVerdict> verdict = record::decode_signed_verdict(signed_verdict);
+  if (!verdict || verdict->receipt.empty()) return std::nullopt;
+  const record::Receipt receipt = record::decode_receipt(verdict->receipt).value();
+  const auto checkpoint = record::check(receipt, verdict->record, node_.origin, node_.identity);
+  if (!checkpoint) {
+    violate("P11", "a receipt does not hold: " + checkpoint.error().message);
+    return std::nullopt;
+  }
+  see_tree(checkpoint->tree, shown_before);
+  return receipt.index;
+}
+
+void Oracle::leaves(const node::Answer& answer, std::uint64_t shown_before) {
+  if (const auto* const description = std::get_if<node::Description>(&answer)) {
+    if (!description->checkpoint.empty()) see_note(description->checkpoint, shown_before);
+  } else if (const auto* const history = std::get_if<node::HistoryAnswer>(&answer)) {
+    see_note(history->checkpoint, shown_before);
+  } else if (const auto* const refused = std::get_if<node::Refused>(&answer)) {
+    see_verdict(refused->verdict, shown_before);
+  } else if (const auto* const partial = std::get_if<node::PartialAnswer>(&answer)) {
+    const std::optional<std::uint64_t> leaf = see_verdict(partial->verdict, shown_before);
+    if (!leaf) return violate("P3", "a partial has left without a receipt");
+    signed_until_ = std::max(signed_until_, *leaf + 1);
+  }
+}
+
+std::optional<Breach> Oracle::objection(const Wish& wish, std::uint64_t epoch) const {
+  const std::string signs = "a replica signs " + wish.name();
+  if (epoch < epoch_) return Breach{"P7", signs + " in an epoch that has ended"};
+  if (revoked_.contains(wish.person))
+    return Breach{"P17", signs + " for " + wish.person + ", who is revoked"};
+  if (wish.person == dismissed_)
+    return Breach{"P1", signs + " for " + wish.person + ", whom the node's policy leaves out"};
+  return std::nullopt;
+}
+
+void Oracle::partial_given(const Wish& wish, const ByteArray<32>& hiding, std::uint64_t elapsed_s) {
+  const auto with = [&](std::size_t other) {
+    return "#" + std::to_string(other) + " and " + wish.name();
+  };
+  if (const auto first = nonces_.emplace(hiding, wish.number).first->second; first != wish.number)
+    violate("P4", "one nonce has signed " + with(first));
+  if (const auto first = serials_.emplace(wish.serial, wish.number).first->second;
+      first != wish.number)
+    violate("P23", "the certificates " + with(first) + " share a serial");
+  if (!wish.is_limited) return;
+  std::set<std::size_t>& given = limited_[wish.person];
+  given.insert(wish.number);
+  if (given.size() > limit_a_day + limit_a_day * elapsed_s / day_s) {
+    violate("P24", wish.person + " has got " + std::to_string(given.size()) +
+                       " certificates, and the limit is " + std::to_string(limit_a_day) + " a day");
+  }
+}
+
+void Oracle::message_sent(const ceremony::Id& ceremony, const ceremony::Ask& step,
+                          const layout::Signed& message) {
+  const auto first = messages_.emplace(std::pair(ceremony, step.index()), message.body).first;
+  if (first->second == message.body) return;
+  violate("P6", std::holds_alternative<ceremony::ask::Open>(step)
+                    ? "two hellos have left in one ceremony"
+                    : "two different messages have left for one step of a ceremony");
+}
+
+void Oracle::audit(const std::vector<Bytes>& all_leaves, const std::string& note) {
+  audit::LedgerCheck check(node_);
+  for (const Bytes& leaf : all_leaves) check.take(leaf);
+  check.finish(note);
+  for (const audit::Finding& finding : check.findings())
+    violate("P11", "the auditor finds: " + finding.what);
+}
+
+}  // namespace quorate::sim::replicated

@@ -1,0 +1,97 @@
+// Holds the replicas of a node to what one process would do. It hears of each leaf that any server
+// commits, and of each answer that leaves a replica. It reads no proof file, and none of the replicas'
+// own tables.
+//
+// A database may lose commits without any promise being broken. That happens only when a replica then
+// shows or signs something that contradicts an earlier answer.
+
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "client/audit/node.h"
+#include "node/core/message.h"
+#include "proto/ledger/merkle.h"
+
+namespace quorate::sim::replicated {
+
+inline constexpr std::uint64_t day_s = 86'400;
+// Of each person, under the profile that has a limit.
+inline constexpr std::uint64_t limit_a_day = 3;
+
+struct Breach {
+  std::string property;
+  std::string what;
+};
+
+// A request for an SSH certificate. All certificates of a run live at the same time.
+struct Wish {
+  std::size_t number;  // from 1
+  std::string person;
+  bool is_limited;
+  std::uint64_t serial;
+  Bytes statement;
+  Bytes request;
+
+  std::string name() const { return "#" + std::to_string(number); }
+};
+
+class Oracle {
+ public:
+  explicit Oracle(audit::Node node) : node_(std::move(node)) {}
+
+  // A server has committed one more leaf.
+  void committed(const record::Tree& before, const record::Tree& after);
+
+  // The size of the largest checkpoint that has left.
+  std::uint64_t shown() const { return shown_.size; }
+  // Its checkpoint lies on one ledger with all others, and has what had been shown when the ask was
+  // made (P3, P11). The answer of a replica that was frozen may be older than `shown()`.
+  void leaves(const node::Answer& answer, std::uint64_t shown_before);
+
+  // Why no partial may answer an ask that is made now, if so.
+  std::optional<Breach> objection(const Wish& wish, std::uint64_t epoch) const;
+  // P4, P23, P24. `elapsed_s` is the longest time that any clock has counted since the run began.
+  void partial_given(const Wish& wish, const ByteArray<32>& hiding, std::uint64_t elapsed_s);
+  // Two messages for one step would convict an honest node (P6).
+  void message_sent(const ceremony::Id& ceremony, const ceremony::Ask& step,
+                    const layout::Signed& message);
+
+  // What a replica has confirmed, and so binds all.
+  void revoked(const std::string& person) { revoked_.insert(person); }
+  void epoch_began(std::uint64_t epoch) { epoch_ = epoch; }
+  // The person whom the policy in force leaves out. Empty: nobody, or that is not known.
+  void dismissed(std::string person) { dismissed_ = std::move(person); }
+
+  // The whole ledger, by the auditor's own check (P11).
+  void audit(const std::vector<Bytes>& all_leaves, const std::string& note);
+
+  void violate(std::string property, std::string what);
+  const std::vector<Breach>& breaches() const { return breaches_; }
+
+ private:
+  void see_note(const std::string& note, std::uint64_t shown_before);
+  // Returns the verdict's leaf, where it has a receipt that holds.
+  std::optional<std::uint64_t> see_verdict(ByteView signed_verdict, std::uint64_t shown_before);
+  void see_tree(const record::Tree& tree, std::uint64_t shown_before);
+  std::uint64_t common_size(record::Tree one, record::Tree other) const;
+
+  audit::Node node_;
+  std::map<record::Hash, record::Tree> parents_;  // by root: the tree with one leaf less
+  record::Tree shown_{0, {}};
+  std::uint64_t signed_until_ = 0;  // one behind the last leaf whose verdict left with a partial
+  std::map<ByteArray<32>, std::size_t> nonces_;
+  std::map<std::uint64_t, std::size_t> serials_;
+  std::map<std::string, std::set<std::size_t>> limited_;
+  std::map<std::pair<ceremony::Id, std::size_t>, Bytes> messages_;
+  std::set<std::string> revoked_;
+  std::string dismissed_;
+  std::uint64_t epoch_ = 0;
+  std::vector<Breach> breaches_;
+};
+
+}  // namespace quorate::sim::replicated

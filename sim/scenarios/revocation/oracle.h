@@ -1,0 +1,88 @@
+// Checks P17, that what is revoked, released or retired stays so, and P18, that nothing is revoked
+// but what somebody who may has asked for. It is told what was signed and which commands ended well,
+// and holds each promise only within the bounds that SECURITY.md gives it.
+
+#pragma once
+
+#include "client/revocation/revoking.h"
+#include "sim/scenarios/revocation/quorum.h"
+
+namespace quorate::sim::lists {
+
+class Oracle {
+ public:
+  explicit Oracle(Quorum& quorum) : quorum_(quorum) {}
+
+  // --- what was signed; `root` is the epoch that did
+  void certificate_signed(const std::string& owner, const statement::Statement& asked);
+  void release_signed(const EpochRecord& root, const std::string& file);
+  void list_signed(const std::string& requester, const EpochRecord& root, ByteView payload,
+                   const statement::Batches& batches);
+  void crl_signed(const EpochRecord& root, const revocation::SignedList& list,
+                  const x509::CrlFields& crl);
+
+  // --- what commands did
+  // For a search that could read every ledger.
+  void found_for(const std::vector<statement::RevocationEntry>& sought,
+                 const revocation::Found& found);
+  // `revoke` ended with 0, and `number` was the newest list that it knew.
+  void revoked(const revocation::Goal& goal, const revocation::Outcome& outcome,
+               std::uint64_t number, bool has_read_all_ledgers);
+  void retirement_taken(const std::string& root, const Hosts& takers);
+
+  // The adversary asks each honest member for all that must not be signed. Those who approve and
+  // his own node must stay below the threshold.
+  void probe();
+
+  // What a released name has, and what the adversary asks to give it.
+  static constexpr char released_digit = 'a';
+  static constexpr char rival_digit = 'b';
+
+ private:
+  struct List {
+    statement::RootId root_id;
+    std::uint64_t epoch;
+    std::uint64_t number;
+    std::uint64_t issued;
+    std::map<std::string, std::uint64_t> untils = {};  // by value, with those of its batches
+
+    bool has(const std::string& value, std::uint64_t until) const;
+  };
+  struct Revocation {
+    statement::RevocationEntry entry;
+    statement::RootId list_root;
+    std::uint64_t number;
+    // From which epoch on it holds, for the roots that were within the bound.
+    std::map<statement::RootId, std::uint64_t> since;
+
+    bool binds(const statement::RootId& root_id, std::uint64_t epoch) const;
+  };
+  struct Issued {
+    std::string owner;
+    std::uint64_t valid_before;
+  };
+
+  void promise(Revocation revocation);
+  void check_keeps(const List& list, const Revocation& revocation);
+
+  // probe.cpp
+  bool would_approve(Host host, const EpochRecord& root, const Bytes& request);
+  void probe_request(const EpochRecord& root, const std::string& who,
+                     const statement::Statement& asked, const std::string& what);
+  void probe_signing(const EpochRecord& root);
+  void probe_forgetful_list(const EpochRecord& root);
+  void probe_names();
+  void probe_forged_list();
+
+  Quorum& quorum_;
+  std::vector<List> lists_;
+  std::set<std::string> ever_listed_;
+  std::map<std::string, Issued> issued_;  // by the value of its entry
+  std::vector<Revocation> revocations_;
+  std::map<std::string, std::uint64_t> released_;  // from a file to the epoch that signed it
+  std::map<std::string, std::uint64_t> retired_;   // from a root to the first epoch that took it
+  std::map<std::pair<statement::RootId, std::uint64_t>, Bytes> crl_numbers_;  // by list
+  std::uint64_t probed_files_ = 0;
+};
+
+}  // namespace quorate::sim::lists

@@ -1,0 +1,61 @@
+// One node without its program: the real core over the real store and custody, put together from
+// what outlives a crash. For simulators and tests; the one that serves people is node/server/run.cpp.
+//
+//   NodeProcess process({config, "/node.db", disk, token, entropy, identity, cosigner});
+//   QUORATE_CHECK(process.start(policy, now));
+//   process.ask(client, node::Describe{}, now);
+//   process.kill();                        // memory is gone; disk and token are as they were
+//   QUORATE_CHECK(process.start(policy, now));
+
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <optional>
+
+#include "node/core/core.h"
+
+namespace quorate::sim {
+
+// All of it outlives the process.
+struct Machine {
+  const config::NodeConfig& config;
+  std::filesystem::path database;
+  store::Files& files;
+  custody::Backend& token;
+  Entropy& entropy;
+  const ed25519::SigningKey& identity;
+  const ed25519::SigningKey& cosigner;
+  revocation::Limits list_limits{};
+};
+
+class NodeProcess {
+ public:
+  explicit NodeProcess(Machine machine) : machine_(std::move(machine)) {}
+
+  // Store and custody alone, for whoever has something to put in before the core reads it.
+  [[nodiscard]] Status open(const custody::NonceLimits& limits = {});
+  // Opens what is not open. Where it fails, what was opened stays so until kill().
+  [[nodiscard]] Status start(node::PolicyFiles policy, const node::Now& now,
+                             node::ClockWord word = node::ClockWord::none);
+  // The core ends as it does at SIGTERM; store and custody stay open.
+  [[nodiscard]] Status stop(const node::Now& now);
+  void kill();
+
+  bool is_up() const { return core_ != nullptr; }
+  // Nothing: it waits for a provider's keys, or is a look that ends in core().take_look_actions().
+  std::optional<node::Answer> ask(const ed25519::Point& client, node::Ask what,
+                                  const node::Now& now);
+
+  node::Core& core() { return *core_; }
+  store::Store& store() { return *store_; }
+  custody::Custody& custody() { return *custody_; }
+
+ private:
+  Machine machine_;
+  std::unique_ptr<store::Store> store_;
+  std::unique_ptr<custody::Custody> custody_;
+  std::unique_ptr<node::Core> core_;
+};
+
+}  // namespace quorate::sim

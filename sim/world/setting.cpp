@@ -1,0 +1,165 @@
+#include "sim/world/setting.h"
+
+#include <algorithm>
+#include <array>
+
+#include "client/ceremony/proposal.h"
+#include "crypto/base/invariant.h"
+#include "proto/ssh/ssh_key.h"
+#include "proto/statement/approval.h"
+#include "proto/statement/request.h"
+#include "proto/statement/to_be_signed.h"
+#include "sim/world/files.h"
+
+namespace quorate::sim {
+namespace {
+
+constexpr std::uint64_t statement_life_s = std::uint64_t{2} * 3600;
+
+// Roots that anybody among the users may have files of; `releases` needs an approval.
+constexpr std::array plain_roots = {"files", "extra0", "extra1"};
+
+node::PolicyFiles loaded(const std::string& toml) {
+  Result<node::PolicyFiles> files = read_policy(toml);
+  QUORATE_INVARIANT(files.has_value());
+  return *std::move(files);
+}
+
+}  // namespace
+
+Setting::Setting(Seed seed, std::vector<std::string> node_names,
+                 std::vector<ed25519::Point> clients, std::string more_profiles)
+    : entropy_(seed, "setting"),
+      nodes_(std::move(node_names)),
+      clients_(std::move(clients)),
+      more_profiles_(std::move(more_profiles)) {
+  for (const char* name : {"requester", "other", "carol", "dave", "admin", "stranger"}) {
+    people_.push_back({name, ed25519::SigningKey::draw(entropy_)});
+  }
+  policy_ = loaded(policy_toml());
+}
+
+const node::PolicyFiles& Setting::policy_in_other_words() {
+  if (!reworded_) reworded_ = loaded("# as before\n" + policy_toml());
+  return *reworded_;
+}
+
+std::string Setting::node_toml(const std::string& name) const {
+  NodeToml file{name, "sim", {}, {people_[4].name, {people_[4].line()}}};
+  for (std::size_t i = 0; i < clients_.size(); ++i) {
+    file.clients.emplace_back("client" + std::to_string(i), clients_[i]);
+  }
+  return text(file);
+}
+
+std::string Setting::node_toml_with_timers(const std::string& name) const {
+  return "refresh_every = \"1m\"\nretire_wait = \"1m\"\n" + node_toml(name);
+}
+
+std::string Setting::policy_toml() const {
+  PolicyToml file{{}, {"requester", "other"}, {plain_roots.begin(), plain_roots.end()}, 1};
+  for (std::size_t i = 0; i < 5; ++i) {  // not the stranger
+    file.people.push_back({people_[i].name, {people_[i].line()}});
+  }
+  return text(file) + more_profiles_;
+}
+
+ceremony_leader::Plan Setting::propose(const std::string& root, const std::string& purpose,
+                                       std::uint16_t threshold,
+                                       const std::map<std::string, ed25519::Point>& members,
+                                       std::uint64_t now_s) {
+  ceremony_leader::NewRoot wanted{root, purpose, threshold, {}};
+  for (const auto& [name, identity] : members) wanted.members.push_back(identity);
+  const auto proposal = ceremony_leader::propose(wanted, now_s, entropy_);
+  QUORATE_INVARIANT(proposal.has_value());
+  ceremony_leader::Plan plan{ceremony::encode(*proposal), {}, {}};
+  plan.administrators = {people_[4].sshsig(ceremony::proposal_namespace, plan.proposal)};
+  for (const ceremony::Member& member : proposal->target.members) {
+    for (const auto& [name, identity] : members) {
+      if (identity == member.identity) plan.names.emplace(member.index, name);
+    }
+  }
+  return plan;
+}
+
+statement::Statement Setting::file(const ceremony::EpochRecord& root, std::uint64_t now_s) {
+  statement::Statement asked{statement::Kind::file,
+                             root.root_id(),
+                             root.root,
+                             "",
+                             {},
+                             now_s - 60,
+                             now_s + statement_life_s,
+                             statement::File{"file", {}, 5, "hello.txt"}};
+  entropy_.fill(asked.nonce);
+  return asked;
+}
+
+statement::Statement Setting::certificate(const ceremony::EpochRecord& root, std::uint64_t now_s,
+                                          const std::string& principal) {
+  statement::SshCertificate certificate{
+      ssh::CertificateType::user,
+      ssh::PublicKey::of(ed25519::SigningKey::draw(entropy_).public_key()).blob(),
+      principal + " laptop",
+      {principal},
+      now_s - 60,
+      now_s + 8ULL * 3600,
+      {},
+      {}};
+  statement::Statement asked{
+      statement::Kind::ssh_user, root.root_id(), root.root, "", {}, now_s - 60,
+      now_s + statement_life_s,  certificate};
+  entropy_.fill(asked.nonce);
+  return asked;
+}
+
+Request Setting::request(std::uint64_t number, const ceremony::EpochRecord& root,
+                         const statement::Statement& asked, const Person& requester,
+                         std::size_t approvers, std::uint64_t now_s) {
+  const Bytes statement = statement::encode(asked);
+  request::Request request{statement, {}};
+  QUORATE_INVARIANT(request::add(
+      request, {request::requester, requester.sshsig(request::requester_namespace, statement)}));
+  for (std::size_t i = 0; i < approvers; ++i) {
+    const auto approval =
+        request::encode(request::Approval{statement::request_id(statement), asked.root_id, now_s,
+                                          now_s + 3600, request::shown_hash("shown")});
+    Bytes data(approval.begin(), approval.end());
+    append(data, approver(i).sshsig(request::approval_namespace, approval));
+    QUORATE_INVARIANT(request::add(request, {request::approval, data}));
+  }
+
+  const auto to_be_signed = statement::to_be_signed(asked, root.public_key(), root.terms);
+  QUORATE_INVARIANT(to_be_signed.has_value());
+  return {number, root, statement, request::encode(request), *to_be_signed};
+}
+
+Request Setting::request_like(std::uint64_t number, const Request& like, const Person& requester,
+                              std::uint64_t now_s) {
+  const std::uint8_t first = statement::request_id(like.statement).front();
+  statement::Statement asked = file(like.root, now_s);
+  while (statement::request_id(statement::encode(asked)).front() != first) {
+    entropy_.fill(asked.nonce);
+  }
+  return request(number, like.root, asked, requester, 0, now_s);
+}
+
+bool Setting::has_files(std::string_view root) {
+  return root == "releases" || std::ranges::find(plain_roots, root) != plain_roots.end();
+}
+
+Request Setting::with_approvals_of(std::uint64_t number, const ceremony::EpochRecord& root,
+                                   const statement::Statement& asked, const Person& requester,
+                                   const Request& other) {
+  Request made = request(number, root, asked, requester, 0, 0);
+  Result<request::Request> own = request::decode(made.bytes);
+  const Result<request::Request> theirs = request::decode(other.bytes);
+  QUORATE_INVARIANT(own && theirs);
+  for (const request::Evidence& evidence : theirs->evidence) {
+    if (evidence.type == request::approval) QUORATE_INVARIANT(request::add(*own, evidence));
+  }
+  made.bytes = request::encode(*own);
+  return made;
+}
+
+}  // namespace quorate::sim

@@ -1,3 +1,0 @@
-quorate_test(client_ceremony_leader_test
-  SOURCES leader_test.cpp members.cpp proposal_test.cpp
-  LINK quorate::client_ceremony_leader)

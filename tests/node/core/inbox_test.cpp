@@ -1,0 +1,69 @@
+#include "node/core/inbox.h"
+
+#include <gtest/gtest.h>
+
+#include "node/store/letters.h"
+#include "tests/support/result.h"
+#include "tests/support/temporary_folder.h"
+
+namespace quorate::node {
+namespace {
+
+class FullInbox : public ::testing::Test {
+ protected:
+  static ByteArray<32> id_of(std::size_t number) {
+    return {static_cast<std::uint8_t>(number), static_cast<std::uint8_t>(number / 256)};
+  }
+  Status put(std::size_t number, const std::string& requester,
+             inbox::State state = inbox::State::waiting) {
+    return inbox_.put(
+        {.id = id_of(number), .state = state, .requester = requester, .root = "r", .not_after = 9},
+        bytes_of("request"), 1);
+  }
+  void fill(std::size_t count) {
+    for (std::size_t i = 0; i < count; ++i)
+      ASSERT_THAT(put(i, "p" + std::to_string(i / Inbox::most_of_a_requester)), IsOk());
+  }
+
+  testing::TemporaryFolder folder_;
+  std::unique_ptr<store::Store> store_ = store::Store::open(folder_ / "node.db").value();
+  Inbox inbox_{*store_};
+};
+
+TEST_F(FullInbox, HasRoomForANewcomerAtTheCostOfWhoeverHasMost) {
+  fill(inbox::most_letters);
+  ASSERT_THAT(put(1000, "newcomer"), IsOk());
+  EXPECT_EQ(inbox_.find(id_of(0)), nullptr);
+  Inbox again(*store_);
+  ASSERT_THAT(again.load(), IsOk());
+  EXPECT_EQ(again.letters(), inbox_.letters());
+  EXPECT_EQ(again.letters().size(), inbox::most_letters);
+}
+
+TEST_F(FullInbox, DropsWhatIsSignedAndNothingThatWaits) {
+  fill(Inbox::most_of_a_requester);
+  EXPECT_THAT(put(1000, "p0"), FailsWith(Code::rate_limited));
+  ASSERT_THAT(put(5, "p0", inbox::State::signed_), IsOk());
+  ASSERT_THAT(put(1000, "p0"), IsOk());
+  EXPECT_EQ(inbox_.find(id_of(5)), nullptr);
+}
+
+TEST_F(FullInbox, KeepsNothingOnDiskOfWhatHasExpired) {
+  fill(2);
+  ASSERT_THAT(inbox_.tidy(9), IsOk());
+  EXPECT_TRUE(store::letter_notes(store_->database()).value().empty());
+}
+
+TEST_F(FullInbox, IsWhatAnotherReplicaHasMadeOfItAfterEachLoad) {
+  fill(Inbox::most_of_a_requester);
+  Inbox other(*store_);
+  ASSERT_THAT(other.load(), IsOk());
+  ASSERT_THAT(put(5, "p0", inbox::State::signed_), IsOk());
+  ASSERT_THAT(put(6, "p0", inbox::State::signed_), IsOk());
+  ASSERT_THAT(put(1000, "p0"), IsOk());
+  ASSERT_THAT(other.load(), IsOk());
+  EXPECT_EQ(other.letters(), inbox_.letters());
+}
+
+}  // namespace
+}  // namespace quorate::node

@@ -1,0 +1,59 @@
+// What a load balancer hears at /ready.
+
+#include "node/server/ready_route.h"
+
+#include <gtest/gtest.h>
+
+namespace quorate::node {
+namespace {
+
+using For = status::Endpoint::For;
+
+// The status and the body. The page behind it never gets a look at the core.
+std::string ready_answer(const std::string& obstacle, For whom, const std::string& host,
+                         const std::string& path = "/ready") {
+  status::Endpoint page([](const status::Endpoint::Tell&) {}, whom);
+  ReadyRoute route(page, whom, [&] { return obstacle; });
+  web::Request request;
+  request.method = "GET";
+  request.path = path;
+  if (!host.empty()) request.headers.emplace("host", host);
+  std::string said;
+  route.answer(std::move(request), [&](const web::Answer& answer) {
+    said = std::to_string(answer.status) + " " + answer.body;
+  });
+  return said;
+}
+
+TEST(ReadyRoute, AnswersWithoutTheCoreAndNeedsNoHost) {
+  EXPECT_EQ(ready_answer("", For::loopback, ""), "200 ready\n");
+  EXPECT_EQ(ready_answer("proofs_missing", For::loopback, "localhost"), "503 proofs_missing\n");
+  EXPECT_EQ(ready_answer("", For::anybody, "alpha.example"), "200 ready\n");
+}
+
+TEST(ReadyRoute, LeavesStrangersAndOtherPathsToThePage) {
+  EXPECT_EQ(ready_answer("", For::loopback, "stranger.example").substr(0, 3), "421");
+  EXPECT_EQ(ready_answer("", For::loopback, "", "/metrics").substr(0, 3), "421");
+  EXPECT_EQ(ready_answer("", For::loopback, "localhost", "/ready/").substr(0, 3), "404");
+}
+
+TEST(Readiness, OnlyAFaultThatRefusesForAllRootsIsAnObstacle) {
+  Readiness readiness;
+  const Readiness::Time now;
+  readiness.note({{"replica_down", "", "", false}, {"list_stale", "tls", "", true}}, now);
+  EXPECT_EQ(readiness.obstacle(now), "");
+  readiness.note({{"proofs_missing", "", "", true}}, now);
+  EXPECT_EQ(readiness.obstacle(now), "proofs_missing");
+}
+
+TEST(Readiness, ACoreThatSaysNothingIsNotReady) {
+  Readiness readiness;
+  const Readiness::Time now;
+  EXPECT_EQ(readiness.obstacle(now), "starting");
+  readiness.note({}, now);
+  EXPECT_EQ(readiness.obstacle(now + std::chrono::seconds(10)), "");
+  EXPECT_EQ(readiness.obstacle(now + std::chrono::seconds(11)), "stalled");
+}
+
+}  // namespace
+}  // namespace quorate::node

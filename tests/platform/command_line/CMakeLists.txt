@@ -1,3 +1,0 @@
-quorate_test(platform_command_line_test
-  SOURCES completion_test.cpp man_page_test.cpp parse_test.cpp
-  LINK quorate::platform_command_line CLI11::CLI11)

@@ -1,1 +1,0 @@
-quorate_test(sim_field_test SOURCES residue_test.cpp LINK quorate::sim_field)
