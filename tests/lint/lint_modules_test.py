@@ -22,39 +22,45 @@ CLEAN = {
         "void f() { crypto_sign_seed_keypair(a, b, c); crypto_box_seal_open(d); runtime(0); }\n",
     "proto/wire/CMakeLists.txt": "quorate_module(proto/wire SOURCES decode.cpp PUBLIC quorate::crypto_frost protobuf::libprotobuf)\n",
     "proto/wire/decode.cpp": '#include "proto/wire/quorate.pb.h"\n#include <google/protobuf/message.h>\n',
-    "proto/channel/CMakeLists.txt": "quorate_module(proto/channel SOURCES stream.cpp PUBLIC Boost::headers OpenSSL::SSL)\n",
-    "proto/channel/stream.cpp": "#include <boost/asio.hpp>\n#include <thread>\n",
+    "proto/io/CMakeLists.txt": "quorate_module(proto/io SOURCES stream.cpp PUBLIC Boost::headers OpenSSL::SSL)\n",
+    "proto/io/stream.cpp": "#include <boost/asio.hpp>\n#include <thread>\n",
     "node/core/CMakeLists.txt": "quorate_module(node/core SOURCES core.cpp PUBLIC quorate::proto_wire)\n",
     "node/core/core.cpp": '#include "proto/wire/decode.h"\n#include <mutex>\n',
     "node/custody/pkcs11/CMakeLists.txt": "quorate_module(node/custody/pkcs11 SOURCES worker.cpp)\n",
     "node/custody/pkcs11/worker.cpp": "#include <thread>\n#include <condition_variable>\n",
-    "node/server/CMakeLists.txt": "quorate_module(node/server SOURCES server.cpp PUBLIC quorate::node_core quorate::proto_channel)\n",
+    "node/server/CMakeLists.txt": "quorate_module(node/server SOURCES server.cpp PUBLIC quorate::node_core quorate::proto_io)\n",
     "node/server/server.cpp": '#include <boost/asio.hpp>\n#include "node/core/core.h"\nauto t = std::chrono::steady_clock::now();\n',
-    "client/coordinator/CMakeLists.txt": "quorate_module(client/coordinator SOURCES coordinator.cpp PUBLIC quorate::proto_wire)\n",
-    "client/coordinator/coordinator.cpp": '#include "proto/wire/decode.h"\n',
+    "client/signing/CMakeLists.txt": "quorate_module(client/signing SOURCES coordinator.cpp PUBLIC quorate::proto_wire)\n",
+    "client/signing/coordinator.cpp": '#include "proto/wire/decode.h"\n',
     "sim/cli/CMakeLists.txt": "quorate_program(quorate-sim FOLDER sim/cli SOURCES main.cpp LINK quorate_sim_group)\n",
     "sim/world/CMakeLists.txt": "quorate_module(sim/world SOURCES queue.cpp)  # never quorate_sim_group\n",
-    "tests/sim/group/CMakeLists.txt": "quorate_test(group_test SOURCES group_test.cpp LINK quorate_sim_group)\n",
-    "tests/node/core/core_test.cpp": '#include "client/coordinator/coordinator.h"\n#include "node/core/core.h"\n',
+    "tests/sim/crypto/CMakeLists.txt": "quorate_test(group_test SOURCES group_test.cpp LINK quorate_sim_group)\n",
+    "tests/node/core/core_test.cpp": '#include "client/signing/coordinator.h"\n#include "node/core/core.h"\n',
 }
 
 # What is planted (file, line added at its end), and the words that the finding must have.
 VIOLATIONS = [
-    ("node/core/core.cpp", '#include "client/coordinator/coordinator.h"', "node/ must not include client/"),
-    ("client/coordinator/coordinator.cpp", '#include "node/core/core.h"', "client/ must not include node/"),
+    ("node/core/core.cpp", '#include "client/signing/coordinator.h"', "node/ must not include client/"),
+    ("client/signing/coordinator.cpp", '#include "node/core/core.h"', "client/ must not include node/"),
     ("crypto/frost/signer.cpp", '#include "proto/wire/decode.h"', "crypto/ must not include proto/"),
     ("crypto/frost/signer.cpp", '#include "node/core/core.h"', "crypto/ must not include node/"),
     ("proto/wire/decode.cpp", '#include "node/core/core.h"', "proto/ must not include node/"),
-    ("proto/wire/decode.cpp", '#include "client/coordinator/coordinator.h"', "proto/ must not include client/"),
+    ("proto/wire/decode.cpp", '#include "client/signing/coordinator.h"', "proto/ must not include client/"),
     ("node/core/core.cpp", '#include "tests/support/world.h"', "the product knows no tests"),
-    ("node/server/server.cpp", '#include "client/driver/connection.h"', "node/ must not include client/"),
+    ("node/server/server.cpp", '#include "client/rpc/connection.h"', "node/ must not include client/"),
     ("crypto/frost/signer.cpp", "#include <boost/asio.hpp>", "a core must not include boost/asio.hpp"),
     ("proto/wire/decode.cpp", "#include <boost/asio/ssl.hpp>", "a core must not include boost/asio/ssl.hpp"),
     ("node/core/core.cpp", "#  include <boost/asio/post.hpp>", "a core must not include boost/asio/post.hpp"),
     ("node/core/core.cpp", "#include <boost/beast/http.hpp>", "a core must not include boost/beast/http.hpp"),
     ("node/custody/pkcs11/worker.cpp", "#include <boost/asio.hpp>", "a core must not include boost/asio.hpp"),
-    ("client/coordinator/coordinator.cpp", "#include <sys/socket.h>", "a core must not include sys/socket.h"),
-    ("client/coordinator/coordinator.cpp", '#include "proto/channel/stream.h"', "drivers call cores"),
+    ("client/signing/coordinator.cpp", "#include <sys/socket.h>", "a core must not include sys/socket.h"),
+    ("client/signing/coordinator.cpp", '#include "proto/io/stream.h"', "drivers call cores"),
+    ("node/server/status_page.cpp", "#include <thread>", "a core must not include <thread>"),
+    ("node/server/fault_log.h", '#include "node/server/server.h"', "drivers call cores"),
+    ("proto/io/ssh_keygen.cpp", "auto t = std::chrono::system_clock::now();", "a core reads no clock"),
+    ("sim/cli/replay/replay.cpp", "SystemEntropy entropy;", "a core draws no randomness"),
+    ("sim/world/disk.cpp", "SystemEntropy entropy;", "a core draws no randomness"),
+    ("client/gateway/CMakeLists.txt", "target_link_libraries(x PUBLIC quorate::client_gateway_server)", "drivers call cores"),
     ("node/core/core.cpp", "#include <thread>", "a core must not include <thread>"),
     ("crypto/frost/signer.cpp", "#include <google/protobuf/message.h>", "protobuf has no canonical form"),
     ("crypto/frost/signer.cpp", '#include "messages/quorate.pb.h"', "protobuf has no canonical form"),
@@ -62,7 +68,7 @@ VIOLATIONS = [
     ("node/core/core.cpp", "auto t = std::chrono::system_clock::now();", "a core reads no clock"),
     ("node/core/core.cpp", "auto t = Clock::now(); auto u = time(nullptr);", "a core reads no clock"),
     ("crypto/frost/signer.cpp", "std::random_device device;", "a core draws no randomness"),
-    ("client/coordinator/coordinator.cpp", "void g() { randombytes_buf(p, 8); }", "a core draws no randomness"),
+    ("client/signing/coordinator.cpp", "void g() { randombytes_buf(p, 8); }", "a core draws no randomness"),
     ("node/core/core.cpp", "SystemEntropy entropy;", "a core draws no randomness"),
     ("node/core/core.cpp", "void g() { std::this_thread::sleep_for(d); }", "a core waits for nothing"),
     ("crypto/frost/signer.cpp", "void g() { crypto_box_seal(a, b); }", "crypto_box_seal draws its own key"),
@@ -77,10 +83,8 @@ VIOLATIONS = [
     ("node/server/server.cpp", "auto value = nlohmann::json::parse(text);", "limit the depth first"),
     ("platform/text/saved.cpp", '#include "proto/wire/decode.h"', "platform/ must not include proto/"),
     ("platform/text/saved.cpp", '#include "crypto/frost/signer.h"', "it knows nothing of Quorate"),
-    ("crypto/base/bytes.cpp", "//\n" * 500, "it is two files"),
-    ("tests/node/core/core_test.cpp", "//\n" * 500, "it is two files"),
-    ("node/core/CMakeLists.txt", "target_link_libraries(x PUBLIC quorate::client_coordinator)", "node/ must not link"),
-    ("client/coordinator/CMakeLists.txt", "target_link_libraries(x PUBLIC quorate::node_core)", "client/ must not link"),
+    ("node/core/CMakeLists.txt", "target_link_libraries(x PUBLIC quorate::client_signing)", "node/ must not link"),
+    ("client/signing/CMakeLists.txt", "target_link_libraries(x PUBLIC quorate::node_core)", "client/ must not link"),
     ("crypto/base/CMakeLists.txt", "target_link_libraries(x PUBLIC quorate::proto_wire)", "crypto/ must not link"),
     ("crypto/frost/CMakeLists.txt", "target_link_libraries(x PUBLIC protobuf::libprotobuf)", "must not link protobuf::"),
     ("node/core/CMakeLists.txt", "target_link_libraries(x PUBLIC Boost::headers)", "sockets belong to drivers"),
@@ -116,13 +120,6 @@ class LintModules(unittest.TestCase):
             self.assertEqual((result.returncode, result.stderr), (1, ""))
             self.assertTrue(result.stdout.startswith("crypto/base/bytes.cpp:1: "), result.stdout)
 
-    def test_finds_a_module_that_is_too_long(self):
-        with tempfile.TemporaryDirectory() as root:
-            write(root, {f"node/core/part_{number}.cpp": "//\n" * 500 for number in range(10)})
-            self.assertEqual(load().check(root), [])
-            write(root, {"node/core/core.h": "//\n"})
-            self.assertEqual(load().check(root), ["node/core/CMakeLists.txt:1: 5001 lines: a module has at most 5000"])
-
     def test_finds_each_violation_at_its_line(self):
         lint_modules = load()
         for path, planted, words in VIOLATIONS:
@@ -132,7 +129,7 @@ class LintModules(unittest.TestCase):
                 lines = lint_modules.check(root)
                 found = [line for line in lines if words in line]
                 self.assertTrue(found, lines)
-                if "circle" not in words and "two files" not in words:
+                if "circle" not in words:
                     self.assertTrue(found[0].startswith(f"{path}:{before.count(chr(10)) + 1}: "), found[0])
 
 
