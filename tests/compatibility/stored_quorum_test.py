@@ -4,8 +4,8 @@
 
 An archive holds the folder q of a `quorate dev up` (nodes and client), artifacts that it signed, and what
 commands printed of it as JSON. From 607dda6 on it also has an RSA root for TLS with a revoked certificate,
-an OpenPGP root, an imported root, and refreshed epochs. The archives age: lists in them become overdue, and
-certificates expire.
+an OpenPGP root, an imported root, and refreshed epochs. From 76be2d4a on it has the home of bob, who was admitted by
+his card. The archives age: lists in them become overdue, and certificates expire.
 """
 
 import json
@@ -18,6 +18,7 @@ from local_quorum import Quorum
 
 PROGRAMS, STORED = sys.argv[1:]
 IS_FIRST_RELEASE = pathlib.Path(STORED).name.startswith("0.1.0-")
+IS_BEFORE_CARDS = pathlib.Path(STORED).name.startswith(("0.1.0-", "607dda6-"))
 
 
 def stored(quorum, name):
@@ -41,8 +42,8 @@ def shows_what_it_showed(quorum):
     for command, expected, exit_code in (("root list", roots, 0), ("revoke --list", revoked, stale), ("trust show", trust, stale)):
         shown = quorum.json(command, exit_code)
         for root in shown["roots"] if command == "root list" else ():
-            if root["algorithm"] != "ed25519":
-                assert root.pop("reshares_left") > 0  # a field that no stored release had
+            if root["algorithm"] != "ed25519" and "reshares_left" not in stored_root(quorum, root["name"]):
+                assert root.pop("reshares_left") > 0  # a field that 607dda6 did not have
         assert shown == expected, f"`quorate {command}` shows\n{shown}\nand not\n{expected}"
 
 
@@ -66,6 +67,11 @@ def signs_files_and_ssh_certificates(quorum):
     shown = quorum.run("ssh-keygen -L -f q/user-cert.pub").stdout
     assert 'Key ID: "after"' in shown and stored_root(quorum, "ssh-users")["fingerprint"] in shown, shown
     quorum.run("quorate request show q/pending.request")
+
+
+def person_with_a_card_still_signs(quorum):
+    """His home has pinned an epoch that is over by now, and names his key where it was then."""
+    quorum.signs("files", stored_root(quorum, "files")["ssh"], "--home q/bob --key q/bob-key")
 
 
 def imported_root_keeps_its_key(quorum):
@@ -128,6 +134,8 @@ def ledgers_lost_nothing(quorum):
 def judge(quorum):
     shows_what_it_showed(quorum)
     signs_files_and_ssh_certificates(quorum)
+    if not IS_BEFORE_CARDS:
+        person_with_a_card_still_signs(quorum)
     if not IS_FIRST_RELEASE:
         imported_root_keeps_its_key(quorum)
         openpgp_root_signs_for_its_old_certificate(quorum)

@@ -29,7 +29,7 @@ def unpack_quorum(quorum, archive):
         for stored in address.findall(roster.read_text()):
             probe = probes.enter_context(socket.create_server(("127.0.0.1", 0)))
             moved[stored] = f'"127.0.0.1:{probe.getsockname()[1]}"'
-    for file in (roster, *quorum.folder.glob("q/nodes/*/node.toml")):
+    for file in (*quorum.folder.glob("q/*/roster.*"), *quorum.folder.glob("q/nodes/*/node.toml")):
         file.write_text(address.sub(lambda found: moved.get(found[0], found[0]), file.read_text()))
 
 
