@@ -15,7 +15,7 @@ endforeach()
 foreach(test stock_clients dev hijack tutorial how_to)  # other people's clients, and promtool
   quorate_acme_test(${test} ${test} "end_to_end;heavy")
 endforeach()
-foreach(commit ea80cfe 607dda6)
+foreach(commit ea80cfe 607dda6 76be2d4a)
   quorate_acme_test(upgrade_${commit} upgrade "end_to_end;heavy" ${commit})
 endforeach()
 

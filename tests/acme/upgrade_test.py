@@ -8,8 +8,8 @@
 import sys
 
 import namespace
-from acme_site import Site, refusal
-from earlier_release import speaks_only_first_protocol, unpack_release
+from acme_site import URL, Site, refusal
+from earlier_release import knows_acme, speaks_only_first_protocol, unpack_release
 
 PROGRAMS, COMMIT = sys.argv[1:]
 
@@ -25,6 +25,15 @@ def issue_and_revoke(site):
     site.renew_lists()
     site.q.run(f"quorate revoke ACME:{client.key.thumb}")
     return certificate
+
+
+def old_timer_enters_a_revocation(site, old):
+    client = site.client()
+    certificate = client.obtain(["late.corp.example"], site.host.http_01)
+    client.revoke(certificate)
+    assert not site.is_revoked(certificate.chain)
+    site.q.run(f"{old} revoke --renew --home old --acme {URL} --gap 0s --to trust")
+    assert site.is_revoked(certificate.chain)
 
 
 def play(site, q):
@@ -46,6 +55,8 @@ def play(site, q):
         q.run(f"{old} x509-cert --home old --root web --name old.corp.example -V +1d -o old.pem && openssl verify -CAfile web.pem old.pem")
         q.write("by-acme.pem", revoked.chain)
         q.run(f"openssl x509 -in by-acme.pem -out alone.pem && {old} audit trace --home old alone.pem")
+    if knows_acme(COMMIT):
+        old_timer_enters_a_revocation(site, old)
     q.run("quorate revoke --renew --to trust && quorate audit pull && quorate audit verify")
     assert site.is_revoked(revoked.chain)
 

@@ -52,7 +52,7 @@ quorate_lifecycle_test(health)
 set_tests_properties(lifecycle_health_test PROPERTIES LABELS "end_to_end;heavy")  # promtool
 
 # Earlier releases beside this one. Without their programs, in $QUORATE_SHARED/compat, these are skipped.
-foreach(commit ea80cfe 607dda6)
+foreach(commit ea80cfe 607dda6 76be2d4a)
   foreach(custody file pkcs11)
     foreach(test upgrade upgrade_database upgrade_x509)
       set(name lifecycle_${test}_${commit}_${custody}_test)
@@ -61,4 +61,10 @@ foreach(commit ea80cfe 607dda6)
       set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 900 LABELS "end_to_end;heavy")
     endforeach()
   endforeach()
+endforeach()
+foreach(test upgrade_revocation upgrade_openpgp upgrade_releases archive intermediate_ca)
+  set(name lifecycle_${test}_76be2d4a_test)
+  add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py
+    ${PROJECT_BINARY_DIR}/bin 76be2d4a)
+  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 900 LABELS "end_to_end;heavy")
 endforeach()

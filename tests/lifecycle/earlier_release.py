@@ -1,7 +1,7 @@
 """What an earlier release left behind: a stored quorum, and its programs.
 
 The programs are not in this repository. For each released commit, $QUORATE_SHARED/compat/COMMIT holds
-programs/{quorate,quorate-node,quorate-gateway}.xz and the stored quorums quorum-{file,pkcs11}.tar.xz.
+programs/NAME.xz and the stored quorums quorum-{file,pkcs11}.tar.xz.
 """
 
 import contextlib
@@ -15,6 +15,7 @@ import sys
 from local_quorum import point_at_own_token
 
 SKIPPED = 77
+RELEASES = ("ea80cfe", "607dda6", "76be2d4a")  # the oldest first
 
 
 def unpack_quorum(quorum, archive):
@@ -41,13 +42,50 @@ def unpack_release(quorum, commit, custody):
     release = pathlib.Path(os.environ["QUORATE_SHARED"]) / "compat" / commit
     unpack_quorum(quorum, release / f"quorum-{custody}.tar.xz")
     programs = quorum.folder / commit
-    programs.mkdir()
-    for name in ("quorate", "quorate-node", "quorate-gateway"):
-        (programs / name).write_bytes(lzma.decompress((release / f"programs/{name}.xz").read_bytes()))
-        (programs / name).chmod(0o755)
+    for packed in (release / "programs").iterdir():
+        # `quorate` looks for its reader of key files in ../libexec.
+        program = (quorum.folder / "libexec/quorate" if packed.stem == "quorate-read-key" else programs) / packed.stem
+        program.parent.mkdir(parents=True, exist_ok=True)
+        program.write_bytes(lzma.decompress(packed.read_bytes()))
+        program.chmod(0o755)
     return programs
 
 
 def speaks_only_first_protocol(commit):
     """A release that speaks only quorate/1 knows neither epochs nor X.509."""
     return commit == "ea80cfe"
+
+
+def is_at_least(commit, release):
+    return RELEASES.index(commit) >= RELEASES.index(release)
+
+
+def opens_todays_database(commit):
+    """Other releases refuse layout 4, so a node goes back to them only after `database downgrade`."""
+    return is_at_least(commit, "76be2d4a")
+
+
+def knows_wider_statements(commit):
+    """Kinds 30 to 48: more kinds of names in X.509, of user ids in OpenPGP, and more forms of releases."""
+    return is_at_least(commit, "76be2d4a")
+
+
+def knows_rsa_for_openpgp(commit):
+    return is_at_least(commit, "76be2d4a")
+
+
+def knows_handovers_and_batches(commit):
+    return is_at_least(commit, "76be2d4a")
+
+
+def knows_chains(commit):
+    """Its nodes hold the certificates of an imported CA and of its parents."""
+    return is_at_least(commit, "76be2d4a")
+
+
+def resumes_audit_pulls(commit):
+    return is_at_least(commit, "76be2d4a")
+
+
+def knows_acme(commit):
+    return is_at_least(commit, "76be2d4a")

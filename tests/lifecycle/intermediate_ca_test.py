@@ -17,7 +17,7 @@ import time
 import unittest
 
 from certificate_authority import MEMBERS, TERMS
-from earlier_release import unpack_release
+from earlier_release import knows_chains, unpack_release
 from local_quorum import Quorum
 
 GUIDE = pathlib.Path(__file__).resolve().parents[2] / "docs/how-to/intermediate-ca.md"
@@ -280,9 +280,36 @@ class EarlierRelease(Case):
            f"{old}/quorate audit pull; {old}/quorate audit verify")
 
 
+class EarlierReleaseWithChains(Case):
+    def test_each_release_serves_the_chain_that_the_other_stored(self):
+        q.kill(*q.names())
+        q.start(*q.names(), programs=old)
+        make_intermediate("earlier")
+        sh("cat earlier.crt earlier-top.crt >earlier.chain")
+        importing("earlier", "earlier.chain", old / "quorate")
+
+        q.kill("alpha", "bravo")
+        q.start("alpha", "bravo")
+        sh("quorate root show earlier --format x509 --nodes alpha | cmp earlier.crt")
+        self.assertEqual(status_of("earlier")[0], 20)
+        issue("earlier", "e", "-V +9d --nodes bravo,charlie")
+        self.serves("e.pem", "e.key", "earlier-top.crt")
+        answer("earlier", "earlier-top", 1000)
+        sh("quorate root chain earlier earlier.answer")
+
+        q.kill("alpha", "bravo")
+        q.start("alpha", "bravo", programs=old)
+        sh(f"{old}/quorate root show earlier --format x509 --nodes alpha | cmp earlier.answer\n"
+           f"{old}/quorate x509-cert --root earlier --name db.corp.example -V +90d -o o.pem")
+        verify("o.pem", "earlier-top.crt", days=60)
+        sh(f"cp o.pem former; quorate x509-cert --renew-in o.pem --before 100d; {old}/quorate audit pull; {old}/quorate audit verify")
+        sh("cmp o.pem former", exit=1)
+
+
 with Quorum(sys.argv.pop(1)) as q:
-    old = unpack_release(q, sys.argv.pop(1), "file") if len(sys.argv) > 1 else None
+    commit = sys.argv.pop(1) if len(sys.argv) > 1 else None
+    old = unpack_release(q, commit, "file") if commit else None
     if not old:
         q.make(4)
     q.edit("policy.toml", lambda text: text + "".join(PROFILES.format(root) for root in ROOTS))
-    unittest.main(defaultTest="EarlierRelease" if old else "Chains")
+    unittest.main(defaultTest="Chains" if not old else "EarlierReleaseWithChains" if knows_chains(commit) else "EarlierRelease")

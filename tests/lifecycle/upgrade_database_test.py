@@ -2,7 +2,8 @@
 
     upgrade_database_test.py BIN COMMIT CUSTODY
 
-What one release began, the other must end. earlier_release.py says where the programs and the quorum of that commit come from.
+What one release began, the other must end. A release with today's layout takes its turns without a migration or a downgrade.
+earlier_release.py says where the programs and the quorum of that commit come from.
 """
 
 import base64
@@ -13,7 +14,7 @@ import sqlite3
 import sys
 import time
 
-from earlier_release import speaks_only_first_protocol, unpack_release
+from earlier_release import opens_todays_database, speaks_only_first_protocol, unpack_release
 from local_quorum import Quorum
 
 PROGRAMS, COMMIT, CUSTODY = sys.argv[1:]
@@ -160,6 +161,20 @@ def play(point, stored_layout):
     said = json.loads(q.run("quorate-node database downgrade q/nodes/alpha --json").stdout)
     assert (said["result"], said["layout"]) == (("downgraded", "unchanged")[point - 1], stored_layout), said
     q.run(f"quorate-node database downgrade q/nodes/bravo && {earlier}/quorate-node ledger verify q/nodes/alpha")
+    go_back_and_forward_again()
+
+
+def play_without_migration(stored_layout):
+    restart()
+    end("first")
+    begin("second")
+    q.kill(*q.running)
+    assert layout() == stored_layout
+    q.run(f"{earlier}/quorate-node ledger verify q/nodes/alpha")
+    go_back_and_forward_again()
+
+
+def go_back_and_forward_again():
     restart(earlier)
     end("second")
     begin("third")
@@ -179,7 +194,10 @@ with Quorum(PROGRAMS) as q:
     begin("first")
     q.kill(*q.running)
     first_layout = layout()
-    q.run("cp -a q before")
-    for crash_point in (1, 2):
-        q.run("rm -r q && cp -a before q")
-        play(crash_point, first_layout)
+    if opens_todays_database(COMMIT):
+        play_without_migration(first_layout)
+    else:
+        q.run("cp -a q before")
+        for crash_point in (1, 2):
+            q.run("rm -r q && cp -a before q")
+            play(crash_point, first_layout)

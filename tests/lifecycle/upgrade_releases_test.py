@@ -1,11 +1,13 @@
-"""Nodes of an earlier release sign the releases that they signed before. For other forms the client asks for an upgrade."""
+"""Nodes of an earlier release sign the releases that they signed before. For forms that they lack the client asks for an upgrade."""
 
 import hashlib
 import json
 import sys
 
-from earlier_release import unpack_release
+from earlier_release import knows_wider_statements, resumes_audit_pulls, unpack_release
 from local_quorum import Quorum
+
+PROGRAMS, COMMIT = sys.argv[1:]
 
 
 def cut_first_pull(home, node):
@@ -27,16 +29,19 @@ def found_by(program, home):
             [(one["node"], one["index"], one.get("asked_by")) for one in shown])
 
 
-with Quorum(sys.argv[1]) as q:
-    earlier = unpack_release(q, sys.argv[2], "file")
+with Quorum(PROGRAMS) as q:
+    earlier = unpack_release(q, COMMIT, "file")
     q.edit("policy.toml", lambda text: text + '\n[[profile]]\nname = "forms"\nroot = "forms"\nstatement = "sums"\n'
            'requester = { groups = ["requesters"] }\nsums = { files = ["**"] }\n')
     first, second, third = q.names()[:3]
     q.start(*q.names(), programs=earlier)
     q.run(f"quorate root create forms --purpose sums --threshold 2 --members {first},{second},{third}")
     q.run("echo 1 >k; sha256sum k >narrow; sha256sum -b k >wide; quorate sign --root forms narrow")
-    refusal = q.run("quorate sign --root forms wide", None)
-    assert refusal.returncode != 0 and "upgrade" in refusal.stderr and first in refusal.stderr, refusal.stderr
+    if knows_wider_statements(COMMIT):
+        q.run("quorate sign --root forms wide && test -s wide.asc && rm wide.asc")
+    else:
+        refusal = q.run("quorate sign --root forms wide", None)
+        assert refusal.returncode != 0 and "upgrade" in refusal.stderr and first in refusal.stderr, refusal.stderr
     q.kill(first, second)
     q.start(first, second)
     q.run("quorate sign --root forms wide && test -s wide.asc")
@@ -48,7 +53,8 @@ with Quorum(sys.argv[1]) as q:
     whole = found_by(old, "q/client")
     for program in ("quorate", old):
         cut_first_pull("cut", first)
-        assert ("going on with" in q.run(f"{program} audit pull --home cut").stderr) == (program != old)
+        resumes = program != old or resumes_audit_pulls(COMMIT)
+        assert ("going on with" in q.run(f"{program} audit pull --home cut").stderr) == resumes
         assert found_by(old, "cut") == found_by("quorate", "cut") == whole
-    q.run("quorate audit pull --home cut")  # beside the note that the earlier client has left
+    q.run("quorate audit pull --home cut")  # beside the note that a client which does not resume has left
     assert found_by("quorate", "cut") == whole

@@ -1,4 +1,4 @@
-"""A release without hand-overs and batches as nodes, timer and leader beside this one. Nothing revoked is lost.
+"""An earlier release, with or without hand-overs and batches, as nodes, timer and leader beside this one. Nothing revoked is lost.
 
     upgrade_revocation_test.py BIN COMMIT
 
@@ -9,7 +9,7 @@ import json
 import sys
 
 from certificate_authority import MEMBERS, TERMS, allow_servers, issues
-from earlier_release import unpack_release
+from earlier_release import knows_handovers_and_batches, unpack_release
 from local_quorum import Quorum
 
 PROGRAMS, COMMIT = sys.argv[1:]
@@ -71,6 +71,18 @@ def with_old_clients_only():
     crl_has_all()
 
 
+def both_releases_hand_over_and_make_batches():
+    for program, home in (("quorate", "q/client"), (old, "old")):
+        done = revoke_another(program, f"--home {home}")
+        names_older_nodes(done.stderr)
+        assert {root["survives"] for root in json.loads(done.stdout)["roots"]} == {1}, done.stdout
+        assert json.loads(q.run(f"{program} {RESHARE} --home {home} --json").stdout)["handover"]
+        revoke_another(program, f"--home {home} --batch")
+    for timer in ("quorate revoke", f"{old} revoke --home old"):
+        q.run(f"rm -r served && {timer} --renew --to served")
+        crl_has_all()
+
+
 with Quorum(PROGRAMS) as q:
     earlier = unpack_release(q, COMMIT, "file")
     old = earlier / "quorate"
@@ -78,8 +90,14 @@ with Quorum(PROGRAMS) as q:
     q.start("alpha")
     q.start("bravo", "charlie", programs=earlier)
     q.run(f"cp -a q/client old && quorate root create ed {MEMBERS} {TERMS}")
-    with_two_old_nodes()
-    upgrade("bravo")
-    with_one_old_node()
-    upgrade("charlie")
-    with_old_clients_only()
+    if knows_handovers_and_batches(COMMIT):
+        both_releases_hand_over_and_make_batches()
+        for node in ("bravo", "charlie"):
+            upgrade(node)
+            both_releases_hand_over_and_make_batches()
+    else:
+        with_two_old_nodes()
+        upgrade("bravo")
+        with_one_old_node()
+        upgrade("charlie")
+        with_old_clients_only()

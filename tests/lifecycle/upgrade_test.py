@@ -9,7 +9,7 @@ import concurrent.futures
 import sys
 import threading
 
-from earlier_release import speaks_only_first_protocol, unpack_release
+from earlier_release import opens_todays_database, speaks_only_first_protocol, unpack_release
 from local_quorum import Quorum
 
 PROGRAMS, COMMIT, CUSTODY = sys.argv[1:]
@@ -26,7 +26,8 @@ def keep_signing(quorum, program, home, is_over):
 
 
 def downgrade(quorum, name):
-    quorum.run(f"quorate-node database downgrade q/nodes/{name}")
+    if not opens_todays_database(COMMIT):
+        quorum.run(f"quorate-node database downgrade q/nodes/{name}")
 
 
 def upgrade_node(quorum, old, name):
@@ -76,6 +77,8 @@ def refresh_leaves_old_release_behind(quorum, old, key):
 
 
 def old_release_follows_refreshes(quorum, old, key):
+    # The stored list and bundle age, and `quorate status` minds that.
+    quorum.run("quorate revoke --renew && quorate trust draft >trust.toml && quorate trust propose trust.toml")
     old_client_uses_imported_root(quorum, old)
     quorum.run("quorate root refresh files")
     quorum.kill("alpha")
@@ -88,7 +91,16 @@ def old_release_follows_refreshes(quorum, old, key):
     quorum.signs("files", key, "--home new --nodes alpha,bravo")
 
 
+def allow_coming_roots(quorum):
+    """From 76be2d4a on, `quorate status` fails for a root that has no profile."""
+    quorum.allow_files("brought")
+    for name in quorum.names():
+        for root in (f"old-{name}", *(f"by-new-{name}-{turn}" for turn in range(3))):
+            quorum.allow_files(root)
+
+
 def play(quorum, old):
+    allow_coming_roots(quorum)
     quorum.start(*quorum.names(), programs=old)
     key = quorum.json("root show files")["ssh"]
     quorum.signs("files", key)

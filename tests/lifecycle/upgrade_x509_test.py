@@ -9,10 +9,12 @@ import subprocess
 import sys
 
 from certificate_authority import MEMBERS, TERMS, allow_servers, issues
-from earlier_release import speaks_only_first_protocol, unpack_release
+from earlier_release import knows_wider_statements, speaks_only_first_protocol, unpack_release
 from local_quorum import Quorum
 
 PROGRAMS, COMMIT, CUSTODY = sys.argv[1:]
+USUAL_DNS = 'dns = ["*.corp.example"]'
+WIDE_DNS = USUAL_DNS + "\nunderscores = true"
 
 
 def old_gateway_admits(quorum, old):
@@ -61,15 +63,27 @@ def change_dns_of_new_nodes(quorum, before, after):
 
 def new_names_take_new_nodes(quorum):
     """charlie runs the old release."""
-    usual = 'dns = ["*.corp.example"]'
-    wide = usual + "\nunderscores = true"
-    change_dns_of_new_nodes(quorum, usual, wide)
+    change_dns_of_new_nodes(quorum, USUAL_DNS, WIDE_DNS)
     for root in ("rsa", "ed"):
         ask = f"quorate x509-cert --root {root} --name my_app.corp.example -V +1d -o wide-{root}.pem"
         assert "charlie must be upgraded" in quorum.run(f"{ask} --nodes bravo,charlie", exit=None).stderr
         quorum.run(f"{ask} && openssl verify -CAfile {root}.pem -purpose sslserver -verify_hostname my_app.corp.example wide-{root}.pem")
         quorum.run(f"quorate audit pull && quorate audit trace wide-{root}.pem")
-    change_dns_of_new_nodes(quorum, wide, usual)
+    change_dns_of_new_nodes(quorum, WIDE_DNS, USUAL_DNS)
+
+
+def old_release_signs_new_names(quorum, old):
+    """charlie runs the old release."""
+    quorum.kill(*quorum.names())
+    quorum.edit("policy.toml", lambda text: text.replace(USUAL_DNS, WIDE_DNS))
+    quorum.start("alpha", "bravo")
+    quorum.start("charlie", programs=old)
+    for root in ("rsa", "ed"):
+        for by, program in (("new", "quorate"), ("old", old / "quorate")):
+            file = f"wide-{root}-{by}.pem"
+            quorum.run(f"{program} x509-cert --root {root} --name my_app.corp.example -V +1d -o {file} --nodes bravo,charlie && "
+                       f"openssl verify -CAfile {root}.pem -purpose sslserver -verify_hostname my_app.corp.example {file}")
+            quorum.run(f"quorate audit pull && quorate audit trace {file} && {old}/quorate audit trace {file}")
 
 
 def play(quorum, old):
@@ -87,7 +101,9 @@ def play(quorum, old):
         quorum.run("quorate revoke leaf.pem --stolen")
         if old_knows_x509:
             old_client_issues(quorum, old, root)
-    if old_knows_x509:
+    if knows_wider_statements(COMMIT):
+        old_release_signs_new_names(quorum, old)
+    elif old_knows_x509:
         new_names_take_new_nodes(quorum)
     quorum.run("quorate trust draft >trust.toml && quorate trust propose trust.toml")
 
