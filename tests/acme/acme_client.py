@@ -66,20 +66,21 @@ def identifiers(names):
 
 
 class Key:
-    """An account's or a certificate's."""
+    """An account's or a certificate's. It is new, unless `pem` has one of that algorithm."""
 
-    def __init__(self, algorithm="ES256", bits=2048):
+    def __init__(self, algorithm="ES256", bits=2048, pem=None):
+        stored = pem and serialization.load_pem_private_key(pem, None)
         self.algorithm = algorithm
         if algorithm == "EdDSA":
-            self.private = ed25519.Ed25519PrivateKey.generate()
+            self.private = stored or ed25519.Ed25519PrivateKey.generate()
             raw = self.private.public_key().public_bytes(serialization.Encoding.Raw, serialization.PublicFormat.Raw)
             self.jwk = {"kty": "OKP", "crv": "Ed25519", "x": b64(raw)}
         elif algorithm == "RS256":
-            self.private = rsa.generate_private_key(65537, bits)
+            self.private = stored or rsa.generate_private_key(65537, bits)
             numbers = self.private.public_key().public_numbers()
             self.jwk = {"kty": "RSA", "n": b64(big_endian(numbers.n)), "e": b64(big_endian(numbers.e))}
         else:
-            self.private = ec.generate_private_key(CURVES[algorithm][0]())
+            self.private = stored or ec.generate_private_key(CURVES[algorithm][0]())
             self.size = (self.private.key_size + 7) // 8
             point = self.private.public_key().public_numbers()
             self.jwk = {"kty": "EC", "crv": f"P-{self.private.key_size}",
