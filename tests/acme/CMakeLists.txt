@@ -18,6 +18,7 @@ endforeach()
 foreach(commit ea80cfe 607dda6 76be2d4a)
   quorate_acme_test(upgrade_${commit} upgrade "end_to_end;heavy" ${commit})
 endforeach()
+quorate_acme_test(side_by_side_76be2d4a side_by_side "end_to_end;heavy" 76be2d4a)
 quorate_acme_test(stored_76be2d4a stored "end_to_end;heavy" ${PROJECT_SOURCE_DIR}/tests/compatibility/76be2d4a-acme.tar.xz)
 
 # ctest hides what a test that passes has left out. Debian has no Traefik.
