@@ -1,16 +1,6 @@
-quorate_test(client_gateway_config_test
-  SOURCES config_test.cpp routes_test.cpp
-  LINK quorate::client_gateway)
-
-quorate_test(client_gateway_core_test
-  SOURCES challenges_test.cpp endpoints_test.cpp proofs_test.cpp ssh_login_test.cpp trust_test.cpp
+quorate_test(client_gateway_test
+  SOURCES config_test.cpp routes_test.cpp challenges_test.cpp endpoints_test.cpp proofs_test.cpp ssh_login_test.cpp
+          trust_test.cpp login/attacks_test.cpp login/code_flow_test.cpp login/login_handler_test.cpp login/limits_test.cpp
+          login/sessions_test.cpp login/settings_test.cpp login/login_fixture.cpp memory_test.cpp
   LINK quorate::client_gateway quorate::proto_attestation quorate::proto_ssh quorate::proto_statement
-       quorate_test_gateway_fixture)
-
-quorate_test(client_gateway_login_test
-  SOURCES login/attacks_test.cpp login/code_flow_test.cpp login/login_handler_test.cpp login/limits_test.cpp login/sessions_test.cpp login/settings_test.cpp login/login_fixture.cpp
-  LINK quorate::client_gateway quorate::crypto_ed25519 quorate::proto_statement quorate_test_provider_key)
-
-quorate_test(client_gateway_memory_test
-  SOURCES memory_test.cpp
-  LINK quorate::client_gateway SQLite::SQLite3)
+       quorate_test_gateway_fixture quorate::crypto_ed25519 quorate_test_provider_key SQLite::SQLite3)

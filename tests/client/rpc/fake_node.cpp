@@ -16,7 +16,7 @@
 namespace quorate::testing {
 namespace {
 
-ed25519::SigningKey key(std::uint64_t seed) {
+ed25519::SigningKey key_from(std::uint64_t seed) {
   SeededEntropy entropy(seed);
   return ed25519::SigningKey::draw(entropy);
 }
@@ -147,13 +147,13 @@ wire::v1::Answer FakeNode::sign(const wire::v1::SignRequest& message) {
   return answer;
 }
 
-FakeQuorum::FakeQuorum() : client_(key(99)) {
+FakeQuorum::FakeQuorum() : client_(key_from(99)) {
   SeededEntropy entropy(1);
   DealtRoot root = deal(2, 3, entropy);
   ceremony::EpochRecord record{"files", "file", {1, 2, {}}, root.commitments, {}};
   std::vector<ed25519::SigningKey> identities;
   for (std::uint16_t i = 1; i <= 3; ++i) {
-    identities.push_back(key(i));
+    identities.push_back(key_from(i));
     record.members.members.push_back({identifier(i), identities.back().public_key()});
   }
   record_ = record;

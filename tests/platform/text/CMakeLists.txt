@@ -1,5 +1,3 @@
-quorate_test(platform_text_test SOURCES json_depth_test.cpp nearest_test.cpp saved_test.cpp LINK quorate::platform_text)
-
-quorate_test(platform_settings_test
-  SOURCES address_test.cpp settings_test.cpp
+quorate_test(platform_text_test
+  SOURCES json_depth_test.cpp nearest_test.cpp saved_test.cpp address_test.cpp settings_test.cpp
   LINK quorate::platform_text)

@@ -11,7 +11,7 @@ namespace {
 using nlohmann::json;
 using testing::ProviderKey;
 
-constexpr std::uint64_t now = 1'800'000'000;
+constexpr std::uint64_t proved_at = 1'800'000'000;
 
 const ProviderKey& holder() {
   static const ProviderKey key = ProviderKey::make(ProviderKey::Type::p256);
@@ -23,12 +23,12 @@ json claims() {
   return {{"jti", "e1j3V_bKic8-LAEB"},
           {"htm", "GET"},
           {"htu", "https://gw.example/reports"},
-          {"iat", now}};
+          {"iat", proved_at}};
 }
 std::string proof(const json& head, const json& body) {
   return holder().token("ES256", head.dump(), body.dump());
 }
-DpopRequest request() { return {"GET", "https://gw.example/reports?page=2", now}; }
+DpopRequest request() { return {"GET", "https://gw.example/reports?page=2", proved_at}; }
 
 // RFC 7638, section 3.1.
 TEST(JwkThumbprint, IsThatOfTheRfc) {
@@ -100,10 +100,10 @@ TEST(Dpop, KnowsAnEscapeInSmallLetters) {
 // A number of JSON may have a fraction, as JavaScript's Date.now() / 1000 has.
 TEST(Dpop, MayHaveATimeWithAFraction) {
   json body = claims();
-  body["iat"] = static_cast<double>(now) + 0.75;
+  body["iat"] = static_cast<double>(proved_at) + 0.75;
   const auto read = verify_dpop(proof(header(), body), request());
   ASSERT_TRUE(read.has_value()) << read.error().message;
-  EXPECT_EQ(read->until_s, now + dpop_life_s + 1);
+  EXPECT_EQ(read->until_s, proved_at + dpop_life_s + 1);
 }
 
 TEST(Dpop, KnowsEd25519ByBothOfItsNames) {
@@ -131,7 +131,7 @@ TEST(Dpop, HasAnIdThatNobodyElseCanUseUp) {
   EXPECT_NE(id("a", holder()), id("a", ProviderKey::make(ProviderKey::Type::p256)));
 }
 
-struct Wrong {
+struct WrongProof {
   std::string what;
   Code code;
   std::function<void(json& header, json& claims)> change;
@@ -151,7 +151,7 @@ TEST(Dpop, RefusesWhatIsMadeForAnythingElse) {
     };
   };
   const ProviderKey other = ProviderKey::make(ProviderKey::Type::p256);
-  const std::vector<Wrong> all = {
+  const std::vector<WrongProof> all = {
       {"another method", Code::message_differs, claim("htm", "POST")},
       {"the method in small letters", Code::message_differs, claim("htm", "get")},
       {"another path", Code::message_differs, claim("htu", "https://gw.example/report")},
@@ -161,8 +161,8 @@ TEST(Dpop, RefusesWhatIsMadeForAnythingElse) {
       {"a user before the host", Code::message_differs,
        claim("htu", "https://gw.example@x/reports")},
       {"a path alone", Code::message_differs, claim("htu", "/reports")},
-      {"a minute and a second ago", Code::expired, claim("iat", now - 61)},
-      {"a minute and a second to come", Code::not_yet, claim("iat", now + 61)},
+      {"a minute and a second ago", Code::expired, claim("iat", proved_at - 61)},
+      {"a minute and a second to come", Code::not_yet, claim("iat", proved_at + 61)},
       {"a time that is a text", Code::malformed, claim("iat", "now")},
       {"a time before all times", Code::malformed, claim("iat", -1.5)},
       {"a time after all times", Code::malformed, claim("iat", 1e300)},
@@ -183,7 +183,7 @@ TEST(Dpop, RefusesWhatIsMadeForAnythingElse) {
       {"somebody else's key", Code::signature_invalid, member("jwk", other.jwk(""))},
       {"a header that changes what it means", Code::malformed, member("crit", {"b64"})},
   };
-  for (const Wrong& wrong : all) {
+  for (const WrongProof& wrong : all) {
     SCOPED_TRACE(wrong.what);
     json head = header();
     json body = claims();

@@ -1,16 +1,8 @@
-quorate_test(proto_channel_test
-  SOURCES certificate_test.cpp handshake_test.cpp stream_test.cpp
+quorate_test(proto_io_test
+  SOURCES certificate_test.cpp handshake_test.cpp stream_test.cpp ssh_keygen_test.cpp endpoint_test.cpp
   LINK quorate::proto_io quorate::proto_wire)
 
 quorate_test(proto_oidc_fetch_test
   SOURCES code_exchange_test.cpp fetcher_test.cpp tls_pages.cpp
   LINK quorate::proto_io Boost::headers OpenSSL::SSL Threads::Threads
   LABELS tsan)
-
-quorate_test(proto_ssh_keygen_test
-  SOURCES ssh_keygen_test.cpp
-  LINK quorate::proto_io)
-
-quorate_test(proto_status_http_test
-  SOURCES endpoint_test.cpp
-  LINK quorate::proto_io)

@@ -21,7 +21,7 @@ const std::string joes_claims =
 
 TEST(Jose, VerifiesTheMacOfRfc7515) {
   Bytes key =
-      from_base64url(
+      quorate::from_base64url(
           "AyM1SysPpbyDfgZld3umj1qzKObwVMkoqQ-EstJQLr_T-1qS0gZH75aKtMN3Yj0iPS4hcgUuTwjAzZr1Z9CAow")
           .value();
   Jws jws = Jws::parse("eyJ0eXAiOiJKV1QiLA0KICJhbGciOiJIUzI1NiJ9." + joes_claims +

@@ -1,9 +1,7 @@
-quorate_test(sim_world_test SOURCES world_test.cpp LINK quorate::sim_world)
+quorate_test(sim_world_test
+  SOURCES world_test.cpp token_test.cpp
+  LINK quorate::sim_world quorate::node_custody)
 
 quorate_test(sim_disk_test PLANTED
   SOURCES archive_test.cpp disk_test.cpp sqlite_test.cpp
   LINK quorate::sim_world quorate::node_ledger quorate::node_store quorate::proto_statement SQLite::SQLite3)
-
-quorate_test(sim_hsm_test
-  SOURCES token_test.cpp
-  LINK quorate::sim_world quorate::node_custody)

@@ -4,9 +4,5 @@ quorate_test(client_gateway_server_test
   LABELS tsan)
 
 quorate_test(client_gateway_sshd_test
-  SOURCES doors_test.cpp principals_test.cpp
+  SOURCES doors_test.cpp principals_test.cpp status_page_test.cpp
   LINK quorate::client_gateway_server quorate::platform_net)
-
-quorate_test(client_gateway_status_test
-  SOURCES status_page_test.cpp
-  LINK quorate::client_gateway_server)
