@@ -14,6 +14,9 @@ if(QUORATE_UNIT_BYTES GREATER 0)
   target_compile_options(quorate_warnings INTERFACE -Wno-shadow $<$<CXX_COMPILER_ID:GNU>:-Wshadow=local>)
 endif()
 
+# g++ would search its heap for garbage several times in each unit, and find little. The code comes out the same.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=500000>)
+
 # Programs are compiled as libraries are, so that one precompiled header serves both.
 add_compile_options(-fPIC)
 

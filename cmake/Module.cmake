@@ -5,21 +5,20 @@ include(cmake/Planted.cmake)
 # A release is compiled with -O2, but for two kinds of code. Both are empty in other builds.
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   set(QUORATE_COLD_OPTIONS -Og)  # what only parses and prints; and with QUORATE_PLANTS_APART, what only tests run
-  set(QUORATE_TEST_OPTIONS -O0 -U_FORTIFY_SOURCE)  # the tests' own code
+  set(QUORATE_TEST_OPTIONS -O0 -U_FORTIFY_SOURCE $<$<CXX_COMPILER_ID:GNU>:-ffold-simple-inlines>)  # the tests' own code
 endif()
 
 # Where servers and the simulator spend their time. The preset dev optimises these alone (QUORATE_CORE_OPTIONS), so that
 # the tests both compile and run quickly.
 set(QUORATE_CORES
-  crypto/base crypto/dkg crypto/ed25519 crypto/frost crypto/rsa
-  proto/ceremony proto/ssh proto/layout proto/record proto/request proto/revocation proto/statement platform/sql platform/sqlite proto/wire
-  node/attempts node/ceremony node/core node/custody node/journal node/ledger node/store node/trust
-  client/ceremony_leader client/coordinator client/revocation
-  sim/actors sim/availability sim/disk sim/field sim/hsm sim/net sim/oracle sim/run)
+  crypto/base crypto/ed25519 crypto/frost crypto/rsa platform/containers platform/sql
+  proto/ceremony proto/encoding proto/ledger proto/ssh proto/statement proto/wire
+  node/ceremony node/core node/custody node/ledger node/revocation node/store
+  client/ceremony client/signing sim/crypto sim/world)
 set(QUORATE_CORE_OPTIONS "" CACHE STRING "Further options that the cores are compiled with")
 
 # Where bytes of strangers are decoded: libFuzzer sees which lines an input reaches. The tests run with the same objects.
-set(QUORATE_DECODERS "^(crypto/vartime|platform/.*|proto/.*|node/(config|folder|policy.*|recording|validation)|client/(acme/(config|core)|home|recording|trust))$")
+set(QUORATE_DECODERS "^(crypto/vartime|platform/.*|proto/.*|node/(acme|config|core|policy|setup)|client/(acme|home|revocation|signing))$")
 
 # quorate_module(crypto/frost SOURCES ... [COLD ...] [APART ...] [ALONE ...] [OPTIONS ...] PUBLIC ... PRIVATE ...)
 #

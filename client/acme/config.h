@@ -80,12 +80,4 @@ struct Config {
 // `configuration`, with the line. `file` is what messages call it.
 [[nodiscard]] Result<Config> parse_config(std::string_view text, const std::string& file);
 
-struct Origin {
-  std::string url;
-  std::string host;
-  std::uint16_t port;
-};
-// `https://HOST` or `https://HOST:PORT`, or the same with `http`; a slash may follow. `malformed`.
-[[nodiscard]] Result<Origin> parse_origin(std::string_view text);
-
 }  // namespace quorate::front_end

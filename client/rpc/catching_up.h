@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/rpc/description.h"
-#include "client/rpc/round.h"
+#include "client/rpc/node_connections.h"
 #include "client/rpc/timer.h"
 #include "client/signing/catch_up.h"
 

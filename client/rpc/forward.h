@@ -8,14 +8,24 @@
 #include <string>
 #include <vector>
 
+namespace boost::asio {
+class io_context;
+}  // namespace boost::asio
+
+namespace quorate::channel {
+class Context;
+}  // namespace quorate::channel
+
 namespace quorate::wire::v1 {
 class AccessTerms;
 class Answer;
+class Ask;
 class Description;
 }  // namespace quorate::wire::v1
 
 namespace quorate::driver {
 
+class Connection;       // connection.h
 class Link;             // link.h
 class NodeConnections;  // node_connections.h
 class RosterKeeper;     // roster_keeper.h

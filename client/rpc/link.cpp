@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/rpc/connection.h"
+
 namespace quorate::driver {
 namespace {
 
@@ -99,12 +101,15 @@ void Link::move_to(const home::Address& address) {
 }
 
 void Link::hurry() {
-  if (state_ == State::idle && pause_timer_.cancel() > 0) connect();
+  if (state_ != State::idle || !pause_timer_.is_set()) return;
+  pause_timer_.cancel();
+  connect();
 }
 
 void Link::ask(wire::v1::Ask ask, Answered answered, std::size_t lane) {
   if (problem_) return;
-  open_.insert_or_assign(lane, Question{std::move(ask), std::move(answered), ++questions_});
+  open_.insert_or_assign(lane, Question{std::make_unique<wire::v1::Ask>(std::move(ask)),
+                                        std::move(answered), ++questions_});
   if (state_ == State::open) send(lane);
 }
 
@@ -136,7 +141,7 @@ void Link::on_opened() {
 
 void Link::send(std::size_t lane) {
   Question& question = open_.at(lane);
-  connection_->ask(std::move(question.ask), longest_ask,
+  connection_->ask(std::move(*question.ask), longest_ask,
                    while_alive([lane, number = question.number](Link& link, const auto& answer) {
                      link.on_answer(lane, number, answer);
                    }));
@@ -174,11 +179,8 @@ void Link::on_lost(const Error& why) {
   features_.clear();
   problem_ = why;
   if (overheard_) overheard_(Unexpected(why));
-  pause_timer_.expires_after(jittered(pause_));
+  pause_timer_.after(jittered(pause_), [this] { connect(); });
   pause_ = std::min(2 * pause_, backoff_.last_pause);
-  pause_timer_.async_wait(while_alive([](Link& link, boost::system::error_code cancelled) {
-    if (!cancelled) link.connect();
-  }));
   for (const auto& [user, listener] : std::map(listeners_)) {
     if (listeners_.contains(user) && listener.lost) listener.lost(why.message);
   }

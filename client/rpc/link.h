@@ -4,8 +4,6 @@
 #pragma once
 
 #include <array>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <functional>
 #include <map>
@@ -16,11 +14,10 @@
 #include <string_view>
 
 #include "client/home/roster.h"
-#include "client/rpc/connection.h"
+#include "client/rpc/forward.h"
 #include "client/rpc/timer.h"
 #include "crypto/base/result.h"
-#include "proto/io/context.h"
-#include "proto/wire/quorate.pb.h"
+#include "proto/encoding/protocol.h"
 
 namespace quorate::driver {
 
@@ -89,7 +86,7 @@ class Link {
 
  private:
   struct Question {
-    wire::v1::Ask ask;  // until it was sent
+    std::unique_ptr<wire::v1::Ask> ask;  // until it was sent
     Answered answered;
     std::uint64_t number;
   };
@@ -112,7 +109,7 @@ class Link {
   home::RosterNode node_;
   Backoff backoff_;
   std::map<std::size_t, Listener> listeners_;  // by user
-  boost::asio::steady_timer pause_timer_;
+  Timer pause_timer_;
   std::chrono::milliseconds pause_;
   State state_ = State::idle;
   layout::Protocol protocol_ = layout::Protocol::v3;

@@ -1,15 +1,18 @@
 #include "client/rpc/node_connections.h"
 
 #include <algorithm>
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 
 #include "client/rpc/roster_keeper.h"
 #include "crypto/base/invariant.h"
+#include "proto/io/context.h"
+#include "proto/wire/quorate.pb.h"
 
 namespace quorate::driver {
 
 NodeConnections::NodeConnections(channel::Context context, Loop* callers)
-    : context_(std::move(context)),
+    : context_(std::make_unique<channel::Context>(std::move(context))),
       own_loop_(callers == nullptr ? std::make_unique<Loop>(1) : nullptr),
       loop_(callers == nullptr ? *own_loop_ : *callers) {}
 
@@ -48,7 +51,7 @@ Result<std::unique_ptr<NodeConnections>> NodeConnections::make_on(
 }
 
 std::unique_ptr<Link> NodeConnections::connect_to(home::RosterNode node) {
-  auto link = std::make_unique<Link>(loop_, context_, std::move(node), backoff_);
+  auto link = std::make_unique<Link>(loop_, *context_, std::move(node), backoff_);
   link->overhear([this, from = link.get()](const Result<wire::v1::Answer>& answer) {
     if (keeper_) keeper_->overhear(*this, *from, answer);
   });
@@ -117,6 +120,8 @@ ceremony::EpochRecord NodeConnections::newest(ceremony::EpochRecord record) cons
   if (is_newer(found->second, record)) return found->second;
   return record;
 }
+
+const ed25519::Point& NodeConnections::identity() const { return context_->identity(); }
 
 Link* NodeConnections::find(const ed25519::Point& identity) const {
   for (const auto* const list : {&links_, &on_trial_}) {

@@ -11,7 +11,6 @@
 
 #pragma once
 
-#include <boost/asio/io_context.hpp>
 #include <functional>
 #include <map>
 #include <memory>
@@ -24,7 +23,6 @@
 #include "client/signing/latency.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
-#include "proto/io/context.h"
 
 namespace quorate::driver {
 
@@ -45,7 +43,7 @@ class NodeConnections {
 
   boost::asio::io_context& loop() { return loop_; }
   const std::vector<std::unique_ptr<Link>>& links() const { return links_; }
-  const ed25519::Point& identity() const { return context_.identity(); }  // our own
+  const ed25519::Point& identity() const;  // our own
   Link* find(const ed25519::Point& identity) const;
   // Begins to connect to one more, which links() does not have.
   Link& add(home::RosterNode node);
@@ -108,7 +106,7 @@ class NodeConnections {
 
   std::unique_ptr<Link> connect_to(home::RosterNode node);
 
-  channel::Context context_;
+  std::unique_ptr<channel::Context> context_;
   std::unique_ptr<Loop> own_loop_;  // none: it is the caller's
   Loop& loop_;
   std::vector<std::unique_ptr<Link>> links_;

@@ -8,10 +8,11 @@
 
 #pragma once
 
-#include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <functional>
 #include <map>
+
+#include "client/rpc/forward.h"
 
 namespace quorate::driver {
 
@@ -27,6 +28,7 @@ class Timer {
   // By another turn of the loop, without waiting for the clock.
   void soon(std::function<void()> expired);
   void cancel();
+  bool is_set() const { return queue_ != nullptr; }
 
  private:
   class Alarm;

@@ -1,7 +1,7 @@
 # What the nodes' answers add up to: which roots can sign, how many more failures each survives, what is wrong, and who
 # should type what.
 quorate_module(client/status
-  SOURCES differences.cpp report.cpp shown.cpp
+  COLD differences.cpp report.cpp shown.cpp
           check_home.cpp check_nodes.cpp check_roots.cpp diagnosis.cpp
   PUBLIC quorate::client_home quorate::client_rpc quorate::proto_ceremony quorate::proto_ledger quorate::proto_status
          quorate::proto_wire

@@ -1,7 +1,7 @@
 # The command line of quorate-node, and what its commands other than `run` do.
 quorate_module(node/cli
-  SOURCES accept.cpp change.cpp check.cpp custody.cpp database.cpp hand_out.cpp init_command.cpp inputs.cpp ledger.cpp
-          node_process.cpp operator_options.cpp owner.cpp people.cpp policy.cpp settings.cpp stored.cpp trust.cpp
+  COLD accept.cpp change.cpp check.cpp custody.cpp database.cpp hand_out.cpp init_command.cpp inputs.cpp ledger.cpp
+       node_process.cpp operator_options.cpp owner.cpp people.cpp policy.cpp settings.cpp stored.cpp trust.cpp
   PUBLIC quorate::crypto_base quorate::node_server quorate::node_setup quorate::node_store quorate::platform_os
          quorate::proto_wire
   PRIVATE quorate::node_core quorate::node_custody quorate::node_custody_pkcs11 quorate::node_ledger quorate::node_policy
@@ -10,7 +10,7 @@ quorate_module(node/cli
           quorate::proto_oidc quorate::proto_ssh quorate::proto_status nlohmann_json::nlohmann_json CLI11::CLI11 Boost::headers
           sodium)
 
-quorate_program(quorate-node ALSO_PLANTED
+quorate_program(quorate-node COLD ALSO_PLANTED
   SOURCES main.cpp
   LINK quorate::node_cli quorate::platform_cli quorate::platform_text quorate_version nlohmann_json::nlohmann_json CLI11::CLI11
        sodium)

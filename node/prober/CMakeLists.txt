@@ -5,6 +5,6 @@ quorate_module(node/prober
   PRIVATE quorate::platform_cli quorate::platform_net quorate::platform_text quorate::proto_encoding ${QUORATE_UNBOUND}
           CURL::libcurl OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 
-quorate_program(quorate-prober
+quorate_program(quorate-prober COLD
   SOURCES main.cpp
   LINK quorate::node_prober quorate::platform_cli quorate::platform_text quorate_version CLI11::CLI11)

@@ -58,9 +58,10 @@ Status note_attempt(store::Store& file, const replicas::CopyId& copy) {
 }
 
 Result<bool> was_attempted(store::Store& file, const replicas::CopyId& copy) {
-  QUORATE_TRY(const std::optional<Bytes> ids, file.fact(attempts_fact));
-  for (std::size_t at = 0; ids && at + id_bytes <= ids->size(); at += id_bytes) {
-    if (std::ranges::equal(ByteView(*ids).subspan(at, id_bytes), copy)) return true;
+  QUORATE_TRY(const std::optional<Bytes>& stored, file.fact(attempts_fact));
+  const ByteView ids = stored ? ByteView(*stored) : ByteView();
+  for (std::size_t at = 0; at + id_bytes <= ids.size(); at += id_bytes) {
+    if (std::ranges::equal(ids.subspan(at, id_bytes), copy)) return true;
   }
   return false;
 }

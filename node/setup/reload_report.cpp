@@ -86,7 +86,7 @@ Status write_reload_report(const std::filesystem::path& directory, const ReloadR
 Result<std::optional<ReloadReport>> read_reload_report(const std::filesystem::path& directory) {
   const std::filesystem::path file = directory / reload_report_file;
   std::error_code failed;
-  if (!std::filesystem::exists(file, failed) && !failed) return std::optional<ReloadReport>();
+  if (!std::filesystem::exists(file, failed) && !failed) return {};
   QUORATE_TRY(const std::string text, read_path(file, report_limit, Pipes::refused));
   Result<ReloadReport> report = parse_reload_report(text);
   if (!report) return fail(Code::malformed, file.string() + ": " + report.error().message);

@@ -16,6 +16,8 @@
 #include <poll.h>
 #include <sodium.h>
 #include <unistd.h>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
 
 #include <algorithm>
 #include <boost/asio/executor_work_guard.hpp>

@@ -8,6 +8,6 @@ quorate_module(client/acme/server
           quorate::proto_acme quorate::proto_encoding quorate::proto_io quorate::proto_ssh quorate::proto_statement
           quorate_version nlohmann_json::nlohmann_json sodium Threads::Threads spdlog::spdlog)
 
-quorate_program(quorate-acme
+quorate_program(quorate-acme COLD
   SOURCES main.cpp
   LINK quorate::client_acme_server quorate::platform_cli quorate_version CLI11::CLI11 sodium)

@@ -9,6 +9,7 @@
 #include "crypto/base/system_entropy.h"
 #include "platform/os/spawning.h"
 #include "platform/text/joined.h"
+#include "proto/acme/origin.h"
 #include "proto/encoding/reader.h"
 #include "proto/ssh/key_text.h"
 #include "proto/x509/name.h"
@@ -29,7 +30,7 @@ bool is_ip_address(const std::string& host) {
 }
 
 // The options, checked, and with their defaults.
-Result<InitOptions> completed(InitOptions options, const front_end::Origin& origin) {
+Result<InitOptions> completed(InitOptions options, const acme::Origin& origin) {
   for (const auto& [option, value] :
        {std::pair{"--root", options.root}, std::pair{"--name", options.name},
         std::pair{"--profile", options.profile}}) {
@@ -71,7 +72,7 @@ std::string tls_setting(const InitOptions& options) {
          ", key = " + in_quotes(absolute(options.key, stays_relative).string()) + " }";
 }
 
-std::string config_text(const InitOptions& options, const front_end::Origin& origin) {
+std::string config_text(const InitOptions& options, const acme::Origin& origin) {
   const std::string root = in_quotes(options.root);
   std::string text =
       "# The settings of quorate-acme: docs/reference/acme.md. Changes need a restart.\n";
@@ -147,7 +148,7 @@ std::string orders_policy(const InitOptions& options) {
          (options.identity.empty() ? "" : ", identity = " + in_quotes(options.identity)) + " }\n";
 }
 
-Printed instructions(const InitOptions& options, const front_end::Origin& origin,
+Printed instructions(const InitOptions& options, const acme::Origin& origin,
                      const std::string& identity, const std::string& key) {
   const std::string client = "[[client]]\nname = " + in_quotes(options.name) +
                              "\nidentity = " + in_quotes(identity) + "\nroles = [\"acme\"]\n";
@@ -180,7 +181,7 @@ Printed instructions(const InitOptions& options, const front_end::Origin& origin
 }  // namespace
 
 Result<Printed> init(const InitOptions& given) {
-  const Result<front_end::Origin> origin = front_end::parse_origin(given.url);
+  const Result<acme::Origin> origin = acme::parse_origin(given.url);
   if (!origin) return fail(Code::usage, "--url takes " + origin.error().message);
   QUORATE_TRY(const InitOptions options, completed(given, *origin));
   const Path file = options.folder / front_end::config_file;

@@ -2,10 +2,10 @@
 
 #include <sodium/utils.h>
 
-#include "client/acme/config.h"
 #include "client/home/file.h"
 #include "crypto/base/printable.h"
 #include "proto/acme/method.h"
+#include "proto/acme/origin.h"
 #include "proto/acme/terms.h"
 #include "proto/oidc/key_file.h"
 
@@ -33,7 +33,7 @@ CommandResult<std::string> issue_value(const AccountArguments& arguments,
                                        const std::string& thumb) {
   if (arguments.url.empty() || arguments.identity.empty())
     return usage("the DNS records need both --url and --identity");
-  const Result<front_end::Origin> origin = front_end::parse_origin(arguments.url);
+  const Result<acme::Origin> origin = acme::parse_origin(arguments.url);
   if (!origin) return usage("--url takes " + origin.error().message);
   const Result<x509::Name> identity = acme::name_of_identifier("dns", arguments.identity);
   if (!identity || acme::is_wildcard(*identity)) {

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "client/acme/config.h"
 #include "client/cli/base/signing.h"
 #include "client/cli/revoke/repeat.h"
 #include "client/cli/trust/trust.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/revocation/revoke.h"
+#include "proto/acme/origin.h"
 #include "proto/encoding/reader.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
@@ -182,7 +182,7 @@ CommandResult<Done> read_acme_options(const RevokeArguments& arguments, RevokePa
   for (std::string& url : params.front_ends) {
     constexpr std::string_view directory = "/directory";  // as ACME clients are given it
     if (url.ends_with(directory)) url.resize(url.size() - directory.size());
-    const Result<front_end::Origin> origin = front_end::parse_origin(url);
+    const Result<acme::Origin> origin = acme::parse_origin(url);
     if (!origin) return usage("--acme takes " + origin.error().message);
     url = origin->url;
   }

@@ -11,6 +11,6 @@ quorate_module(client/gateway/server
   PRIVATE quorate::client_status quorate::platform_cli quorate::platform_os quorate::proto_attestation quorate::proto_ssh
           quorate::proto_statement quorate_version sodium spdlog::spdlog)
 
-quorate_program(quorate-gateway
+quorate_program(quorate-gateway COLD
   SOURCES main.cpp
   LINK quorate::client_gateway_server quorate::platform_cli quorate_version CLI11::CLI11 sodium)

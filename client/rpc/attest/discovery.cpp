@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/rpc/roster_keeper.h"
+#include "client/rpc/round.h"
 #include "client/rpc/updating_roots.h"
 #include "proto/statement/statement.h"
 

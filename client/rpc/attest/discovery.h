@@ -13,7 +13,6 @@
 
 #pragma once
 
-#include <boost/asio/io_context.hpp>
 #include <functional>
 #include <map>
 #include <memory>
@@ -24,7 +23,8 @@
 #include "client/rpc/attest/quorum_home.h"
 #include "client/rpc/attest/terms.h"
 #include "client/rpc/description.h"
-#include "client/rpc/round.h"
+#include "client/rpc/forward.h"
+#include "client/rpc/timer.h"
 #include "crypto/ed25519/point.h"
 #include "proto/attestation/policy.h"
 #include "proto/ceremony/epoch_record.h"
