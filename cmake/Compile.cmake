@@ -52,8 +52,8 @@ function(quorate_precompiled name)
   add_dependencies(${name} ${name}_sum)
 endfunction()
 
-# quorate_use_precompiled(TARGET [OPTION ...]): compiles the target with these options, after the common headers. clang
-# wants those precompiled with the same options.
+# quorate_use_precompiled(TARGET [OPTION ...]): compiles the target with these options, after the common headers. Those
+# are precompiled for each set of options: clang refuses others, and g++ would optimise partly by the header's level.
 function(quorate_use_precompiled target)
   target_compile_options(${target} PRIVATE ${ARGN})
   if(NOT QUORATE_PRECOMPILE)

@@ -17,6 +17,7 @@ class Wiped {
  public:
   explicit Wiped(std::size_t size) : bytes_(size + 1), size_(size) {}
   explicit Wiped(std::string_view text) : Wiped(text.size()) {
+    QUORATE_INVARIANT(bytes_.size() > size_);
     text.copy(reinterpret_cast<char*>(bytes_.data()), size_);
   }
   Wiped(Wiped&&) noexcept = default;

@@ -80,7 +80,7 @@ quorate_test(end_to_end_policy_test
 add_dependencies(end_to_end_policy_test quorate quorate-node)
 
 # Bad days: a quorum that is rude on purpose, and what recordings of an incident say afterwards.
-quorate_test(end_to_end_rude_test TOGETHER
+quorate_test(end_to_end_rude_test TOGETHER PLANTED
   SOURCES recording_test.cpp rude_test.cpp
   LINK quorate_test_end_to_end quorate::node_core quorate::proto_encoding quorate::sim_cli
   LABELS end_to_end)

@@ -95,7 +95,8 @@ TEST(KeyText, OtherFormsAreNamedAndTheAdviceWorks) {
     EXPECT_THAT(message, Not(HasSubstr(text.substr(text.find('\n') + 1, 16)))) << file;
     for (const testing::SavedAs& saved :
          testing::saved_by_others(text, testing::Blanks::separate)) {
-      if (saved.cause.empty()) EXPECT_EQ(why_refused(saved.text), message) << file << saved.how;
+      if (!saved.cause.empty()) continue;
+      EXPECT_EQ(why_refused(saved.text), message) << file << saved.how;
     }
   }
   EXPECT_THAT(

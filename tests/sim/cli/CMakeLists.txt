@@ -1,7 +1,7 @@
 quorate_test(sim_cli_test SOURCES program_test.cpp LINK quorate::crypto_base LABELS sim)
 add_dependencies(sim_cli_test quorate-sim-planted quorate-sim-real-planted)
 
-quorate_test(sim_replay_test
+quorate_test(sim_replay_test PLANTED
   SOURCES replay/replay_test.cpp
   LINK quorate::client_signing quorate::node_core quorate::sim_cli quorate::client_rpc quorate::proto_wire quorate::sim_world)
 
