@@ -138,7 +138,7 @@ void Coordinator::open_session() {
   std::size_t stale = 0;
   for (const auto& [who, node] : nodes_) stale += node.stale_answers;
   const std::size_t most = nodes_.size() - threshold() + 1 + stale;
-  QUORATE_INVARIANT(sessions_.size() <= most || QUORATE_PLANTED(blame_nobody));
+  if (!QUORATE_PLANTED(blame_nobody)) QUORATE_INVARIANT(sessions_.size() <= most);
   if (sessions_.size() == most) QUORATE_REACHED("coordinator: last session opened");
 
   if (std::any_of(sessions_.begin(), std::prev(sessions_.end()),

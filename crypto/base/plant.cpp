@@ -107,9 +107,7 @@ constexpr auto all = std::to_array<Named>({
     {Bug::canary, "canary"},
 });
 
-#if QUORATE_PLANT
 Bug planted = Bug::none;  // NOLINT(*-avoid-non-const-global-variables): of the whole process
-#endif
 
 }  // namespace
 
@@ -126,9 +124,8 @@ std::string_view name(Bug bug) {
   return found == all.end() ? "none" : found->name;
 }
 
-#if QUORATE_PLANT
+// Also without QUORATE_PLANT, since the simulator's group always asks. No program of a release links this file.
 void plant(Bug bug) { planted = bug; }
 bool is_planted(Bug bug) { return planted == bug; }
-#endif
 
 }  // namespace quorate::plant

@@ -19,6 +19,7 @@ quorate_sources(quorate_sim_group
   public_arithmetic.cpp
   scalar.cpp
   signing_key.cpp)
+quorate_plant(quorate_sim_group)
 target_compile_options(quorate_sim_group PRIVATE ${QUORATE_CORE_OPTIONS})
 target_link_libraries(quorate_sim_group
   PUBLIC quorate::crypto_frost quorate::crypto_ed25519 quorate::sim_crypto

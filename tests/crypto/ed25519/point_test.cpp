@@ -76,8 +76,9 @@ RC_GTEST_PROP(Point, HasOneEncoding, (std::uint64_t seed)) {
     ByteArray<32> changed = point.bytes();
     changed[bit / 8] ^= static_cast<std::uint8_t>(1U << (bit % 8));
     const Result<Point> other = Point::parse(changed);
-    RC_ASSERT(!other || *other != point);
-    RC_ASSERT(!other || other->bytes() == changed);
+    if (!other) continue;  // RC_ASSERT would evaluate both sides of an `||`
+    RC_ASSERT(*other != point);
+    RC_ASSERT(other->bytes() == changed);
   }
 }
 

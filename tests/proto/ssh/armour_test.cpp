@@ -163,7 +163,7 @@ RC_GTEST_PROP(ArmourProperty, AChangedCharacterIsRefusedOrGivesOtherBytes, (Byte
   std::string changed = text;
   changed[at] = character;
   const auto read = from_armour(label, changed, bytes.size());
-  RC_ASSERT(!read || *read != bytes);
+  RC_ASSERT(!(read && *read == bytes));
 }
 
 }  // namespace
