@@ -12,7 +12,8 @@ def source(text):
 
 
 ROOM = {
-    "node/core/CMakeLists.txt": "quorate_module(node/core\n  SOURCES a.cpp  # one\n    b.cpp\n  ALONE alone.cpp other.cpp\n  PUBLIC sodium)\n",
+    "node/core/CMakeLists.txt":
+        "quorate_module(node/core\n  SOURCES a.cpp  # one\n    b.cpp\n  ALONE alone.cpp other.cpp\n  PUBLIC sodium)\n",
 }
 
 # What stands in a.cpp and in b.cpp, and the name that is found.

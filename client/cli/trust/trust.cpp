@@ -137,7 +137,7 @@ CommandResult<Exit> run_propose(const BundleArguments& arguments, const Common& 
 }
 
 CommandResult<Exit> run_trust_sign(const BundleArguments& arguments, const Common& common,
-                             const Console& console) {
+                                   const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const PublishedBundle bundle,
               sign_bundle(client, arguments.params, arguments.is_confirmed));
