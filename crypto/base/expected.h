@@ -34,7 +34,7 @@ class Unexpected {
 
 // Throws std::logic_error.
 [[noreturn]] void throw_for_missing_value();
-
+// NOLINTBEGIN(*-multi-level-implicit-pointer-conversion): placement new, where T is a pointer
 template <typename T, typename E>
 class [[nodiscard]] Expected {  // NOLINT(*-special-member-functions): one assignment does for both
  public:
@@ -154,6 +154,6 @@ class [[nodiscard]] Expected {  // NOLINT(*-special-member-functions): one assig
     E error_;
   };
   bool has_value_;
-};
+};  // NOLINTEND(*-multi-level-implicit-pointer-conversion)
 
 }  // namespace quorate

@@ -25,7 +25,7 @@ def main():
     alerts = set(re.findall(r"alert: (\w+)", rules))
     told = set(re.findall(r"`(Quorate\w+)`", page))
     metrics = set(re.findall(r'families.begin\("(\w+)"', read("proto", "status", "metrics.cpp")))
-    of_front_end = re.findall(r'begin_figure\(\s*extras,\s*"(\w+)"', read("client", "acme", "status", "extras.cpp"))
+    of_front_end = re.findall(r'begin_figure\(\s*extras,\s*"(\w+)"', read("client", "acme", "extras.cpp"))
     metrics |= {f"quorate_acme_{name}" for name in of_front_end}
     metrics |= set(re.findall(r"# TYPE (quorate_\w+)", read("client", "certs", "metrics.cpp")))
     metrics |= set(re.findall(r'gauge\(\s*"(\w+)"', read("node", "status", "storage.cpp")))

@@ -4,6 +4,7 @@
 
 #include "proto/ceremony/proposal.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/wire/quorate.pb.h"
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/end_to_end/or_throw.h"
 #include "tests/end_to_end/raw_client.h"
