@@ -27,8 +27,8 @@ def main():
     metrics = set(re.findall(r'families.begin\("(\w+)"', read("proto", "status", "metrics.cpp")))
     of_front_end = re.findall(r'begin_figure\(\s*extras,\s*"(\w+)"', read("client", "acme", "extras.cpp"))
     metrics |= {f"quorate_acme_{name}" for name in of_front_end}
-    metrics |= set(re.findall(r"# TYPE (quorate_\w+)", read("client", "certs", "metrics.cpp")))
-    metrics |= set(re.findall(r'gauge\(\s*"(\w+)"', read("node", "status", "storage.cpp")))
+    metrics |= set(re.findall(r"# TYPE (quorate_\w+)", read("client", "revocation", "metrics.cpp")))
+    metrics |= set(re.findall(r'gauge\(\s*"(\w+)"', read("node", "server", "storage.cpp")))
     named = set(re.findall(r"\bquorate_\w+", rules)) | set(re.findall(r"`(quorate_\w+)", page))
     wrong = [f"the page and the rules differ in {alert}" for alert in alerts ^ told]
     wrong += [f"there is no metric {name}" for name in named - metrics]
