@@ -10,6 +10,8 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "tests/end_to_end/port.h"
+
 namespace quorate::testing {
 
 std::unique_ptr<Shell> DevQuorum::shell_;
@@ -59,6 +61,11 @@ void DevQuorum::end_node(const std::string& name, int signal) {
   pollfd ended{descriptor, POLLIN, 0};
   EXPECT_EQ(poll(&ended, 1, 60'000), 1);
   close(descriptor);
+  std::ifstream settings(node(name) / "node.toml");
+  for (std::string line; std::getline(settings, line);) {
+    const std::string listen = "listen = \"127.0.0.1:";
+    if (line.starts_with(listen)) keep_port(line.substr(listen.size()));
+  }
 }
 
 void DevQuorum::set_policy(const std::vector<std::string>& nodes, const std::string& text) {

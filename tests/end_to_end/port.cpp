@@ -38,6 +38,10 @@ class Socket {
     const sockaddr_in address = on_loopback(port);
     return connect(number_, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0;
   }
+  bool allow_reuse() const {
+    const int yes = 1;
+    return setsockopt(number_, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes)) == 0;
+  }
   void keep_open() { number_ = -1; }
 
  private:
@@ -67,6 +71,12 @@ std::string free_port() {
     return std::to_string(port);
   }
   throw std::runtime_error("no free port");
+}
+
+void keep_port(const std::string& port) {
+  Socket kept(SOCK_STREAM);
+  if (kept.allow_reuse() && kept.bind_to(static_cast<std::uint16_t>(std::stoi(port))))
+    kept.keep_open();
 }
 
 bool is_open(const std::string& port) {

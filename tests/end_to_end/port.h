@@ -10,6 +10,9 @@ namespace quorate::testing {
 // can start on it again.
 std::string free_port();
 
+// For the port of a server that has just ended: it can take the port again, and nobody else is given it.
+void keep_port(const std::string& port);
+
 // Whether somebody does.
 bool is_open(const std::string& port);
 

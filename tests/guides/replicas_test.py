@@ -1,6 +1,6 @@
 """docs/how-to/replicas.md, typed by alpha's operator.
 
-    PYTHONPATH=tests/replicas replicas_test.py BIN [STEP...]
+    PYTHONPATH=tests/replicas:tests/lifecycle replicas_test.py BIN [STEP...]
 """
 
 import sys

@@ -4,15 +4,14 @@ The programs are not in this repository. For each released commit, $QUORATE_SHAR
 programs/NAME.xz and the stored quorums quorum-{file,pkcs11}.tar.xz.
 """
 
-import contextlib
 import lzma
 import os
 import pathlib
 import re
-import socket
 import sys
 
 from local_quorum import point_at_own_token
+from ports import reserve_port
 
 SKIPPED = 77
 RELEASES = ("ea80cfe", "607dda6", "76be2d4a")  # the oldest first
@@ -25,11 +24,7 @@ def unpack_quorum(quorum, archive):
         point_at_own_token(settings.parent)
     roster = quorum.home / "roster.toml"
     address = re.compile(r'"127\.0\.0\.1:\d+"')
-    moved = {}
-    with contextlib.ExitStack() as probes:
-        for stored in address.findall(roster.read_text()):
-            probe = probes.enter_context(socket.create_server(("127.0.0.1", 0)))
-            moved[stored] = f'"127.0.0.1:{probe.getsockname()[1]}"'
+    moved = {stored: f'"127.0.0.1:{reserve_port()}"' for stored in address.findall(roster.read_text())}
     for file in (*quorum.folder.glob("q/*/roster.*"), *quorum.folder.glob("q/nodes/*/node.toml")):
         file.write_text(address.sub(lambda found: moved.get(found[0], found[0]), file.read_text()))
 

@@ -6,7 +6,6 @@ import json
 import pathlib
 import re
 import signal
-import socket
 import subprocess
 import sys
 import time
@@ -14,6 +13,7 @@ import unittest
 import urllib.request
 
 from local_quorum import Quorum
+from ports import reserve_port
 
 PROGRAMS = sys.argv.pop(1)
 RULES = pathlib.Path(__file__).resolve().parents[2] / "deploy/prometheus/quorate.rules.yml"
@@ -23,19 +23,13 @@ SMALL_DISK = ('cp -a "$0" "$0.copy" && mount -t tmpfs -o size=16m none "$0" && c
               '&& echo ready && exec cat')
 
 
-def free_port():
-    with socket.socket() as taken:
-        taken.bind(("127.0.0.1", 0))
-        return taken.getsockname()[1]
-
-
 class Health(unittest.TestCase):
     """charlie has a page and a log. Each program's clock is in a file."""
 
     def setUp(self):
         self.q = self.enterContext(Quorum(PROGRAMS))
         self.q.make(3)
-        self.web = f"127.0.0.1:{free_port()}"
+        self.web = f"127.0.0.1:{reserve_port()}"
         self.q.edit("node.toml", lambda text: text + f'\n[web]\nlisten = "{self.web}"\n', ["charlie"])
         self.log = self.q.folder / "charlie.log"
 

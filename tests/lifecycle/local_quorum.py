@@ -3,10 +3,13 @@
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
 import threading
+
+from ports import reserve_port
 
 
 class Quorum:
@@ -29,6 +32,8 @@ class Quorum:
     def make(self, nodes, threshold=2):
         """Leaves the nodes stopped."""
         self.run(f"quorate dev up --dir q --nodes {nodes} --threshold {threshold}; made=$?; quorate dev down --dir q; exit $made")
+        for port in re.findall(r'"127\.0\.0\.1:(\d+)"', (self.home / "roster.toml").read_text()):
+            reserve_port(int(port))
 
     def names(self):
         return sorted(path.name for path in self.folder.glob("q/nodes/*"))

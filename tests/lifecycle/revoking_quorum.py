@@ -5,10 +5,10 @@ are in the roster, have never had a root, and so heed no list. alice and bob may
 """
 
 import json
-import socket
 
 from certificate_authority import MEMBERS, TERMS
 from local_quorum import Quorum
+from ports import reserve_port
 
 THREE = "--threshold 2 --members alpha,bravo,charlie"
 FOUNDERS = ("alpha", "bravo", "charlie")
@@ -47,11 +47,6 @@ requester = { groups = ["keepers", "timers"] }
 """
 
 
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return probe.getsockname()[1]
-
-
 class RevokingQuorum(Quorum):
     def prepare(self):
         self.make(3)
@@ -69,7 +64,7 @@ class RevokingQuorum(Quorum):
 
     def add_node(self, name):
         """With the clients, people and policy of alpha."""
-        address = f"127.0.0.1:{free_port()}"
+        address = f"127.0.0.1:{reserve_port()}"
         new = json.loads(self.run(f"quorate-node init {self.node(name)} --name {name} --quorum dev --operator {name}-ops "
                                   f"--listen {address} --custody pkcs11 --json").stdout)
         self.run(f"cp q/nodes/alpha/policy.toml q/nodes/{name}")

@@ -14,7 +14,8 @@ import urllib.request
 
 from earlier_release import unpack_quorum
 from loaded_quorum import LoadedQuorum
-from stock_servers import REPOSITORY, balancer_settings, reserve_port, url_of, wait_for
+from ports import reserve_port
+from stock_servers import REPOSITORY, balancer_settings, url_of, wait_for
 
 REPLICAS = ("alpha1", "alpha2")
 # No spare node hides what alpha does.

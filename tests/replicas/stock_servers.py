@@ -16,6 +16,8 @@ import subprocess
 import tempfile
 import time
 
+from ports import reserve_port
+
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 PATIENCE_S = 90
 # Small and quick, with the settings for commits as they are by default.
@@ -30,15 +32,6 @@ def wait_for(what, condition):
         assert waited_s < PATIENCE_S, f"waited in vain for {what}"
         time.sleep(0.01 + min(waited_s / 8, 0.5))
     return value
-
-
-def reserve_port():
-    """It stays bound and never listens. So a server can take the port, and nobody else gets it while that server is stopped."""
-    kept = socket.socket()
-    kept.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-    kept.bind(("127.0.0.1", 0))
-    atexit.register(kept.close)
-    return kept.getsockname()[1]
 
 
 @functools.cache

@@ -3,7 +3,8 @@
 import re
 import signal
 
-from private_ca import Case, free_port, root
+from ports import reserve_port
+from private_ca import Case, root
 
 
 class Gateway(Case):
@@ -11,7 +12,7 @@ class Gateway(Case):
         root("rsa")
         self.sh("quorate trust draft >trust.toml; quorate trust propose trust.toml; quorate revoke --renew --to trust")
         first = re.findall(r"sha256 (\w{64})", self.sh("quorate trust show"))[0]
-        self.port = free_port()
+        self.port = reserve_port()
         (self.folder / "policy.toml").write_text('[require]\nrule = "access"\n')
         (self.folder / "gateway.toml").write_text(f"""
             name = "https://gateway.dev"

@@ -1,6 +1,7 @@
 """docs/tutorials/private-ca.md, line by line."""
 
-from private_ca import Case, free_port, guide, machine, root
+from ports import reserve_port
+from private_ca import Case, guide, machine, root
 
 
 class Guide(Case):
@@ -33,7 +34,7 @@ class Ed25519(Case):
         self.type_in((guide("Set up nginx") + guide("Set up PostgreSQL")).replace("alice", "requester").replace("=require", "=disable"))
         self.until('psql "$DB user=app password=secret" -c "SELECT 1"', "could not find digest", fails=True)
         self.sh(guide("Set up a browser").split("openssl")[0], None)
-        port = free_port()
+        port = reserve_port()
         self.serve("openssl", "s_server", "-quiet", "-www", "-accept", f"127.0.0.1:{port}", "-cert", "web.pem", "-key", "web.key")
         self.until(f"curl -sS --cacert tls.pem https://web.corp.localhost:{port}/", "s_server")
         self.assertRegex(self.sh(f"chromium https://web.corp.localhost:{port}/", None), "ERR_(CERT|SSL)_")

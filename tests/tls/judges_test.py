@@ -6,7 +6,8 @@ import json
 import shutil
 from typing import NamedTuple
 
-from private_ca import HERE, P256, REPOSITORY, Case, free_port, guide, quorum, root
+from ports import reserve_port
+from private_ca import HERE, P256, REPOSITORY, Case, guide, quorum, root
 
 
 class Question(NamedTuple):
@@ -144,7 +145,7 @@ class Judges(Case):
 
     def test_the_step_ca_in_caddy_issues_below_an_issuing_ca(self) -> None:
         top, certificate, key = self.documents("top.pem", "cluster.pem", "cluster.key")[:3]
-        host, port = "app.k8s.corp.example", free_port()
+        host, port = "app.k8s.corp.example", reserve_port()
         # It reads some key for the root, and uses none.
         authority = {"install_trust": False, "root": {"certificate": top, "private_key": key},
                      "intermediate": {"certificate": certificate, "private_key": key}}

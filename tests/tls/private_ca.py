@@ -6,7 +6,6 @@ import json
 import os
 import pathlib
 import re
-import socket
 import subprocess
 import tempfile
 import time
@@ -14,6 +13,7 @@ import unittest
 from typing import Any
 
 from local_quorum import Quorum
+from ports import reserve_port
 
 HERE = pathlib.Path(__file__).resolve().parent
 REPOSITORY = HERE.parent.parent
@@ -34,11 +34,6 @@ def guide(heading: str, language: str = "sh") -> str:
     found = re.findall(rf"^```{language}\n(.*?)^```", text, re.DOTALL | re.MULTILINE)
     assert found
     return "".join(found).replace("rsa-3072", "rsa-2048")
-
-
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return int(listener.getsockname()[1])
 
 
 def machine() -> Quorum:
@@ -68,7 +63,7 @@ def quorum() -> Quorum:
     policy += profile("crl", "old", "crl")
     policy += profile("all", "wide", "x509", WIDE)
     q.edit("policy.toml", lambda text: text + policy)
-    q.environment["PAGE"] = f"127.0.0.1:{free_port()}"
+    q.environment["PAGE"] = f"127.0.0.1:{reserve_port()}"
     q.edit("node.toml", lambda text: text + f'\n[web]\nlisten = "{q.environment["PAGE"]}"\n', ["alpha"])
     q.start(*q.names())
     return q
@@ -92,7 +87,7 @@ class Case(unittest.TestCase):
         self.q = self.place()
         self.folder = pathlib.Path(tempfile.mkdtemp(dir=self.q.folder))
         self.preamble = f"set -e; cd {self.folder}\n"
-        self.ports = {"8443": free_port(), "8432": free_port()}
+        self.ports = {"8443": reserve_port(), "8432": reserve_port()}
 
     def sh(self, line: str, exit: int | None = 0) -> str:
         done = self.q.run(self.preamble + line, exit)
