@@ -52,6 +52,10 @@ Status Cards::load() {
   return Done{};
 }
 
+void Cards::continue_after(const card::NodeCard& earlier, std::uint64_t now_s) {
+  if (earlier.issued_s <= now_s + 60) last_signed_ = earlier;
+}
+
 void Cards::describe_self(const config::NodeConfig& config, std::uint64_t now_s) {
   const std::uint64_t last_s = last_signed_ ? last_signed_->issued_s : 0;
   std::optional<card::NodeCard> due =
@@ -59,7 +63,7 @@ void Cards::describe_self(const config::NodeConfig& config, std::uint64_t now_s)
   if (own_ && due == last_signed_) return;
   own_.reset();
   if (!due) return;
-  due->issued_s = std::max(now_s, last_s + 1);
+  due->issued_s = std::max(now_s, due == last_signed_ ? last_s : last_s + 1);
   Result<layout::Signed> made = card::sign(*due, identity_);
   if (!made) return;  // node.toml may have names and hosts that no card can have
   own_ = *std::move(made);

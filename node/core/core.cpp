@@ -89,6 +89,7 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
                         word == ClockWord::given ? 0 : latest));
   }
   QUORATE_CHECK(core->take_policy_unrecorded(std::move(policy)));
+  if (parts.earlier_card) core->cards_.continue_after(*parts.earlier_card, now.wall_ms / 1000);
   core->cards_.describe_self(core->config_, now.wall_ms / 1000);
   if (parts.replica) {
     QUORATE_TRY(core->sharing_, Sharing::open(*core, word));

@@ -18,6 +18,7 @@
 #include "node/store/store.h"
 #include "proto/oidc/issuer.h"
 #include "proto/statement/limits.h"
+#include "proto/wire/node_card.h"
 
 namespace quorate::node {
 
@@ -45,6 +46,8 @@ struct Parts {
   revocation::Limits list_limits{};
   ledger::SegmentShape segments{};
   std::optional<replicas::Own> replica{};  // exactly where the store's database has a server()
+  std::optional<card::NodeCard>
+      earlier_card{};  // the last one that the node signed, if it is known
 };
 
 // The node's policy; its issuers, with paths that do not depend on where the process runs; and the

@@ -12,11 +12,13 @@
 #include "node/core/codec.h"
 #include "node/custody/memory.h"
 #include "node/custody/pkcs11/softhsm.h"
+#include "node/server/card_file.h"
 #include "node/server/clocks.h"
 #include "node/server/patience.h"
 #include "node/server/pid_file.h"
 #include "node/server/rsa_signer.h"
 #include "node/server/running_node.h"
+#include "node/server/system.h"
 #include "node/server/test_modes.h"
 #include "node/server/waiting_folder.h"
 #include "platform/net/place.h"
@@ -197,6 +199,10 @@ Status RunningNode::start_core() {
   };
   Parts parts{config_, keys_->identity, keys_->cosigner, *store_, *custody_, entropy_, spread};
   parts.replica = replica_;
+  const Result<std::string> card_text =
+      read_text(options_.directory / card_file, Pipes::refused, card::file_limit);
+  if (const auto kept = card::parse_node_card(card_text.value_or("")))
+    parts.earlier_card = kept->card;
   if (options_.has_small_segments) parts.segments = {.level = 4, .newest_kept = 16};
   const ClockWord word =
       options_.accept_clock == AcceptClock::yes ? ClockWord::given : ClockWord::none;

@@ -4,7 +4,6 @@ import base64
 import json
 import os
 import pwd
-import socket
 import struct
 import subprocess
 import sys
@@ -13,6 +12,7 @@ import unittest
 import unittest.mock
 
 from local_quorum import Quorum
+from ports import reserve_port
 
 PROGRAMS = sys.argv.pop(1)
 LOGIN = "--client-id quorate --claim groups=eng --email-domain corp.example"
@@ -20,9 +20,7 @@ USUAL = "--usual-profiles corp.example --admin alice.card"
 
 
 def free_address():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return f"127.0.0.1:{probe.getsockname()[1]}"
+    return f"127.0.0.1:{reserve_port()}"
 
 
 class Nodes(unittest.TestCase):
@@ -176,6 +174,22 @@ class OneNode(Nodes):
         self.q.start("alpha")
         self.at("alpha", "move", "--address 127.0.0.1:7302")
         self.assertIn('"127.0.0.1:7302"', self.at("alpha", "card").stdout)
+
+    def test_a_new_address_gets_a_later_card_although_the_clock_is_no_later(self):
+        def issued_at_start(ahead_s):
+            (self.q.folder / "clock").write_text(str(ahead_s))
+            self.q.start("alpha", options=["--accept-clock"], environment={
+                "LD_PRELOAD": str(self.q.programs / "../tests/lifecycle/libquorate_moved_clock.so"),
+                "QUORATE_TEST_CLOCK": str(self.q.folder / "clock")})
+            self.q.kill("alpha")
+            signed = base64.b64decode((self.alpha / "card").read_text().split("-----")[2])
+            return int.from_bytes(signed[-72:-64], "big")
+
+        before = issued_at_start(50)
+        self.at("alpha", "move", "--address 127.0.0.1:7301")
+        self.assertGreater(issued_at_start(0), before)
+        by_a_wrong_clock = issued_at_start(10 * 86400)
+        self.assertLess(issued_at_start(0), by_a_wrong_clock - 9 * 86400, "nobody takes a card from so far ahead")
 
     def test_notify_keeps_the_words_as_they_were_typed(self):
         self.at("alpha", "notify", "/bin/echo --off '[a,b]' -- '\"$(id)\"'")
