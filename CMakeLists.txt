@@ -36,7 +36,7 @@ add_library(quorate_warnings INTERFACE)
 target_compile_options(quorate_warnings INTERFACE
   -Wall -Wextra -Wconversion -Wshadow -Wswitch-enum $<$<BOOL:${QUORATE_WERROR}>:-Werror>)
 
-# ThreadSanitizer does not know the fences that Asio puts around each handler, and g++ 12 says so; the
+# ThreadSanitizer does not know the fences that Asio puts around each handler; the
 # scheduler's mutex orders the same things. For everybody, so that there is one Asio.
 if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=thread")
   add_compile_definitions(BOOST_ASIO_DISABLE_FENCED_BLOCK)

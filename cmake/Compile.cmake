@@ -4,7 +4,7 @@
 # anonymous namespaces must then differ in a module: script/lint-names. Not CMAKE_UNITY_BUILD, whose files name the
 # folder of this clone, which no other clone finds in the compiler cache.
 set(CMAKE_UNITY_BUILD OFF)
-set(QUORATE_UNIT_BYTES 220000 CACHE STRING "How much source is compiled as one: about 5,000 lines. 0: each file alone")
+set(QUORATE_UNIT_BYTES 450000 CACHE STRING "How much source is compiled as one: about 10,000 lines. 0: each file alone")
 option(QUORATE_PRECOMPILE "Precompile the headers that nearly every module includes" ON)
 
 set(CMAKE_CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/cmake/compile ${PROJECT_SOURCE_DIR})
@@ -28,7 +28,11 @@ endif()
 
 set(QUORATE_COMMON_HEADERS
   <algorithm> <array> <chrono> <deque> <filesystem> <functional> <map> <memory> <mutex> <optional> <set> <span>
-  <sstream> <string> <variant> <vector> <nlohmann/json.hpp>)
+  <sstream> <string> <variant> <vector>)
+# g++ would finish the templates of nlohmann/json in each unit, though only one in four uses them.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  list(APPEND QUORATE_COMMON_HEADERS <json_instances.h>)
+endif()
 
 # quorate_precompiled(NAME HEADERS ... LINK ... OPTIONS ...): for target_precompile_headers(REUSE_FROM NAME).
 function(quorate_precompiled name)
@@ -38,6 +42,9 @@ function(quorate_precompiled name)
   target_precompile_headers(${name} PRIVATE ${QUORATE_COMMON_HEADERS} ${ARG_HEADERS})
   target_link_libraries(${name} PRIVATE nlohmann_json::nlohmann_json ${ARG_LINK} quorate_warnings)
   target_compile_options(${name} PRIVATE ${ARG_OPTIONS})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake)
+  endif()
 
   # It names the folder that it lies in, so the compiler cache would take it for another one in each clone. ccache
   # looks at NAME.sum instead, which holds all that was precompiled; the header itself is made anew.
@@ -52,6 +59,15 @@ function(quorate_precompiled name)
   add_dependencies(${name} ${name}_sum)
 endfunction()
 
+# quorate_common_headers(VARIABLE [OPTION ...]): the target that precompiles them. It lies in the folder that asks first.
+function(quorate_common_headers variable)
+  string(MAKE_C_IDENTIFIER "quorate_headers${ARGN}" name)
+  if(NOT TARGET ${name})
+    quorate_precompiled(${name} OPTIONS ${ARGN})
+  endif()
+  set(${variable} ${name} PARENT_SCOPE)
+endfunction()
+
 # quorate_use_precompiled(TARGET [OPTION ...]): compiles the target with these options, after the common headers. Those
 # are precompiled for each set of options: clang refuses others, and g++ would optimise partly by the header's level.
 function(quorate_use_precompiled target)
@@ -59,14 +75,8 @@ function(quorate_use_precompiled target)
   if(NOT QUORATE_PRECOMPILE)
     return()
   endif()
-  string(MAKE_C_IDENTIFIER "quorate_headers${ARGN}" name)
-  if(NOT TARGET ${name})
-    quorate_precompiled(${name} OPTIONS ${ARGN})
-  endif()
+  quorate_common_headers(name ${ARGN})
   target_precompile_headers(${target} REUSE_FROM ${name})
-  # A precompiled header loses g++'s notes on which of these warnings are false. The code comes out the same, and the
-  # presets without QUORATE_PRECOMPILE have these warnings.
-  target_compile_options(${target} PRIVATE "$<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-stringop-overflow;-Wno-stringop-overread>")
 endfunction()
 
 # quorate_include_folder(VARIABLE node/core): an include folder that holds nothing but a link to this one.

@@ -8,14 +8,16 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   set(QUORATE_TEST_OPTIONS -O0 -U_FORTIFY_SOURCE $<$<CXX_COMPILER_ID:GNU>:-ffold-simple-inlines>)  # the tests' own code
 endif()
 
-# Where servers and the simulator spend their time. The preset dev optimises these alone (QUORATE_CORE_OPTIONS), so that
-# the tests both compile and run quickly.
+# The small modules in which tests and the simulator spend most of their time. The preset dev optimises these alone
+# (QUORATE_CORE_OPTIONS): under the sanitizers, optimising takes three times as long as compiling.
 set(QUORATE_CORES
-  crypto/base crypto/ed25519 crypto/frost crypto/rsa platform/containers platform/sql
-  proto/ceremony proto/encoding proto/ledger proto/ssh proto/statement proto/wire
-  node/ceremony node/core node/custody node/ledger node/revocation node/store
-  client/ceremony client/signing sim/crypto sim/world)
+  crypto/base crypto/ed25519 crypto/frost crypto/rsa platform/containers platform/sql proto/encoding proto/ledger sim/crypto)
 set(QUORATE_CORE_OPTIONS "" CACHE STRING "Further options that the cores are compiled with")
+
+# What all programs that ask for signatures or make them have under FIRST: see quorate_program().
+set(QUORATE_SIGNING
+  crypto/base crypto/ed25519 crypto/frost crypto/rsa proto/encoding proto/ssh proto/x509 proto/statement proto/ledger
+  proto/ceremony proto/wire)
 
 # Where bytes of strangers are decoded: libFuzzer sees which lines an input reaches. The tests run with the same objects.
 set(QUORATE_DECODERS "^(crypto/vartime|platform/.*|proto/.*|node/(acme|config|core|policy|setup)|client/(acme|home|revocation|signing))$")
@@ -30,21 +32,23 @@ set(QUORATE_DECODERS "^(crypto/vartime|platform/.*|proto/.*|node/(acme|config|co
 # The linker takes a unit whole, with all the libraries that it needs, or not at all.
 #   SOURCES  are compiled together.
 #   COLD     only parse and print, and are optimised less. Not for what signs, or loops over a ledger.
-#   APART    are compiled together, but without the others. May be given several times.
+#   APART    are compiled together, but without the others. APART and COLD may be given several times.
 #   ALONE    are compiled one by one.
 function(quorate_module folder)
   string(REPLACE "/" "_" name quorate_${folder})
   set(arguments "")
   set(apart "")
+  set(cold "")
   foreach(word ${ARGN})
-    if(word STREQUAL "APART")
-      list(LENGTH apart count)
-      set(word apart${count})
-      list(APPEND apart ${word})
+    if(word MATCHES "^(APART|COLD)$")
+      string(TOLOWER ${word} groups)
+      list(LENGTH ${groups} count)
+      set(word ${groups}${count})
+      list(APPEND ${groups} ${word})
     endif()
     list(APPEND arguments ${word})
   endforeach()
-  cmake_parse_arguments(ARG "" "" "SOURCES;COLD;ALONE;OPTIONS;PUBLIC;PRIVATE;${apart}" ${arguments})
+  cmake_parse_arguments(ARG "" "" "SOURCES;ALONE;OPTIONS;PUBLIC;PRIVATE;${apart};${cold}" ${arguments})
 
   # The files with planted bugs come first, so that few units have any.
   quorate_marked(sources ${ARG_SOURCES})
@@ -70,13 +74,17 @@ function(quorate_module folder)
     set(options ${cold_options})
   endif()
 
-  set(cold_objects "")
-  if(ARG_COLD)
-    quorate_marked(marked ${ARG_COLD})
+  set(cold_units "")
+  foreach(group ${cold})
+    quorate_marked(marked ${ARG_${group}})
     if(marked)
       message(FATAL_ERROR "${folder}: ${marked} has a planted bug or a probe, so list it under SOURCES")
     endif()
-    quorate_units(cold_units ${name}_cold ${ARG_COLD})
+    quorate_units(more ${name}_${group} ${ARG_${group}})
+    list(APPEND cold_units ${more})
+  endforeach()
+  set(cold_objects "")
+  if(cold_units)
     quorate_module_library(${name}_cold OBJECT "${cold_options}" ${cold_units})
     set(cold_objects $<TARGET_OBJECTS:${name}_cold>)
   endif()
@@ -117,10 +125,13 @@ function(quorate_module_library target type options)
   endif()
 endfunction()
 
-# quorate_program(quorate-node SOURCES ... [COLD] [ALSO_PLANTED] LINK ...): one executable, left in build/PRESET/bin/.
+# quorate_program(quorate-node SOURCES ... [COLD] [ALSO_PLANTED] [FIRST ...] LINK ...): one executable, in build/PRESET/bin/.
 # With ALSO_PLANTED a build with tests has it in bin/planted/ too, as the target quorate-node-planted.
+#
+# Of a template that several units instantiate, the linker keeps the first copy. The modules under FIRST are linked before
+# all COLD code, so that code which signs, or loops over a ledger, calls optimised copies.
 function(quorate_program name)
-  cmake_parse_arguments(PROGRAM "COLD;ALSO_PLANTED" "" "SOURCES;LINK" ${ARGN})
+  cmake_parse_arguments(PROGRAM "COLD;ALSO_PLANTED" "" "SOURCES;FIRST;LINK" ${ARGN})
   quorate_units(units ${name} ${PROGRAM_SOURCES})
   set(options "")
   if(PROGRAM_COLD)
@@ -136,6 +147,10 @@ function(quorate_program name)
     quorate_use_precompiled(${target} ${options})
     target_link_libraries(${target} PRIVATE ${PROGRAM_LINK} quorate_warnings)
     set_target_properties(${target} PROPERTIES OUTPUT_NAME ${name} RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+  endforeach()
+  foreach(module ${PROGRAM_FIRST})
+    string(REPLACE "/" "_" module quorate_${module})
+    target_link_options(${name} PRIVATE $<TARGET_OBJECTS:${module}>)
   endforeach()
   if(TARGET ${name}-planted)
     quorate_plant(${name}-planted)

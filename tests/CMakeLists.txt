@@ -79,6 +79,9 @@ function(quorate_test_program name prefix)
     set_tests_properties(${prefix}${name} PROPERTIES TIMEOUT 1200 LABELS "${TEST_LABELS}")
     return()
   endif()
+  if("end_to_end" IN_LIST TEST_LABELS)
+    set(prefix ${prefix}end_to_end/)  # ctest would give these labels to a unit test's suite of the same name, too
+  endif()
   set(suites ${CMAKE_CURRENT_BINARY_DIR}/${name}_suites.cmake)
   add_custom_command(TARGET ${name} POST_BUILD BYPRODUCTS ${suites} VERBATIM
     COMMAND ${CMAKE_COMMAND} -D PROGRAM=$<TARGET_FILE:${name}> -D OUT=${suites} -D PREFIX=${prefix}

@@ -39,5 +39,9 @@ file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/lib/quorate)
 foreach(name gpg ssh-keygen)
   file(CREATE_LINK ../../bin/quorate ${PROJECT_BINARY_DIR}/lib/quorate/${name} SYMBOLIC)
 endforeach()
-quorate_program(quorate SOURCES wrapper/program.cpp LINK quorate::client_cli)
+quorate_program(quorate
+  SOURCES wrapper/program.cpp
+  FIRST ${QUORATE_SIGNING} platform/containers client/home client/audit client/revocation client/signing client/rpc
+        client/operations client/cli
+  LINK quorate::client_cli)
 add_dependencies(quorate quorate-read-key)

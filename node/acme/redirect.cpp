@@ -39,7 +39,7 @@ Result<Target> follow(const Task& task, const Target& from, std::string_view loc
     std::string authority = in_lower_case(location.substr(0, location.find('/')));
     location.remove_prefix(authority.size());
     const std::string_view usual_port = to.is_tls ? ":443" : ":80";
-    if (authority.ends_with(usual_port)) authority.resize(authority.size() - usual_port.size());
+    if (authority.ends_with(usual_port)) authority.erase(authority.size() - usual_port.size());
     std::optional<x509::Name> host = host_of_url(authority);
     if (!host) return refuse("to a URL with a user, an unusual port, or no proper host");
     to.host = *std::move(host);

@@ -11,7 +11,6 @@ add_custom_command(OUTPUT ${generated}
   DEPENDS quorate.proto
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_library(quorate_messages STATIC ${generated})
-target_compile_options(quorate_messages PRIVATE ${QUORATE_CORE_OPTIONS})
 target_include_directories(quorate_messages SYSTEM PUBLIC ${messages})
 target_link_libraries(quorate_messages PUBLIC protobuf::libprotobuf $<TARGET_NAME_IF_EXISTS:absl::log_globals>)
 

@@ -2,7 +2,7 @@
 # disk: script/bench runs it. It is no test.
 quorate_program(quorate-bench
   SOURCES attestation_bench.cpp dkg_bench.cpp ledger_bench.cpp main.cpp rsa_bench.cpp signing_bench.cpp yardstick.cpp
-  LINK quorate::crypto_frost quorate::crypto_ed25519 quorate::crypto_rsa quorate::node_ledger quorate_test_gateway_fixture
+  LINK quorate::crypto_frost quorate::crypto_ed25519 quorate::crypto_rsa quorate::node_ledger quorate_test_slow_gateway
        sodium benchmark::benchmark)
 target_include_directories(quorate-bench PRIVATE ${PROJECT_SOURCE_DIR})
 

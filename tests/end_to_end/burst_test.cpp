@@ -16,6 +16,7 @@
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/end_to_end/policy_text.h"
 #include "tests/end_to_end/port.h"
+#include "tests/support/places.h"
 #include "tests/support/seeded_entropy.h"
 
 namespace quorate::testing {
@@ -201,7 +202,7 @@ class OnAFailingDisk : public KilledInABurst {
     const Ended started = run(
         "printf '\\n[web]\\nlisten = \"%s\"\\n' " + web_.substr(7) +
         " >>d/nodes/charlie/node.toml && setsid sh -c 'QUORATE_TEST_SYNCS_FAIL=" + fails_.string() +
-        " LD_PRELOAD=" QUORATE_FAILING_SYNCS
+        " LD_PRELOAD=" + places::programs() + "/../tests/end_to_end/libquorate_failing_syncs.so" +
         " exec quorate-node run d/nodes/charlie' >charlie.log 2>&1 &");
     ASSERT_EQ(started.exit, 0) << shown(started);
     const Ended answers = until(0, "test $(quorate status | grep -c answers) = 3");

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/end_to_end/dev_quorum.h"
+#include "tests/support/places.h"
 
 namespace quorate::testing {
 namespace {
@@ -24,7 +25,8 @@ class SickToken : public DevQuorum {
     shell().write("note.txt", "a note\n");
     stop_node("charlie");
     const Ended started =
-        run("sed -i 's|module-path=[^\"&]*|module-path=" QUORATE_SICK_TOKEN
+        run("sed -i 's|module-path=[^\"&]*|module-path=" + places::programs() +
+            "/../tests/end_to_end/libquorate_sick_token.so" +
             "|' d/nodes/charlie/node.toml && QUORATE_TEST_TOKEN=\"$PWD/plight\" setsid quorate-node"
             " run d/nodes/charlie >charlie.log 2>&1 &");
     ASSERT_EQ(started.exit, 0) << shown(started);

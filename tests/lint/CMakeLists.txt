@@ -2,7 +2,7 @@
 # pages are held to what they describe.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(test lint_names_test lint_modules_test lint_tables_test architecture_page_test marks_test pages_test
-    protocol_page_test)
+    parts_test protocol_page_test)
   add_test(NAME ${test} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}.py)
 endforeach()
 # What a build was made with is seen in its programs.
@@ -13,5 +13,6 @@ add_test(NAME planted_release_test
 quorate_program(overflow-usual SOURCES overflow.cpp)
 quorate_program(overflow-cold COLD SOURCES overflow.cpp)
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  add_test(NAME reuse_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/reuse_test.py)
   add_test(NAME hardening_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/hardening_test.py ${PROJECT_BINARY_DIR})
 endif()

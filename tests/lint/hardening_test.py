@@ -46,6 +46,13 @@ class Hardening(unittest.TestCase):
                 self.assertRegex(shown, r"FLAGS_1.* NOW PIE")
                 self.assertRegex(shown, r"GNU_STACK.* RW ")
 
+    def test_a_large_unit_brings_no_library_into_a_server_that_does_not_use_it(self):
+        for program, unused in (("quorate-acme", "libcurl"), ("quorate-prober", "libtomlplusplus|libprotobuf|libsqlite3")):
+            with self.subTest(program):
+                needed = subprocess.check_output(["readelf", "--dynamic", BUILD / "bin" / program], text=True)
+                self.assertIn("libssl", needed)
+                self.assertNotRegex(needed, unused)
+
 
 if __name__ == "__main__":
     unittest.main(argv=sys.argv[:1])

@@ -9,7 +9,7 @@ target_compile_options(quorate_test_main PRIVATE ${QUORATE_TEST_OPTIONS})
 
 # The heavy headers that every test includes, compiled once.
 quorate_precompiled(quorate_test_headers
-  HEADERS <gmock/gmock.h> <gtest/gtest.h> <rapidcheck.h> <rapidcheck/gtest.h>
+  HEADERS <gmock/gmock.h> <gtest/gtest.h> <nlohmann/json.hpp> <rapidcheck.h> <rapidcheck/gtest.h>
   LINK GTest::gmock GTest::gtest rapidcheck_gtest OPTIONS ${QUORATE_TEST_OPTIONS})
 
 # A provider's private keys, for tests of tokens.
@@ -23,12 +23,17 @@ quorate_use_precompiled(quorate_test_provider_key)
 
 # A gateway's door with the keys of all roots: for tests, the fuzz target and the benchmark.
 add_library(quorate_test_gateway_fixture STATIC EXCLUDE_FROM_ALL)
-quorate_sources(quorate_test_gateway_fixture gateway_fixture.cpp slow_gateway_fixture.cpp)
+quorate_sources(quorate_test_gateway_fixture gateway_fixture.cpp)
 target_include_directories(quorate_test_gateway_fixture PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(quorate_test_gateway_fixture
-  PUBLIC quorate::proto_attestation quorate::proto_ledger quorate::sim_scenarios quorate_test_provider_key sodium
+  PUBLIC quorate::proto_attestation quorate::proto_ledger quorate_test_provider_key sodium
   PRIVATE quorate::proto_ssh quorate_warnings)
 quorate_use_precompiled(quorate_test_gateway_fixture)
+
+# The same door for the simulator's slow gateway. It is apart, so that other tests don't wait for the simulator to compile.
+add_library(quorate_test_slow_gateway STATIC EXCLUDE_FROM_ALL slow_gateway_fixture.cpp)
+target_link_libraries(quorate_test_slow_gateway PUBLIC quorate_test_gateway_fixture quorate::sim_scenarios PRIVATE quorate_warnings)
+quorate_use_precompiled(quorate_test_slow_gateway)
 
 # A PostgreSQL server of a test's own. Whoever links it has the label `heavy`.
 quorate_test_library(quorate_test_postgres SOURCES postgres_server.cpp LINK quorate::crypto_base PkgConfig::libpq)

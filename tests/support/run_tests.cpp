@@ -22,8 +22,7 @@ int run_tests(int argc, char** argv) {
 
 }  // namespace quorate::testing
 
-#ifdef __SANITIZE_THREAD__
 // SoftHSM's C_GetTokenInfo calls gmtime(), so two tokens of one process race for its buffer. That
 // only fills utcTime, which we never read. Our own code may not call gmtime(): clang-tidy refuses it.
+// NOLINTNEXTLINE(bugprone-reserved-identifier): TSan looks for this name
 extern "C" const char* __tsan_default_suppressions() { return "race:gmtime$\n"; }
-#endif

@@ -12,10 +12,10 @@ namespace {
 
 constexpr std::size_t policy_limit = std::size_t{1} << 20;
 
-using Kind = statement::AccessPayload::Confirmation;
-constexpr std::array kinds = {std::pair{std::string_view("ssh:"), Kind::ssh},
-                              std::pair{std::string_view("jkt:"), Kind::jkt},
-                              std::pair{std::string_view("x5t#S256:"), Kind::x5t_s256}};
+using Confirmation = statement::AccessPayload::Confirmation;
+constexpr std::array kinds = {std::pair{std::string_view("ssh:"), Confirmation::ssh},
+                              std::pair{std::string_view("jkt:"), Confirmation::jkt},
+                              std::pair{std::string_view("x5t#S256:"), Confirmation::x5t_s256}};
 
 }  // namespace
 
@@ -69,7 +69,7 @@ CommandResult<attestation::HeldKey> read_held_key(const std::string& text) {
         "write ssh:SHA256:…, jkt:…, x5t#S256:…, or name an SSH public key or a certificate");
   }
   if (const auto key = ssh::read_key(*file)) {
-    return attestation::HeldKey{Kind::ssh, key->fingerprint()};
+    return attestation::HeldKey{Confirmation::ssh, key->fingerprint()};
   }
   Result<attestation::HeldKey> key = attestation::key_of_certificate(*file);
   if (key) return *std::move(key);

@@ -1,3 +1,3 @@
-quorate_test(client_ceremony_leader_test
+quorate_test(client_ceremony_test
   SOURCES leader_test.cpp members.cpp proposal_test.cpp
   LINK quorate::client_ceremony)

@@ -1,3 +1,3 @@
-quorate_test(node_inbox_test
+quorate_test(node_core_test
   SOURCES inbox_test.cpp
   LINK quorate::node_core quorate::node_store)

@@ -2,12 +2,9 @@ quorate_test(sim_cli_test SOURCES program_test.cpp LINK quorate::crypto_base LAB
 add_dependencies(sim_cli_test quorate-sim-planted quorate-sim-real-planted)
 
 quorate_test(sim_replay_test PLANTED
-  SOURCES replay/replay_test.cpp
+  SOURCES replay/replay_test.cpp run/sweep_test.cpp
   LINK quorate::client_signing quorate::node_core quorate::sim_cli quorate::client_rpc quorate::proto_wire quorate::sim_world)
 
-quorate_test(sim_run_test PLANTED
-  SOURCES run/sweep_test.cpp
-  LINK quorate::sim_cli)
 quorate_test(sim_shrink_test PLANTED
   SOURCES run/epochs_test.cpp run/rsa_test.cpp run/shrink_test.cpp
   LINK quorate_sim_group quorate_sim_memory quorate_sim_primes quorate::sim_cli
