@@ -23,6 +23,7 @@
 #include "node/server/waiting_folder.h"
 #include "platform/net/place.h"
 #include "platform/os/heap.h"
+#include "platform/sql/server.h"
 #include "version.h"
 
 namespace quorate::node {
