@@ -53,7 +53,8 @@ def reshare(quorum, victims, point):
 
     with concurrent.futures.ThreadPoolExecutor(9) as pool:
         watches = {name: (quorum.running[name], pool.submit(supervise, name, quorum.running[name])) for name in nodes}
-        load = subprocess.Popen([quorum.programs / "quorate-load", quorum.folder / "q/load", "moving", str(arguments.rate)],
+        limit = ["--at-once", str(arguments.at_once)] if arguments.at_once else []
+        load = subprocess.Popen([quorum.programs / "quorate-load", quorum.folder / "q/load", "moving", str(arguments.rate), *limit],
                                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         try:
             assert load.stdout.readline() == "ready\n"
@@ -121,6 +122,7 @@ def play(quorum, victims, point):
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("programs")
 parser.add_argument("--rate", type=int, default=200, help="signatures a second")
+parser.add_argument("--at-once", type=int, help="at most so many are under way, however slow the machine is")
 parser.add_argument("--together", type=int, nargs="+", help="only these points, each of all nodes in one run, and one of the leader")
 arguments = parser.parse_args()
 runs = []

@@ -10,6 +10,7 @@
 //   --answers partials    of an RSA root: only the first node is asked, and its partial signatures are
 //                         counted, neither checked nor combined
 //   --retry-for SECONDS   a request that fails is asked again after a pause, until it is so old
+//   --at-once N           while so many are under way, the next is put off: a slow machine gets less load
 //
 // Without HOME it prints the keys that it asks with: those of the clients if any are named, else the people's.
 
@@ -59,6 +60,7 @@ struct Options {
   bool may_be_brief = true;
   bool counts_partials = false;
   std::optional<std::chrono::seconds> retry_for;
+  std::optional<std::size_t> at_once;
 };
 
 class Load {
@@ -69,6 +71,7 @@ class Load {
         root_key_(root_.public_key()),
         rate_(std::stoul(options.words[2])),
         counts_partials_(options.counts_partials),
+        puts_off_(options.at_once.has_value()),
         retry_for_(options.retry_for),
         people_(load_people(options.people)) {
     QUORATE_INVARIANT(!counts_partials_ || !root_.signs_in_sessions());
@@ -85,7 +88,7 @@ class Load {
     }
     const std::size_t count =
         root_.signs_in_sessions() ? lanes_of_connection * quorums_.size() : rsa_lanes;
-    for (std::size_t i = 0; i < count; ++i)
+    for (std::size_t i = 0; i < options.at_once.value_or(count); ++i)
       free_.push_back(&lanes_.emplace_back(Lane{quorums_[i % quorums_.size()].get(), i}));
   }
 
@@ -102,6 +105,7 @@ class Load {
         take_next(due);
         if (rate_ != 0) due += std::chrono::nanoseconds(1'000'000'000 / rate_);
       }
+      if (free_.empty() && puts_off_) due = std::max(due, now);
       if (free_.empty() || end) {
         loop_.run_one_for(std::chrono::milliseconds(10));
       } else {
@@ -216,7 +220,10 @@ class Load {
       count_success(lane);
       return;
     }
-    std::cerr << std::get<coordinator::Failed>(end).report.summary() << "\n";
+    const coordinator::Report& report = std::get<coordinator::Failed>(end).report;
+    std::string why = report.summary();
+    for (const coordinator::NodeReport& node : report.nodes) why += "; " + text(node);
+    std::cerr << why << "\n";
     if (retry_for_ ? Clock::now() - lane.due > *retry_for_ : ++lane.attempts == most_attempts) {
       count_failure(lane);
       return;
@@ -248,6 +255,7 @@ class Load {
   ssh::PublicKey root_key_;
   std::uint64_t rate_;
   bool counts_partials_;
+  bool puts_off_;
   std::optional<std::chrono::seconds> retry_for_;
   std::vector<LoadPerson> people_;
   std::vector<std::unique_ptr<NodeConnections>> quorums_;
@@ -272,6 +280,8 @@ std::optional<Options> read_options(const std::vector<std::string>& words) {
       options.people = std::stoul(words[i]);
     } else if (word == "--clients") {
       options.clients = std::stoul(words[i]);
+    } else if (word == "--at-once") {
+      options.at_once = std::stoul(words[i]);
     } else if (word == "--nodes") {
       options.nodes = words[i];
     } else if (word == "--answers" && (words[i] == "brief" || words[i] == "full")) {

@@ -14,6 +14,7 @@ import unittest
 from revoking_quorum import THREE, RevokingQuorum
 
 COUNT = int(sys.argv.pop(2))
+PATIENTLY = "--timeout 300"  # under the sanitizers, a node may take longer than the default for a full list
 NGINX = """daemon off;
 pid nginx.pid;
 error_log stderr;
@@ -43,7 +44,7 @@ def serials(count):
 
 def timed(what, line):
     began = time.monotonic()
-    q.run(f"{line} --timeout 300", timeout_s=800)
+    q.run(f"{line} {PATIENTLY}", timeout_s=800)
     print(f"{what}: {time.monotonic() - began:.1f} s", flush=True)
 
 
@@ -55,18 +56,18 @@ class Crowds(unittest.TestCase):
     def test_a_full_list_takes_a_person_is_renewed_under_two_roots_and_makes_room(self):
         for name in ("first", "last", "second", "good"):
             q.issue(name, "alice")
-        full = q.json(f"revoke first.pem {serials(4700)} last.pem --to served", exit=1)
+        full = q.json(f"revoke first.pem {serials(4700)} last.pem --to served {PATIENTLY}", exit=1)
         self.assertEqual(full["error"]["code"], "list_full")
         self.assertIn("--batch", full["error"]["next"])
         self.assertEqual((q.is_revoked("first"), q.is_revoked("last")), (True, False))
-        q.run("quorate revoke bob")
+        q.run(f"quorate revoke bob {PATIENTLY}")
         q.refuses("bob")
 
-        q.run(f"quorate root create second --purpose revocation {THREE} && quorate revoke second.pem --root second")
+        q.run(f"quorate root create second --purpose revocation {THREE} && quorate revoke second.pem --root second {PATIENTLY}")
         for root in ("second", "revocations"):
-            q.run(f"rm -r served; quorate revoke --renew --root {root} --to served")
+            q.run(f"rm -r served; quorate revoke --renew --root {root} --to served {PATIENTLY}")
             self.assertTrue(q.is_revoked("first") and q.is_revoked("second"), root)
-        q.run("quorate revoke last.pem --batch --root revocations --to served")
+        q.run(f"quorate revoke last.pem --batch --root revocations --to served {PATIENTLY}")
         self.assertEqual([name for name in ("first", "last", "second", "good") if not q.is_revoked(name)], ["good"])
 
     def test_nginx_refuses_the_last_of_very_many(self):
