@@ -46,8 +46,7 @@ struct Parts {
   revocation::Limits list_limits{};
   ledger::SegmentShape segments{};
   std::optional<replicas::Own> replica{};  // exactly where the store's database has a server()
-  std::optional<card::NodeCard>
-      earlier_card{};  // the last one that the node signed, if it is known
+  std::optional<card::NodeCard> earlier_card{};  // the last that it signed, if known
 };
 
 // The node's policy; its issuers, with paths that do not depend on where the process runs; and the

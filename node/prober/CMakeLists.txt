@@ -2,9 +2,9 @@
 quorate_module(node/prober
   SOURCES deadline.cpp dns.cpp handshake.cpp http.cpp server.cpp socket.cpp
   PUBLIC quorate::crypto_base quorate::platform_os quorate::proto_acme
-  PRIVATE quorate::platform_cli quorate::platform_net quorate::platform_text quorate::proto_encoding ${QUORATE_UNBOUND}
+  PRIVATE quorate::platform_cli quorate::platform_text quorate::proto_encoding ${QUORATE_UNBOUND}
           CURL::libcurl OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 
 quorate_program(quorate-prober COLD
   SOURCES main.cpp
-  LINK quorate::node_prober quorate::platform_cli quorate::platform_text quorate_version CLI11::CLI11)
+  LINK quorate::node_prober quorate::platform_cli quorate::platform_net quorate::platform_text quorate_version CLI11::CLI11)

@@ -12,6 +12,7 @@
 #include "node/prober/server.h"
 #include "node/prober/socket.h"
 #include "platform/cli/parse.h"
+#include "platform/net/unix_socket.h"
 #include "platform/text/whole_number.h"
 #include "version.h"
 
@@ -35,7 +36,7 @@ int run(const std::string& path, unsigned mode) {
   static_cast<void>(std::signal(SIGPIPE, SIG_IGN));
 
   const auto socket =
-      path.empty() ? quorate::prober::inherited_socket() : quorate::prober::listen_at(path, mode);
+      path.empty() ? quorate::prober::inherited_socket() : quorate::listener::listen_at(path, mode);
   if (!socket) return report(socket.error().message, exit_configuration);
   if (const auto serving = quorate::prober::serve(socket->number()); !serving)
     return report(serving.error().message, exit_internal);

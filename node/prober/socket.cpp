@@ -6,9 +6,6 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
-#include <boost/asio/io_context.hpp>
-
-#include "platform/net/listen.h"
 
 namespace quorate::prober {
 namespace {
@@ -25,16 +22,6 @@ bool has_socket_option(int socket, int option, int expected) {
 }
 
 }  // namespace
-
-Result<OpenFile> listen_at(const std::string& path, unsigned mode) {
-  boost::asio::io_context io;
-  boost::asio::local::stream_protocol::acceptor acceptor(io);
-  QUORATE_CHECK(listener::listen(acceptor, path, mode));
-  boost::system::error_code failed;
-  OpenFile socket(acceptor.release(failed));
-  if (failed) return fail(Code::io, "can't listen on " + path + ": " + failed.message());
-  return socket;
-}
 
 Result<OpenFile> inherited_socket() {
   constexpr int first = 3;

@@ -6,7 +6,6 @@
 
 #include "node/core/codec.h"
 #include "node/server/clocks.h"
-#include "node/server/system.h"
 
 namespace quorate::node {
 
@@ -15,8 +14,6 @@ namespace {
 // A prober that was there so recently is taken to be there, so that a burst of orders costs it no
 // connection for each.
 constexpr std::uint64_t prober_believed_ms = 100;
-// With room for comments: the records themselves have a smaller limit.
-constexpr std::size_t anchors_file_limit = std::size_t{1024} * 1024;
 
 // A refusal for a limit is `busy` too, but comes at once, and says nothing of the next ask.
 bool has_waited_in_vain(const Answer& answer, std::uint64_t took_ms) {
@@ -27,19 +24,6 @@ bool has_waited_in_vain(const Answer& answer, std::uint64_t took_ms) {
 }
 
 }  // namespace
-
-Status complete_validation(config::NodeConfig& config, const std::filesystem::path& directory) {
-  if (!config.validation) return Done{};
-  validation::Settings& read = *config.validation;
-  read.prober = (directory / read.prober).string();
-  if (config.anchors_file.empty()) return Done{};
-  const std::filesystem::path file = directory / config.anchors_file;
-  QUORATE_TRY(const std::string text, read_text(file, Pipes::refused, anchors_file_limit));
-  Result<std::string> anchors = validation::parse_anchors(text);
-  if (!anchors) return fail(Code::configuration, file.string() + ": " + anchors.error().message);
-  read.dns.anchors = *std::move(anchors);
-  return validation::check(read);
-}
 
 Status AcmeDriver::start(const config::NodeConfig& config, Core& core, server::Worker& worker) {
   core_ = &core;

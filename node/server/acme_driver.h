@@ -4,7 +4,6 @@
 
 #pragma once
 
-#include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
@@ -19,11 +18,6 @@
 #include "node/server/worker.h"
 
 namespace quorate::node {
-
-// Reads the file `anchors` of [validation], and finds the prober's path from the node's folder.
-// Fails with `configuration`.
-[[nodiscard]] Status complete_validation(config::NodeConfig& config,
-                                         const std::filesystem::path& directory);
 
 class AcmeDriver {
  public:

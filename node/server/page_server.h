@@ -15,6 +15,7 @@
 #include "node/server/patience.h"
 #include "node/server/ready_route.h"
 #include "platform/net/place.h"
+#include "platform/net/server.h"
 #include "proto/io/endpoint.h"
 
 namespace quorate::node {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/net/server.h"
+#include "platform/net/service.h"
 #include "proto/io/endpoint.h"
 #include "proto/wire/health.h"
 

@@ -11,6 +11,9 @@
 namespace quorate::node {
 namespace {
 
+// With room for comments: the records themselves have a smaller limit.
+constexpr std::size_t anchors_file_limit = std::size_t{1024} * 1024;
+
 Status write_durably(int descriptor, std::string_view content) {
   if (!write_all(descriptor, bytes_of(content))) return fail(Code::io, "writing failed");
   if (::fsync(descriptor) != 0) return fail(Code::io, "syncing failed");
@@ -48,6 +51,19 @@ Result<config::NodeConfig> read_config(const std::filesystem::path& directory) {
     people.push_back(std::move(person));
   }
   return config::parse(text, file, people);
+}
+
+Status complete_validation(config::NodeConfig& config, const std::filesystem::path& directory) {
+  if (!config.validation) return Done{};
+  validation::Settings& read = *config.validation;
+  read.prober = (directory / read.prober).string();
+  if (config.anchors_file.empty()) return Done{};
+  const std::filesystem::path file = directory / config.anchors_file;
+  QUORATE_TRY(const std::string text, read_text(file, Pipes::refused, anchors_file_limit));
+  Result<std::string> anchors = validation::parse_anchors(text);
+  if (!anchors) return fail(Code::configuration, file.string() + ": " + anchors.error().message);
+  read.dns.anchors = *std::move(anchors);
+  return validation::check(read);
 }
 
 Status write_new(const std::filesystem::path& file, std::string_view content, unsigned mode) {

@@ -19,6 +19,10 @@ namespace quorate::node {
                                             std::size_t limit = settings::file_limit);
 // With the clients and roles of people.d.
 [[nodiscard]] Result<config::NodeConfig> read_config(const std::filesystem::path& directory);
+// Reads the file `anchors` of [validation], and finds the prober's path from the node's folder.
+// Fails with `configuration`.
+[[nodiscard]] Status complete_validation(config::NodeConfig& config,
+                                         const std::filesystem::path& directory);
 
 // Refuses to write over anything. Durable when it returns. Fails with `io`.
 [[nodiscard]] Status write_new(const std::filesystem::path& file, std::string_view content,

@@ -33,28 +33,10 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "platform/http/message.h"
+#include "platform/net/service.h"
 #include "platform/net/tls.h"
 
 namespace quorate::web {
-
-using http::Answer;
-using http::Request;
-
-class Service {
- public:
-  using Reply = std::function<void(Answer)>;
-
-  virtual ~Service() = default;
-  // On the server's thread, which must not be kept. `reply` is called at most once, from any
-  // thread, also after the client has gone, as long as the server's io_context lives. One that dies
-  // without having been called answers 500, so no client waits for ever.
-  virtual void answer(Request request, Reply reply) = 0;
-  // The answer to what the server refuses by itself, as listed above. On the server's thread.
-  virtual Answer refusal(unsigned status, const std::string& why) {
-    return {status, "text/plain; charset=utf-8", why + "\n", {}};
-  }
-};
 
 struct Limits {
   // Of more, the network (an IPv4 address, or a /64) that has the most loses the one that has been

@@ -7,13 +7,14 @@
 
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "platform/net/server.h"
+#include "platform/net/service.h"
 #include "proto/status/overview.h"
 
 namespace quorate::status {

@@ -10,6 +10,7 @@
 #include "client/acme/server/quorum_links.h"
 #include "crypto/base/printable.h"
 #include "platform/net/place.h"
+#include "platform/net/server.h"
 #include "proto/io/endpoint.h"
 #include "proto/statement/describe.h"
 #include "version.h"

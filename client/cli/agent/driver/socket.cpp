@@ -3,14 +3,11 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <sys/un.h>
 
-#include "platform/net/listen.h"
+#include "platform/net/unix_socket.h"
 
 namespace quorate::agent {
-
-using Local = boost::asio::local::stream_protocol;
 
 Result<Listening> listen_at(const std::filesystem::path& path) {
   const auto failed = [&] {
@@ -23,21 +20,19 @@ Result<Listening> listen_at(const std::filesystem::path& path) {
   if (::flock(lock.number(), LOCK_EX | LOCK_NB) != 0) {
     return fail(Code::configuration, "an agent runs at " + path.string() + " already");
   }
-  boost::asio::io_context io;
-  Local::acceptor acceptor(io);
-  QUORATE_CHECK(listener::listen(acceptor, path));
-  OpenFile socket(::fcntl(acceptor.native_handle(), F_DUPFD_CLOEXEC, 0));
-  if (::chmod(path.c_str(), 0600) != 0 || ::fcntl(socket.number(), F_SETFL, O_NONBLOCK) != 0) {
-    return failed();
-  }
+  QUORATE_TRY(OpenFile socket, listener::listen_at(path, 0600));
+  if (::fcntl(socket.number(), F_SETFL, O_NONBLOCK) != 0) return failed();
   return Listening{std::move(lock), std::move(socket)};
 }
 
 OpenFile connect_to(const std::filesystem::path& path) {
   if (path.empty() || path.native().size() >= sizeof(sockaddr_un::sun_path)) return OpenFile();
-  const Local::endpoint address(path.string());
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  path.native().copy(address.sun_path, sizeof address.sun_path);
   OpenFile socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (::connect(socket.number(), address.data(), static_cast<socklen_t>(address.size())) != 0) {
+  if (::connect(socket.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) !=
+      0) {
     socket.close_now();
   }
   return socket;
