@@ -85,7 +85,8 @@ void unpack(ByteView& in, T& value) {
     value = typename T::value_type{};
     unpack(in, *value);
   } else if constexpr (Array<T>) {
-    std::ranges::copy(cut(in, value.size()), value.begin());
+    // g++ 12 would copy a span byte by byte.
+    std::copy_n(cut(in, value.size()).data(), value.size(), value.data());
   } else if constexpr (Range<T>) {
     std::uint32_t count = 0;
     unpack(in, count);

@@ -5,10 +5,6 @@
 namespace quorate::layout {
 namespace {
 
-Unexpected<Error> ends_early(std::string_view field) {
-  return fail(Code::malformed, "the bytes end inside " + std::string(field));
-}
-
 bool is_lower_alphanumeric(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); }
 
 }  // namespace
@@ -18,11 +14,15 @@ bool is_name(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return is_lower_alphanumeric(c) || c == '-'; });
 }
 
+Unexpected<Error> Reader::ends_early(std::string_view field) {
+  return fail(Code::malformed, "the bytes end inside " + std::string(field));
+}
+
 template <typename Integer>
 Result<Integer> Reader::big_endian(std::string_view field) {
-  QUORATE_TRY(const ByteView bytes, raw(sizeof(Integer), field));
+  if (sizeof(Integer) > left()) return ends_early(field);
   std::uint64_t value = 0;
-  for (const std::uint8_t byte : bytes) value = value << 8 | byte;
+  for (const std::uint8_t byte : take(sizeof(Integer))) value = value << 8 | byte;
   return static_cast<Integer>(value);
 }
 
@@ -38,10 +38,8 @@ Result<std::uint64_t> Reader::u64(std::string_view field) {
 }
 
 Result<ByteView> Reader::raw(std::size_t size, std::string_view field) {
-  if (size > rest_.size()) return ends_early(field);
-  const ByteView bytes = rest_.first(size);
-  rest_ = rest_.subspan(size);
-  return bytes;
+  if (size > left()) return ends_early(field);
+  return take(size);
 }
 
 Result<std::string> Reader::name(std::string_view field) {

@@ -41,9 +41,9 @@ class Reader {
 
   template <std::size_t n>
   [[nodiscard]] Result<ByteArray<n>> array(std::string_view field) {
-    QUORATE_TRY(const ByteView bytes, raw(n, field));
+    if (n > left()) return ends_early(field);
     ByteArray<n> out;
-    std::copy(bytes.begin(), bytes.end(), out.begin());
+    std::copy_n(take(n).data(), n, out.data());
     return out;
   }
 
@@ -51,6 +51,13 @@ class Reader {
   [[nodiscard]] Status finish(std::string_view what) const;
 
  private:
+  [[gnu::cold]] static Unexpected<Error> ends_early(std::string_view field);
+  // At most left(). Ledgers have millions of fields, so this makes no Result.
+  ByteView take(std::size_t size) {
+    const ByteView bytes = rest_.first(size);
+    rest_ = rest_.subspan(size);
+    return bytes;
+  }
   template <typename Integer>
   Result<Integer> big_endian(std::string_view field);
 
