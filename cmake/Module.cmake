@@ -8,8 +8,8 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   set(QUORATE_TEST_OPTIONS -O0 -U_FORTIFY_SOURCE $<$<CXX_COMPILER_ID:GNU>:-ffold-simple-inlines>)  # the tests' own code
 endif()
 
-# The small modules in which tests and the simulator spend most of their time. The preset dev optimises these alone
-# (QUORATE_CORE_OPTIONS): under the sanitizers, optimising takes three times as long as compiling.
+# The small modules in which tests and the simulator spend most of their time. The presets dev and quick optimise only
+# these (QUORATE_CORE_OPTIONS): under the sanitizers, optimising takes three times as long as compiling.
 set(QUORATE_CORES
   crypto/base crypto/ed25519 crypto/frost crypto/rsa platform/containers platform/sql proto/encoding proto/ledger sim/crypto)
 set(QUORATE_CORE_OPTIONS "" CACHE STRING "Further options that the cores are compiled with")
