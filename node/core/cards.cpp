@@ -53,7 +53,7 @@ Status Cards::load() {
 }
 
 void Cards::continue_after(const card::NodeCard& earlier, std::uint64_t now_s) {
-  if (earlier.issued_s <= now_s + 60) last_signed_ = earlier;
+  if (earlier.issued_s < now_s + card_ahead_s) last_signed_ = earlier;
 }
 
 void Cards::describe_self(const config::NodeConfig& config, std::uint64_t now_s) {

@@ -39,11 +39,11 @@ class Cards {
   [[nodiscard]] Status load();
 
   // Before describe_self(): a new address gets a later time than this card has, even within the same
-  // second. A card from more than a minute ahead was signed by a wrong clock, and is passed over.
+  // second. A card that is too far ahead for anybody to take is passed over.
   void continue_after(const card::NodeCard& earlier, std::uint64_t now_s);
 
-  // Signs a card, unless the last one says the same. The own card is not stored: each start signs a
-  // later one, so neither a restored database nor a clock that was ahead leaves an old address in force.
+  // Signs a card, unless the last one says the same. The own card is not in the database, so a
+  // restored one leaves no old address in force.
   void describe_self(const config::NodeConfig& config, std::uint64_t now_s);
 
   // Keeps the newest card of each of `partners`, the earlier ones first if they are too many, and

@@ -185,7 +185,7 @@ class OneNode(Nodes):
             signed = base64.b64decode((self.alpha / "card").read_text().split("-----")[2])
             return int.from_bytes(signed[-72:-64], "big")
 
-        before = issued_at_start(50)
+        before = issued_at_start(3600)
         self.at("alpha", "move", "--address 127.0.0.1:7301")
         self.assertGreater(issued_at_start(0), before)
         by_a_wrong_clock = issued_at_start(10 * 86400)
