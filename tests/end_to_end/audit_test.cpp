@@ -170,7 +170,9 @@ TEST_F(Audit, ExportsOneObjectALine) {
 
 TEST_F(Audit, ACopyThatWasTouchedIsNoticed) {
   ASSERT_EQ(run("rm -rf touched && cp -a d/client touched").exit, 0);
-  ASSERT_EQ(run("printf X | dd of=touched/audit/bravo.leaves bs=1 seek=200 conv=notrunc").exit, 0);
+  std::string leaves = shell().read("touched/audit/bravo.leaves");
+  leaves.at(200) ^= 1;
+  shell().write("touched/audit/bravo.leaves", leaves);
   const Ended edited = run("quorate audit verify --home touched --json");
   EXPECT_EQ(edited.exit, 1) << shown(edited);
   EXPECT_FALSE(kinds_of(edited).empty());
