@@ -29,17 +29,25 @@ def unpack_quorum(quorum, archive):
         file.write_text(address.sub(lambda found: moved.get(found[0], found[0]), file.read_text()))
 
 
-def unpack_release(quorum, commit, custody):
-    """Unpacks the release's quorum and programs, and returns the folder of the programs. Skips the test without them."""
+def folder_of(commit):
+    """Skips the test without it."""
     if not os.environ.get("QUORATE_SHARED"):
         print("skipped: QUORATE_SHARED is not set")
         sys.exit(SKIPPED)
-    release = pathlib.Path(os.environ["QUORATE_SHARED"]) / "compat" / commit
-    unpack_quorum(quorum, release / f"quorum-{custody}.tar.xz")
-    programs = quorum.folder / commit
-    for packed in (release / "programs").iterdir():
+    return pathlib.Path(os.environ["QUORATE_SHARED"]) / "compat" / commit
+
+
+def unpack_release(quorum, commit, custody):
+    """Unpacks the release's quorum and programs, and returns the folder of the programs."""
+    unpack_quorum(quorum, folder_of(commit) / f"quorum-{custody}.tar.xz")
+    return unpack_programs(quorum.folder, commit)
+
+
+def unpack_programs(folder, commit):
+    programs = folder / commit
+    for packed in (folder_of(commit) / "programs").iterdir():
         # `quorate` looks for its reader of key files in ../libexec.
-        program = (quorum.folder / "libexec/quorate" if packed.stem == "quorate-read-key" else programs) / packed.stem
+        program = (folder / "libexec/quorate" if packed.stem == "quorate-read-key" else programs) / packed.stem
         program.parent.mkdir(parents=True, exist_ok=True)
         program.write_bytes(lzma.decompress(packed.read_bytes()))
         program.chmod(0o755)

@@ -1,0 +1,433 @@
+"""The steps of a company's life. Each types what a guide says, tells the model, and holds the outcome against it."""
+
+import hashlib
+import json
+import re
+
+from cryptography import x509
+
+from acme_client import Problem
+from deployment import ADMINS, DAY_S, Broken, said
+from model import Certificate, Model, Revocable, State
+
+KINDS = {}  # the name of each step, and how often it is drawn
+KEEPERS = (*ADMINS, "timer")
+
+
+class NotNow(Exception):
+    """The step makes no sense in this state, and has changed nothing."""
+
+
+def need(condition):
+    if not condition:
+        raise NotNow
+
+
+def step(weight):
+    def register(method):
+        KINDS[method.__name__] = weight
+        return method
+    return register
+
+
+class Life:
+    def __init__(self, deployment, found):
+        """`found` gets each Broken after which the walk could go on."""
+        self.d, self.found, self.model = deployment, found, Model()
+        self.draw = ""
+        self.new_nodes = ["delta", "echo", "foxtrot", "golf", "hotel", "india"]
+        self.has_jump = False
+        self.ordered = {}  # what the ACME client got, by file
+        self.retired, self.on_postgres = set(), set()
+        self.restored = None  # the node that has run on an old copy. It counts as corrupt, so no other may be absent
+
+    def take(self, kind, draw):
+        self.draw = draw
+        try:
+            getattr(self, kind)()
+        except Broken as broken:
+            self.found(broken)
+        self.d.check_servers()
+
+    def pick(self, choices):
+        """The choice mostly stays the same when other steps are left out, which lets a failing walk be shortened."""
+        choices = list(choices)
+        need(choices)
+        self.draw += "."
+        return min(choices, key=lambda one: hashlib.sha256(f"{self.draw}{str(one).partition('ACME:')[0]}".encode()).digest())
+
+    def somebody(self, condition=lambda person: True):
+        return self.pick(filter(condition, self.model.people))
+
+    def are_all_up(self):
+        return all(node in self.d.running for node in self.d.nodes)
+
+    def are_enough_up(self):
+        """A home pins a root only on the word of most nodes in its roster."""
+        return self.are_all_up() or "delta" in self.new_nodes
+
+    def for_ceremony(self):
+        need(self.are_all_up() and not self.restored)
+        return self.pick(ADMINS)
+
+    def keep_list(self, home, line, what):
+        """A revocation or renewal. If it fails with good reason, the operators follow its advice."""
+        done = self.d.attempt(home, line)
+        if done.returncode and self.d.is_green(home):
+            self.found(Broken(3, f"all is green, and {what} fails", said(done)))
+        if done.returncode and "too few members hold" in done.stderr:
+            self.d.heed_lists()
+            done = self.d.attempt(home, line)
+        if done.returncode and self.are_enough_up() and not self.restored:
+            self.found(Broken(2, f"{what} fails", said(done)))
+        return done.returncode == 0
+
+    # People ask.
+
+    def new_file(self, person, ending):
+        return f"{person}{sum(one.person is person for one in self.model.certificates)}{ending}"
+
+    def judge_request(self, person, by, road, refusal, file=None):
+        """`refusal` is empty if the request succeeded."""
+        standing = self.model.standing(person, by)
+        if not refusal and standing == State.REVOKED:
+            return self.found(Broken(1, f"somebody who is revoked gets in by {road}", person.name))
+        if refusal and standing == State.GOOD and self.are_enough_up():
+            raise Broken(2, f"an allowed request by {road} is refused", refusal)
+        if refusal or not file:
+            return
+        if file.endswith(".pub"):
+            serial, days = re.search(r"Serial: (\d+)", self.d.run("web", f"ssh-keygen -L -f {file}"))[1], 0.3
+            self.d.typed.pop()
+        else:
+            serial, days = f"{x509.load_pem_x509_certificate((self.d.folder / file).read_bytes()).serial_number:x}", 89
+        self.model.certificates.append(Certificate(file, standing, person, by, serial, self.d.now() + days * DAY_S))
+
+    def ask(self, person, road, line, file=None):
+        done = self.d.attempt(person.laptop.name, line)
+        self.judge_request(person, person.laptop, road, said(done) if done.returncode else "", file)
+
+    def employee(self):
+        if not any(person.is_admitted for person in self.model.people):
+            self.join()
+        return self.somebody(lambda person: person.is_admitted)
+
+    @step(4)
+    def join(self):
+        person = self.somebody(lambda person: not person.laptop and person.state == State.GOOD)
+        self.d.join(person.name)
+        person.laptop, person.is_admitted = Revocable(person.name), True
+
+    @step(5)
+    def ssh_certificate(self, person=None, root=None):
+        person = person or self.employee()
+        root = root or ("jump" if self.has_jump and self.pick(range(3)) else self.d.user_roots[-1])
+        options = (f"--root {root} -O clear " if self.has_jump else "") + self.pick(["", "-n deploy "])
+        file = self.new_file(person, "-cert.pub")
+        self.ask(person, "the root jump" if root == "jump" else "ssh-cert", f"quorate ssh-cert {options}-o {file}", file)
+
+    @step(3)
+    def tls_certificate(self, person=None):
+        person = person or self.employee()
+        file = self.new_file(person, ".pem")
+        (self.d.folder / file).with_suffix(".key").unlink(missing_ok=True)
+        self.ask(person, "x509-cert", f"quorate x509-cert --usage client --common-name {person} -V +89d -o {file}", file)
+
+    @step(1)
+    def renew_certificate(self):
+        old = self.pick(one for one in self.model.valid_certificates(self.d.now()) if one.name.endswith(".pem")
+                        and one.by is one.person.laptop and one.person.is_admitted and one.state == State.GOOD)
+        file = self.new_file(old.person, ".pem")
+        self.ask(old.person, "renewal", f"cp {old} {file} && cp {old.name[:-4]}.key {file[:-4]}.key"
+                                        f" && quorate x509-cert --renew-in {file} --before 90d", file)
+
+    @step(5)
+    def log_in(self, person=None):
+        person = person or self.somebody()
+        file = self.new_file(person, "-cert.pub")
+        done = self.d.log_in(person.subject, person.address, file)
+        person.has_logged_in |= done.returncode == 0
+        self.judge_request(person, None, "login", said(done) if done.returncode else "", file)
+
+    @step(3)
+    def order_by_acme(self, person=None):
+        person = person or self.somebody()
+        file, refusal = self.new_file(person, ".pem"), ""
+        try:
+            self.ordered[file] = self.d.order(person.account.key, file)
+        except Problem as problem:
+            refusal = str(problem)
+        self.judge_request(person, person.account, "ACME", refusal, file)
+
+    @step(1)
+    def ask_for_approval(self):
+        person, file = self.employee(), f"release{len(self.d.typed)}"
+        waiting = self.d.attempt(person.laptop.name, f"echo {file} >{file}; quorate sign {file}")
+        found = re.search(r"quorate approve (\w+)", waiting.stdout + waiting.stderr)
+        if not found:
+            return self.judge_request(person, person.laptop, "approval", said(waiting))
+        self.d.attempt("approver", f"quorate approve {found[1]} --yes")
+        if self.pick(range(3)) == 0:
+            self.revoke_person(person)
+        self.ask(person, "approval", f"quorate request sign {found[1]}")
+
+    # Operators change who is who.
+
+    @step(3)
+    def list_subject(self):
+        person = self.somebody(lambda person: person.is_admitted and not person.has_listed_subject)
+        self.d.give_subject(person.name, person.subject)
+        person.has_listed_subject = True
+
+    @step(2)
+    def list_account(self):
+        person = self.somebody(lambda one: one.is_admitted and not one.account.is_listed and one.state == one.account.state == State.GOOD)
+        self.d.give(person.name, f'acme = ["{person.account.key.thumb}"]')
+        person.account.is_listed = True
+
+    @step(2)
+    def change_laptop(self):
+        person = self.employee()
+        if self.pick(["stolen", "worn out"]) == "stolen":
+            self.revoke(person.laptop, f"{person.laptop}/.ssh/id_ed25519.pub --issued")
+            self.ssh_certificate(person)
+        person.laptop = Revocable(f"{person.laptop}-new")
+        self.d.join(person.name, person.laptop.name, rights="--replace")
+
+    @step(3)
+    def dismiss(self):
+        is_tidying = self.pick(range(4)) > 0
+        person = self.somebody(lambda person: person.is_admitted and (person.state == State.REVOKED or not is_tidying))
+        self.d.at_nodes(f"quorate-node dismiss DIR {person} --yes")
+        person.is_admitted = False
+
+    # Revocations.
+
+    def revoke(self, what, words):
+        is_done = self.keep_list(self.pick(ADMINS), f"quorate revoke {words}", "a revocation")
+        self.model.revoke(what, State.REVOKED if is_done else State.UNSURE)
+
+    @step(4)
+    def revoke_person(self, person=None):
+        person = person or self.somebody(lambda person: person.laptop and person.state != State.REVOKED)
+        self.revoke(person, person.name)
+
+    @step(3)
+    def revoke_by_any_name(self):
+        person = self.somebody(lambda person: person.names() and person.state != State.REVOKED)
+        self.revoke(person, self.pick(person.names()))
+
+    @step(3)
+    def revoke_certificate(self):
+        one = self.pick(self.model.valid_certificates(self.d.now()))
+        forms = [one.name] + [f"{one} --batch"] * self.are_all_up() + [f"tls:{one.serial}"] * (one.by is one.person.account)
+        self.revoke(one, forms[self.pick(range(len(forms)))])
+
+    @step(1)
+    def revoke_account(self):
+        account = self.pick(one.by for one in self.model.certificates if one.by is one.person.account and not one.by.is_listed)
+        self.revoke(account, f"ACME:{account.key.thumb}")
+
+    @step(1)
+    def subscriber_revokes(self):
+        one = self.pick(one for one in self.model.valid_certificates(self.d.now()) if one.name in self.ordered and one.state == State.GOOD)
+        self.d.typed.append(f"# its ACME account revokes {one}")
+        self.d.subscriber(one.by.key).revoke(self.ordered[one.name])
+        is_down = self.pick(range(3)) == 0
+        if is_down:
+            self.d.kill("front")
+        self.model.revoke(one, State.UNSURE if self.d.attempt("timer", self.d.renewal("timer")).returncode else State.REVOKED)
+        if is_down:
+            self.d.start_front_end()
+
+    @step(2)
+    def refused_revocation(self):
+        """One administrator has a revocation refused: a mistyped name, or the other's name with a key that may not ask for that."""
+        admin = self.pick(ADMINS)
+        other = ADMINS[admin == ADMINS[0]]
+        words = self.pick(["login:nobody", f"{other} --key timer/.config/quorate/requester"])
+        if self.d.attempt(admin, f"quorate revoke {words}").returncode == 0 and self.are_all_up():
+            raise Broken(1, "a revocation of nobody ends with 0")
+
+    @step(2)
+    def killed_revocation(self):
+        person = self.somebody(lambda person: person.laptop and person.state != State.REVOKED)
+        done = self.d.attempt(self.pick(ADMINS), f"quorate revoke {person}", killed_at=self.pick(range(1, 200)))
+        self.model.revoke(person, State.UNSURE if done.returncode else State.REVOKED)
+
+    @step(4)
+    def deliver_lists(self, home=None):
+        home = home or self.pick(KEEPERS)
+        if not self.keep_list(home, self.d.renewal(home), "a renewal"):
+            return
+        for one in self.model.valid_certificates(self.d.now()):
+            if one.state == State.UNSURE:
+                continue
+            is_listed, kind = self.d.is_listed(one.name, home), "KRL" if one.name.endswith(".pub") else "CRL"
+            if is_listed != (one.state == State.REVOKED):
+                raise Broken(1 + is_listed, f"the {kind} " + ("has a good certificate" if is_listed else "lacks a certificate"), one.name)
+            self.d.typed.pop()
+        if (done := self.d.install_krl(home)).returncode:
+            raise Broken(1, "a server refuses the newest KRL", said(done))
+
+    # Roots.
+
+    @step(1)
+    def refresh(self):
+        admin, root = self.for_ceremony(), self.pick([self.d.user_roots[-1], self.d.list_roots[-1], "tls"])
+        if self.pick(range(2)):
+            self.d.attempt(admin, f"quorate root refresh {root}", killed_at=self.pick(range(1, 60)))
+        self.d.run(admin, f"quorate root refresh {root}")
+
+    @step(1)
+    def replace_ca(self):
+        self.d.create_successor(self.for_ceremony(), [self.d.user_roots, self.d.tls_roots][self.pick(range(2))])
+
+    @step(2)
+    def replace_revocation_root(self):
+        self.d.replace_list_root(self.for_ceremony())
+
+    @step(2)
+    def retire_root(self):
+        admin, root = self.for_ceremony(), self.pick({*self.d.list_roots[:-1], *self.d.user_roots[:-1]} - self.retired)
+        if (done := self.d.with_consent(admin, f"quorate root retire {root}")).returncode:
+            raise Broken(2, "a root can't be retired", said(done))
+        self.retired.add(root)
+
+    @step(2)
+    def root_on_new_nodes(self):
+        admin = self.for_ceremony()
+        need(not self.has_jump and len(self.new_nodes) >= 2)
+        new = [self.new_nodes.pop(0), self.new_nodes.pop(0)]
+        self.d.add_outsiders(*new)
+        if self.pick(range(2)):
+            self.d.heed_lists()
+        line = f"quorate root create jump --purpose ssh-user-ca --algorithm ed25519 --threshold 2 --members {self.d.members[2]},"
+        if self.d.attempt(admin, line + ",".join(new)).returncode:
+            self.d.heed_lists()
+            self.d.run(admin, line + ",".join(new))
+        self.has_jump = True
+
+    # Nodes.
+
+    @step(2)
+    def kill_or_start_node(self):
+        need(not self.restored)
+        if self.are_all_up():
+            self.d.kill(self.pick(self.d.nodes))
+        else:
+            self.start_all()
+
+    def start_all(self):
+        for node in self.d.nodes:
+            if node not in self.d.running:
+                self.d.start(node)
+
+    @step(1)
+    def replace_node(self):
+        admin, old = self.for_ceremony(), self.pick(self.d.members)
+        need(self.new_nodes and not self.retired)
+        if (done := self.d.replace_node(admin, old, self.new_nodes.pop(0))).returncode:
+            raise Broken(2, "a node can't be replaced", said(done))
+        # A client that reaches no node of its roster learns nothing, so each comes by now and then.
+        for home in self.d.homes:
+            self.d.attempt(home, "quorate status")
+        self.order_by_acme()
+        self.d.switch_off(old)
+
+    @step(0.5)
+    def restore_old_copy(self):
+        self.for_ceremony()
+        node = self.pick(set(self.d.members) - self.on_postgres - self.d.archiving)
+        other = self.pick(set(self.d.members) - {node})
+        sign = f"quorate ssh-cert --root {self.d.user_roots[-1]} --nodes {node},{other}"
+        with self.d.stopped(node):
+            self.d.run(node, f"cp -a {node} copy")
+        self.d.attempt("alice", f"quorate status; {sign}; {sign}; quorate status")
+        with self.d.stopped(node):
+            self.d.run(node, f"rm -r {node} && mv copy {node}")
+        self.restored = node
+        for _ in range(4):
+            if self.d.attempt("alice", "quorate status").returncode == 0:
+                raise Broken(3, "all is green, and a node runs on an old copy")
+            self.d.attempt("alice", sign)
+
+    @step(0.5)
+    def move_to_postgres(self):
+        node = self.pick(set(self.d.members) - self.on_postgres)
+        self.d.move_to_postgres(node)
+        self.on_postgres.add(node)
+
+    @step(1)
+    def days_pass(self):
+        """Long enough for a node to archive its records."""
+        admin, node = self.for_ceremony(), self.pick(self.d.members)
+        need(self.d.ahead_s < 20 * DAY_S)
+        if node not in self.d.archiving:
+            self.d.run(node, f"""sed -i '1i archive_after = "9d"' {node}/node.toml""")
+            self.d.archiving.add(node)
+        self.d.set_clocks(self.d.ahead_s + 10 * DAY_S)
+        self.deliver_lists(admin)
+
+    @step(1)
+    def mistake_in_policy(self):
+        """All operators make the same one, and take it back."""
+        home = self.pick(KEEPERS)
+        self.deliver_lists(home)
+        profile = self.pick(["krl", "crl", "renew-the-list" if home == "timer" else "revoke"])
+        self.d.at_nodes(f"""sed -i.good '/^name = "{profile}"/,/^requester/s/groups = .*]/groups = ["servers"]/' DIR/policy.toml""")
+        self.d.reload()
+        if self.d.is_green(home):
+            self.found(Broken(3, f"all is green, and this home may not use the profile {profile}"))
+        self.d.at_nodes("mv DIR/policy.toml.good DIR/policy.toml")
+        self.d.reload()
+
+    # Auditors.
+
+    @step(2)
+    def list_certificates(self):
+        need(self.are_all_up() and not self.restored)
+        admin, person = self.pick(ADMINS), self.somebody()
+        who = f"--who {self.pick(person.names())}" if person.names() and self.pick(range(2)) else ""
+        listed = {one["serial"]: one["state"] for one in json.loads(self.d.run(admin, f"quorate certs {who} --json"))["certificates"]}
+        for one in self.model.valid_certificates(self.d.now()):
+            if (one.serial in listed) != (not who or one in self.model.certificates_of(person)):
+                raise Broken(4, "`certs` lists the wrong certificates", one.name)
+            if one.serial in listed and one.state != State.UNSURE and (listed[one.serial] == "revoked") != (one.state == State.REVOKED):
+                raise Broken(4, "`certs` shows a wrong state", one.name)
+
+    @step(2)
+    def audit(self):
+        need(self.are_all_up() and not self.restored)
+        admin = self.pick(ADMINS)
+        traces = [f"trace {self.pick(self.model.certificates)}" for _ in self.model.certificates[:2]]
+        for words in ("pull", *traces):
+            if (done := self.d.attempt(admin, f"quorate audit {words}")).returncode:
+                raise Broken(4, f"`audit {words.split()[0]}` accuses honest nodes", said(done))
+        # A request that was killed or refused may stand in too few ledgers. One that was signed may not.
+        serials = {one.serial for one in self.model.certificates}
+        listed = json.loads(self.d.run(admin, "quorate certs --all --json"))["certificates"]
+        done = self.d.attempt(admin, "quorate audit verify --json")
+        if any(one["serial"] in serials and one["request"] in done.stdout for one in listed) or \
+                any(one["kind"] != "too_few_ledgers" for one in json.loads(done.stdout)["findings"]):
+            raise Broken(4, "`audit verify` accuses honest nodes", said(done))
+
+    def look_back(self):
+        """The last step of each walk: the revoked try every road, and the administrators are still in."""
+        self.start_all()
+        for person in self.model.people:
+            if person.state == State.REVOKED and person.is_admitted:
+                self.tls_certificate(person)
+                for root in [self.d.user_roots[-1]] + ["jump"] * self.has_jump:
+                    self.ssh_certificate(person, root)
+            if person.state == State.REVOKED:
+                self.log_in(person)
+            if person.account.state == State.REVOKED:
+                self.order_by_acme(person)
+        for admin in ADMINS:
+            if (done := self.d.attempt(admin, f"quorate ssh-cert --root {self.d.user_roots[-1]}")).returncode:
+                raise Broken(2, "an administrator is shut out", said(done))
+        self.deliver_lists()
+        if not self.restored:
+            self.list_certificates()
+            self.audit()
