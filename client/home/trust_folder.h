@@ -33,8 +33,6 @@ class TrustFolder {
   Path newest_bundle() const { return folder_ / "bundle.json"; }
   Path bundle(std::uint64_t version) const;
   Path list() const { return folder_ / "revocation.json"; }
-  // In a home: the payload of a list that was asked for, until it is signed.
-  Path attempted_list() const { return folder_ / "attempted.json"; }
   Path krl() const { return folder_ / "revocation.krl"; }
   Path krl_signature() const { return folder_ / "revocation.krl.sig"; }
   Path root_certificate(const std::string& root) const { return folder_ / (root + ".pem"); }

@@ -75,7 +75,7 @@ Status TrustFolder::copy_batches(const TrustFolder& from, const attestation::Env
 
 void TrustFolder::drop_unnamed_batches() const {
   std::set<Path> unnamed = files_beginning_with(folder_, batch_file_prefix);
-  if (unnamed.empty() || is_there(attempted_list())) return;
+  if (unnamed.empty()) return;
   const auto lists = all_lists();
   if (!lists) return;
   for (const attestation::Envelope& one : *lists) {

@@ -33,7 +33,6 @@ class Revoking {
   Status all_steps() {
     QUORATE_CHECK(survey_and_hand_over());
     QUORATE_CHECK(check_may_batch());
-    take_up_attempt();
     QUORATE_IF_PLANTED(ledgers_read_early, QUORATE_CHECK(look_up(all_members())));
     must_sign_ = goal_.signing == Goal::Signing::always || is_due();
     QUORATE_CHECK(enter_and_count());
@@ -113,23 +112,6 @@ class Revoking {
             lacking.front() + " does not");
   }
 
-  void take_up_attempt() {
-    const auto list = statement::parse_revocation(goal_.attempted);
-    if (!list) return;
-    statement::Batches batches;
-    for (const statement::BatchName& name : batches_named(*list)) {
-      auto batch = statement::decode_batch(home_.stored_batch(name.hash).value_or(Bytes()));
-      if (batch) batches[name.hash] = std::make_shared<const statement::Batch>(*std::move(batch));
-    }
-    Entries entries;
-    entries.add(list->entries, batches, Entries::Age::newest);
-    attempted_ = entries.select(
-        exchange_.lists().entries(goal_.root_id),
-        [&](Ends asked, Ends held) { return asked.until > std::max(held.until, home_.now_s()); });
-    std::erase_if(attempted_,
-                  [](const RevocationEntry& one) { return batch_in(one) || is_clock_mark(one); });
-  }
-
   bool is_due() const {
     if (goal_.signing != Goal::Signing::when_due) return false;
     const auto newest = exchange_.lists().newest(goal_.root_id);
@@ -145,14 +127,7 @@ class Revoking {
     if (members_without_batches().empty()) terms.batching = Batching::for_copies;
     if (goal_.wants_batches) terms.batching = Batching::always;
     terms.limits = goal_.limits;
-    QUORATE_TRY(NextList next, next_list(exchange_.lists(), wanted_, terms));
-    // Nothing is signed for the sake of an attempt alone: whoever made it was told that it failed.
-    if (attempted_.empty() || !(next.is_needed || must_sign_)) return next;
-    std::vector<RevocationEntry> all = wanted_;
-    all.insert(all.end(), attempted_.begin(), attempted_.end());
-    QUORATE_TRY(NextList with_attempt, next_list(exchange_.lists(), all, terms));
-    with_attempt.without_room = std::move(next.without_room);
-    return with_attempt;
+    return next_list(exchange_.lists(), wanted_, terms);
   }
 
   // Step 2: as many lists as it takes. Returns whether it signed one.
@@ -170,7 +145,6 @@ class Revoking {
       must_sign_ = false;
       out_.copied += next.copied;
       out_.has_begun_batches = out_.has_begun_batches || (!had_batches && !next.batches.empty());
-      out_.has_used_attempt = out_.has_used_attempt || !attempted_.empty();
       QUORATE_CHECK(exchange_.publish(list));
     }
   }
@@ -181,9 +155,7 @@ class Revoking {
                                    why.code == Code::list_full || why.code == Code::batch_missing ||
                                    why.code == Code::administrator_needed;
     if (!is_about_the_list && why.code != Code::too_few_nodes) return false;
-    QUORATE_TRY(const bool has_learned, exchange_.gather());
-    if (has_learned) return true;
-    return is_about_the_list && !std::exchange(attempted_, {}).empty();
+    return exchange_.gather();
   }
 
   // Steps 2 and 3. Fails only where nothing can be counted.
@@ -265,7 +237,6 @@ class Revoking {
   const Keeper& keeper_;
   const Goal& goal_;
   std::vector<RevocationEntry> wanted_;
-  std::vector<RevocationEntry> attempted_;
   bool must_sign_ = false;
   nodes::Survey survey_;
   Outcome out_;

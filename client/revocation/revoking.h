@@ -43,9 +43,6 @@ struct Goal {
   std::uint64_t valid_s = statement::longest_list_life_s;
   std::string list_name = "revoked";  // where there is no list yet
   bool wants_batches = false;
-  // The payload of a list that this home asked for and never got. Older nodes that approved it refuse
-  // every list without its entries. It is dropped if the list is refused with them.
-  Bytes attempted = {};
   Limits limits = {};
 };
 
@@ -58,7 +55,6 @@ struct Outcome {
   std::vector<RevocationEntry> without_room = {};
   std::size_t copied = 0;  // certificates of other roots' lists
   bool has_begun_batches = false;
-  bool has_used_attempt = false;
   std::size_t holding_nodes = 0;
   std::vector<Holders> holders = {};  // empty if there is no list, or it was not counted
   Found found = {};

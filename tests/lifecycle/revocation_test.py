@@ -324,7 +324,7 @@ class Keepers(Case):
         for name in FOUNDERS:
             q.run(f"quorate-node list forget {q.node(name)} revocations")
         q.start(*FOUNDERS)
-        q.run("cd q/client/trust && rm -f revocation.json revocation-*.json attempted.json")
+        q.run("cd q/client/trust && rm -f revocation.json revocation-*.json")
         q.run("quorate revoke --renew --root second --to served")
         self.assertFalse(q.is_revoked("framed"))
 

@@ -13,12 +13,6 @@ namespace {
 
 using revocation::Outcome;
 
-// A node that refused the list remembers nothing of it. Any other node may have approved it.
-bool may_remember(const NodeOutcome& node) {
-  return node.code == "answered" || node.code == "silent" || node.code == "unstable" ||
-         node.code == "lied";
-}
-
 CommandResult<Signature> sign_with_approval(Client& client, const ceremony::EpochRecord& record,
                                             const statement::Statement& statement,
                                             const ListSigning& signing) {
@@ -45,16 +39,11 @@ CommandResult<attestation::Envelope> sign_list(Client& client, const ListRoot& r
   QUORATE_TRY(const statement::Statement statement,
               new_statement(record, {statement::Kind::revocation, signing.profile, usual_life_s,
                                      statement::RevocationList{next.payload}, next.issued}));
-  const Path attempt = root.held->folder().attempted_list();
-  QUORATE_CHECK(home::write_file(attempt, text_of(next.payload), 0600, home::Existing::replace));
   CommandResult<Signature> signature = signing.admin_key
                                            ? sign_with_approval(client, record, statement, signing)
                                            : sign(client, record, statement, signing.credentials);
   if (!signature) {
     if (signature.error().code == "pending") run.pending = statement::list_document(next.payload);
-    std::error_code ignored;
-    if (std::ranges::none_of(signature.error().nodes, may_remember))
-      std::filesystem::remove(attempt, ignored);
     return Unexpected(std::move(signature).error());
   }
   note_others(client.observer(), *signature);
@@ -179,25 +168,15 @@ KeptRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
       return for_the_core(look_up(counted));
     };
   }
-  const home::TrustFolder& folder = root.held->folder();
   goal.root_id = root.record.root_id();
   if (!root.held->lists()->name().empty()) goal.list_name = root.held->lists()->name();
-  if (const auto text = home::read_file(folder.attempted_list(), statement::largest_statement))
-    append(goal.attempted, bytes_of(*text));
 
   run.outcome =
       revocation::revoke(root.lists->nodes(), *root.lists, root.lists->exchange(), keeper, goal);
   if (const std::optional<Error>& failure = run.outcome.failure) {
     const auto known = problems.find(failure->message);
     run.failure = known != problems.end() ? known->second : explained(*failure);
-  } else if (run.outcome.lists_signed > 0) {
-    std::error_code ignored;
-    std::filesystem::remove(folder.attempted_list(), ignored);
   }
-  if (run.outcome.has_used_attempt)
-    client.observer().warn(
-        "the last run asked for a list that was never signed; its entries are included in this "
-        "one");
   return run;
 }
 

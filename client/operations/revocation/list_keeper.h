@@ -13,8 +13,7 @@ struct KeptRun {
   std::optional<statement::Hash> pending = {};  // the list that waits for approvals
 };
 
-// Fills in the goal's root, its list's name, and the list that an earlier run in this home asked for
-// and did not get. `look_up` may be empty.
+// Fills in the goal's root and its list's name. `look_up` may be empty.
 KeptRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
                    const ListSigning& signing, const LookUp& look_up);
 

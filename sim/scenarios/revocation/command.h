@@ -38,7 +38,6 @@ struct Home {
   std::map<std::string, EpochRecord> pins = {};
   std::vector<revocation::SignedList> lists = {};  // of each root those of the highest number
   std::map<statement::Hash, Bytes> batches = {};
-  std::map<std::string, Bytes> attempts = {};  // by root: a list that it asked for and never got
   std::map<Host, LedgerCopy> ledgers = {};
 };
 

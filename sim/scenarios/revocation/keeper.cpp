@@ -103,7 +103,6 @@ class KeeperRun {
     Revoked out{revocation::revoke(command_, trust_, exchange_, keeper(), wanted)};
     out.problem = command_.is_dead() ? "killed" : problem_of(out.outcome);
     if (command_.is_dead()) return out;
-    if (!out.outcome.failure && out.outcome.lists_signed > 0) home_.attempts.erase(what_.root);
     const auto newest = exchange_.lists().newest(wanted.root_id);
     if (out.problem.empty()) {
       stage_.oracle.revoked(wanted, out.outcome, newest.empty() ? 0 : newest[0]->contents.number,
@@ -124,7 +123,6 @@ class KeeperRun {
     if (what_.entries.empty()) made.signing = revocation::Goal::Signing::when_due;
     made.wants_batches = what_.wants_batches;
     made.limits = small_limits;
-    if (home_.attempts.contains(what_.root)) made.attempted = home_.attempts.at(what_.root);
     return made;
   }
 
@@ -140,9 +138,24 @@ class KeeperRun {
     return made;
   }
 
+  void check_nobody_else_is_on(const revocation::NextList& next) {
+    const revocation::KnownLists& known = exchange_.lists();
+    const statement::RevocationContents list = statement::parse_revocation(next.payload).value();
+    for (const statement::RevocationEntry& entry : list.entries) {
+      const bool is_carried_on = std::ranges::any_of(known.roots(), [&](const auto& root) {
+        return known.entries(root.first).find(entry.type, entry.value).until > 0;
+      });
+      if (is_carried_on || entry.value.starts_with(statement::revoked_certificate_prefix) ||
+          std::ranges::count(what_.entries, entry.value, &statement::RevocationEntry::value) > 0)
+        continue;
+      quorum_.violate("P18",
+                      "a list is to have " + entry.value + ", whom its command did not name");
+    }
+  }
+
   Result<attestation::Envelope> sign_list(const revocation::NextList& next) {
     if (!command_.step(Step::other)) return fail(Code::io, "killed");
-    home_.attempts[what_.root] = next.payload;
+    check_nobody_else_is_on(next);
     const EpochRecord root = home_.pins.at(what_.root);
     statement::Statement asked = list_statement(quorum_, root, what_.requester, next.payload);
     asked.not_before = next.issued;

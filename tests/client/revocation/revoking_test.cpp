@@ -143,23 +143,6 @@ TEST_F(RevokingSteps, ARenewalSignsAListOnlyAfterHalfItsTime) {
   EXPECT_EQ(run(renewal).lists_signed, 1U);
 }
 
-TEST_F(RevokingSteps, TheEntriesOfAnUnfinishedListAreInTheNextOneUnlessThatIsRefused) {
-  Goal goal{{}, {entry_for("bob")}};
-  goal.attempted = testing::payload_of(testing::people_list(2, {"alice"}));
-  EXPECT_TRUE(run(goal).has_used_attempt);
-  EXPECT_THAT(listed(), ::testing::ElementsAre("alice", "bob"));
-
-  keeper_.sign_list =
-      [sign = keeper_.sign_list](const NextList& next) -> Result<attestation::Envelope> {
-    if (text_of(next.payload).find("admin") == std::string_view::npos) return sign(next);
-    return fail(Code::administrator_needed, "admin is an administrator");
-  };
-  goal.entries = {entry_for("carol")};
-  goal.attempted = testing::payload_of(testing::people_list(3, {"admin"}));
-  EXPECT_FALSE(run(goal).failure);
-  EXPECT_THAT(listed(), ::testing::ElementsAre("alice", "bob", "carol"));
-}
-
 TEST_F(RevokingSteps, AListThatAnotherKeeperGotMeanwhileIsMerged) {
   bool has_raced = false;
   keeper_.sign_list = [&, sign = keeper_.sign_list](const NextList& next) {
