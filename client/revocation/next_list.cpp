@@ -147,7 +147,8 @@ class ListWriter {
       if (root_id == terms_.root_id) continue;
       for (RevocationEntry& entry : lists_.entries(root_id).select(held_, is_lacking)) {
         const auto certificate = certificate_in(entry);
-        if (certificate ? terms_.x509_roots.contains(certificate->root_id) : is_clock_mark(entry))
+        if (certificate ? terms_.x509_roots.contains(certificate->root_id)
+                        : is_clock_mark(entry) || terms_.copied_roots.contains(root_id))
           want(std::move(entry), true);
       }
     }

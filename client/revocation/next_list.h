@@ -36,6 +36,7 @@ struct ListTerms {
   std::set<RootId> x509_roots = {};
   Batching batching = Batching::never;
   Limits limits = {};
+  std::set<RootId> copied_roots = {};  // revocation roots whose people, keys and serials are copied
 };
 
 struct NextList {

@@ -53,7 +53,7 @@ struct Outcome {
   std::vector<RevocationEntry> entered =
       {};  // of the goal's and the ledgers', as far as they are on the list
   std::vector<RevocationEntry> without_room = {};
-  std::size_t copied = 0;  // certificates of other roots' lists
+  std::size_t copied = 0;  // entries of other roots' lists
   bool has_begun_batches = false;
   std::size_t holding_nodes = 0;
   std::vector<Holders> holders = {};  // empty if there is no list, or it was not counted

@@ -168,9 +168,12 @@ Status Core::add_lists(health::Health& out, std::uint64_t now_s) {
   for (const trust::NewestList& list : lists) {
     std::string called = to_hex(list.root_id).substr(0, 16);
     if (const auto own = roots_.find(list.root_id); own != roots_.end()) {
-      // The last list of a retired root runs out, and matters only while no other has taken over.
+      // The last list of a retired or replaced root runs out, and matters only while no other has
+      // taken over.
+      const bool is_replaced = std::ranges::count(policy_.successors(), own->second.record.root,
+                                                  &details::Successor::root) > 0;
       const bool counts = counting && counting->root_id == list.root_id;
-      if (own->second.turned_off_by(now_s) != nullptr && !counts) continue;
+      if ((is_replaced || own->second.turned_off_by(now_s) != nullptr) && !counts) continue;
       called = own->second.record.root;
     } else {
       QUORATE_TRY(const auto named, held_trust_.bundle_roots());

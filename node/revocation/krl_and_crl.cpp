@@ -35,40 +35,30 @@ Status check_is_only_newest(const std::vector<IndexedList>& held, const statemen
   return Done{};
 }
 
-// Else revoked certificates would live again with the first list of a second revocation root.
-Status check_has_all_of(const RootLists& own, const RootId& other_root, const RootLists& other,
-                        const RootId& x509_root, std::uint64_t now_s) {
-  // A CRL leaves out those of its batches that had ended when the list was issued.
-  const auto lacking = other.entries.select(own.entries, [&](auto held, auto listed) {
-    return held.until > now_s && listed.on_newest <= own.issued();
-  });
-  for (const RevocationEntry& entry : lacking) {
-    const auto batch = batch_in(entry);
-    if (batch && batch->root_id == x509_root) return statement::missing_batch(batch->hash);
-    const auto revoked = certificate_in(entry);
-    if (!is_clock_mark(entry) && (!revoked || revoked->root_id != x509_root)) continue;
+using Matters = std::function<bool(const RevocationEntry&)>;
+
+// Else the revoked would be back with the first list of a second revocation root, or with a list
+// that was signed beside another. `listed` are the entries of a list that was issued at `issued`.
+Status check_lacks_nothing(const revocation::Entries& listed, std::uint64_t issued,
+                           const ListIndex& index, const revocation::ListRoots& heeded,
+                           std::uint64_t now_s, const Matters& matters) {
+  for (const auto& [root_id, key] : heeded) {
+    // A CRL leaves out those of its batches that had ended when the list was issued.
+    const auto lacking = index.of(root_id).entries.select(listed, [&](auto held, auto there) {
+      return held.until > now_s && there.on_newest <= issued;
+    });
+    const auto entry = std::ranges::find_if(lacking, matters);
+    if (entry == lacking.end()) continue;
+    if (const auto batch = batch_in(*entry)) return statement::missing_batch(batch->hash);
+    const auto revoked = certificate_in(*entry);
     return fail(Code::field_not_allowed,
                 "the list lacks " +
-                    (revoked ? "certificate " + to_hex(revoked->serial) : entry.value) +
-                    ", which stands on one of root " + to_hex(other_root) +
-                    ": `quorate revoke --renew` copies it over");
+                    (revoked ? "certificate " + to_hex(revoked->serial)
+                             : std::string(name(entry->type)) + " " + entry->value) +
+                    ", which stands on one of root " + to_hex(root_id) +
+                    ": `quorate revoke --renew` of this release copies it over");
   }
   return Done{};
-}
-
-Status check_has_all_of_its_root(const RootLists& own, const Hash& document,
-                                 const statement::Batches& batches, std::uint64_t now_s) {
-  if (own.newest.size() == 1 && own.kept.empty()) return Done{};
-  revocation::Entries listed;
-  listed.add(std::ranges::find(own.newest, document, &IndexedList::document)->contents.entries,
-             batches, revocation::Entries::Age::newest);
-  const auto lacking = own.entries.select(
-      listed, [&](auto held, auto there) { return held.until > now_s && there.until == 0; });
-  if (lacking.empty()) return Done{};
-  return fail(Code::field_not_allowed,
-              "the list lacks " + std::string(name(lacking.front().type)) + " " +
-                  lacking.front().value +
-                  ", which stands on another of this root: `quorate revoke --renew` merges them");
 }
 
 }  // namespace
@@ -175,18 +165,31 @@ Result<Bytes> HeldTrust::crl_to_be_signed(const Statement& statement, const x509
   QUORATE_TRY(const Recipe recipe, crl_recipe(statement, issuer));
   QUORATE_TRY(const Summary* const known, summary());
   const RootLists& own = index_->of(std::get<statement::Crl>(statement.body).list_root);
-  for (const auto& [list_root, key] : known->heeded_roots) {
-    QUORATE_CHECK(
-        check_has_all_of(own, list_root, index_->of(list_root), statement.root_id, now_s_));
-  }
+  const auto is_for_this_crl = [&](const RevocationEntry& entry) {
+    const auto batch = batch_in(entry);
+    const auto revoked = certificate_in(entry);
+    return is_clock_mark(entry) || (batch && batch->root_id == statement.root_id) ||
+           (revoked && revoked->root_id == statement.root_id);
+  };
+  QUORATE_CHECK(check_lacks_nothing(own.entries, own.issued(), *index_, known->heeded_roots, now_s_,
+                                    is_for_this_crl));
   return built_by(recipe);
 }
 
 Result<Bytes> HeldTrust::krl(const Statement& statement) {
   QUORATE_TRY(const Recipe recipe, krl_recipe(statement));
-  QUORATE_CHECK(check_has_all_of_its_root(index_->of(statement.root_id),
-                                          std::get<statement::Krl>(statement.body).list_document,
-                                          index_->batches(), now_s_));
+  QUORATE_TRY(const Summary* const known, summary());
+  const RootLists& own = index_->of(statement.root_id);
+  const Hash& document = std::get<statement::Krl>(statement.body).list_document;
+  const auto& list = std::ranges::find(own.newest, document, &IndexedList::document)->contents;
+  revocation::Entries of_one;
+  if (own.newest.size() > 1)
+    of_one.add(list.entries, index_->batches(), revocation::Entries::Age::newest);
+  const auto is_for_sshd = [](const RevocationEntry& entry) {
+    return entry.type == RevocationType::key || entry.type == RevocationType::serial;
+  };
+  QUORATE_CHECK(check_lacks_nothing(own.newest.size() > 1 ? of_one : own.entries, list.issued,
+                                    *index_, known->heeded_roots, now_s_, is_for_sshd));
   return built_by(recipe);
 }
 

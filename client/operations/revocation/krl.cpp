@@ -30,12 +30,6 @@ CommandResult<ReadKrl> read_krl(const Path& file) {
   return ReadKrl{std::move(text), *header};
 }
 
-bool is_of_newest_list(const home::HeldTrust& held) {
-  const CommandResult<ReadKrl> krl = read_krl(held.folder().krl());
-  return krl && krl->header.version == held.lists()->number() &&
-         krl->header.generated == held.lists()->contents().back().issued;
-}
-
 CommandResult<bool> is_older_than(const ssh::KrlHeader& header, const std::string& max_age) {
   constexpr std::uint64_t most_days = 366;
   const Result<std::uint64_t> limit_s = parse_days(max_age, most_days);
@@ -98,8 +92,20 @@ CommandResult<Done> check_signature(const Path& file, const ReadKrl& krl,
   return Done{};
 }
 
-// An older KRL must not replace a newer one, which revokes more.
-CommandResult<Done> check_follows(const ssh::KrlHeader& next, const Path& target) {
+bool is_of_newest_list(const home::HeldTrust& held, const ssh::PublicKey& root) {
+  const CommandResult<ReadKrl> krl = read_krl(held.folder().krl());
+  return krl && krl->header.version == held.lists()->number() &&
+         krl->header.generated == held.lists()->contents().back().issued &&
+         check_signature(held.folder().krl(), *krl, root);
+}
+
+// It has the fingerprint of the root that signed the installed KRL.
+Path signer_file(const Path& target) { return target.string() + ".signer"; }
+
+// An older KRL must not replace a newer one, which revokes more. One root's KRLs are ordered by their
+// numbers, which no wrong clock changes. Another root counts from 1 again, so then the dates decide.
+CommandResult<Done> check_follows(const ssh::KrlHeader& next, const ssh::PublicKey& signer,
+                                  const Path& target) {
   std::error_code failed;
   if (!std::filesystem::exists(target, failed) || std::filesystem::is_empty(target, failed)) {
     return Done{};
@@ -110,7 +116,16 @@ CommandResult<Done> check_follows(const ssh::KrlHeader& next, const Path& target
         target.string() + " exists, and is not a KRL that Quorate made: " + installed.error().what,
         "move it away if sshd is to read the KRL from there");
   }
-  if (next.version >= installed->header.version) return Done{};
+  const ssh::KrlHeader& last = installed->header;
+  const Result<std::string> last_signer = home::read_file(signer_file(target), ssh::key_text_limit);
+  bool follows = next.version >= last.version;
+  if (!last_signer) {
+    follows = follows || next.generated > last.generated;
+  } else if (*last_signer != signer.fingerprint()) {
+    follows =
+        next.generated >= last.generated || last.generated > now_s() + statement::clock_skew_s;
+  }
+  if (follows) return Done{};
   return rejection(
       "older",
       format_krl_header(next) + " is older than what is installed, number " +
@@ -134,7 +149,7 @@ CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params) {
   }
   MadeKrl made{root.record, held.lists()->number(),
                params.to ? home::TrustFolder(*params.to).krl() : held.folder().krl()};
-  if (!params.is_renewal || !is_of_newest_list(held)) {
+  if (!params.is_renewal || !is_of_newest_list(held, root.record.public_key())) {
     const statement::Krl body{made.number, statement::list_document(list->payload)};
     QUORATE_TRY(
         const statement::Statement asked,
@@ -162,7 +177,7 @@ CommandResult<ssh::KrlHeader> install_krl(const ClientOptions& options,
   QUORATE_TRY(const ReadKrl krl, read_krl(params.krl.file));
   QUORATE_CHECK(check_signature(params.krl.file, krl, signer));
   QUORATE_CHECK(check_age(krl.header, params.krl.max_age));
-  QUORATE_CHECK(check_follows(krl.header, params.target));
+  QUORATE_CHECK(check_follows(krl.header, signer, params.target));
   // sshd reads the file at every login, so a copy is tested first, and the file is replaced at once.
   const Path candidate = params.target.string() + ".candidate";
   QUORATE_CHECK(home::write_file(candidate, krl.text, 0644, home::Existing::replace));
@@ -171,6 +186,8 @@ CommandResult<ssh::KrlHeader> install_krl(const ClientOptions& options,
   std::filesystem::remove(candidate, ignored);
   if (!judged) return Unexpected(judged.error());
   QUORATE_CHECK(home::write_file(params.target, krl.text, 0644, home::Existing::replace));
+  QUORATE_CHECK(home::write_file(signer_file(params.target), signer.fingerprint(), 0644,
+                                 home::Existing::replace));
   return krl.header;
 }
 

@@ -4,6 +4,7 @@
 
 #include "client/operations/signing/crl_files.h"
 #include "client/operations/signing/krl_from_home.h"
+#include "client/operations/trust/renew_bundle.h"
 #include "client/operations/trust/trust_sync.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/x509/build.h"
@@ -19,13 +20,15 @@ CommandResult<std::vector<ceremony::EpochRecord>> revocation_roots(const Client&
   return roots;
 }
 
-CommandResult<ceremony::EpochRecord> choose_list_root(Client& client, const home::HeldTrust& held) {
-  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, revocation_roots(client));
+// `roots` are those to choose from if neither a bundle nor a default says which.
+CommandResult<ceremony::EpochRecord> choose_list_root(
+    Client& client, const home::HeldTrust& held, const std::vector<ceremony::EpochRecord>& roots) {
   // Before the default: verifiers read the list that the bundle names, and nothing moves a default.
   if (const auto* const link = held.newest_bundle()) {
     const auto id = link->contents.find(link->contents.revocation_root)->root_id();
-    const auto named = std::ranges::find(roots, *id, &ceremony::EpochRecord::root_id);
-    if (named != roots.end()) return *named;
+    QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, revocation_roots(client));
+    const auto named = std::ranges::find(pinned, *id, &ceremony::EpochRecord::root_id);
+    if (named != pinned.end()) return *named;
   }
   if (const std::string usual = client.defaults().revocation_root; !usual.empty())
     return client.root(usual);
@@ -41,10 +44,24 @@ CommandResult<ceremony::EpochRecord> choose_list_root(Client& client, const home
                "name one with --root, or for good with `quorate defaults revocation_root=NAME`");
 }
 
-CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home::HeldTrust& held,
-                                                            const std::string& wanted) {
-  QUORATE_TRY(ceremony::EpochRecord record,
-              wanted.empty() ? choose_list_root(client, held) : client.root(wanted));
+// Another home may have had a bundle signed that names another root.
+CommandResult<home::HeldTrust> with_newest_bundle(
+    Client& client, std::size_t list_roots, const std::vector<driver::NodeDescription>& answers) {
+  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
+  const std::uint64_t own =
+      held.newest_bundle() == nullptr ? 0 : held.newest_bundle()->contents.version;
+  const bool is_behind = std::ranges::any_of(answers, [&](const driver::NodeDescription& one) {
+    return one.description && one.description->health.bundle_version > own;
+  });
+  if (!is_behind || (!held.chain() && list_roots < 2)) return held;
+  if (const auto followed = follow_own_bundles(client); !followed)
+    client.observer().warn("the newest trust bundle was not fetched: " + followed.error().what);
+  QUORATE_TRY(home::HeldTrust newer, home::HeldTrust::open(client.home()));
+  return newer;
+}
+
+CommandResult<Done> follow_revocation_root(home::HeldTrust& held,
+                                           const ceremony::EpochRecord& record) {
   if (record.purpose != list_purpose) {
     return usage("the root " + record.root + " has the purpose " + record.purpose +
                      ", but revocation lists need a root with the purpose revocation",
@@ -58,31 +75,34 @@ CommandResult<ceremony::EpochRecord> follow_revocation_root(Client& client, home
       link != nullptr &&
       link->contents.find(link->contents.revocation_root)->root_id() == record.root_id();
   QUORATE_CHECK(held.follow(root, is_named ? link->contents.revocation_list : ""));
-  return record;
+  return Done{};
 }
 
 }  // namespace
 
 CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named) {
-  QUORATE_TRY(home::HeldTrust opened, home::HeldTrust::open(client.home()));
-  auto held = std::make_unique<home::HeldTrust>(std::move(opened));
-  QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, revocation_roots(client));
-  // Somebody else's new revocation root must not make a timer ask which one is meant.
-  std::optional<ceremony::EpochRecord> record;
-  if (!known.empty() || !named.empty()) {
-    QUORATE_TRY(record, follow_revocation_root(client, *held, named));
-  }
+  QUORATE_TRY(std::vector<ceremony::EpochRecord> choice, revocation_roots(client));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   driver::ConnectedNodes connected(*quorum, client.options().timeout());
   std::vector<driver::NodeDescription> answers;
-  QUORATE_CHECK(client.survey(connected, &answers));
-  QUORATE_TRY(record, follow_revocation_root(client, *held, record ? record->root : named));
+  QUORATE_TRY(const nodes::Survey survey, client.survey(connected, &answers));
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, revocation_roots(client));
+  QUORATE_TRY(home::HeldTrust opened, with_newest_bundle(client, pinned.size(), answers));
+  auto held = std::make_unique<home::HeldTrust>(std::move(opened));
+  // Somebody else's new revocation root must not make a timer ask which one is meant.
+  if (choice.size() != 1 || survey.is_retired(choice.front())) choice = pinned;
+  if (choice.size() > 1)
+    std::erase_if(choice, [&](const auto& one) { return survey.is_retired(one); });
+  QUORATE_TRY(ceremony::EpochRecord record,
+              named.empty() ? choose_list_root(client, *held, choice) : client.root(named));
+  QUORATE_TRY(record, client.root(record.root));  // in the epoch that the survey has found
+  QUORATE_CHECK(follow_revocation_root(*held, record));
   QUORATE_TRY(revocation::ListRoots roots, known_list_roots(client, *held));
-  roots.emplace(record->root_id(), record->public_key());
+  roots.emplace(record.root_id(), record.public_key());
   QUORATE_TRY(auto lists, HomeLists::open(client, *held, std::move(roots)));
   lists->nodes().pass_over_silent(connected);
   QUORATE_CHECK(lists->exchange().gather());
-  return ListRoot{*std::move(record), std::move(held), std::move(lists), std::move(answers)};
+  return ListRoot{std::move(record), std::move(held), std::move(lists), std::move(answers)};
 }
 
 std::vector<statement::RevocationEntry> entries_of(const revocation::KnownLists& lists,

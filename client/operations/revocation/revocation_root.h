@@ -16,8 +16,7 @@ struct ListRoot {
 };
 
 // Pins new roots, fetches the lists, and sends them to nodes that are behind. An empty `named` means the
-// home's default, else the only known root of purpose `revocation`, else the one that the trust bundle
-// names.
+// root that the newest trust bundle names, else the home's default, else the only one.
 [[nodiscard]] CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named);
 
 // With the certificates of its batches in the place of their names.

@@ -38,7 +38,7 @@ CommandResult<Done> confirm_entries(const NamedEntries& named, const Observer& o
 
 void warn_of_outcome(const revocation::Outcome& outcome, const Observer& observer) {
   if (outcome.copied > 0)
-    observer.warn("certificates copied from the lists of other revocation roots: " +
+    observer.warn("entries copied from the lists of other revocation roots: " +
                   std::to_string(outcome.copied));
   if (outcome.has_begun_batches)
     observer.warn(
