@@ -108,11 +108,6 @@ Result<HeldTrust::Recipe> HeldTrust::krl_recipe(const Statement& statement) {
                                    ", and of that number it holds no list with this document");
   }
   statement::RootKeys keys;
-  for (const auto& [root_id, root] : roots_) {
-    if (root.purpose == x509::root_purpose) continue;  // it may be RSA, and signs nothing for sshd
-    QUORATE_TRY(ssh::PublicKey key, statement::ed25519_root(root_id));
-    keys.emplace(root_id, std::move(key));
-  }
   QUORATE_TRY(const std::vector<statement::TrustRoot> named, bundle_roots());
   for (const statement::TrustRoot& root : named) {
     if (const auto root_id = root.root_id()) keys.emplace(*root_id, *root.key);

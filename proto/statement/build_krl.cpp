@@ -9,6 +9,7 @@
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/body_format.h"
 #include "proto/statement/revocation_list.h"
+#include "proto/statement/root_id.h"
 
 namespace quorate::statement {
 namespace {
@@ -74,11 +75,9 @@ Result<Bytes> krl_of(const Statement& statement, ByteView list_payload, const Ro
   QUORATE_TRY(const Serials serials, collect(contents, krl));
   for (const auto& [root_id, of_root] : serials) {
     const auto root = roots.find(root_id);
-    if (root == roots.end()) {
-      return fail(Code::field_not_allowed,
-                  "the key of root " + to_hex(root_id) + " is not known here");
-    }
-    krl.roots.push_back({root->second, of_root, {}});
+    const auto key =
+        root != roots.end() ? Result<ssh::PublicKey>(root->second) : ed25519_root(root_id);
+    if (key) krl.roots.push_back({*key, of_root, {}});
   }
   return krl.bytes();
 }

@@ -8,13 +8,13 @@
 
 namespace quorate::statement {
 
-// The keys of the roots that a revocation list names serials of.
+// Those of the trust bundle. An Ed25519 root needs none, since its id is its key. The serials of any
+// other root that is not here are left out: they must not keep all other entries from sshd.
 using RootKeys = std::map<RootId, ssh::PublicKey>;
 
 // Kind 7: the KRL built from the payload of the revocation list that the statement names.
 //   malformed          the payload is no revocation list
-//   field_not_allowed  it is another list than the statement names (number or document), or it
-//                      names a root whose key is not known
+//   field_not_allowed  it is another list than the statement names (number or document)
 [[nodiscard]] Result<Bytes> krl_of(const Statement& statement, ByteView list_payload,
                                    const RootKeys& roots);
 // What is signed over that KRL.

@@ -8,16 +8,8 @@
 namespace quorate::operations {
 namespace {
 
-// An Ed25519 root is its own key; those of others stand in the trust bundle.
-Result<statement::RootKeys> root_keys(const home::HeldTrust& held, ByteView list_payload) {
+statement::RootKeys root_keys(const home::HeldTrust& held) {
   statement::RootKeys keys;
-  QUORATE_TRY(const auto contents, statement::parse_revocation(list_payload));
-  for (const statement::RevocationEntry& entry : contents.entries) {
-    if (entry.type != statement::RevocationType::serial) continue;
-    QUORATE_TRY(const auto serial, statement::parse_serial(entry.value));
-    const auto key = statement::ed25519_root(serial.root_id);
-    if (key) keys.emplace(serial.root_id, *key);
-  }
   if (!held.chain() || held.chain()->links().empty()) return keys;
   for (const statement::TrustRoot& root : held.chain()->links().back().contents.roots) {
     if (const auto id = root.root_id()) keys.insert_or_assign(*id, *root.key);
@@ -33,8 +25,7 @@ Result<Bytes> build_krl(const home::Home& home, const statement::Statement& stat
   if (!list) {
     return fail(Code::field_not_allowed, "there is no revocation list here to make a KRL of");
   }
-  QUORATE_TRY(const statement::RootKeys keys, root_keys(held, list->payload));
-  return statement::krl_of(statement, list->payload, keys);
+  return statement::krl_of(statement, list->payload, root_keys(held));
 }
 
 }  // namespace quorate::operations
