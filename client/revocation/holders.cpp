@@ -29,6 +29,17 @@ Status check_is_in_epoch(const nodes::Surveyed& said, const ceremony::EpochRecor
   return Done{};
 }
 
+bool is_forgotten(const ListExchange& exchange, const RootId& root_id,
+                  const std::vector<ceremony::EpochRecord>& roots) {
+  const auto root = std::ranges::find(roots, root_id, &ceremony::EpochRecord::root_id);
+  const auto refuses = [&](const ceremony::Member& member) {
+    const std::optional<Error>& why = exchange.shown({"", member.identity}, root_id).problem;
+    return why && why->code == Code::unknown_root;
+  };
+  return root != roots.end() &&
+         std::ranges::count_if(root->members.members, refuses) >= root->members.threshold;
+}
+
 }  // namespace
 
 std::size_t Holders::survives() const {
@@ -61,6 +72,30 @@ std::vector<Holders> count_holders(const ListExchange& exchange, const SignedLis
     }
   }
   return all;
+}
+
+std::optional<RootId> lacking_list(const ListExchange& exchange, const nodes::Node& node,
+                                   const std::vector<ceremony::EpochRecord>& roots,
+                                   std::uint64_t now_s) {
+  const KnownLists& known = exchange.lists();
+  std::vector<RootId> held;
+  std::vector<RootId> lacking;
+  for (const auto& [root_id, key] : known.roots()) {
+    const std::vector<const SignedList*> newest = known.newest(root_id);
+    if (newest.empty() || is_forgotten(exchange, root_id, roots)) continue;
+    const bool holds = exchange.shown(node, root_id).newest.contains(newest.front()->document);
+    (holds ? held : lacking).push_back(root_id);
+  }
+  const auto is_missed = [&](Ends there, Ends here) {
+    return there.until > std::max(now_s, here.until);
+  };
+  for (const RootId& other : lacking) {
+    const auto has_all = [&](const RootId& own) {
+      return known.entries(other).select(known.entries(own), is_missed).empty();
+    };
+    if (std::ranges::none_of(held, has_all)) return other;
+  }
+  return std::nullopt;
 }
 
 std::vector<UnpinnedRoot> unpinned_roots(const nodes::Survey& survey,

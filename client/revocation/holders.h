@@ -36,6 +36,13 @@ struct Holders {
 std::vector<Holders> count_holders(const ListExchange& exchange, const SignedList& list,
                                    const nodes::Survey& survey);
 
+// A revocation root of whose lists the node should hold the newest, and does not; none if the node
+// knows all that is revoked. The lists of one root will do if they have the others' entries. A root
+// that a threshold of its own members have forgotten does not count. `exchange` has gathered.
+std::optional<RootId> lacking_list(const ListExchange& exchange, const nodes::Node& node,
+                                   const std::vector<ceremony::EpochRecord>& roots,
+                                   std::uint64_t now_s);
+
 // A root that may be able to sign, and is not among the survey's: too few nodes vouched for it.
 struct UnpinnedRoot {
   std::string name;

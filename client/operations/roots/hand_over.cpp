@@ -6,7 +6,9 @@
 #include "client/ceremony/trial.h"
 #include "client/operations/trust/home_lists.h"
 #include "client/operations/trust/trust_sync.h"
+#include "client/revocation/holders.h"
 #include "crypto/base/hex.h"
+#include "platform/text/joined.h"
 #include "proto/statement/root_id.h"
 
 namespace quorate::operations {
@@ -40,28 +42,59 @@ std::pair<std::string, std::string> describe(const Client& client,
               "`; if they are gone for good, --without-handover goes on without what they knew"};
 }
 
+// Fails if more than `spared` of the members don't know afterwards what is revoked.
+CommandResult<Done> bring_lists(Client& client, home::HeldTrust& held, const Identities& members,
+                                std::size_t spared) {
+  QUORATE_TRY(revocation::ListRoots list_roots, known_list_roots(client, held));
+  QUORATE_TRY(const auto lists, HomeLists::open(client, held, std::move(list_roots)));
+  QUORATE_CHECK(lists->exchange().gather());
+  QUORATE_TRY(const std::vector<EpochRecord> roots, client.roots());
+  CommandError out{Exit::too_few, "too_few_holders", "",
+                   "run the same command again when they answer"};
+  std::vector<std::string> names;
+  for (const nodes::Node& node : lists->nodes().all()) {
+    if (std::ranges::count(members, node.identity) == 0) continue;
+    const auto lacking = revocation::lacking_list(lists->exchange(), node, roots, now_s());
+    if (!lacking) continue;
+    const Error why =
+        lists->exchange()
+            .shown(node, *lacking)
+            .problem.value_or(Error{Code::field_not_allowed, "it does not hold the newest list"});
+    names.push_back(node.name);
+    out.nodes.push_back({node.name, std::string(name(why.code)), why.message});
+    if (why.code != Code::unknown_root && why.code != Code::signature_invalid) continue;
+    out.next =
+        "`quorate root show " + name_of_list_root(client, *lacking) +
+        " --format ssh > lists.pub`; the operator of each stops it and runs `quorate-node list "
+        "trust DIR lists.pub`; then run the same command again";
+  }
+  if (names.empty()) return Done{};
+  out.what = joined(names) + (names.size() == 1 ? " does" : " do") + " not know who is revoked";
+  if (names.size() > spared) return Unexpected(std::move(out));
+  client.observer().warn("warning: " + out.what + ": see `quorate-node list trust --help`");
+  return Done{};
+}
+
 }  // namespace
 
 CommandResult<Done> publish_all_lists(Client& client, const Identities& members) {
   QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
   if (check_has_chain(held)) QUORATE_CHECK(sync_bundles(client, held));
-  QUORATE_TRY(revocation::ListRoots roots, known_list_roots(client, held));
-  QUORATE_TRY(const auto lists, HomeLists::open(client, held, roots));
-  QUORATE_CHECK(lists->exchange().gather());
-  for (const auto& [root_id, key] : roots) {
-    if (lists->lists().newest(root_id).empty()) continue;
-    for (const nodes::Node& node : lists->nodes().all()) {
-      if (std::ranges::count(members, node.identity) == 0 ||
-          !lists->exchange().shown(node, root_id).newest.empty())
-        continue;
-      client.observer().warn(
-          "warning: " + node.name + " does not know who is revoked: make it a member of " +
-          name_of_list_root(client, root_id) +
-          " too, or have it trust the bundle (`quorate-node bundle trust`) or that "
-          "root (`quorate-node list trust`)");
-    }
-  }
-  return Done{};
+  return bring_lists(client, held, members, 0);
+}
+
+CommandResult<Done> check_founders_know_lists(Client& client, const Survey& survey,
+                                              const ceremony::Proposal& proposal) {
+  if (!proposal.makes_key() && proposal.kind != ceremony::Kind::import) return Done{};
+  const Identities members = identities_of(proposal.target);
+  const bool has_list_root = std::ranges::any_of(survey.answers, [](const auto& one) {
+    return one.description && !one.description->health.lists.empty();
+  });
+  if (has_list_root) QUORATE_CHECK(client.learn_roots(survey.answers));
+  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
+  // Those who sign a successor's first list must be able to check it.
+  const bool signs_lists = fits_purpose(statement::Kind::revocation, proposal.purpose);
+  return bring_lists(client, held, members, signs_lists ? 0 : proposal.target.threshold - 1U);
 }
 
 CommandResult<Done> check_handover_would_work(Client& client, const Survey& survey,

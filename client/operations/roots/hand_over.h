@@ -6,9 +6,14 @@
 
 namespace quorate::operations {
 
-// Brings all nodes the lists and bundles that any of them, or this home, has. Warns of each of
-// `members` that takes no list of a revocation root.
+// Brings all nodes the bundles and lists. Fails with `too_few_holders` if one of `members` does not
+// know afterwards what is revoked.
 [[nodiscard]] CommandResult<Done> publish_all_lists(Client& client, const Identities& members);
+
+// A new root has no hand-over. So this brings its members the lists, and fails with `too_few_holders`
+// if those that lack one could sign by themselves. It does nothing for other ceremonies.
+[[nodiscard]] CommandResult<Done> check_founders_know_lists(Client& client, const Survey& survey,
+                                                            const ceremony::Proposal& proposal);
 
 // Fails, naming what is missing, unless the notes of the present members would count at each of `target`.
 [[nodiscard]] CommandResult<Done> check_handover_would_work(Client& client, const Survey& survey,

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "client/home/proposals.h"
+#include "client/operations/roots/hand_over.h"
 #include "proto/ceremony/handover.h"
 #include "proto/ceremony/limits.h"
 #include "proto/x509/terms.h"
@@ -253,6 +254,7 @@ void warn_of_members(const Observer& observer, const ceremony_leader::Finished& 
 CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
                                          const CeremonyParams& params) {
   QUORATE_CHECK(check_releases(client.roster(), survey, params.proposal));
+  QUORATE_CHECK(check_founders_know_lists(client, survey, params.proposal));
   const ceremony::Side& target = params.proposal.target;
   if (params.proposal.needs_operators() && target.members.size() == target.threshold)
     client.observer().warn(no_spare_member);
@@ -281,6 +283,7 @@ CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
 CommandResult<Unfinished> ceremony_to_lead(Client& client, const Survey& survey,
                                            const CeremonyParams& params) {
   QUORATE_CHECK(check_releases(client.roster(), survey, params.proposal));
+  QUORATE_CHECK(check_founders_know_lists(client, survey, params.proposal));
   QUORATE_TRY(const std::optional<Unfinished> unfinished, find_unfinished(client, survey, params));
   return unfinished.value_or(Unfinished{params.proposal});
 }

@@ -158,8 +158,7 @@ CommandResult<Done> welcome_members(Client& client, const EpochRecord& record, b
 std::vector<std::string> republish(Client& client, const EpochRecord& record) {
   std::vector<std::string> undone;
   if (const auto told = publish_all_lists(client, identities_of(record.members)); !told) {
-    client.observer().warn("warning: new members may not know who is revoked (" +
-                           told.error().what + "): run `quorate revoke --renew`");
+    client.observer().explain(told.error());
     undone.emplace_back("the revocation lists");
   }
   const CommandResult<Done> published = publish_again(client, record);
