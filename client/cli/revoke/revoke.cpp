@@ -278,12 +278,6 @@ void add_renewal_options(CLI::App& command, RevokeArguments& arguments) {
 }  // namespace
 
 Exit print_revocation(const Console& console, const Revocation& done, Json json) {
-  if (done.failure) {
-    if (console.style() == Style::text && done.list.number > 0)
-      console.result(format_revocation(done), {});
-    console.failed(*done.failure, json_of_outcome(done));
-    return done.failure->exit;
-  }
   if (done.signature) {
     json.update(json_of(done.root, *done.signature));
     json["holders"] = done.outcome.holding_nodes;
@@ -299,6 +293,12 @@ Exit print_revocation(const Console& console, const Revocation& done, Json json)
                             {"renewed", crl.is_new},
                             {"written", crl.file.string()},
                             {"written_der", crl.der_file.string()}});
+  }
+  if (done.failure) {
+    if (console.style() == Style::text && done.list.number > 0)
+      console.result(format_revocation(done), {});
+    console.failed(*done.failure, json);
+    return done.failure->exit;
   }
   std::string advice;
   if (!done.subscribers) {

@@ -185,19 +185,28 @@ CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
       fetch_subscriber_requests(client, root.held->folder(), params.front_ends);
   const trust::Admitted admitted = trust::admit_subscribers(
       root.lists->lists(), asked.entries, {root.record.root_id(), now_s(), params.gap_s});
-  if (admitted.without_room > 0) {
-    client.observer().warn(
-        "WARNING: " + std::to_string(admitted.without_room) +
-        " certificates that subscribers asked to revoke are NOT revoked, because half of the room "
-        "is "
-        "taken. `quorate revoke --renew --batch` makes room for 100,000 of each root, and `quorate "
-        "revoke FILE` can use the other half");
-  }
   QUORATE_TRY(Revocation out, renew_with(client, root, params, admitted));
   out.subscribers =
       LeftRequests{admitted.postponed, admitted.without_room, asked.invalid, asked.failed};
-  out.is_complete = out.is_complete && admitted.postponed == 0 && admitted.without_room == 0 &&
-                    asked.failed.empty();
+  if (admitted.without_room > 0) {
+    add_failure(out,
+                {Exit::refused, "list_full",
+                 std::to_string(admitted.without_room) +
+                     " certificates that subscribers asked to revoke are NOT revoked, because half "
+                     "of the room is taken",
+                 "`quorate revoke --renew --batch` makes room for 100,000 of each root, and "
+                 "`quorate revoke FILE` can use the other half"},
+                client.observer());
+  }
+  if (!asked.failed.empty()) {
+    add_failure(out,
+                {Exit::too_few, std::string(name(Code::unreachable)),
+                 "the list is in force, but may lack what subscribers have asked to revoke at " +
+                     joined(asked.failed),
+                 "start that front end; the next run enters what waits there"},
+                client.observer());
+  }
+  out.is_complete = out.is_complete && !out.failure && admitted.postponed == 0;
   return out;
 }
 
