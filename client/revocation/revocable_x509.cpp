@@ -1,6 +1,7 @@
 #include "client/revocation/revocable_x509.h"
 
 #include <algorithm>
+#include <set>
 
 #include "client/revocation/shown_serial.h"
 #include "crypto/base/hex.h"
@@ -50,11 +51,20 @@ Unexpected<Error> refuse_roots_own() {
 
 Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X509Roots& roots) {
   std::optional<Reading> found;
-  for (const Bytes& der : certificates) {
+  const std::set<Bytes> distinct(certificates.begin(), certificates.end());
+  std::set<Bytes> issuers;  // of other certificates than their own
+  for (const Bytes& der : distinct) {
+    QUORATE_TRY(const x509::Certificate read, x509::read_certificate(der));
+    if (read.issuer != read.subject) issuers.insert(read.issuer);
+  }
+  for (const Bytes& der : distinct) {
     QUORATE_TRY(const x509::Certificate read, x509::read_certificate(der));
     if (read.key && std::ranges::count(roots, *read.key, &X509Root::key) > 0) continue;
     const auto root = std::ranges::find_if(
         roots, [&](const X509Root& one) { return x509::is_signed_by(der, one.key); });
+    // A parent is passed over. What a root has issued under its own name is none.
+    if (issuers.contains(read.subject) && (root == roots.end() || read.subject != read.issuer))
+      continue;
     if (root == roots.end()) {
       return fail(
           Code::usage,
