@@ -123,6 +123,8 @@ Status Core::begin_serving(const Now& now, ClockWord word) {
   QUORATE_CHECK(migration::upgrade(store, found.size, std::min(latest, now.wall_ms)));
   QUORATE_CHECK(store.verdicts().serials().load());
   QUORATE_CHECK(upkeep_.begin(moment));
+  // They would not refill until the clock is where it wrongly was.
+  if (is_vouched) QUORATE_CHECK(store.buckets().forget_used(now.wall_ms + 1));
   QUORATE_CHECK(record_start(now));
   QUORATE_CHECK(transaction.commit());
   if (auto warning = upkeep_.warning_of_lowering()) alarms_.push_back(*std::move(warning));

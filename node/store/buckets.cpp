@@ -130,6 +130,13 @@ Status Buckets::take(const std::string& name, const Rate& rate, std::uint64_t no
   return forget_full(now_ms);
 }
 
+Status Buckets::forget_used(std::uint64_t from_ms, std::uint64_t to_ms) {
+  known_.forget();
+  QUORATE_TRY(Query query,
+              database_.query("DELETE FROM bucket WHERE updated_ms >= ?1 AND updated_ms < ?2"));
+  return query.bind(1, as_bits(from_ms)).bind(2, as_bits(to_ms)).run();
+}
+
 // Memory may keep a bucket that this deletes: a full one gives what a new one gives.
 Status Buckets::forget_full(std::uint64_t now_ms) {
   // Once in a transaction, and then for all that were taken since.

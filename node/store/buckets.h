@@ -42,6 +42,8 @@ class Buckets {
   // wait_ms() first in that transaction never takes what is not there. Forgets some buckets that
   // are full again, so that the table does not grow with everybody who ever asked.
   [[nodiscard]] Status take(const std::string& name, const Rate& rate, std::uint64_t now_ms);
+  // Fills again those that were last used in [from_ms, to_ms). Inside a transaction of the caller's.
+  [[nodiscard]] Status forget_used(std::uint64_t from_ms, std::uint64_t to_ms = INT64_MAX);
 
  private:
   friend class Store;
