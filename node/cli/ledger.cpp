@@ -117,6 +117,19 @@ Result<int> erase_ledger(const Arguments& arguments) {
   QUORATE_TRY(const ledger::Erased erased,
               ledger::erase(*opened.store, *ledger, before_ms, read_clocks().wall_ms, Reporter()));
   QUORATE_CHECK(finish_change(*opened.store));
+  if (const Status rewritten = ledger::rewrite_file(opened.store->database()); !rewritten) {
+    return fail(Code::io,
+                "the texts are erased, but traces of them may be left in the file, which could not "
+                "be written anew: " +
+                    rewritten.error().message +
+                    ". That needs twice its size of free space; run the command again");
+  }
+  if (erased.still_valid > 0) {
+    tell(
+        std::to_string(erased.still_valid) +
+        " older records keep their texts, because their requests are still valid or "
+        "wait for approvals. Run the command again when those have expired, in seven days at most");
+  }
   if (opened.store->database().server() != nullptr) {
     tell(
         "PostgreSQL keeps copies of what was erased: in dead rows until they are vacuumed and "
@@ -126,6 +139,7 @@ Result<int> erase_ledger(const Arguments& arguments) {
     print_json_line({{"result", "erased"},
                      {"records", erased.records},
                      {"texts", erased.texts},
+                     {"still_valid", erased.still_valid},
                      {"verdicts", erased.verdicts}});
     return 0;
   }

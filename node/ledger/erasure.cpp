@@ -4,6 +4,7 @@
 
 #include "node/ledger/row_eraser.h"
 #include "node/ledger/writers.h"
+#include "node/store/letters.h"
 
 namespace quorate::ledger {
 namespace {
@@ -50,6 +51,7 @@ class Eraser {
       if (to < tree.size) progress(to, tree.size);
     }
     QUORATE_CHECK(erase_shared(tree.size));
+    QUORATE_CHECK(erase_copies());
     QUORATE_CHECK(archive_.sweep());
     // An earlier run may have failed just before this.
     if (archived_.segments > 0) {
@@ -73,6 +75,7 @@ class Eraser {
                            const record::Record& record) -> Result<bool> {
       const bool is_old = record.time_ms < before_ms_ && is_over(record, now_ms_);
       if (is_old) QUORATE_CHECK(erase_one(rows, index, record));
+      if (!is_old && record.time_ms < before_ms_) ++erased_.still_valid;
       goes.push_back(is_old || index < erased_before_);
       if (goes.back()) return true;
       if (kept_.empty() || kept_.back().to != index) kept_.push_back({index, index});
@@ -131,6 +134,14 @@ class Eraser {
     return writer.finish();
   }
 
+  // The inbox has whole requests, and a rate limit is named after its requester.
+  Status erase_copies() {
+    QUORATE_TRY(store::Transaction transaction, store_.begin());
+    QUORATE_CHECK(store::remove_expired_letters(store_.database(), now_ms_ / 1000));
+    QUORATE_CHECK(store_.buckets().forget_used(0, before_ms_));
+    return transaction.commit();
+  }
+
   // Those of today stand there again once the node starts. Replicas go on without a start.
   Status erase_shared(std::uint64_t size) {
     QUORATE_TRY(store::Transaction transaction, store_.begin());
@@ -163,6 +174,17 @@ class Eraser {
 Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_ms,
                      std::uint64_t now_ms, const Progress& progress) {
   return Eraser(store, ledger, before_ms, now_ms).run(progress);
+}
+
+Status rewrite_file(store::Database& database) {
+  if (database.server() != nullptr) return Done{};
+  // The copy goes beside the file: it has the sealed shares, and may not fit into memory.
+  std::string place = "PRAGMA temp_store_directory = '";
+  for (const char c : (database.folder() / ".").string()) place.append(c == '\'' ? 2 : 1, c);
+  place += "'";
+  for (const char* sql : {place.c_str(), "PRAGMA temp_store=FILE", "VACUUM"})
+    QUORATE_CHECK(database.run(sql));
+  return database.empty_log(0);
 }
 
 }  // namespace quorate::ledger

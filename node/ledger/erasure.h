@@ -10,9 +10,10 @@
 namespace quorate::ledger {
 
 struct Erased {
-  std::uint64_t records = 0;   // that are older
-  std::uint64_t texts = 0;     // that were behind their veils
-  std::uint64_t verdicts = 0;  // stored answers, which name the requester
+  std::uint64_t records = 0;      // that are older
+  std::uint64_t texts = 0;        // that were behind their veils
+  std::uint64_t verdicts = 0;     // stored answers, which name the requester
+  std::uint64_t still_valid = 0;  // older records that keep their texts until their requests expire
 };
 
 // Of all records whose time is before `before_ms`, in the tables of every layout and in the archive.
@@ -26,5 +27,9 @@ struct Erased {
 // profiles and people that are in force stay, and files that one has half written are discarded.
 [[nodiscard]] Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_ms,
                                    std::uint64_t now_ms, const Progress& progress);
+
+// SQLite zeroes a deleted row, but not the copies that it left when it moved that row between pages.
+// This writes the whole file anew, and needs room for two more of its size. Close the database next.
+[[nodiscard]] Status rewrite_file(store::Database& database);
 
 }  // namespace quorate::ledger
