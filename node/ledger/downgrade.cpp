@@ -67,6 +67,16 @@ Status write_serials_back(store::Store& store, ledger::Ledger& ledger) {
   }
 }
 
+Status check_has_no_batch(store::Database& database) {
+  QUORATE_TRY(Query batches, database.query("SELECT 1 FROM holding_batch"));
+  QUORATE_TRY(const bool has_one, batches.step());
+  if (!has_one) return Done{};
+  return fail(
+      Code::usage,
+      "this node's revocation lists name batches, and an older release would sign CRLs without "
+      "the certificates in them. It can't go back while it holds a batch");
+}
+
 }  // namespace
 
 Result<std::uint64_t> downgrade(store::Store& store, ledger::Ledger& ledger,
@@ -81,6 +91,7 @@ Result<std::uint64_t> downgrade(store::Store& store, ledger::Ledger& ledger,
   // write_back() would refuse too, but only after the whole archive has been read.
   QUORATE_TRY(const archive::Extent archived, ledger.archive().extent());
   if (archived.segments > 0) return fail(Code::usage, store::Texts::why_archive_bars_way_back);
+  QUORATE_CHECK(check_has_no_batch(store.database()));
   // Only a verdict whose leaf leads to the checkpoint is signed.
   QUORATE_CHECK(ledger.verify_all(progress));
   QUORATE_TRY(store::Transaction transaction, store.begin());
