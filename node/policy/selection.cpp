@@ -88,6 +88,12 @@ bool could_take(const Profile& profile, const std::string& person, const Content
   });
 }
 
+bool is_for_login(const Profile& profile, const Contents& contents) {
+  return std::ranges::any_of(contents.login_rules, [&](const auto& login) {
+    return login.second.profile == profile.name;
+  });
+}
+
 Selection select(const Contents& contents, const Facts& facts) {
   const statement::Statement& asked = facts.statement;
   const std::string& person = facts.judgement.person;
@@ -119,6 +125,10 @@ Selection select(const Contents& contents, const Facts& facts) {
     fitting = with_usages(fitting, leaf->usages);
   }
   if (candidates.size() == 1) return {fitting.front()};
+  Profiles others = candidates;
+  std::erase_if(others, [&](const Profile* one) { return is_for_login(*one, contents); });
+  if (others.size() == 1 && std::ranges::count(fitting, others.front()) > 0)
+    return {others.front()};
   return none_of(Code::profile_unknown,
                  "several profiles of this node could take " + person +
                      ", by name or by what a token says: name one with --profile: " +

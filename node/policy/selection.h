@@ -31,4 +31,7 @@ Selection select(const Contents& contents, const Facts& facts);
 // `oidc` entries tell; `ISSUER:SUBJECT` is known to that issuer.
 bool could_take(const Profile& profile, const std::string& person, const Contents& contents);
 
+// `quorate login` always names such a profile, so it gives way to another where none is named.
+bool is_for_login(const Profile& profile, const Contents& contents);
+
 }  // namespace quorate::policy

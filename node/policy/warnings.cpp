@@ -116,6 +116,7 @@ std::vector<std::string> must_be_named(const Contents& contents) {
       for (const Profile* profile : profiles) {
         if (!could_take(*profile, person, contents)) continue;
         candidates.push_back(profile->name);
+        if (is_for_login(*profile, contents)) continue;
         if (allows_usages(*profile, x509::Usages::server)) ++for_servers;
         if (allows_usages(*profile, x509::Usages::client)) ++for_clients;
       }
