@@ -8,6 +8,7 @@
 #include "client/operations/dev/process.h"
 #include "client/rpc/description.h"
 #include "client/rpc/node_connections.h"
+#include "platform/text/settings.h"
 
 namespace quorate::dev {
 namespace {
@@ -48,6 +49,20 @@ Status move_to_another_port(const Place& place, home::Roster& roster, home::Rost
   QUORATE_TRY(const std::string text, home::read_file(file, small_file));
   QUORATE_TRY(const std::string changed, with_listen(text, node.address.text()));
   QUORATE_CHECK(home::write_file(file, changed, 0600, home::Existing::replace));
+  return home::write_file(home::Home(place.client()).roster(), home::format(roster), 0644,
+                          home::Existing::replace);
+}
+
+// `quorate-node move` changes node.toml alone. If that file is damaged, the node says so.
+Status follow_move(const Place& place, home::Roster& roster, home::RosterNode& node) {
+  const std::string text =
+      home::read_file(place.node(node.name) / "node.toml", small_file).value_or("");
+  Result<settings::Section> file = settings::Section::parse(text, "node.toml");
+  Result<home::Address> listens =
+      home::parse_address(file ? file->text("listen").value_or("") : "");
+  if (listens && listens->is_every_address()) listens->host = node.address.host;
+  if (!listens || *listens == node.address) return Done{};
+  node.address = *listens;
   return home::write_file(home::Home(place.client()).roster(), home::format(roster), 0644,
                           home::Existing::replace);
 }
@@ -125,6 +140,7 @@ Result<std::vector<LocalNode>> start(const Place& place, const std::optional<Rud
   Started started;
   for (home::RosterNode& node : roster.nodes) {
     const Path dir = place.node(node.name);
+    QUORATE_CHECK(follow_move(place, roster, node));
     if (const std::optional<pid_t> process = running_node(dir)) {
       started.add({node.name, node.address, *process, true});
       continue;
