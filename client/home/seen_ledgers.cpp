@@ -6,6 +6,7 @@
 #include "client/home/file.h"
 #include "client/home/folder_lock.h"
 #include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
 
 namespace quorate::home {
 namespace {
@@ -79,6 +80,17 @@ Result<record::Checkpoint> SeenLedgers::see(const LedgerOwner& owner, const std:
   // A home that is read-only gives no lock, and is compared all the same.
   [[maybe_unused]] const Result<OpenFile> lock = lock_folder(folder_);
   QUORATE_TRY(const std::optional<SeenNote> newest, load(path, owner));
+  const Path proof = contradiction_of(owner.identity);
+  const auto rewritten = [&](const std::string& what) {
+    return fail(Code::ledger_rewritten, what + " (kept in " + proof.string() +
+                                            " until `quorate blame clear " + owner.node + "`)");
+  };
+  if (is_there(proof)) {
+    const std::string kept =
+        read_file(proof, 4 * record::note_limit).value_or("it has contradicted itself");
+    if (contradicted != nullptr && newest) *contradicted = newest->note;
+    return rewritten(printable(kept.substr(0, kept.find('\n'))));
+  }
   if (!newest || now.tree.size > newest->tree.size) {
     QUORATE_CHECK(write_file(path, note, 0644, Existing::replace));
     return now;
@@ -87,9 +99,31 @@ Result<record::Checkpoint> SeenLedgers::see(const LedgerOwner& owner, const std:
       now.tree.size == newest->tree.size ? newest : seen_earlier(before_asking, owner, *newest);
   if (!other || other->tree.size < now.tree.size || other->tree == now.tree) return now;
   if (contradicted != nullptr) *contradicted = other->note;
-  const std::string where = other->note == newest->note ? " (kept in " + path.string() + ")" : "";
-  return fail(Code::ledger_rewritten, "it shows " + formatted(now.tree) + ", and has signed " +
-                                          formatted(other->tree) + " before" + where);
+  const std::string what =
+      "it showed " + formatted(now.tree) + ", and has signed " + formatted(other->tree) + " before";
+  if (keep_contradiction(owner.identity, what, other->note + "\n" + note)) return rewritten(what);
+  return fail(Code::ledger_rewritten, what);
+}
+
+Path SeenLedgers::contradiction_of(const ed25519::Point& identity) const {
+  return folder_ / (to_hex(identity.bytes()) + ".contradiction");
+}
+
+Status SeenLedgers::keep_contradiction(const ed25519::Point& identity, const std::string& what,
+                                       const std::string& proof) const {
+  if (is_there(contradiction_of(identity))) return Done{};
+  return write_file(contradiction_of(identity), what + "\n\n" + proof, 0644, Existing::replace);
+}
+
+Result<bool> SeenLedgers::clear(const std::string& node, const ed25519::Point& identity) const {
+  const Path proof = contradiction_of(identity);
+  if (!is_there(proof)) return false;
+  QUORATE_TRY(const OpenFile lock, lock_folder(folder_));
+  std::error_code failed;
+  std::filesystem::remove(folder_ / node, failed);
+  if (!failed) std::filesystem::rename(proof, Path(proof).replace_extension(".cleared"), failed);
+  if (failed) return fail(Code::io, proof.string() + ": " + failed.message());
+  return true;
 }
 
 }  // namespace quorate::home

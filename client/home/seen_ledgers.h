@@ -1,6 +1,7 @@
 // ledgers/NODE: the newest checkpoint of each node's ledger that this client has seen. A ledger
 // only grows, so one that is smaller than before, or another of the same size, was put back or
-// rewritten.
+// rewritten. ledgers/IDENTITY.contradiction then keeps the proof until somebody clears it, since such a
+// ledger soon grows past what was seen. That a larger one begins with the smaller, only a pull shows.
 
 #pragma once
 
@@ -37,14 +38,21 @@ class SeenLedgers {
   // home may have got a later answer. Fails as record::open_note() does, with `io`, and with
   //   ledger_rewritten   it is smaller than one seen before asking, or another of the same size as
   //                      one seen: what was seen stays, the message names both, and `contradicted`
-  //                      gets the other note
+  //                      gets the other note. From then on it fails so for any note
   [[nodiscard]] Result<record::Checkpoint> see(const LedgerOwner& owner, const std::string& note,
                                                const SeenNotes& before_asking,
                                                std::string* contradicted = nullptr) const;
   // The note that was seen; empty where none was.
   [[nodiscard]] Result<std::string> seen(const LedgerOwner& owner) const;
+  // The first one stays. `what` is one line.
+  [[nodiscard]] Status keep_contradiction(const ed25519::Point& identity, const std::string& what,
+                                          const std::string& proof) const;
+  // Sets the contradiction aside, and forgets what was seen of that node. False if there was none.
+  [[nodiscard]] Result<bool> clear(const std::string& node, const ed25519::Point& identity) const;
 
  private:
+  Path contradiction_of(const ed25519::Point& identity) const;
+
   Path folder_;
 };
 

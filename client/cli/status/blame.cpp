@@ -5,6 +5,7 @@
 #include "client/cli/status/status.h"
 #include "client/home/blames.h"
 #include "client/home/learned.h"
+#include "client/home/seen_ledgers.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::cli {
@@ -106,11 +107,16 @@ CommandResult<Exit> clear(const std::string& name, const Common& common, const C
   QUORATE_TRY(const ed25519::Point liar, identity_of(client, name));
   QUORATE_TRY(const std::size_t cleared, home::Blames(client.home()).clear(liar));
   const std::string node = node_name(client.roster(), liar);
-  console.result(cleared == 0 ? node + " is not blamed\n"
-                              : node + " was blamed " + times(cleared) +
-                                    ", and is asked like the others again; the proofs are in " +
-                                    (client.home().blames() / "cleared").string() + "\n",
-                 {{"node", node}, {"cleared", cleared}});
+  QUORATE_TRY(const bool had_contradiction, home::SeenLedgers(client.home()).clear(node, liar));
+  std::string words;
+  if (had_contradiction) words = "the ledger of " + node + " is taken as it is from now on\n";
+  if (cleared > 0) {
+    words += node + " was blamed " + times(cleared) +
+             ", and is asked like the others again; the proofs are in " +
+             (client.home().blames() / "cleared").string() + "\n";
+  }
+  console.result(words.empty() ? node + " is not blamed\n" : words,
+                 {{"node", node}, {"cleared", cleared}, {"ledger_cleared", had_contradiction}});
   return Exit::done;
 }
 
@@ -140,7 +146,7 @@ void add_blame(CLI::App& program, Chosen& chosen) {
       add_command(blame, "list", "List the proofs in this home", "  quorate blame list");
   choose(listing, chosen, add_common(listing, Nodes::home), list_blames);
   CLI::App& clearing =
-      add_command(blame, "clear", "Stop asking a node last, once you know why it lied",
+      add_command(blame, "clear", "Trust a node again, once you know why it lied or lost records",
                   "  quorate blame clear bravo");
   add_text(clearing, {"NODE", "its name in the roster, or its identity key"}, Need::required,
            bind_command(clearing, chosen, clear, Nodes::home));

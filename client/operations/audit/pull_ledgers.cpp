@@ -304,7 +304,13 @@ class Pulling {
   Status found(Puller& puller, audit::Finding finding) {
     puller.report.is_up_to_date = false;
     report_.findings.push_back(std::move(finding));  // also if it can't be stored
-    return puller.replica.keep_contradiction(report_.findings.back());
+    const audit::Finding& kept = report_.findings.back();
+    QUORATE_CHECK(puller.replica.keep_contradiction(kept));
+    using enum audit::Kind;
+    if (kept.kind != shrunk && kept.kind != rewritten && kept.kind != split) return Done{};
+    return home::SeenLedgers(client_.home())
+        .keep_contradiction(puller.node.identity, kept.what,
+                            "`quorate audit verify` shows the proof.\n");
   }
 
   // Finds the first record that has changed since it was pulled.
