@@ -1,7 +1,7 @@
 # An auditor's view of the nodes' ledgers: what was pulled, whether it verifies, and what it says.
 quorate_module(client/audit
   SOURCES approvals.cpp cosigning.cpp cross_check.cpp explanations.cpp finding.cpp frontier.cpp ledger_check.cpp pull.cpp
-          receipts.cpp refusals.cpp replica.cpp texts.cpp
+          receipts.cpp replica.cpp texts.cpp
   PUBLIC quorate::client_home quorate::crypto_base quorate::crypto_ed25519 quorate::platform_containers quorate::proto_ceremony
          quorate::proto_ledger quorate::proto_statement
   PRIVATE quorate::platform_text quorate::proto_encoding quorate::proto_ssh nlohmann_json::nlohmann_json)

@@ -6,7 +6,6 @@
 #include <tuple>
 
 #include "client/audit/approvals.h"
-#include "client/audit/refusals.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
 
@@ -33,8 +32,8 @@ std::uint64_t distance(std::uint64_t a, std::uint64_t b) { return a > b ? a - b 
 class CrossCheck {
  public:
   CrossCheck(const std::vector<Witness>& witnesses, const std::vector<ceremony::EpochRecord>& roots,
-             const std::set<ed25519::Point>& retired)
-      : witnesses_(witnesses), retired_(retired) {
+             const std::set<ed25519::Point>& retired, const IsUsable& is_usable)
+      : witnesses_(witnesses), retired_(retired), is_usable_(is_usable) {
     for (const ceremony::EpochRecord& root : roots)
       roots_[root.root_id()].emplace(root.members.epoch, &root);
   }
@@ -143,16 +142,14 @@ class CrossCheck {
     const Approved& first = entries.front().approved;
     const bool may_come = std::ranges::any_of(
         counts, [&](const auto& one) { return may_be_elsewhere(one, time_ms); });
-    std::set<ed25519::Point> refusing = who_refused(entries, Keys::assumed_lacking);
+    std::set<ed25519::Point> refusing = declined_;
+    for (const Entry& entry : entries) refusing.erase(entry.witness->node.identity);
     const auto is_ruled_out = [&](const EpochCount& one) {
       const ceremony::Side& side = one.record->members;
       return std::ranges::count_if(side.members, [&](const ceremony::Member& member) {
                return !refusing.contains(member.identity);
              }) < side.threshold;
     };
-    // With a ledger missing that is every other request, so no text is read where none could matter.
-    if (!may_come || std::ranges::all_of(counts, is_ruled_out))
-      refusing = who_refused(entries, Keys::looked_up);
     std::vector<std::string> refused;
     std::vector<std::string> silent;
     for (const Witness& witness : witnesses_) {
@@ -162,7 +159,15 @@ class CrossCheck {
     }
     if (!approved.empty() && std::ranges::all_of(counts, is_ruled_out)) {
       report_.refused.add(
-          {first.request_id, root.root, {approved.begin(), approved.end()}, std::move(refused)});
+          {first.request_id, root.root, {approved.begin(), approved.end()}, refused});
+      if (std::ranges::any_of(entries, [&](const Entry& entry) { return could_be_used(entry); })) {
+        find(Kind::too_few_ledgers,
+             "a certificate of the root " + root.root + " was approved by " + joined(approved) +
+                 " and refused by " + joined(refused) +
+                 ": it came to nothing, or a node signed and recorded a refusal. `quorate revoke " +
+                 to_hex(first.request_id) + "` settles that",
+             entries);
+      }
       return;
     }
     if (may_come) {
@@ -181,34 +186,9 @@ class CrossCheck {
     find(Kind::too_few_ledgers, std::move(what), entries);
   }
 
-  // The requester's key, if all that approved had it among their people.
-  static std::optional<std::string> listed_key(const Entries& entries) {
-    std::optional<std::string> key =
-        listed_key_of(*entries.front().witness, entries.front().approved);
-    for (std::size_t i = 1; key && i < entries.size(); ++i) {
-      const Entry& entry = entries[i];
-      if (entry.witness == entries[i - 1].witness) continue;
-      if (listed_key_of(*entry.witness, entry.approved) != key) key.reset();
-    }
-    return key;
-  }
-
-  enum class Keys { looked_up, assumed_lacking };
-
-  // Without those that approved it, before or afterwards.
-  std::set<ed25519::Point> who_refused(const Entries& entries, Keys keys) const {
-    const std::uint64_t time_ms = entries.front().approved.time_ms;
-    const std::optional<std::string> key =
-        keys == Keys::looked_up ? listed_key(entries) : std::nullopt;
-    std::set<ed25519::Point> refusing;
-    for (const Witness& witness : witnesses_) {
-      if (std::ranges::count(entries, &witness, &Entry::witness) > 0) continue;
-      const bool lacked = keys == Keys::looked_up ? key && lacked_key(witness, *key, time_ms)
-                                                  : reaches(witness, time_ms);
-      if (lacked || declined_.contains(witness.node.identity))
-        refusing.insert(witness.node.identity);
-    }
-    return refusing;
+  bool could_be_used(const Entry& entry) const {
+    const auto& text = entry.witness->text;
+    return is_usable_ && is_usable_(entry.approved, text ? text(request_id_) : nullptr);
   }
 
   // The members that may have an approval which is not here: their ledgers were never pulled, or
@@ -308,6 +288,7 @@ class CrossCheck {
 
   const std::vector<Witness>& witnesses_;
   const std::set<ed25519::Point>& retired_;
+  const IsUsable& is_usable_;
   std::map<ByteArray<32>, Epochs> roots_;
   CrossReport report_;
 
@@ -331,8 +312,9 @@ TellDecision Decisions::of_ledger(std::uint32_t ledger) {
 
 Result<CrossReport> cross_check(const std::vector<Witness>& witnesses, const Decisions& decisions,
                                 const std::vector<ceremony::EpochRecord>& roots,
-                                const std::set<ed25519::Point>& retired) {
-  return CrossCheck(witnesses, roots, retired).run(decisions);
+                                const std::set<ed25519::Point>& retired,
+                                const IsUsable& is_usable) {
+  return CrossCheck(witnesses, roots, retired, is_usable).run(decisions);
 }
 
 }  // namespace quorate::audit

@@ -1,12 +1,9 @@
 // Compares ledgers with each other: what was approved stands in the ledgers of a threshold of the
 // members of its epoch (approvals.h), as the same request for the same document; and clocks agree.
 //
-// A request with too few approvals is no finding if, by their own word, so many members refused it that
-// the rest could not have signed. That is no proof, since a member can sign and record a refusal; so
-// such requests are reported apart. A member has refused if its ledger has
-//   - a refusal of that request (a verdict that it waits for approvals is none); or
-//   - a record that its people lacked the requester's key at that time, which those of the approving
-//     nodes had. A node turns such a stranger away, or only counts the refusal.
+// A request with too few approvals is *disputed* if, by their own word, so many members refused it that
+// the rest could not have signed. That is no proof, since a member can sign and record a refusal. So
+// such requests are reported apart, and a certificate among them is a finding while it could be used.
 // Silence alone is never taken for a refusal: a member that was not asked can't be told from one that
 // signed without writing it down.
 
@@ -49,7 +46,7 @@ class Decisions {
 };
 inline auto spilled_fields(Approved& one) {
   return std::tie(one.root_id, one.document, one.epoch, one.not_after, one.time_ms, one.index,
-                  one.kind, one.signature);
+                  one.kind);
 }
 inline auto spilled_fields(Decisions::One& one) {
   return std::tie(one.request_id, one.ledger, one.approved);
@@ -63,12 +60,9 @@ struct Witness {
   std::deque<Approved> recent;
   std::vector<Shared> shared;
   std::uint64_t latest_ms;
-  PeopleByTime people = {};
   // The text behind a veil of this ledger; null if it was erased. It is valid until the next call.
   // The function is rarely called, and may be empty.
   std::function<const Bytes*(const Hash&)> text = {};
-  // Some answers of refusals.h: whether the people behind a veil have a key; none if they were erased.
-  mutable std::map<std::pair<Hash, std::string>, std::optional<bool>> listed = {};
 };
 
 // An approval that too few ledgers have yet, while some were last pulled before it.
@@ -104,12 +98,17 @@ struct CrossReport {
   std::uint64_t unknown_epochs = 0;  // and of epochs that are not
 };
 
+// Whether what was approved is a certificate that has neither ended nor been revoked. `statement` is null
+// if it was erased.
+using IsUsable = std::function<bool(const Approved& approved, const Bytes* statement)>;
+
 // `roots`: those that this auditor trusts, a record for each epoch; of others nobody knows the threshold.
 // `retired`: nodes whose ledgers may never be pulled again, so that no request waits for them.
 // Decisions of a ledger that is no witness are passed over. Fails with `io` if there is no room.
 [[nodiscard]] Result<CrossReport> cross_check(const std::vector<Witness>& witnesses,
                                               const Decisions& decisions,
                                               const std::vector<ceremony::EpochRecord>& roots,
-                                              const std::set<ed25519::Point>& retired = {});
+                                              const std::set<ed25519::Point>& retired = {},
+                                              const IsUsable& is_usable = {});
 
 }  // namespace quorate::audit

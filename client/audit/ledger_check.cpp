@@ -111,9 +111,6 @@ void LedgerCheck::see(const record::Record& record, const record::Verdict& verdi
   if (recent_.size() == recent_approvals) recent_.pop_front();
   recent_.push_back({verdict.request_id, verdict.root_id, verdict.document, verdict.epoch,
                      verdict.not_after, record.time_ms, frontier_.size(), verdict.kind});
-  for (const record::SeenEvidence& evidence : verdict.evidence) {
-    if (evidence.type == request::requester) recent_.back().signature = evidence.data;
-  }
   if (tell_) tell_(verdict.request_id, &recent_.back());
 }
 
@@ -165,11 +162,6 @@ void LedgerCheck::see(const record::Record& record, const record::Refusals& refu
   if (refusals.since_ms > record.time_ms + clock_skew_ms) {
     find(Kind::order_broken, "counts refusals of a time that had not come", leaf);
   }
-}
-
-void LedgerCheck::see(const record::Record& record, const record::People& people,
-                      ByteView /*leaf*/) {
-  people_.emplace(record.time_ms, people.now);
 }
 
 void LedgerCheck::finish(const std::string& note) {

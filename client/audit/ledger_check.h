@@ -43,14 +43,10 @@ struct Approved {
   std::uint64_t time_ms;
   std::uint64_t index;
   std::uint8_t kind;
-  Hash signature = {};  // the veil of the requester's SSH signature; zeros if a token asked
 };
 
 // Is told of each approval, and of each refusal, for which `approved` is null.
 using TellDecision = std::function<void(const Hash& request_id, const Approved* approved)>;
-
-// The veil of whom a node knew, from that time on.
-using PeopleByTime = std::multimap<std::uint64_t, Hash>;
 
 // Something that happens at all members within moments: a step of a ceremony.
 struct Shared {
@@ -86,7 +82,6 @@ class LedgerCheck {
   std::vector<Finding> take_findings() { return std::move(findings_); }
   const Counts& counts() const { return counts_; }
   const std::deque<Approved>& recent() const { return recent_; }
-  const PeopleByTime& people() const { return people_; }
   const std::vector<Shared>& shared() const { return shared_; }
   // Since its clock last went back, which is a finding of its own.
   std::uint64_t latest_ms() const { return latest_ms_; }
@@ -101,7 +96,7 @@ class LedgerCheck {
   void see(const record::Record& record, const record::Start& start, ByteView leaf);
   void see(const record::Record& record, const record::Stop& stop, ByteView leaf);
   void see(const record::Record& record, const record::Refusals& refusals, ByteView leaf);
-  void see(const record::Record& record, const record::People& people, ByteView leaf);
+  void see(const record::Record& /*record*/, const record::People& /*people*/, ByteView /*leaf*/) {}
   void find(Kind kind, std::string what, ByteView leaf);
 
   struct Expected {
@@ -119,7 +114,6 @@ class LedgerCheck {
   std::set<std::pair<Hash, record::CeremonyEvent>> ceremony_events_;
   Counts counts_;
   std::deque<Approved> recent_;
-  PeopleByTime people_;
   std::vector<Shared> shared_;
   std::map<Kind, std::size_t> found_;
   std::vector<Finding> findings_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/operations/audit/ledger_copies.h"
 #include "client/operations/base/validity.h"
 #include "client/rpc/holdings.h"
 #include "crypto/base/hex.h"
@@ -83,7 +84,7 @@ bool fits(const record::Record& record, const Wanted& wanted, const audit::Texts
 // `audit show` writes only the start of an id.
 CommandResult<record::Hash> whole_request_id(const Client& client, const std::string& start) {
   if (const auto id = from_hex_exactly<32>(start)) return *id;
-  QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
+  QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client));
   spill::Sorted<record::Hash> found(spill::Room{client.home().audit().string()});
   for (const audit::Replica& replica : replicas) {
     QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
@@ -116,7 +117,7 @@ bool is_statement_of(const attestation::Envelope& kept, const record::Hash& want
 
 CommandResult<Done> find_records(const Client& client, const RecordFilter& filter,
                                  const TakeMatch& take) {
-  QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
+  QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client));
   QUORATE_TRY(const RootNames roots, root_names(client));
   QUORATE_TRY(const Wanted wanted, parse(filter, roots));
   QUORATE_CHECK(check_pulled(replicas));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/operations/audit/ledgers.h"
 #include "crypto/base/hex.h"
 #include "proto/ledger/checkpoint.h"
 #include "proto/ledger/merkle.h"
@@ -21,6 +22,19 @@ std::vector<Path> paths_in(const Path& folder) {
   }
   std::sort(paths.begin(), paths.end());
   return paths;
+}
+
+// NODE.checkpoint of each copy.
+std::vector<Path> marks_of_copies(const Client& client) {
+  std::vector<Path> folders = paths_in(former_folder(client));
+  folders.push_back(client.home().audit());
+  std::vector<Path> marks;
+  for (const Path& folder : folders) {
+    for (const Path& file : paths_in(folder)) {
+      if (file.extension() == ".checkpoint" && !file.stem().has_extension()) marks.push_back(file);
+    }
+  }
+  return marks;
 }
 
 // The first line of a note is its origin, which has the quorum's name of that time.
@@ -94,20 +108,36 @@ std::optional<audit::Finding> compare_with_seen(const Client& client, const audi
                         {{"checkpoint seen before", before}, {"checkpoint now", note}}};
 }
 
+CommandResult<std::vector<audit::Replica>> open_with_former(const Client& client) {
+  QUORATE_TRY(std::vector<audit::Replica> replicas, open_replicas(client));
+  if (!client.options().nodes.empty()) return replicas;
+  for (const Path& file : marks_of_copies(client)) {
+    Result<audit::Replica> replica = audit::Replica::open(file.parent_path(), file.stem().string());
+    const auto signer = replica ? signer_of(*replica, client.roster()) : std::nullopt;
+    if (signer && client.roster().find(*signer) == nullptr) replicas.push_back(*std::move(replica));
+  }
+  return replicas;
+}
+
+audit::Node owner_of(const audit::Replica& replica, const home::Roster& roster) {
+  const std::optional<ed25519::Point> signer = signer_of(replica, roster);
+  const home::RosterNode* node = signer ? roster.find(*signer) : roster.find(replica.node());
+  if (node != nullptr) return audit_node(roster, *node);
+  const std::string& note = replica.mark().held.note;
+  // Its cosigner's key is not known any more, and is not needed to read its own ledger.
+  return {replica.node(), note.substr(0, note.find('\n')), signer.value(), signer.value()};
+}
+
 LedgerCopies all_ledger_copies(const Client& client) {
-  std::vector<Path> folders = paths_in(former_folder(client));
-  folders.push_back(client.home().audit());
   LedgerCopies copies;
-  for (const Path& folder : folders) {
-    for (const Path& file : paths_in(folder)) {
-      if (file.extension() != ".checkpoint" || file.stem().has_extension()) continue;
-      Result<LedgerCopy> copy = open_intact_copy(folder, file.stem().string(), client.roster());
-      if (copy) {
-        copies.intact.push_back(*std::move(copy));
-      } else {
-        copies.damaged.push_back("the copy " + (folder / file.stem()).string() +
-                                 ".* is damaged: " + copy.error().message);
-      }
+  for (const Path& file : marks_of_copies(client)) {
+    Result<LedgerCopy> copy =
+        open_intact_copy(file.parent_path(), file.stem().string(), client.roster());
+    if (copy) {
+      copies.intact.push_back(*std::move(copy));
+    } else {
+      copies.damaged.push_back("the copy " + Path(file).replace_extension().string() +
+                               ".* is damaged: " + copy.error().message);
     }
   }
   std::stable_partition(copies.intact.begin(), copies.intact.end(),

@@ -34,4 +34,9 @@ struct LedgerCopies {
 // Whatever --nodes says. Those of former nodes come first.
 LedgerCopies all_ledger_copies(const Client& client);
 
+// open_replicas(), and without --nodes also the copies of nodes that are not in the roster any more.
+[[nodiscard]] CommandResult<std::vector<audit::Replica>> open_with_former(const Client& client);
+// Whose ledger one of those is.
+audit::Node owner_of(const audit::Replica& replica, const home::Roster& roster);
+
 }  // namespace quorate::operations

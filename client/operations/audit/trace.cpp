@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/audit/approvals.h"
+#include "client/operations/audit/ledger_copies.h"
 #include "client/operations/audit/root_history.h"
 #include "crypto/base/printable.h"
 #include "proto/acme/finalize.h"
@@ -92,9 +93,11 @@ CommandResult<ArtifactHistory> look_up(const Client& client,
     }));
     wanted.erase(Hash{});  // stands for no text, and would keep the search going to the end
     QUORATE_TRY(const audit::Texts texts, audit::Texts::pick(replica, wanted));
+    const ed25519::Point identity = owner_of(replica, client.roster()).identity;
     for (const ReadRecord& read : found) {
       const auto& verdict = std::get<record::Verdict>(read.record.body);
-      history.decided.push_back({read, persons_of(verdict, texts), reason_of(verdict, texts)});
+      history.decided.push_back(
+          {read, persons_of(verdict, texts), reason_of(verdict, texts), identity});
       if (const Status added = add_order(client, traced, verdict, texts, history.order); !added) {
         client.observer().warn("WARNING: the ACME evidence in the ledger of " + read.node +
                                " does not hold: " + printable(added.error().message));
@@ -112,8 +115,7 @@ CommandResult<ArtifactHistory> look_up(const Client& client,
   return history;
 }
 
-std::vector<audit::EpochCount> count_signers(const Client& client, const Traced& traced,
-                                             const ArtifactHistory& history,
+std::vector<audit::EpochCount> count_signers(const Traced& traced, const ArtifactHistory& history,
                                              const std::vector<ceremony::EpochRecord>& records) {
   audit::Epochs epochs;
   for (const ceremony::EpochRecord& record : records) {
@@ -124,8 +126,7 @@ std::vector<audit::EpochCount> count_signers(const Client& client, const Traced&
     const record::Verdict& verdict = one.verdict();
     if (verdict.decision != record::Decision::approve || verdict.document != traced.document)
       continue;
-    approvals.push_back(
-        {client.roster().find(one.read.node)->identity, verdict.epoch, verdict.not_after});
+    approvals.push_back({one.identity, verdict.epoch, verdict.not_after});
   }
   return audit::count_approvals(epochs, approvals);
 }
@@ -139,7 +140,7 @@ CommandResult<TraceConclusion> conclude(const Client& client, const Traced& trac
   if (root == roots.end()) {
     return TraceConclusion{"the root is not pinned here, so nobody can say whose key it is", false};
   }
-  const std::vector<audit::EpochCount> counts = count_signers(client, traced, history, roots);
+  const std::vector<audit::EpochCount> counts = count_signers(traced, history, roots);
   if (counts.empty() && !history.signers.empty()) {
     return TraceConclusion{
         "the members of its epoch are not known here: `quorate audit pull` fetches them from nodes "
@@ -170,7 +171,7 @@ CommandResult<Trace> trace_artifact(Client& client, Traced artifact, bool is_off
   if (!is_offline) {
     QUORATE_TRY(trace.findings, pull_or_warn(client, "not pulled: "));
   }
-  QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client));
+  QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client));
   QUORATE_CHECK(check_pulled(replicas));
   QUORATE_TRY(const auto pinned, client.roots());
   QUORATE_TRY(trace.traced, attribute(std::move(artifact), pinned));

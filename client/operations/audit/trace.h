@@ -12,6 +12,7 @@ struct TracedVerdict {
   ReadRecord read;
   Persons persons;
   std::string reason;
+  ed25519::Point identity;  // of the ledger's node
 
   const record::Verdict& verdict() const { return std::get<record::Verdict>(read.record.body); }
 };

@@ -6,12 +6,60 @@
 #include "client/audit/cosigning.h"
 #include "client/audit/receipts.h"
 #include "client/home/seen_ledgers.h"
+#include "client/home/trust_folder.h"
+#include "client/operations/audit/ledger_copies.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/root_history.h"
+#include "client/revocation/ledger_coverage.h"
+#include "client/revocation/revocable.h"
 #include "crypto/base/hex.h"
+#include "proto/statement/entries.h"
+#include "proto/statement/kinds.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::operations {
 namespace {
+
+// What can't be read revokes nothing, which hides no finding.
+revocation::Entries revoked_in(const home::TrustFolder& folder) {
+  revocation::Entries all;
+  for (const auto& list : folder.all_lists().value_or(std::vector<attestation::Envelope>())) {
+    const auto contents = statement::parse_revocation(list.payload);
+    if (!contents) continue;
+    statement::Batches batches;
+    for (const statement::BatchName& name : batches_named(*contents)) {
+      auto batch = statement::decode_batch(folder.read_batch(name.hash).value_or(Bytes()));
+      if (batch) batches[name.hash] = std::make_shared<const statement::Batch>(*std::move(batch));
+    }
+    all.add(contents->entries, batches, revocation::Entries::Age::newest);
+  }
+  return all;
+}
+
+bool is_usable_certificate(const audit::Approved& approved, const Bytes* text,
+                           const revocation::Entries& revoked, std::uint64_t now) {
+  using statement::RevocationType;
+  const statement::Kind kind{approved.kind};
+  if (find_kind(kind) == nullptr || !find_kind(kind)->is_certificate) return false;
+  const auto is_listed = [&](RevocationType type, const std::string& value) {
+    return revoked.find(type, value).until > now;
+  };
+  const bool is_kept = text != nullptr && statement::request_id(*text) == approved.request_id;
+  const Result<statement::Statement> asked = statement::parse(is_kept ? *text : Bytes());
+  const auto validity = asked ? validity_of(*asked) : std::nullopt;
+  const std::uint64_t ends_s =
+      validity ? validity->valid_before
+               : approved.not_after + trust::longest_life_of(kind == statement::Kind::x509_long);
+  if (ends_s <= now) return false;
+  if (is_x509(kind))
+    return !is_listed(RevocationType::person,
+                      statement::entry_value(approved.root_id, approved.request_id));
+  const auto* fields = asked ? std::get_if<statement::SshCertificate>(&asked->body) : nullptr;
+  if (fields == nullptr) return !is_listed(RevocationType::request, to_hex(approved.request_id));
+  return !is_listed(RevocationType::key, ssh::PublicKey::fingerprint_of_blob(fields->subject)) &&
+         !is_listed(RevocationType::serial,
+                    trust::serial_value(approved.root_id, serial_of(*asked, approved.request_id)));
+}
 
 class Verifying {
  public:
@@ -19,7 +67,7 @@ class Verifying {
       : client_(client), decisions_(spill::Room{client.home().audit().string()}) {}
 
   CommandResult<Verification> run() {
-    QUORATE_TRY(const std::vector<audit::Replica> replicas, open_replicas(client_));
+    QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client_));
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, known_epochs(client_));
     QUORATE_CHECK(check_pulled(replicas));
     for (const audit::Replica& replica : replicas) {
@@ -35,7 +83,16 @@ class Verifying {
     for (const home::RosterNode& node : client_.roster().nodes) {
       if (node.is_retired) retired.insert(node.identity);
     }
-    QUORATE_TRY(out_.across, audit::cross_check(witnesses_, decisions_, roots, retired));
+    for (const audit::Witness& witness : witnesses_) {
+      if (client_.roster().find(witness.node.identity) == nullptr)
+        retired.insert(witness.node.identity);
+    }
+    std::optional<revocation::Entries> revoked;
+    const auto is_usable = [&](const audit::Approved& approved, const Bytes* statement) {
+      if (!revoked) revoked = revoked_in(home::TrustFolder(client_.home().trust()));
+      return is_usable_certificate(approved, statement, *revoked, now_s());
+    };
+    QUORATE_TRY(out_.across, audit::cross_check(witnesses_, decisions_, roots, retired, is_usable));
     for (const auto& texts : texts_) release(*texts);
     if (failed_texts_) return Unexpected(*failed_texts_);
     texts_.clear();
@@ -97,11 +154,11 @@ class Verifying {
   }
 
   CommandResult<Done> verify(const audit::Replica& replica) {
-    const home::RosterNode& node = *client_.roster().find(replica.node());
     const std::uint32_t number = ledgers_++;
-    audit::LedgerCheck check(audit_node(client_.roster(), node), decisions_.of_ledger(number));
+    audit::LedgerCheck check(owner_of(replica, client_.roster()), decisions_.of_ledger(number));
     VerifiedLedger verified{replica.node(), replica.mark().pulled_at_s, {}, {}};
-    QUORATE_CHECK(expect_what_others_saw(replica, check, verified));
+    if (client_.roster().find(check.node().identity) != nullptr)
+      QUORATE_CHECK(expect_what_others_saw(replica, check, verified));
     const Status read = take_all(replica, check);
     QUORATE_CHECK(decisions_.status());
     check.finish(replica.mark().held.note);
@@ -114,8 +171,7 @@ class Verifying {
     }
     add(check.take_findings());
     witnesses_.push_back({check.node(), number, replica.mark().pulled_at_s, check.recent(),
-                          check.shared(), check.latest_ms(), check.people(),
-                          texts_on_demand(replica)});
+                          check.shared(), check.latest_ms(), texts_on_demand(replica)});
     out_.ledgers.push_back(std::move(verified));
     return Done{};
   }

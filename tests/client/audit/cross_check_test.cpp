@@ -41,14 +41,13 @@ class CrossCheckTest : public ::testing::Test {
       const LedgerCheck check = testing::checked(ledger->node(), ledger->leaves, ledger->note(),
                                                  decisions.of_ledger(++number));
       if (!is_pulled(*ledger)) continue;
-      witnesses.push_back({check.node(), number, pulled_at_s, check.recent(), check.shared(),
-                           check.latest_ms(), check.people(), [this](const Hash& veil) {
-                             return texts.contains(veil) ? &texts.at(veil) : nullptr;
-                           }});
+      witnesses.push_back(
+          {check.node(), number, pulled_at_s, check.recent(), check.shared(), check.latest_ms()});
     }
     std::vector<ceremony::EpochRecord> records = later;
     records.push_back(record);
-    const CrossReport report = cross_check(witnesses, decisions, records, retired).value();
+    const CrossReport report =
+        cross_check(witnesses, decisions, records, retired, is_usable).value();
     return {testing::all_of(report.findings),
             testing::all_of(report.unsettled),
             testing::all_of(report.refused),
@@ -83,24 +82,6 @@ class CrossCheckTest : public ::testing::Test {
     verdict.document = {};
     ledger.add(verdict, noon_ms);
   }
-  Hash keep(ByteView text) {
-    const Hash veil = record::veil({1}, text);
-    texts[veil] = Bytes(text.begin(), text.end());
-    return veil;
-  }
-  // Any key will do as bob's.
-  std::string bobs_key() const { return ssh::PublicKey::of(alpha.node().cosigner).fingerprint(); }
-  void know(Ledger& ledger, const std::string& keys, std::uint64_t time_ms) {
-    const Hash people = keep(bytes_of("{\"keys\":[\"" + keys + "\"]}"));
-    ledger.add(record::People{people, people}, time_ms);
-  }
-  void approve_for_bob(Ledger& ledger, std::uint64_t time_ms) {
-    const ssh::Sshsig signature = ssh::file_signature("quorate-request", alpha.node().cosigner,
-                                                      alpha.cosigner().sign(bytes_of("statement")));
-    record::Verdict verdict = testing::an_approval(request, root());
-    verdict.evidence = {{quorate::request::requester, keep(signature.blob()), hash_of(9)}};
-    ledger.add(verdict, time_ms);
-  }
   bool is_pulled(const Ledger& ledger) const { return &ledger != not_pulled; }
   Hash root() const { return record.root_id(); }
 
@@ -110,7 +91,7 @@ class CrossCheckTest : public ::testing::Test {
   ceremony::EpochRecord record = testing::root_of({&alpha, &bravo, &charlie});
   std::vector<ceremony::EpochRecord> later;
   std::uint64_t pulled_at_s = noon_ms / 1000 + 24UL * 3600;
-  std::map<Hash, Bytes> texts;
+  IsUsable is_usable;
   const Ledger* not_pulled = nullptr;
   std::set<ed25519::Point> retired;
 };
@@ -140,7 +121,7 @@ TEST_F(CrossCheckTest, FindsWhatTooFewWroteDown) {
   EXPECT_THAT(report.findings[0].what, HasSubstr("2 are needed"));
 }
 
-TEST_F(CrossCheckTest, WhatTheOthersRefusedIsNoFinding) {
+TEST_F(CrossCheckTest, WhatTheOthersRefusedIsAFindingOnlyWhileItCouldBeUsed) {
   alpha.approve(request, root(), noon_ms);
   refuse(bravo);
   Compared report = run();
@@ -152,32 +133,7 @@ TEST_F(CrossCheckTest, WhatTheOthersRefusedIsNoFinding) {
   EXPECT_THAT(report.findings, IsEmpty());
   ASSERT_EQ(report.refused.size(), 1u);
   EXPECT_THAT(report.refused[0].refused_by, ElementsAre("bravo", "charlie"));
-}
-
-TEST_F(CrossCheckTest, ANewcomerWhomOnlyOneNodeKnewIsNoFinding) {
-  know(alpha, bobs_key(), noon_ms);
-  approve_for_bob(alpha, noon_ms + hour_ms);
-  for (Ledger* ledger : {&bravo, &charlie}) {
-    know(*ledger, "", noon_ms);
-    know(*ledger, bobs_key(), noon_ms + hour_ms + 1000);
-  }
-  EXPECT_THAT(run().findings, IsEmpty());
-  EXPECT_EQ(run().refused.size(), 1u);
-  texts.clear();
-  EXPECT_THAT(kinds(run()), ElementsAre(Kind::too_few_ledgers)) << "erased texts excuse nothing";
-}
-
-TEST_F(CrossCheckTest, TheSilenceOfANodeThatKnewTheKeyIsNoRefusal) {
-  for (Ledger* ledger : {&alpha, &bravo, &charlie}) know(*ledger, "", noon_ms);
-  for (Ledger* ledger : {&alpha, &bravo}) know(*ledger, bobs_key(), noon_ms + 1000);
-  approve_for_bob(alpha, noon_ms + hour_ms);
-  know(bravo, "", noon_ms + 2 * hour_ms);
-  EXPECT_THAT(kinds(run()), ElementsAre(Kind::too_few_ledgers));
-}
-
-TEST_F(CrossCheckTest, AKeyThatNoNodeListsExcusesNoSilence) {
-  for (Ledger* ledger : {&alpha, &bravo, &charlie}) know(*ledger, "", noon_ms);
-  approve_for_bob(alpha, noon_ms + hour_ms);
+  is_usable = [](const Approved& /*approved*/, const Bytes* /*statement*/) { return true; };
   EXPECT_THAT(kinds(run()), ElementsAre(Kind::too_few_ledgers));
 }
 
