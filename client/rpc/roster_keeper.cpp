@@ -4,6 +4,7 @@
 
 #include "client/rpc/round.h"
 #include "crypto/base/hex.h"
+#include "proto/encoding/reasons.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 #include "proto/wire/wire_health.h"
@@ -20,13 +21,12 @@ std::uint64_t wall_clock_s() {
 
 // `not_pinned` also stands for a node with another key than the roster's, so the words decide.
 bool turns_client_away(const Error& why) {
-  return why.code == Code::not_pinned &&
-         why.message.find("does not know this client") != std::string::npos;
+  return why.code == Code::not_pinned && reasons::has(why.message, reasons::unknown_client);
 }
 
 bool refuses_guest(const wire::v1::Refused& refused) {
   return refused.code() == number(Code::requester_not_allowed) &&
-         refused.reason().find("guest") != std::string::npos;
+         refused.reason().starts_with(reasons::unknown_client);
 }
 
 }  // namespace

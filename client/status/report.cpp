@@ -8,6 +8,7 @@
 #include "client/signing/own_name.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "proto/encoding/reasons.h"
 #include "proto/status/faults.h"
 #include "proto/status/life.h"
 
@@ -65,7 +66,7 @@ NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& h
   if (!answer.description) {
     node.problem = answer.description.error().message;
     node.turns_away = answer.description.error().code == Code::not_pinned &&
-                      node.problem.find("does not know this client") != std::string::npos;
+                      reasons::has(node.problem, reasons::unknown_client);
     return node;
   }
   const driver::Description& description = *answer.description;

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "proto/ceremony/format.h"
+#include "proto/encoding/reasons.h"
 #include "proto/ssh/sshsig.h"
 
 namespace quorate::node {
@@ -54,10 +55,10 @@ Result<std::vector<Consent>> ConsentCheck::administrators(
 
 Result<Consent> ConsentCheck::own_operator(const ceremony::Id& id, ByteView signature) const {
   if (config_.people.count(PersonRole::operator_) == 0) {
-    return fail(
-        Code::operator_missing,
-        "its node.toml names no operator: add [[person]] name = \"...\" keys = [\"ssh-ed25519"
-        " ...\"] roles = [\"operator\"], and run `quorate-node reload DIR`");
+    return fail(Code::operator_missing,
+                std::string("its node.toml ") + reasons::no_operator +
+                    ": add [[person]] name = \"...\" keys = [\"ssh-ed25519"
+                    " ...\"] roles = [\"operator\"], and run `quorate-node reload DIR`");
   }
   const std::string advice = "its operator has to accept: quorate root accept " +
                              ceremony::short_id(id) + " --nodes " + config_.name;

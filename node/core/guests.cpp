@@ -6,6 +6,7 @@
 
 #include "node/core/judge.h"
 #include "node/core/limits.h"
+#include "proto/encoding/reasons.h"
 #include "proto/encoding/sha256.h"
 #include "proto/statement/guest_nonce.h"
 
@@ -15,9 +16,9 @@ using ed25519::Point;
 
 namespace {
 
-// Clients know these refusals by their code and the word "guest".
+// Older clients know these refusals by their code and the word "guest".
 Unexpected<Refusal> refuse_guest(const std::string& why) {
-  return refuse(Code::requester_not_allowed, "this node does not know this client, and " + why);
+  return refuse(Code::requester_not_allowed, reasons::unknown_client + (", and " + why));
 }
 
 Unexpected<Refusal> guest_is_hasty(const std::string& what) {

@@ -6,6 +6,7 @@
 
 #include "node/policy/assignment.h"
 #include "node/policy/rules.h"
+#include "proto/encoding/reasons.h"
 
 namespace quorate::policy {
 
@@ -54,7 +55,7 @@ Verdict judge(const Approver& approver, const ApprovalRule& rule, const Case& as
 
 // Why an approval serves no rule at all; none where it may.
 std::optional<Error> ruled_out(const Approver& approver, const Case& asked) {
-  const std::string by = "the approval by " + approver.person;
+  const std::string by = reasons::of_an_approval + approver.person;
   if (const Status on_time = request::check_time(approver.approval, asked.facts.now_s); !on_time) {
     return Error{Code::approval_expired, by + ": " + on_time.error().message};
   }
@@ -76,7 +77,7 @@ std::optional<Error> ruled_out(const Approver& approver, const Case& asked) {
 
 // Why an approval that is not ruled out did not count in the end.
 Error passed_over(const Approver& approver, const Case& asked) {
-  const std::string by = "the approval by " + approver.person;
+  const std::string by = reasons::of_an_approval + approver.person;
   for (const ApprovalRule& rule : asked.profile.approvals) {
     if (judge(approver, rule, asked) == Verdict::too_old) {
       return {Code::approval_expired, by + " is older than the " + format_duration(rule.within_s) +

@@ -5,6 +5,7 @@
 
 #include "node/policy/pattern.h"
 #include "platform/text/joined.h"
+#include "proto/encoding/reasons.h"
 #include "proto/oidc/claim_checks.h"
 
 namespace quorate::policy {
@@ -164,7 +165,7 @@ Check check_life(const Case& asked) {
   const std::uint64_t life_s = statement.not_after - statement.not_before;
   if (life_s <= asked.profile.life_s) return std::nullopt;
   return breach(asked, "life", Code::life,
-                "profile " + asked.profile.name + " allows requests that live at most " +
+                "profile " + asked.profile.name + " allows requests that" + reasons::longest_life +
                     format_duration(asked.profile.life_s) + "; this one lives " +
                     format_duration(life_s));
 }

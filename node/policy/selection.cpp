@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/policy/rules.h"
+#include "proto/encoding/reasons.h"
 
 namespace quorate::policy {
 
@@ -47,7 +48,7 @@ Selection select_named(const Facts& facts, const std::string& what, const Profil
     if (std::find(fitting.begin(), fitting.end(), profile) != fitting.end()) return {profile};
     const std::string off = claim_that_is_off(profile->groups, facts.judgement, contents);
     return none_of(Code::requester_not_allowed,
-                   facts.judgement.person + " is in no group of profile " + name + ": " +
+                   facts.judgement.person + reasons::in_no_group + "profile " + name + ": " +
                        listed(profile->groups) + (off.empty() ? "" : "; " + off),
                    {profile->file, profile->line_of("requester")});
   }
@@ -66,7 +67,7 @@ Selection select_for_acme(const Facts& facts, const Profile* named, const std::s
                    {named->file, named->line});
   if (named->groups.empty() || is_member(person, named->groups, contents)) return {named};
   return none_of(Code::requester_not_allowed,
-                 person + " is in no group of profile " + name + ": " + listed(named->groups),
+                 person + reasons::in_no_group + "profile " + name + ": " + listed(named->groups),
                  {named->file, named->line_of("requester")});
 }
 

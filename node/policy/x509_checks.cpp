@@ -5,6 +5,7 @@
 #include "node/policy/pattern.h"
 #include "node/policy/x509_rules.h"
 #include "platform/text/lower_case.h"
+#include "proto/encoding/reasons.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::policy {
@@ -76,8 +77,8 @@ Filled networks_of(const X509Rules& rules) {
 
 Breach not_among(const Case& asked, const Filled& allowed, const std::string& what) {
   return breach(asked, "x509." + allowed.key, Code::name_not_allowed,
-                "`" + printable(what) + "` is not in `" + allowed.key + "` of profile " +
-                    asked.profile.name +
+                "`" + printable(what) + "`" + reasons::not_in_setting + allowed.key +
+                    "` of profile " + asked.profile.name +
                     "; allowed: " + printable(listed(allowed.texts) + allowed.unfilled));
 }
 
@@ -206,7 +207,8 @@ Check check_common_name(const Case& asked, const X509Rules& rules, const x509::L
   if (!has_client(leaf->usages) && (as_name || std::ranges::count(leaf->names, as_host) > 0))
     return std::nullopt;
   if (has_client(leaf->usages) && rules.common_names.empty())
-    return refused(" has no `common_name`, so what serves as a client's certificate has none");
+    return refused(std::string(reasons::no_common_name) +
+                   ", so what serves as a client's certificate has none");
   return not_among(asked, {"common_names", rules.common_names}, common_name);
 }
 

@@ -13,6 +13,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
+#include "proto/encoding/reasons.h"
 
 namespace quorate::channel {
 
@@ -340,10 +341,9 @@ Error Stream::explain(ErrorCode failed) const {
   if (failed.category() == asio::error::get_ssl_category() &&
       ERR_GET_REASON(static_cast<unsigned>(failed.value())) == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE) {
     const std::string ours = to_hex(identity_.bytes());
-    return {Code::not_pinned,
-            side_ == Side::client
-                ? "this node does not know this client, whose identity key is " + ours
-                : "the client does not take this node's identity key, " + ours};
+    return {Code::not_pinned, side_ == Side::client
+                                  ? reasons::unknown_client + (", whose identity key is " + ours)
+                                  : "the client does not take this node's identity key, " + ours};
   }
   if (failed == asio::error::eof || failed == asio::ssl::error::stream_truncated) {
     return {Code::unreachable, "the peer closed the connection"};

@@ -5,6 +5,7 @@
 
 #include "crypto/base/invariant.h"
 #include "proto/encoding/reader.h"
+#include "proto/encoding/reasons.h"
 #include "proto/encoding/writer.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/approval.h"
@@ -38,7 +39,7 @@ std::size_t encoded_size(const Request& request) {
 }
 
 Unexpected<Error> too_large(std::size_t limit) {
-  return fail(Code::too_large, "this request has at most " + std::to_string(limit) + " bytes");
+  return fail(Code::too_large, reasons::request_too_large + std::to_string(limit) + " bytes");
 }
 
 }  // namespace

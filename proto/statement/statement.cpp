@@ -4,6 +4,7 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/printable.h"
+#include "proto/encoding/reasons.h"
 #include "proto/statement/body_format.h"
 #include "proto/statement/release.h"
 #include "proto/statement/root_id.h"
@@ -21,12 +22,12 @@ Status check_name(std::string_view name, std::string_view field) {
 Result<Kind> read_kind(Reader& in, std::size_t statement_size) {
   QUORATE_TRY(const std::uint8_t kind, in.u8("the kind"));
   if (statement_size > size_limit(kind)) {
-    return fail(Code::too_large, "a statement of this kind has at most " +
-                                     std::to_string(size_limit(kind)) + " bytes");
+    return fail(Code::too_large,
+                reasons::statement_too_large + std::to_string(size_limit(kind)) + " bytes");
   }
   const Kind known = meant_kind(kind);
   if (find_kind(known) == nullptr) {
-    return fail(Code::unknown_kind, "there is no kind " + std::to_string(kind) + " of statement");
+    return fail(Code::unknown_kind, reasons::unknown_kind + std::to_string(kind) + " of statement");
   }
   return known;
 }

@@ -5,6 +5,7 @@
 #include "client/rpc/node_connections.h"
 #include "crypto/base/printable.h"
 #include "proto/acme/terms.h"
+#include "proto/encoding/reasons.h"
 
 namespace quorate::front_end {
 namespace {
@@ -25,8 +26,7 @@ x509::Name name_within(const x509::Scope& scope) {
 bool stops_every_order(const driver::AcmeRefusal& refusal) {
   const auto is = [&](auto... codes) { return ((refusal.code == number(codes)) || ...); };
   // A missing role, a profile without `acme` and an account that is not listed share one code.
-  if (is(Code::requester_not_allowed))
-    return refusal.reason.find(" is in no group of ") == std::string::npos;
+  if (is(Code::requester_not_allowed)) return !reasons::has(refusal.reason, reasons::in_no_group);
   return is(Code::profile_unknown, Code::validity_not_allowed, Code::option_not_allowed) ||
          (refusal.code >= 400 && !is(Code::busy));
 }

@@ -8,6 +8,7 @@
 #include "client/operations/certificates/x509_output.h"
 #include "client/operations/certificates/x509_root.h"
 #include "platform/text/joined.h"
+#include "proto/encoding/reasons.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 
@@ -106,8 +107,8 @@ std::optional<x509::Leaf> without_common_name(const statement::Statement& asked,
   const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
   if (leaf == nullptr || leaf->usages != x509::Usages::both || refusal.code != "refused" ||
       leaf->holder.common_name().empty() ||
-      !(is_refused_with(refusal, "has no `common_name`") ||
-        is_refused_with(refusal, "is not in `common_names`")))
+      !(is_refused_with(refusal, reasons::no_common_name) ||
+        is_refused_with(refusal, std::string(reasons::not_in_setting) + "common_names`")))
     return std::nullopt;
   x509::Leaf less = *leaf;
   std::erase_if(less.holder.subject, [](const x509::Attribute& one) {

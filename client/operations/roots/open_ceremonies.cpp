@@ -5,6 +5,7 @@
 
 #include "client/home/proposals.h"
 #include "client/rpc/node_connections.h"
+#include "proto/encoding/reasons.h"
 
 namespace quorate::operations {
 namespace {
@@ -132,7 +133,7 @@ void judge_openings(const std::vector<StepAnswer>& answers, OpenCeremony& ceremo
     const bool receives = proposal.target.find(node) != nullptr;
     const bool is_final =
         answer.refusal && (!may_pass(answer.refusal->code) ||
-                           answer.refusal->message.find("names no operator") != std::string::npos);
+                           reasons::has(answer.refusal->message, reasons::no_operator));
     if (deals && (receives || !answer.refusal)) ++dealers;
     if (!answer.refusal) continue;
     if (!receives) {

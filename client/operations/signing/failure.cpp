@@ -6,6 +6,7 @@
 #include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
 #include "platform/text/joined.h"
+#include "proto/encoding/reasons.h"
 
 namespace quorate::operations {
 namespace {
@@ -22,10 +23,11 @@ bool is_out_of_order(const coordinator::NodeReport& node) {
 // purpose, so the words decide. Of a kind that it does not know, a node takes only a small statement.
 bool must_be_upgraded(const coordinator::NodeReport& node) {
   if (node.conduct != coordinator::Conduct::refused) return false;
-  if (node.code == number(Code::unknown_kind)) return node.reason.starts_with("there is no kind ");
+  if (node.code == number(Code::unknown_kind))
+    return node.reason.starts_with(reasons::unknown_kind);
   return node.code == number(Code::too_large) &&
-         (node.reason.starts_with("a statement of this kind has at most ") ||
-          node.reason.starts_with("this request has at most "));
+         (node.reason.starts_with(reasons::statement_too_large) ||
+          node.reason.starts_with(reasons::request_too_large));
 }
 
 // Empty unless mending those nodes could be enough.

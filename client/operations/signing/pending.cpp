@@ -9,6 +9,7 @@
 #include "client/operations/signing/inboxes.h"
 #include "client/rpc/node_connections.h"
 #include "platform/text/joined.h"
+#include "proto/encoding/reasons.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 
@@ -33,7 +34,7 @@ bool has_code_of(const NodeOutcome& node, std::span<const Code> codes) {
 // A revoked approver gets the same code as a revoked requester.
 bool asks_for_approvals(const NodeOutcome& node) {
   return has_code_of(node, approval_codes) ||
-         (node.code == name(Code::revoked) && node.reason.starts_with("the approval by "));
+         (node.code == name(Code::revoked) && node.reason.starts_with(reasons::of_an_approval));
 }
 
 // Whether so many members refuse for good that the others are too few.

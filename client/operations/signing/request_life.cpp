@@ -5,6 +5,7 @@
 
 #include "client/home/file.h"
 #include "client/operations/signing/pending.h"
+#include "proto/encoding/reasons.h"
 
 namespace quorate::operations {
 namespace {
@@ -13,7 +14,7 @@ constexpr std::uint64_t life_remembered_s = 7 * saved_life_s;
 
 // Of "... allows requests that live at most 90 min; ...". 0 where the words are other ones.
 std::uint64_t life_allowed_by(const std::string& reason) {
-  constexpr std::string_view words = " live at most ";
+  constexpr std::string_view words = reasons::longest_life;
   const std::size_t place = reason.find(words);
   if (place == std::string::npos) return 0;
   std::istringstream rest(reason.substr(place + words.size()));
