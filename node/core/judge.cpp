@@ -186,8 +186,12 @@ Status Core::judge_requester(Judged& judged, const Root& root, const Time& time)
   QUORATE_CHECK(statement::check_fields(asked, root.record.public_key()));
   // The root's terms, too, are nothing that a policy could change.
   if (holder_of(asked) != nullptr) QUORATE_CHECK(to_be_signed(judged));
-  for (const request::Requester& item : judged.requester->requesters)
+  for (const request::Requester& item : judged.requester->requesters) {
     QUORATE_CHECK(check_not_revoked(item.person, item.key));
+    if (!item.token) continue;
+    for (const std::string& other : policy_.other_names_of(*item.token))
+      QUORATE_CHECK(check_not_revoked(other));
+  }
   return held_trust_.check_revoked(asked, judged.statement_id);
 }
 

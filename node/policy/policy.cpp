@@ -6,6 +6,7 @@
 #include "node/policy/load.h"
 #include "node/policy/rules.h"
 #include "node/policy/selection.h"
+#include "platform/text/lower_case.h"
 #include "proto/acme/account.h"
 #include "proto/encoding/sha256.h"
 #include "proto/statement/kinds.h"
@@ -118,6 +119,13 @@ std::optional<std::string> Policy::person_of(const ssh::PublicKey& key) const {
 std::string Policy::person_of_token(const std::string& issuer, const std::string& subject) const {
   const auto found = contents_->subjects.find(Subject{issuer, subject});
   return found == contents_->subjects.end() ? issuer + ":" + subject : found->second;
+}
+
+std::vector<std::string> Policy::other_names_of(const request::TokenFacts& token) const {
+  if (has_person(token.person)) return {token.issuer + ":" + token.subject};
+  const Identity said =
+      subject::identity_of(token.person, &token, contents_->issuer(token.issuer)->email_domains);
+  return {said.email.text, in_lower_case(said.email.text), in_lower_case(said.email_local.text)};
 }
 
 std::string Policy::person_of_account(const std::string& thumb) const {

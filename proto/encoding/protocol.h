@@ -34,5 +34,7 @@ inline constexpr std::string_view brief_feature = "brief";
 inline constexpr std::string_view packed_feature = "packed";
 // `replicas` in the health of a description. The node sends them to a client that names this too.
 inline constexpr std::string_view replicas_feature = "replicas";
+// The node looks up a token's subject, address and account on the revocation list, beside its bearer's name.
+inline constexpr std::string_view addresses_feature = "addresses";
 
 }  // namespace quorate::layout
