@@ -24,6 +24,7 @@ struct Surveyed {
   bool has_revocation = false;        // the features of proto/encoding/protocol.h
   bool has_batches = false;
   std::vector<RootAtNode> roots = {};
+  bool overlooks_addresses = false;  // it offers logins, and lacks the feature `addresses`
 
   // In whatever epoch. Null if it has none.
   const RootAtNode* root(const ByteArray<32>& root_id) const;

@@ -3,7 +3,7 @@
 quorate_module(client/operations
   # What loops over ledgers.
   SOURCES audit/explain.cpp audit/find_records.cpp audit/ledger_copies.cpp audit/ledgers.cpp audit/pull_ledgers.cpp
-          audit/read_artifact.cpp audit/root_history.cpp audit/trace.cpp audit/verify_ledgers.cpp
+          audit/read_artifact.cpp audit/root_history.cpp audit/trace.cpp audit/verify_ledgers.cpp audit/who.cpp
           revocation/list_certificates.cpp revocation/revoked_in_ledgers.cpp
   # These call nothing else in this module. quorate-acme links only them, and so needs no libcurl.
   COLD base/client.cpp base/default_root.cpp base/error.cpp base/newcomer.cpp base/roster_changes.cpp base/successor.cpp

@@ -122,7 +122,10 @@ Result<Selected> select(const Issued& all, const Filter& filter, std::uint64_t n
   with_ended.takes_all = true;
   QUORATE_CHECK(all.each([&](const Certificate& one) {
     if (!filter.root.empty() && one.root != filter.root) return;
-    if (!filter.who.empty() && std::ranges::count(one.who, filter.who) == 0) return;
+    const auto is_meant = [&](const std::string& who) {
+      return who == filter.who || filter.other_names.contains(who);
+    };
+    if (!filter.who.empty() && std::ranges::none_of(one.who, is_meant)) return;
     if (!filter.name.empty() && !has_name(one, filter.name)) return;
     const bool has_lapsed = is_server(one.kind) && one.is_confirmed && !one.is_erased &&
                             one.state == State::ended && one.replaced_by.empty();

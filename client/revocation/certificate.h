@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -89,6 +90,7 @@ struct Filter {
   std::optional<std::uint64_t> ending_s = {};
   // Also those that have ended. With `ending_s`: all that end within that time before or after now.
   bool takes_all = false;
+  std::set<std::string> other_names = {};  // of `who`
 };
 
 // No certificate that ended before this time matters to select().

@@ -24,9 +24,10 @@ struct Gap {
   std::string why = {};                   // one line, for people
 };
 
-// A certificate about whose owner the ledgers disagree. It is not entered.
+// A certificate about whose owner the ledgers disagree, or a subject of whose address too few know. It
+// is not entered.
 struct Doubt {
-  std::string certificate;                     // ROOT:SERIAL
+  std::string certificate;                     // ROOT:SERIAL, or ISSUER:SUBJECT
   std::map<std::string, std::string> ledgers;  // from a node to the person that it names
   statement::RevocationEntry entry = {};       // that would revoke it to its end
 };
@@ -35,6 +36,14 @@ struct Found {
   std::vector<statement::RevocationEntry> certificates = {};
   std::vector<Gap> gaps = {};
   std::vector<Doubt> in_doubt = {};
+  // The other names and the keys of the people who were sought.
+  std::vector<statement::RevocationEntry> names = {};
+  std::set<std::string> accounts =
+      {};  // their accounts and addresses, which no policy has as names
+  // Certificates may have been asked for under some of those names. The next search seeks them too.
+  bool needs_another_search = false;
+  // Somebody may yet log in for the first time, and only her address would show who she is.
+  bool rests_on_addresses = false;
 };
 
 }  // namespace quorate::revocation

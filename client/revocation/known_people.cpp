@@ -4,10 +4,15 @@
 #include <optional>
 
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "crypto/base/printable.h"
 #include "platform/text/json_depth.h"
+#include "platform/text/lower_case.h"
 #include "proto/acme/account.h"
+#include "proto/encoding/reader.h"
+#include "proto/oidc/token.h"
+#include "proto/statement/identity.h"
 
 namespace quorate::trust {
 namespace {
@@ -59,33 +64,66 @@ void KnownPeople::see_policy(ByteView people_json, Age age) {
   policy_ = text;
   const bool is_newest = age == Age::newest;
   for (const json& issuer : list_in(policy, "issuers")) {
-    const std::string name = text_in(issuer, "name");
-    issuers_.insert(name);
-    if (is_newest) newest_issuers_.insert(name);
-    if (text_in(issuer, "binding") == "audience") issuers_of_jobs_.insert(name);
+    Issuer& seen = issuers_[text_in(issuer, "name")] = {text_in(issuer, "issuer"),
+                                                        {},
+                                                        text_in(issuer, "binding") == "audience",
+                                                        issuer.contains("login")};
+    for (const json& domain : list_in(issuer, "email_domains")) {
+      if (domain.is_string()) seen.domains.insert(in_lower_case(domain.get<std::string>()));
+    }
   }
+  Names all;
+  for (const json& person : list_in(policy, "persons")) all.insert(text_in(person, "name"));
   for (const json& person : list_in(policy, "persons")) {
     const std::string name = text_in(person, "name");
     see_name(name);
+    of_policies_.insert(name);
+    renamed_.erase(name);
     if (is_newest) newest_names_.insert(name);
-    for (const json& one : list_in(person, "oidc")) {
-      const std::string subject = text_in(one, "subject");
-      subjects_.insert(subject);
-      if (is_newest) persons_[text_in(one, "issuer") + ":" + subject] = name;
-    }
+    for (const json& one : list_in(person, "oidc"))
+      see_owner(text_in(one, "issuer") + ":" + text_in(one, "subject"), name, all);
     for (const json& key : list_in(person, "keys")) {
-      if (!key.is_string()) continue;
-      owners_[key.get<std::string>()].insert(name);
-      last_owners_[key.get<std::string>()] = name;
+      if (key.is_string()) see_owner(key.get<std::string>(), name, all);
     }
     for (const json& thumb : list_in(person, "acme")) {
-      if (!thumb.is_string()) continue;
-      // Nodes look this name up on the list too.
-      const std::string account = std::string(acme::requester_prefix) + thumb.get<std::string>();
-      see_name(account);
-      owners_[account].insert(name);
-      last_owners_[account] = name;
+      if (thumb.is_string())
+        see_owner(std::string(acme::requester_prefix) + thumb.get<std::string>(), name, all);
     }
+  }
+}
+
+void KnownPeople::see_owner(const std::string& credential, const std::string& name,
+                            const Names& all) {
+  if (!credential.starts_with("SHA256:")) see_name(credential);
+  owners_[credential].insert(name);
+  const std::string before = std::exchange(last_owners_[credential], name);
+  if (!before.empty() && !all.contains(before)) renamed_[before] = name;
+}
+
+void KnownPeople::see_evidence(std::string_view name, std::uint8_t type, ByteView data,
+                               std::uint64_t time_ms) {
+  if (type == request::oidc) return see_token(name, text_of(data), time_ms);
+  if (type != request::requester) return;
+  // Only the key of the SSHSIG: parsing all of it would take longer than the rest of a search.
+  constexpr std::size_t magic_and_version = 10;
+  layout::Reader in(data.subspan(std::min(data.size(), magic_and_version)));
+  const Result<ByteView> key = in.blob(data.size(), "key");
+  if (key && !used_keys_.contains(text_of(*key))) used_keys_.emplace(text_of(*key));
+}
+
+void KnownPeople::see_token(std::string_view name, std::string_view token, std::uint64_t time_ms) {
+  Result<oidc::Token> read = oidc::Token::parse(token);
+  if (!read) return;
+  const request::TokenFacts facts{"", "", read->subject, std::move(read->claims)};
+  for (const auto& [called, issuer] : issuers_) {
+    const std::string subject = called + ":" + facts.subject;
+    if (issuer.url != read->issuer || (subject != name && last_owner(subject) != name)) continue;
+    const subject::Identity said =
+        subject::identity_of("", &facts, {issuer.domains.begin(), issuer.domains.end()});
+    // With a colon or a second @, its account could pass for somebody else's subject or address.
+    const std::string& account = said.email_local.text;
+    if (!account.empty() && account.find_first_of(":@") == std::string::npos)
+      addresses_[{subject, said.email.text}] = time_ms;
   }
 }
 
@@ -98,40 +136,28 @@ void KnownPeople::see_name(std::string_view name) {
 
 void KnownPeople::see_subject(std::string_view pattern) { patterns_.emplace(pattern); }
 
-bool KnownPeople::is_called(std::string_view name, const Names& names, const Names& issuers) const {
-  if (persons_.contains(name)) return false;
-  // Whom a provider vouches for need not have asked yet.
-  const std::size_t colon = name.find(':');
-  return names.contains(name) || (colon != std::string_view::npos && colon + 1 < name.size() &&
-                                  issuers.contains(name.substr(0, colon)));
-}
-
-bool KnownPeople::is_among(std::string_view name, const Names& names, const Names& issuers) const {
-  if (is_called(name, names, issuers)) return true;
+bool KnownPeople::is_among(std::string_view name, const Names& names) const {
+  if (names.contains(name)) return true;
   return std::ranges::any_of(patterns_, [&](const std::string& pattern) {
     const std::optional<Filled> filled = filled_in(pattern, name);
     if (!filled) return false;
-    return (filled->place == "{person}" && is_called(filled->text, names, issuers)) ||
+    return (filled->place == "{person}" && names.contains(filled->text)) ||
            (filled->place == "{oidc.sub}" && subjects_.contains(filled->text));
   });
 }
 
-bool KnownPeople::knows(std::string_view name) const { return is_among(name, names_, issuers_); }
+bool KnownPeople::knows(std::string_view name) const { return is_among(name, names_); }
 
 bool KnownPeople::is_of_the_past(std::string_view name) const {
-  if (name.starts_with(acme::requester_prefix)) return false;  // an account needs no policy
-  const bool can_tell_newest = !newest_names_.empty() || !newest_issuers_.empty();
-  return can_tell_newest && knows(name) && !is_among(name, newest_names_, newest_issuers_);
-}
-
-std::string KnownPeople::person_behind(std::string_view name) const {
-  const auto person = persons_.find(name);
-  return person == persons_.end() ? std::string() : person->second;
+  if (name.find(':') != std::string_view::npos)
+    return false;  // a subject or account needs no policy
+  return !newest_names_.empty() && knows(name) && !is_among(name, newest_names_);
 }
 
 bool KnownPeople::is_job(std::string_view name) const {
   const std::size_t colon = name.find(':');
-  return colon != std::string_view::npos && issuers_of_jobs_.contains(name.substr(0, colon));
+  const auto issuer = issuers_.find(name.substr(0, colon));
+  return colon != std::string_view::npos && issuer != issuers_.end() && issuer->second.names_jobs;
 }
 
 bool KnownPeople::could_be(std::string_view name) const {

@@ -25,6 +25,8 @@ class KnownPeople {
   void see_policy(ByteView people_json, Age age = Age::newest);
   // What a node calls somebody: a person of its policy, or ISSUER:SUBJECT.
   void see_name(std::string_view name);
+  // What somebody of that name asked or approved with, as a verdict has it.
+  void see_evidence(std::string_view name, std::uint8_t type, ByteView data, std::uint64_t time_ms);
   // How gateways know people: `{person}`, `{oidc.email}`.
   void see_subject(std::string_view pattern);
 
@@ -33,15 +35,12 @@ class KnownPeople {
   bool knows(std::string_view name) const;
   // Of a name that it knows: whether only former policies and records have it.
   bool is_of_the_past(std::string_view name) const;
-  // Of ISSUER:SUBJECT: the person whom a newest policy gives this subject to. Nodes compare with
-  // that name alone. Empty where there is none.
-  std::string person_behind(std::string_view name) const;
   // Whether it is ISSUER:SUBJECT of an issuer whose tokens name jobs.
   bool is_job(std::string_view name) const;
   // Where people are known by what a provider says of them, nobody has a list of all.
   bool could_be(std::string_view name) const;
   const std::set<std::string, std::less<>>& names() const { return names_; }
-  // In these three, `ACME:THUMB` stands for the fingerprint of an ACME account's key.
+  // In these three, `ACME:THUMB` or `ISSUER:SUBJECT` may stand for the fingerprint.
   // Whether a policy gives this key to somebody who is not among these.
   bool is_key_of_others(const std::string& fingerprint, const std::set<std::string>& people) const;
   // Whether a policy gave it to one of these.
@@ -50,21 +49,31 @@ class KnownPeople {
   std::string last_owner(const std::string& fingerprint) const;
 
  private:
+  friend class Persons;
   using Names = std::set<std::string, std::less<>>;
-  bool is_called(std::string_view name, const Names& names, const Names& issuers) const;
-  bool is_among(std::string_view name, const Names& names, const Names& issuers) const;
+  struct Issuer {
+    std::string url;
+    Names domains;  // whose addresses it speaks for, in lower case
+    bool names_jobs;
+    bool has_login;
+  };
+  void see_owner(const std::string& credential, const std::string& name, const Names& all);
+  void see_token(std::string_view name, std::string_view token, std::uint64_t time_ms);
+  bool is_among(std::string_view name, const Names& names) const;
 
   std::string policy_;  // the one that was seen last: most records repeat it
   Names names_;
-  Names issuers_;
   Names newest_names_;
-  Names newest_issuers_;
-  Names issuers_of_jobs_;
-  std::map<std::string, std::string, std::less<>> persons_;  // by ISSUER:SUBJECT
-  Names subjects_;                                           // of tokens
+  Names of_policies_;
+  std::map<std::string, Issuer, std::less<>> issuers_;  // by name, each as it was last
+  Names subjects_;                                      // of tokens
   Names patterns_;
   std::map<std::string, std::set<std::string>> owners_;  // by their keys' fingerprints
   std::map<std::string, std::string> last_owners_;
+  std::map<std::string, std::string> renamed_;  // a name that has gone, to the one that got its key
+  Names used_keys_;                             // their blobs
+  // ISSUER:SUBJECT and an address that its token had, to the last time of that.
+  std::map<std::pair<std::string, std::string>, std::uint64_t> addresses_;
 };
 
 }  // namespace quorate::trust

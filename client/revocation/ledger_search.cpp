@@ -5,13 +5,14 @@ namespace quorate::trust {
 LedgerSearch::LedgerSearch(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
                            const spill::Room& room)
     : coverage_(roots.pasts, roots.node_names, now_s),
-      certificates_(sought, now_s, roots.ssh, roots.x509, room) {}
-
-Witness& LedgerSearch::witness_of(const Ledger& ledger) {
-  auto known = witnesses_.find(ledger.identity);
-  if (known == witnesses_.end())
-    known = witnesses_.emplace(ledger.identity, Witness{ledger.node, ledger.identity}).first;
-  return known->second;
+      certificates_(sought, now_s, roots.ssh, roots.x509, room) {
+  for (const Revocable& one : sought.revoked) {
+    if (one.type == statement::RevocationType::person && !names_one_certificate(one))
+      sought_people_.emplace(one.value, one.until);
+  }
+  for (const RootPast& past : roots.pasts) {
+    if (!past.epochs.empty()) newest_epochs_.push_back({past.epochs.back().members, true, 0});
+  }
 }
 
 Result<LedgerSearch::Report> LedgerSearch::run(const ReadLedgers& read,
@@ -21,21 +22,16 @@ Result<LedgerSearch::Report> LedgerSearch::run(const ReadLedgers& read,
   QUORATE_TRY(const bool reads_again, certificates_.needs_another_pass());
   if (reads_again) {
     QUORATE_CHECK(read([this](const Ledger& ledger, const record::Record& one) {
-      certificates_.see(one, witness_of(ledger), ledger.text);
+      certificates_.see(one, witness_of(witnesses_, ledger), ledger.text);
     }));
   }
   return finish(counted);
 }
 
 void LedgerSearch::see(const Ledger& ledger, const record::Record& record) {
-  Witness& witness = witness_of(ledger);
   coverage_.see(ledger, record);
-  certificates_.see(record, witness, ledger.text);
-  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
-    for (const record::SeenEvidence& evidence : verdict->evidence) {
-      if (const Bytes* name = ledger.text(evidence.person)) people_.see_name(text_of(*name));
-    }
-  }
+  certificates_.see(record, witness_of(witnesses_, ledger), ledger.text);
+  if (!sought_people_.empty()) see_people(witnesses_, ledger, record);
   const auto* change = std::get_if<record::People>(&record.body);
   if (change == nullptr) return;
   for (const record::Hash& veil : {change->before, change->now}) {
@@ -43,7 +39,6 @@ void LedgerSearch::see(const Ledger& ledger, const record::Record& record) {
     newest_policies_[ledger.identity] = policy == nullptr ? Bytes() : *policy;
     if (policy == nullptr) continue;
     people_.see_policy(*policy, KnownPeople::Age::former);
-    witness.people.see_policy(*policy, KnownPeople::Age::former);
   }
 }
 
@@ -52,8 +47,10 @@ Result<LedgerSearch::Report> LedgerSearch::finish(const revocation::Counted& cou
   // The last policy of a node that has left is no longer in force.
   std::set<ed25519::Point> former;
   std::set<ed25519::Point> present;
+  std::vector<Coverage::Epoch> believed;
   for (const auto& [root, epochs] : coverage.epochs) {
     for (const auto& [number, epoch] : epochs) {
+      if (epoch.is_recent) believed.push_back(epoch);
       for (const ceremony::Member& member : epoch.side.members)
         (number == epochs.rbegin()->first ? present : former).insert(member.identity);
     }
@@ -62,7 +59,47 @@ Result<LedgerSearch::Report> LedgerSearch::finish(const revocation::Counted& cou
     if (present.contains(node) || !former.contains(node)) people_.see_policy(policy);
   }
   QUORATE_TRY(Certificates::Entries entries, certificates_.entries(coverage, witnesses_, people_));
-  return Report{std::move(entries), std::move(coverage.gaps), std::move(people_)};
+  for (const auto& [identity, witness] : witnesses_) {
+    for (const std::string& name : witness.people.names()) people_.see_name(name);
+  }
+  believed.insert(believed.end(), newest_epochs_.begin(), newest_epochs_.end());
+  Report report{std::move(entries), std::move(coverage.gaps), std::move(people_),
+                Persons(witnesses_, believed)};
+  add_other_names(report);
+  return report;
+}
+
+void LedgerSearch::add_other_names(Report& report) const {
+  using statement::RevocationType;
+  revocation::Found& found = report.found;
+  std::set<std::string> taken;
+  for (const auto& sought : sought_people_) taken.insert(sought.first);
+  for (const auto& sought : sought_people_) {
+    const std::string& text = sought.first;
+    std::vector<Person> meant = report.persons.called(text);
+    // Of several, only the one whom a policy calls so. The caller says who the others are.
+    if (meant.empty() || (meant.size() > 1 && !meant.front().requesters.contains(text)))
+      meant = {Person{text}};
+    const Person& person = meant.front();
+    const auto add = [&](RevocationType type, const Person::Names& values, const char* what) {
+      const std::size_t before = found.names.size();
+      for (const std::string& value : values) {
+        if (!taken.insert(value).second) continue;
+        found.names.push_back({type, sought.second, value});
+        report.remarks.about[value] = what + text;
+      }
+      return found.names.size() > before;
+    };
+    found.needs_another_search |=
+        add(RevocationType::person, person.requesters, "the same person as ");
+    add(RevocationType::person, person.addresses, "the address or account of ");
+    found.accounts.insert(person.addresses.begin(), person.addresses.end());
+    add(RevocationType::key, person.keys, "a key of ");
+    if (text.find(':') == std::string::npos)
+      found.rests_on_addresses |= report.persons.may_have_unknown_subject(person.requesters);
+    for (revocation::Doubt& doubt : report.persons.said_to_be(text))
+      found.in_doubt.push_back(std::move(doubt));
+  }
 }
 
 }  // namespace quorate::trust

@@ -7,7 +7,7 @@
 //   };
 //   QUORATE_TRY(report, LedgerSearch({revoked}, roots, now_s, room).run(read, counted));
 //
-// ledger_coverage.h says how many ledgers it takes, ownership.h whose a certificate is, and
+// ledger_coverage.h says how many ledgers it takes, persons.h who is who, ownership.h whose a certificate is, and
 // certificates.h what is entered for it.
 
 #pragma once
@@ -15,6 +15,7 @@
 #include "client/revocation/certificates.h"
 #include "client/revocation/found.h"
 #include "client/revocation/ledger_coverage.h"
+#include "client/revocation/persons.h"
 
 namespace quorate::trust {
 
@@ -44,16 +45,19 @@ class LedgerSearch {
   struct Report : Certificates::Entries {
     std::vector<revocation::Gap> all_gaps = {};  // also of roots in which nothing is sought
     KnownPeople people = {};
+    Persons persons = {};
   };
   // Call it once. It reads the ledgers a second time only if they differ about a certificate that is
   // sought. Fails as `read` does, and with `io`.
   [[nodiscard]] Result<Report> run(const ReadLedgers& read, const revocation::Counted& counted);
 
  private:
-  Witness& witness_of(const Ledger& ledger);
+  void add_other_names(Report& report) const;
   void see(const Ledger& ledger, const record::Record& record);
   [[nodiscard]] Result<Report> finish(const revocation::Counted& counted);
 
+  std::map<std::string, std::uint64_t> sought_people_;  // to the ends of their entries
+  std::vector<Coverage::Epoch> newest_epochs_;          // of all roots
   LedgerCoverage coverage_;
   Witnesses witnesses_;
   Certificates certificates_;  // points into `witnesses_`

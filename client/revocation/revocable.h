@@ -28,7 +28,8 @@ namespace quorate::trust {
 
 struct Revocable {
   statement::RevocationType type;
-  std::string value;  // as a list has it
+  std::string value;        // as a list has it
+  std::uint64_t until = 0;  // of its entry, once that is known: a person's other names get the same
 };
 
 using RootIds = std::map<std::string, statement::RootId, std::less<>>;  // by name

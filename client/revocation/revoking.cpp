@@ -39,11 +39,28 @@ class Revoking {
     const bool is_untouched = out_.failure && out_.lists_signed == 0;
     if (is_untouched || !keeper_.find_certificates || QUORATE_PLANTED(ledgers_read_early))
       return Done{};
-    Counted counted;
-    for (const Holders& holders : out_.holders) counted[holders.root.root_id()] = holders.counted;
-    const std::size_t known = wanted_.size();
-    QUORATE_CHECK(look_up(counted));
-    return wanted_.size() > known && !out_.failure ? enter_and_count() : Done{};
+    do {
+      Counted counted;
+      for (const Holders& holders : out_.holders) counted[holders.root.root_id()] = holders.counted;
+      const std::size_t known = wanted_.size();
+      QUORATE_CHECK(look_up(counted));
+      if (wanted_.size() > known && !out_.failure) QUORATE_CHECK(enter_and_count());
+    } while (out_.found.needs_another_search && !out_.failure);
+    if (out_.found.rests_on_addresses) discount_older_nodes();
+    return Done{};
+  }
+
+  void discount_older_nodes() {
+    for (Holders& holders : out_.holders) {
+      if (!fits_purpose(statement::Kind::ssh_user, holders.root.purpose)) continue;
+      for (const nodes::Surveyed& said : survey_.nodes) {
+        if (!said.overlooks_addresses || holders.counted.erase(said.node.identity) == 0) continue;
+        holders.absent.push_back({said.node.name,
+                                  {Code::unknown_kind,
+                                   "it must be upgraded: its release lets a revoked person log in "
+                                   "who has never done so before"}});
+      }
+    }
   }
 
   void note_failure(const Error& why) {
@@ -217,15 +234,18 @@ class Revoking {
   Status look_up(const Counted& counted) {
     if (!keeper_.find_certificates) return Done{};
     QUORATE_TRY(out_.found, keeper_.find_certificates(counted));
-    // Somebody has settled these, by naming their serials.
+    // Somebody has settled these, by naming them.
     const Entries& listed = exchange_.lists().entries(goal_.root_id);
     std::erase_if(out_.found.in_doubt, [&](const Doubt& one) {
-      return listed.find(one.entry.type, one.entry.value).until >= one.entry.until;
+      return listed.find(one.entry.type, one.entry.value).until >=
+             std::max(one.entry.until, home_.now_s());
     });
     Entries known;
     known.add(wanted_, {}, Entries::Age::newest);
-    for (const RevocationEntry& entry : out_.found.certificates) {
-      if (known.add(entry, {}, Entries::Age::newest) > 0) wanted_.push_back(entry);
+    for (const auto* some : {&out_.found.names, &out_.found.certificates}) {
+      for (const RevocationEntry& entry : *some) {
+        if (known.add(entry, {}, Entries::Age::newest) > 0) wanted_.push_back(entry);
+      }
     }
     return Done{};
   }

@@ -5,7 +5,7 @@
 //   2. have the next list signed, and publish it
 //   3. count who holds it; if another list turned up, merge and go back to 2
 //   4. pull the ledgers again, and look for certificates        nothing more is signed by now
-//   5. enter those, by 2 and 3
+//   5. enter those, and the person's other names, by 2 and 3; go back to 4 if she asked under those
 //   6. make the CRLs                                            the caller, also after a shortfall
 //
 // Once a list is signed it does all that it can, and reports at the end.
@@ -27,7 +27,8 @@ struct Keeper {
   nodes::TakeSurvey survey;
   // Has the root sign it. A refusal fails with the nodes' code, from 100 on.
   std::function<Result<attestation::Envelope>(const NextList&)> sign_list;
-  // Pulls the ledgers, and reads all copies. Empty: nothing is looked up.
+  // Pulls the ledgers, and reads all copies. Empty: nothing is looked up. Each call also seeks the
+  // people among the names that the earlier ones have found.
   std::function<Result<Found>(const Counted&)> find_certificates = {};
 };
 

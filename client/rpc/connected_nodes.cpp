@@ -35,6 +35,8 @@ nodes::Survey survey_of(std::vector<ceremony::EpochRecord> roots,
     }
     said.has_revocation = description->features.contains(layout::revocation_feature);
     said.has_batches = description->features.contains(layout::batches_feature);
+    said.overlooks_addresses = description->details && !description->details->logins.empty() &&
+                               !description->features.contains(layout::addresses_feature);
     for (const DescribedRoot& root : description->roots)
       said.roots.push_back({root.record, root.state, root.life.handovers});
   }

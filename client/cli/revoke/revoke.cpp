@@ -23,6 +23,7 @@ struct RevokeArguments {
   std::string valid = "7d";
   std::string gap;
   std::string every;
+  bool is_confirmed = false;
   bool is_to_renew = false;
   bool is_to_list = false;
 };
@@ -97,12 +98,13 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
 }
 
 // An entry shuts a person or key out until it ends, but leaves them in the nodes' files.
-std::vector<std::string> dismissals(const std::vector<RevocationEntry>& added) {
+std::vector<std::string> dismissals(const revocation::Outcome& outcome) {
   constexpr std::size_t most_keys = 5;
   std::string people;
   std::vector<std::string> commands;
-  for (const RevocationEntry& entry : added) {
-    if (entry.type == statement::RevocationType::person && layout::is_name(entry.value)) {
+  for (const RevocationEntry& entry : outcome.entered) {
+    if (entry.type == statement::RevocationType::person && layout::is_name(entry.value) &&
+        !outcome.found.accounts.contains(entry.value)) {
       people += " " + entry.value;
     } else if (entry.type == statement::RevocationType::key && commands.size() < most_keys) {
       commands.push_back("quorate-node dismiss DIR NAME --key " + entry.value);
@@ -215,7 +217,7 @@ CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& c
     return usage("--valid is " + arguments.valid + ", but a list is valid for at most 7d");
   }
   // Scripts are not asked.
-  if (console.style() == Style::json || !has_terminal()) params.is_confirmed = true;
+  params.what.asks = !arguments.is_confirmed && console.style() != Style::json && has_terminal();
   QUORATE_CHECK(read_acme_options(arguments, params));
   if (!arguments.every.empty()) {
     QUORATE_TRY(const std::chrono::seconds pause, read_pause(arguments.every, console));
@@ -302,7 +304,7 @@ Exit print_revocation(const Console& console, const Revocation& done, Json json)
   }
   std::string advice;
   if (!done.subscribers) {
-    const std::vector<std::string> commands = dismissals(done.outcome.entered);
+    const std::vector<std::string> commands = dismissals(done.outcome);
     advice = what_follows(done.outcome.entered) + format_dismissals(commands);
     if (!commands.empty()) json["dismiss"] = commands;
   }
@@ -355,7 +357,7 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
   add_text(command, {"--crl-profile", "the profile to use for CRLs, if several fit", "NAME"},
            Need::optional, params.crl_profile);
   add_what_options(command, params);
-  add_flag(command, {"--yes", "do not ask for confirmation"}, params.is_confirmed);
+  add_flag(command, {"--yes", "do not ask for confirmation"}, arguments.is_confirmed);
   add_credentials(command, params.signing.credentials);
   add_copy(command, params.to);
 }

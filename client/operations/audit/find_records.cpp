@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/operations/audit/ledger_copies.h"
+#include "client/operations/audit/who.h"
 #include "client/operations/base/validity.h"
 #include "client/rpc/holdings.h"
 #include "crypto/base/hex.h"
@@ -15,7 +16,7 @@ namespace {
 
 // A RecordFilter, parsed.
 struct Wanted {
-  std::optional<std::string> who;
+  std::optional<std::set<std::string>> who;
   std::uint64_t since_ms = 0;
   std::optional<record::Hash> root_id;
   std::optional<std::uint16_t> code;
@@ -52,7 +53,6 @@ CommandResult<std::uint16_t> parse_code(const std::string& text) {
 
 CommandResult<Wanted> parse(const RecordFilter& filter, const RootNames& roots) {
   Wanted wanted;
-  if (!filter.who.empty()) wanted.who = filter.who;
   QUORATE_TRY(wanted.since_ms, parse_since(filter.since));
   if (!filter.code.empty()) {
     QUORATE_TRY(wanted.code, parse_code(filter.code));
@@ -77,8 +77,24 @@ bool fits(const record::Record& record, const Wanted& wanted, const audit::Texts
   if (wanted.code && verdict->code != *wanted.code) return false;
   if (!wanted.who) return true;
   const Persons persons = persons_of(*verdict, texts);
-  return std::ranges::count(persons.asked, *wanted.who) > 0 ||
-         std::ranges::count(persons.approved, *wanted.who) > 0;
+  const auto is_meant = [&](const std::string& name) { return wanted.who->contains(name); };
+  return std::ranges::any_of(persons.asked, is_meant) ||
+         std::ranges::any_of(persons.approved, is_meant);
+}
+
+CommandResult<std::set<std::string>> find_who(const Client& client,
+                                              const std::vector<audit::Replica>& replicas,
+                                              const std::string& typed) {
+  trust::Witnesses witnesses;
+  for (const audit::Replica& replica : replicas) {
+    QUORATE_TRY(audit::Texts texts, audit::Texts::open(replica, replica.room()));
+    const trust::Ledger ledger{replica.node(), owner_of(replica, client.roster()).identity, false,
+                               [&](const record::Hash& veil) { return texts.find(veil); }};
+    QUORATE_CHECK(read_records(replica, texts, [&](const ReadRecord& read) {
+      see_people(witnesses, ledger, read.record);
+    }));
+  }
+  return requesters_called(client, witnesses, typed);
 }
 
 // `audit show` writes only the start of an id.
@@ -119,8 +135,11 @@ CommandResult<Done> find_records(const Client& client, const RecordFilter& filte
                                  const TakeMatch& take) {
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client));
   QUORATE_TRY(const RootNames roots, root_names(client));
-  QUORATE_TRY(const Wanted wanted, parse(filter, roots));
+  QUORATE_TRY(Wanted wanted, parse(filter, roots));
   QUORATE_CHECK(check_pulled(replicas));
+  if (!filter.who.empty()) {
+    QUORATE_TRY(wanted.who, find_who(client, replicas, filter.who));
+  }
   for (const audit::Replica& replica : replicas) {
     if (!replica.is_pulled()) {
       client.observer().warn("nothing was pulled of " + replica.node() +

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/operations/audit/who.h"
 #include "client/operations/revocation/revoked_in_ledgers.h"
 #include "client/operations/trust/home_lists.h"
 #include "crypto/base/printable.h"
@@ -52,7 +53,7 @@ void find_unseen_lists(HomeLists& lists, const std::vector<ceremony::EpochRecord
 
 }  // namespace
 
-CommandResult<certs::Listing> list_certificates(Client& client, const certs::Filter& filter) {
+CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& filter) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   driver::ConnectedNodes connected(*quorum, client.options().timeout());
   std::vector<driver::NodeDescription> answers;
@@ -79,10 +80,15 @@ CommandResult<certs::Listing> list_certificates(Client& client, const certs::Fil
   QUORATE_TRY(const trust::SearchedRoots searched, ledgers.searched_roots(pulled));
   const std::uint64_t now = now_s();
   certs::Inventory inventory(searched, now, earliest_end_s(filter, now), ledgers.room());
+  trust::Witnesses witnesses;
   QUORATE_CHECK(
       ledgers.copies(pulled)([&](const trust::Ledger& ledger, const record::Record& record) {
         inventory.see(ledger, record);
+        if (!filter.who.empty()) see_people(witnesses, ledger, record);
       }));
+  if (!filter.who.empty()) {
+    QUORATE_TRY(filter.other_names, requesters_called(client, witnesses, filter.who));
+  }
 
   QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
   QUORATE_TRY(revocation::ListRoots list_roots, known_list_roots(client, held));

@@ -11,8 +11,8 @@ namespace quorate::operations {
 // It takes a client with the role `auditor`. A ledger that can't be pulled is a warning, and a gap if too
 // few are left. Lists that can't be fetched are a gap, too. Fails with `usage` if the filter's root
 // issues no certificates. The listing has all roots and all people, since a renewal may come from
-// another, but no certificate that ended too long ago for the filter.
+// another, but no certificate that ended too long ago for the filter. It fills in `other_names`.
 [[nodiscard]] CommandResult<certs::Listing> list_certificates(Client& client,
-                                                              const certs::Filter& filter);
+                                                              certs::Filter& filter);
 
 }  // namespace quorate::operations

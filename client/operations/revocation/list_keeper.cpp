@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/operations/signing/artifact.h"
 #include "client/operations/trust/trust_sync.h"
 #include "platform/text/joined.h"
 #include "proto/io/ssh_keygen.h"
@@ -110,6 +111,10 @@ CommandError too_few_holders(const Outcome& outcome, const std::string& list_roo
                    ".pub`; the operator of " + member +
                    " stops it and runs `quorate-node list trust DIR " + list_root +
                    ".pub`; then run the same command again";
+      } else if (why.code == Code::unknown_kind) {
+        out.next =
+            "remove the person at the identity provider now; upgrade those nodes, and run the same "
+            "command again";
       } else if (why.code == Code::handover_pending) {
         out.next = "`quorate root handover " + holders.root.root + "`, then the same command again";
       }
@@ -137,6 +142,14 @@ CommandError in_doubt(const Outcome& outcome) {
   std::vector<std::string> claims;
   const revocation::Doubt& first = outcome.found.in_doubt.front();
   for (const auto& [node, person] : first.ledgers) claims.push_back(node + " says " + person);
+  if (!revocation::is_certificate_entry(first.entry)) {
+    return rejection("in_doubt",
+                     "the list is in force, but too few ledgers say who " + first.certificate +
+                         " is, who is NOT revoked: " + joined(claims),
+                     "if that is the same person, `quorate revoke " +
+                         shell_word(first.certificate) + "`; --allow-gaps leaves them")
+        .value();
+  }
   return rejection("in_doubt",
                    "the list is in force, but the ledgers disagree about whose " +
                        std::to_string(outcome.found.in_doubt.size()) +

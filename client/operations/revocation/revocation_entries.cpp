@@ -11,7 +11,10 @@
 #include "client/operations/revocation/revoked_in_ledgers.h"
 #include "client/revocation/typed_ids.h"
 #include "crypto/base/printable.h"
+#include "proto/statement/describe.h"
+#include "proto/statement/entries.h"
 #include "proto/statement/root_id.h"
+#include "proto/statement/x509.h"
 #include "proto/x509/read.h"
 
 namespace quorate::operations {
@@ -154,14 +157,36 @@ bool can_have_certificates(const trust::Sought& sought, const trust::X509Roots& 
   });
 }
 
-using CheckTargets = std::function<CommandResult<Done>(InLedgers&)>;
+using About = std::map<std::string, std::string>;  // by an entry's value: whose it is, and for what
 
-// `check` is for targets that were entered before any ledger could be searched.
-LookUp second_look(std::shared_ptr<LedgerLookUp> ledgers, PullTime time = PullTime::unlimited,
-                   CheckTargets check = {}) {
-  return [kept = std::move(ledgers), time, check_late = std::move(check)](
+CommandResult<Done> confirm_entries(const std::vector<RevocationEntry>& entries, const About& about,
+                                    const std::string& what_follows, const Observer& observer) {
+  constexpr std::size_t most_certificates = 20;
+  std::size_t certificates = 0;
+  std::string screen = "To be revoked:\n";
+  for (const RevocationEntry& entry : entries) {
+    if (revocation::is_certificate_entry(entry) && ++certificates > most_certificates) continue;
+    screen += format_entry(entry);
+    if (const auto line = about.find(entry.value); line != about.end())
+      screen += "          " + line->second + "\n";
+  }
+  if (certificates > most_certificates)
+    screen += "  and " + std::to_string(certificates - most_certificates) + " more\n";
+  screen +=
+      what_follows +
+      "You can't undo this before that time: nodes refuse to sign a list that drops an entry.\n"
+      "If you are not sure, start with --until 1d: you can extend an entry later. That does not\n"
+      "shorten the entries of a person's certificates, which stay revoked for their whole life.\n";
+  return observer.confirm({screen, "revoke", false});
+}
+
+using CheckFound = std::function<CommandResult<Done>(InLedgers&)>;
+
+// The search that counts, since the list is in force. `check` may keep what it finds off the list.
+LookUp search_afterwards(std::shared_ptr<LedgerLookUp> ledgers, CheckFound check = {}) {
+  return [kept = std::move(ledgers), check = std::move(check)](
              const revocation::Counted& counted) -> CommandResult<revocation::Found> {
-    CommandResult<InLedgers> read = kept->search(time, counted);
+    CommandResult<InLedgers> read = kept->search(PullTime::unlimited, counted);
     if (!read) {
       CommandError why = std::move(read).error();
       why.what =
@@ -171,7 +196,7 @@ LookUp second_look(std::shared_ptr<LedgerLookUp> ledgers, PullTime time = PullTi
       if (why.next.empty()) why.next = "mend that, and run the same `quorate revoke` again";
       return Unexpected(std::move(why));
     }
-    if (CommandResult<Done> checked = check_late ? check_late(*read) : Done{}; !checked) {
+    if (CommandResult<Done> checked = check ? check(*read) : Done{}; !checked) {
       CommandError why = std::move(checked).error();
       why.what = "what is named was entered, without its certificates, but " + why.what;
       return Unexpected(std::move(why));
@@ -195,22 +220,23 @@ void see_subjects(const std::vector<driver::NodeDescription>& answers, trust::Kn
   }
 }
 
-// A stolen key must not wait for a long ledger, but a mistyped word must not be entered.
-CommandResult<InLedgers> first_look(LedgerLookUp& ledgers,
-                                    const std::vector<RevocationTarget>& targets,
-                                    const std::vector<driver::NodeDescription>& answers) {
-  QUORATE_TRY(InLedgers read, ledgers.search(PullTime::limited, {}));
-  see_subjects(answers, read.people);
-  const bool has_all = std::ranges::all_of(targets, [&](const RevocationTarget& target) {
-    const trust::Reading& one = target.reading;
-    if (one.form != trust::Reading::Form::certain) return read.people.knows(one.what.value);
-    return one.source == trust::Reading::Source::other ||
-           read.remarks.about.contains(one.what.value);
+// Whether only the ledgers can say what it means. A mistyped word must not be entered, nor an account
+// that several people may have. But a person or a stolen key must not wait for long ledgers.
+bool needs_ledgers_first(const RevocationTarget& target,
+                         const std::vector<driver::NodeDescription>& answers) {
+  const trust::Reading& read = target.reading;
+  if (read.form == trust::Reading::Form::doubtful || read.source != trust::Reading::Source::other)
+    return true;
+  const std::string& value = read.what.value;
+  if (read.form == trust::Reading::Form::certain || value.find_first_of("@:") != std::string::npos)
+    return false;
+  const auto has_her = [&](const details::GroupDigest& group) {
+    return std::ranges::count(group.members, value) > 0;
+  };
+  return std::ranges::none_of(answers, [&](const driver::NodeDescription& one) {
+    return one.description && one.description->details &&
+           std::ranges::any_of(one.description->details->groups, has_her);
   });
-  if (has_all || !read.is_cut_short) return read;
-  QUORATE_TRY(read, ledgers.search(PullTime::unlimited, {}));
-  see_subjects(answers, read.people);
-  return read;
 }
 
 // Puts ROOT:SERIAL in the place of each serial that was typed without its root or in decimal, if a
@@ -311,16 +337,10 @@ CommandResult<Done> check_with_ledgers(const Client& client,
                                        const std::vector<RevocationTarget>& targets,
                                        const trust::SearchedRoots& roots, const InLedgers& read) {
   if (read.remarks.names_roots_own) return trust::refuse_roots_own();
-  QUORATE_CHECK(check_names(targets, read.people, client.observer()));
+  QUORATE_CHECK(check_names(targets, read.people, read.persons, client.observer()));
   QUORATE_TRY(std::set<statement::RootId> open, open_roots(client, roots.ssh));
   const trust::TypedIds ids(read, roots, std::move(open));
   return check_typed_ids(targets, ids, read, client.observer());
-}
-
-// No ledger could show that it is mistyped.
-bool is_certain_key(const RevocationTarget& target) {
-  return target.reading.what.type == RevocationType::key &&
-         target.reading.form == trust::Reading::Form::certain;
 }
 
 // `why` completes "WARNING: ... nothing checks".
@@ -332,7 +352,7 @@ CommandResult<Done> check_without_ledgers(const std::vector<RevocationTarget>& t
   }
   trust::KnownPeople people;
   see_subjects(answers, people);
-  QUORATE_CHECK(check_names(targets, people, observer));
+  QUORATE_CHECK(check_names(targets, people, {}, observer));
   const auto typed = std::ranges::find_if(targets, [](const RevocationTarget& target) {
     return target.reading.source == trust::Reading::Source::typed;
   });
@@ -342,7 +362,48 @@ CommandResult<Done> check_without_ledgers(const std::vector<RevocationTarget>& t
   return Done{};
 }
 
+// Adds what the ledgers show so far, for the question and the first list. None if they were not read.
+CommandResult<std::optional<About>> preview(LedgerLookUp& ledgers, bool is_needed, bool are_short,
+                                            const CheckFound& check,
+                                            std::vector<RevocationEntry>& entries,
+                                            const Observer& observer) {
+  if (!is_needed && !are_short) return std::optional<About>();
+  const PullTime time = is_needed ? PullTime::unlimited : PullTime::limited;
+  CommandResult<InLedgers> searched = ledgers.search(time, {});
+  if (is_fault_of_disk(searched)) {
+    observer.warn(
+        "WARNING: the ledgers could not be searched, so what is named is entered first: " +
+        searched.error().what);
+    return std::optional<About>();
+  }
+  QUORATE_TRY(InLedgers read, std::move(searched));
+  QUORATE_CHECK(check(read));
+  About about;
+  const auto take_names = [&] {
+    for (const RevocationEntry& name : read.found.names) {
+      if (std::ranges::count(entries, name.value, &RevocationEntry::value) == 0)
+        entries.push_back(name);
+    }
+    about.merge(read.remarks.about);
+  };
+  take_names();
+  if (read.found.needs_another_search && are_short) {
+    QUORATE_TRY(read, ledgers.search(time, {}));
+    take_names();
+  }
+  ledgers.warn_of(read.remarks);
+  // The others wait for the next search, in which a ledger that is missing now may speak against them.
+  entries.insert(entries.end(), read.certain.begin(), read.certain.end());
+  return std::optional(std::move(about));
+}
+
 }  // namespace
+
+std::string format_entry(const RevocationEntry& entry) {
+  std::string type(certificate_in(entry) ? "x509" : statement::name(entry.type));
+  type.resize(8, ' ');
+  return "  " + type + entry.value + ", until " + statement::utc(entry.until) + "\n";
+}
 
 CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& held,
                                        const ToRevoke& wanted,
@@ -364,45 +425,49 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
     const Revocable& what = target.reading.what;
     QUORATE_TRY(const std::uint64_t until, parse_until(wanted, target.reading, now));
     named.entries.push_back({what.type, until, what.value});
-    sought.revoked.push_back(what);
+    sought.revoked.push_back({what.type, what.value, until});
     if (!target.reading.as_decimal.empty()) sought.other_serials.insert(target.reading.as_decimal);
     if (!x509_roots.empty()) QUORATE_CHECK(check_what_stays(target, until, wanted, observer));
   }
   if (wanted.skips_ledgers) {
     QUORATE_CHECK(check_without_ledgers(targets, answers, "with --no-ledgers", observer));
+    if (wanted.asks) QUORATE_CHECK(confirm_entries(named.entries, {}, "", observer));
     return named;
   }
   const bool looks_again = can_have_certificates(sought, x509_roots);
   const auto ledgers = std::make_shared<LedgerLookUp>(client, std::move(sought), roots, x509_roots);
-  // Short ledgers are searched first, so that the certificates are shown, and go on the same list.
-  if (std::ranges::all_of(targets, is_certain_key) && ledgers->are_copies_long()) {
-    observer.note(
-        "the ledgers are long, so the keys are entered first, and then their certificates");
-    named.look_up = second_look(ledgers, looks_again ? PullTime::unlimited : PullTime::limited);
-    return named;
-  }
-  const trust::SearchedRoots all_roots{{}, roots, x509_roots};
-  CommandResult<InLedgers> searched = first_look(*ledgers, targets, answers);
-  if (is_fault_of_disk(searched)) {
-    observer.warn(
-        "WARNING: the ledgers could not be searched, so what is named is entered first: " +
-        searched.error().what);
+  CheckFound check = [&client, targets, answers,
+                      all = trust::SearchedRoots{{}, roots, x509_roots}](InLedgers& read) {
+    see_subjects(answers, read.people);
+    return check_with_ledgers(client, targets, all, read);
+  };
+  const bool is_needed = std::ranges::any_of(
+      targets, [&](const auto& one) { return needs_ledgers_first(one, answers); });
+  QUORATE_TRY(
+      const std::optional<About> about,
+      preview(*ledgers, is_needed, ledgers->are_short(answers), check, named.entries, observer));
+  if (about) {
+    check = {};
+  } else if (is_needed) {
     QUORATE_CHECK(check_without_ledgers(targets, answers, "without the ledgers", observer));
-    const auto check = [&client, targets, answers, all_roots](InLedgers& read) {
-      see_subjects(answers, read.people);
-      return check_with_ledgers(client, targets, all_roots, read);
-    };
-    // Also for one certificate, whose serial it may bring.
-    named.look_up = second_look(ledgers, PullTime::unlimited, check);
-    return named;
   }
-  QUORATE_TRY(InLedgers read, std::move(searched));
-  QUORATE_CHECK(check_with_ledgers(client, targets, all_roots, read));
-  ledgers->warn_of(read.remarks);
-  // The others wait for the second look, in which a ledger that is missing now may speak against them.
-  named.entries.insert(named.entries.end(), read.certain.begin(), read.certain.end());
-  named.about = std::move(read.remarks.about);
-  if (looks_again) named.look_up = second_look(ledgers);
+  if (wanted.asks) {
+    const char* what_follows =
+        "  and the keys and valid certificates of these that the ledgers show afterwards\n";
+    QUORATE_CHECK(confirm_entries(named.entries, about.value_or(About()),
+                                  looks_again ? what_follows : "", observer));
+  }
+  if (about && !looks_again) return named;
+  named.look_up = search_afterwards(
+      ledgers,
+      [&observer, check, asks = wanted.asks](InLedgers& read) mutable -> CommandResult<Done> {
+        if (check) QUORATE_CHECK(std::exchange(check, {})(read));
+        if (!asks || std::ranges::count(read.found.names, RevocationType::person,
+                                        &RevocationEntry::type) == 0)
+          return Done{};
+        return confirm_entries(read.found.names, read.remarks.about,
+                               "  and their valid certificates\n", observer);
+      });
   return named;
 }
 
@@ -410,14 +475,15 @@ CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& held,
                                   const ToRevoke& wanted,
                                   std::span<const RevocationEntry> targets) {
   trust::Sought sought{{}, wanted.takes_issued, wanted.keeps_servers};
-  for (const RevocationEntry& entry : targets) sought.revoked.push_back({entry.type, entry.value});
+  for (const RevocationEntry& entry : targets)
+    sought.revoked.push_back({entry.type, entry.value, entry.until});
   if (wanted.skips_ledgers || std::ranges::all_of(sought.revoked, trust::names_one_certificate))
     return LookUp();
   QUORATE_TRY(trust::RootIds roots, certificate_roots(client, held));
   QUORATE_TRY(trust::X509Roots x509_roots, revoking_x509_roots(client));
   if (!can_have_certificates(sought, x509_roots)) return LookUp();
-  return second_look(std::make_shared<LedgerLookUp>(client, std::move(sought), std::move(roots),
-                                                    std::move(x509_roots)));
+  return search_afterwards(std::make_shared<LedgerLookUp>(client, std::move(sought),
+                                                          std::move(roots), std::move(x509_roots)));
 }
 
 }  // namespace quorate::operations

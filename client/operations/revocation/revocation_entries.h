@@ -22,19 +22,20 @@ struct ToRevoke {
   bool is_stolen = false;            // also revoke the keys of certificates
   bool takes_issued = false;         // also the certificates that were requested with a key
   bool keeps_servers = false;        // leave a person's host and server certificates
+  bool asks = false;  // the observer, before anything is signed, and before further names are
 };
 
 // Pulls the ledgers again, and reads them. Empty if nothing is to be looked up.
 using LookUp = std::function<CommandResult<revocation::Found>(const revocation::Counted&)>;
 
 struct NamedEntries {
-  // The targets in their order, then the certificates that belong to them as far as that is certain yet.
+  // The targets in their order, then the names and certificates that belong to them as far as that is certain yet.
   std::vector<statement::RevocationEntry> entries = {};
   std::size_t targets = 0;
-  std::map<std::string, std::string> about = {};  // by an entry's value: whose it is, and for what
-  LookUp look_up = {};                            // holds on to the client
+  LookUp look_up = {};  // holds on to the client
 };
 
+// Long ledgers are searched only once the targets are entered, unless nothing else can say what is meant.
 // Fails with `usage` if a target is doubtful, because an entry can't be taken back, and with
 // `unknown_certificate` for a typed serial or request id that no ledger has.
 [[nodiscard]] CommandResult<NamedEntries> entries_of(
@@ -45,5 +46,8 @@ struct NamedEntries {
 [[nodiscard]] CommandResult<LookUp> look_up_for(
     Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
     std::span<const statement::RevocationEntry> targets);
+
+// One line, as the question and the result show it: `  person  alice, until …`.
+std::string format_entry(const statement::RevocationEntry& entry);
 
 }  // namespace quorate::operations

@@ -4,8 +4,11 @@
 #include <array>
 
 #include "client/home/file.h"
+#include "client/operations/audit/who.h"
+#include "client/operations/signing/artifact.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/joined.h"
 #include "platform/text/lower_case.h"
 #include "platform/text/nearest.h"
 #include "proto/encoding/wrong_file.h"
@@ -146,6 +149,40 @@ void note_what_is_odd(const std::string& name, const KnownPeople& people,
   }
 }
 
+std::string commands_for(std::span<const trust::Person> persons) {
+  std::vector<std::string> commands;
+  for (const trust::Person& one : persons) {
+    trust::Person::Names all = one.requesters;
+    all.insert(one.addresses.begin(), one.addresses.end());
+    commands.push_back("`quorate revoke " + shell_word(printable(one.handle)) + "` revokes " +
+                       joined(all));
+  }
+  return joined(commands, "; ");
+}
+
+// Whether the target leads to one person. Fails if it could mean several, or nearly means somebody.
+CommandResult<bool> is_one_person(const RevocationTarget& target, const trust::Persons& persons,
+                                  const Observer& observer) {
+  const std::string& name = target.reading.what.value;
+  if (target.reading.what.type != RevocationType::person || target.reading.is_x509) return false;
+  const std::vector<trust::Person> meant = persons.called(name);
+  if (meant.size() > 1 && meant.front().handle != target.typed)
+    return usage(quoted_name(name) + " could mean " + std::to_string(meant.size()) + " people",
+                 commands_for(meant));
+  if (meant.size() > 1) {
+    observer.warn("WARNING: others have logged in to the account " + name +
+                  ". Their certificates stay valid, "
+                  "and they get new ones only if a policy names them: " +
+                  commands_for(std::span(meant).subspan(1)));
+  }
+  if (!meant.empty() || !persons.said_to_be(name).empty()) return true;
+  const std::size_t colon = name.find(':');
+  if (colon == std::string::npos || target.reading.form == Form::certain) return false;
+  const std::vector<trust::Person> near = persons.called(name.substr(colon + 1));
+  if (near.empty()) return false;
+  return usage("no node knows anybody called " + quoted_name(name), commands_for(near));
+}
+
 }  // namespace
 
 CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std::string>& typed,
@@ -154,6 +191,10 @@ CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std:
                                                           const Observer& observer) {
   std::vector<RevocationTarget> targets;
   for (const std::string& one : typed) {
+    if (const std::optional<std::string> name = name_on_card(one)) {
+      targets.push_back({one, {.what = {RevocationType::person, *name}, .form = Form::name}});
+      continue;
+    }
     if (one.ends_with(public_suffix) && !one.starts_with("person:")) {
       QUORATE_TRY(Reading read, read_public_file(one, roots));
       targets.push_back({one, std::move(read)});
@@ -179,7 +220,8 @@ CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std:
 }
 
 CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
-                                const KnownPeople& people, const Observer& observer) {
+                                const KnownPeople& people, const trust::Persons& persons,
+                                const Observer& observer) {
   const bool names_somebody = std::ranges::any_of(targets, [&](const RevocationTarget& target) {
     return target.reading.what.type == RevocationType::person &&
            people.knows(target.reading.what.value);
@@ -188,14 +230,8 @@ CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
     const Reading& read = target.reading;
     const std::string& name = read.what.value;
     if (read.what.type == RevocationType::person) note_what_is_odd(name, people, observer);
-    if (read.form == Form::certain || people.knows(name)) continue;
-    if (const std::string person = people.person_behind(name); !person.empty()) {
-      return usage("nodes call them " + person +
-                       ", and check only that name: " + quoted_name(name) + " would revoke nobody",
-                   "`quorate revoke " + person +
-                       "`; for certificates issued before they had that name, add person:" +
-                       printable(name));
-    }
+    QUORATE_TRY(const bool is_somebody, is_one_person(target, persons, observer));
+    if (is_somebody || read.form == Form::certain || people.knows(name)) continue;
     if (read.form == Form::doubtful) {
       return usage(quoted_name(name) + " " + read.doubt, how_to_say_it(name));
     }

@@ -17,25 +17,6 @@ using revocation::Goal;
 using statement::RevocationEntry;
 using Shortfall = revocation::Outcome::Shortfall;
 
-CommandResult<Done> confirm_entries(const NamedEntries& named, const Observer& observer) {
-  constexpr std::size_t most_shown = 20;
-  const std::vector<RevocationEntry>& entries = named.entries;
-  std::string screen = "To be revoked:\n";
-  for (std::size_t i = 0; i < std::min(entries.size(), most_shown); ++i) {
-    screen += format_entry(entries[i]);
-    if (const auto about = named.about.find(entries[i].value); about != named.about.end())
-      screen += "          " + about->second + "\n";
-  }
-  if (entries.size() > most_shown) {
-    screen += "  and " + std::to_string(entries.size() - most_shown) + " more\n";
-  }
-  screen +=
-      "You can't undo this before that time: nodes refuse to sign a list that drops an entry.\n"
-      "If you are not sure, start with --until 1d: you can extend an entry later. That does not\n"
-      "shorten the entries of a person's certificates, which stay revoked for their whole life.\n";
-  return observer.confirm({screen, "revoke", false});
-}
-
 void warn_of_outcome(const revocation::Outcome& outcome, const Observer& observer) {
   if (outcome.copied > 0)
     observer.warn("entries copied from the lists of other revocation roots: " +
@@ -212,19 +193,11 @@ CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
 
 }  // namespace
 
-std::string format_entry(const RevocationEntry& entry) {
-  std::string type(certificate_in(entry) ? "x509" : statement::name(entry.type));
-  type.resize(8, ' ');
-  return "  " + type + entry.value + ", until " + statement::utc(entry.until) + "\n";
-}
-
 CommandResult<Revocation> revoke(Client& client, const RevokeParams& params) {
   QUORATE_TRY(ListRoot root, fetch_lists(client, params.signing.root));
   if (params.what.targets.empty() && !params.front_ends.empty())
     return renew_for_subscribers(client, root, params);
   QUORATE_TRY(NamedEntries named, entries_of(client, *root.held, params.what, root.answers));
-  if (!named.entries.empty() && !params.is_confirmed)
-    QUORATE_CHECK(confirm_entries(named, client.observer()));
   const RevocationOrder order{params, std::move(named.entries), named.targets};
   const Goal goal{
       {}, order.entries, order.is_renewal() ? Goal::Signing::when_due : Goal::Signing::always};

@@ -24,7 +24,6 @@ struct RevokeParams {
   ListSigning signing = {};
   std::string crl_profile = {};
   std::optional<Path> to = {};  // a trust folder to write besides the home's
-  bool is_confirmed = false;    // if not, the observer is asked before anything is signed
   bool wants_batches = false;
   bool allows_gaps =
       false;  // ledgers that were not read, and certificates in doubt, are only warnings
@@ -67,8 +66,5 @@ struct Revocation {
                                                           const statement::Statement& statement,
                                                           const Signature& signature,
                                                           const Credentials& credentials);
-
-// One line, as the question and the result show it: `  person  alice, until …`.
-std::string format_entry(const statement::RevocationEntry& entry);
 
 }  // namespace quorate::operations

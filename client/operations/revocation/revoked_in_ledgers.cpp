@@ -59,8 +59,15 @@ CommandResult<trust::SearchedRoots> LedgerLookUp::searched_roots(const PullRepor
   return roots;
 }
 
-bool LedgerLookUp::are_copies_long() const {
-  constexpr std::uintmax_t searched_in_a_moment = std::uintmax_t{64} << 20;
+bool LedgerLookUp::are_short(const std::vector<driver::NodeDescription>& answers) const {
+  constexpr std::uint64_t most_records = 5000;                     // of one ledger
+  constexpr std::uintmax_t most_bytes = std::uintmax_t{16} << 20;  // of all copies
+  for (const auto& [node, said] : answers) {
+    if (!said) continue;
+    const auto head = record::open_note(said->checkpoint, audit_node(client_.roster(), node).origin,
+                                        node.identity);
+    if (head && head->tree.size > most_records) return false;
+  }
   std::uintmax_t bytes = 0;
   std::error_code failed;
   for (std::filesystem::recursive_directory_iterator one(client_.home().audit(), failed), end;
@@ -69,7 +76,7 @@ bool LedgerLookUp::are_copies_long() const {
     const std::uintmax_t size = one->file_size(is_no_file);
     if (!is_no_file) bytes += size;
   }
-  return bytes > searched_in_a_moment;
+  return bytes <= most_bytes;
 }
 
 Result<audit::Texts*> LedgerLookUp::texts_of(const audit::Replica& replica) {
@@ -126,6 +133,10 @@ CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::C
   Result<trust::LedgerSearch::Report> searched = searching.run(copies(pulled), counted);
   if (!searched) texts_.clear();  // their room may be what was lacking
   QUORATE_TRY(trust::LedgerSearch::Report report, std::move(searched));
+  for (const statement::RevocationEntry& name : report.found.names) {
+    if (name.type == statement::RevocationType::person)
+      sought_.revoked.push_back({name.type, name.value, name.until});
+  }
   return InLedgers{std::move(report), std::ranges::any_of(pulled.nodes, &PulledNode::is_cut_short)};
 }
 

@@ -16,7 +16,8 @@ struct InLedgers : trust::LedgerSearch::Report {
   bool is_cut_short = false;  // a node had more to give when the time was over
 };
 
-// A revocation looks twice, and this gives each warning once.
+// A revocation may look several times. This gives each warning once, and each search also seeks the
+// names that the earlier ones have found.
 class LedgerLookUp {
  public:
   // `roots`: those that sign SSH certificates. `client` must outlive this object.
@@ -27,8 +28,8 @@ class LedgerLookUp {
   // warning, and may leave a gap. `counted` is empty if no holders were counted yet.
   [[nodiscard]] CommandResult<InLedgers> search(PullTime time, const revocation::Counted& counted);
 
-  // Whether the home's copies are so large that a search keeps a person waiting.
-  bool are_copies_long() const;
+  // Whether pulling and searching them takes only a moment.
+  bool are_short(const std::vector<driver::NodeDescription>& answers) const;
 
   // The steps of search(), for other searches of the same ledgers.
   PullReport pull(PullTime time);

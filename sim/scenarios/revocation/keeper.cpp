@@ -146,7 +146,7 @@ class KeeperRun {
         return known.entries(root.first).find(entry.type, entry.value).until > 0;
       });
       if (is_carried_on || entry.value.starts_with(statement::revoked_certificate_prefix) ||
-          std::ranges::count(what_.entries, entry.value, &statement::RevocationEntry::value) > 0)
+          std::ranges::count(named_, entry.value, &statement::RevocationEntry::value) > 0)
         continue;
       quorum_.violate("P18",
                       "a list is to have " + entry.value + ", whom its command did not name");
@@ -220,8 +220,11 @@ class KeeperRun {
     }
     has_read_all_ = fresh.size() == machine_count;
     trust::Sought sought;
-    for (const statement::RevocationEntry& entry : what_.entries)
-      sought.revoked.push_back({entry.type, entry.value});
+    for (const statement::RevocationEntry& entry : named_) {
+      if (entry.type == statement::RevocationType::person ||
+          std::ranges::count(what_.entries, entry.value, &statement::RevocationEntry::value) > 0)
+        sought.revoked.push_back({entry.type, entry.value, entry.until});
+    }
     const trust::SearchedRoots roots = searched_roots();
     const auto read = [&](const trust::SeeRecord& see) -> Status {
       for (const auto& one : home_.ledgers) {
@@ -234,6 +237,7 @@ class KeeperRun {
     };
     revocation::Found found =
         trust::LedgerSearch(sought, roots, quorum_.now_s()).run(read, counted).value().found;
+    named_.insert(named_.end(), found.names.begin(), found.names.end());
     if (has_read_all_) stage_.oracle.found_for(what_.entries, found);
     return found;
   }
@@ -242,6 +246,7 @@ class KeeperRun {
   Quorum& quorum_;
   Home& home_;
   const Revoking& what_;
+  std::vector<statement::RevocationEntry> named_ = what_.entries;  // and their other names
   Command command_;
   TrustInMemory trust_;
   revocation::ListExchange exchange_;

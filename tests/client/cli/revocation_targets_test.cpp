@@ -27,7 +27,7 @@ class Things : public ::testing::Test {
   CommandResult<Done> judge(const std::vector<std::string>& typed,
                             const KnownPeople& people) const {
     QUORATE_TRY(const std::vector<RevocationTarget> things, read(typed));
-    return check_names(things, people, console_);
+    return check_names(things, people, {}, console_);
   }
   std::string path(const std::string& name) const { return (folder_ / name).string(); }
   static KnownPeople alice() {
@@ -84,20 +84,21 @@ TEST_F(Things, AnAddressBesideSomebodyKnownIsWhatAGatewayCallsHim) {
   EXPECT_FALSE(judge({"alice@example.com"}, alice()).has_value());
 }
 
-TEST_F(Things, WhomNodesCallOtherwiseIsRevokedByThatName) {
+TEST_F(Things, ASubjectThatNoPolicyOrRecordHasIsAskedFor) {
   KnownPeople people;
   people.see_policy(bytes_of(
       R"({"issuers":[{"name":"corp"}],"persons":[{"name":"alice","oidc":[{"issuer":"corp","subject":"00u1x7"}]}]})"));
-  EXPECT_TRUE(judge({"corp:00u1x8"}, people).has_value());
-  const CommandResult<Done> judged = judge({"corp:00u1x7"}, people);
+  EXPECT_TRUE(judge({"corp:00u1x7", "person:corp:00u1x8"}, people).has_value());
+  const CommandResult<Done> judged = judge({"corp:00u1x8"}, people);
   ASSERT_FALSE(judged.has_value());
   EXPECT_EQ(judged.error().exit, Exit::usage);
-  EXPECT_THAT(judged.error().what, HasSubstr("nodes call them alice"));
+  EXPECT_THAT(judged.error().what, HasSubstr("no node knows anybody"));
 }
 
 TEST_F(Things, WhatIsTakenAllTheSameIsNoted) {
   KnownPeople people = alice();
   people.see_name("carol");
+  people.see_name("github:repo:octo/app:ref:refs/tags/v1");
   people.see_subject("{oidc.email.local}");
   people.see_policy(
       bytes_of(R"({"issuers":[{"binding":"audience","name":"github"}],"persons":[]})"));

@@ -21,10 +21,11 @@ KnownPeople seen() {
 TEST(KnownPeople, AreThoseOfPoliciesAndWhoeverAsked) {
   KnownPeople people = seen();
   people.see_name("elsewhere:00u7");
-  for (const char* name : {"alice", "bob", "elsewhere:00u7", "corp:never-asked"}) {
+  for (const char* name : {"alice", "bob", "elsewhere:00u7", "corp:00u1"}) {
     EXPECT_TRUE(people.knows(name)) << name;
   }
-  for (const char* name : {"carol", "", "corp:", "nobody:00u7", "00u1", "alice@example.com"}) {
+  for (const char* name :
+       {"carol", "", "corp:", "corp:never-asked", "nobody:00u7", "00u1", "alice@example.com"}) {
     EXPECT_FALSE(people.knows(name) || people.could_be(name)) << name;
   }
 }
@@ -40,15 +41,6 @@ TEST(KnownPeople, AreAlsoWhatGatewaysCallThem) {
   people.see_subject("{oidc.email}");
   EXPECT_TRUE(people.could_be("carol@example.com")) << "a provider knows, and no node";
   EXPECT_FALSE(people.could_be("carol"));
-}
-
-TEST(KnownPeople, HaveOneNameWhereAPolicyGivesTheirSubjectToAPerson) {
-  KnownPeople people = seen();
-  people.see_name("corp:00u1");  // asked before the policy named her
-  people.see_subject("{person}");
-  EXPECT_FALSE(people.knows("corp:00u1"));
-  EXPECT_EQ(people.person_behind("corp:00u1"), "alice");
-  EXPECT_EQ(people.person_behind("corp:00u2"), "");
 }
 
 TEST(KnownPeople, WhomOnlyFormerPoliciesHaveAreOfThePast) {

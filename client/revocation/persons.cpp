@@ -1,0 +1,257 @@
+#include "client/revocation/persons.h"
+
+#include <algorithm>
+
+#include "crypto/base/printable.h"
+#include "platform/text/lower_case.h"
+#include "proto/acme/account.h"
+#include "proto/ssh/ssh_key.h"
+
+namespace quorate::trust {
+namespace {
+
+std::string account_of(const std::string& address) {
+  return in_lower_case(address.substr(0, address.find('@')));
+}
+
+std::string before_colon(const std::string& name) { return name.substr(0, name.find(':')); }
+
+bool is_fingerprint(const std::string& credential) { return credential.starts_with("SHA256:"); }
+
+bool is_subject(const std::string& name) {
+  return name.find(':') != std::string::npos && !is_fingerprint(name) &&
+         !name.starts_with(acme::requester_prefix);
+}
+
+// An entry that no list may have would keep all others off it.
+bool fits_a_list(const std::string& name) {
+  constexpr std::size_t longest = 320;
+  return is_printable(name) && name.size() <= longest;
+}
+
+// How many of these say each thing.
+template <typename Thing, typename Said>
+std::map<Thing, std::size_t> votes_of(const std::vector<const KnownPeople*>& voters,
+                                      Said KnownPeople::*said) {
+  std::map<Thing, std::size_t> votes;
+  for (const KnownPeople* voter : voters) {
+    for (const auto& thing : voter->*said) ++votes[thing];
+  }
+  return votes;
+}
+
+}  // namespace
+
+Witness& witness_of(Witnesses& witnesses, const Ledger& ledger) {
+  auto known = witnesses.find(ledger.identity);
+  if (known == witnesses.end())
+    known = witnesses.emplace(ledger.identity, Witness{ledger.node, ledger.identity}).first;
+  return known->second;
+}
+
+void see_people(Witnesses& witnesses, const Ledger& ledger, const record::Record& record) {
+  KnownPeople& people = witness_of(witnesses, ledger).people;
+  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
+    for (const record::SeenEvidence& evidence : verdict->evidence) {
+      const Bytes* const data = ledger.text(evidence.data);
+      const Bytes* const name = ledger.text(evidence.person);
+      if (name == nullptr) continue;
+      people.see_name(text_of(*name));
+      if (data != nullptr)
+        people.see_evidence(text_of(*name), evidence.type, *data, record.time_ms);
+    }
+  } else if (const auto* change = std::get_if<record::People>(&record.body)) {
+    for (const record::Hash& veil : {change->before, change->now}) {
+      if (const Bytes* policy = ledger.text(veil))
+        people.see_policy(*policy, KnownPeople::Age::former);
+    }
+  }
+}
+
+Persons::Persons(const Witnesses& witnesses, const std::vector<Coverage::Epoch>& epochs) {
+  // Most epochs have the members of the next one.
+  for (auto epoch = epochs.begin(); epoch != epochs.end(); ++epoch) {
+    const auto is_alike = [&](const Coverage::Epoch& other) {
+      return other.side.members == epoch->side.members &&
+             other.side.threshold == epoch->side.threshold && other.unread >= epoch->unread;
+    };
+    if (std::none_of(epoch + 1, epochs.end(), is_alike)) believe(witnesses, *epoch);
+  }
+  for (const auto& [credential, owner] : owners_) credentials_[owner].insert(credential);
+  for (const auto& [identity, witness] : witnesses) {
+    const KnownPeople& said = witness.people;
+    requesters_.insert(said.names_.begin(), said.names_.end());
+    for (const auto& [name, issuer] : said.issuers_) {
+      if (issuer.has_login) issuers_of_logins_.insert(name);
+    }
+    for (const auto& [login, time_ms] : said.addresses_) {
+      if (!last_addresses_.contains(login.first))
+        unconfirmed_[login.first][witness.node] = login.second;
+    }
+  }
+}
+
+void Persons::believe(const Witnesses& witnesses, const Coverage::Epoch& epoch) {
+  using Pair = std::pair<std::string, std::string>;
+  std::vector<const KnownPeople*> voters;
+  for (const ceremony::Member& member : epoch.side.members) {
+    if (const auto one = witnesses.find(member.identity); one != witnesses.end())
+      voters.push_back(&one->second.people);
+  }
+  const std::size_t needed = epoch.side.threshold;
+  for (const auto& [name, votes] : votes_of<std::string>(voters, &KnownPeople::of_policies_)) {
+    if (votes >= needed) names_.insert(name);
+  }
+  for (const auto& [owned, votes] : votes_of<Pair>(voters, &KnownPeople::last_owners_)) {
+    if (votes >= needed) owners_[owned.first] = owned.second;
+  }
+  for (const auto& [names, votes] : votes_of<Pair>(voters, &KnownPeople::renamed_)) {
+    if (votes >= needed) renamed_[names.first] = names.second;
+  }
+  for (const auto& [key, votes] : votes_of<std::string>(voters, &KnownPeople::used_keys_)) {
+    if (votes + epoch.unread >= needed)
+      used_keys_.insert(ssh::PublicKey::fingerprint_of_blob(bytes_of(key)));
+  }
+  std::map<Pair, std::vector<std::uint64_t>> logins;
+  std::map<std::string, std::set<const KnownPeople*>> domains;
+  for (const KnownPeople* voter : voters) {
+    for (const auto& [login, time_ms] : voter->addresses_) logins[login].push_back(time_ms);
+    for (const auto& [name, issuer] : voter->issuers_) {
+      for (const std::string& domain : issuer.domains) domains[domain].insert(voter);
+    }
+  }
+  for (const auto& [domain, trusting] : domains) {
+    if (trusting.size() >= needed) domains_.insert(domain);
+  }
+  for (const auto& [login, times_ms] : logins) {
+    if (times_ms.size() + epoch.unread < needed) continue;
+    const auto& [subject, address] = login;
+    subjects_[in_lower_case(address)].insert(subject);
+    subjects_[account_of(address)].insert(subject);
+    auto& last = last_addresses_[subject];
+    last = std::max(last, {std::ranges::max(times_ms), address});
+  }
+}
+
+std::string Persons::owner_of(const std::string& name) const {
+  const auto owner = owners_.find(name);
+  return owner == owners_.end() ? name : owner->second;
+}
+
+Person::Names Persons::credentials_of(const std::string& owner) const {
+  const auto found = credentials_.find(owner);
+  Names all = found == credentials_.end() ? Names() : found->second;
+  all.insert(owner);
+  return all;
+}
+
+Person::Names Persons::bearers_of(const std::string& text) const {
+  Names owners;
+  if (names_.contains(text)) owners.insert(text);
+  if (const auto found = subjects_.find(text); found != subjects_.end()) {
+    for (const std::string& subject : found->second) owners.insert(owner_of(subject));
+  }
+  return owners;
+}
+
+// They log in to one account. That makes them one person, unless something shows them to be two: two
+// names in the policy, two subjects at one provider, or two addresses.
+bool Persons::are_one(const Names& owners, const std::string& account) const {
+  if (owners.size() < 2) return true;
+  std::map<std::string, Names> by_issuer;  // the policy's names stand under ""
+  Names addresses;
+  for (const std::string& owner : owners) {
+    if (!is_subject(owner)) by_issuer[""].insert(owner);
+    for (const std::string& one : credentials_of(owner)) {
+      if (is_subject(one)) by_issuer[before_colon(one)].insert(owner);
+      if (const auto last = last_addresses_.find(one); last != last_addresses_.end())
+        addresses.insert(in_lower_case(last->second.second));
+    }
+  }
+  return addresses.size() == 1 && account_of(*addresses.begin()) == account &&
+         std::ranges::all_of(by_issuer, [](const auto& some) { return some.second.size() == 1; });
+}
+
+Person Persons::person_of(const std::string& owner) const {
+  Person person{names_.contains(owner) ? "person:" + owner : owner};
+  Names seen = {owner};
+  std::vector<std::string> open = {owner};
+  const auto take = [&](const std::string& other) {
+    if (seen.insert(other).second) open.push_back(other);
+  };
+  const auto take_bearers = [&](const std::string& text) {
+    const Names bearers = bearers_of(in_lower_case(text));
+    if (!are_one(bearers, account_of(text))) return;
+    std::ranges::for_each(bearers, take);
+    person.addresses.insert({text, in_lower_case(text)});
+  };
+  while (!open.empty()) {
+    const std::string next = std::move(open.back());
+    open.pop_back();
+    if (names_.contains(next)) take_bearers(next);
+    for (const auto& [before, now] : renamed_) {
+      if (now == next) take(before);
+    }
+    for (const std::string& one : credentials_of(next)) {
+      if (!is_fingerprint(one)) person.requesters.insert(one);
+      if (used_keys_.contains(one)) person.keys.insert(one);
+      const auto last = last_addresses_.find(one);
+      if (last == last_addresses_.end()) continue;
+      take_bearers(last->second.second);
+      take_bearers(account_of(last->second.second));
+    }
+  }
+  std::erase_if(person.requesters, [](const std::string& one) { return !fits_a_list(one); });
+  std::erase_if(person.addresses, [&](const std::string& one) {
+    return !fits_a_list(one) || person.requesters.contains(one);
+  });
+  return person;
+}
+
+std::vector<Person> Persons::called(const std::string& text) const {
+  const std::string small = in_lower_case(text);
+  Names owners = bearers_of(small);
+  const std::size_t at = small.find('@');
+  if (owners.empty() && requesters_.contains(text)) owners.insert(owner_of(text));
+  // She has never logged in, and would get this account.
+  if (owners.empty() && at != std::string::npos && domains_.contains(small.substr(at + 1)) &&
+      names_.contains(account_of(text)) && !subjects_.contains(account_of(text)))
+    owners.insert(account_of(text));
+  if (owners.empty()) {
+    for (const std::string& one : requesters_) {
+      if (is_subject(one) && one.substr(one.find(':') + 1) == text) owners.insert(owner_of(one));
+    }
+  }
+  std::vector<std::string> in_order(owners.begin(), owners.end());
+  std::ranges::stable_partition(in_order, [&](const std::string& one) { return one == text; });
+  std::vector<Person> all;
+  for (const std::string& owner : in_order) {
+    if (std::ranges::none_of(all,
+                             [&](const Person& one) { return one.requesters.contains(owner); }))
+      all.push_back(person_of(owner));
+  }
+  return all;
+}
+
+std::vector<revocation::Doubt> Persons::said_to_be(const std::string& text) const {
+  const std::string small = in_lower_case(text);
+  std::vector<revocation::Doubt> all;
+  for (const auto& [subject, ledgers] : unconfirmed_) {
+    revocation::Doubt one{printable(subject), {}, {statement::RevocationType::person, 1, subject}};
+    for (const auto& [node, address] : ledgers) {
+      if (in_lower_case(address) == small || account_of(address) == small)
+        one.ledgers[node] = printable(address);
+    }
+    if (!one.ledgers.empty()) all.push_back(std::move(one));
+  }
+  return all;
+}
+
+bool Persons::may_have_unknown_subject(const Names& requesters) const {
+  return std::ranges::any_of(issuers_of_logins_, [&](const std::string& issuer) {
+    return std::ranges::none_of(
+        requesters, [&](const std::string& one) { return one.starts_with(issuer + ":"); });
+  });
+}
+
+}  // namespace quorate::trust
