@@ -23,7 +23,7 @@ using State = Reloaded::State;
 
 namespace {
 
-struct Trial {
+struct TriedChange {
   Plan plan;
   folder::Folder then;
   std::string screen;
@@ -35,7 +35,7 @@ std::optional<folder::ReloadReport> report_of(const fs::path& directory, const N
   return report;
 }
 
-Result<Trial> try_change(const fs::path& directory, const Planner& planner) {
+Result<TriedChange> try_change(const fs::path& directory, const Planner& planner) {
   QUORATE_TRY(const folder::Folder now, folder::load(directory));
   QUORATE_TRY(Plan plan, planner(now));
   std::erase_if(plan.changes, [&](const auto& change) {
@@ -53,7 +53,7 @@ Result<Trial> try_change(const fs::path& directory, const Planner& planner) {
   for (const std::string& warning : all_warnings(*then)) {
     if (std::ranges::count(known, warning) == 0) screen += "warning: " + warning + "\n";
   }
-  return Trial{std::move(plan), *std::move(then), std::move(screen)};
+  return TriedChange{std::move(plan), *std::move(then), std::move(screen)};
 }
 
 // A reload takes all files, so the operator should know if there is more in them.
@@ -150,7 +150,7 @@ Result<Reloaded> reload_files(const fs::path& directory, const folder::Folder& w
 Result<Reloaded> change_files(const Arguments& arguments, const Planner& planner) {
   const fs::path directory = arguments.directory;
   QUORATE_TRY(OpenFile lock, lock_directory(directory));
-  QUORATE_TRY(Trial trial, try_change(directory, planner));
+  QUORATE_TRY(TriedChange trial, try_change(directory, planner));
   std::cout << trial.screen;
   mention_other_edits(directory);
   std::cout << std::flush;
@@ -163,7 +163,7 @@ Result<Reloaded> change_files(const Arguments& arguments, const Planner& planner
     QUORATE_TRY(const bool agrees, is_confirmed(std::cout, trial.plan.question));
     if (!agrees) return Reloaded{State::not_tried};
     QUORATE_TRY(lock, lock_directory(directory));
-    QUORATE_TRY(Trial again, try_change(directory, planner));
+    QUORATE_TRY(TriedChange again, try_change(directory, planner));
     if (again.plan.changes != trial.plan.changes ||
         again.plan.words(again.then) != trial.plan.words(trial.then)) {
       tell(

@@ -2,7 +2,7 @@
 quorate_module(node/core
   SOURCES acme.cpp audit.cpp core_cards.cpp ceremony.cpp commitments.cpp core.cpp describe.cpp guests.cpp health.cpp judge.cpp
           letters.cpp long_lists.cpp planted.cpp policy.cpp protected_entries.cpp publish.cpp read_ahead.cpp release.cpp
-          root_certificate.cpp roots.cpp sharing.cpp sign.cpp sign_rsa.cpp verdict.cpp x509.cpp
+          root_certificate.cpp roots.cpp sharing.cpp sign.cpp sign_rsa.cpp trial.cpp verdict.cpp x509.cpp
           cards.cpp
           inbox.cpp kept_letter.cpp
           passes.cpp

@@ -68,6 +68,7 @@ Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::He
       brought_cards_(limits::minute_ms, limits::remembered),
       brought_letters_(limits::minute_ms, limits::remembered),
       inbox_asks_(limits::minute_ms, limits::remembered),
+      trials_(limits::minute_ms, limits::remembered),
       looks_(parts.identity) {}
 
 Core::~Core() = default;

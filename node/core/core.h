@@ -288,6 +288,12 @@ class Core {
   [[nodiscard]] Status identify_subscriber(Judged& judged, const Root& root, const Time& time);
   std::optional<health::Fault> fault_of_prober() const;
 
+  // trial.cpp
+  Answer answer(const ed25519::Point& client, const Trial& ask, const Now& now);
+  [[nodiscard]] Status try_for_anybody(const Root& root, std::optional<statement::Kind> kind);
+  [[nodiscard]] Status try_for_key(const Root& root, const Trial& ask, const ssh::PublicKey& key,
+                                   const Now& now);
+
   // health.cpp
   struct ProviderFetch {  // an issuer's last
     std::uint64_t ticket = 0;
@@ -466,6 +472,7 @@ class Core {
   Attempts brought_cards_;  // per client, as the next two
   Attempts brought_letters_;
   Attempts inbox_asks_;
+  Attempts trials_;  // per client
   Looks looks_;
   Status prober_ = Done{};
   std::uint64_t uncounted_refusals_ =

@@ -190,6 +190,12 @@ Result<Ask> decode(const v1::Ask& message) {
     case v1::Ask::kInbox: return decode_inbox(message.inbox());
     case v1::Ask::kCards: return decode_cards(message.cards());
     case v1::Ask::kVisit: return Ask(Visit{wire::copied(message.visit().request())});
+    case v1::Ask::kTrial: {
+      const v1::Trial& trial = message.trial();
+      QUORATE_TRY(const RootId root, id(trial.root(), "a root id"));
+      return Ask(
+          Trial{root, trial.kind(), wire::copied(trial.key()), wire::copied(trial.request())});
+    }
     case v1::Ask::BODY_NOT_SET: break;
   }
   return fail(Code::malformed, "an ask without a body");

@@ -180,8 +180,10 @@ Status Core::identify_requester(Judged& judged, const Time& time) {
 }
 
 Status Core::judge_requester(Judged& judged, const Root& root, const Time& time) {
-  QUORATE_CHECK(judged.way == policy::Way::finalize ? identify_subscriber(judged, root, time)
-                                                    : identify_requester(judged, time));
+  if (!judged.is_trial) {
+    QUORATE_CHECK(judged.way == policy::Way::finalize ? identify_subscriber(judged, root, time)
+                                                      : identify_requester(judged, time));
+  }
   const Statement& asked = *judged.statement;
   QUORATE_CHECK(statement::check_fields(asked, root.record.public_key()));
   // The root's terms, too, are nothing that a policy could change.

@@ -23,6 +23,7 @@ std::string as_reason(std::string message);
 struct Core::Judged {
   ByteArray<32> client{};
   bool is_of_guest = false;
+  bool is_trial = false;  // `requester` is only assumed, so nothing may follow from it
   policy::Way way = policy::Way::direct;
   request::Request request;
   layout::Hash statement_id{};  // what evidence is bound to

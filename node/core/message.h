@@ -128,8 +128,16 @@ struct Visit {
   Bytes request;
 };
 
+// Whether the node would sign now: this request if that key asked, or else something of this kind.
+struct Trial {
+  RootId root;
+  std::uint32_t kind = 0;  // 0: any
+  Bytes key{};             // empty: anybody's
+  Bytes request{};
+};
+
 using Ask = std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publish, Cosign, Held,
-                         Give, Take, Stamp, Look, InboxAsk, CardsAsk, Visit>;
+                         Give, Take, Stamp, Look, InboxAsk, CardsAsk, Visit, Trial>;
 
 inline bool is_for_acme(const Ask& ask) {
   return std::holds_alternative<Stamp>(ask) || std::holds_alternative<Look>(ask);

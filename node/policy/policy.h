@@ -156,6 +156,18 @@ class Policy final : public request::People {
 
   [[nodiscard]] Decision judge(const Facts& facts, const Limits& limits) const;
 
+  // Whether some profile of that root, and of that kind, has a requester and enough approvers. For
+  // revocation lists it must let them add anything. Fails with `revoked` where only `is_out` prevents
+  // that, and else with `requester_not_allowed`. The reason names nobody.
+  using IsOut =
+      std::function<bool(const std::string& person, const std::optional<ssh::PublicKey>& key)>;
+  [[nodiscard]] Status check_somebody_can(std::string_view root,
+                                          std::optional<statement::Kind> kind,
+                                          const IsOut& is_out) const;
+  // Whether one of those profiles could take this person.
+  bool has_profile_for(const std::string& person, std::string_view root,
+                       statement::Kind kind) const;
+
   // hash("policies", ...) over all profiles: records of type 3 and 4.
   record::Hash policies() const;
   // Those for access statements, in the file's order; of very many the first.

@@ -36,5 +36,7 @@ inline constexpr std::string_view packed_feature = "packed";
 inline constexpr std::string_view replicas_feature = "replicas";
 // The node looks up a token's subject, address and account on the revocation list, beside its bearer's name.
 inline constexpr std::string_view addresses_feature = "addresses";
+// The ask `trial`.
+inline constexpr std::string_view trials_feature = "trials";
 
 }  // namespace quorate::layout
