@@ -169,4 +169,17 @@ Status Nodes::activate(const Node& node, const ceremony::Certificate& certificat
   return check_answer(ask({&node, 1}, message).front(), v1::Answer::kCeremony);
 }
 
+std::vector<Status> Nodes::try_out(std::span<const Node> asked, const Trial& trial) {
+  wire::v1::Ask message;
+  wire::v1::Trial& fields = *message.mutable_trial();
+  fields.set_root(std::string(text_of(trial.root_id)));
+  fields.set_kind(trial.kind);
+  fields.set_key(std::string(text_of(trial.key)));
+  fields.set_request(std::string(text_of(trial.request)));
+  std::vector<Status> out;
+  for (const auto& answer : ask(asked, message))
+    out.push_back(check_answer(answer, wire::v1::Answer::kPass));
+  return out;
+}
+
 }  // namespace quorate::nodes

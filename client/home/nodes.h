@@ -47,6 +47,14 @@ struct Taking {
   std::optional<layout::Signed> wrong_note = {};
 };
 
+// Whether a node would sign now: `Trial` in proto/wire/quorate.proto.
+struct Trial {
+  ByteArray<32> root_id;
+  std::uint8_t kind = 0;
+  Bytes key = {};
+  Bytes request = {};
+};
+
 // Answers come in the order of `asked`. A refusal is an error, as a node that is out of reach is.
 // A node that has let one question time out is asked no other: each would cost as much again.
 class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs are not copied
@@ -66,6 +74,9 @@ class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs 
   Result<Bytes> give_part(const Node& giver, const Reshare& reshare, const layout::Hash& part);
   Taking take(const Node& member, const Reshare& reshare, std::span<const layout::Signed> notes,
               ByteView part);
+
+  // Only of nodes with the feature `trials`.
+  std::vector<Status> try_out(std::span<const Node> asked, const Trial& trial);
 
   Result<ceremony::Certificate> fetch_certificate(const Node& node, const layout::Hash& transcript);
   Status activate(const Node& node, const ceremony::Certificate& certificate);

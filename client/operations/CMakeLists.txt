@@ -22,7 +22,7 @@ quorate_module(client/operations
   COLD attest/access_policy.cpp attest/attest.cpp attest/outcomes.cpp attest/verify_attestations.cpp attest/voucher.cpp
        dev/gateway_policy.cpp dev/local_quorum.cpp dev/make.cpp dev/make_acme.cpp dev/node_file.cpp dev/place.cpp dev/port.cpp
        dev/process.cpp dev/services.cpp dev/start.cpp
-       doctor/examine.cpp
+       doctor/examine.cpp doctor/trials.cpp
        login/browser.cpp login/last_login.cpp login/login.cpp login/provider_trip.cpp
        requests/approve.cpp requests/complete.cpp requests/waiting.cpp
        revocation/carried_revocations.cpp revocation/krl.cpp revocation/list_keeper.cpp revocation/renew_crls.cpp

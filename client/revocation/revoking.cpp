@@ -29,6 +29,13 @@ class Revoking {
     return std::move(out_);
   }
 
+  Result<Plan> only_plan() && {
+    QUORATE_CHECK(take_survey());
+    count();
+    QUORATE_TRY(NextList next, plan());
+    return Plan{std::move(next), std::move(out_)};
+  }
+
  private:
   Status all_steps() {
     QUORATE_CHECK(survey_and_hand_over());
@@ -295,6 +302,11 @@ Outcome::Shortfall Outcome::shortfall() const {
 Outcome revoke(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
                const Goal& goal) {
   return Revoking(nodes, home, exchange, keeper, goal).run();
+}
+
+Result<Plan> plan_revocation(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange,
+                             const nodes::TakeSurvey& survey, const Goal& goal) {
+  return Revoking(nodes, home, exchange, {survey, {}}, goal).only_plan();
 }
 
 }  // namespace quorate::revocation

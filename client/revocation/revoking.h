@@ -71,4 +71,13 @@ struct Outcome {
 Outcome revoke(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
                const Goal& goal);
 
+// What revoke() would have signed first, and who holds the present list. It signs and sends nothing.
+struct Plan {
+  NextList next;
+  Outcome outcome;  // only `holders` and `x509_roots`
+};
+[[nodiscard]] Result<Plan> plan_revocation(nodes::Nodes& nodes, ListHome& home,
+                                           ListExchange& exchange, const nodes::TakeSurvey& survey,
+                                           const Goal& goal);
+
 }  // namespace quorate::revocation

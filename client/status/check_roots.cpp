@@ -67,9 +67,32 @@ void check_members(const status::StatusReport& report, Checks& out) {
   }
 }
 
+Check advice_on_trial(const std::string& root, const status::Notice& notice) {
+  Check check{notice.weight == status::Weight::note ? Level::note : Level::problem, notice.code,
+              "root " + root + ": " + notice.words, "quorate-node policy check DIR",
+              "each operator"};
+  if (notice.code == "trial_administrators") {
+    check.next = "quorate-node admit DIR NAME --role administrator --role operator";
+  } else if (notice.code == "trial_skipped") {
+    check.next = check.who = "";
+  } else if (notice.code == "trial_holders") {
+    check.next = "quorate revoke --renew";
+    check.who = administrator;
+  } else if (notice.code == "trial_renewal" || notice.code == "trial_own_key") {
+    check.next = notice.code == "trial_renewal" ? "quorate revoke --renew && quorate krl make"
+                                                : "quorate revoke --list";
+    check.who = you;
+  }
+  return check;
+}
+
 void check_notices(const RootStatus& root, std::uint64_t now_s, Checks& out) {
   const std::string& name = root.record.root;
   for (const status::Notice& notice : root.life.notices) {
+    if (notice.code.starts_with(status::trial_prefix)) {
+      out.push_back(advice_on_trial(name, notice));
+      continue;
+    }
     if (notice.weight == status::Weight::note) continue;
     const bool is_decided = notice.code == "drill" || notice.code == "retiring";
     const bool is_far_off = notice.code == "few_reshares_left" ||

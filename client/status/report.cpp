@@ -222,6 +222,12 @@ std::string name_of(const home::Roster& roster, const ed25519::Point& identity) 
   return to_hex(identity.bytes()).substr(0, 16) + "... (not in the roster)";
 }
 
+bool RootStatus::fails_a_trial() const {
+  return std::ranges::any_of(life.notices, [](const Notice& one) {
+    return one.code.starts_with(trial_prefix) && one.weight != Weight::note;
+  });
+}
+
 std::size_t RootStatus::usable() const {
   return static_cast<std::size_t>(std::ranges::count_if(members, &MemberStatus::is_usable));
 }

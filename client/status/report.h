@@ -73,6 +73,9 @@ struct NamedSuccessor {
   std::vector<std::string> nodes;
 };
 
+// The codes of notices about what was tried without signing begin so.
+inline constexpr std::string_view trial_prefix = "trial_";
+
 struct RootStatus {
   ceremony::EpochRecord record;
   std::vector<MemberStatus> members;
@@ -80,6 +83,7 @@ struct RootStatus {
   Life life = {};
   std::vector<NamedSuccessor> successors = {};  // one entry for each thing that is said
 
+  bool fails_a_trial() const;  // its notices say which
   std::size_t usable() const;
   // Negative: that many are missing.
   long survives() const { return static_cast<long>(usable()) - record.members.threshold; }

@@ -3,7 +3,6 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 function(quorate_walk_test name labels file)
   add_test(NAME walk_${name}_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${file} ${PROJECT_BINARY_DIR}/bin ${ARGN})
   set_tests_properties(walk_${name}_test PROPERTIES TIMEOUT 1800 COST 90 LABELS "${labels}" SKIP_REGULAR_EXPRESSION "OK \\(skipped")
-  set_tests_properties(walk_${name}_test PROPERTIES WILL_FAIL ON)  # until what they find is mended
 endfunction()
 
 foreach(cases OnePerson Lists Green Ledgers Dev)

@@ -19,6 +19,7 @@ std::string format_failures(const RootStatus& root) {
   if (!root.life.is_in_use()) return status::formatted(root.life.state);
   const long survives = root.survives();
   if (survives < 0) return "can't sign: " + std::to_string(-survives) + " more needed";
+  if (root.fails_a_trial()) return "FAILS A TRIAL";
   if (survives == 0) return "signs, but has no spare node";
   return "survives " + std::to_string(survives) + (survives == 1 ? " failure" : " failures");
 }
@@ -323,7 +324,8 @@ Exit exit_of(const StatusReport& report) {
     return root.life.is_in_use() && root.survives() < 0;
   });
   const bool has_node = std::ranges::any_of(report.nodes, &NodeStatus::shows_roots);
-  return has_dead_root || !has_node ? Exit::too_few : Exit::done;
+  if (has_dead_root || !has_node) return Exit::too_few;
+  return std::ranges::any_of(report.roots, &RootStatus::fails_a_trial) ? Exit::refused : Exit::done;
 }
 
 std::string formatted(const StatusReport& report) {

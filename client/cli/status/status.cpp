@@ -69,7 +69,9 @@ void add_status(CLI::App& program, Chosen& chosen) {
       program, "status", "Show which nodes answer, and how many failures each root survives",
       "  quorate status\n"
       "  exits with 3 if a root has too few usable nodes to sign, and with 1 if a node shows a\n"
-      "  smaller ledger than before, or has forgotten an epoch that it confirmed");
+      "  smaller ledger than before, or has forgotten an epoch that it confirmed, or if a trial "
+      "shows\n"
+      "  that signing, revoking or renewing would fail");
   auto& arguments = bind_command(command, chosen, run_status, Nodes::asked);
   add_flag(command, {"--watch", "look again every two seconds"}, arguments.is_watching);
   add_path(command, {"--page", "also write the status as a web page", "FILE"}, arguments.page);

@@ -36,11 +36,7 @@ CommandResult<bool> renew_crl(Client& client, const ListRoot& list_root,
     QUORATE_CHECK(write_crl(held.folder(), record, *crl));
     return false;
   }
-  const statement::Crl body{list_root.record.root_id(), held.lists()->number(),
-                            statement::list_document(held.lists()->envelopes().front().payload)};
-  QUORATE_TRY(const statement::Statement asked,
-              new_statement(record, {crl_kind(record.root_id(), held.lists()->contents().back()),
-                                     params.profile, usual_life_s, body}));
+  QUORATE_TRY(const statement::Statement asked, crl_statement(list_root, record, params.profile));
   QUORATE_TRY(const Signature signature, sign(client, record, asked, params.credentials));
   QUORATE_CHECK(finish_trust_request(client, record, asked, signature, {}));
   return true;
@@ -104,6 +100,16 @@ std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root
   const Status copied = copy_crls({held.folder(), target}, params.roots, held, client.observer());
   if (copied || failed) return failed;
   return command_error(copied.error()).value();
+}
+
+CommandResult<statement::Statement> crl_statement(const ListRoot& list_root,
+                                                  const ceremony::EpochRecord& record,
+                                                  const std::string& profile) {
+  const attestation::HeldLists& lists = *list_root.held->lists();
+  const statement::Crl body{list_root.record.root_id(), lists.number(),
+                            statement::list_document(lists.envelopes().front().payload)};
+  return new_statement(
+      record, {crl_kind(record.root_id(), lists.contents().back()), profile, usual_life_s, body});
 }
 
 }  // namespace quorate::operations

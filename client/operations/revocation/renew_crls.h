@@ -36,4 +36,9 @@ struct WrittenCrl {
                                                      const CrlParams& params,
                                                      std::vector<WrittenCrl>& written);
 
+// For that root's CRL of the home's newest list. There must be one.
+[[nodiscard]] CommandResult<statement::Statement> crl_statement(const ListRoot& list_root,
+                                                                const ceremony::EpochRecord& record,
+                                                                const std::string& profile);
+
 }  // namespace quorate::operations

@@ -1,6 +1,7 @@
 #include "client/operations/roots/status.h"
 
 #include "client/operations/certificates/x509_chain.h"
+#include "client/operations/doctor/trials.h"
 #include "client/operations/releases/release_key.h"
 #include "client/operations/signing/blame.h"
 #include "client/rpc/updating_roots.h"
@@ -47,6 +48,7 @@ CommandResult<status::StatusReport> check_status(Client& client) {
     const auto ending = fetch_x509_ending(client, root.record, short_wait(client));
     if (ending) status::add_certificate_end(root.life, root.record.root, *ending, report.now_s);
   }
+  QUORATE_CHECK(add_trials(client, seen.answers, report));
   return report;
 }
 
