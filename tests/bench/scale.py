@@ -57,6 +57,17 @@ def kill_a_pull(quorum: LoadedQuorum) -> None:
     assert pull.returncode == -signal.SIGKILL, "the pull ended before it could be killed"
 
 
+def shut_out(quorum: LoadedQuorum) -> None:
+    """Revokes `requester`, who goes on asking meanwhile."""
+    began = time.monotonic()
+    with subprocess.Popen([quorum.programs / "quorate", "revoke", "--yes", "requester", "--key", quorum.home / "admin"],
+                          env=quorum.environment, stdout=subprocess.DEVNULL) as revoking:
+        while "revoked" not in quorum.run("quorate ssh-cert --root ssh-users -I me -n alice -V +1h key.pub", None).stderr:
+            assert revoking.poll() is None, "revoke has ended, and she is not refused"
+        print(f"  from the start of `revoke PERSON` to her first refusal: {time.monotonic() - began:.2f} s", flush=True)
+        revoking.kill()
+
+
 def audit(size: int, quorum: LoadedQuorum) -> None:
     print(f"{size} verdicts at each of two nodes, whose database has {(quorum.node('alpha') / 'node.db').stat().st_size / 1e9:.2f} GB:")
     start_alpha(quorum)
@@ -70,6 +81,7 @@ def audit(size: int, quorum: LoadedQuorum) -> None:
     print(f"    {len(cost(quorum, 'quorate certs --who load-7').splitlines())} lines")
     cost(quorum, "quorate revoke --yes load-7")
     print(f"    the list then has {len(quorum.run('quorate revoke --list').stdout.splitlines())} lines")
+    shut_out(quorum)
     print(f"  the node that was pulled had at most {peak_mb(quorum.running['alpha'].pid)} MB")
 
 

@@ -4,6 +4,7 @@ Each node and each person's computer is a folder of that name. alice and adam ar
 and approver approves files. All that is typed is kept in `typed`.
 """
 
+import concurrent.futures
 import contextlib
 import json
 import os
@@ -187,12 +188,23 @@ class Deployment(contextlib.ExitStack):
         self.create_node(name, f"--adopt {name}.export --yes", **how)
         self.start(name)
 
-    def with_consent(self, admin, line):
-        """Runs a command that waits for the operators, has them accept, and runs it again."""
-        self.attempt(admin, line)
+    def accept_all(self):
         for node in self.nodes:
-            self.attempt(node, f"quorate-node accept {node} --all --key {node}.operator --yes")
-        return self.attempt(admin, line)
+            if self.attempt(node, f"quorate-node accept {node} --all --key {node}.operator --yes").returncode:
+                self.typed.pop()
+
+    def with_consent(self, admin, line):
+        """Runs a command that waits for the operators, who accept meanwhile."""
+        with concurrent.futures.ThreadPoolExecutor() as beside:
+            command = beside.submit(self.attempt, admin, f"{line} --wait")
+            while concurrent.futures.wait([command], 0.5).not_done:
+                self.accept_all()
+        return command.result()
+
+    def retire(self, admin, root):
+        self.attempt(admin, f"quorate root retire {root}")
+        self.accept_all()
+        self.run(admin, f"quorate root retire {root}")
 
     def replace_node(self, admin, old, new, **how):
         self.add_node(new, **how)

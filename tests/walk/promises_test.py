@@ -178,7 +178,7 @@ class Lists(Case):
         self.hire("bob")
         self.entries()
         self.d.replace_list_root("alice")
-        self.assertEqual(self.d.with_consent("alice", "quorate root retire revocations").returncode, 0)
+        self.d.retire("alice", "revocations")
         self.d.run("adam", "quorate revoke bob")
         self.assertTrue(self.listed("bob-cert.pub"))
         self.d.replace_list_root("alice")

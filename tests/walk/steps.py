@@ -290,8 +290,7 @@ class Life:
     @step(2)
     def retire_root(self):
         admin, root = self.for_ceremony(), self.pick({*self.d.list_roots[:-1], *self.d.user_roots[:-1]} - self.retired)
-        if (done := self.d.with_consent(admin, f"quorate root retire {root}")).returncode:
-            raise Broken(2, "a root can't be retired", said(done))
+        self.d.retire(admin, root)
         self.retired.add(root)
 
     @step(2)
