@@ -240,10 +240,9 @@ TEST_F(Tampering, YesterdaysCopyOfTheWholeDirectoryIsNoticedByAllWhoSawTheNodeSi
   }
   EXPECT_EQ(checkpoints.size(), 2u) << proof.out;
 
-  // Growing beyond what it once was does not help it, but against one who kept no proof: `status`
-  // knows the size and asks for none.
+  // Growing beyond what it once was does not help it.
   sign_with_alpha(9);
-  EXPECT_THAT(who_notices(), UnorderedElementsAre("an auditor", "a cosigner"));
+  EXPECT_THAT(who_notices(), UnorderedElementsAre("a client", "an auditor", "a cosigner"));
 
   stop_node("alpha");
   put_back("today");

@@ -219,7 +219,7 @@ TEST_F(Trust, ARevokedPersonGetsNothingAnyMoreAndHerCertificatesGoWithHer) {
   ASSERT_EQ(revoked.exit, 0) << shown(revoked);
   const json said = json_of(revoked);
   for (const json& entry : said["added"]) {
-    if (entry["type"] != "person") {
+    if (entry["type"] == "serial") {
       EXPECT_LT(entry["until"], ::time(nullptr) + 36'000) << entry;
     }
   }

@@ -183,10 +183,11 @@ CommandResult<Done> confirm_entries(const std::vector<RevocationEntry>& entries,
 using CheckFound = std::function<CommandResult<Done>(InLedgers&)>;
 
 // The search that counts, since the list is in force. `check` may keep what it finds off the list.
-LookUp search_afterwards(std::shared_ptr<LedgerLookUp> ledgers, CheckFound check = {}) {
-  return [kept = std::move(ledgers), check = std::move(check)](
-             const revocation::Counted& counted) -> CommandResult<revocation::Found> {
-    CommandResult<InLedgers> read = kept->search(PullTime::unlimited, counted);
+LookUp search_afterwards(std::shared_ptr<LedgerLookUp> ledgers, CheckFound check = {},
+                         PullTime time = PullTime::unlimited) {
+  return [kept = std::move(ledgers), check = std::move(check),
+          time](const revocation::Counted& counted) -> CommandResult<revocation::Found> {
+    CommandResult<InLedgers> read = kept->search(time, counted);
     if (!read) {
       CommandError why = std::move(read).error();
       why.what =
@@ -467,7 +468,8 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
           return Done{};
         return confirm_entries(read.found.names, read.remarks.about,
                                "  and their valid certificates\n", observer);
-      });
+      },
+      looks_again || is_needed ? PullTime::unlimited : PullTime::limited);
   return named;
 }
 

@@ -22,7 +22,7 @@ struct ToRevoke {
   bool is_stolen = false;            // also revoke the keys of certificates
   bool takes_issued = false;         // also the certificates that were requested with a key
   bool keeps_servers = false;        // leave a person's host and server certificates
-  bool asks = false;  // the observer, before anything is signed, and before further names are
+  bool asks = true;  // the observer, before anything is signed, and before further names are
 };
 
 // Pulls the ledgers again, and reads them. Empty if nothing is to be looked up.

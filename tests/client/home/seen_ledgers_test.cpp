@@ -43,9 +43,11 @@ TEST_F(SeenLedgersTest, NoticeALedgerThatShrankOrIsAnother) {
   EXPECT_EQ(see(9, 3).error().code, Code::ledger_rewritten);
   // And again the next time: what was seen before stays.
   EXPECT_EQ(see(8, 1).error().code, Code::ledger_rewritten);
-  EXPECT_TRUE(see(9, 2).has_value());
+  EXPECT_EQ(see(10, 4).error().code, Code::ledger_rewritten) << "growing does not help it";
   EXPECT_EQ(SeenLedgers(Home(folder.path())).seen(owner).value(),
             record::sign_note({owner.origin, {9, {2}}}, key));
+  EXPECT_TRUE(ledgers().clear(owner.node, owner.identity).value());
+  EXPECT_TRUE(see(8, 1).has_value());
 }
 
 TEST_F(SeenLedgersTest, AccuseNobodyOfALargerCheckpointThatWasSeenAfterAsking) {
@@ -67,6 +69,7 @@ TEST_F(SeenLedgersTest, NoticeAContradictionThoughALargerCheckpointWasSeenAfterA
     std::string other;
     const auto seen = ledgers().see(owner, answer, before, &other);
     EXPECT_TRUE(!seen && seen.error().code == Code::ledger_rewritten);
+    EXPECT_TRUE(ledgers().clear(owner.node, owner.identity).value() && see(9, 2));
     return other;
   };
   EXPECT_EQ(contradicted(note(4, 3), five), note(5, 1));

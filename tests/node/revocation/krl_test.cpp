@@ -131,12 +131,12 @@ TEST_F(Krls, AreNotMadeOfAListThatLacksAnEntryInForce) {
   EXPECT_THAT(held_trust_->may_sign(krl_statement(list(3, {serial}))), IsOk());
 }
 
-TEST_F(Krls, NameOnlyRootsWhoseKeysTheNodeKnows) {
+TEST_F(Krls, AreTheSameWhetherOrNotTheNodeKnowsAnEd25519Root) {
   const json revoked = list(1, {entry("serial", serial_of(other_root, 77), start)});
   ASSERT_TRUE(publish_list(revoked));
-  EXPECT_THAT(held_trust_->may_sign(krl_statement(revoked)), FailsWith(Code::field_not_allowed));
+  const Bytes without_bundle = held_trust_->krl(krl_statement(revoked)).value();
   ASSERT_TRUE(publish_bundle(first_bundle()));
-  EXPECT_THAT(held_trust_->may_sign(krl_statement(revoked)), IsOk()) << "the bundle says the key";
+  EXPECT_EQ(held_trust_->krl(krl_statement(revoked)).value(), without_bundle);
 }
 
 }  // namespace

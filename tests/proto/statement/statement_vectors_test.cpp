@@ -159,11 +159,11 @@ TEST(StatementVectors, KrlIsBuiltFromItsListToTheByte) {
   EXPECT_EQ(hex_of(*built), vectors.at("krl").at("krl"));
 }
 
-TEST(StatementVectors, KrlOfAnotherListOrOfAnUnknownRootIsNotBuilt) {
+TEST(StatementVectors, KrlOfAnotherListIsNotBuilt) {
   Statement krl = testing::statement_of("krl");
   const Statement list = testing::statement_of("revocation");
   const Bytes& payload = std::get<RevocationList>(list.body).payload;
-  EXPECT_THAT(krl_of(krl, payload, {}), FailsWith(Code::field_not_allowed));
+  EXPECT_TRUE(krl_of(krl, payload, {})) << "the id of an Ed25519 root is its key";
 
   const RootId users = array<32>(requests().at("keys").at("root_ssh_users"));
   const RootKeys roots{{users, ed25519_root(users).value()}};
