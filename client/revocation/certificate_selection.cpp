@@ -51,6 +51,7 @@ class Certificates::Selection {
     std::size_t certificates = 0;
     std::uint64_t until = 0;
     bool is_shared = false;
+    bool is_held = false;  // by the person. Anybody can have the public key of a root certified
   };
 
   // An honest node approves only in an epoch of which it is a member.
@@ -250,7 +251,8 @@ class Certificates::Selection {
     const auto key = keys_.find(candidate.one->key);
     if (candidate.one->is_x509 || !candidate.is_proven_theirs || key == keys_.end()) return nullptr;
     const bool stands_for_many = key->second.certificates > certificates_of_a_key &&
-                                 !key->second.is_shared && people_.can_tell() &&
+                                 key->second.is_held && !key->second.is_shared &&
+                                 people_.can_tell() &&
                                  !people_.is_key_of_others(key->first, read_.people_);
     return stands_for_many ? &key->second : nullptr;
   }
@@ -262,6 +264,9 @@ class Certificates::Selection {
       if (one.is_x509 || one.key.empty()) continue;
       Key& key = keys_[one.key];
       ++key.certificates;
+      key.is_held = key.is_held || std::ranges::any_of(candidate.claims, [&](const Claim* claim) {
+                      return is_signed_by({one.key}, *claim, one.statement);
+                    });
       key.until = std::max(key.until, read_.until(one));
     }
     struct Entry {

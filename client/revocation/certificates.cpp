@@ -148,10 +148,11 @@ Claim Certificates::claim_of(const record::Verdict& verdict, const Witness& by,
   return claim;
 }
 
-bool Certificates::is_by_revoked_key(const Claim& claim, const Bytes& statement) const {
-  return !keys_.empty() && std::ranges::any_of(claim.signatures, [&](const Bytes& signature) {
+bool Certificates::is_signed_by(const std::set<std::string>& keys, const Claim& claim,
+                                const Bytes& statement) {
+  return !keys.empty() && std::ranges::any_of(claim.signatures, [&](const Bytes& signature) {
     const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(signature);
-    return sshsig && keys_.contains(sshsig->key.fingerprint()) &&
+    return sshsig && keys.contains(sshsig->key.fingerprint()) &&
            ssh::verify(*sshsig, request::requester_namespace, statement).has_value();
   });
 }
@@ -187,7 +188,7 @@ std::optional<Certificates::Certificate> Certificates::read_approval(const recor
     const Bytes* profile = longest_.contains(verdict.profile) ? nullptr : text(verdict.profile);
     if (profile != nullptr) longest_[verdict.profile] = longest_validity_in(*profile);
   }
-  one.is_issued = bytes != nullptr && is_by_revoked_key(claim, *bytes);
+  one.is_issued = bytes != nullptr && is_signed_by(keys_, claim, *bytes);
   return one;
 }
 

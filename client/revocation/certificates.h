@@ -28,7 +28,7 @@
 
 namespace quorate::trust {
 
-// Of certificates for one key: more than these, and the key is entered in their place.
+// Of certificates for one key: more than these, and the key is entered in their place, if it has asked for one itself.
 inline constexpr std::size_t certificates_of_a_key = 16;
 // A threshold of nodes, two at least, approved whatever was signed. What one ledger alone says without
 // proof is true where the others could not be read, or invented: of that, so many entries are taken.
@@ -47,6 +47,7 @@ struct Sought {
   bool keeps_servers = false;  // not a person's SSH host and X.509 server certificates
   // For Remarks::x509_serials, beside those that are revoked: what a typed serial may mean.
   std::set<x509::Serial> other_serials = {};
+  std::set<std::string> spared = {};  // who are other people, whatever the ledgers suggest
 };
 
 class Certificates {
@@ -153,7 +154,8 @@ class Certificates {
   static std::string entry_of(const Id& id, const Certificate& one);
   void learn_statement(Certificate& one, const Id& id, const statement::Statement& asked) const;
   Claim claim_of(const record::Verdict& verdict, const Witness& by, const FindText& text) const;
-  bool is_by_revoked_key(const Claim& claim, const Bytes& statement) const;
+  static bool is_signed_by(const std::set<std::string>& keys, const Claim& claim,
+                           const Bytes& statement);
   // When it has expired everywhere.
   std::uint64_t until(const Certificate& one) const;
 

@@ -103,10 +103,11 @@ void KnownPeople::see_owner(const std::string& credential, const std::string& na
 void KnownPeople::see_evidence(std::string_view name, std::uint8_t type, ByteView data,
                                std::uint64_t time_ms) {
   if (type == request::oidc) return see_token(name, text_of(data), time_ms);
-  if (type != request::requester) return;
+  if (type != request::requester && type != request::approval) return;
   // Only the key of the SSHSIG: parsing all of it would take longer than the rest of a search.
   constexpr std::size_t magic_and_version = 10;
-  layout::Reader in(data.subspan(std::min(data.size(), magic_and_version)));
+  const std::size_t before = type == request::approval ? encode(request::Approval{}).size() : 0;
+  layout::Reader in(data.subspan(std::min(data.size(), before + magic_and_version)));
   const Result<ByteView> key = in.blob(data.size(), "key");
   if (key && !used_keys_.contains(text_of(*key))) used_keys_.emplace(text_of(*key));
 }

@@ -1,10 +1,12 @@
 #include "client/revocation/ledger_search.h"
+#include <algorithm>
 
 namespace quorate::trust {
 
 LedgerSearch::LedgerSearch(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
                            const spill::Room& room)
-    : coverage_(roots.pasts, roots.node_names, now_s),
+    : spared_(sought.spared),
+      coverage_(roots.pasts, roots.node_names, now_s),
       certificates_(sought, now_s, roots.ssh, roots.x509, room) {
   for (const Revocable& one : sought.revoked) {
     if (one.type == statement::RevocationType::person && !names_one_certificate(one))
@@ -64,7 +66,7 @@ Result<LedgerSearch::Report> LedgerSearch::finish(const revocation::Counted& cou
   }
   believed.insert(believed.end(), newest_epochs_.begin(), newest_epochs_.end());
   Report report{std::move(entries), std::move(coverage.gaps), std::move(people_),
-                Persons(witnesses_, believed)};
+                Persons(witnesses_, believed, spared_)};
   add_other_names(report);
   return report;
 }
@@ -97,8 +99,11 @@ void LedgerSearch::add_other_names(Report& report) const {
     add(RevocationType::key, person.keys, "a key of ");
     if (text.find(':') == std::string::npos)
       found.rests_on_addresses |= report.persons.may_have_unknown_subject(person.requesters);
-    for (revocation::Doubt& doubt : report.persons.said_to_be(text))
-      found.in_doubt.push_back(std::move(doubt));
+    for (revocation::Doubt& doubt : report.persons.doubts_about(person, text)) {
+      if (std::ranges::count(found.in_doubt, doubt.certificate, &revocation::Doubt::certificate) ==
+          0)
+        found.in_doubt.push_back(std::move(doubt));
+    }
   }
 }
 

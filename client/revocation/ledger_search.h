@@ -58,6 +58,7 @@ class LedgerSearch {
 
   std::map<std::string, std::uint64_t> sought_people_;  // to the ends of their entries
   std::vector<Coverage::Epoch> newest_epochs_;          // of all roots
+  std::set<std::string> spared_;
   LedgerCoverage coverage_;
   Witnesses witnesses_;
   Certificates certificates_;  // points into `witnesses_`

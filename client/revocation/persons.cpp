@@ -68,7 +68,9 @@ void see_people(Witnesses& witnesses, const Ledger& ledger, const record::Record
   }
 }
 
-Persons::Persons(const Witnesses& witnesses, const std::vector<Coverage::Epoch>& epochs) {
+Persons::Persons(const Witnesses& witnesses, const std::vector<Coverage::Epoch>& epochs,
+                 Names spared)
+    : spared_(std::move(spared)) {
   // Most epochs have the members of the next one.
   for (auto epoch = epochs.begin(); epoch != epochs.end(); ++epoch) {
     const auto is_alike = [&](const Coverage::Epoch& other) {
@@ -85,8 +87,7 @@ Persons::Persons(const Witnesses& witnesses, const std::vector<Coverage::Epoch>&
       if (issuer.has_login) issuers_of_logins_.insert(name);
     }
     for (const auto& [login, time_ms] : said.addresses_) {
-      if (!last_addresses_.contains(login.first))
-        unconfirmed_[login.first][witness.node] = login.second;
+      logins_[login].insert(witness.node);
     }
   }
 }
@@ -135,7 +136,9 @@ void Persons::believe(const Witnesses& witnesses, const Coverage::Epoch& epoch) 
 
 std::string Persons::owner_of(const std::string& name) const {
   const auto owner = owners_.find(name);
-  return owner == owners_.end() ? name : owner->second;
+  return owner == owners_.end() || spared_.contains(name) || spared_.contains(owner->second)
+             ? name
+             : owner->second;
 }
 
 Person::Names Persons::credentials_of(const std::string& owner) const {
@@ -161,6 +164,7 @@ bool Persons::are_one(const Names& owners, const std::string& account) const {
   std::map<std::string, Names> by_issuer;  // the policy's names stand under ""
   Names addresses;
   for (const std::string& owner : owners) {
+    if (spared_.contains(owner)) return false;
     if (!is_subject(owner)) by_issuer[""].insert(owner);
     for (const std::string& one : credentials_of(owner)) {
       if (is_subject(one)) by_issuer[before_colon(one)].insert(owner);
@@ -181,7 +185,7 @@ Person Persons::person_of(const std::string& owner) const {
   };
   const auto take_bearers = [&](const std::string& text) {
     const Names bearers = bearers_of(in_lower_case(text));
-    if (!are_one(bearers, account_of(text))) return;
+    if (spared_.contains(text) || !are_one(bearers, account_of(text))) return;
     std::ranges::for_each(bearers, take);
     person.addresses.insert({text, in_lower_case(text)});
   };
@@ -190,9 +194,10 @@ Person Persons::person_of(const std::string& owner) const {
     open.pop_back();
     if (names_.contains(next)) take_bearers(next);
     for (const auto& [before, now] : renamed_) {
-      if (now == next) take(before);
+      if (now == next && !spared_.contains(before)) take(before);
     }
     for (const std::string& one : credentials_of(next)) {
+      if (spared_.contains(one)) continue;
       if (!is_fingerprint(one)) person.requesters.insert(one);
       if (used_keys_.contains(one)) person.keys.insert(one);
       const auto last = last_addresses_.find(one);
@@ -212,7 +217,8 @@ std::vector<Person> Persons::called(const std::string& text) const {
   const std::string small = in_lower_case(text);
   Names owners = bearers_of(small);
   const std::size_t at = small.find('@');
-  if (owners.empty() && requesters_.contains(text)) owners.insert(owner_of(text));
+  if (text.find(':') != std::string::npos && requesters_.contains(text))
+    owners.insert(owner_of(text));
   // She has never logged in, and would get this account.
   if (owners.empty() && at != std::string::npos && domains_.contains(small.substr(at + 1)) &&
       names_.contains(account_of(text)) && !subjects_.contains(account_of(text)))
@@ -222,6 +228,9 @@ std::vector<Person> Persons::called(const std::string& text) const {
       if (is_subject(one) && one.substr(one.find(':') + 1) == text) owners.insert(owner_of(one));
     }
   }
+  // Last, since one ledger's word is enough for it.
+  if (owners.empty() && requesters_.contains(text)) owners.insert(text);
+  for (const std::string& one : spared_) owners.erase(one);
   std::vector<std::string> in_order(owners.begin(), owners.end());
   std::ranges::stable_partition(in_order, [&](const std::string& one) { return one == text; });
   std::vector<Person> all;
@@ -233,16 +242,35 @@ std::vector<Person> Persons::called(const std::string& text) const {
   return all;
 }
 
-std::vector<revocation::Doubt> Persons::said_to_be(const std::string& text) const {
-  const std::string small = in_lower_case(text);
+std::vector<revocation::Doubt> Persons::doubts_about(const Person& person,
+                                                     const std::string& text) const {
+  std::map<std::string, std::map<std::string, std::string>> others;  // to what each node says
+  const auto is_hers = [&](const std::string& name) {
+    return name == in_lower_case(text) || person.requesters.contains(name) ||
+           person.addresses.contains(name);
+  };
+  for (const auto& [login, nodes] : logins_) {
+    const auto& [subject, address] = login;
+    const auto last = last_addresses_.find(subject);
+    if (last != last_addresses_.end() && last->second.second == address)
+      continue;  // are_one() has decided
+    const std::string account = account_of(address);
+    const bool is_own = person.requesters.contains(subject);
+    if (is_own ? !names_.contains(account) : !is_hers(account) && !is_hers(in_lower_case(address)))
+      continue;
+    for (const std::string& node : nodes)
+      others[is_own ? account : subject][node] = printable(address);
+  }
+  for (const auto& [before, now] : renamed_) {
+    if (person.requesters.contains(before))
+      others[now]["the policy"] = "it has the key of " + before;
+  }
   std::vector<revocation::Doubt> all;
-  for (const auto& [subject, ledgers] : unconfirmed_) {
-    revocation::Doubt one{printable(subject), {}, {statement::RevocationType::person, 1, subject}};
-    for (const auto& [node, address] : ledgers) {
-      if (in_lower_case(address) == small || account_of(address) == small)
-        one.ledgers[node] = printable(address);
-    }
-    if (!one.ledgers.empty()) all.push_back(std::move(one));
+  for (auto& [name, ledgers] : others) {
+    if (person.requesters.contains(name) || spared_.contains(name)) continue;
+    all.push_back({printable(is_subject(name) ? name : "person:" + name),
+                   std::move(ledgers),
+                   {statement::RevocationType::person, 1, name}});
   }
   return all;
 }

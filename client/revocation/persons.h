@@ -36,13 +36,15 @@ struct Person {
 class Persons {
  public:
   Persons() = default;
-  // `epochs`: whose members are believed. Where they differ, the later ones decide.
-  Persons(const Witnesses& witnesses, const std::vector<Coverage::Epoch>& epochs);
+  // `epochs`: whose members are believed. Where they differ, the later ones decide. `spared` are taken for nobody else.
+  Persons(const Witnesses& witnesses, const std::vector<Coverage::Epoch>& epochs,
+          Person::Names spared = {});
 
   // Everybody whom the text could mean. One whom a policy calls so comes first.
   std::vector<Person> called(const std::string& text) const;
-  // The subjects that have logged in with this address or account, by too few ledgers to believe it.
-  std::vector<revocation::Doubt> said_to_be(const std::string& text) const;
+  // Who may be this person too, whom that text meant: by a login that too few ledgers have, by an
+  // address that she had earlier, or because her key has gone to a new name.
+  std::vector<revocation::Doubt> doubts_about(const Person& person, const std::string& text) const;
   // Whether there is a provider for logins at which none of these names is a subject.
   bool may_have_unknown_subject(const Person::Names& requesters) const;
 
@@ -69,7 +71,9 @@ class Persons {
   std::map<std::string, std::string> renamed_;
   std::map<std::string, std::pair<std::uint64_t, std::string>> last_addresses_;  // by subject
   NamesBy subjects_;  // by address and by account, in lower case
-  std::map<std::string, std::map<std::string, std::string>> unconfirmed_;  // by subject and node
+  std::map<std::pair<std::string, std::string>, Names>
+      logins_;  // subject and address, to the nodes
+  Names spared_;
 };
 
 }  // namespace quorate::trust

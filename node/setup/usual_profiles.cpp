@@ -49,6 +49,8 @@ principals = ["{person}"]      # add shared accounts here, such as "deploy"
 max_validity = "12h"
 extensions = ["permit-X11-forwarding", "permit-agent-forwarding", "permit-port-forwarding",
               "permit-pty", "permit-user-rc"]
+[profile.limits]
+per_requester = "500/1d"       # or one person's certificates could fill the revocation list
 
 # The server that was admitted as `web` is web.@DOMAIN@, for SSH and for TLS.
 [[profile]]

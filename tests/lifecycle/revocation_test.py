@@ -160,11 +160,12 @@ class APersonsCertificates(Case):
         self.assertIn("shrunk", q.run("quorate audit pull --nodes alpha", 1).stdout, "now it was seen before the pull")
 
     def test_an_audit_does_not_take_a_text_that_it_cannot_read_for_erased(self):
-        hers, another = (q.folder / "alice.pub").read_text().strip(), q.new_key("another")
-        q.edit("policy.toml", lambda text: text.replace(hers, another), ["bravo", "charlie"])
+        q.edit("policy.toml", lambda text: text.replace('"alice", "bob"]', '"bob"]'), ["bravo", "charlie"])
         q.restart("bravo", "charlie")
-        q.issue("hers", "alice", "--nodes alpha,bravo", exit=None)
-        q.run("quorate audit pull && quorate audit verify")
+        q.run("rm -f hers.request; quorate ssh-cert --root ssh-users -n alice --key alice --save hers.request alice.pub")
+        for other in ("bravo", "charlie"):
+            q.run(f"quorate request sign hers.request --nodes alpha,{other} -o hers-cert.pub", 1)
+        self.assertIn("refused by bravo, charlie", q.run("quorate audit pull && quorate audit verify", 1).stdout)
         self.assertIn(".texts", q.run(f"{with_unreadable_texts()} quorate audit verify", 2).stderr)
 
     def test_a_long_unproven_rest_is_left_alone_by_a_quick_look_and_dropped_if_it_crowds_the_disk(self):

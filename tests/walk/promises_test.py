@@ -132,6 +132,46 @@ class OnePerson(Case):
         self.alice("revoke mallory")
         self.assertFalse(self.listed("alice-cert.pub"))
 
+    def test_a_key_that_she_only_had_certified_is_not_revoked_with_her(self):
+        self.hire("mallory")
+        self.d.run("mallory", "for n in $(seq 17); do quorate ssh-cert -o $n-cert.pub acme-public/revocations.pub || exit; done")
+        self.alice("revoke mallory")
+        self.assertNotIn(self.d.run("web", "ssh-keygen -lf acme-public/revocations.pub").split()[1], self.entries())
+
+    def test_a_card_that_may_be_hers_is_not_passed_over(self):
+        self.hire("dana")
+        self.assertTrue(self.logs_in(*DANA) and self.logs_in("00u1", "married@corp.example"))
+        self.assertIn("quorate revoke person:dana", self.alice("revoke married", 1))
+        self.alice("revoke person:dana && quorate revoke married")
+        self.hire("frank")
+        self.d.at_nodes("quorate-node dismiss DIR frank --yes")
+        self.d.run("frank", "quorate defaults name=francis")
+        self.d.join("francis", "frank")
+        self.assertIn("quorate revoke person:francis", self.alice("revoke frank", 1))
+
+    def test_one_node_can_not_hide_a_login(self):
+        self.hire("dana")
+        self.hire("erin")
+        self.assertTrue(self.logs_in("00u2", "earlier@corp.example"))
+        with self.d.stopped("charlie"):
+            self.assertTrue(self.logs_in(*DANA) and self.logs_in("00u2", "erin@corp.example"))
+        with self.d.stopped("alpha"), contextlib.closing(sqlite3.connect(self.d.folder / "alpha/node.db")) as database:
+            database.executescript("DELETE FROM text WHERE rowid IN (SELECT rowid FROM text ORDER BY rowid DESC LIMIT 2)")
+        self.assertIn("quorate revoke person:dana", self.alice("revoke login:00u1", 1))
+        self.assertIn("quorate revoke login:00u2", self.alice("revoke erin", 1))
+
+    def test_one_operator_can_not_put_a_card_in_her_place(self):
+        self.assertTrue(self.logs_in("u77", "zoe@corp.example"))
+        self.d.run("u77", "mkdir u77 && quorate join u77 -o u77.card && quorate-node admit alpha u77.card --group engineers --yes")
+        self.alice("revoke u77")
+        self.assertTrue(self.listed("login-cert.pub"))
+
+    def test_she_can_not_hide_behind_an_administrators_address(self):
+        self.assertTrue(self.logs_in("00u5", "alice@corp.example"))
+        self.assertIn("--except alice", self.alice("revoke login:00u5", 2))
+        self.alice("revoke login:00u5 --except alice && quorate ssh-cert")
+        self.assertTrue(self.listed("login-cert.pub"))
+
     def test_one_operator_can_not_have_somebody_revoked_with_another(self):
         self.hire("bob")
         self.assertTrue(self.logs_in(*DANA))
@@ -246,6 +286,10 @@ class Green(Case):
         self.d.run("kim", "quorate revoke alice adam --admin-key alice/.ssh/id_ed25519")
         self.is_red("kim", "administrator")
 
+    def test_not_for_somebody_who_may_revoke_and_can_read_no_ledger(self):
+        self.d.join("kim", rights="--group admins")
+        self.is_red("kim", "auditor")
+
     def test_not_if_the_only_approver_is_revoked(self):
         self.alice("revoke approver")
         self.is_red("alice", "approval")
@@ -277,9 +321,10 @@ class Green(Case):
         self.assertNotIn("REWRITTEN", self.d.attempt("alice", "quorate status").stdout)
 
     def test_limits_refill_once_a_wrong_clock_is_corrected(self):
-        self.edit_policies('/^name = "engineer-ssh"/a limits = { per_requester = "1/1h" }')
+        self.edit_policies('s|"500/1d"|"1/1h"|')
         self.d.set_clocks(60 * DAY_S)
         self.alice("ssh-cert")
+        self.assertIn("rate_limited", self.alice("ssh-cert", 1))
         self.d.set_clocks(0)
         self.alice("ssh-cert")
 

@@ -233,6 +233,10 @@ CommandResult<Exit> run_revoke(const RevokeArguments& arguments, const Common& c
 }
 
 void add_what_options(CLI::App& command, RevokeParams& params) {
+  add_repeated(
+      command,
+      {"--except", "another person, whom the ledgers take for the one that you revoke", "NAME"},
+      params.what.spared);
   add_flag(command,
            {"--stolen",
             "also revoke the key in the certificate's file, and all certificates for that key"},

@@ -5,6 +5,7 @@
 #include "client/home/file.h"
 #include "client/operations/revocation/list_keeper.h"
 #include "client/operations/revocation/renew_crls.h"
+#include "client/revocation/revocable.h"
 #include "client/rpc/connected_nodes.h"
 #include "crypto/base/printable.h"
 #include "platform/text/joined.h"
@@ -198,12 +199,17 @@ class Trials {
     const attestation::HeldLists& held = *lists.held->lists();
     revocation::Goal goal{lists.record.root_id()};
     if (!held.name().empty()) goal.list_name = held.name();
-    QUORATE_TRY(
-        const revocation::Plan plan,
-        revocation::plan_revocation(
-            lists.lists->nodes(), *lists.lists, lists.lists->exchange(),
-            [&]() -> Result<nodes::Survey> { return driver::survey_of(pinned, lists.answers); },
-            goal));
+    const auto make_plan = [&] {
+      return revocation::plan_revocation(
+          lists.lists->nodes(), *lists.lists, lists.lists->exchange(),
+          [&]() -> Result<nodes::Survey> { return driver::survey_of(pinned, lists.answers); },
+          goal);
+    };
+    QUORATE_TRY(const revocation::Plan plan, make_plan());
+    goal.entries = {{statement::RevocationType::serial, now_s() + usual_life_s,
+                     trust::serial_value(goal.root_id, UINT64_MAX)}};
+    QUORATE_TRY(const revocation::Plan with_more, make_plan());
+    QUORATE_CHECK(try_to_add(lists.record, with_more.next));
     if (const auto why = explain_shortfall(plan.outcome, lists.record.root))
       note_failure(first, "holders", *why);
     if (plan.next.copied > 0 || (held.envelopes().empty() && lists.lists->lists().count() > 0)) {
@@ -213,10 +219,7 @@ class Trials {
                "run `quorate revoke --renew`, and upgrade the timer's machine");
     }
     const bool has_krl = home::is_there(folder_.krl());
-    QUORATE_TRY(const statement::Statement list,
-                new_statement(lists.record,
-                              {Kind::revocation, "", usual_life_s,
-                               statement::RevocationList{plan.next.payload}, plan.next.issued}));
+    QUORATE_TRY(const statement::Statement list, statement_for(lists.record, plan.next));
     try_statement(list, has_krl,
                   plan.next.batches.empty() ? std::nullopt : std::optional(Code::batch_missing));
     if (held.envelopes().empty()) return Done{};
@@ -237,11 +240,45 @@ class Trials {
     return Done{};
   }
 
+  Root* find_root(const statement::RootId& id) {
+    const auto found =
+        std::ranges::find(report_.roots, id, [](const Root& one) { return one.record.root_id(); });
+    return found == report_.roots.end() ? nullptr : &*found;
+  }
+
+  static CommandResult<statement::Statement> statement_for(const ceremony::EpochRecord& root,
+                                                           const revocation::NextList& next) {
+    return new_statement(root, {Kind::revocation, "", usual_life_s,
+                                statement::RevocationList{next.payload}, next.issued});
+  }
+
+  // `next` has one more certificate. Whoever may add that must also be able to find certificates.
+  CommandResult<Done> try_to_add(const ceremony::EpochRecord& record,
+                                 const revocation::NextList& next) {
+    Root* const root = find_root(record.root_id());
+    if (root == nullptr) return Done{};
+    if (!next.without_room.empty()) {
+      note(*root, Weight::broken, "revoking", "its list has no room for another SSH certificate");
+      return Done{};
+    }
+    const auto is_closed = [&](const nodes::Node& node) {
+      return std::ranges::count(description_of(node.identity)->details->caller.roles, "auditor") ==
+             0;
+    };
+    if (std::ranges::count_if(triers_of(*root), is_closed) < record.members.threshold)
+      return Done{};
+    QUORATE_TRY(const statement::Statement list, statement_for(record, next));
+    if (attempt(*root, Kind{}, key_, request::encode({statement::encode(list), {}})))
+      note(*root, Weight::broken, "revoking",
+           "this home may revoke, but would not find a person's certificates: its client lacks the "
+           "role auditor");
+    return Done{};
+  }
+
   // Duties may be divided, so a home need not be allowed what it never had. And an option can name a profile.
   void try_statement(const statement::Statement& asked, bool had_one, std::optional<Code> excused) {
-    const auto root = std::ranges::find(report_.roots, asked.root_id,
-                                        [](const Root& one) { return one.record.root_id(); });
-    if (root == report_.roots.end()) return;
+    Root* const root = find_root(asked.root_id);
+    if (root == nullptr) return;
     Status tried = attempt(*root, Kind{}, key_, request::encode({statement::encode(asked), {}}));
     if (!root->life.is_in_use() && !is_crl(asked.kind))
       tried = fail(Code::root_retired, "its root is turned off");

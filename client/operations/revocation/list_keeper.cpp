@@ -4,6 +4,7 @@
 
 #include "client/operations/signing/artifact.h"
 #include "client/operations/trust/trust_sync.h"
+#include "crypto/base/printable.h"
 #include "platform/text/joined.h"
 #include "proto/io/ssh_keygen.h"
 #include "proto/statement/approval.h"
@@ -144,10 +145,10 @@ CommandError in_doubt(const Outcome& outcome) {
   for (const auto& [node, person] : first.ledgers) claims.push_back(node + " says " + person);
   if (!revocation::is_certificate_entry(first.entry)) {
     return rejection("in_doubt",
-                     "the list is in force, but too few ledgers say who " + first.certificate +
-                         " is, who is NOT revoked: " + joined(claims),
-                     "if that is the same person, `quorate revoke " +
-                         shell_word(first.certificate) + "`; --allow-gaps leaves them")
+                     "the list is in force, but " + first.certificate +
+                         " may be the same person, and is NOT revoked: " + joined(claims),
+                     "if so, `quorate revoke " + shell_word(first.certificate) +
+                         "`; if not, add --except " + shell_word(printable(first.entry.value)))
         .value();
   }
   return rejection("in_doubt",

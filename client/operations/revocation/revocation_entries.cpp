@@ -139,12 +139,43 @@ CommandResult<Done> check_options(const ToRevoke& wanted,
   bool has_key = false;
   for (const RevocationTarget& target : targets) {
     const trust::Reading& read = target.reading;
+    if (std::ranges::count(wanted.spared, read.what.value) > 0)
+      return usage(printable(target.typed) + " is both named and left out by --except");
     has_key = has_key || read.what.type == RevocationType::key;
   }
   if (wanted.takes_issued && !has_key)
     return usage(
         "--issued revokes the certificates that were requested with a key, and no key is named",
         "name its .pub file or SHA256:..., or leave out --issued");
+  return Done{};
+}
+
+trust::Sought options_of(const ToRevoke& wanted) {
+  return {{},
+          wanted.takes_issued,
+          wanted.keeps_servers,
+          {},
+          {wanted.spared.begin(), wanted.spared.end()}};
+}
+
+// Whoever can choose their address could otherwise have the one who revokes them shut out for years.
+CommandResult<Done> check_spared(const ToRevoke& wanted, const InLedgers& read,
+                                 const std::vector<driver::NodeDescription>& answers) {
+  for (const std::string& name : wanted.spared) {
+    if (!read.people.knows(name))
+      return usage("--except takes a name, subject or ACME account that a node knows, and not " +
+                   printable(name));
+  }
+  std::map<std::string, std::size_t> callers;
+  for (const auto& [node, said] : answers) {
+    if (said && said->details) ++callers[said->details->caller.person];
+  }
+  for (const RevocationEntry& name : read.found.names) {
+    if (callers[name.value] < 2) continue;
+    return usage("this would revoke you too: the ledgers take " + name.value + " for " +
+                     read.remarks.about.at(name.value),
+                 "add --except " + name.value + ", or name yourself as well");
+  }
   return Done{};
 }
 
@@ -420,7 +451,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
   QUORATE_CHECK(check_options(wanted, targets));
   warn_of_root_keys(targets, roots, observer);
   const std::uint64_t now = now_s();
-  trust::Sought sought{{}, wanted.takes_issued, wanted.keeps_servers};
+  trust::Sought sought = options_of(wanted);
   NamedEntries named{{}, targets.size()};
   for (const RevocationTarget& target : targets) {
     const Revocable& what = target.reading.what;
@@ -437,10 +468,11 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
   }
   const bool looks_again = can_have_certificates(sought, x509_roots);
   const auto ledgers = std::make_shared<LedgerLookUp>(client, std::move(sought), roots, x509_roots);
-  CheckFound check = [&client, targets, answers,
+  CheckFound check = [&client, wanted, targets, answers,
                       all = trust::SearchedRoots{{}, roots, x509_roots}](InLedgers& read) {
     see_subjects(answers, read.people);
-    return check_with_ledgers(client, targets, all, read);
+    CommandResult<Done> checked = check_with_ledgers(client, targets, all, read);
+    return checked ? check_spared(wanted, read, answers) : checked;
   };
   const bool is_needed = std::ranges::any_of(
       targets, [&](const auto& one) { return needs_ledgers_first(one, answers); });
@@ -476,7 +508,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
 CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& held,
                                   const ToRevoke& wanted,
                                   std::span<const RevocationEntry> targets) {
-  trust::Sought sought{{}, wanted.takes_issued, wanted.keeps_servers};
+  trust::Sought sought = options_of(wanted);
   for (const RevocationEntry& entry : targets)
     sought.revoked.push_back({entry.type, entry.value, entry.until});
   if (wanted.skips_ledgers || std::ranges::all_of(sought.revoked, trust::names_one_certificate))

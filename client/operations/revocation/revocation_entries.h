@@ -23,6 +23,8 @@ struct ToRevoke {
   bool takes_issued = false;         // also the certificates that were requested with a key
   bool keeps_servers = false;        // leave a person's host and server certificates
   bool asks = true;  // the observer, before anything is signed, and before further names are
+  std::vector<std::string> spared =
+      {};  // names of other people, whom the ledgers take for a target
 };
 
 // Pulls the ledgers again, and reads them. Empty if nothing is to be looked up.

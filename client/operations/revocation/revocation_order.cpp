@@ -36,6 +36,8 @@ Status keep_order(const home::Home& home, const statement::Hash& list,
        << order.targets << ' ' << order.entries.size() << '\n';
   for (const statement::RevocationEntry& entry : order.entries)
     text << name(entry.type) << ' ' << entry.until << ' ' << std::quoted(entry.value) << '\n';
+  for (const std::string& name : params.what.spared)
+    text << "except 0 " << std::quoted(name) << '\n';
   return home::write_file(order_file(home, list), text.str(), 0600, home::Existing::replace);
 }
 
@@ -53,6 +55,7 @@ std::optional<RevocationOrder> kept_order(const home::Home& home, const statemen
   if (!to.empty()) params.to = to;
   statement::RevocationEntry entry{};
   for (std::string word; text >> word >> entry.until >> std::quoted(entry.value);) {
+    if (word == "except") params.what.spared.push_back(entry.value);
     for (const auto type : {Type::key, Type::person, Type::request, Type::serial}) {
       if (name(type) == word) order.entries.push_back({type, entry.until, entry.value});
     }

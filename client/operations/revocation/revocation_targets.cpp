@@ -175,7 +175,7 @@ CommandResult<bool> is_one_person(const RevocationTarget& target, const trust::P
                   "and they get new ones only if a policy names them: " +
                   commands_for(std::span(meant).subspan(1)));
   }
-  if (!meant.empty() || !persons.said_to_be(name).empty()) return true;
+  if (!meant.empty() || !persons.doubts_about({name}, name).empty()) return true;
   const std::size_t colon = name.find(':');
   if (colon == std::string::npos || target.reading.form == Form::certain) return false;
   const std::vector<trust::Person> near = persons.called(name.substr(colon + 1));

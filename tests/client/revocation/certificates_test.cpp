@@ -121,7 +121,10 @@ TEST_F(Entered, ForAsLongAsItsProfileAllowsIfOnlyThatIsKnown) {
 
 TEST_F(Entered, IsOneKeyForManyCertificates) {
   const auto get = [&](std::size_t count, std::uint8_t key, const std::string& who) {
-    for (std::size_t i = 0; i < count; ++i) sign(ask_ssh(today - hour, 8 * hour + i, key), {who});
+    for (std::size_t i = 0; i < count; ++i) {
+      const Asked asked = ask_ssh(today - hour, 8 * hour + i, key);
+      sign(asked, with_key(who, asked, key));
+    }
   };
   constexpr std::size_t many = certificates_of_a_key + 1;
   get(many, laptop_key, "alice");
