@@ -354,6 +354,7 @@ class Life:
     @step(0.5)
     def move_to_postgres(self):
         node = self.pick(set(self.d.members) - self.on_postgres)
+        need(self.d.ahead_s == 0)  # the server's clock is not moved
         self.d.move_to_postgres(node)
         self.on_postgres.add(node)
 
@@ -361,7 +362,7 @@ class Life:
     def days_pass(self):
         """Long enough for a node to archive its records."""
         admin, node = self.for_ceremony(), self.pick(self.d.members)
-        need(self.d.ahead_s < 20 * DAY_S)
+        need(self.d.ahead_s < 20 * DAY_S and not self.on_postgres)
         if node not in self.d.archiving:
             self.d.run(node, f"""sed -i '1i archive_after = "9d"' {node}/node.toml""")
             self.d.archiving.add(node)
