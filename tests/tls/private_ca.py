@@ -61,7 +61,7 @@ def quorum() -> Quorum:
     policy += profile("all", "old", "x509", 'usages = ["server", "client"], dns = ["*.corp.example"], common_names = ["*.corp.example"], '
                       'uri = ["spiffe://corp.example/api"], subject = ["C=DE", "OU=Ops"], max_validity = "90d"')
     policy += profile("crl", "old", "crl")
-    policy += profile("all", "wide", "x509", WIDE)
+    policy += profile("all", "wide", "x509", WIDE) + profile("crl", "wide", "crl")
     q.edit("policy.toml", lambda text: text + policy)
     q.environment["PAGE"] = f"127.0.0.1:{reserve_port()}"
     q.edit("node.toml", lambda text: text + f'\n[web]\nlisten = "{q.environment["PAGE"]}"\n', ["alpha"])
