@@ -282,6 +282,7 @@ class Life:
     @step(1)
     def replace_ca(self):
         self.d.create_successor(self.for_ceremony(), [self.d.user_roots, self.d.tls_roots][self.pick(range(2))])
+        self.try_new_root(self.d.user_roots[-1])
 
     @step(2)
     def replace_revocation_root(self):
@@ -306,6 +307,12 @@ class Life:
             self.d.heed_lists()
             self.d.run(admin, line + ",".join(new))
         self.has_jump = True
+        self.try_new_root("jump")
+
+    def try_new_root(self, root):
+        for person in self.model.people:
+            if person.is_admitted:
+                self.ssh_certificate(person, root)
 
     # Nodes.
 
