@@ -102,10 +102,15 @@ std::vector<UnpinnedRoot> unpinned_roots(const nodes::Survey& survey,
                                          const std::set<ed25519::Point>& roster,
                                          const std::vector<statement::TrustRoot>& of_bundle) {
   std::map<RootId, UnpinnedRoot> found;
+  std::map<RootId, std::set<ed25519::Point>> members;
   for (const nodes::Surveyed& said : survey.nodes) {
     for (const nodes::RootAtNode& root : said.roots) {
-      if (root.state != "retired" && root.record.members.find(said.node.identity) != nullptr)
-        found.try_emplace(root.record.root_id(), UnpinnedRoot{root.record.root, false});
+      if (root.state == "retired" || root.record.members.find(said.node.identity) == nullptr)
+        continue;
+      const RootId id = root.record.root_id();
+      members[id].insert(said.node.identity);
+      found.try_emplace(id, UnpinnedRoot{root.record.root, false}).first->second.is_certain |=
+          members[id].size() >= root.record.members.threshold;
     }
   }
   for (const statement::TrustRoot& root : of_bundle) {

@@ -46,7 +46,7 @@ std::optional<RootId> lacking_list(const ListExchange& exchange, const nodes::No
 // A root that may be able to sign, and is not among the survey's: too few nodes vouched for it.
 struct UnpinnedRoot {
   std::string name;
-  bool is_in_bundle;  // else there is only the word of some nodes for it
+  bool is_certain;  // by the bundle or a threshold of its members; one node could make a root up
 };
 // Those that a member describes, and those of the bundle that have members in the roster.
 std::vector<UnpinnedRoot> unpinned_roots(const nodes::Survey& survey,

@@ -219,14 +219,20 @@ class Deployment(contextlib.ExitStack):
         self.nodes.remove(node)
         for admin in ADMINS:
             self.attempt(admin, f"quorate roster remove {node}")
+        self.publish_roster()
+
+    def publish_roster(self):
+        """A home pins a root on the word of most of its roster. Where nodes hold different roots, former nodes must not count."""
         self.run("alice", "quorate roster show >acme-public/roster.toml")
+        for home in self.homes if len(self.nodes) > len(self.members) else ():
+            self.run(home, "cp acme-public/roster.toml ~/.config/quorate")
 
     def add_outsiders(self, *names):
         for name in names:
             self.add_node(name)
         for home in self.homes:
             self.run(home, "quorate roster add " + " ".join(f"{name}.card" for name in names))
-        self.run("alice", "quorate roster show >acme-public/roster.toml")
+        self.publish_roster()
 
     def heed_lists(self):
         for node in (node for node in self.nodes if node not in self.members):

@@ -240,6 +240,24 @@ class Lists(Case):
         self.d.run("alice", f"{JUMP} && quorate ssh-cert --root jump -O clear -o jump-cert.pub && quorate revoke jump-cert.pub")
         self.assertTrue(self.listed("jump-cert.pub"))
 
+    def test_a_renewal_fails_while_too_few_vouch_for_the_new_revocation_root(self):
+        self.d.add_outsiders("delta", "echo")
+        self.d.run("timer", self.d.renewal("timer"))
+        self.d.replace_list_root("alice")
+        self.d.kill("alpha")
+        self.assertIn("too few nodes vouch", self.ends(3, "timer", self.d.renewal("timer")))
+
+    def test_a_revocation_fails_while_too_few_vouch_for_a_root_that_signs(self):
+        self.hire("carol")
+        self.d.add_outsiders("delta", "echo")
+        self.d.heed_lists()
+        self.d.run("alice", JUMP)
+        self.d.run("carol", "quorate ssh-cert --root jump -O clear")
+        self.d.kill("echo")
+        for line, code in (("status", 1), ("revoke carol", 3)):
+            with self.subTest(line):
+                self.assertIn("vouch for the root jump", self.ends(code, "adam", f"quorate {line}"))
+
     def test_a_renewal_fails_while_a_front_end_is_down(self):
         self.d.kill("front")
         self.ends(3, "timer", f"quorate revoke --renew --acme {self.d.acme_url} --to served")

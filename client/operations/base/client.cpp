@@ -128,6 +128,11 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
   // Who did not answer may be all that is missing.
   CommandError missing =
       command_error(std::move(record).error(), "`quorate root list` shows all roots").value();
+  if (missing.code == quorate::name(Code::too_few_nodes)) {
+    missing.next =
+        "most nodes of the roster must describe a root before this home uses it. Start those that "
+        "are down; if nodes were replaced, get a new roster.toml from an administrator";
+  }
   for (const driver::NodeDescription& answer : answers) {
     if (answer.description || answer.node.is_retired) continue;
     const Error& error = answer.description.error();

@@ -212,6 +212,12 @@ class Trials {
     QUORATE_CHECK(try_to_add(lists.record, with_more.next));
     if (const auto why = explain_shortfall(plan.outcome, lists.record.root))
       note_failure(first, "holders", *why);
+    for (const revocation::UnpinnedRoot& one : unpinned_roots(client_, lists)) {
+      if (!one.is_certain) continue;
+      note(first, Weight::broken, "holders",
+           "`quorate revoke` would fail here: too few nodes vouch for the root " + one.name +
+               "; start its members");
+    }
     if (plan.next.copied > 0 || (held.envelopes().empty() && lists.lists->lists().count() > 0)) {
       note(first, Weight::broken, "renewal",
            lists.record.root +

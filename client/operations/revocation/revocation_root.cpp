@@ -1,6 +1,8 @@
 #include "client/operations/revocation/revocation_root.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "client/operations/signing/crl_files.h"
 #include "client/operations/signing/krl_from_home.h"
@@ -20,15 +22,33 @@ CommandResult<std::vector<ceremony::EpochRecord>> revocation_roots(const Client&
   return roots;
 }
 
+// Of a root that a threshold of nodes describe, which may be too few for pinning it.
+std::optional<std::string> name_at_these_nodes(
+    const statement::RootId& id, const std::vector<driver::NodeDescription>& answers) {
+  std::map<std::string, std::set<ed25519::Point>> nodes;
+  for (const auto& [node, said] : answers) {
+    if (!said) continue;
+    for (const driver::DescribedRoot& root : said->roots) {
+      if (root.record.root_id() != id) continue;
+      nodes[root.record.root].insert(node.identity);
+      if (nodes[root.record.root].size() >= root.record.members.threshold) return root.record.root;
+    }
+  }
+  return std::nullopt;
+}
+
 // `roots` are those to choose from if neither a bundle nor a default says which.
 CommandResult<ceremony::EpochRecord> choose_list_root(
-    Client& client, const home::HeldTrust& held, const std::vector<ceremony::EpochRecord>& roots) {
+    Client& client, const home::HeldTrust& held, const std::vector<ceremony::EpochRecord>& roots,
+    const std::vector<driver::NodeDescription>& answers) {
   // Before the default: verifiers read the list that the bundle names, and nothing moves a default.
   if (const auto* const link = held.newest_bundle()) {
     const auto id = link->contents.find(link->contents.revocation_root)->root_id();
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> pinned, revocation_roots(client));
     const auto named = std::ranges::find(pinned, *id, &ceremony::EpochRecord::root_id);
     if (named != pinned.end()) return *named;
+    // Unless it is another quorum's, its predecessor would sign lists that nobody reads any more.
+    if (const auto own = name_at_these_nodes(*id, answers)) return client.root(*own);
   }
   if (const std::string usual = client.defaults().revocation_root; !usual.empty())
     return client.root(usual);
@@ -93,8 +113,9 @@ CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named) {
   if (choice.size() != 1 || survey.is_retired(choice.front())) choice = pinned;
   if (choice.size() > 1)
     std::erase_if(choice, [&](const auto& one) { return survey.is_retired(one); });
-  QUORATE_TRY(ceremony::EpochRecord record,
-              named.empty() ? choose_list_root(client, *held, choice) : client.root(named));
+  QUORATE_TRY(ceremony::EpochRecord record, named.empty()
+                                                ? choose_list_root(client, *held, choice, answers)
+                                                : client.root(named));
   QUORATE_TRY(record, client.root(record.root));  // in the epoch that the survey has found
   QUORATE_CHECK(follow_revocation_root(*held, record));
   QUORATE_TRY(revocation::ListRoots roots, known_list_roots(client, *held));
@@ -103,6 +124,17 @@ CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named) {
   lists->nodes().pass_over_silent(connected);
   QUORATE_CHECK(lists->exchange().gather());
   return ListRoot{std::move(record), std::move(held), std::move(lists), std::move(answers)};
+}
+
+std::vector<revocation::UnpinnedRoot> unpinned_roots(const Client& client, const ListRoot& root) {
+  const auto* bundle = root.held->newest_bundle();
+  const nodes::Survey survey = driver::survey_of(
+      client.roots().value_or(std::vector<ceremony::EpochRecord>()), root.answers);
+  std::set<ed25519::Point> roster;
+  for (const home::RosterNode& node : client.roster().nodes) roster.insert(node.identity);
+  return revocation::unpinned_roots(
+      survey, roster,
+      bundle != nullptr ? bundle->contents.roots : std::vector<statement::TrustRoot>());
 }
 
 std::vector<statement::RevocationEntry> entries_of(const revocation::KnownLists& lists,

@@ -5,6 +5,7 @@
 #include "client/home/held_trust.h"
 #include "client/operations/signing/request_signature.h"
 #include "client/operations/trust/home_lists.h"
+#include "client/revocation/holders.h"
 
 namespace quorate::operations {
 
@@ -30,5 +31,8 @@ std::vector<statement::RevocationEntry> entries_of(const revocation::KnownLists&
                                                        const statement::Statement& statement,
                                                        const Signature& signature,
                                                        const Path& target);
+
+// Those whose certificates and holders this home can't know.
+std::vector<revocation::UnpinnedRoot> unpinned_roots(const Client& client, const ListRoot& root);
 
 }  // namespace quorate::operations

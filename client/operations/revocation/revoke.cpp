@@ -60,21 +60,14 @@ void judge_outcome(Revocation& out, const RevocationOrder& order, const Observer
 // No holders are counted for a root that this home could not pin. Returns whether there is none.
 bool judge_unpinned(const Client& client, const ListRoot& root, const RevocationOrder& order,
                     Revocation& out) {
-  const auto* bundle = root.held->newest_bundle();
-  const nodes::Survey survey = driver::survey_of(
-      client.roots().value_or(std::vector<ceremony::EpochRecord>()), root.answers);
-  std::set<ed25519::Point> roster;
-  for (const home::RosterNode& node : client.roster().nodes) roster.insert(node.identity);
-  const auto unpinned = revocation::unpinned_roots(
-      survey, roster,
-      bundle != nullptr ? bundle->contents.roots : std::vector<statement::TrustRoot>());
+  const auto unpinned = unpinned_roots(client, root);
   for (const revocation::UnpinnedRoot& one : unpinned) {
     CommandError problem{Exit::too_few, "too_few_holders",
                          "too few nodes vouch for the root " + one.name +
                              ", so it may STILL SIGN for what the revocation list names",
                          "run the same command again when its members answer, or in a home that "
                          "knows that root"};
-    if (one.is_in_bundle && !order.is_renewal()) {
+    if (one.is_certain && !order.is_renewal()) {
       add_failure(out, std::move(problem), client.observer());
     } else {
       client.observer().warn("WARNING: " + problem.what + "; " + problem.next);

@@ -189,12 +189,15 @@ TEST_F(RevokingSteps, ARootThatIsNotPinnedIsNamedIfItMaySign) {
   EXPECT_TRUE(unpinned_roots(survey_, roster, {named}).empty());
 
   survey_.roots.clear();
-  EXPECT_FALSE(unpinned_roots(survey_, roster, {}).at(0).is_in_bundle);
+  EXPECT_TRUE(unpinned_roots(survey_, roster, {}).at(0).is_certain);
+  survey_.nodes[1].roots.clear();
+  survey_.nodes[2].roots.clear();
+  EXPECT_FALSE(unpinned_roots(survey_, roster, {}).at(0).is_certain) << "one node's word";
   for (nodes::Surveyed& said : survey_.nodes) said.roots.clear();
   survey_.nodes[0].problem = Error{Code::unreachable, "down"};
   EXPECT_TRUE(unpinned_roots(survey_, roster, {named}).empty());
   survey_.nodes[1].problem = survey_.nodes[0].problem;
-  EXPECT_TRUE(unpinned_roots(survey_, roster, {named}).at(0).is_in_bundle);
+  EXPECT_TRUE(unpinned_roots(survey_, roster, {named}).at(0).is_certain);
   EXPECT_TRUE(unpinned_roots(survey_, {}, {named}).empty()) << "it is another quorum's";
 }
 
