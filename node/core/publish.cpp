@@ -2,6 +2,7 @@
 
 #include "node/core/core.h"
 #include "node/core/limits.h"
+#include "proto/statement/dsse.h"
 #include "proto/statement/release.h"
 #include "proto/x509/read.h"
 
@@ -35,8 +36,11 @@ Answer Core::answer(const Point& client, const Publish& ask, const Now& now) {
   auto transaction = parts_.store.begin();
   if (!transaction) return refused(refusal(transaction.error()));
   const Result<trust::Taken> taken = take_published(client, ask, now);
+  // A new node is offered the bundle with each root that it gets, until it has the bundle's.
+  const bool is_early =
+      !taken && ask.type == statement::bundle_type && taken.error().code == Code::unknown_root;
   // A root has signed these lists, and an honest client can't know that this node won't take them.
-  if (!taken && taken.error().code != Code::batch_missing &&
+  if (!taken && !is_early && taken.error().code != Code::batch_missing &&
       taken.error().code != Code::list_full) {
     (void)refused_publishes_.count(who, limits::refused_publishes_a_minute, ticks(now));
   } else if (!taken || !taken->is_new) {

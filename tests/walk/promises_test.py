@@ -199,6 +199,13 @@ class OnePerson(Case):
 
 
 class Lists(Case):
+    def test_a_new_node_gets_the_bundles_that_are_older_than_the_home(self):
+        self.alice("trust renew")
+        self.d.run("adam", "quorate trust renew")
+        done = self.d.replace_node("adam", "charlie", "delta")
+        self.assertEqual(done.returncode, 0, said(done))
+        self.assertNotIn("bring version 1", done.stderr)
+
     def test_a_refused_revocation_is_not_carried_out_later(self):
         self.d.join("kim", rights="--group admins --role auditor")
         self.assertIn("administrator_needed", self.ends(1, "kim", "quorate revoke adam"))

@@ -78,17 +78,50 @@ void note_refusal(const Client& client, const driver::NodeTaken& answer, const s
   client.observer().warn(answer.node.name + " did not take " + what + ": " + error.message);
 }
 
+// A home's chain begins with the bundle that it was first given, and a node needs all after its
+// `newest`. These are the ones between, each proved by the hash in the next. Empty if one is missing.
+CommandResult<std::vector<Envelope>> bundles_between(Client& client, std::uint64_t newest,
+                                                     statement::BundleContents next) {
+  std::vector<Envelope> found;
+  while (next.version > 1 && next.version - 1 > newest) {
+    QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, next.version - 1));
+    const auto answer = std::ranges::find_if(answers, [&](const NodeHolding& one) {
+      return one.holding && one.holding->envelope &&
+             statement::bundle_hash(one.holding->envelope->payload) == next.prev;
+    });
+    if (answer == answers.end()) return std::vector<Envelope>();
+    found.insert(found.begin(), *answer->holding->envelope);
+    QUORATE_TRY(next, statement::parse_bundle(found.front().payload));
+  }
+  return found;
+}
+
 CommandResult<Done> bring_bundles(Client& client, const HeldTrust& held) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_TRY(const std::vector<NodeHolding> answers, ask_for_bundle(client, 0));
+  const std::vector<attestation::TrustChain::Link>& links = held.chain()->links();
   for (const NodeHolding& answer : answers) {
     if (!answer.holding) continue;
-    for (const attestation::TrustChain::Link& link : held.chain()->links()) {
+    const auto bring = [&](const Envelope& bundle) {
+      return driver::publish(*quorum, {answer.node}, bundle, client.options().timeout()).front();
+    };
+    QUORATE_TRY(const std::vector<Envelope> earlier,
+                bundles_between(client, answer.holding->newest, links.front().contents));
+    bool knows_no_root = false;
+    for (const Envelope& bundle : earlier) {
+      const driver::NodeTaken taken = bring(bundle);
+      if (taken.newest) continue;
+      // Otherwise its operator may have trusted a later one by its hash.
+      knows_no_root = taken.newest.error().code == Code::unknown_root;
+      if (knows_no_root) note_refusal(client, taken, "the first trust bundle");
+      break;
+    }
+    if (knows_no_root) continue;
+    for (const attestation::TrustChain::Link& link : links) {
       if (link.contents.version <= answer.holding->newest) continue;
-      const auto taken =
-          driver::publish(*quorum, {answer.node}, link.envelope, client.options().timeout());
-      if (taken.front().newest) continue;
-      note_refusal(client, taken.front(),
+      const driver::NodeTaken taken = bring(link.envelope);
+      if (taken.newest) continue;
+      note_refusal(client, taken,
                    "version " + std::to_string(link.contents.version) + " of the trust bundle");
       break;
     }
