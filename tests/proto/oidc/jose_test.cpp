@@ -77,7 +77,55 @@ TEST(Jose, ReadsEachTypeOfKeyAndVerifiesAnEmptyPayload) {
   }
 }
 
+TEST(Jose, EachAlgorithmTakesItsOwnSignatureAndNoDamagedOne) {
+  using Type = testing::ProviderKey::Type;
+  std::size_t tried = 0;
+  for (const Type type : {Type::rsa_2048, Type::p256, Type::p384, Type::p521}) {
+    const auto theirs = testing::ProviderKey::make(type);
+    const PublicKey key = key_of(theirs.jwk("any").dump());
+    for (const Algorithm algorithm : key.algorithms()) {
+      const std::string named(name(algorithm));
+      SCOPED_TRACE(named);
+      const std::string text = testing::base64url(R"({"alg":")" + named + "\"}") + ".e30";
+      const auto holds = [&](const std::string& signature) {
+        return key.verify(Jws::parse(text + "." + testing::base64url(signature)).value(), algorithm)
+            .has_value();
+      };
+      for (const Algorithm other : key.algorithms())
+        EXPECT_EQ(holds(theirs.sign(std::string(name(other)), text)), other == algorithm);
+      const std::string good = theirs.sign(named, text);
+      for (const std::string& bad :
+           {theirs.sign(named, text + "x"), good.substr(1), '\0' + good, std::string(),
+            std::string(good.size(), '\0'), std::string(good.size(), '\xff')})
+        EXPECT_FALSE(holds(bad));
+      for (std::size_t place = 0; place < good.size(); place += 7) {
+        std::string flipped = good;
+        flipped[place] ^= 1;
+        EXPECT_FALSE(holds(flipped)) << place;
+      }
+      ++tried;
+    }
+  }
+  EXPECT_EQ(tried, 9U);
+}
+
 using JoseWithOpenSsl = testing::ShellTest;
+
+TEST_F(JoseWithOpenSsl, ASaltHasTheLengthOfTheHashAndAnExponentUpTo64Bits) {
+  sh("openssl genpkey -quiet -algorithm RSA -pkeyopt rsa_keygen_pubexp:0x10000000001 -out key");
+  const std::string modulus =
+      sh("openssl rsa -in key -noout -modulus | cut -d= -f2 | basenc -d --base16");
+  const PublicKey key =
+      key_of(R"({"kty":"RSA","e":"AQAAAAAB","n":")" + testing::base64url(modulus) + "\"}");
+  const std::string text = testing::base64url(R"({"alg":"PS256"})") + ".e30";
+  for (const std::string salt : {"0", "32", "max"}) {
+    const std::string signature = sh(
+        "printf " + text +
+        " | openssl dgst -sign key -sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:" + salt);
+    const Jws jws = Jws::parse(text + "." + testing::base64url(signature)).value();
+    EXPECT_EQ(key.verify(jws, Algorithm::ps256).has_value(), salt == "32") << salt;
+  }
+}
 
 TEST_F(JoseWithOpenSsl, TheLongerMacsVerify) {
   for (const std::string bits : {"384", "512"}) {
