@@ -252,10 +252,8 @@ void Engine::respond(CallId call, const OrProblem<http::Answer>& answer) {
   if (open.mapped().needs_nonce) {
     out.headers.emplace_back("Replay-Nonce", nonces_.make(now_.steady_ms));
   }
-  if (open.mapped().is_head) {
-    std::string().swap(out.body);             // its memory too
-    if (out.status == 204) out.status = 200;  // RFC 8555 section 7.2
-  }
+  if (open.mapped().is_head && out.status == 204) out.status = 200;  // RFC 8555 section 7.2
+  if (out.status == 401) out.headers.emplace_back("WWW-Authenticate", "JWS");
   answered_.insert(std::move(open));
   actions_.emplace_back(Respond{call, std::move(out)});
 }

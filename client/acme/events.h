@@ -49,7 +49,7 @@ struct Root {
 
 // Events.
 
-// Gets exactly one Respond. `request.peer` is the caller's address. For HEAD the answer has no body.
+// Gets exactly one Respond. `request.peer` is the caller's address. For HEAD the server drops the body.
 struct Requested {
   CallId call;
   http::Request request;

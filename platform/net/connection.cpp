@@ -2,6 +2,7 @@
 
 #include <openssl/err.h>
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
@@ -11,10 +12,12 @@
 #include <boost/beast/http/rfc7230.hpp>
 #include <boost/beast/http/status.hpp>
 #include <cstring>
+#include <ctime>
 #include <string>
 #include <utility>
 
 #include "platform/http/target.h"
+#include "platform/text/characters.h"
 #include "platform/text/lower_case.h"
 
 namespace quorate::web {
@@ -97,6 +100,41 @@ bool is_plain_http(const beast::error_code& failed) {
 
 bool has_body(unsigned status) { return status != 204 && status != 304; }
 
+std::string_view http_date() {
+  thread_local std::time_t last = 0;
+  thread_local std::array<char, 32> text{};
+  const std::time_t now = std::time(nullptr);
+  std::tm parts{};
+  if (std::exchange(last, now) != now && gmtime_r(&now, &parts) != nullptr)
+    (void)std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", &parts);
+  return text.data();
+}
+
+// RFC 9112, section 6. Beast takes a coding that it does not know for a request without a body, and
+// would read the body as the next request.
+bool has_one_framing(const Request& request, unsigned version) {
+  if (request.is_repeated("transfer-encoding") || request.is_repeated("content-length"))
+    return false;
+  const auto length = request.header("content-length");
+  if (const auto coding = request.header("transfer-encoding"))
+    return !length && version >= 11 && in_lower_case(*coding) == "chunked";
+  return !length || (!length->empty() && length->find_first_not_of("0123456789") == length->npos);
+}
+
+// RFC 9112, section 3.2.2: the authority of an absolute target takes the place of Host.
+void take_authority(Request& request) {
+  std::string& target = request.target;
+  const std::string scheme = in_lower_case(target.substr(0, target.find('/')));
+  if ((scheme != "http:" && scheme != "https:") || target.compare(scheme.size(), 2, "//") != 0)
+    return;
+  const std::size_t begin = scheme.size() + 2;
+  const std::size_t end = std::min(target.find_first_of("/?", begin), target.size());
+  if (end == begin) return;
+  request.headers["host"] = target.substr(begin, end - begin);
+  target.erase(0, end);
+  if (!target.starts_with('/')) target.insert(target.begin(), '/');
+}
+
 // Not by Beast's serializer, which costs more than sending does.
 std::string head_of(const Answer& answer, bool is_last) {
   const auto reason = beast::http::obsolete_reason(beast::http::int_to_status(answer.status));
@@ -107,6 +145,7 @@ std::string head_of(const Answer& answer, bool is_last) {
   const auto add = [&head](std::string_view name, std::string_view value) {
     head.append(name).append(": ").append(value).append("\r\n");
   };
+  add("Date", http_date());
   if (!answer.type.empty() && has_body(answer.status)) add("Content-Type", answer.type);
   for (const auto& [name, value] : answer.headers) add(name, value);
   if (is_last) add("Connection", "close");
@@ -213,10 +252,18 @@ void Connection::read_header() {
 
 // Until all of it is there. Beast's own limit does not count the fields that it has read already.
 void Connection::gather_header() {
-  const std::string_view gathered(static_cast<const char*>(buffer_.data().data()), buffer_.size());
-  if (gathered.substr(0, limits_.header_bytes).find("\r\n\r\n") != gathered.npos) {
-    return parse_header();
+  std::string_view gathered(static_cast<const char*>(buffer_.data().data()), buffer_.size());
+  for (; gathered.starts_with("\r\n"); gathered.remove_prefix(2)) buffer_.consume(2);
+  is_head_ = gathered.starts_with("HEAD ");
+  const std::size_t length = gathered.substr(0, limits_.header_bytes).find("\r\n\r\n");
+  // Programs disagree on where such a line ends.
+  const std::string_view head = gathered.substr(0, length);
+  for (std::size_t at = head.find('\n'); at != head.npos; at = head.find('\n', at + 1)) {
+    const std::string_view next = head.substr(at + 1, 1);
+    if (at == 0 || head[at - 1] != '\r' || next == " " || next == "\t")
+      return refuse(400, "a line of the header is folded, or does not end in CRLF");
   }
+  if (length != gathered.npos) return parse_header();
   if (gathered.size() >= limits_.header_bytes)
     return on_unreadable(beast::http::error::header_limit);
   transport_.async_read_some(buffer_.prepare(first_read),
@@ -231,6 +278,10 @@ void Connection::parse_header() {
   parser_.emplace();
   parser_->header_limit(static_cast<std::uint32_t>(limits_.header_bytes));
   parser_->body_limit(limits_.body_bytes);
+  static auto check_extensions = [](std::uint64_t, beast::string_view text, ErrorCode& wrong) {
+    if (text.find('\n') != text.npos) wrong = beast::http::error::bad_chunk_extension;
+  };
+  parser_->on_chunk_header(check_extensions);
   ErrorCode failed;
   buffer_.consume(parser_->put(buffer_.data(), failed));  // the header, and nothing behind it
   on_header(failed);
@@ -258,20 +309,30 @@ void Connection::on_header(ErrorCode failed) {
   if (request_.is_repeated("host") || (needs_host && !request_.headers.contains("host"))) {
     return refuse(400, "a request needs exactly one Host");
   }
+  if (!has_one_framing(request_, message.version())) {
+    return refuse(400, "a body has one Content-Length, or in HTTP/1.1 Transfer-Encoding: chunked");
+  }
+  request_.target = std::string(message.target());
+  take_authority(request_);
+  if (!is_made_of(request_.header("host").value_or(""), Letters::any_case, "-._~%:[]!$&'()*+,;="))
+    return refuse(400, "the Host is no name or address");
   // Envoy asks a gateway about a request by its path. No page of ours has an escape in its own.
-  const auto target = http::parse_target(
-      std::string_view(message.target().data(), message.target().size()), http::EscapedSlash::kept);
-  if (!target) return refuse(400, "the path is too long, or has more than one reading");
+  const auto target = http::parse_target(request_.target, http::EscapedSlash::kept);
+  if (!target) {
+    return refuse(target.error().code == Code::too_large ? 414 : 400,
+                  "the path is too long, or has more than one reading");
+  }
   request_.method = std::string(message.method_string());
   request_.path = target->path;
   request_.query = target->query;
-  request_.target = std::string(message.target());
   request_.peer = peer_;
   go_on();
 }
 
 void Connection::go_on() {
-  if (parser_->is_done() || request_.header("expect") != "100-continue") return read_body();
+  if (parser_->is_done() || parser_->get().version() < 11 ||
+      in_lower_case(request_.header("expect").value_or("")) != "100-continue")
+    return read_body();
   static constexpr std::string_view go = "HTTP/1.1 100 Continue\r\n\r\n";
   asio::async_write(transport_, asio::buffer(go.data(), go.size()),
                     [self = shared_from_this()](ErrorCode failed, std::size_t) {
@@ -292,8 +353,7 @@ void Connection::read_body() {
 void Connection::hand_over() {
   deadline_ = Clock::time_point::max();
   waits_for_service_ = true;
-  is_head_ = parser_->get().method() == beast::http::verb::head;
-  is_last_ = !parser_->keep_alive();
+  is_last_ = !parser_->keep_alive() || parser_->get().version() < 11;
   request_.body = std::move(parser_->get().body());
   parser_.reset();  // while its memory is still in the cache
   const auto once = std::make_shared<Once>([self = shared_from_this()](Answer answer) {
@@ -312,7 +372,6 @@ void Connection::on_answer(Answer answer) {
 
 void Connection::refuse(unsigned status, const std::string& why) {
   is_last_ = true;
-  is_head_ = false;
   lingered_bytes_ = 1;
   write(service_.refusal(status, why));
 }

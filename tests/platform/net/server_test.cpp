@@ -69,6 +69,57 @@ TEST_F(RunningServer, RefusesWhatTwoServersCouldReadInTwoWays) {
   }
 }
 
+TEST_F(RunningServer, NeverReadsABodyAsASecondRequest) {
+  start();
+  const std::string post = "POST / HTTP/1.1\r\nHost: gw\r\n";
+  const std::string chunked = post + "Transfer-Encoding: chunked\r\n";
+  for (const std::string& request : std::vector<std::string>{
+           post + "Transfer-Encoding: gzip\r\n\r\n",
+           post + "Transfer-Encoding: chunked, gzip\r\n\r\n",
+           post + "Transfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n",
+           post + "Transfer-Encoding:\r\n\r\n",
+           post + "Transfer-Encoding: identity\r\nContent-Length: 0\r\n\r\n",
+           post + "Transfer-Encoding: gzip\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
+           post + "Transfer-Encoding:\r\n chunked\r\n\r\n0\r\n\r\n",
+           post + "Transfer-Encoding : chunked\r\n\r\n0\r\n\r\n",
+           post + "Content-Length:\r\n\r\n",
+           post + "Content-Length: +0\r\n\r\n",
+           post + "Content-Length: 0, 5\r\n\r\n",
+           post + "Content-Length: 0,\r\n\r\n",
+           post + "Content-Length: 18446744073709551616\r\n\r\n",
+           post + "X: 1\nContent-Length: 5\r\n\r\n",
+           post + "X: 1\rContent-Length: 5\r\n\r\n",
+           chunked + "Content-Length: 5\r\n\r\n0\r\n\r\n",
+           chunked + "\r\n1;a=\"\n\"\r\nx\r\n0\r\n\r\n",
+           chunked + "\r\n1\r\nxyz0\r\n\r\n",
+           chunked + "\r\n10000000000000000\r\n\r\n",
+           chunked + "\r\n0x0\r\n\r\n",
+           "POST / HTTP/1.0\r\nConnection: keep-alive\r\nTransfer-Encoding: "
+           "chunked\r\n\r\n0\r\n\r\n"}) {
+    const std::string answer = Client(server_->port()).ask(request + last("/smuggled"));
+    EXPECT_THAT(answer, ::testing::ContainsRegex("^HTTP/1.1 (400|501) ")) << request;
+    EXPECT_THAT(answer, Not(HasSubstr("smuggled"))) << request;
+  }
+}
+
+TEST_F(RunningServer, DoesWhatRfc9110And9112AskOfAServer) {
+  start();
+  const auto ask = [&](const std::string& request) { return Client(server_->port()).ask(request); };
+  EXPECT_THAT(ask(last("/")),
+              ::testing::ContainsRegex("\r\nDate: ..., .. ... .... ..:..:.. GMT\r\n"));
+  EXPECT_THAT(ask("\r\n" + last("HTTP://gw:80/a?b")), EndsWith("GET /a?b 127.0.0.1 "));
+  EXPECT_THAT(ask(last("http://gw?b")), EndsWith("GET /?b 127.0.0.1 "));
+  EXPECT_THAT(ask(last("/" + std::string(8'192, 'a'))), StartsWith("HTTP/1.1 414 "));
+  for (const std::string& request : std::vector<std::string>{
+           last("http://me@gw/"), last("http:///a"), "GET / HTTP/1.0\r\nHost: a b\r\n\r\n"})
+    EXPECT_THAT(ask(request), StartsWith("HTTP/1.1 400 ")) << request;
+  EXPECT_THAT(ask("HEAD /a/../b HTTP/1.0\r\n\r\n"), EndsWith("\r\n\r\n"));
+  const std::string rest =
+      "\r\nHost: gw\r\nConnection: close\r\nContent-Length: 1\r\nExpect: 100-Continue\r\n\r\nx";
+  EXPECT_THAT(ask("POST / HTTP/1.1" + rest), StartsWith("HTTP/1.1 100 "));
+  EXPECT_THAT(ask("POST / HTTP/1.0" + rest), StartsWith("HTTP/1.1 200 "));
+}
+
 TEST_F(RunningServer, LetsNoTextBecomeAHeader) {
   start();
   const std::string answer = Client(server_->port()).ask(last("/split"));
