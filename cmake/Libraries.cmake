@@ -42,9 +42,6 @@ quorate_pkg_config(simdjson simdjson libsimdjson-dev)
 quorate_pkg_config(sodium libsodium libsodium-dev)
 quorate_pkg_config(tomlplusplus tomlplusplus libtomlplusplus-dev)
 
-# Its pkg-config file asks for the headers of Jansson, which nothing here includes.
-find_library(QUORATE_CJOSE cjose)
-quorate_need(QUORATE_CJOSE cjose libcjose-dev)
 
 # Its pkg-config file asks for those of libevent and Nettle, which nothing here includes.
 find_library(QUORATE_UNBOUND unbound)

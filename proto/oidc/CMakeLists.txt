@@ -1,10 +1,8 @@
-# OpenID Connect without a socket: JSON Web Keys and Signatures, ID tokens, and the code and device flows. libcjose
-# verifies, once our own checks have left nothing to guess.
+# OpenID Connect without a socket: JSON Web Keys and Signatures, ID tokens, and the code and device flows.
 quorate_module(proto/oidc
   SOURCES cache_control.cpp claim_checks.cpp discovery.cpp issuer.cpp key_set.cpp providers.cpp token.cpp url.cpp verifier.cpp
           algorithm.cpp jws.cpp key_file.cpp strict_json.cpp
-          code_flow.cpp device_flow.cpp form.cpp offer.cpp
-  ALONE public_key.cpp  # a class of it holds one of the anonymous namespace, which g++ takes from the main file only
+          code_flow.cpp device_flow.cpp form.cpp offer.cpp public_key.cpp
   PUBLIC quorate::crypto_base quorate::proto_ssh quorate::proto_statement quorate::proto_wire nlohmann_json::nlohmann_json
   PRIVATE quorate::crypto_ed25519 quorate::platform_http quorate::platform_text quorate::proto_encoding quorate::proto_x509
-          sodium ${QUORATE_CJOSE} OpenSSL::Crypto)
+          sodium OpenSSL::Crypto)

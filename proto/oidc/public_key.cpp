@@ -4,17 +4,15 @@
 #include <array>
 #include <bit>
 
-#include <cjose/cjose.h>
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/base64url.h"
 #include "crypto/base/invariant.h"
-#include "crypto/base/owned.h"
+#include "crypto/ed25519/foreign_key.h"
 #include "crypto/ed25519/signing_key.h"
 #include "proto/encoding/sha256.h"
 #include "proto/oidc/strict_json.h"
 #include "proto/ssh/key_fields.h"
-#include "proto/ssh/openssl_errors.h"
 #include "proto/ssh/ssh_buffer.h"
 
 namespace quorate::jose {
@@ -27,20 +25,16 @@ constexpr std::size_t largest_modulus_bits = 8192;
 constexpr std::uint64_t smallest_exponent = 65537;
 constexpr std::size_t longest_id = 255;
 
-using Jwk = Owned<cjose_jwk_t, cjose_jwk_release>;
-using ImportedJws = Owned<cjose_jws_t, cjose_jws_release>;
-
 struct Curve {
   std::string_view name;
-  cjose_jwk_ec_curve id;
   std::size_t coordinate_size;
   Algorithm algorithm;
   ssh::KeyKind kind;
 };
 constexpr std::array<Curve, 3> curves = {
-    {{"P-256", CJOSE_JWK_EC_P_256, 32, Algorithm::es256, ssh::KeyKind::ecdsa},
-     {"P-384", CJOSE_JWK_EC_P_384, 48, Algorithm::es384, ssh::KeyKind::ecdsa_p384},
-     {"P-521", CJOSE_JWK_EC_P_521, 66, Algorithm::es512, ssh::KeyKind::ecdsa_p521}}};
+    {{"P-256", 32, Algorithm::es256, ssh::KeyKind::ecdsa},
+     {"P-384", 48, Algorithm::es384, ssh::KeyKind::ecdsa_p384},
+     {"P-521", 66, Algorithm::es512, ssh::KeyKind::ecdsa_p521}}};
 
 Unexpected<Error> wrong(const std::string& why) { return fail(Code::malformed, "the key " + why); }
 
@@ -57,14 +51,8 @@ Result<Bytes> number(const json& jwk, const char* name) {
   return from_base64url(*text, "a key's `" + std::string(name) + "`");
 }
 
-// A key of cjose.
-struct Numbers {
-  Jwk key;
-  std::size_t signature_size;
-  Bytes ssh_blob;
-};
-
-Result<Numbers> parse_rsa(const json& jwk) {
+// These three return the key as an SSH blob.
+Result<Bytes> parse_rsa(const json& jwk) {
   QUORATE_TRY(Bytes modulus, number(jwk, "n"));
   QUORATE_TRY(Bytes exponent, number(jwk, "e"));
   if (modulus.empty() || modulus.front() == 0 || exponent.empty() || exponent.front() == 0) {
@@ -81,48 +69,30 @@ Result<Numbers> parse_rsa(const json& jwk) {
   if (value < smallest_exponent || value % 2 == 0 || modulus.back() % 2 == 0) {
     return wrong("has an RSA exponent below 65537, or an even number");
   }
-  const ErrorQueueEmptied emptied;
-  cjose_jwk_rsa_keyspec spec{};
-  spec.n = modulus.data();
-  spec.nlen = modulus.size();
-  spec.e = exponent.data();
-  spec.elen = exponent.size();
-  cjose_err error{};
-  Jwk key(cjose_jwk_create_RSA_spec(&spec, &error));
-  if (!key) return wrong("is not an RSA key");
-  return Numbers{std::move(key), modulus.size(),
-                 ssh::Writer().text("ssh-rsa").mpint(exponent).mpint(modulus).bytes()};
+  return ssh::Writer().text("ssh-rsa").mpint(exponent).mpint(modulus).bytes();
 }
 
-Result<Numbers> parse_point(const json& jwk, const Curve& curve) {
+Result<Bytes> parse_point(const json& jwk, const Curve& curve) {
   QUORATE_TRY(Bytes x, number(jwk, "x"));
   QUORATE_TRY(Bytes y, number(jwk, "y"));
   if (x.size() != curve.coordinate_size || y.size() != curve.coordinate_size) {
     return wrong("has a coordinate of the wrong size for " + std::string(curve.name));
   }
-  const ErrorQueueEmptied emptied;
-  cjose_jwk_ec_keyspec spec{};
-  spec.crv = curve.id;
-  spec.x = x.data();
-  spec.xlen = x.size();
-  spec.y = y.data();
-  spec.ylen = y.size();
-  cjose_err error{};
-  Jwk key(cjose_jwk_create_EC_spec(&spec, &error));
-  if (!key) return wrong("is a point that is not on " + std::string(curve.name));
   Bytes point{0x04};
   append(point, x);
   append(point, y);
   ssh::Writer blob;
   blob.text(ssh::type_name(curve.kind)).text(ssh::curve_of(curve.kind).name).string(point);
-  return Numbers{std::move(key), 2 * curve.coordinate_size, std::move(blob).bytes()};
+  if (!ssh::PublicKey::parse(blob.bytes()))
+    return wrong("is a point that is not on " + std::string(curve.name));
+  return std::move(blob).bytes();
 }
 
-Result<ed25519::Point> parse_ed25519(const json& jwk) {
+Result<Bytes> parse_ed25519(const json& jwk) {
   QUORATE_TRY(const Bytes x, number(jwk, "x"));
   auto point = ed25519::Point::parse(x);
   if (!point) return wrong("is not a point of Ed25519");
-  return *point;
+  return ssh::ed25519_blob(point->bytes());
 }
 
 // RFC 7517 sections 4.2 and 4.3: does its owner mean this key to verify signatures?
@@ -156,14 +126,25 @@ std::string jwk_of_blob(ByteView blob) {
          to_base64url(fields->point.last(curve.coordinate_size)) + "\"}";
 }
 
-}  // namespace
+std::size_t signature_size_of(const ssh::KeyFields& key) {
+  if (key.kind == ssh::KeyKind::rsa) return key.modulus.size();
+  return key.kind == ssh::KeyKind::ed25519 ? 64 : 2 * ssh::curve_of(key.kind).coordinate;
+}
 
-// One of the two.
-struct PublicKey::Material {
-  Jwk jose;
-  std::optional<ed25519::Point> ed25519;
-  std::size_t signature_size = 64;
-};
+bool is_signature_by(const ssh::KeyFields& key, Algorithm algorithm, ByteView signature,
+                     ByteView message) {
+  if (key.kind == ssh::KeyKind::ed25519)
+    return ed25519::verifies_for(key.point, message, signature);
+  if (key.kind == ssh::KeyKind::rsa) {
+    const std::string named(name(algorithm));  // RS256, PS512
+    const auto padding = named.starts_with('P') ? ssh::RsaPadding::pss : ssh::RsaPadding::pkcs1;
+    return ssh::verify_rsa(key, "SHA" + named.substr(2), padding, signature, message).has_value();
+  }
+  const std::size_t half = signature.size() / 2;
+  return ssh::verify_ecdsa(key, signature.first(half), signature.last(half), message).has_value();
+}
+
+}  // namespace
 
 Result<std::optional<PublicKey>> PublicKey::parse(const json& jwk) {
   if (!jwk.is_object()) return wrong("is not a JSON object");
@@ -185,17 +166,12 @@ Result<std::optional<PublicKey>> PublicKey::parse(const json& jwk) {
   if (key.id_ && (key.id_->empty() || key.id_->size() > longest_id)) {
     return wrong("has a `kid` that is empty or longer than 255 characters");
   }
-  auto material = std::make_shared<Material>();
   if (is_ed25519) {
-    QUORATE_TRY(material->ed25519, parse_ed25519(jwk));
+    QUORATE_TRY(key.ssh_blob_, parse_ed25519(jwk));
     key.algorithms_ = {Algorithm::eddsa};
-    key.ssh_blob_ = ssh::ed25519_blob(material->ed25519->bytes());
   } else {
-    QUORATE_TRY(Numbers numbers, is_rsa ? parse_rsa(jwk) : parse_point(jwk, *curve));
+    QUORATE_TRY(key.ssh_blob_, is_rsa ? parse_rsa(jwk) : parse_point(jwk, *curve));
     key.algorithms_ = is_rsa ? algorithms_of_rsa() : std::set{curve->algorithm};
-    key.ssh_blob_ = std::move(numbers.ssh_blob);
-    material->jose = std::move(numbers.key);
-    material->signature_size = numbers.signature_size;
   }
   key.text_ = jwk_of_blob(key.ssh_blob_);
   QUORATE_TRY(const auto named, text_if_present(jwk, "alg"));
@@ -206,7 +182,6 @@ Result<std::optional<PublicKey>> PublicKey::parse(const json& jwk) {
       return wrong("is of type " + *type + " with `alg` " + *named);
     key.algorithms_ = {*algorithm};
   }
-  key.material_ = std::move(material);
   return std::optional(std::move(key));
 }
 
@@ -215,22 +190,11 @@ Status PublicKey::verify(const Compact& jws, Algorithm algorithm) const {
   if (!algorithms_.contains(algorithm)) {
     return invalid("`alg` is not its key's");
   }
-  if (jws.signature.size() != material_->signature_size) {
+  QUORATE_TRY(const ssh::KeyFields key, ssh::read_key_fields(ssh_blob_));
+  if (jws.signature.size() != signature_size_of(key))
     return invalid("signature has not its key's size");
-  }
-  if (material_->ed25519) {
-    if (!ed25519::verifies(*material_->ed25519, bytes_of(jws.signed_text()), jws.signature)) {
-      return invalid("signature does not verify");
-    }
-    return Done{};
-  }
-  const ErrorQueueEmptied emptied;
-  cjose_err error{};
-  const ImportedJws imported(cjose_jws_import(jws.text.data(), jws.text.size(), &error));
-  // It is no answer where a key or a JWS is at fault that passed our own checks.
-  if (!imported || !cjose_jws_verify(imported.get(), material_->jose.get(), &error)) {
+  if (!is_signature_by(key, algorithm, jws.signature, bytes_of(jws.signed_text())))
     return invalid("signature does not verify");
-  }
   return Done{};
 }
 

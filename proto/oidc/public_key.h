@@ -2,7 +2,6 @@
 
 #pragma once
 
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -40,13 +39,10 @@ class PublicKey {
   [[nodiscard]] Status verify(const Compact& jws, Algorithm algorithm) const;
 
  private:
-  struct Material;
-
   std::optional<std::string> id_;
   std::set<Algorithm> algorithms_;
   std::string text_;
   Bytes ssh_blob_;
-  std::shared_ptr<const Material> material_;  // of cjose, or an Ed25519 point
 };
 
 // What PublicKey::text() is for this key, which is no FIDO key.

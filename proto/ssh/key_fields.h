@@ -32,4 +32,11 @@ const Curve& curve_of(KeyKind kind);
 // The layout only: whether the numbers make a good key is PublicKey::parse()'s question.
 [[nodiscard]] Result<KeyFields> read_key_fields(ByteView blob);
 
+// For SSH and JWS alike, with a key whose numbers were checked. Both fail with `signature_invalid`.
+enum class RsaPadding { pkcs1, pss };  // the salt of PSS is as long as the hash
+// `hash_name` is OpenSSL's, such as SHA256.
+[[nodiscard]] Status verify_rsa(const KeyFields& key, const std::string& hash_name,
+                                RsaPadding padding, ByteView signature, ByteView message);
+[[nodiscard]] Status verify_ecdsa(const KeyFields& key, ByteView r, ByteView s, ByteView message);
+
 }  // namespace quorate::ssh

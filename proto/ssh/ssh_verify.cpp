@@ -6,6 +6,7 @@
 #include <openssl/evp.h>
 #include <openssl/objects.h>
 #include <openssl/param_build.h>
+#include <openssl/rsa.h>
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/owned.h"
@@ -45,10 +46,16 @@ Key openssl_key(const char* type, OSSL_PARAM_BLD* builder) {
   return Key(key);
 }
 
-bool openssl_verifies(EVP_PKEY* key, const EVP_MD* hash, ByteView signature, ByteView message) {
+bool openssl_verifies(EVP_PKEY* key, const EVP_MD* hash, ByteView signature, ByteView message,
+                      RsaPadding padding = RsaPadding::pkcs1) {
   const auto context = owned<EVP_MD_CTX_free>(EVP_MD_CTX_new());
-  return EVP_DigestVerifyInit(context.get(), nullptr, hash, nullptr, key) == 1 &&
-         EVP_DigestVerify(context.get(), signature.data(), signature.size(), message.data(),
+  EVP_PKEY_CTX* of_key = nullptr;
+  if (EVP_DigestVerifyInit(context.get(), &of_key, hash, nullptr, key) != 1) return false;
+  if (padding == RsaPadding::pss &&
+      (EVP_PKEY_CTX_set_rsa_padding(of_key, RSA_PKCS1_PSS_PADDING) != 1 ||
+       EVP_PKEY_CTX_set_rsa_pss_saltlen(of_key, RSA_PSS_SALTLEN_DIGEST) != 1))
+    return false;
+  return EVP_DigestVerify(context.get(), signature.data(), signature.size(), message.data(),
                           message.size()) == 1;
 }
 
@@ -68,35 +75,13 @@ Status check_ed25519(const KeyFields& key, ByteView signature, ByteView message)
   return Done{};
 }
 
-Status check_rsa(const KeyFields& key, std::string_view name, ByteView signature,
-                 ByteView message) {
-  // sshd fills a shortened signature up again; other readers do not, so there is one form.
-  if (signature.size() != key.modulus.size()) {
-    return invalid("the RSA signature has " + std::to_string(signature.size()) +
-                   " bytes, its key has " + std::to_string(key.modulus.size()));
-  }
-  const ErrorQueueEmptied emptied;
-  const auto modulus = number(key.modulus);
-  const auto exponent = number(key.exponent);
-  const auto builder = owned<OSSL_PARAM_BLD_free>(OSSL_PARAM_BLD_new());
-  QUORATE_INVARIANT(
-      OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_N, modulus.get()) == 1 &&
-      OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_E, exponent.get()) == 1);
-  const Key openssl = openssl_key("RSA", builder.get());
-  const EVP_MD* hash = name == "rsa-sha2-512" ? EVP_sha512() : EVP_sha256();
-  if (openssl == nullptr || !openssl_verifies(openssl.get(), hash, signature, message)) {
-    return invalid("the RSA signature does not verify");
-  }
-  return Done{};
-}
-
 using Group = Owned<EC_GROUP, EC_GROUP_free>;
 
 // 0 < magnitude < n, the group's order. (0, 0) once passed for a signature by anybody, in a library
 // that had lost this check (CVE-2022-21449).
 bool is_in_range(ByteView magnitude, const Group& group) {
-  return !magnitude.empty() &&
-         BN_cmp(number(magnitude).get(), EC_GROUP_get0_order(group.get())) < 0;
+  const Number value = number(magnitude);
+  return BN_is_zero(value.get()) == 0 && BN_cmp(value.get(), EC_GROUP_get0_order(group.get())) < 0;
 }
 
 // RFC 5656 section 6.2.1: the larger the curve, the larger the hash.
@@ -121,22 +106,7 @@ Status check_ecdsa(const KeyFields& key, ByteView signature, ByteView message) {
   QUORATE_TRY(const ByteView r, reader.mpint(no_limit, "r"));
   QUORATE_TRY(const ByteView s, reader.mpint(no_limit, "s"));
   QUORATE_CHECK(reader.finish("the ECDSA signature"));
-  const Curve& curve = curve_of(key.kind);
-  const auto group = owned<EC_GROUP_free>(EC_GROUP_new_by_curve_name(curve.openssl));
-  if (!is_in_range(r, group) || !is_in_range(s, group)) {
-    return invalid("r and s of an ECDSA signature must be above 0 and below the group's order");
-  }
-  const ErrorQueueEmptied emptied;
-  const auto builder = owned<OSSL_PARAM_BLD_free>(OSSL_PARAM_BLD_new());
-  QUORATE_INVARIANT(OSSL_PARAM_BLD_push_utf8_string(builder.get(), OSSL_PKEY_PARAM_GROUP_NAME,
-                                                    OBJ_nid2sn(curve.openssl), 0) == 1 &&
-                    OSSL_PARAM_BLD_push_octet_string(builder.get(), OSSL_PKEY_PARAM_PUB_KEY,
-                                                     key.point.data(), key.point.size()) == 1);
-  const Key openssl = openssl_key("EC", builder.get());
-  if (openssl == nullptr || !openssl_verifies(openssl.get(), hash_for(curve), der(r, s), message)) {
-    return invalid("the ECDSA signature does not verify");
-  }
-  return Done{};
+  return verify_ecdsa(key, r, s, message);
 }
 
 // PROTOCOL.u2f, "SSH U2F signatures": the authenticator never sees the message, only its hash.
@@ -159,7 +129,9 @@ Status check_signature(const KeyFields& key, std::string_view name, ByteView sig
   switch (key.kind) {
     case KeyKind::ed25519:
     case KeyKind::fido_ed25519: return check_ed25519(key, signature, message);
-    case KeyKind::rsa: return check_rsa(key, name, signature, message);
+    case KeyKind::rsa:
+      return verify_rsa(key, name == "rsa-sha2-512" ? "SHA512" : "SHA256", RsaPadding::pkcs1,
+                        signature, message);
     case KeyKind::ecdsa:
     case KeyKind::ecdsa_p384:
     case KeyKind::ecdsa_p521:
@@ -169,6 +141,48 @@ Status check_signature(const KeyFields& key, std::string_view name, ByteView sig
 }
 
 }  // namespace
+
+Status verify_rsa(const KeyFields& key, const std::string& hash_name, RsaPadding padding,
+                  ByteView signature, ByteView message) {
+  // sshd fills a shortened signature up again; other readers do not, so there is one form.
+  if (signature.size() != key.modulus.size()) {
+    return invalid("the RSA signature has " + std::to_string(signature.size()) +
+                   " bytes, its key has " + std::to_string(key.modulus.size()));
+  }
+  const ErrorQueueEmptied emptied;
+  const auto modulus = number(key.modulus);
+  const auto exponent = number(key.exponent);
+  const auto builder = owned<OSSL_PARAM_BLD_free>(OSSL_PARAM_BLD_new());
+  QUORATE_INVARIANT(
+      OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_N, modulus.get()) == 1 &&
+      OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_E, exponent.get()) == 1);
+  const Key openssl = openssl_key("RSA", builder.get());
+  const EVP_MD* hash = EVP_get_digestbyname(hash_name.c_str());
+  QUORATE_INVARIANT(hash != nullptr);
+  if (openssl == nullptr || !openssl_verifies(openssl.get(), hash, signature, message, padding)) {
+    return invalid("the RSA signature does not verify");
+  }
+  return Done{};
+}
+
+Status verify_ecdsa(const KeyFields& key, ByteView r, ByteView s, ByteView message) {
+  const Curve& curve = curve_of(key.kind);
+  const auto group = owned<EC_GROUP_free>(EC_GROUP_new_by_curve_name(curve.openssl));
+  if (!is_in_range(r, group) || !is_in_range(s, group)) {
+    return invalid("r and s of an ECDSA signature must be above 0 and below the group's order");
+  }
+  const ErrorQueueEmptied emptied;
+  const auto builder = owned<OSSL_PARAM_BLD_free>(OSSL_PARAM_BLD_new());
+  QUORATE_INVARIANT(OSSL_PARAM_BLD_push_utf8_string(builder.get(), OSSL_PKEY_PARAM_GROUP_NAME,
+                                                    OBJ_nid2sn(curve.openssl), 0) == 1 &&
+                    OSSL_PARAM_BLD_push_octet_string(builder.get(), OSSL_PKEY_PARAM_PUB_KEY,
+                                                     key.point.data(), key.point.size()) == 1);
+  const Key openssl = openssl_key("EC", builder.get());
+  if (openssl == nullptr || !openssl_verifies(openssl.get(), hash_for(curve), der(r, s), message)) {
+    return invalid("the ECDSA signature does not verify");
+  }
+  return Done{};
+}
 
 Result<Verification> verify(const PublicKey& key, ByteView signature_blob, ByteView message,
                             Touch touch) {
