@@ -90,9 +90,11 @@ Answered<GuestPass> Core::judge_visit(const Point& client, const Visit& ask, con
   // So a stranger's visit costs one verification at most.
   if (shown.evidence.size() != 1 || shown.evidence.front().type != request::oidc)
     return refuse_guest("a guest's request must have an ID token, and no other evidence");
-  QUORATE_TRY(const statement::Statement asked, statement::parse(shown.statement));
-  if (plain_kind(asked.kind) != statement::Kind::ssh_user)
+  // By its second byte, so that strangers reach the reader of no other kind.
+  if (shown.statement.size() < 2 ||
+      plain_kind(statement::Kind{shown.statement[1]}) != statement::Kind::ssh_user)
     return refuse_guest("a guest may ask only for an SSH user certificate");
+  QUORATE_TRY(const statement::Statement asked, statement::parse(shown.statement));
   // The refusal of a taken serial comes before the token is verified, and would tell what was issued.
   if (asked.chosen) return refuse_guest("a guest may not choose a serial");
   if (statement::guest_nonce(asked.nonce, client) != asked.nonce)

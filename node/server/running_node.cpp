@@ -29,6 +29,15 @@ void RunningNode::note_roots(const Now& now) {
 }
 
 // On the worker's thread, like everything that touches the core.
+namespace {
+
+bool is_for_guests(const wire::v1::Ask& ask) {
+  return ask.has_describe() || ask.has_visit() || ask.has_commit() || ask.has_sign() ||
+         ask.ceremony().has_fetch();
+}
+
+}  // namespace
+
 std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
     std::span<const server::Worker::Asked> asks) {
   std::vector<std::optional<wire::v1::Answer>> answers(asks.size());
@@ -40,6 +49,15 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   decoded.reserve(asks.size());
   acme_.begin_batch();
   for (std::size_t i = 0; i < asks.size(); ++i) {
+    if (asks[i].is_guest && !is_for_guests(asks[i].ask)) {
+      // It is not decoded. An ask that no guest may make stands in for it.
+      Answered<Done> allowed =
+          core_->may_ask({asks[i].client, Publish{}, asks[i].protocol}, read_clocks());
+      if (!allowed) {
+        answers[i] = encode(Answer(Refused{std::move(allowed).error()}));
+        continue;
+      }
+    }
     Result<Ask> ask = decode(asks[i].ask);
     if (ask && asks[i].is_guest) {
       Answered<Done> allowed =
