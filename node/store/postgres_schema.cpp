@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "crypto/base/printable.h"
 #include "node/store/tables.h"
 
 namespace quorate::store {
@@ -195,13 +196,17 @@ Unexpected<Error> changed_on_server(const Table& table, const std::string& how) 
 const char* postgres_schema() { return schema_on_postgres; }
 
 Status check_right_to_make_tables(Database& database) {
-  QUORATE_TRY(Query query,
-              database.query("SELECT 1 WHERE has_schema_privilege(current_schema(), 'CREATE')"));
-  QUORATE_TRY(const bool has_right, query.step());
-  if (has_right) return Done{};
+  QUORATE_TRY(
+      Query query,
+      database.query("SELECT convert_to(format('%I TO %I', coalesce(current_schema(), 'public'),"
+                     " current_user), 'UTF8')"
+                     " WHERE has_schema_privilege(current_schema(), 'CREATE') IS NOT TRUE"));
+  QUORATE_TRY(const bool lacks_right, query.step());
+  if (!lacks_right) return Done{};
   return fail(Code::configuration,
-              "the node's role may not make tables in this database; make it the owner: "
-              "ALTER DATABASE name OWNER TO role");
+              "the node's role may not make tables in this database; as the schema's owner, run "
+              "there: GRANT USAGE, CREATE ON SCHEMA " +
+                  printable(query.text(0)));
 }
 
 Status check_postgres_tables(Database& database) {

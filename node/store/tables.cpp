@@ -141,7 +141,10 @@ Result<std::set<std::string>> tables_in(Database& database) {
           ? "SELECT name FROM sqlite_master WHERE type = 'table'"
             " AND substr(name, 1, 7) <> 'sqlite_'"
           : "SELECT convert_to(relname, 'UTF8') FROM pg_class WHERE relkind IN ('r', 'p')"
-            " AND relnamespace <> CAST('pg_catalog' AS regnamespace) AND pg_table_is_visible(oid)";
+            " AND relnamespace <> CAST('pg_catalog' AS regnamespace) AND pg_table_is_visible(oid)"
+            // Hosted databases come with extensions, and those with tables.
+            " AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = pg_class.tableoid"
+            " AND objid = pg_class.oid AND deptype = 'e')";
   QUORATE_TRY(Query query, database.query(sql));
   std::set<std::string> names;
   for (;;) {

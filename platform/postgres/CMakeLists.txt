@@ -2,4 +2,4 @@
 quorate_module(platform/postgres
   SOURCES connection.cpp dial.cpp driver.cpp password.cpp pending.cpp rows.cpp session.cpp sql_text.cpp statement.cpp url.cpp
   PUBLIC quorate::crypto_base quorate::platform_sql
-  PRIVATE quorate::platform_os quorate::platform_text PkgConfig::libpq Threads::Threads sodium)
+  PRIVATE quorate::platform_os quorate::platform_text PkgConfig::libpq OpenSSL::Crypto Threads::Threads sodium)

@@ -29,7 +29,9 @@ constexpr const char* set_up_session =
     // so costly that the server would compile it, or start workers.
     " ('plan_cache_mode', 'force_generic_plan'), ('enable_seqscan', 'off'),"
     " ('enable_bitmapscan', 'off'), ('jit', 'off'), ('max_parallel_workers_per_gather', '0')"
-    ") AS wanted (name, value) WHERE current_setting(name, true) IS NOT NULL";
+    ") AS wanted (name, value) WHERE current_setting(name, true) IS NOT NULL"
+    // A server on Windows has that setting, and refuses every value but 0.
+    " AND (name <> 'client_connection_check_interval' OR version() LIKE '%linux%')";
 
 // Any role may read these. The name of the current log file begins with the timeline. Opening pg_class
 // also makes the server take note of tables that were made while it waited for the lock.

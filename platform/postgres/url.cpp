@@ -3,12 +3,15 @@
 #include <arpa/inet.h>
 #include <libpq-fe.h>
 
+#include <openssl/x509.h>
 #include <array>
+#include <cstdlib>
 #include <optional>
 
 #include "crypto/base/owned.h"
 #include "crypto/base/printable.h"
 #include "platform/postgres/postgres.h"
+#include "platform/text/characters.h"
 #include "platform/text/lower_case.h"
 #include "platform/text/split.h"
 #include "platform/text/whole_number.h"
@@ -80,6 +83,28 @@ bool has_password_before_host(std::string_view url) {
   return at != std::string_view::npos && before_query.find(':') < at;
 }
 
+// Empty where none is unknown, or where it could be a piece of a password.
+std::string unknown_parameter(std::string_view url) {
+  take_until(url, '?');
+  if (url.find('@') != url.npos || in_lower_case(url).find("pass") != url.npos) return {};
+  for (const std::string_view parameter : split(url, '&')) {
+    const std::string alone = "postgresql://?" + std::string(parameter);
+    const std::string_view key = parameter.substr(0, parameter.find('='));
+    if (!Owned<PQconninfoOption, PQconninfoFree>(PQconninfoParse(alone.c_str(), nullptr)) &&
+        is_made_of(key, Letters::any_case, "_-"))
+      return std::string(key);
+  }
+  return {};
+}
+
+// libpq knows `sslrootcert=system` from release 16 on.
+std::string system_roots() {
+  if (PQlibVersion() >= 160'000) return "system";
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment by now
+  const char* const named = std::getenv(X509_get_default_cert_file_env());
+  return named != nullptr ? named : X509_get_default_cert_file();
+}
+
 Result<Options> read_options(const std::string& url) {
   const bool is_url = url.starts_with("postgresql://") || url.starts_with("postgres://");
   if (!is_url || url.find('\0') != std::string::npos) return malformed_url();
@@ -88,7 +113,11 @@ Result<Options> read_options(const std::string& url) {
       "`database_password_file` (for `database move`: --password-file)");
   if (has_password_before_host(url)) return has_password;
   const Owned<PQconninfoOption, PQconninfoFree> parsed(PQconninfoParse(url.c_str(), nullptr));
-  if (!parsed) return malformed_url();
+  if (!parsed) {
+    const std::string unknown = unknown_parameter(url);
+    if (unknown.empty()) return malformed_url();
+    return bad_url("has the parameter `" + unknown + "`, which libpq does not know: take it out");
+  }
 
   Options options(usual_options.begin(), usual_options.end());
   for (const PQconninfoOption* option = parsed.get(); option->keyword != nullptr; ++option) {
@@ -99,6 +128,8 @@ Result<Options> read_options(const std::string& url) {
     }
   }
   if (options.contains("password") || options.contains("passfile")) return has_password;
+  if (options.at("sslrootcert") == "system" && options.at("sslmode") == "prefer")
+    options["sslmode"] = "verify-full";  // as libpq 16 has it
   return options;
 }
 
@@ -203,6 +234,7 @@ std::string Url::for_libpq(const Host& host, const std::filesystem::path& folder
     std::string& path = all[option];
     if (!path.empty() && path != "system") path = (folder / path).string();
   }
+  if (all["sslrootcert"] == "system") all["sslrootcert"] = system_roots();
   std::string text;
   for (const auto& [name, value] : all) text += name + "=" + quoted_for_libpq(value) + " ";
   return text;
