@@ -67,7 +67,9 @@ void KnownPeople::see_policy(ByteView people_json, Age age) {
     Issuer& seen = issuers_[text_in(issuer, "name")] = {text_in(issuer, "issuer"),
                                                         {},
                                                         text_in(issuer, "binding") == "audience",
-                                                        issuer.contains("login")};
+                                                        issuer.contains("login"),
+                                                        text_in(issuer, "trusted_email_claim"),
+                                                        text_in(issuer, "account_claim")};
     for (const json& domain : list_in(issuer, "email_domains")) {
       if (domain.is_string()) seen.domains.insert(in_lower_case(domain.get<std::string>()));
     }
@@ -120,11 +122,16 @@ void KnownPeople::see_token(std::string_view name, std::string_view token, std::
     const std::string subject = called + ":" + facts.subject;
     if (issuer.url != read->issuer || (subject != name && last_owner(subject) != name)) continue;
     const subject::Identity said =
-        subject::identity_of("", &facts, {issuer.domains.begin(), issuer.domains.end()});
+        subject::identity_of("", &facts,
+                             {{issuer.domains.begin(), issuer.domains.end()},
+                              issuer.trusted_email_claim,
+                              issuer.account_claim});
     // With a colon or a second @, its account could pass for somebody else's subject or address.
     const std::string& account = said.email_local.text;
     if (!account.empty() && account.find_first_of(":@") == std::string::npos)
       addresses_[{subject, said.email.text}] = time_ms;
+    // As the later of the two, since it says which account she has.
+    if (!said.account.text.empty()) addresses_[{subject, said.account.text}] = time_ms + 1;
   }
 }
 
@@ -166,6 +173,7 @@ bool KnownPeople::could_be(std::string_view name) const {
     const std::optional<Filled> filled = filled_in(pattern, name);
     if (!filled) return false;
     const bool has_domain = filled->text.find('@') != std::string_view::npos;
+    if (filled->place == "{oidc.account}") return !has_domain;
     return filled->place == (has_domain ? "{oidc.email}" : "{oidc.email.local}");
   });
 }

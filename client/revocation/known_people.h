@@ -56,6 +56,8 @@ class KnownPeople {
     Names domains;  // whose addresses it speaks for, in lower case
     bool names_jobs;
     bool has_login;
+    std::string trusted_email_claim;
+    std::string account_claim;
   };
   void see_owner(const std::string& credential, const std::string& name, const Names& all);
   void see_token(std::string_view name, std::string_view token, std::uint64_t time_ms);
@@ -72,7 +74,7 @@ class KnownPeople {
   std::map<std::string, std::string> last_owners_;
   std::map<std::string, std::string> renamed_;  // a name that has gone, to the one that got its key
   Names used_keys_;                             // their blobs
-  // ISSUER:SUBJECT and an address that its token had, to the last time of that.
+  // ISSUER:SUBJECT and an address or account that its token had, to the last time of that.
   std::map<std::pair<std::string, std::string>, std::uint64_t> addresses_;
 };
 

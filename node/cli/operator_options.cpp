@@ -125,6 +125,12 @@ void add_allow_login(CLI::App& app, Commands& all) {
                "Admit those whose ID token has this value: NAME=VALUE");
   add_repeated(allow, "--email-domain", login.email_domains,
                "A domain for whose addresses the provider is trusted");
+  allow->add_option("--trusted-email-claim", login.trusted_email_claim,
+                    "Take the address from this claim, without email_verified");
+  allow->add_option("--account-claim", login.account_claim,
+                    "Take the account from this claim, and not from the address");
+  add_repeated(allow, "--allow-system-account", login.system_accounts,
+               "A system account, such as admin, that its address may lead to");
   add_repeated(allow, "--scope", login.scopes,
                "A scope to ask for beside openid and email, such as groups");
   allow->add_option("--ca-file", all.arguments.ca_file,

@@ -145,6 +145,26 @@ Status read_domains(Section& section, oidc::Issuer& issuer) {
   return Done{};
 }
 
+Status read_naming(Section& section, oidc::Issuer& issuer) {
+  QUORATE_CHECK(read_domains(section, issuer));
+  if (section.has("trusted_email_claim")) {
+    QUORATE_TRY(issuer.trusted_email_claim, read_claim_text(section, "trusted_email_claim"));
+    if (issuer.email_domains.empty())
+      return section.expected("trusted_email_claim",
+                              "`email_domains` beside it: it is trusted only there");
+  }
+  if (section.has("account_claim")) {
+    QUORATE_TRY(issuer.account_claim, read_claim_text(section, "account_claim"));
+  }
+  QUORATE_TRY(const std::vector<Item> accounts, section.items("system_accounts"));
+  for (const Item& account : accounts) {
+    if (!layout::is_name(account.text))
+      return section.expected("system_accounts", account, name_rule);
+    issuer.system_accounts.insert(account.text);
+  }
+  return Done{};
+}
+
 // `claims = { repository = "octo/app", ref = "refs/tags/v*" }`
 Status read_patterns(Section& section, ClaimRule& rule) {
   QUORATE_TRY(Section claims, section.section("claims"));
@@ -250,7 +270,7 @@ Status read_issuer(Section& section, const std::string& file, Contents& contents
   if (section.has("max_age")) {
     QUORATE_TRY(issuer.max_age_s, read_duration(section, "max_age", longest_age));
   }
-  QUORATE_CHECK(read_domains(section, issuer));
+  QUORATE_CHECK(read_naming(section, issuer));
   QUORATE_CHECK(read_login(section, file, issuer, contents));
   QUORATE_CHECK(section.finish());
   contents.issuers.push_back(std::move(issuer));

@@ -124,8 +124,9 @@ std::string Policy::person_of_token(const std::string& issuer, const std::string
 std::vector<std::string> Policy::other_names_of(const request::TokenFacts& token) const {
   if (has_person(token.person)) return {token.issuer + ":" + token.subject};
   const Identity said =
-      subject::identity_of(token.person, &token, contents_->issuer(token.issuer)->email_domains);
-  return {said.email.text, in_lower_case(said.email.text), in_lower_case(said.email_local.text)};
+      subject::identity_of(token.person, &token, contents_->issuer(token.issuer)->naming());
+  return {said.email.text, in_lower_case(said.email.text), in_lower_case(said.email_local.text),
+          said.account.text};
 }
 
 std::string Policy::person_of_account(const std::string& thumb) const {

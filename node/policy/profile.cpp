@@ -162,6 +162,10 @@ std::string canonical_people(const Contents& contents) {
                        {"name", issuer.name}});
     // Only where it is said: else a policy would mean the same and have another text.
     if (issuer.binding == oidc::Binding::audience) issuers.back()["binding"] = "audience";
+    if (!issuer.trusted_email_claim.empty())
+      issuers.back()["trusted_email_claim"] = issuer.trusted_email_claim;
+    if (!issuer.account_claim.empty()) issuers.back()["account_claim"] = issuer.account_claim;
+    if (!issuer.system_accounts.empty()) issuers.back()["system_accounts"] = issuer.system_accounts;
     const auto login = contents.login_rules.find(issuer.name);
     if (login == contents.login_rules.end()) continue;
     issuers.back()["login"] = {{"guests", login->second.admits_guests},

@@ -150,12 +150,12 @@ std::string claim_that_is_off(const std::vector<std::string>& groups,
 }
 
 Identity identity_of(const request::Judgement& judgement, const Contents& contents) {
-  const std::set<std::string> none;
+  const subject::Naming none;
   for (const Requester& requester : judgement.requesters) {
     if (!requester.token) continue;
     const oidc::Issuer* issuer = contents.issuer(requester.token->issuer);
     return subject::identity_of(judgement.person, &*requester.token,
-                                issuer == nullptr ? none : issuer->email_domains);
+                                issuer == nullptr ? none : issuer->naming());
   }
   return subject::identity_of(judgement.person, nullptr, none);
 }

@@ -320,6 +320,16 @@ Check check_critical(const Case& asked, const SshRules& rules, const SshCertific
                             "profile " + asked.profile.name + " demands a source-address");
 }
 
+// Whoever can take the address root@ must not become root by it.
+bool lacks_consent(const Case& asked, const std::string& account) {
+  if (asked.profile.kind != statement::Kind::ssh_user || !subject::is_system_account(account))
+    return false;
+  return std::ranges::any_of(asked.facts.judgement.requesters, [&](const request::Requester& one) {
+    const oidc::Issuer* issuer = one.token ? asked.contents.issuer(one.token->issuer) : nullptr;
+    return issuer != nullptr && !issuer->system_accounts.contains(in_lower_case(account));
+  });
+}
+
 Check check_principals(const Case& asked, const SshRules& rules,
                        const SshCertificate& certificate) {
   const Identity identity = identity_of(asked.facts.judgement, asked.contents);
@@ -329,8 +339,14 @@ Check check_principals(const Case& asked, const SshRules& rules,
     const Result<std::string> filled = principal.fill(identity);
     const std::optional<AllowedPrincipal> one =
         filled ? allowed_principal(principal, *filled) : std::nullopt;
-    if (one) {
+    if (one && principal.needs_token() && lacks_consent(asked, one->text)) {
+      unfilled +=
+          "; " + one->text + " is a system account, and not in the issuer's `system_accounts`";
+    } else if (one) {
       allowed.push_back(*one);
+      const std::string small =
+          principal.fill(with_lower_case_address(identity)).value_or(one->text);
+      if (small != one->text) allowed.push_back({small, one->is_pattern});
     } else {
       unfilled += "; " + (filled ? "`" + principal.text() +
                                        "` comes out with characters that no principal may have"

@@ -75,7 +75,8 @@ constexpr NameForm attribute_form{is_value,
 // What does not fit with the plainest evidence fits nobody.
 std::string filled_plainly(const Template& rule) {
   Identity plainest;
-  plainest.person = plainest.subject.text = plainest.email_local.text = std::string(1, 'a');
+  plainest.person = plainest.subject.text = plainest.email_local.text = plainest.account.text =
+      std::string(1, 'a');
   plainest.email.text = "a@example.com";
   return rule.fill(plainest).value_or("");
 }

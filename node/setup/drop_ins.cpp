@@ -31,6 +31,11 @@ Result<std::string> claim_entries(const std::vector<std::string>& claims) {
   return "[" + joined(entries, ",\n        ") + "]";
 }
 
+std::string principal_of(const LoginSettings& login) {
+  const bool is_usual = login.principal == "{oidc.email.local}";
+  return is_usual && !login.account_claim.empty() ? "{oidc.account}" : login.principal;
+}
+
 }  // namespace
 
 Result<std::string> login_text(const LoginSettings& login) {
@@ -42,7 +47,7 @@ Result<std::string> login_text(const LoginSettings& login) {
                 "{oidc.email.local}, {oidc.email}, {oidc.sub}, or the name of a shared account");
   }
   if (login.email_domains.empty() &&
-      login.principal.find("{oidc.email.local}") != std::string::npos) {
+      principal_of(login).find("{oidc.email.local}") != std::string::npos) {
     return fail(Code::usage,
                 "give --email-domain: people log in under the part of their address before the @, "
                 "and that must count for your own domains only");
@@ -67,6 +72,12 @@ Result<std::string> login_text(const LoginSettings& login) {
       R"(algorithms = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"]
 )";
   if (!domains.empty()) text += "email_domains = " + toml_list(domains) + "\n";
+  if (!login.trusted_email_claim.empty())
+    text += "trusted_email_claim = " + in_quotes(login.trusted_email_claim) + "\n";
+  if (!login.account_claim.empty())
+    text += "account_claim = " + in_quotes(login.account_claim) + "\n";
+  if (!login.system_accounts.empty())
+    text += "system_accounts = " + toml_list(login.system_accounts) + "\n";
   return text + "login = { profile = \"login\", scopes = " + toml_list(scopes) + R"( }
 guests = true                  # clients that nobody admitted may connect, to log in
 
@@ -83,7 +94,7 @@ statement = "ssh-user"
 requester = { groups = ["login"], evidence = "oidc" }
 [profile.ssh]
 principals = )" +
-         toml_list({login.principal}) + "\nmax_validity = " + in_quotes(login.validity) + R"(
+         toml_list({principal_of(login)}) + "\nmax_validity = " + in_quotes(login.validity) + R"(
 extensions = ["permit-X11-forwarding", "permit-agent-forwarding", "permit-port-forwarding",
               "permit-pty", "permit-user-rc"]
 [profile.limits]
@@ -93,15 +104,15 @@ per_profile = "10000/1d"       # for all who log in together
 }
 
 std::string login_in_words(const LoginSettings& login) {
-  const bool is_by_address = login.principal == "{oidc.email.local}";
+  const bool is_by_address = principal_of(login) == "{oidc.email.local}";
   const std::string domains = printable(enumerated(login.email_domains, " or "));
   std::string words =
       "With this, the node signs SSH certificates for people whom no operator has admitted.\n"
       "  who         anybody whose ID token from " +
       printable(login.issuer_url) + " has " + printable(enumerated(login.claims, " or ")) +
       "\n  account     " +
-      (is_by_address ? "the part before the @ of their verified address at " + domains
-                     : printable(login.principal)) +
+      (is_by_address ? "the part before the @ of their address at " + domains
+                     : printable(principal_of(login))) +
       "\n  where       on every host that trusts the root " + printable(login.root) +
       "\n  how long    " + printable(login.validity) +
       ", and 50 certificates a day for each person\n"
@@ -110,9 +121,18 @@ std::string login_in_words(const LoginSettings& login) {
       "Whoever controls that provider decides who logs in.";
   if (is_by_address) {
     words +=
-        " Nobody there may be able to take an address\n"
-        "such as root@ or deploy@, or the name of somebody who was admitted by card.";
+        " Nobody there may be able to take the address\nof a shared account, or of somebody who "
+        "was admitted by card.";
   }
+  for (const std::string& claim : {login.trusted_email_claim, login.account_claim}) {
+    if (claim.empty()) continue;
+    words += "\nThe claim `" + printable(claim) +
+             "` is believed as it stands, so people must not be able to change theirs.";
+  }
+  words += "\nSystem accounts such as root are refused";
+  if (!login.system_accounts.empty())
+    words += ", EXCEPT " + printable(joined(login.system_accounts));
+  words += ", unless --principal names one.";
   return words +
          "\nAt the provider, register a public client (PKCE, no secret) with the redirect URI\n"
          "http://127.0.0.1:8357/callback.\n";

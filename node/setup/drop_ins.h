@@ -26,6 +26,9 @@ struct LoginSettings {
   std::string root = "ssh-users";
   std::string validity = "12h";
   bool has_ca_file = false;  // at login_ca_path
+  std::string trusted_email_claim = {};
+  std::string account_claim = {};  // its account takes the place of the usual `principal`
+  std::vector<std::string> system_accounts = {};
 };
 
 // An issuer, a group and a profile, each called `login`. The group has no members by name, so people

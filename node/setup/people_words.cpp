@@ -9,6 +9,7 @@
 #include "node/policy/format.h"
 #include "node/policy/profile.h"
 #include "platform/text/joined.h"
+#include "proto/statement/identity.h"
 
 namespace quorate::setup {
 
@@ -25,15 +26,6 @@ constexpr std::array<RoleMeaning, 5> role_meanings = {{
     {"auditor", "reads this node's whole ledger"},
     {"acme", "brings orders as an ACME front end"},
 }};
-
-// Of Linux distributions, cloud images and common services.
-constexpr auto system_accounts = std::to_array<std::string_view>(
-    {"root",      "toor",    "admin",       "administrator", "adm",        "daemon", "bin",
-     "sys",       "sync",    "operator",    "backup",        "nobody",     "sshd",   "www-data",
-     "apache",    "nginx",   "postgres",    "mysql",         "git",        "deploy", "ansible",
-     "jenkins",   "docker",  "ubuntu",      "debian",        "centos",     "fedora", "rocky",
-     "almalinux", "core",    "ec2-user",    "azureuser",     "cloud-user", "opc",    "pi",
-     "vagrant",   "quorate", "quorate-node"});
 
 std::string counted_words(const std::vector<std::string>& words, const std::string& noun) {
   if (words.empty()) return "no " + noun;
@@ -117,7 +109,7 @@ std::string rights_in_words(const folder::Folder& folder, const std::string& nam
 std::optional<std::string> system_account(const folder::Folder& folder, const std::string& name,
                                           const std::vector<std::string>& groups) {
   for (const std::string& account : policy::accounts_by_name(folder.policy.policy, name, groups)) {
-    if (std::ranges::count(system_accounts, std::string_view(account)) > 0) return account;
+    if (subject::is_system_account(account)) return account;
   }
   return std::nullopt;
 }

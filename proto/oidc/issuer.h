@@ -10,6 +10,7 @@
 
 #include "crypto/base/result.h"
 #include "proto/oidc/algorithm.h"
+#include "proto/statement/identity.h"
 
 namespace quorate::oidc {
 
@@ -35,7 +36,11 @@ struct Issuer {
   std::uint64_t max_age_s = 300;        // of a token when it is first seen, from `iat`
   std::set<std::string> email_domains;  // whose addresses the provider speaks for
   Binding binding = Binding::nonce;
+  std::string trusted_email_claim = {};  // these two as in subject::Naming
+  std::string account_claim = {};
+  std::set<std::string> system_accounts = {};  // those that its tokens may lead to
 
+  subject::Naming naming() const { return {email_domains, trusted_email_claim, account_claim}; }
   bool is_pinned() const { return !keys_file.empty(); }
   bool operator==(const Issuer&) const = default;
 };

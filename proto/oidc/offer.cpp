@@ -5,10 +5,12 @@
 #include <map>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "crypto/base/printable.h"
 #include "platform/text/joined.h"
 #include "proto/oidc/token.h"
+#include "proto/ssh/ssh_certificate.h"
 #include "proto/statement/template.h"
 
 namespace quorate::login {
@@ -19,7 +21,7 @@ using Alike = std::vector<const Offered*>;
 
 auto what_must_agree(const details::Login& login) {
   return std::tie(login.issuer, login.client_id, login.scopes, login.root, login.profile,
-                  login.principal, login.key_id);
+                  login.principal, login.key_id, login.trusted_email_claim, login.account_claim);
 }
 
 std::vector<Alike> sorted_by_support(const std::vector<Offered>& offers) {
@@ -63,6 +65,10 @@ details::Login what_a_threshold_allows(const Alike& alike) {
   std::ranges::sort(validities, std::greater{});
   details::Login login = alike.front()->login;
   login.validity_s = validities[threshold - 1];
+  login.takes_lower_case = std::cmp_greater_equal(
+      std::ranges::count_if(alike,
+                            [](const Offered* offer) { return offer->login.takes_lower_case; }),
+      threshold);
   login.extensions.clear();
   for (const auto& [extension, nodes] : allowed) {
     if (nodes >= threshold) login.extensions.push_back(extension);
@@ -116,19 +122,28 @@ std::string agreed_person(const std::vector<std::string>& names, std::size_t thr
 }
 
 Result<Names> names_for(const details::Login& offer, std::string_view token,
-                        const std::string& person) {
+                        const std::string& person, const std::string& wanted) {
   QUORATE_TRY(oidc::Token parsed, oidc::Token::parse(token));
   const request::TokenFacts facts{person, offer.issuer, parsed.subject, std::move(parsed.claims),
                                   std::move(parsed.left_out)};
   // Only the nodes know for which domains they trust the provider, so any will do here.
   std::set<std::string> domains;
-  if (const auto found = facts.claims.find("email"); found != facts.claims.end()) {
+  const std::string& trusted = offer.trusted_email_claim;
+  if (const auto found = facts.claims.find(trusted.empty() ? "email" : trusted);
+      found != facts.claims.end()) {
     for (const std::string& email : found->second)
       domains.insert(email.substr(email.rfind('@') + 1));
   }
-  const subject::Identity identity = subject::identity_of(person, &facts, domains);
+  const subject::Identity identity =
+      subject::identity_of(person, &facts, {domains, trusted, offer.account_claim});
   Names names;
   QUORATE_TRY(names.principal, filled(offer.principal, identity));
+  if (offer.takes_lower_case && names.principal != wanted) {
+    QUORATE_TRY(names.principal, filled(offer.principal, with_lower_case_address(identity)));
+  }
+  if (!ssh::is_principal(names.principal, ssh::CertificateType::user))
+    return fail(Code::token_invalid,
+                "`" + printable(names.principal) + "` has characters that no account may have");
   if (offer.key_id.empty()) return Names{names.principal, names.principal};
   QUORATE_TRY(names.key_id, filled(offer.key_id, identity));
   return names;

@@ -45,9 +45,10 @@ struct Names {
 
 // The names that nodes will work out from this ID token, which is not verified here. Without a rule for
 // the key id, that is the principal. `person` is the caller's name at the nodes, or empty. Fails with
-// `token_invalid`, and says which claim is missing.
+// `token_invalid`, and says which claim is missing. The address in the principal is in lower case,
+// unless `wanted` has it as the provider writes it.
 [[nodiscard]] Result<Names> names_for(const details::Login& offer, std::string_view token,
-                                      const std::string& person);
+                                      const std::string& person, const std::string& wanted = {});
 
 // Whether nodes would take `asked` from somebody for whom they work out `due`.
 bool are_allowed(const details::Login& offer, const Names& asked, const Names& due);

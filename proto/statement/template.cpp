@@ -10,10 +10,11 @@ struct NamedPlace {
   std::string_view name;
   Template::Place place;
 };
-constexpr std::array<NamedPlace, 4> places = {{{"person", Template::Place::person},
+constexpr std::array<NamedPlace, 5> places = {{{"person", Template::Place::person},
                                                {"oidc.sub", Template::Place::subject},
                                                {"oidc.email", Template::Place::email},
-                                               {"oidc.email.local", Template::Place::email_local}}};
+                                               {"oidc.email.local", Template::Place::email_local},
+                                               {"oidc.account", Template::Place::account}}};
 
 std::optional<Template::Place> place_of(std::string_view name) {
   for (const NamedPlace& one : places) {
@@ -26,6 +27,7 @@ const Identity::Value& value_of(Template::Place place, const Identity& identity)
   switch (place) {
     case Template::Place::email: return identity.email;
     case Template::Place::email_local: return identity.email_local;
+    case Template::Place::account: return identity.account;
     case Template::Place::subject:
     case Template::Place::person: break;
   }
@@ -65,7 +67,7 @@ bool Template::has(Place place) const {
 }
 
 bool Template::needs_token() const {
-  return has(Place::subject) || has(Place::email) || has(Place::email_local);
+  return has(Place::subject) || has(Place::email) || has(Place::email_local) || has(Place::account);
 }
 
 Result<std::string> Template::fill(const Identity& identity) const {

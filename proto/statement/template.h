@@ -5,6 +5,7 @@
 //   {oidc.sub}          the token's subject
 //   {oidc.email}        its address, where the provider verified it
 //   {oidc.email.local}  what stands before the @, where the issuer speaks for the domain
+//   {oidc.account}      the claim that the issuer's `account_claim` names, in lower case
 
 #pragma once
 
@@ -20,9 +21,9 @@ namespace quorate::subject {
 
 class Template {
  public:
-  enum class Place { person, subject, email, email_local };
+  enum class Place { person, subject, email, email_local, account };
 
-  // None where a brace opens no place of the four.
+  // None where a brace opens none of these places.
   static std::optional<Template> parse(std::string_view text);
 
   const std::string& text() const { return text_; }

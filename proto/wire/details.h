@@ -55,6 +55,9 @@ struct Login {
   std::string key_id;     // the same; empty: any
   std::uint64_t validity_s;
   std::vector<std::string> extensions;
+  std::string trusted_email_claim = {};  // these two as in subject::Naming
+  std::string account_claim = {};
+  bool takes_lower_case = false;  // of the address in the principal; older nodes don't
 
   friend bool operator==(const Login&, const Login&) = default;
 };

@@ -123,7 +123,7 @@ void Logins::judge(std::uint64_t id, Login& login, Moment now) {
 // it was asked for with what they are to sign; any other says no more than who it is.
 void Logins::go_on_with(std::uint64_t id, Login& login, Moment now) {
   const subject::Identity identity =
-      subject::identity_of(login.who->person, &*login.who, settings_.provider.email_domains);
+      subject::identity_of(login.who->person, &*login.who, settings_.provider.naming());
   const bool is_bound = !login.token.empty() && login.statement &&
                         login.flow.nonce == nonce_of(*login.statement) &&
                         login.statement->identity == identity &&
@@ -155,8 +155,7 @@ void Logins::composed(std::uint64_t id, const Result<Bytes>& payload, Moment now
     return go_on_with(id, *login, now);
   }
   login->statement = Statement{
-      *payload,
-      subject::identity_of(login->who->person, &*login->who, settings_.provider.email_domains),
+      *payload, subject::identity_of(login->who->person, &*login->who, settings_.provider.naming()),
       access->sub_id, now.steady_ms, access->exp};
   login->prompt = Prompt::silent;
   send_away(id, *login, now);

@@ -138,6 +138,8 @@ Result<oidc::Issuer> read_provider(Section& section, std::vector<std::string>& n
   }
   if (out.algorithms.empty()) return section.expected("algorithms", "at least one: [\"ES256\"]");
   QUORATE_TRY(out.email_domains, read_domains(section, notes));
+  QUORATE_TRY(out.trusted_email_claim, section.text_or("trusted_email_claim", ""));
+  QUORATE_TRY(out.account_claim, section.text_or("account_claim", ""));
   QUORATE_TRY(out.max_age_s, section.duration_s_or("max_age", out.max_age_s));
   if (out.max_age_s > longest_age_s) return section.expected("max_age", "at most 1d");
   return out;

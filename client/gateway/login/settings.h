@@ -16,6 +16,7 @@
 //   person = [{ name = "alice", subject = "00u1x7" }]   as the nodes' policies name people, where
 //                                        their profiles say so; the rest are PROVIDER:SUBJECT
 //   email_domains = ["example.com"]      as there, for {oidc.email.local}
+//   trusted_email_claim, account_claim   as there
 //   life = "5m"                          of a session, 1 m to 1 h; nodes' profiles may say less
 //   remember = "12h"                     how long a browser may be idle, and is still sent on
 //   sites = ["https://wiki.example.com"] where, as browsers see it, without a path

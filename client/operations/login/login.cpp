@@ -184,10 +184,13 @@ class LoginAttempt {
 
   CommandResult<std::string> token_for(const std::string& nonce) {
     QUORATE_TRY(std::string token, bound_token(nonce));
-    const Result<login::Names> due = login::names_for(agreed_.offer, token, agreed_.person);
+    const Result<login::Names> due =
+        login::names_for(agreed_.offer, token, agreed_.person, last_.names.principal);
     if (!due) {
-      return rejection("token_invalid", "your name can't be worked out: " + due.error().message,
-                       "ask who runs " + agreed_.offer.issuer + ", or the nodes' operators");
+      return rejection(
+          "token_invalid", "your name can't be worked out: " + due.error().message,
+          "the nodes' operators can name another claim: `quorate-node allow-login` with "
+          "--trusted-email-claim or --account-claim; or send them the card of `quorate join NAME`");
     }
     if (login::are_allowed(agreed_.offer, last_.names, *due)) return token;
     last_.names = *due;
