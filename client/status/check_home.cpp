@@ -105,8 +105,14 @@ void check_own_certificate(const Facts& facts, Checks& out) {
     out.push_back({Level::problem, "host_certificate_ends", what,
                    "quorate ssh-cert --host " + shell_word(own.key), you});
   } else if (has_ended) {
-    out.push_back({Level::note, "certificate_ended", what,
+    // A guest has nothing else.
+    out.push_back({is_guest(facts) ? Level::problem : Level::note, "certificate_ended", what,
                    is_guest(facts) ? "quorate login" : "quorate ssh-cert", you});
+  } else if (!own.is_offered) {
+    out.push_back(
+        {Level::note, "certificate_not_offered",
+         what + ", but ssh's configuration names other keys; add it as an IdentityFile, or name it",
+         "ssh -i " + shell_word(own.key.substr(0, own.key.rfind(".pub"))) + " SERVER", you});
   } else {
     out.push_back({Level::ok, "certificate", what});
   }

@@ -25,6 +25,7 @@ struct OwnCertificate {
   bool is_of_host;
   std::uint64_t begins_s;
   std::uint64_t ends_s;
+  bool is_offered = true;  // by ssh, without -i
 };
 
 struct Facts {

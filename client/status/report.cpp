@@ -26,16 +26,6 @@ void add_ledger(NodeStatus& node, const SeenHeads& heads) {
   node.ledger_problem = head->second.error().message;
 }
 
-std::uint64_t time_of_most(const std::vector<driver::NodeDescription>& answers,
-                           std::uint64_t own_s) {
-  std::vector<std::uint64_t> times_s = {own_s};
-  for (const driver::NodeDescription& answer : answers) {
-    if (answer.description && answer.description->health.time_s != 0)
-      times_s.push_back(answer.description->health.time_s);
-  }
-  return median_time(std::move(times_s), own_s);
-}
-
 std::vector<health::Fault> faults_seen(const driver::Description& description,
                                        std::uint64_t agreed_s) {
   std::vector<health::Fault> faults = faults_of(description.health, agreed_s);
@@ -291,6 +281,16 @@ SeenHeads see_heads(const home::Home& home, const home::Roster& roster,
                  answer.description->checkpoint, before_asking));
   }
   return heads;
+}
+
+std::uint64_t time_of_most(const std::vector<driver::NodeDescription>& answers,
+                           std::uint64_t own_s) {
+  std::vector<std::uint64_t> times_s = {own_s};
+  for (const driver::NodeDescription& answer : answers) {
+    if (answer.description && answer.description->health.time_s != 0)
+      times_s.push_back(answer.description->health.time_s);
+  }
+  return median_time(std::move(times_s), own_s);
 }
 
 driver::UpdatedRoots look_at(driver::NodeConnections& quorum, const home::Home& home,

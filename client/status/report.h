@@ -131,4 +131,8 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
                    const driver::UpdatedRoots& seen, std::uint64_t now_s, const SeenHeads& heads,
                    const BlameFiles& blames = {});
 
+// The median of the nodes' clocks and ours.
+std::uint64_t time_of_most(const std::vector<driver::NodeDescription>& answers,
+                           std::uint64_t own_s);
+
 }  // namespace quorate::status

@@ -138,6 +138,10 @@ void Connection::trust_also(const std::string& certificates) {
 
 void Connection::allow_http() { set(handle_->curl.get(), CURLOPT_PROTOCOLS_STR, "http,https"); }
 
+void Connection::heed_proxy_variables() {
+  set(handle_->curl.get(), CURLOPT_PROXY, static_cast<const char*>(nullptr));
+}
+
 Result<Page> Connection::get(const std::string& url, std::size_t most) {
   CURL* curl = handle_->curl.get();
   Page page;

@@ -8,6 +8,7 @@
 
 #include "crypto/base/base64url.h"
 #include "platform/http/fields.h"
+#include "platform/text/utf8.h"
 #include "proto/oidc/form.h"
 #include "proto/oidc/strict_json.h"
 
@@ -81,7 +82,8 @@ Result<Returned> parse_return(std::string_view query) {
     const auto found = fields.find(name);
     return found == fields.end() ? std::string() : found->second;
   };
-  Returned out{field("state"), field("code"), field("error"), std::nullopt};
+  Returned out{field("state"), field("code"), field("error"), std::nullopt,
+               field("error_description")};
   if (fields.contains("iss")) out.issuer = field("iss");
   const bool is_short = std::ranges::all_of(
       fields, [](const auto& one) { return one.second.size() <= longest_value; });
@@ -96,7 +98,8 @@ Result<std::string> code_of(const Returned& returned, const std::string& issuer,
   if (returned.issuer ? *returned.issuer != issuer : names_itself)
     return fail(Code::token_issuer, "the browser came back from another provider than " + issuer);
   if (!returned.error.empty())
-    return fail(Code::token_invalid, "the provider refused: " + format_error(returned.error));
+    return fail(Code::token_invalid,
+                "the provider refused: " + format_error(returned.error, returned.description));
   return returned.code;
 }
 
@@ -107,19 +110,29 @@ std::string query_of_pasted(std::string_view address) {
 }
 
 // RFC 6749 section 4.1.2.1 gives the names.
-std::string format_error(const std::string& error) {
+std::string format_error(const std::string& error, const std::string& description) {
+  constexpr std::size_t longest_description = 400;
   const bool is_plain = std::all_of(error.begin(), error.end(),
                                     [](char c) { return (c >= 'a' && c <= 'z') || c == '_'; });
-  return is_plain && error.size() <= 64 ? error : "an error with an invalid name";
+  std::string shown = is_plain && error.size() <= 64 ? error : "an error with an invalid name";
+  if (description.empty()) return shown;
+  return shown + " (" +
+         utf8::printable(
+             description.substr(0, std::min(description.find('\r'), longest_description))) +
+         ")";
+}
+
+std::string form_of(const Client& client, Form fields) {
+  if (!client.has_secret) fields.emplace_back("client_id", client.id);
+  return write_form(fields);
 }
 
 std::string exchange_form(const Client& client, const std::string& code,
                           const AuthorizationFlow& flow) {
-  return write_form({{"grant_type", "authorization_code"},
-                     {"code", code},
-                     {"redirect_uri", client.redirect_uri},
-                     {"client_id", client.id},
-                     {"code_verifier", to_base64url(flow.verifier.expose())}});
+  return form_of(client, {{"grant_type", "authorization_code"},
+                          {"code", code},
+                          {"redirect_uri", client.redirect_uri},
+                          {"code_verifier", to_base64url(flow.verifier.expose())}});
 }
 
 Result<std::string> id_token_of(unsigned status, std::string_view body) {
@@ -130,7 +143,8 @@ Result<std::string> id_token_of(unsigned status, std::string_view body) {
   const std::string error = text_in(*answer, "error");
   return fail(Code::provider_unavailable,
               "the provider gives no ID token for the code: " +
-                  (error.empty() ? "status " + std::to_string(status) : format_error(error)));
+                  (error.empty() ? "status " + std::to_string(status)
+                                 : format_error(error, text_in(*answer, "error_description"))));
 }
 
 }  // namespace quorate::login

@@ -17,6 +17,7 @@
 #include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
 #include "crypto/base/secret_bytes.h"
+#include "proto/oidc/form.h"
 
 namespace quorate::login {
 
@@ -24,6 +25,7 @@ namespace quorate::login {
 struct Client {
   std::string id;
   std::string redirect_uri;  // compared by the provider letter by letter
+  bool has_secret = false;   // then the Authorization header names the client
 };
 
 // What is asked for besides the code.
@@ -63,6 +65,7 @@ struct Returned {
   std::string code;   // either this
   std::string error;  // or that: `access_denied`
   std::optional<std::string> issuer;
+  std::string description = {};  // of the error, as it came
 };
 // `malformed`: no `state`, neither a code nor an error, or both; a field twice; more than 4,096
 // characters in one of them.
@@ -76,8 +79,12 @@ struct Returned {
 // For parse_return(), of an address that a person copied from the browser.
 std::string query_of_pasted(std::string_view address);
 
-// The provider's `error` as it may be shown: others' texts are not repeated.
-std::string format_error(const std::string& error);
+// The provider's `error` and `error_description`, made printable. Anybody can put a description
+// into a link, so a web page shows none from there.
+std::string format_error(const std::string& error, const std::string& description = {});
+
+// With `client_id`, unless the client has a secret: Okta refuses both together.
+std::string form_of(const Client& client, Form fields);
 
 std::string exchange_form(const Client& client, const std::string& code,
                           const AuthorizationFlow& flow);

@@ -35,11 +35,10 @@ std::string page_in(const nlohmann::json& answer) {
 
 // Providers that demand PKCE of a client demand it here too. The others pass over it.
 std::string device_form(const Client& client, const AuthorizationFlow& flow, const Wanted& wanted) {
-  return write_form({{"client_id", client.id},
-                     {"scope", wanted.scope},
-                     {"nonce", flow.nonce},
-                     {"code_challenge", flow.challenge()},
-                     {"code_challenge_method", "S256"}});
+  return form_of(client, {{"scope", wanted.scope},
+                          {"nonce", flow.nonce},
+                          {"code_challenge", flow.challenge()},
+                          {"code_challenge_method", "S256"}});
 }
 
 Result<DeviceGrant> parse_device_grant(unsigned status, std::string_view body) {
@@ -48,7 +47,8 @@ Result<DeviceGrant> parse_device_grant(unsigned status, std::string_view body) {
     const std::string error = answer ? text_in(*answer, "error") : "";
     return fail(Code::provider_unavailable,
                 "the provider does not start a device login: " +
-                    (error.empty() ? "status " + std::to_string(status) : format_error(error)));
+                    (error.empty() ? "status " + std::to_string(status)
+                                   : format_error(error, text_in(*answer, "error_description"))));
   }
   if (!answer) return fail(Code::provider_unavailable, answer.error().message);
   DeviceGrant grant{text_in(*answer, "device_code"), text_in(*answer, "user_code"),
@@ -67,10 +67,9 @@ Result<DeviceGrant> parse_device_grant(unsigned status, std::string_view body) {
 
 std::string poll_form(const Client& client, const AuthorizationFlow& flow,
                       const DeviceGrant& grant) {
-  return write_form({{"grant_type", "urn:ietf:params:oauth:grant-type:device_code"},
-                     {"device_code", grant.device_code},
-                     {"client_id", client.id},
-                     {"code_verifier", to_base64url(flow.verifier.expose())}});
+  return form_of(client, {{"grant_type", "urn:ietf:params:oauth:grant-type:device_code"},
+                          {"device_code", grant.device_code},
+                          {"code_verifier", to_base64url(flow.verifier.expose())}});
 }
 
 Result<std::optional<std::string>> read_poll(unsigned status, std::string_view body,
@@ -82,6 +81,13 @@ Result<std::optional<std::string>> read_poll(unsigned status, std::string_view b
   if (error == "slow_down" || error == "authorization_pending") return std::nullopt;
   QUORATE_TRY(std::string token, id_token_of(status, body));
   return token;
+}
+
+bool refuses_client(std::string_view body) {
+  const auto answer = jose::parse_object(body, "the provider's answer");
+  const std::string error = answer ? text_in(*answer, "error") : "";
+  return error == "invalid_client" || error == "unauthorized_client" ||
+         error == "unsupported_grant_type";
 }
 
 }  // namespace quorate::login

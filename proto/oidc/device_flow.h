@@ -41,4 +41,7 @@ std::string poll_form(const Client& client, const AuthorizationFlow& flow,
 [[nodiscard]] Result<std::optional<std::string>> read_poll(unsigned status, std::string_view body,
                                                            DeviceGrant& grant);
 
+// Whether this answer to either form says that the flow is not for this client.
+bool refuses_client(std::string_view body);
+
 }  // namespace quorate::login

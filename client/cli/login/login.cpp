@@ -25,14 +25,6 @@ CommandResult<std::string> read_pasted_address() {
   return usage("no address was pasted", "run `quorate login` in a terminal");
 }
 
-// ssh tries these files by itself, each with its certificate.
-bool is_found_by_ssh(const Path& key) {
-  const std::string file = key.filename().string();
-  return key.parent_path().filename() == ".ssh" &&
-         (file == "id_ed25519" || file == "id_ed25519_sk" || file == "id_ecdsa" ||
-          file == "id_ecdsa_sk" || file == "id_rsa");
-}
-
 CommandResult<Exit> run_login(const LoginArguments& arguments, const Common& common,
                               const Console& console) {
   if (arguments.wants_device && arguments.wants_paste)
@@ -48,7 +40,8 @@ CommandResult<Exit> run_login(const LoginArguments& arguments, const Common& com
 
   Json json = json_of(done.certificate);
   json.update({{"provider", done.provider}, {"user", done.user}, {"key", done.key.string()}});
-  const std::string key = is_found_by_ssh(done.key) ? "" : "-i " + shell_word(done.key) + " ";
+  // An IdentityFile in ssh's configuration turns its usual keys off.
+  const std::string key = "-i " + shell_word(done.key) + " ";
   console.result(format_signed(done.certificate) + "You are logged in as " + done.user + " until " +
                      statement::utc(done.valid_before) + ":\n  ssh " + key + shell_word(done.user) +
                      "@SERVER\n",
@@ -66,9 +59,11 @@ void add_login(CLI::App& program, Chosen& chosen) {
   auto& arguments = bind_command(command, chosen, run_login, Nodes::asked);
   add_path(command, {"--roster", "the nodes, if this home does not know them yet", "FILE"},
            arguments.roster_file);
-  add_path(command,
-           {"--key", "the SSH key to certify (default: the home's, else ~/.ssh/id_ed25519)", "KEY"},
-           arguments.key);
+  add_path(
+      command,
+      {"--key", "the SSH key to certify (default: the home's, else ~/.ssh/id_ed25519; remembered)",
+       "KEY"},
+      arguments.key);
   add_text(
       command,
       {"-V,--validity", "how long it is valid, such as +1h (default: as long as allowed)", "V"},

@@ -74,7 +74,8 @@ Result<std::uint64_t> Logins::returned(const std::string& browser, const Site& s
     on_error(*id, *login, returned.error, now);
   } else {
     go_to(*login, Step::exchanges, limits_.work_ms, now);
-    const Client client{settings_.provider.audience, site.redirect_uri()};
+    const Client client{settings_.provider.audience, site.redirect_uri(),
+                        !settings_.secret_file.empty()};
     tasks_.emplace_back(
         AskToken{*id, endpoints.token, exchange_form(client, returned.code, login->flow)});
   }

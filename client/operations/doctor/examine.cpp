@@ -4,7 +4,11 @@
 
 #include "client/home/identity.h"
 #include "client/home/learned.h"
+#include "client/operations/dev/process.h"
+#include "client/operations/join/join.h"
+#include "client/operations/login/last_login.h"
 #include "client/operations/roots/status.h"
+#include "platform/text/lower_case.h"
 #include "platform/text/utf8.h"
 #include "proto/ssh/key_text.h"
 
@@ -51,6 +55,27 @@ bool look_at_certificate(const Path& key, const std::function<bool(const std::st
   return true;
 }
 
+// For a host of which its configuration says nothing in particular. True where ssh can't be asked.
+bool is_offered_by_ssh(const Path& key) {
+  const Result<std::string> settings =
+      dev::run("ssh", {"-G", "-o", "CanonicalizeHostname=no", "server.invalid"});
+  if (!settings) return true;
+  return std::ranges::any_of(split(*settings, '\n'), [&](std::string_view line) {
+    return line.starts_with("identityfile ") &&
+           beside_key(line, "").filename() == beside_key(key, "").filename();
+  });
+}
+
+void look_at_login(const home::Home& home, const home::Defaults& defaults, doctor::Facts& facts) {
+  const LastLogin last = load_last_login(home).value_or(LastLogin());
+  if (last.issuer.empty()) return;
+  const Path key =
+      !last.key.empty() ? Path(last.key) : defaults.key.value_or(usual_ssh_key().value_or(Path()));
+  if (look_at_certificate(
+          key, [&](const std::string& one) { return one == last.names.principal; }, facts))
+    facts.certificate->is_offered = is_offered_by_ssh(key);
+}
+
 void look_at_key(const home::Home& home, const home::Defaults& defaults, doctor::Facts& facts) {
   const Result<Path> usual = home.requester_key({});
   if (!usual && !defaults.key) return;
@@ -77,6 +102,7 @@ void look_at_defaults(const home::Home& home, const home::Defaults& defaults,
     if (!root.empty()) facts.default_roots.push_back({std::string(one.key), utf8::printable(root)});
   }
   look_at_key(home, defaults, facts);
+  look_at_login(home, defaults, facts);
 }
 
 CommandResult<Done> ask_nodes(const ClientOptions& options, const Observer& observer,

@@ -12,9 +12,6 @@
 
 namespace quorate::operations {
 
-// Starts $BROWSER, else xdg-open, and does not wait for it. False if it does not start.
-bool open_browser(const std::string& url);
-
 std::string redirect_uri(std::uint16_t port);
 
 class BrowserReturn {
@@ -27,7 +24,10 @@ class BrowserReturn {
   BrowserReturn& operator=(const BrowserReturn&) = delete;
 
   std::uint16_t port() const;
-  // The query that it brought. Other callers are refused, and change nothing. Fails with `timed_out`.
+  // Starts the first command of $BROWSER that will start; without that, xdg-open. False if none does.
+  bool open(const std::string& url);
+  // The query that it brought. Other callers are refused, and change nothing. Fails with `timed_out`,
+  // or `tool_failed` if no browser has opened after all.
   [[nodiscard]] Result<std::string> wait(std::chrono::seconds longest);
 
  private:

@@ -14,7 +14,10 @@ home::Path last_login_file(const home::Home& home) { return home.folder() / "log
 
 LastLogin for_issuer(LastLogin last, const std::string& issuer) {
   if (last.issuer == issuer) return last;
-  return {.provider = std::move(last.provider), .issuer = issuer, .names = std::move(last.names)};
+  return {.provider = std::move(last.provider),
+          .issuer = issuer,
+          .names = std::move(last.names),
+          .key = std::move(last.key)};
 }
 
 Result<LastLogin> load_last_login(const home::Home& home) {
@@ -27,6 +30,7 @@ Result<LastLogin> load_last_login(const home::Home& home) {
   QUORATE_TRY(last.issuer, file.text_or("issuer", ""));
   QUORATE_TRY(last.names.principal, file.text_or("user", ""));
   QUORATE_TRY(last.names.key_id, file.text_or("key_id", ""));
+  QUORATE_TRY(last.key, file.text_or("key", ""));
   QUORATE_TRY(last.access.ca_file, file.text_or("ca_file", ""));
   QUORATE_TRY(last.access.client_secret, file.text_or("client_secret", ""));
   if (file.has("port")) {
@@ -48,6 +52,7 @@ Status store_last_login(const home::Home& home, const LastLogin& last) {
   add("issuer", last.issuer);
   add("user", last.names.principal);
   add("key_id", last.names.key_id);
+  add("key", last.key);
   add("ca_file", last.access.ca_file);
   add("client_secret", last.access.client_secret);
   if (last.access.port != usual_login_port)

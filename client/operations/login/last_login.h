@@ -1,5 +1,5 @@
 // login.toml in the home: what the last login that succeeded has used. It grants nothing, and may be
-// deleted. Inside client/operations/login only.
+// deleted.
 
 #pragma once
 
@@ -16,7 +16,8 @@ struct LastLogin {
   std::string issuer{};    // the provider that was used: `access` and the device flow are its own
   login::Names names{};
   ProviderAccess access{};
-  bool has_useless_device_flow = false;  // its tokens lack the nonce
+  bool has_useless_device_flow = false;  // it refuses this client, or its tokens lack the nonce
+  std::string key{};                     // as --key named it
 };
 
 // What still holds if `issuer` is the provider now: what was given for one, above all its secret, never

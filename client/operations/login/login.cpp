@@ -4,19 +4,22 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <set>
 
 #include "client/operations/base/successor.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/ssh_certificate.h"
 #include "client/operations/join/join.h"
 #include "client/operations/login/last_login.h"
+#include "client/status/report.h"
 #include "crypto/base/printable.h"
+#include "proto/status/faults.h"
 
 namespace quorate::operations {
 namespace {
 
 // The request has to outlast the wait for the person, and nothing more.
-constexpr std::string_view login_request_life = "30m";
+constexpr std::uint64_t login_request_life_s = 1800;
 
 struct AgreedLogin {
   details::Login offer;
@@ -45,10 +48,25 @@ CommandError no_login(const Error& error, const std::vector<driver::NodeDescript
           "check your network, and the addresses in `quorate roster show`", std::move(out.nodes)};
 }
 
+// Before the person goes to the provider in vain.
+CommandResult<Done> check_own_clock(const std::vector<driver::NodeDescription>& answers,
+                                    const Observer& observer) {
+  const std::uint64_t own_s = now_s();
+  const std::uint64_t agreed_s = status::time_of_most(answers, own_s);
+  const std::string error = status::format_clock_error(own_s, agreed_s);
+  if (error.empty()) return Done{};
+  const std::string what = "this computer's clock is " + error + " the nodes'";
+  if (own_s > agreed_s || agreed_s - own_s + 60 > login_request_life_s)
+    return rejection("own_clock_off", what, "set it: `sudo timedatectl set-ntp true`");
+  observer.warn("warning: " + what);
+  return Done{};
+}
+
 CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& provider) {
   QUORATE_TRY(driver::NodeConnections * nodes, client.quorum());
   std::vector<driver::NodeDescription> answers =
       driver::describe(*nodes, client.options().timeout(), driver::Patience::first_failure);
+  QUORATE_CHECK(check_own_clock(answers, client.observer()));
   QUORATE_CHECK(client.learn_roots(answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   std::vector<login::Offered> offers;
@@ -84,7 +102,10 @@ std::string local_account() {
 
 CommandResult<LastLogin> settings_for(const home::Home& home, const LoginParams& params) {
   QUORATE_TRY(LastLogin last, load_last_login(home));
-  if (!params.provider.empty() && params.provider != last.provider) last = {params.provider};
+  if (!params.provider.empty() && params.provider != last.provider)
+    last = {.provider = params.provider, .key = last.key};
+  if (std::error_code ignored; params.key)
+    last.key = std::filesystem::absolute(*params.key, ignored).string();
   if (!params.user.empty() && params.user != last.names.principal) last.names = {params.user, ""};
   if (last.names.principal.empty()) last.names.principal = local_account();
   if (last.names.key_id.empty()) last.names.key_id = last.names.principal;
@@ -102,8 +123,9 @@ void settle_access(LastLogin& last, const std::string& issuer, const LoginParams
 }
 
 // The private key's file.
-CommandResult<Path> key_for(const Client& client, const LoginParams& params) {
-  std::optional<Path> named = params.key ? params.key : client.defaults().key;
+CommandResult<Path> key_for(const Client& client, const LoginParams& params,
+                            const LastLogin& last) {
+  std::optional<Path> named = last.key.empty() ? client.defaults().key : Path(last.key);
   if (!named) {
     QUORATE_TRY(named, usual_ssh_key());
   }
@@ -119,7 +141,7 @@ SshCertificateParams certificate_for(const Client& client, const details::Login&
   SshCertificateParams wanted;
   wanted.request = {.root = offer.root,
                     .profile = offer.profile,
-                    .life = std::string(login_request_life),
+                    .life = std::to_string(login_request_life_s / 60) + "m",
                     .credentials = {.visits = true}};
   wanted.validity = params.validity.empty() ? client.defaults().ssh_user_validity : params.validity;
   if (wanted.validity.empty()) wanted.validity = "+" + std::to_string(offer.validity_s) + "s";
@@ -163,23 +185,33 @@ class LoginAttempt {
 
   LoginWay way() const {
     if (params_.way) return *params_.way;
-    if (has_browser()) return LoginWay::browser;
-    return trip_.has_device_flow() && !last_.has_useless_device_flow ? LoginWay::device
-                                                                     : LoginWay::paste;
+    if (has_browser() && !closed_.contains(LoginWay::browser)) return LoginWay::browser;
+    const bool has_device = trip_.has_device_flow() && !last_.has_useless_device_flow &&
+                            !closed_.contains(LoginWay::device);
+    return has_device ? LoginWay::device : LoginWay::paste;
   }
 
+  // It ends, since pasting is never closed.
   CommandResult<std::string> bound_token(const std::string& nonce) {
-    const LoginWay chosen = way();
-    QUORATE_TRY(std::string token, trip_.token(chosen, nonce, params_.read_line));
-    const std::optional<TokenClaims> claims = claims_of(token);
-    if (chosen != LoginWay::device || !claims || claims->nonce == nonce) return token;
-    const std::string cause =
-        "this provider's device login leaves the nonce out of its ID token, and nodes accept only "
-        "a token that is bound to one request";
-    if (params_.way) return rejection("token_nonce", cause, "use `quorate login --paste`");
-    observer_.warn(cause);
-    last_.has_useless_device_flow = true;
-    return trip_.token(LoginWay::paste, nonce, params_.read_line);
+    for (;;) {
+      const LoginWay chosen = way();
+      QUORATE_TRY(TokenOrClosed got, trip_.token(chosen, nonce, params_.read_line));
+      if (const auto* token = std::get_if<std::string>(&got)) {
+        const std::optional<TokenClaims> claims = claims_of(*token);
+        if (chosen != LoginWay::device || !claims || claims->nonce == nonce) return *token;
+        got = ClosedWay{{Code::token_nonce,
+                         "this provider's device login leaves the nonce out of its ID token, and "
+                         "nodes accept only "
+                         "a token that is bound to one request"},
+                        true};
+      }
+      const auto& [why, is_lasting] = std::get<ClosedWay>(got);
+      if (params_.way)
+        return rejection(std::string(name(why.code)), why.message, "use `quorate login --paste`");
+      observer_.warn(why.message + "; trying another way");
+      closed_.insert(chosen);
+      if (is_lasting) last_.has_useless_device_flow = true;
+    }
   }
 
   CommandResult<std::string> token_for(const std::string& nonce) {
@@ -205,6 +237,7 @@ class LoginAttempt {
   const ProviderTrip& trip_;
   LastLogin& last_;
   const Observer& observer_;
+  std::set<LoginWay> closed_;
   bool are_names_corrected_ = false;
 };
 
@@ -225,7 +258,7 @@ CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observ
     QUORATE_TRY(Client client, Client::open(params.client, observer));
     client.come_as_guest();
     QUORATE_TRY(agreed, ask_for_login(client, last.provider));
-    QUORATE_TRY(key, key_for(client, params));
+    QUORATE_TRY(key, key_for(client, params, last));
     wanted = certificate_for(client, agreed.offer, params);
   }
   settle_access(last, agreed.offer.issuer, params);

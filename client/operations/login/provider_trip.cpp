@@ -22,6 +22,7 @@ auto ask_provider(const ProviderAccess& access, const Ask& ask) {
   const std::atomic<bool> is_stopping{false};
   oidc::Connection connection(access.ca_file,
                               oidc::Connection::Clock::now() + patience_with_provider, is_stopping);
+  connection.heed_proxy_variables();
   return ask(connection);
 }
 
@@ -59,7 +60,8 @@ CommandResult<ProviderTrip> ProviderTrip::open(details::Login offer, ProviderAcc
   });
   if (!page) {
     return login_failed(page.error(),
-                        "check your network; if the provider's certificate is from a private CA, "
+                        "check your network, and https_proxy and no_proxy; if the provider's "
+                        "certificate is from a private CA, "
                         "name that with --ca-file");
   }
   Result<oidc::Endpoints> endpoints = oidc::endpoints(page->body, offer.issuer);
@@ -67,10 +69,10 @@ CommandResult<ProviderTrip> ProviderTrip::open(details::Login offer, ProviderAcc
   return ProviderTrip(std::move(offer), std::move(access), *std::move(endpoints), observer);
 }
 
-CommandResult<std::string> ProviderTrip::token(LoginWay way, const std::string& nonce,
-                                               const ReadLine& read_line) const {
+CommandResult<TokenOrClosed> ProviderTrip::token(LoginWay way, const std::string& nonce,
+                                                 const ReadLine& read_line) const {
   SystemEntropy entropy;
-  Flow flow{{offer_.client_id, redirect_uri(access_.port)},
+  Flow flow{{offer_.client_id, redirect_uri(access_.port), !access_.client_secret.empty()},
             login::AuthorizationFlow::draw(entropy, nonce),
             {.scope = "openid"}};
   for (const std::string& scope : offer_.scopes) flow.wanted.scope += " " + scope;
@@ -78,7 +80,7 @@ CommandResult<std::string> ProviderTrip::token(LoginWay way, const std::string& 
   return way == LoginWay::device ? by_device(flow) : by_paste(flow, read_line);
 }
 
-CommandResult<std::string> ProviderTrip::by_browser(Flow& flow) const {
+CommandResult<TokenOrClosed> ProviderTrip::by_browser(Flow& flow) const {
   auto listening = BrowserReturn::listen(access_.port, flow.secrets.state);
   if (!listening) {
     observer_->warn("port " + std::to_string(access_.port) +
@@ -90,10 +92,11 @@ CommandResult<std::string> ProviderTrip::by_browser(Flow& flow) const {
   flow.client.redirect_uri = redirect_uri(back->port());
   const std::string url =
       login::authorization_url(endpoints_.authorization, flow.client, flow.secrets, flow.wanted);
-  observer_->note(open_browser(url) ? "Log in with your browser. If it did not open, go to:"
-                                    : "Open this page in a browser on this machine:");
+  if (!back->open(url)) return ClosedWay{{Code::tool_failed, "no browser starts on this machine"}};
+  observer_->note("Log in with your browser. If it did not open, go to:");
   observer_->note("  " + url);
   const Result<std::string> query = back->wait(patience_with_person);
+  if (!query && query.error().code == Code::tool_failed) return ClosedWay{query.error()};
   if (!query) {
     return login_failed(query.error(), "the provider must know the redirect URI " +
                                            flow.client.redirect_uri +
@@ -102,8 +105,8 @@ CommandResult<std::string> ProviderTrip::by_browser(Flow& flow) const {
   return exchange(flow, *query);
 }
 
-CommandResult<std::string> ProviderTrip::by_paste(const Flow& flow,
-                                                  const ReadLine& read_line) const {
+CommandResult<TokenOrClosed> ProviderTrip::by_paste(const Flow& flow,
+                                                    const ReadLine& read_line) const {
   observer_->note("Open this page in a browser, on any device:");
   observer_->note("  " + login::authorization_url(endpoints_.authorization, flow.client,
                                                   flow.secrets, flow.wanted));
@@ -113,8 +116,8 @@ CommandResult<std::string> ProviderTrip::by_paste(const Flow& flow,
   return exchange(flow, login::query_of_pasted(pasted));
 }
 
-CommandResult<std::string> ProviderTrip::exchange(const Flow& flow,
-                                                  const std::string& query) const {
+CommandResult<TokenOrClosed> ProviderTrip::exchange(const Flow& flow,
+                                                    const std::string& query) const {
   const Result<login::Returned> returned = login::parse_return(query);
   if (!returned || returned->state != flow.secrets.state) {
     return usage("that is not the address at which this login ended",
@@ -129,17 +132,21 @@ CommandResult<std::string> ProviderTrip::exchange(const Flow& flow,
     return login::id_token_of(reply.status, reply.body);
   }();
   if (token) return *token;
-  return login_failed(token.error(), "run `quorate login` again, or ask who runs " + offer_.issuer);
+  const std::string ask = "ask who runs " + offer_.issuer;
+  if (!returned->error.empty())
+    return login_failed(token.error(), ask + " to let you use the client " + offer_.client_id);
+  return login_failed(token.error(),
+                      "if the client has a secret, give it with --client-secret; else " + ask);
 }
 
-CommandResult<std::string> ProviderTrip::by_device(const Flow& flow) const {
+CommandResult<TokenOrClosed> ProviderTrip::by_device(const Flow& flow) const {
   const std::string next = "`quorate login --paste` needs no browser on this machine either";
   if (!has_device_flow()) return usage(offer_.issuer + " has no device login", next);
   const Result<oidc::Reply> begun = flow.post(
       access_, endpoints_.device, login::device_form(flow.client, flow.secrets, flow.wanted));
-  if (!begun) return login_failed(begun.error(), "check your network");
+  if (!begun) return ClosedWay{begun.error()};
   Result<login::DeviceGrant> grant = login::parse_device_grant(begun->status, begun->body);
-  if (!grant) return login_failed(grant.error(), next);
+  if (!grant) return ClosedWay{grant.error(), login::refuses_client(begun->body)};
   observer_->note("On any device, open " + grant->page + " and enter the code " + grant->user_code);
 
   const auto deadline = std::chrono::steady_clock::now() +
@@ -153,6 +160,7 @@ CommandResult<std::string> ProviderTrip::by_device(const Flow& flow) const {
       continue;
     }
     const auto token = login::read_poll(reply->status, reply->body, *grant);
+    if (!token && login::refuses_client(reply->body)) return ClosedWay{token.error(), true};
     if (!token) return login_failed(token.error(), next);
     if (*token) return **token;
   }

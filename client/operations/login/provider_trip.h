@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <variant>
 
 #include "client/operations/base/observer.h"
 #include "proto/oidc/discovery.h"
@@ -33,6 +34,13 @@ struct ProviderAccess {
 // Whether $BROWSER or a desktop says that a browser can be opened here.
 bool has_browser();
 
+// One way does not lead to this provider, and another may.
+struct ClosedWay {
+  Error why;
+  bool is_lasting = false;  // it need not be tried next time
+};
+using TokenOrClosed = std::variant<std::string, ClosedWay>;
+
 class ProviderTrip {
  public:
   // Fetches the provider's discovery document. `observer` must outlive the trip.
@@ -43,18 +51,18 @@ class ProviderTrip {
 
   // The ID token, unverified. By LoginWay::device it may lack the nonce. Each way waits ten minutes
   // at most, except for the line that is to be pasted.
-  [[nodiscard]] CommandResult<std::string> token(LoginWay way, const std::string& nonce,
-                                                 const ReadLine& read_line) const;
+  [[nodiscard]] CommandResult<TokenOrClosed> token(LoginWay way, const std::string& nonce,
+                                                   const ReadLine& read_line) const;
 
  private:
   ProviderTrip(details::Login offer, ProviderAccess access, oidc::Endpoints endpoints,
                const Observer& observer);
   struct Flow;
 
-  CommandResult<std::string> by_browser(Flow& flow) const;
-  CommandResult<std::string> by_device(const Flow& flow) const;
-  CommandResult<std::string> by_paste(const Flow& flow, const ReadLine& read_line) const;
-  CommandResult<std::string> exchange(const Flow& flow, const std::string& query) const;
+  CommandResult<TokenOrClosed> by_browser(Flow& flow) const;
+  CommandResult<TokenOrClosed> by_device(const Flow& flow) const;
+  CommandResult<TokenOrClosed> by_paste(const Flow& flow, const ReadLine& read_line) const;
+  CommandResult<TokenOrClosed> exchange(const Flow& flow, const std::string& query) const;
 
   details::Login offer_;
   ProviderAccess access_;

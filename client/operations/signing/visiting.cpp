@@ -12,6 +12,26 @@
 
 namespace quorate::operations {
 
+namespace {
+
+std::string advice_for_guest(const std::vector<NodeOutcome>& nodes) {
+  const auto says = [&](auto... codes) {
+    return ((std::ranges::count(nodes, name(codes), &NodeOutcome::code) > 0) || ...);
+  };
+  if (says(Code::revoked)) return "you or your key are revoked: ask an administrator";
+  if (says(Code::requester_not_allowed))
+    return "if you lack a group, ask who runs the identity provider to add you, and log in again";
+  if (says(Code::key_not_allowed))
+    return "name a key of another type with --key; a missing one is made";
+  if (says(Code::validity_not_allowed)) return "ask for less time with -V";
+  if (says(Code::rate_limited, Code::busy, Code::outside_hours)) return "try again later";
+  if (says(Code::not_yet, Code::expired, Code::token_expired))
+    return "log in again; `quorate doctor` compares the clocks";
+  return "show them to the nodes' operators";
+}
+
+}  // namespace
+
 // It opens no connection: a guest's would be closed before the person is back from the provider.
 Status bind_to_client(const Client& client, statement::Statement& statement) {
   SystemEntropy entropy;
@@ -62,9 +82,7 @@ CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord&
   // The usual advice is about keys and options, which a guest does not choose.
   if (report.outcome == coordinator::Outcome::refused) {
     error.what = "the nodes do not let you in with this login";
-    error.next =
-        "their reasons stand above; if you lack a group, ask who runs the identity provider to add "
-        "you, and log in again";
+    error.next = "their reasons stand above; " + advice_for_guest(error.nodes);
   }
   return Unexpected(std::move(error));
 }
