@@ -183,9 +183,10 @@ void check_rights(const Facts& facts, Checks& out) {
   }
   // Whoever joined under a name wants more than to log in.
   if (!taking_for_guest.empty() && (!roles.empty() || !facts.name.empty())) {
-    out.push_back({roles.empty() ? Level::note : Level::problem, "client_is_guest",
+    out.push_back({Level::problem, "client_is_guest",
                    "this computer is only a guest at " + joined(taking_for_guest) +
-                       ", and may only log in there" + send_card(facts),
+                       ", and may only log in there: those nodes don't know this computer yet" +
+                       send_card(facts),
                    admit_command(facts, taking_for_guest), operators_of(taking_for_guest)});
   }
   if (!without_key.empty()) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/home/identity.h"
+#include "client/operations/base/newcomer.h"
 #include "client/rpc/node_connections.h"
 #include "client/rpc/roster_keeper.h"
 #include "client/rpc/updating_roots.h"
@@ -134,11 +135,10 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
         "are down; if nodes were replaced, get a new roster.toml from an administrator";
   }
   for (const driver::NodeDescription& answer : answers) {
-    if (answer.description || answer.node.is_retired) continue;
-    const Error& error = answer.description.error();
+    const std::optional<NodeOutcome> why = why_roots_are_hidden(answer);
+    if (!why) continue;
     if (missing.code != quorate::name(Code::equivocation)) missing.exit = Exit::too_few;
-    missing.nodes.push_back(
-        {answer.node.name, std::string(quorate::name(error.code)), error.message});
+    missing.nodes.push_back(*why);
   }
   if (missing.code == quorate::name(Code::unknown_root) && missing.nodes.empty()) {
     missing.exit = Exit::usage;

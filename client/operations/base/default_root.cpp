@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/operations/base/client.h"
+#include "client/operations/base/newcomer.h"
 #include "client/operations/base/successor.h"
 #include "platform/text/joined.h"
 
@@ -48,9 +49,8 @@ CommandError no_root_for(const std::string& purpose,
                            "`quorate root list` shows all roots; an administrator makes the usual "
                            "ones with `quorate setup roots`")
                          .value();
-  for (const auto& [node, said] : answers) {
-    if (said || node.is_retired) continue;
-    out.nodes.push_back({node.name, std::string(name(said.error().code)), said.error().message});
+  for (const driver::NodeDescription& answer : answers) {
+    if (const auto why = why_roots_are_hidden(answer)) out.nodes.push_back(*why);
   }
   if (out.nodes.empty()) return out;
   CommandError silent =

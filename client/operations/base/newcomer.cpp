@@ -36,4 +36,13 @@ CommandError for_newcomer(CommandError error, const driver::Unknown& unknown) {
   return error;
 }
 
+std::optional<NodeOutcome> why_roots_are_hidden(const driver::NodeDescription& answer) {
+  const auto& [node, said] = answer;
+  if (node.is_retired || (said && !(said->details && said->details->caller.is_guest())))
+    return std::nullopt;
+  const Error why =
+      said ? Error{Code::not_pinned, "it takes this computer for a guest"} : said.error();
+  return NodeOutcome{node.name, std::string(name(why.code)), why.message};
+}
+
 }  // namespace quorate::operations
