@@ -10,6 +10,7 @@
 #include "platform/text/split.h"
 #include "platform/text/utf8.h"
 #include "proto/encoding/reader.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::home {
 namespace {
@@ -26,8 +27,6 @@ struct DefaultRow {
   std::variant<DefaultText, DefaultPath, DefaultList> member;
   std::string_view what;
   std::string_view purpose = {};  // of the root that it names
-
-  bool takes_name() const { return key == "name" || !purpose.empty(); }
 };
 
 // clang-format off
@@ -57,7 +56,8 @@ const DefaultRow* find_default(std::string_view key) {
 
 // What was expected instead; empty if the value will do.
 std::string_view rule_broken_by(const DefaultRow& row, std::string_view value) {
-  if (row.takes_name() && !layout::is_name(value))
+  if (row.key == "name" && !card::is_person_name(value)) return card::person_name_rule;
+  if (!row.purpose.empty() && !layout::is_name(value))
     return "a name: 1 to 63 of a-z, 0-9 and -, beginning with no -";
   if (value.empty() || value.size() > longest_default || !utf8::is_printable(value))
     return "1 to 4096 printable characters";

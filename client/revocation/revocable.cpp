@@ -251,7 +251,7 @@ std::string doubt_of(std::string_view text, const RootIds& roots) {
            "--json` shows them all. If it is a certificate's serial, write ROOT:SERIAL";
   }
   if (layout::is_name(text)) return {};
-  return "is no name that a policy can have (those are of a-z, 0-9 and -), nor an address, a "
+  return "is no name that a policy has, nor an address, a "
          "fingerprint, or a file that is there";
 }
 

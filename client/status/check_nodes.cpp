@@ -8,6 +8,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/joined.h"
 #include "proto/encoding/reader.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::doctor {
 namespace {
@@ -114,7 +115,7 @@ Check advice_on(const Difference& one) {
     return check;
   }
   const auto admit = [&](const NodeList& nodes, const std::string& person) {
-    if (!layout::is_name(person) || !layout::is_name(one.name)) return;
+    if (!card::is_person_name(person) || !layout::is_name(one.name)) return;
     check.next =
         "quorate-node admit " + folder_of(nodes) + " " + person + ".card --group " + one.name;
     check.who = operators_of(nodes) + ", if " + person + " belongs in that group";

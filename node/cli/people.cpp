@@ -18,6 +18,7 @@
 #include "node/setup/people_words.h"
 #include "platform/text/joined.h"
 #include "proto/encoding/reader.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::node {
 
@@ -33,7 +34,7 @@ fs::path dismissed_file(const fs::path& directory, const std::string& name) {
 
 bool was_dismissed(const fs::path& directory, const std::string& name) {
   std::error_code ignored;
-  return layout::is_name(name) && fs::exists(dismissed_file(directory, name), ignored);
+  return card::is_person_name(name) && fs::exists(dismissed_file(directory, name), ignored);
 }
 
 std::string knows_nobody(const folder::Folder& now, const std::string& name) {
@@ -173,7 +174,8 @@ Result<int> admit_people(const Arguments& arguments) {
   MaybeNames maybe_names;
   for (const std::string& word : arguments.words) {
     Result<card::PersonCard> read = read_person_card(word);
-    if (!read && !layout::is_name(word)) return Unexpected(read.error());
+    if (!read && (!card::is_person_name(word) || word.ends_with(".card")))
+      return Unexpected(read.error());
     if (read) {
       admission.cards.push_back(*std::move(read));
     } else {

@@ -11,6 +11,7 @@
 #include "platform/text/whole_number.h"
 #include "proto/encoding/reader.h"
 #include "proto/ssh/key_text.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::config {
 
@@ -141,7 +142,7 @@ Status read_custody(Section& file, CustodySettings& custody) {
 }
 
 Status read_client(Section& section, const std::string& file, NodeConfig& config) {
-  QUORATE_TRY(std::string name, read_name(section, "name"));
+  QUORATE_TRY(std::string name, read_person_name(section));
   QUORATE_TRY(const std::string hex, section.text("identity"));
   const Result<Bytes> bytes = from_hex(hex);
   const Result<Point> identity =
@@ -153,7 +154,8 @@ Status read_client(Section& section, const std::string& file, NodeConfig& config
     return section.expected("identity", "a key that no other client has");
   }
   QUORATE_TRY(std::string person, section.text_or("person", name));
-  if (!person.empty() && !layout::is_name(person)) return section.expected("person", name_rule);
+  if (!person.empty() && !card::is_person_name(person))
+    return section.expected("person", card::person_name_rule);
   Client client{
       std::move(name), *identity, {}, std::move(person), place_of(section, "identity", file)};
   QUORATE_TRY(const std::vector<std::string> words, section.texts("roles"));
@@ -168,7 +170,7 @@ Status read_client(Section& section, const std::string& file, NodeConfig& config
 }
 
 Status read_person(Section& section, const std::string& file, NodeConfig& config) {
-  QUORATE_TRY(const std::string name, read_name(section, "name"));
+  QUORATE_TRY(const std::string name, read_person_name(section));
   if (config.people.has(name)) return section.expected("name", "a name that no other person has");
   QUORATE_TRY(const std::vector<std::string> keys, section.texts("keys"));
   if (keys.empty()) return section.expected("keys", "at least one OpenSSH public key line");
@@ -302,6 +304,12 @@ Result<std::string> initial_text(const InitialConfig& initial) {
 )";
   QUORATE_CHECK(parse(text, "the new node.toml"));
   return text;
+}
+
+Result<std::string> read_person_name(Section& section) {
+  QUORATE_TRY(std::string name, section.text("name"));
+  if (!card::is_person_name(name)) return section.expected("name", card::person_name_rule);
+  return name;
 }
 
 }  // namespace quorate::config

@@ -20,6 +20,7 @@
 #include "node/config/person_file.h"
 #include "node/config/web.h"
 #include "platform/text/address.h"
+#include "platform/text/settings.h"
 
 namespace quorate::config {
 
@@ -110,5 +111,8 @@ struct InitialConfig {
   CustodySettings custody;
 };
 [[nodiscard]] Result<std::string> initial_text(const InitialConfig& config);
+
+// The `name` of a [[person]] or a [[client]].
+[[nodiscard]] Result<std::string> read_person_name(settings::Section& section);
 
 }  // namespace quorate::config

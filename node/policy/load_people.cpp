@@ -2,11 +2,13 @@
 #include <array>
 #include <set>
 
+#include "node/config/config.h"
 #include "node/policy/load.h"
 #include "platform/text/lower_case.h"
 #include "proto/encoding/reader.h"
 #include "proto/ssh/key_text.h"
 #include "proto/statement/to_be_signed.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::policy {
 
@@ -203,7 +205,7 @@ Status read_members(Section& section, const std::string& file, Group& group, Con
     if (contents.person(member.text) != nullptr) {
       group.members.push_back(member.text);
       group.member_set.insert(member.text);
-    } else if (contents.has_people_folder && layout::is_name(member.text)) {
+    } else if (contents.has_people_folder && card::is_person_name(member.text)) {
       contents.warnings.push_back(Place{file, member.line}.text() + ": the group " + group.name +
                                   " names " + member.text +
                                   ", whom no file defines: remove the name, or whoever is admitted "
@@ -226,7 +228,8 @@ Result<std::string> read_name(Section& section, std::string_view key) {
 
 Result<std::string> read_new_name(Section& section, const std::string& file,
                                   const std::string& what, Contents& contents) {
-  QUORATE_TRY(std::string name, read_name(section, "name"));
+  QUORATE_TRY(std::string name,
+              what == "person" ? config::read_person_name(section) : read_name(section, "name"));
   if (const auto taken = claim_name(what, name, {file, section.line_of("name")}, contents))
     return section.expected("name", *taken);
   return name;

@@ -10,6 +10,7 @@
 #include "platform/text/utf8.h"
 #include "proto/encoding/reader.h"
 #include "proto/ssh/key_text.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::folder {
 
@@ -19,13 +20,12 @@ using settings::Section;
 
 namespace {
 
-constexpr std::string_view name_rule = "1 to 63 of a-z, 0-9 and -, not beginning with -";
 constexpr std::size_t subject_limit = 255;
 
 Status read_head(Section& top, PersonFile& person) {
   QUORATE_CHECK(top.integer("version", 1, 1));
   QUORATE_TRY(person.name, top.text("name"));
-  if (!layout::is_name(person.name)) return top.expected("name", name_rule);
+  if (!card::is_person_name(person.name)) return top.expected("name", card::person_name_rule);
   // Otherwise removing NAME.toml would not remove the person.
   if (!("/" + person.file).ends_with("/" + person.name + ".toml")) {
     return top.expected(
@@ -105,8 +105,8 @@ Result<PersonFile::Client> read_client(Section& section) {
     return section.expected("identity", "64 hex digits: the client's Ed25519 identity key");
   PersonFile::Client client{*identity, {}, {}, section.line_of("identity")};
   QUORATE_TRY(client.name, section.text_or("name", ""));
-  if (section.has("name") && !layout::is_name(client.name))
-    return section.expected("name", name_rule);
+  if (section.has("name") && !card::is_person_name(client.name))
+    return section.expected("name", card::person_name_rule);
   QUORATE_TRY(const std::vector<Item> items, section.items("roles"));
   for (const Item& item : items) {
     const std::optional<config::ClientRole> role = config::client_role_of(item.text);

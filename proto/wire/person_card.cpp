@@ -1,5 +1,6 @@
 #include "proto/wire/person_card.h"
 
+#include <algorithm>
 #include <set>
 
 #include "crypto/base/hex.h"
@@ -31,14 +32,15 @@ Result<PersonCard> read_person_body(ByteView body) {
   QUORATE_TRY(const std::uint8_t version, in.u8("version"));
   if (version != person_version)
     return fail(Code::malformed, "it has a version that this release does not know");
-  QUORATE_TRY(std::string person, in.name("name"));
+  QUORATE_TRY(const std::uint8_t size, in.u8("name"));
+  QUORATE_TRY(const ByteView person, in.raw(size, "name"));
   QUORATE_TRY(const std::string word, in.name("kind"));
   const std::optional<Kind> kind = kind_of(word);
   if (!kind) return fail(Code::malformed, "it is not of a person, a server or a timer");
   QUORATE_TRY(const std::uint8_t administers, in.u8("administrator"));
   if (administers > 1) return fail(Code::malformed, "administrator: neither 0 nor 1");
   QUORATE_TRY(const ed25519::Point identity, in.point("identity"));
-  PersonCard card{std::move(person), identity, {}, *kind, administers == 1};
+  PersonCard card{std::string(text_of(person)), identity, {}, *kind, administers == 1};
   QUORATE_TRY(const std::uint16_t count, in.count(most_keys, "keys"));
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(const ByteView blob, in.blob(ssh::public_blob_limit, "key"));
@@ -68,9 +70,18 @@ std::optional<Kind> kind_of(std::string_view word) {
   return std::nullopt;
 }
 
+bool is_person_name(std::string_view text) {
+  std::string plain(text);
+  std::ranges::replace_if(
+      plain, [](char c) { return c == '.' || c == '_'; }, '-');
+  return layout::is_name(plain);
+}
+
 Status check(const PersonCard& card) {
-  if (!layout::is_name(card.name))
-    return fail(Code::malformed, "a name has 1 to 63 of a-z, 0-9 and -, and does not begin with -");
+  if (!is_person_name(card.name))
+    return fail(Code::malformed, std::string("a name has ") + person_name_rule);
+  if (card.kind != Kind::person && !layout::is_name(card.name))
+    return fail(Code::malformed, "only a person's name may have a dot or an underscore");
   if (card.keys.empty() || card.keys.size() > most_keys)
     return fail(Code::malformed, "a card has 1 to " + std::to_string(most_keys) + " keys");
   if (std::set(card.keys.begin(), card.keys.end()).size() != card.keys.size())

@@ -25,8 +25,13 @@ enum class Kind { person, server, timer };
 std::string_view name(Kind kind);
 std::optional<Kind> kind_of(std::string_view word);
 
+// As other names, and with the dots and underscores that accounts have. Also for a person's clients.
+bool is_person_name(std::string_view text);
+inline constexpr const char* person_name_rule =
+    "1 to 63 of a-z, 0-9 and ._-, beginning with a letter or digit";
+
 struct PersonCard {
-  std::string name;                  // as layout::is_name() wants it
+  std::string name;                  // is_person_name(); of others, layout::is_name()
   ed25519::Point identity;           // of the client: it opens connections
   std::vector<ssh::PublicKey> keys;  // that sign requests and approvals: 1 to most_keys, distinct
   Kind kind = Kind::person;

@@ -11,6 +11,7 @@
 #include "proto/encoding/reader.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::cli {
 namespace {
@@ -103,7 +104,7 @@ std::vector<std::string> dismissals(const revocation::Outcome& outcome) {
   std::string people;
   std::vector<std::string> commands;
   for (const RevocationEntry& entry : outcome.entered) {
-    if (entry.type == statement::RevocationType::person && layout::is_name(entry.value) &&
+    if (entry.type == statement::RevocationType::person && card::is_person_name(entry.value) &&
         !outcome.found.accounts.contains(entry.value)) {
       people += " " + entry.value;
     } else if (entry.type == statement::RevocationType::key && commands.size() < most_keys) {

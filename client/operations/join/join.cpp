@@ -6,6 +6,7 @@
 #include "crypto/base/system_entropy.h"
 #include "proto/encoding/reader.h"
 #include "proto/ssh/key_text.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::operations {
 namespace {
@@ -17,8 +18,8 @@ CommandResult<std::string> name_to_join_as(const JoinParams& params, const home:
     return usage("this home has no name yet",
                  "give yours first, as in `quorate join bob --roster roster.toml`");
   }
-  if (!layout::is_name(chosen))
-    return usage("NAME has 1 to 63 characters of a-z, 0-9 and -, and does not begin with -");
+  if (!card::is_person_name(chosen))
+    return usage(std::string("NAME has ") + card::person_name_rule);
   if (!defaults.name.empty() && defaults.name != chosen) {
     return usage(
         "the home " + home.folder().string() + " belongs to " + defaults.name,

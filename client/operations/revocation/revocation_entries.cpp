@@ -257,11 +257,11 @@ void see_subjects(const std::vector<driver::NodeDescription>& answers, trust::Kn
 bool needs_ledgers_first(const RevocationTarget& target,
                          const std::vector<driver::NodeDescription>& answers) {
   const trust::Reading& read = target.reading;
-  if (read.form == trust::Reading::Form::doubtful || read.source != trust::Reading::Source::other)
-    return true;
+  if (read.source != trust::Reading::Source::other) return true;
   const std::string& value = read.what.value;
+  const bool is_doubtful = read.form == trust::Reading::Form::doubtful;  // such as dana.lee
   if (read.form == trust::Reading::Form::certain || value.find_first_of("@:") != std::string::npos)
-    return false;
+    return is_doubtful;
   const auto has_her = [&](const details::GroupDigest& group) {
     return std::ranges::count(group.members, value) > 0;
   };
