@@ -51,6 +51,7 @@ Result<Invitation> add_invitation(const std::filesystem::path& folder, Invitatio
   entropy.fill(id);
   Invitation invitation{to_hex(id), std::move(terms), {}};
   entropy.fill(invitation.key.writable());
+  invitation.key.writable()[0] &= 0x7f;  // else its text could begin with -, and pass for an option
   layout::Writer head;
   head.u8(1).text(invitation.terms.name).u32(invitation.terms.uses).u64(invitation.terms.until_s);
   QUORATE_CHECK(home::write_parts(invitation_folder(folder) / invitation.id,

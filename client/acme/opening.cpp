@@ -10,7 +10,7 @@ namespace {
 constexpr std::uint64_t stamps_wait_ms = 5'000;
 constexpr std::uint64_t last_stamps_wait_ms = 1'000;
 // A client that asks for the profile's whole validity has a clock of its own.
-constexpr std::uint64_t not_after_slack_s = 300;
+constexpr std::uint64_t clock_slack_s = 300;
 constexpr std::size_t longest_shown_identifier = 300;
 // An order counts once more for so many bytes of identifiers: about a dozen usual names.
 constexpr std::size_t bytes_of_a_charge = 512;
@@ -71,15 +71,18 @@ OrProblem<Identifiers> identifiers_in(const Json& payload) {
 OrProblem<std::uint64_t> valid_before_for(const Json& payload, const Profile& profile,
                                           std::uint64_t now_s) {
   QUORATE_TRY(const std::string not_before, text_member(payload, "notBefore"));
-  if (!not_before.empty()) {
-    return malformed("`notBefore` can't be chosen: a certificate begins with its order");
+  const std::uint64_t start =
+      not_before.empty() ? now_s : calendar::from_rfc3339(not_before).value_or(0);
+  if (start + clock_slack_s < now_s || start > now_s + clock_slack_s) {
+    return malformed(
+        "`notBefore` must be within 5 minutes of now: a certificate begins with its order");
   }
   const std::uint64_t latest = now_s + profile.validity_s;
   QUORATE_TRY(const std::string text, text_member(payload, "notAfter"));
   if (text.empty()) return latest;
   const std::optional<std::uint64_t> not_after = calendar::from_rfc3339(text);
   if (!not_after) return malformed("`notAfter` must be a time as in RFC 3339");
-  if (*not_after > latest + not_after_slack_s) {
+  if (*not_after > latest + clock_slack_s) {
     return malformed("`notAfter` is too late: a certificate of the profile " + profile.name +
                      " ends by " + calendar::rfc3339(latest - 1));
   }
@@ -136,6 +139,7 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
   acme::Terms& terms = opening.terms;
   QUORATE_TRY(terms.valid_before, valid_before_for(post.payload, *opening.profile, now_.unix_s));
   QUORATE_TRY(const std::string replaces, text_member(post.payload, "replaces"));
+  if (replaces.size() > longest_shown_identifier) return malformed("`replaces` is too long");
   opening.row.identifiers = identifiers.as_sent.dump();
   QUORATE_CHECK(check_room());
   QUORATE_CHECK(
@@ -150,8 +154,11 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
   if (!text_member(post.payload, "notAfter").value_or("").empty()) {
     echo["notAfter"] = calendar::rfc3339(terms.valid_before - 1);
   }
-  const std::optional<CertificateRow> replaced = certificate_named(replaces);
-  if (replaced && replaced->account == post.account->id) echo["replaces"] = replaces;
+  if (!text_member(post.payload, "notBefore").value_or("").empty()) {
+    echo["notBefore"] = calendar::rfc3339(terms.opened - acme::backdating_s);
+  }
+  // It changes nothing here, so any account may name any certificate.
+  if (!replaces.empty()) echo["replaces"] = replaces;
   opening.row.account = post.account->id;
   opening.row.profile = opening.profile->name;
   opening.row.echo = echo.dump();

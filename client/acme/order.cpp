@@ -35,6 +35,15 @@ std::string_view challenge_status(const AuthorizationRow& row, acme::Method meth
   return row.validated_s != 0 ? "valid" : "invalid";
 }
 
+// Clients look for the text that they sent, with its capitals.
+std::string spelt_as_sent(const OrderRow& order, const x509::Name& name) {
+  for (const Json& sent : stored_json(order.identifiers)) {
+    std::string value = sent.value("value", "");
+    if (acme::name_of_identifier(sent.value("type", ""), value) == name) return value;
+  }
+  return x509::text(name);
+}
+
 http::Answer answer_to_poll(const Json& body) {
   http::Answer answer = json_answer(200, body);
   const Json& status = body["status"];
@@ -132,12 +141,15 @@ http::Answer Documents::order(const StoredOrder& order) const {
   body["profile"] = order.row.profile;
   body["identifiers"] = stored_json(order.row.identifiers);
   body["finalize"] = url + "/finalize/" + id;
+  Json authorizations;
   for (std::size_t place = 0; place < order.authorizations.size(); ++place) {
-    body["authorizations"].push_back(authorization_url(order, place));
+    authorizations.push_back(authorization_url(order, place));
   }
   if (order.row.state == State::valid) body["certificate"] = url + "/cert/" + id;
   if (order.row.state == State::invalid) body["error"] = stored_json(order.row.problem);
   http::Answer answer = answer_to_poll(body);
+  // acme.sh expects no other list after this one.
+  answer.body.insert(answer.body.size() - 1, R"(,"authorizations":)" + authorizations.dump());
   answer.headers.emplace_back("Location", url + "/order/" + id);
   return answer;
 }
@@ -175,10 +187,9 @@ http::Answer Documents::authorization(const StoredOrder& order, std::size_t plac
                {"expires", calendar::rfc3339(order.row.ends_s)},
                {"identifier", identifier_of(name)},
                {"challenges", Json::array()}};
-  if (acme::is_wildcard(name)) {
-    body["identifier"]["value"] = x509::text(name).substr(2);
-    body["wildcard"] = true;
-  }
+  body["identifier"]["value"] =
+      spelt_as_sent(order.row, name).substr(acme::is_wildcard(name) ? 2 : 0);
+  if (acme::is_wildcard(name)) body["wildcard"] = true;
   // Once it is decided, only the challenge that decided it is shown.
   const bool shows_all = row.method == 0 || row.state == State::processing;
   for (const acme::Method method : acme::all_methods) {

@@ -116,6 +116,10 @@ Problem problem_of(const std::vector<NodeSaid>& nodes, Phase phase,
   std::vector<std::string> parts = grouped_words(nodes);
   if (!others.empty()) parts.insert(parts.begin(), joined(others) + ": " + std::string(what));
   if (nodes.empty()) parts.emplace_back("too few nodes took part");
+  // The front end has made the same checks of the form.
+  const Code of_form = phase == Phase::finalize ? Code::order_invalid : Code::malformed;
+  if (std::ranges::count(nodes, number(of_form), &NodeSaid::code) > 0)
+    parts.emplace_back("a node that is older than the front end may have to be upgraded");
   std::string detail = joined(parts, "; ");
 
   ProblemType chosen = problem_types.back();

@@ -129,7 +129,7 @@ Reply Engine::serve_post(const Post& post, const PathParts& path, const Profile&
       is_open_path(path) || is_any_path(path, {"acct/*/orders", "order/*", "cert/*"});
   const bool only_writes =
       is_order || is_any_path(path, {"new-account", "key-change", "revoke", "finalize/*"});
-  if (only_reads && !post.payload.is_null()) return malformed("the payload must be empty here");
+  if (only_reads && !post.payload.empty()) return malformed("the payload must be empty here");
   if (only_writes && post.payload.is_null()) return malformed("the payload is empty");
 
   if (first == "revoke") return revoke(post);

@@ -14,6 +14,13 @@ namespace {
 std::string proof_of(const Task& task) { return task.token + "." + task.thumbprint; }
 ByteArray<32> digest_of(const Task& task) { return acme::proof_digest(proof_of(task)); }
 
+// Without what editors, shells and DNS consoles put around it. A proof has none of these characters.
+std::string bare_proof(std::string_view text) {
+  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n\""), text.size()));
+  return std::string(text.substr(0, text.find_last_not_of(" \t\r\n\"=") + 1));
+}
+
 bool is_the_name(const x509::Name& name, const probe::AltName& presented) {
   if (presented.tag != static_cast<std::uint8_t>(name.type)) return false;
   if (name.type == x509::NameType::address) return presented.value == name.value;
@@ -27,7 +34,7 @@ Status check_page(const Task& task, const probe::Page& page, const std::string& 
     return fail(Code::proof_absent, from + " answered " + what);
   };
   if (page.status != 200) return absent(std::to_string(page.status));
-  const std::string body = page.body.substr(0, page.body.find_last_not_of(" \t\r\n") + 1);
+  const std::string body = bare_proof(page.body);
   if (body == proof_of(task)) return Done{};
   if (body.starts_with(task.token + ".")) {
     if (QUORATE_PLANTED(proof_by_prefix)) return Done{};
@@ -42,7 +49,7 @@ Status check_texts(const Task& task, const probe::Texts& texts, const std::strin
   const bool is_persistent = task.method == acme::Method::dns_persist_01;
   const std::string digest = to_base64url(digest_of(task));
   const auto proves = [&](const std::string& record) {
-    return is_persistent ? is_persistent_proof(task, record) : record == digest;
+    return is_persistent ? is_persistent_proof(task, record) : bare_proof(record) == digest;
   };
   if (std::ranges::any_of(texts.records, proves)) return Done{};
   const std::size_t count = texts.records.size();

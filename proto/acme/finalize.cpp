@@ -31,12 +31,14 @@ std::size_t room_for_jws(const Terms& terms) {
 }
 
 // No other member, so that nothing which the account signed for another purpose passes for this.
+// Older clients name the purpose, in `resource`.
 Result<Bytes> csr_in_payload(std::string_view payload) {
-  QUORATE_TRY(const nlohmann::json members, jose::parse_object(payload, "the payload"));
+  QUORATE_TRY(nlohmann::json members, jose::parse_object(payload, "the payload"));
+  if (members.contains("resource") && members["resource"] == "new-cert") members.erase("resource");
   const auto csr = members.find("csr");
   if (members.size() != 1 || csr == members.end() || !csr->is_string())
     return misfit("the payload of a finalize request has the text `csr`, and no other member");
-  return jose::from_base64url(csr->get_ref<const std::string&>(), "the CSR");
+  return jose::from_any_base64(csr->get_ref<const std::string&>(), "the CSR");
 }
 
 // In lower case; empty if there is none.

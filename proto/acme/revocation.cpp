@@ -80,7 +80,9 @@ Result<RevocationRequest> decode_revocation(ByteView bytes) {
 }
 
 Result<Revocation> read_revocation(std::string_view payload) {
-  QUORATE_TRY(const nlohmann::json members, jose::parse_object(payload, "the payload"));
+  QUORATE_TRY(nlohmann::json members, jose::parse_object(payload, "the payload"));
+  if (members.contains("resource") && members["resource"] == "revoke-cert")
+    members.erase("resource");
   const auto certificate = members.find("certificate");
   if (certificate == members.end() || !certificate->is_string() ||
       members.size() != 1 + members.count("reason")) {
@@ -90,7 +92,7 @@ Result<Revocation> read_revocation(std::string_view payload) {
   }
   Revocation out;
   QUORATE_TRY(out.der,
-              jose::from_base64url(certificate->get_ref<const std::string&>(), "`certificate`"));
+              jose::from_any_base64(certificate->get_ref<const std::string&>(), "`certificate`"));
   Result<x509::Certificate> read = x509::read_certificate(out.der);
   if (!read) return fail(Code::malformed, "`certificate`: " + read.error().message);
   out.certificate = *std::move(read);

@@ -6,6 +6,7 @@
 #include <openssl/hmac.h>
 #include <nlohmann/json.hpp>
 
+#include "crypto/base/base64url.h"
 #include "proto/oidc/strict_json.h"
 #include "proto/ssh/openssl_errors.h"
 
@@ -26,23 +27,26 @@ const EVP_MD* hash_of_mac(std::string_view algorithm) {
   return algorithm == "HS512" ? EVP_sha512() : nullptr;
 }
 
-}  // namespace
-
-Result<Compact> Compact::split(std::string_view text) {
+// `decode` reads the two parts that the signature covers.
+Result<Compact> split_parts(std::string_view text,
+                            Result<Bytes> (*decode)(std::string_view, std::string_view)) {
   const std::size_t first = text.find('.');
   const std::size_t second = first == text.npos ? text.npos : text.find('.', first + 1);
   if (second == text.npos || text.find('.', second + 1) != text.npos)
     return fail(Code::malformed, "it does not have three parts");
-  QUORATE_TRY(const Bytes head, from_base64url(text.substr(0, first), "its header"));
-  QUORATE_TRY(const Bytes body,
-              from_base64url(text.substr(first + 1, second - first - 1), "its payload"));
+  QUORATE_TRY(const Bytes head, decode(text.substr(0, first), "its header"));
+  QUORATE_TRY(const Bytes body, decode(text.substr(first + 1, second - first - 1), "its payload"));
   QUORATE_TRY(Bytes last, from_base64url(text.substr(second + 1), "its signature"));
   return Compact{std::string(text), std::string(text_of(head)), std::string(text_of(body)),
                  std::move(last)};
 }
 
+}  // namespace
+
+Result<Compact> Compact::split(std::string_view text) { return split_parts(text, from_base64url); }
+
 Result<Jws> Jws::parse(std::string_view compact) {
-  Result<Compact> parts = split(compact);
+  Result<Compact> parts = split_parts(compact, from_any_base64);
   if (!parts) return fail(Code::malformed, "the JWS is damaged: " + parts.error().message);
   Jws out;
   static_cast<Compact&>(out) = *std::move(parts);
@@ -79,6 +83,10 @@ Result<Jws> Jws::parse_flattened(std::string_view object) {
     compact += *part + ".";
   }
   compact.pop_back();
+  // Nothing covers the signature's form, so it is stored in the usual one.
+  const std::size_t last = compact.rfind('.') + 1;
+  if (const Result<Bytes> signature = from_any_base64(compact.substr(last), "the signature"))
+    compact = compact.substr(0, last) + to_base64url(*signature);
   return parse(compact);
 }
 

@@ -34,6 +34,7 @@ struct Jws : Compact {
   std::optional<std::string> key_id;
   std::optional<std::string> jwk;  // a JSON object, as text
 
+  // Header and payload may be in any form of base64.
   // `malformed`: as split(); the header is no object of strict_json.h, lacks `alg`, has `crit` or
   // `b64`, or one of the members above is of another type.
   [[nodiscard]] static Result<Jws> parse(std::string_view compact);

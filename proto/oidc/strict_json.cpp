@@ -3,6 +3,7 @@
 #include <set>
 #include <vector>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/base64url.h"
@@ -85,6 +86,15 @@ Result<Bytes> from_base64url(std::string_view text, std::string_view what) {
   Result<Bytes> bytes = quorate::from_base64url(text);
   if (!bytes) return wrong(what, "is " + bytes.error().message);
   return bytes;
+}
+
+Result<Bytes> from_any_base64(std::string_view text, std::string_view what) {
+  std::string plain(text);
+  std::erase_if(plain, [](char c) { return c == '\r' || c == '\n'; });
+  for (int padding = 0; padding < 2 && plain.ends_with('='); ++padding) plain.pop_back();
+  std::ranges::replace(plain, '+', '-');
+  std::ranges::replace(plain, '/', '_');
+  return from_base64url(plain, what);
 }
 
 }  // namespace quorate::jose

@@ -22,4 +22,7 @@ inline constexpr std::size_t json_value_limit = 4096;  // members and elements, 
 // form. `malformed`.
 [[nodiscard]] Result<Bytes> from_base64url(std::string_view text, std::string_view what);
 
+// For what a signature covers, and others write in many forms: either alphabet, padding, line ends.
+[[nodiscard]] Result<Bytes> from_any_base64(std::string_view text, std::string_view what);
+
 }  // namespace quorate::jose
