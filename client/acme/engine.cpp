@@ -115,6 +115,7 @@ void Engine::each_minute() {
 // What waits for a root that is not known yet is taken up when that is.
 void Engine::resume() {
   if (!store_.database().is_in_transaction()) (void)store_.database().recover();  // or reads fail
+  store_.add_url(config_.url);
   std::optional<StoredOrder> order;
   for (const AuthorizationRow& row : store_.processing_authorizations()) {
     if (validation_numbers_.contains({row.order, row.place})) continue;

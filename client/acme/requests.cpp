@@ -151,9 +151,11 @@ Reply Engine::serve_post(const Post& post, const PathParts& path, const Profile&
 
 OrProblem<Post> Engine::authenticate(CallId call, const http::Request& request) {
   QUORATE_TRY(jose::Jws jws, jws_in(request));
-  const std::string url =
-      config_.url + request.path + (request.query.empty() ? "" : "?" + request.query);
-  if (*jws.url != url) return unauthorized("the `url` of the JWS must be " + url);
+  const std::string path = request.path + (request.query.empty() ? "" : "?" + request.query);
+  const std::string url = config_.url + path;
+  if (*jws.url != url && !(jws.url->ends_with(path) &&
+                           store_.has_url(jws.url->substr(0, jws.url->size() - path.size()))))
+    return unauthorized("the `url` of the JWS must be " + url);
   std::optional<Account> account;
   if (jws.key_id) {
     QUORATE_TRY(account, account_of_url(*jws.key_id));
@@ -179,9 +181,11 @@ std::string Engine::subscriber_in(const http::Request& request) const {
 }
 
 OrProblem<Account> Engine::account_of_url(std::string_view url) {
-  const std::string prefix = config_.url + "/acct/";
+  // Clients keep the `kid` of a former address. It only finds the key: `url` binds the JWS to us.
+  constexpr std::string_view folder = "/acct/";
+  const std::size_t at = url.rfind(folder);
   const std::optional<Id> id =
-      url.starts_with(prefix) ? acme::account_of_thumb(url.substr(prefix.size())) : std::nullopt;
+      at != url.npos ? acme::account_of_thumb(url.substr(at + folder.size())) : std::nullopt;
   std::optional<Account> account = id ? store_.account(*id) : std::nullopt;
   if (!account) return refuse("accountDoesNotExist", 400, "`kid` names no account of this server");
   return *std::move(account);

@@ -69,10 +69,17 @@ Reply Engine::revoke(const Post& post) {
     return unauthorized("no root of this server signed the certificate");
   }
   const Root& root = signer->second;
-  for (const std::string& profile : profiles_to_try(root, certificate.serial)) {
-    if (checked) break;
-    request.profile = profile;
-    checked = acme::check_revocation(request, root.name, root.issuer, now_.unix_s);
+  // The account's present key may have ordered it, or one of those before.
+  for (Id key = post.key.account(); !checked;) {
+    for (const std::string& profile : profiles_to_try(root, certificate.serial)) {
+      if (checked) break;
+      request.profile = profile;
+      checked = acme::check_revocation(request, root.name, root.issuer, now_.unix_s);
+    }
+    const std::optional<acme::KeyChange> change = store_.change_to(key);
+    if (checked || !change || request.changes.size() == acme::key_changes_limit) break;
+    request.changes.push_back(*change);
+    key = layout::sha256({bytes_of(change->jwk)});
   }
   if (!checked) return refusal_to_revoke(checked.error());
   if (!request.profile.empty()) {

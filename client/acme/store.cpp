@@ -63,6 +63,13 @@ constexpr const char* schema[] = {
     "PRAGMA user_version = 1",
 };
 
+// Releases that don't know these tables can still open the database.
+constexpr const char* later_tables[] = {
+    "CREATE TABLE IF NOT EXISTS urls (url TEXT PRIMARY KEY) WITHOUT ROWID",
+    "CREATE TABLE IF NOT EXISTS key_changes (new_key BLOB PRIMARY KEY, jwk TEXT NOT NULL,"
+    " jws TEXT NOT NULL)",
+};
+
 }  // namespace
 
 Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& folder,
@@ -78,6 +85,7 @@ Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& folder,
   if (version == 0) {
     for (const char* statement : schema) opened->write(statement);
   }
+  for (const char* statement : later_tables) opened->write(statement);
   QUORATE_CHECK(opened->commit());
   return opened;
 }

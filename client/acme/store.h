@@ -18,6 +18,7 @@
 #include "client/acme/invitations.h"
 #include "client/acme/rows.h"
 #include "platform/sql/database.h"
+#include "proto/acme/revocation.h"
 
 namespace quorate::front_end {
 
@@ -41,6 +42,13 @@ class Store {
   std::optional<Account> account_by_key(const Id& thumbprint);
   // New or changed. `key` is the thumbprint of its present key.
   void put(const Account& account, const Id& key);
+  // The request by which the key of this thumbprint took another's place.
+  std::optional<acme::KeyChange> change_to(const Id& key);
+  void add(const acme::KeyChange& change, const Id& new_key);
+
+  // Each `url` that the front end has had.
+  bool has_url(std::string_view url);
+  void add_url(std::string_view url);
 
   // None unless it is there, has uses left and is not over.
   std::optional<Invitation> invitation(std::string_view id, std::uint64_t now_s);

@@ -7,6 +7,8 @@ Account account_row(const store::Query& row) {
   return {id_at(row, 0), row.text(1), row.text(2), row.integer(3) != 0, row.text(4)};
 }
 
+acme::KeyChange key_change_row(const store::Query& row) { return {row.text(0), row.text(1)}; }
+
 }  // namespace
 
 std::optional<Account> Store::account(const Id& id) {
@@ -24,6 +26,22 @@ void Store::put(const Account& account, const Id& key) {
   write("INSERT OR REPLACE INTO accounts VALUES (?1, ?2, ?3, ?4, ?5)", account.id, account.jwk,
         account.contacts, account.is_deactivated, account.invitation);
   write("INSERT OR IGNORE INTO account_keys VALUES (?1, ?2)", key, account.id);
+}
+
+std::optional<acme::KeyChange> Store::change_to(const Id& key) {
+  return first_of(rows(key_change_row, "SELECT jwk, jws FROM key_changes WHERE new_key = ?1", key));
+}
+
+void Store::add(const acme::KeyChange& change, const Id& new_key) {
+  write("INSERT OR IGNORE INTO key_changes VALUES (?1, ?2, ?3)", new_key, change.jwk, change.jws);
+}
+
+bool Store::has_url(std::string_view url) {
+  return !rows(only_number, "SELECT 1 FROM urls WHERE url = ?1", url).empty();
+}
+
+void Store::add_url(std::string_view url) {
+  if (!has_url(url)) write("INSERT INTO urls VALUES (?1)", url);
 }
 
 std::uint64_t Store::uses_of(std::string_view invitation) {

@@ -56,27 +56,53 @@ bool was_ordered_under(Terms terms, const x509::Certificate& certificate,
   return x509::derived_serial(terms.root_id, statement::request_id(asked)) == certificate.serial;
 }
 
+// The old key, if it has signed that `next` takes its place.
+Result<AccountKey> key_before(const AccountKey& next, const KeyChange& change) {
+  QUORATE_TRY(AccountKey old, AccountKey::decode(change.jwk));
+  QUORATE_TRY(const jose::Jws outer, old.open(change.jws));
+  QUORATE_TRY(const jose::Jws inner, jose::Jws::parse_flattened(outer.payload));
+  QUORATE_TRY(const AccountKey named, AccountKey::parse(inner.jwk.value_or("")));
+  if (!outer.url.value_or("").ends_with("/key-change") || named.jwk() != next.jwk())
+    return fail(Code::requester_not_allowed, "the old key has not handed its account to this one");
+  return old;
+}
+
 }  // namespace
 
 Bytes encode(const RevocationRequest& request) {
   layout::Writer out;
-  out.u8(1).blob(bytes_of(request.jwk)).blob(bytes_of(request.jws)).str(request.profile);
+  out.u8(request.changes.empty() ? 1 : 2)
+      .blob(bytes_of(request.jwk))
+      .blob(bytes_of(request.jws))
+      .str(request.profile);
+  if (!request.changes.empty()) out.count(request.changes.size());
+  for (const KeyChange& one : request.changes) out.blob(bytes_of(one.jwk)).blob(bytes_of(one.jws));
   return std::move(out).bytes();
 }
 
 Result<RevocationRequest> decode_revocation(ByteView bytes) {
   layout::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the revocation request's version"));
-  if (version != 1) {
+  if (version != 1 && version != 2) {
     return fail(Code::malformed,
                 "there is no revocation request of version " + std::to_string(version));
   }
   QUORATE_TRY(const ByteView jwk, in.blob(jwk_limit, "the JWK"));
   QUORATE_TRY(const ByteView jws, in.blob(jws_limit, "the JWS"));
   QUORATE_TRY(std::string profile, in.name_or_empty("the profile"));
+  std::vector<KeyChange> changes;
+  if (version == 2) {
+    QUORATE_TRY(const std::uint16_t count, in.count(key_changes_limit, "the changes of key"));
+    if (count == 0) return fail(Code::malformed, "version 2 has a change of key");
+    while (changes.size() < count) {
+      QUORATE_TRY(const ByteView old, in.blob(jwk_limit, "an old JWK"));
+      QUORATE_TRY(const ByteView change, in.blob(key_change_limit, "a change of key"));
+      changes.push_back({std::string(text_of(old)), std::string(text_of(change))});
+    }
+  }
   QUORATE_CHECK(in.finish("the revocation request"));
-  return RevocationRequest{std::string(text_of(jwk)), std::string(text_of(jws)),
-                           std::move(profile)};
+  return RevocationRequest{std::string(text_of(jwk)), std::string(text_of(jws)), std::move(profile),
+                           std::move(changes)};
 }
 
 Result<Revocation> read_revocation(std::string_view payload) {
@@ -126,7 +152,11 @@ Result<Revocation> check_revocation(const RevocationRequest& request, const std:
   terms.root_id = *root_id;
   terms.root = root;
   terms.profile = request.profile;
-  terms.account = key->account();
+  AccountKey orderer = *key;
+  for (const KeyChange& change : request.changes) {
+    QUORATE_TRY(orderer, key_before(orderer, change));
+  }
+  terms.account = orderer.account();
   if (was_ordered_under(std::move(terms), certificate, *said)) return asked;
   return fail(Code::requester_not_allowed,
               "only the certificate's own key, or the account key that ordered it, can revoke it");
