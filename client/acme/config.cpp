@@ -91,6 +91,8 @@ Result<Profile> read_profile(Section& section, const Config& config) {
     return section.expected("validity", R"(a duration from "10m" to "366d")");
   }
   QUORATE_TRY(profile.is_for_clients_too, read_has_client(section));
+  QUORATE_TRY(const std::optional<bool> common_name, section.truth_if_present("common_name"));
+  profile.has_common_name = common_name.value_or(false);
   QUORATE_TRY(std::vector<Section> sources, section.sections("from"));
   for (Section& one : sources) {
     QUORATE_TRY(Source source, read_source(one, config));

@@ -43,6 +43,7 @@ struct Profile {
   std::uint64_t validity_s = 0;
   bool is_for_clients_too = false;
   std::vector<Source> from;  // in the order in which they are asked; at least one
+  bool has_common_name = false;
 };
 
 // The rates are for each subscriber's address.

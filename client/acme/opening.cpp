@@ -149,6 +149,7 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
   terms.opened = now_.unix_s;
   terms.usages = opening.profile->is_for_clients_too ? x509::Usages::both : x509::Usages::server;
   terms.names = std::move(identifiers.names);
+  terms.has_common_name = opening.profile->has_common_name;
 
   Json echo = Json::object();
   if (!text_member(post.payload, "notAfter").value_or("").empty()) {

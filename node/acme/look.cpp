@@ -282,7 +282,7 @@ class Look::State {
 
   std::uint16_t port() const {
     const bool is_tls = target_.is_tls || task_.method == acme::Method::tls_alpn_01;
-    return is_tls ? settings_.tls_port : settings_.http_port;
+    return target_.port.value_or(is_tls ? settings_.tls_port : settings_.http_port);
   }
 
   Step connect() {
@@ -323,6 +323,10 @@ class Look::State {
       return refuse({Code::address_not_allowed, peer() + " redirected after 5 redirects"});
     Result<Target> next = follow(task_, target_, page.location);
     if (!next) return refuse({next.error().code, peer() + " redirected " + next.error().message});
+    if (next->port && std::ranges::count(settings_.redirect_ports, *next->port) == 0) {
+      return refuse({Code::address_not_allowed,
+                     peer() + " redirected to a port that is not in the node's `redirect_ports`"});
+    }
     const bool is_same_host = next->host == target_.host;
     target_ = *std::move(next);
     if (!is_same_host) return resolve();

@@ -3,6 +3,7 @@
 #include "crypto/base/plant.h"
 #include "platform/text/characters.h"
 #include "platform/text/lower_case.h"
+#include "platform/text/whole_number.h"
 
 namespace quorate::validation {
 namespace {
@@ -38,10 +39,14 @@ Result<Target> follow(const Task& task, const Target& from, std::string_view loc
     location.remove_prefix(2);
     std::string authority = in_lower_case(location.substr(0, location.find('/')));
     location.remove_prefix(authority.size());
-    const std::string_view usual_port = to.is_tls ? ":443" : ":80";
-    if (authority.ends_with(usual_port)) authority.erase(authority.size() - usual_port.size());
+    if (authority.find('@') != authority.npos) return refuse("to a URL with a user");
+    const std::size_t colon = authority.rfind(':');
+    to.port = colon == authority.npos ? std::nullopt
+                                      : whole_number<std::uint16_t>(authority.substr(colon + 1));
+    if (to.port) authority.erase(colon);
+    if (to.port == (to.is_tls ? 443 : 80)) to.port.reset();
     std::optional<x509::Name> host = host_of_url(authority);
-    if (!host) return refuse("to a URL with a user, an unusual port, or no proper host");
+    if (!host) return refuse("to a URL without a proper host");
     to.host = *std::move(host);
   } else if (!scheme.empty()) {
     return refuse("to a URL without a host");

@@ -13,11 +13,12 @@ namespace quorate::validation {
 
 inline constexpr unsigned redirects_limit = 5;
 
-// What is fetched next. The port follows from `is_tls`.
+// What is fetched next.
 struct Target {
   x509::Name host;  // a host or an address
   bool is_tls;
   std::string path;
+  std::optional<std::uint16_t> port{};  // none: the scheme's usual one
 };
 
 bool is_redirect(std::uint16_t status);

@@ -23,6 +23,7 @@ struct Settings {
   std::string prober{};               // the path of its socket
   std::uint16_t http_port = 80;
   std::uint16_t tls_port = 443;
+  std::vector<std::uint16_t> redirect_ports{};  // beside 80 and 443
 };
 
 // Of `resolvers` and `zones`: ADDRESS, or ADDRESS@PORT.

@@ -16,7 +16,7 @@ bool has_same_validation(const NodeConfig& one, const NodeConfig& other) {
   const auto text = [](const ssh::Network& network) { return network.text(); };
   return a->dns == b->dns && std::ranges::equal(a->reach, b->reach, {}, text, text) &&
          a->prober == b->prober && a->http_port == b->http_port && a->tls_port == b->tls_port &&
-         one.anchors_file == other.anchors_file;
+         a->redirect_ports == b->redirect_ports && one.anchors_file == other.anchors_file;
 }
 
 }  // namespace

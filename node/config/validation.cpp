@@ -80,6 +80,9 @@ Status read_validation(settings::Section& file, NodeConfig& config) {
               read_path_or(section, "prober", validation::default_prober(config.name)));
   QUORATE_TRY(read.http_port, read_port(section, "http_port", read.http_port));
   QUORATE_TRY(read.tls_port, read_port(section, "tls_port", read.tls_port));
+  QUORATE_TRY(const auto ports, section.integers("redirect_ports", 1, UINT16_MAX));
+  for (const std::int64_t port : ports)
+    read.redirect_ports.push_back(static_cast<std::uint16_t>(port));
   QUORATE_CHECK(section.finish());
   if (const Status usable = validation::check(read); !usable)
     return section.wrong(usable.error().message);

@@ -81,12 +81,11 @@ Status check_fits_acme(Section& file, const Profile& profile) {
   if (!profile.approvals.empty())
     return file.expected("approval", "none beside [profile.acme]: an order carries no approvals");
   QUORATE_TRY(const Section section, file.section("x509"));
-  for (const std::string_view key : {"email", "uri", "upn", "organizations", "subject",
-                                     "common_name", "common_names", "underscores"}) {
+  for (const std::string_view key :
+       {"email", "uri", "upn", "organizations", "subject", "common_name"}) {
     if (!section.has(key)) continue;
-    return section.expected(key,
-                            "no such key beside [profile.acme]: an order has only addresses, and "
-                            "hosts without underscores");
+    return section.expected(
+        key, "no such key beside [profile.acme]: an order has only addresses and hosts");
   }
   return Done{};
 }

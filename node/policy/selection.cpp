@@ -62,7 +62,7 @@ Selection select_for_acme(const Facts& facts, const Profile* named, const std::s
   const std::string& person = facts.judgement.person;
   if (named == nullptr)
     return none_of(Code::profile_unknown, "this node has no profile " + name + " for the " + what);
-  if (!named->acme || facts.statement.kind != statement::Kind::x509)
+  if (!named->acme || plain_kind(facts.statement.kind) != statement::Kind::x509)
     return none_of(Code::requester_not_allowed, "profile " + name + " takes no orders by ACME",
                    {named->file, named->line});
   if (named->groups.empty() || is_member(person, named->groups, contents)) return {named};

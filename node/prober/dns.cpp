@@ -4,6 +4,7 @@
 
 #include <poll.h>
 #include <unbound.h>
+#include <algorithm>
 
 #include "crypto/base/owned.h"
 #include "node/prober/probes.h"
@@ -101,6 +102,13 @@ Status make_context(const probe::Query& query, DnsContext& made) {
   // Only a query on a thread of its own can be given up.
   QUORATE_CHECK(accepted(ub_ctx_async(context, 1), "a thread"));
   for (const auto& [option, value] : options) QUORATE_CHECK(set_dns_option(context, option, value));
+  // A new context gives a server 376 ms, and drops what comes later. That is right only where there is
+  // another to ask.
+  const bool has_spare = query.dns.resolvers.size() > 1 ||
+                         std::ranges::any_of(query.dns.zones, [](const probe::Zone& zone) {
+                           return zone.servers.size() > 1;
+                         });
+  QUORATE_CHECK(set_dns_option(context, "infra-cache-min-rtt:", has_spare ? "50" : "3000"));
   QUORATE_CHECK(set_servers(context, query));
   QUORATE_CHECK(set_anchors(context, query.dns));
   return remove_built_in_zones(context, query.name);

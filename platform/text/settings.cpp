@@ -263,6 +263,22 @@ Result<std::optional<bool>> Section::truth_if_present(std::string_view key) {
   return std::optional<bool>(value->get());
 }
 
+Result<std::vector<std::int64_t>> Section::integers(std::string_view key, std::int64_t least,
+                                                    std::int64_t most) {
+  const toml::node* node = position_->ask(key);
+  std::vector<std::int64_t> numbers;
+  if (node == nullptr) return numbers;
+  const std::string rule =
+      "a list of numbers from " + std::to_string(least) + " to " + std::to_string(most);
+  if (!node->is_array()) return expected(key, rule);
+  for (const toml::node& item : *node->as_array()) {
+    const auto* value = item.as_integer();
+    if (value == nullptr || value->get() < least || value->get() > most) return expected(key, rule);
+    numbers.push_back(value->get());
+  }
+  return numbers;
+}
+
 Result<std::vector<Item>> Section::items(std::string_view key) {
   const toml::node* node = position_->ask(key);
   std::vector<Item> items;

@@ -73,6 +73,9 @@ class Section {
   // `least` <= value <= `most`.
   [[nodiscard]] Result<std::int64_t> integer(std::string_view key, std::int64_t least,
                                              std::int64_t most);
+  // An array of such; empty where the key is absent.
+  [[nodiscard]] Result<std::vector<std::int64_t>> integers(std::string_view key, std::int64_t least,
+                                                           std::int64_t most);
   // An array of strings; empty where the key is absent.
   [[nodiscard]] Result<std::vector<std::string>> texts(std::string_view key);
   [[nodiscard]] Result<std::vector<Item>> items(std::string_view key);

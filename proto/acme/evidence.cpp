@@ -79,10 +79,10 @@ Result<request::Request> request_for(const statement::Statement& statement, Evid
 
 Result<Evidence> evidence_in(const request::Request& request) {
   const bool is_leaf = request.statement.size() > 1 &&
-                       statement::Kind{request.statement[1]} == statement::Kind::x509;
+                       plain_kind(statement::Kind{request.statement[1]}) == statement::Kind::x509;
   if (!is_leaf || request.evidence.size() != 1 || !has_acme(request)) {
     return fail(Code::evidence_malformed,
-                "ACME evidence stands alone, and under a statement of kind 8");
+                "ACME evidence stands alone, and under the statement of an X.509 leaf");
   }
   return decode_evidence(request.evidence.front().data);
 }

@@ -52,7 +52,7 @@ Bytes encode(const Evidence& evidence);
 [[nodiscard]] Result<request::Request> request_for(const statement::Statement& statement,
                                                    Evidence evidence);
 // For a request of which request::has_acme() holds. `evidence_malformed`, also if the request has other
-// evidence, or its statement is not of kind 8.
+// evidence, or its statement is of no X.509 leaf.
 [[nodiscard]] Result<Evidence> evidence_in(const request::Request& request);
 
 // For an auditor: `type` is that of a record::SeenEvidence, and `text` stood behind its `data`. Nothing

@@ -52,6 +52,7 @@ bool was_ordered_under(Terms terms, const x509::Certificate& certificate,
   terms.names = said.names;
   if (!check_form(terms)) return false;
   const x509::Holder holder(certificate.key->blob(), said.subject);
+  terms.has_common_name = !holder.common_name().empty();
   const Bytes asked = statement::encode(statement_of(terms, holder.key, holder.common_name()));
   return x509::derived_serial(terms.root_id, statement::request_id(asked)) == certificate.serial;
 }

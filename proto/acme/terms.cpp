@@ -26,7 +26,6 @@ std::string_view broken_rule_of_orders(const Name& name) {
   if (name.type == NameType::address) return "";
   if (name.type != NameType::host) return "an order has only hosts and addresses";
   const std::string_view host = text_of(name.value);
-  if (host.find('_') != std::string_view::npos) return "a host has no underscore";
   const auto dots = static_cast<std::size_t>(std::ranges::count(host, '.'));
   return dots < labels_limit ? "" : "a host has at most 10 labels";
 }
@@ -36,6 +35,18 @@ std::string_view usual_mistake(std::string_view value) {
   if (!is_printable(value))
     return "an identifier is printable ASCII: an international name is written with `xn--`";
   return value.ends_with('.') ? "an identifier has no dot at its end" : "";
+}
+
+std::string common_name_for(const Terms& terms, const std::string& of_csr) {
+  // To whoever lets a client in, the common name says who it is, and no proof was about that.
+  if (!terms.has_common_name && terms.usages != x509::Usages::server) return {};
+  std::string first;
+  for (const Name& one : terms.names) {
+    if (one.type != NameType::host || one.value.size() > common_name_limit) continue;
+    if (text_of(one.value) == of_csr) return of_csr;
+    if (first.empty() && terms.has_common_name) first = text_of(one.value);
+  }
+  return first;
 }
 
 }  // namespace
@@ -100,9 +111,10 @@ Result<Terms> decode_terms(ByteView bytes) {
   if (bytes.size() > terms_limit) return fail(Code::too_large, "the terms have more than 13 KiB");
   layout::Reader in(bytes);
   QUORATE_TRY(const std::uint8_t version, in.u8("the version of the terms"));
-  if (version != 1)
+  if (version != 1 && version != 2)
     return fail(Code::malformed, "there are no terms of version " + std::to_string(version));
   Terms out;
+  out.has_common_name = version == 2;
   QUORATE_TRY(out.root_id, in.array<32>("the root id"));
   QUORATE_TRY(out.root, in.name("the root's name"));
   QUORATE_TRY(out.profile, in.name("the profile"));
@@ -120,7 +132,7 @@ Result<Terms> decode_terms(ByteView bytes) {
 
 Bytes encode(const Terms& terms) {
   layout::Writer out;
-  out.u8(1).raw(terms.root_id).str(terms.root).str(terms.profile);
+  out.u8(terms.has_common_name ? 2 : 1).raw(terms.root_id).str(terms.root).str(terms.profile);
   out.raw(terms.account).raw(terms.random).u64(terms.opened).u64(terms.valid_before);
   out.u8(static_cast<std::uint8_t>(terms.usages));
   x509::write(out, terms.names);
@@ -132,19 +144,16 @@ std::uint64_t end_of(const Terms& terms) {
 }
 
 statement::Statement statement_of(const Terms& terms, Bytes key, const std::string& common_name) {
-  const Name as_host{NameType::host, Bytes(common_name.begin(), common_name.end())};
-  // To whoever lets a client in, the common name says who it is, and no proof was about that.
-  const bool keeps_name = terms.usages == x509::Usages::server &&
-                          common_name.size() <= common_name_limit &&
-                          std::ranges::count(terms.names, as_host) > 0;
-  x509::Leaf leaf{{std::move(key), x509::attributes_of({}, keeps_name ? common_name : "")},
+  x509::Leaf leaf{{std::move(key), x509::attributes_of({}, common_name_for(terms, common_name))},
                   terms.names,
                   {terms.opened - backdating_s, terms.valid_before},
                   terms.usages};
   ByteArray<16> nonce;
   std::copy_n(terms.account.begin(), nonce.size(), nonce.begin());
-  return {statement::Kind::x509, terms.root_id, terms.root,     terms.profile, nonce,
-          terms.opened,          end_of(terms), std::move(leaf)};
+  const auto kind =
+      form_of(leaf) == x509::Form::plain ? statement::Kind::x509 : statement::Kind::x509_wide;
+  return {kind,  terms.root_id, terms.root,    terms.profile,
+          nonce, terms.opened,  end_of(terms), std::move(leaf)};
 }
 
 statement::Statement trial_statement(const Terms& terms) {

@@ -2,6 +2,8 @@
 //
 //   terms  u8 version=1 ‖ raw32 root id ‖ str root name ‖ str profile ‖ raw32 account ‖ raw16 random
 //          ‖ u64 opened ‖ u64 valid_before ‖ u8 usages ‖ list(u8 tag ‖ blob name)
+//
+// Version 2 has the same fields, and asks for a common name.
 
 #pragma once
 
@@ -31,6 +33,7 @@ struct Terms {
   std::uint64_t valid_before = 0;
   x509::Usages usages = x509::Usages::server;  // or both
   std::vector<x509::Name> names;  // 1 to 100 hosts and addresses, as in_order() gives them
+  bool has_common_name = false;   // whatever the CSR and the usages are
 
   friend bool operator==(const Terms&, const Terms&) = default;
 };
@@ -56,10 +59,12 @@ Bytes encode(const Terms& terms);
 // order has ended.
 std::uint64_t end_of(const Terms& terms);
 
-// Of kind 8. `key` is the CSR's, as an SSH blob. `common_name` is the CSR's in lower case, or empty; it
+// Of kind 8, or 30 with underscores.
+// `key` is the CSR's, as an SSH blob. `common_name` is the CSR's in lower case, or empty; it
 // is left out unless the usage is a server's alone, and it is one of the hosts and short enough.
+// With `has_common_name` the usages don't matter, and the first such host stands in for it.
 statement::Statement statement_of(const Terms& terms, Bytes key, const std::string& common_name);
-// The same while there is no CSR yet: without a common name, and with an Ed25519 key that stands in
+// The same while there is no CSR yet: with an Ed25519 key that stands in
 // for the CSR's. For asking whether root and profile would allow the order; never for signing.
 statement::Statement trial_statement(const Terms& terms);
 
