@@ -45,6 +45,7 @@ struct Root {
   // In DER, what follows a certificate in its chain. That is the root's own certificate; under a
   // parent it is x509::intermediates() of its chain. While it is empty the root gets no orders.
   std::vector<Bytes> chain;
+  std::uint64_t chain_ends_s = UINT64_MAX;  // the first end in it, or of the parent above it
 };
 
 // Events.

@@ -96,6 +96,8 @@ OrProblem<Issuance> Engine::prepare_issuance(const StoredOrder& order, const std
     return bad_csr("the CSR's key was reported as compromised; make a new one");
   }
   QUORATE_TRY(const Root* root, root_of(order.order.terms));
+  if (order.order.terms.valid_before > root->chain_ends_s)
+    return unauthorized("the root's chain now ends before this certificate would; order again");
   Result<Bytes> to_be_signed = statement::certificate_to_be_signed(*statement, root->issuer);
   if (!to_be_signed) return bad_csr(to_be_signed.error().message);
   acme::Evidence evidence{order.order, jwk, jws, chosen_witnesses(order, *root, failures)};

@@ -137,7 +137,7 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
   }
   QUORATE_TRY(Identifiers identifiers, identifiers_in(post.payload));
   acme::Terms& terms = opening.terms;
-  QUORATE_TRY(terms.valid_before, valid_before_for(post.payload, *opening.profile, now_.unix_s));
+  QUORATE_TRY(opening.wanted_end_s, valid_before_for(post.payload, *opening.profile, now_.unix_s));
   QUORATE_TRY(const std::string replaces, text_member(post.payload, "replaces"));
   if (replaces.size() > longest_shown_identifier) return malformed("`replaces` is too long");
   opening.row.identifiers = identifiers.as_sent.dump();
@@ -153,7 +153,7 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
 
   Json echo = Json::object();
   if (!text_member(post.payload, "notAfter").value_or("").empty()) {
-    echo["notAfter"] = calendar::rfc3339(terms.valid_before - 1);
+    echo["notAfter"] = calendar::rfc3339(opening.wanted_end_s - 1);
   }
   if (!text_member(post.payload, "notBefore").value_or("").empty()) {
     echo["notBefore"] = calendar::rfc3339(terms.opened - acme::backdating_s);
@@ -183,6 +183,12 @@ void Engine::ask_next_root(std::uint64_t number) {
       continue;
     }
     const Root& root = known->second;
+    if (root.chain_ends_s < opening.terms.opened + acme::shortest_validity_s) {
+      opening.said_before.push_back(
+          {"the root " + root.name, 0, "its chain ends on " + calendar::utc(root.chain_ends_s)});
+      continue;
+    }
+    opening.terms.valid_before = std::min(opening.wanted_end_s, root.chain_ends_s);
     opening.terms.root_id = root.id;
     opening.terms.root = root.name;
     opening.terms.profile = source.profile;
@@ -306,6 +312,14 @@ OrProblem<http::Answer> Engine::open_order(Opening& opening) {
   row.order = acme::encode(order);
   row.views = views_of_stamps(opening);
   row.ends_s = acme::end_of(order.terms);
+  if (order.terms.valid_before < opening.wanted_end_s) {
+    Json echo = stored_json(row.echo);
+    echo["notAfter"] = calendar::rfc3339(order.terms.valid_before - 1);
+    row.echo = echo.dump();
+    log(Log::Level::warning, "a certificate is shortened, since the chain of " + order.terms.root +
+                                 " ends on " + calendar::utc(order.terms.valid_before) + ": " +
+                                 x509::text(order.terms.names));
+  }
   store_.put(row);
   const std::optional<StoredOrder> stored = load_order(store_, row.id);
   if (!stored) return unavailable("the order was not stored");

@@ -7,6 +7,7 @@
 #include "platform/text/split.h"
 #include "proto/acme/revocation.h"
 #include "proto/encoding/sha256.h"
+#include "proto/x509/read.h"
 
 namespace quorate::front_end {
 namespace {
@@ -192,7 +193,17 @@ std::optional<CertificateRow> Engine::certificate_named(std::string_view certifi
 Reply Engine::renewal_information(std::string_view certificate_id) {
   const std::optional<CertificateRow> certificate = certificate_named(certificate_id);
   if (!certificate) return not_found("certificate");
-  const std::uint64_t life_s = certificate->valid_before_s - certificate->valid_after_s;
+  // Earlier releases let a certificate outlast the chain that they sent with it.
+  std::uint64_t ends_s = certificate->valid_before_s;
+  for (const Bytes& der :
+       x509::documents_in(x509::certificate_label, bytes_of(certificate->issuers))
+           .value_or(std::vector<Bytes>())) {
+    if (const auto issuer = x509::read_certificate(der))
+      ends_s = std::min(ends_s, issuer->validity.valid_before);
+  }
+  const std::uint64_t life_s =
+      std::max(ends_s, certificate->valid_after_s + acme::shortest_validity_s) -
+      certificate->valid_after_s;
   std::uint64_t start_s = certificate->valid_after_s + life_s / 2;
   std::uint64_t end_s = certificate->valid_after_s + life_s * 2 / 3;
   bool is_revoked = store_.has_revocation(certificate->root, certificate->serial);

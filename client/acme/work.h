@@ -24,6 +24,7 @@ struct Opening {
   const Profile* profile = nullptr;
   OrderRow row;
   acme::Terms terms;
+  std::uint64_t wanted_end_s = 0;  // the terms' end is sooner if the root's chain is
   std::size_t next_source = 0;
   std::size_t threshold = 0;
   std::vector<Stamper> stampers;

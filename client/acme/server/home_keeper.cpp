@@ -224,25 +224,25 @@ CommandResult<KeptRoot> HomeKeeper::kept_root(Client& client, const status::Root
     members.push_back({root.members[i].name, record.members.members[i].identity.bytes(),
                        root.members[i].is_usable && root.life.is_in_use()});
   }
-  const auto chain = chains_.find(record.root_id());
-  return KeptRoot{
-      record,
-      operations::blamed_members(client, record),
-      {record.root, record.root_id(), std::move(issuer), record.members.threshold,
-       std::move(members), chain == chains_.end() ? std::vector<Bytes>() : chain->second}};
+  const auto kept = chains_.find(record.root_id());
+  const KeptChain chain = kept == chains_.end() ? KeptChain() : kept->second;
+  return KeptRoot{record,
+                  operations::blamed_members(client, record),
+                  {record.root, record.root_id(), std::move(issuer), record.members.threshold,
+                   std::move(members), chain.sent, chain.ends_s}};
 }
 
 CommandResult<Done> HomeKeeper::fetch_chain(Client& client, const ceremony::EpochRecord& record) {
   QUORATE_CHECK(operations::x509_issuer(record));
   QUORATE_TRY(const operations::HeldChain held,
               operations::fetch_x509_chain(client, record, keeper_patience));
-  std::vector<Bytes> chain;
+  KeptChain chain;
   if (held && !held->chain.certificates.empty()) {
-    chain = x509::intermediates(held->chain);
-    if (chain.empty()) chain = held->chain.certificates;  // an imported CA's own
+    chain = {x509::intermediates(held->chain), common_validity(held->chain).valid_before};
+    if (chain.sent.empty()) chain.sent = held->chain.certificates;  // an imported CA's own
   } else {
     QUORATE_TRY(const auto own, operations::fetch_x509_root(client, record, keeper_patience));
-    chain = {own.der};
+    chain = {{own.der}, own.validity.valid_before};
   }
   chains_.insert_or_assign(record.root_id(), std::move(chain));
   return Done{};

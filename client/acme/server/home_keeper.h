@@ -99,8 +99,12 @@ class HomeKeeper final : operations::Observer {
 
   Duties duties_;
   const Listener listener_;
-  std::map<ByteArray<32>, std::vector<Bytes>> chains_;  // by root id
-  std::optional<std::uint64_t> refused_since_ms_;       // its certificate
+  struct KeptChain {
+    std::vector<Bytes> sent;
+    std::uint64_t ends_s = 0;
+  };
+  std::map<ByteArray<32>, KeptChain> chains_;      // by root id
+  std::optional<std::uint64_t> refused_since_ms_;  // its certificate
   std::uint64_t certify_at_ms_ = 0;
   std::uint64_t try_at_ms_ = 0;
   mutable std::map<std::string, std::uint64_t> said_at_ms_;  // so that a lasting fault fills no log

@@ -78,8 +78,7 @@ CommandResult<statement::Statement> x509_statement(Client& client,
     client.observer().warn(
         "not taken over: " + left_out +
         (is_of_subject ? "; --keep-subject asks for the CSR's whole subject" : ""));
-  if (!params.request.save) QUORATE_CHECK(check_against_chain(client, record, asked));
-  return asked;
+  return fit_to_chain(client, record, std::move(asked));
 }
 
 using WriteCertificate = std::function<CommandResult<Signed>(Signed)>;
@@ -187,6 +186,10 @@ CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params
     QUORATE_TRY(const statement::Statement again,
                 statement_for(record, request, statement::kind_for(*less), *less));
     result = ask(again);
+  }
+  if ((result && !request.save) || waits_for_approval(result)) {
+    QUORATE_TRY(const x509::Validity wanted, x509_validity(params.validity, asked.not_before));
+    remember_lifetime(client.observer(), target, wanted, *validity_of(asked));
   }
   if (waits_for_approval(result)) result.error().next += " with -o " + shell_word(target.string());
   if (!key) return result;

@@ -6,7 +6,10 @@
 #include "client/operations/certificates/x509_root.h"
 #include "client/rpc/connected_nodes.h"
 #include "client/rpc/node_connections.h"
+#include "platform/os/open_file.h"
 #include "platform/text/joined.h"
+#include "platform/text/split.h"
+#include "platform/text/whole_number.h"
 #include "proto/encoding/wrong_file.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
@@ -58,7 +61,7 @@ driver::Milliseconds chain_wait(const Client& client) {
 // Does not wait for more than a threshold of members, so that one that hangs delays no certificate.
 CommandResult<ChainAnswers> glance_at_chain(Client& client, const ceremony::EpochRecord& record) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::ConnectedNodes connected(*quorum, chain_wait(client));
+  driver::ConnectedNodes connected(*quorum, client.options().timeout());
   connected.be_content_with(record.members.threshold);
   std::vector<nodes::Node> members = connected.all();
   std::erase_if(members, [&](const nodes::Node& node) {
@@ -146,8 +149,9 @@ CommandResult<x509::Ending> fetch_x509_ending(Client& client, const ceremony::Ep
   return x509::ending_of(self_signed_end(own), issuer.terms, client.is_imported(record.root), held);
 }
 
-CommandResult<Done> check_against_chain(Client& client, const ceremony::EpochRecord& record,
-                                        const statement::Statement& asked) {
+CommandResult<statement::Statement> fit_to_chain(Client& client,
+                                                 const ceremony::EpochRecord& record,
+                                                 statement::Statement asked) {
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   QUORATE_TRY(const ChainAnswers said, glance_at_chain(client, record));
   const std::uint64_t end_s = validity_of(asked).value_or(x509::Validity()).valid_before;
@@ -165,14 +169,44 @@ CommandResult<Done> check_against_chain(Client& client, const ceremony::EpochRec
   }
   const x509::Ending ending =
       x509::ending_of(own_s, issuer.terms, client.is_imported(record.root), said.newest);
-  if (ending.until_s == 0 || ending.until_s >= end_s) return Done{};
+  if (ending.until_s == 0 || ending.until_s >= end_s) return asked;
   const std::string what = "the root's " + std::string(x509::text(ending.of));
   const std::string advice = x509::how_to_renew(ending.of, record.root);
-  if (ending.of == x509::Ending::Of::chain && ending.until_s <= now_s())
-    return usage(what + " ended on " + statement::utc(ending.until_s), advice);
-  client.observer().warn("warning: " + what + " ends first, on " + statement::utc(ending.until_s) +
-                         ": " + advice);
-  return Done{};
+  const std::string day = statement::utc(ending.until_s);
+  if (ending.until_s <= now_s()) return usage(what + " ended on " + day, advice);
+  if (ending.until_s <= validity_of(asked)->valid_after)
+    return usage(what + " ends before this certificate begins, on " + day, advice);
+  client.observer().warn("warning: " + what + " ends first, on " + day +
+                         ", and no certificate lasts longer: " + advice);
+  if (auto* leaf = std::get_if<x509::Leaf>(&asked.body)) {
+    leaf->validity.valid_before = ending.until_s;
+    asked.kind = statement::kind_for(*leaf);
+  } else {
+    std::get<x509::IssuingCa>(asked.body).validity.valid_before = ending.until_s;
+  }
+  return asked;
+}
+
+void remember_lifetime(const Observer& observer, const Path& file, const x509::Validity& wanted,
+                       const x509::Validity& given) {
+  if (file == "-") return;
+  const Path note = file.string() + ".lifetime";
+  if (std::error_code ignored; wanted.valid_before <= given.valid_before) {
+    std::filesystem::remove(note, ignored);  // one that stays names another end
+    return;
+  }
+  const std::string text = std::to_string(given.valid_before) + " " +
+                           std::to_string(wanted.valid_before - wanted.valid_after) + "\n";
+  if (const Status kept = home::write_file(note, text, 0644, home::Existing::replace); !kept)
+    observer.warn("its renewals will be as short, unless they have -V: " + kept.error().message);
+}
+
+x509::Validity wanted_validity(const Path& file, const x509::Validity& given) {
+  const std::string text = read_path(file.string() + ".lifetime", 64, Pipes::refused).value_or("");
+  std::string_view rest = text;
+  if (whole_number(take_until(rest, ' ')) != given.valid_before) return given;
+  const auto life_s = whole_number<std::uint32_t>(take_until(rest, '\n'));
+  return life_s ? x509::Validity{given.valid_after, given.valid_after + *life_s} : given;
 }
 
 // The signers are a threshold of the newest epoch, and have just answered.

@@ -2,7 +2,7 @@
 // a parent. The root's nodes keep that chain for clients.
 //
 //   request_parent()  ->  the parent signs the CSR  ->  set_x509_chain()
-//   check_against_chain()  ->  the root signs a certificate  ->  chain_behind()
+//   fit_to_chain()  ->  the root signs a certificate  ->  chain_behind()
 
 #pragma once
 
@@ -22,11 +22,19 @@ using HeldChain = std::optional<x509::SignedChain>;
                                                             const ceremony::EpochRecord& record,
                                                             driver::Milliseconds timeout);
 
-// For the statement of a certificate. Fails with `usage` if verifiers would refuse it under the root's
-// chain, and warns if it outlasts the chain. Says nothing where too few nodes answer: signing will.
-[[nodiscard]] CommandResult<Done> check_against_chain(Client& client,
-                                                      const ceremony::EpochRecord& record,
-                                                      const statement::Statement& asked);
+// For the statement of a certificate: the same, or one that ends with the root's chain if that ends
+// first. Fails with `usage` if verifiers would refuse it under that chain. It changes nothing
+// where no node answers: signing will fail.
+[[nodiscard]] CommandResult<statement::Statement> fit_to_chain(Client& client,
+                                                               const ceremony::EpochRecord& record,
+                                                               statement::Statement asked);
+
+// A renewal lasts as long as the old certificate was meant to. So FILE.lifetime keeps that beside one
+// that was shortened. It is removed, if `given` is what was `wanted`.
+void remember_lifetime(const Observer& observer, const Path& file, const x509::Validity& wanted,
+                       const x509::Validity& given);
+x509::Validity wanted_validity(const Path& file, const x509::Validity& given);
+
 // What belongs behind the certificate with this signature, in DER. Empty unless the root has a parent.
 [[nodiscard]] CommandResult<std::vector<Bytes>> chain_behind(Client& client,
                                                              const ceremony::EpochRecord& record,

@@ -262,6 +262,14 @@ x509::Validity lasting_like(const x509::Validity& old, std::uint64_t now) {
   return {after, after + life_s};
 }
 
+CommandResult<x509::Validity> next_validity(const X509Params& params, const Installed& old,
+                                            std::uint64_t now) {
+  if (params.validity.empty())
+    return lasting_like(wanted_validity(old.file, old.certificate.validity), now);
+  QUORATE_TRY(const x509::Validity typed, x509_validity(params.validity, now));
+  return typed;
+}
+
 // Nobody reads a timer's notes, so what would be lost is an error.
 CommandResult<x509::Successor> whole_successor(const Observer& observer, const Installed& old,
                                                const x509::Validity& validity,
@@ -311,9 +319,7 @@ CommandResult<statement::Statement> successor_statement(Client& client,
                                                         const x509::Changes& changes) {
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   const std::uint64_t now = now_s();
-  QUORATE_TRY(const x509::Validity validity, params.validity.empty()
-                                                 ? lasting_like(old.certificate.validity, now)
-                                                 : x509_validity(params.validity, now));
+  QUORATE_TRY(const x509::Validity validity, next_validity(params, old, now));
   if (!params.request.save && validity.valid_after > now)
     return usage("a renewed certificate must be valid from now on",
                  "give -V only the end, without FROM:");
@@ -330,8 +336,7 @@ CommandResult<statement::Statement> successor_statement(Client& client,
     return with_way_out({Exit::usage, std::string(name(checked.error().code)),
                          old.file.string() + " is not renewed: " + checked.error().message, ""},
                         asked);
-  if (!params.request.save) QUORATE_CHECK(check_against_chain(client, record, asked));
-  return asked;
+  return fit_to_chain(client, record, std::move(asked));
 }
 
 CommandResult<SigningResult> renew_under(Client& client, const ceremony::EpochRecord& record,
@@ -397,6 +402,8 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
     if (!renewal.then.empty())
       QUORATE_CHECK(home::write_file(then_marker(file), "", 0644, home::Existing::replace));
     QUORATE_CHECK(replace_certificate(client, old, made, roots.signer.public_key()));
+    QUORATE_TRY(const x509::Validity wanted, next_validity(params, old, made.statement.not_before));
+    remember_lifetime(client.observer(), file, wanted, *validity_of(made.statement));
     if (::fsync(folder.number()) != 0) return cannot("sync", file.parent_path());
   }
   folder.close_now();  // the command may renew a file beside this one

@@ -132,7 +132,12 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   QUORATE_TRY(const ceremony::EpochRecord record, root_of_request(client, statement));
   if (is_signed_release) return complete_release(client, record, params, loaded);
 
-  if (has_holder) QUORATE_CHECK(check_against_chain(client, record, statement));
+  if (has_holder) {
+    QUORATE_TRY(const statement::Statement fitting, fit_to_chain(client, record, statement));
+    if (validity_of(fitting) != validity_of(statement))
+      return usage("this certificate would end after its chain",
+                   "make the request again, or renew the chain first");
+  }
   const CommandResult<Signature> sent = send_saved(client, record, params, loaded);
   if (!sent) return Unexpected(with_x509_advice(sent.error(), statement));
   const Signature& signature = *sent;
