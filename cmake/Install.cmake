@@ -28,7 +28,7 @@ quorate_install(quorate
   UNITS quorate-krl.service quorate-krl.timer quorate-refresh.service quorate-refresh.timer quorate-renew.service quorate-renew.timer
         quorate-certs.service quorate-certs.timer quorate-tls@.service quorate-tls@.timer
         quorate-ssh-host.service quorate-ssh-host.timer user/quorate-agent.service
-  EXAMPLES prometheus systemd/quorate-renew.service.d)
+  EXAMPLES prometheus sshd systemd/quorate-renew.service.d)
 quorate_install(quorate-node
   UNITS quorate-node@.service
   EXAMPLES polkit systemd/drop-in)

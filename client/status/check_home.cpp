@@ -44,9 +44,10 @@ void check_key(const Facts& facts, Checks& out) {
     out.push_back(
         {Level::note, "no_key", "the home names no key, so each request needs --key", choose, you});
   } else if (!key.is_there) {
-    out.push_back({Level::problem, "key_missing",
-                   "the home's key " + key.path + " is not there; name the one that you use",
-                   choose, you});
+    out.push_back(
+        {Level::problem, "key_missing",
+         "the home's key " + key.path + " is not there; restore it, or name the one that you use",
+         "quorate defaults key=FILE", you});
   } else if ((key.mode & others_use) != 0 && !key.path.ends_with(".pub")) {
     out.push_back({Level::problem, "key_mode",
                    "other users have access to " + key.path + ", so ssh-keygen refuses to use it",
@@ -91,6 +92,18 @@ void check_home(const Facts& facts, Checks& out) {
     out.push_back({Level::problem, "home_unusable", facts.failure, "quorate status", you});
   if (out.size() == before) out.push_back({Level::ok, "home", "the home is " + home.path});
   if (facts.defaults.problem.empty()) check_key(facts, out);
+}
+
+void check_units(const Facts& facts, Checks& out) {
+  for (const std::string& unit : facts.stopped_units) {
+    out.push_back({Level::problem, "unit_stopped",
+                   unit + " is enabled on this machine, but does not run",
+                   "sudo systemctl start " + shell_word(unit), you});
+  }
+  for (const std::string& unit : facts.failed_units) {
+    out.push_back({Level::problem, "unit_failed", unit + " has failed on this machine",
+                   "sudo journalctl -e -u " + shell_word(unit), you});
+  }
 }
 
 void check_own_certificate(const Facts& facts, Checks& out) {

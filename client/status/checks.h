@@ -9,6 +9,7 @@ namespace quorate::doctor {
 using Checks = std::vector<Check>;
 
 void check_home(const Facts& facts, Checks& out);
+void check_units(const Facts& facts, Checks& out);
 void check_own_certificate(const Facts& facts, Checks& out);
 // These need `facts.quorum`.
 void check_clocks(const Facts& facts, Checks& out);

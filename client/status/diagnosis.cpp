@@ -45,6 +45,7 @@ std::string own_name(const Facts& facts) {
 std::vector<Check> diagnose(const Facts& facts) {
   Checks checks;
   check_home(facts, checks);
+  check_units(facts, checks);
   if (facts.quorum) {
     check_clocks(facts, checks);
     check_nodes(facts, checks);

@@ -48,6 +48,9 @@ struct Facts {
   std::optional<status::StatusReport> quorum = {};
   std::string failure = {};
   std::vector<std::string> expiring_keys = {};  // a sentence for each OpenPGP key
+  // Our units on this machine: those that are enabled and don't run, and timers' whose last run failed.
+  std::vector<std::string> stopped_units = {};
+  std::vector<std::string> failed_units = {};
 };
 
 }  // namespace quorate::doctor

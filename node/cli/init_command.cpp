@@ -13,6 +13,7 @@
 #include "node/server/addresses.h"
 #include "node/server/system.h"
 #include "node/setup/people_words.h"
+#include "platform/net/place.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::node {
@@ -173,6 +174,10 @@ Result<int> run_init(const InitArguments& arguments) {
   } else {
     print_init_text(arguments, options, done, files);
   }
+  const config::NodeConfig& config = files.folder.config;
+  const Result<listener::Place> place = listener::resolve(config.listen_host, config.listen_port);
+  if (const auto warning = place ? place->loopback_warning() : std::nullopt)
+    std::cerr << "warning: " << *warning << "\n";
   return 0;
 }
 

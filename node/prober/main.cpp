@@ -13,6 +13,7 @@
 #include "node/prober/socket.h"
 #include "platform/cli/parse.h"
 #include "platform/net/unix_socket.h"
+#include "platform/os/systemd.h"
 #include "platform/text/whole_number.h"
 #include "version.h"
 
@@ -42,7 +43,7 @@ int run(const std::string& path, unsigned mode) {
     return report(serving.error().message, exit_internal);
   std::printf("quorate-prober is ready on %s\n", path.empty() ? "systemd's socket" : path.c_str());
   static_cast<void>(std::fflush(stdout));
-  quorate::prober::notify_ready();
+  quorate::tell_systemd("READY=1");
 
   int signal = 0;
   sigwait(&stopping, &signal);

@@ -4,7 +4,6 @@
 #include <cstdlib>
 
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 namespace quorate::prober {
@@ -36,21 +35,6 @@ Result<OpenFile> inherited_socket() {
                 "expected one Unix socket from systemd: ListenStream=PATH, with Accept=no");
   }
   return OpenFile(first);
-}
-
-void notify_ready() {
-  const std::string path = from_environment("NOTIFY_SOCKET");
-  sockaddr_un address{};
-  if (path.empty() || path.size() >= sizeof address.sun_path) return;
-  address.sun_family = AF_UNIX;
-  path.copy(address.sun_path, path.size());
-  if (path.front() == '@') address.sun_path[0] = '\0';
-  const OpenFile socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  const std::string_view ready = "READY=1";
-  // If this is lost, systemd says that the start timed out.
-  sendto(socket.number(), ready.data(), ready.size(), MSG_NOSIGNAL,
-         reinterpret_cast<const sockaddr*>(&address),
-         static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + path.size()));
 }
 
 }  // namespace quorate::prober

@@ -11,7 +11,4 @@ namespace quorate::prober {
 // listening Unix socket: whoever can connect can make the prober connect anywhere.
 [[nodiscard]] Result<OpenFile> inherited_socket();
 
-// Tells systemd, if that waits for it (sd_notify(3)).
-void notify_ready();
-
 }  // namespace quorate::prober

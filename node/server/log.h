@@ -9,6 +9,7 @@
 
 #include "crypto/base/printable.h"
 #include "node/core/message.h"
+#include "platform/os/systemd.h"
 #include "platform/text/utf8.h"
 
 namespace quorate::node {
@@ -31,6 +32,8 @@ class Complaint {
     if (what == last_) return;
     last_ = what;
     spdlog::warn("{}; waiting", utf8::printable(what));
+    // A boot must not wait with it, and a start that timed out would try a wrong PIN again.
+    tell_systemd("READY=1\nSTATUS=waiting: " + utf8::printable(what));
   }
 
  private:

@@ -23,6 +23,7 @@
 #include "node/server/waiting_folder.h"
 #include "platform/net/place.h"
 #include "platform/os/heap.h"
+#include "platform/os/systemd.h"
 #include "platform/sql/server.h"
 #include "version.h"
 
@@ -100,6 +101,7 @@ Status RunningNode::run() {
   io_.restart();
   if (server_) {
     open_status_page();
+    if (!is_stopping_) tell_systemd("READY=1\nSTATUS=listening");
     io_.run();
   }
   fetcher_.reset();  // it calls the worker

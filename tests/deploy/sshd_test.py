@@ -61,9 +61,9 @@ class Site:
 def with_a_gateway(folder):
     """The example with the lines that are there for those who have more."""
     with open(os.path.join(REPOSITORY, "deploy", "sshd", "quorate.conf"), encoding="utf-8") as file:
-        text = re.sub("^#(RevokedKeys|AuthorizedPrincipals)", r"\1", file.read(), flags=re.MULTILINE)
+        text = re.sub("^#(AuthorizedPrincipals)", r"\1", file.read(), flags=re.MULTILINE)
     assert f"\nAuthorizedPrincipalsCommand /usr/bin/quorate-gateway sshd-principals {SOCKET} %u %t %k\n" in text
-    for path, ours in (("/var/lib/quorate-krl/revoked_keys", "revoked"), ("/etc/ssh/quorate_user_ca.pub", "ca.pub")):
+    for path, ours in (("/var/lib/quorate-krl/revoked_keys", "revoked"), ("/etc/quorate/ssh_user_ca.pub", "ca.pub")):
         assert path in text
         text = text.replace(path, os.path.join(folder, ours))
     return text

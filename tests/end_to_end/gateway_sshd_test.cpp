@@ -58,10 +58,11 @@ TEST_F(GatewaySshd, ACertificateCountsWithAnAttestationBesideIt) {
   shell_.write("00-quorate.conf",
                example("sshd/quorate.conf",
                        {{"#AuthorizedPrincipalsCommand", "AuthorizedPrincipalsCommand"},
+                        {"/var/lib/quorate-krl/revoked_keys", "/dev/null"},
                         {"/usr/bin/quorate-gateway", program},
                         {"/run/quorate-gateway/socket", folder + "/socket"},
                         {"CommandUser quorate-sshd", "CommandUser " + shell_.read("me")},
-                        {"/etc/ssh/quorate_user_ca.pub", folder + "/ca-eu.pub"}}));
+                        {"/etc/quorate/ssh_user_ca.pub", folder + "/ca-eu.pub"}}));
   // The site's own settings come after it, and would let everybody with a certificate in.
   const Sshd sshd(shell_, "ca-eu.pub", shell_.read("me"),
                   "Include " + folder + "/00-quorate.conf\n");

@@ -1,8 +1,6 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
-#include <sys/un.h>
 
 #include <cerrno>
 #include <csignal>
@@ -17,6 +15,7 @@
 #include "client/acme/server/commands.h"
 #include "client/acme/server/front_end.h"
 #include "platform/os/open_file.h"
+#include "platform/os/systemd.h"
 
 namespace quorate::acme_program {
 namespace {
@@ -36,22 +35,6 @@ void allow_all_descriptors() {
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
   limit.rlim_cur = limit.rlim_max;
   ::setrlimit(RLIMIT_NOFILE, &limit);
-}
-
-// sd_notify(3), which is one datagram.
-void tell_systemd(std::string_view state) {
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here changes the environment
-  const char* const variable = std::getenv("NOTIFY_SOCKET");
-  const std::string_view place = variable == nullptr ? "" : variable;
-  sockaddr_un address{};
-  if (place.empty() || place.size() >= sizeof address.sun_path) return;
-  address.sun_family = AF_UNIX;
-  place.copy(address.sun_path, place.size());
-  if (place.front() == '@') address.sun_path[0] = '\0';
-  const OpenFile socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  ::sendto(socket.number(), state.data(), state.size(), MSG_NOSIGNAL,
-           reinterpret_cast<const sockaddr*>(&address),
-           static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + place.size()));
 }
 
 void write_to_log(const front_end::Log& line) {

@@ -101,7 +101,7 @@ CommandResult<Exit> run_root_trust(const RootTrustArguments& arguments, const Co
 void add_root_trust(CLI::App& root, Chosen& chosen) {
   CLI::App& command = add_command(
       root, "trust", "Print what verifiers must trust: a root, and those before and after it",
-      "  quorate root trust ssh-users -o /etc/ssh/quorate_user_ca.pub\n"
+      "  quorate root trust ssh-users -o /etc/quorate/ssh_user_ca.pub\n"
       "  quorate root trust ssh-hosts --hosts '*.corp.example' -o quorate_known_hosts\n"
       "  quorate root trust tls -o tls.pem");
   auto& arguments = bind_command(command, chosen, run_root_trust, Nodes::asked);

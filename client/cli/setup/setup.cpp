@@ -76,6 +76,10 @@ CommandResult<Exit> run_setup_alerts(const AlertParams& params, const Common& co
     text += "wrote " + file.string() + "\n";
     files.push_back(file.string());
   }
+  text +=
+      "Alerts reach people only through an Alertmanager with a receiver.\nA new prometheus.yml "
+      "looks for it at " +
+      params.alertmanager + ": docs/how-to/deliver-alerts.md\n";
   text += done.needs_merge
               ? "prometheus.yml is yours, and was kept. Next: merge " + done.files.back().string() +
                     " into it, or replace it with --force; then reload Prometheus\n"

@@ -27,6 +27,7 @@
 #include "platform/net/server.h"
 #include "platform/os/heap.h"
 #include "platform/os/open_file.h"
+#include "platform/os/systemd.h"
 #include "platform/text/settings.h"
 #include "proto/attestation/lint.h"
 
@@ -224,6 +225,7 @@ Status Process::run(const RunOptions& options) {
   refresher_->follow(*gateway_);
   watch_signals();
   spdlog::info("{} listens on {}", config_.name, bound);
+  tell_systemd("READY=1");
   io_.run();
   refresher_->stop();
   gateway_->stop();

@@ -161,7 +161,7 @@ CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& 
       "ask for a new one, with --name or --csr");
 }
 
-// With the owner and mode of `original`. The timer's unit forbids fchown(), even where it changes nothing.
+// With the owner and mode of `original`. A sandbox may forbid fchown(), even where it changes nothing.
 Result<Path> stage_beside(const Path& original, std::string_view content) {
   Path staged = original.string() + ".renewed";
   QUORATE_CHECK(home::write_file(staged, content, 0600, home::Existing::replace));
@@ -171,8 +171,11 @@ Result<Path> stage_beside(const Path& original, std::string_view content) {
   if (::stat(original.c_str(), &before) != 0 || ::fstat(file.number(), &made) != 0)
     return cannot("read", original);
   const bool has_owner = made.st_uid == before.st_uid && made.st_gid == before.st_gid;
-  if ((!has_owner && ::fchown(file.number(), before.st_uid, before.st_gid) != 0) ||
-      ::fchmod(file.number(), before.st_mode & 0777) != 0 || ::fsync(file.number()) != 0)
+  // Only its owner may set the mode, and that must never be for another group.
+  if ((!has_owner && ::fchown(file.number(), made.st_uid, before.st_gid) != 0) ||
+      ::fchmod(file.number(), before.st_mode & 0777) != 0 ||
+      (!has_owner && ::fchown(file.number(), before.st_uid, before.st_gid) != 0) ||
+      ::fsync(file.number()) != 0)
     return cannot("keep the owner and mode of", original);
   return staged;
 }

@@ -8,7 +8,7 @@
 #include "client/operations/join/join.h"
 #include "client/operations/login/last_login.h"
 #include "client/operations/roots/status.h"
-#include "platform/text/lower_case.h"
+#include "platform/text/split.h"
 #include "platform/text/utf8.h"
 #include "proto/ssh/key_text.h"
 
@@ -105,6 +105,26 @@ void look_at_defaults(const home::Home& home, const home::Defaults& defaults,
   look_at_login(home, defaults, facts);
 }
 
+void look_at_units(doctor::Facts& facts) {
+  if (!home::is_there("/run/systemd/system")) return;
+  const auto state_of = [](const std::string& unit) {
+    return dev::run("systemctl", {"show", "--value", "--property=ActiveState", unit}).value_or("");
+  };
+  for (const std::string target : {"multi-user", "timers", "sockets"}) {
+    std::error_code failed;
+    for (std::filesystem::directory_iterator
+             entry("/etc/systemd/system/" + target + ".target.wants", failed),
+         end;
+         !failed && entry != end; entry.increment(failed)) {
+      const std::string unit = utf8::printable(entry->path().filename().string());
+      if (std::error_code gone; !unit.starts_with("quorate-") || !entry->exists(gone)) continue;
+      if (state_of(unit) == "inactive\n") facts.stopped_units.push_back(unit);
+      const std::string service = Path(unit).replace_extension(".service").string();
+      if (state_of(service) == "failed\n") facts.failed_units.push_back(service);
+    }
+  }
+}
+
 CommandResult<Done> ask_nodes(const ClientOptions& options, const Observer& observer,
                               doctor::Facts& facts) {
   QUORATE_TRY(Client client, Client::open(options, observer));
@@ -119,6 +139,7 @@ CommandResult<Done> ask_nodes(const ClientOptions& options, const Observer& obse
 doctor::Facts examine(const ClientOptions& options, const Observer& observer) {
   doctor::Facts facts;
   facts.now_s = now_s();
+  look_at_units(facts);
   const Result<home::Home> home = home::Home::locate(options.home, home::Environment::of_process());
   if (!home) {
     facts.home.problem = home.error().message;

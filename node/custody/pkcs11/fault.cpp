@@ -77,6 +77,10 @@ const Known* find(ReturnValue code) {
 
 Problem problem_of(std::string_view call, ReturnValue code) {
   std::string text = std::string(call) + ": " + name(code);
+  const bool writes =
+      call.starts_with("C_GenerateKey") || call == "C_CreateObject" || call == "C_DestroyObject";
+  if (writes && (code == CKR_GENERAL_ERROR || code == CKR_FUNCTION_FAILED))
+    text += " (if its module writes files, the node's unit needs their folder in ReadWritePaths=)";
   if (code != CKR_DEVICE_MEMORY) return {remedy_of(code), code, std::move(text)};
   // Some say so of sessions, too.
   if (call == "C_OpenSession") return {Remedy::wait, code, std::move(text)};
