@@ -58,11 +58,9 @@ class SubscribersRoom {
   std::map<statement::RootId, std::size_t> certificates_;
 };
 
-bool is_within_gap(const revocation::KnownLists& lists, const AdmissionTerms& terms) {
-  return std::ranges::any_of(
-      lists.newest(terms.list_root), [&](const revocation::SignedList* list) {
-        return terms.now_s - std::min(terms.now_s, list->contents.issued) < terms.gap_s;
-      });
+// A time that is still to come was written by a wrong clock.
+bool is_within_gap(const AdmissionTerms& terms) {
+  return terms.last_list_s <= terms.now_s && terms.now_s - terms.last_list_s < terms.gap_s;
 }
 
 }  // namespace
@@ -106,7 +104,7 @@ Admitted admit_subscribers(const revocation::KnownLists& lists,
   const revocation::Entries& listed = lists.entries(terms.list_root);
   SubscribersRoom room(lists, terms);
   // Well within what one list may add, so that they never cause a second one.
-  const std::size_t most_added = is_within_gap(lists, terms) ? 0 : terms.limits.added_bytes * 7 / 8;
+  const std::size_t most_added = is_within_gap(terms) ? 0 : terms.limits.added_bytes * 7 / 8;
   std::size_t added = 0;
   std::set<std::string_view> seen;
   for (const statement::RevocationEntry& entry : asked) {

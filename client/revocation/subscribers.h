@@ -38,7 +38,8 @@ inline constexpr std::uint64_t usual_gap_s = std::uint64_t{20} * 60;
 struct AdmissionTerms {
   statement::RootId list_root;
   std::uint64_t now_s;
-  std::uint64_t gap_s = usual_gap_s;  // the newest list must be so old
+  std::uint64_t gap_s = usual_gap_s;  // between two lists for subscribers
+  std::uint64_t last_list_s = 0;      // when the last of those was signed
   revocation::Limits limits = {};
 };
 

@@ -7,6 +7,7 @@
 #include "client/operations/revocation/subscriber_requests.h"
 #include "client/operations/trust/trust_sync.h"
 #include "platform/text/joined.h"
+#include "platform/text/whole_number.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
 
@@ -157,9 +158,18 @@ CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
                                                 const RevokeParams& params) {
   const SubscriberRequests asked =
       fetch_subscriber_requests(client, root.held->folder(), params.front_ends);
+  const Path last_list = client.home().folder() / "subscribers-list-time";
+  const std::uint64_t last_s =
+      whole_number(home::read_file(last_list, 32).value_or("")).value_or(0);
   const trust::Admitted admitted = trust::admit_subscribers(
-      root.lists->lists(), asked.entries, {root.record.root_id(), now_s(), params.gap_s});
+      root.lists->lists(), asked.entries, {root.record.root_id(), now_s(), params.gap_s, last_s});
   QUORATE_TRY(Revocation out, renew_with(client, root, params, admitted));
+  const auto is_entered = [&](const statement::RevocationEntry& one) {
+    return root.lists->lists().entries(root.record.root_id()).find(one.type, one.value).until > 0;
+  };
+  if (std::ranges::any_of(admitted.entries, is_entered))
+    QUORATE_CHECK(
+        home::write_file(last_list, std::to_string(now_s()), 0600, home::Existing::replace));
   out.subscribers =
       LeftRequests{admitted.postponed, admitted.without_room, asked.invalid, asked.failed};
   if (admitted.without_room > 0) {

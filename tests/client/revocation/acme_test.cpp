@@ -217,10 +217,11 @@ TEST_F(SubscribersHalf, AnEntryThatEndsBeforeItsCertificateIsExtended) {
   EXPECT_THAT(admit_subscribers(lists, asked, terms).entries, IsEmpty());
 }
 
-TEST_F(SubscribersHalf, TheyWaitUntilTheNewestListIsOldEnough) {
+TEST_F(SubscribersHalf, TheyWaitUntilTheirOwnLastListIsOldEnough) {
   terms.gap_s = usual_gap_s;
-  sign({});
+  terms.last_list_s = terms.now_s;
   terms.now_s += usual_gap_s - 1;
+  sign({});
   const Admitted early = admit_subscribers(lists, certificates(1, 2), terms);
   EXPECT_THAT(early.entries, IsEmpty());
   EXPECT_EQ(early.postponed, 2U);
