@@ -219,6 +219,14 @@ CommandResult<std::vector<ceremony::EpochRecord>> roots_for_bundle(Client& clien
   return roots;
 }
 
+// Whether the file has a bundle of the chain, so that nothing is lost with it.
+bool is_published(const Path& file, const HeldTrust& held) {
+  if (std::error_code ignored; !held.chain() || !is_regular_file(file, ignored)) return false;
+  const Result<Envelope> found = home::read_envelope(file, attestation::bundle_form);
+  return found && std::ranges::count(held.chain()->links(), statement::bundle_hash(found->payload),
+                                     &TrustChain::Link::hash) > 0;
+}
+
 }  // namespace
 
 CommandResult<std::string> draft_bundle(Client& client) {
@@ -230,8 +238,8 @@ CommandResult<std::string> draft_bundle(Client& client) {
 CommandResult<PublishedBundle> propose_bundle(Client& client, const BundleParams& params,
                                               const Path& output, Overwrite overwrite) {
   QUORATE_TRY(HeldTrust held, HeldTrust::open(client.home()));
-  QUORATE_CHECK(check_target(output, overwrite));
   if (held.chain()) QUORATE_CHECK(sync_bundles(client, held));
+  if (!is_published(output, held)) QUORATE_CHECK(check_target(output, overwrite));
   QUORATE_TRY(const std::string text, home::read_file(params.file, text_limit));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> known, roots_for_bundle(client));
   const trust::ReadFile read = [&](const std::string& path) {
