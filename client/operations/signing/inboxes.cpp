@@ -16,6 +16,19 @@ CommandResult<Inboxes> Inboxes::open(Client& client) {
   return inboxes;
 }
 
+void Inboxes::settle(Client& client, const ceremony::EpochRecord& root,
+                     const request::Request& request) {
+  const CommandResult<driver::NodeConnections*> quorum = client.quorum();
+  if (!quorum || letters::without_approvals(request) == request) return;
+  Inboxes inboxes(**quorum, std::min(client.options().timeout(), driver::Milliseconds(2000)));
+  inboxes.describe_again();
+  const letters::Id id = statement::request_id(request.statement);
+  for (const auto& [node, letter] :
+       held_by_members(inboxes.ask_members(root, ask_about(id)), root, id)) {
+    if (letter.state == inbox::State::waiting) inboxes.bring(root, request, {&node, 1});
+  }
+}
+
 void Inboxes::describe_again() {
   described_ = driver::describe(*quorum_, timeout_, driver::Patience::first_failure);
 }

@@ -18,6 +18,10 @@ class Inboxes {
  public:
   // Asks the nodes to describe themselves, which tells which of them have an inbox.
   [[nodiscard]] static CommandResult<Inboxes> open(Client& client);
+  // After a signature: shows the approvals to the members that did not sign, where the request still
+  // waits. A member that hangs delays this by seconds only.
+  static void settle(Client& client, const ceremony::EpochRecord& root,
+                     const request::Request& request);
   void describe_again();
   const std::vector<driver::NodeDescription>& described() const { return described_; }
 

@@ -394,6 +394,7 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
                               const statement::Statement& statement,
                               const request::Request& request, const std::optional<Path>& file) {
   CommandResult<Signature> signature = sign_as_it_is(client, record, statement, request, file);
+  if (signature) Inboxes::settle(client, record, request);
   // A recording is of one attempt.
   if (signature || !file || !lacks_approvals(signature.error()) || client.options().record)
     return signature;
