@@ -142,6 +142,11 @@ void KnownPeople::see_name(std::string_view name) {
   if (colon != std::string_view::npos) subjects_.emplace(name.substr(colon + 1));
 }
 
+void KnownPeople::see_present(const std::string& name) {
+  see_name(name);
+  if (!newest_names_.empty()) newest_names_.insert(name);
+}
+
 void KnownPeople::see_subject(std::string_view pattern) { patterns_.emplace(pattern); }
 
 bool KnownPeople::is_among(std::string_view name, const Names& names) const {

@@ -25,6 +25,7 @@ class KnownPeople {
   void see_policy(ByteView people_json, Age age = Age::newest);
   // What a node calls somebody: a person of its policy, or ISSUER:SUBJECT.
   void see_name(std::string_view name);
+  void see_present(const std::string& name);  // whom a node knows now, though no policy does
   // What somebody of that name asked or approved with, as a verdict has it.
   void see_evidence(std::string_view name, std::uint8_t type, ByteView data, std::uint64_t time_ms);
   // How gateways know people: `{person}`, `{oidc.email}`.

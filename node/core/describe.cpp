@@ -43,6 +43,9 @@ details::Details Core::details_for(const ed25519::Point& client) const {
   }
   for (const details::GroupDigest& group : policy_.group_digests())
     told.groups.push_back(sees_members ? group : details::GroupDigest{group.name, group.hash});
+  for (const std::string& person : config_.people.names()) {
+    if (sees_members && !policy_.has_person(person)) told.other_people.push_back(person);
+  }
   return told;
 }
 

@@ -78,6 +78,8 @@ struct Details {
   std::vector<GroupDigest> groups{};
   std::vector<Login> logins{};
   std::vector<Successor> successors{};
+  // Administrators and operators whom only node.toml names, for those who see the groups' members.
+  std::vector<std::string> other_people{};
 
   friend bool operator==(const Details&, const Details&) = default;
 };

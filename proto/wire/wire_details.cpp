@@ -172,6 +172,7 @@ Result<details::Details> decode(const v1::Details& message) {
   QUORATE_TRY(out.logins, read_details(message.logins(), most_logins, &Login::issuer, "logins"));
   QUORATE_TRY(out.successors,
               read_details(message.successors(), most_successors, &Successor::root, "successors"));
+  QUORATE_TRY(out.other_people, read_texts(message.other_people(), "other people"));
   return out;
 }
 
@@ -183,6 +184,7 @@ v1::Details message_of(const details::Details& told) {
   write_details(*out.mutable_groups(), told.groups, most_digests, &GroupDigest::name);
   write_details(*out.mutable_logins(), told.logins, most_logins, &Login::issuer);
   write_details(*out.mutable_successors(), told.successors, most_successors, &Successor::root);
+  for (const std::string& person : told.other_people) out.add_other_people(printable(person));
   return out;
 }
 

@@ -246,6 +246,10 @@ bool is_fault_of_disk(const CommandResult<InLedgers>& read) {
 // These say what gateways call people.
 void see_subjects(const std::vector<driver::NodeDescription>& answers, trust::KnownPeople& people) {
   for (const driver::NodeDescription& answer : answers) {
+    if (answer.description && answer.description->details) {
+      for (const std::string& person : answer.description->details->other_people)
+        people.see_present(person);
+    }
     if (!answer.description || !answer.description->access) continue;
     for (const auto& profile : answer.description->access->profiles)
       people.see_subject(profile.subject);
