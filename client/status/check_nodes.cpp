@@ -216,14 +216,7 @@ void check_policies(const Facts& facts, Checks& out) {
   if (report.has_unnamed_differences()) {
     std::vector<std::string> sides;
     for (const auto& [hash, nodes] : report.policies()) sides.push_back(joined(nodes));
-    // Where every node names its profiles, the rest are profiles of roots that some don't hold.
-    const bool is_told = std::ranges::all_of(
-        report.nodes, [](const NodeStatus& node) { return !node.shows_policy() || node.caller; });
-    const bool has_same_members = std::ranges::all_of(report.roots, [&](const auto& root) {
-      return std::ssize(root.members) ==
-             std::ranges::count(report.nodes, false, &NodeStatus::is_without_root);
-    });
-    out.push_back({is_told && !has_same_members ? Level::note : Level::problem, "policies_differ",
+    out.push_back({report.may_differ_by_roots() ? Level::note : Level::problem, "policies_differ",
                    "the profiles of " + joined(sides, " differ from those of "),
                    "quorate-node policy diff POLICY-A POLICY-B", "the operators"});
   }

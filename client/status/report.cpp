@@ -293,6 +293,17 @@ std::uint64_t time_of_most(const std::vector<driver::NodeDescription>& answers,
   return median_time(std::move(times_s), own_s);
 }
 
+bool StatusReport::may_differ_by_roots() const {
+  // Where every node names its profiles, the rest are profiles of roots that some don't hold.
+  const bool is_told = std::ranges::all_of(
+      nodes, [](const NodeStatus& node) { return !node.shows_policy() || node.caller; });
+  const bool has_same_members = std::ranges::all_of(roots, [&](const auto& root) {
+    return std::ssize(root.members) ==
+           std::ranges::count(nodes, false, &NodeStatus::is_without_root);
+  });
+  return is_told && !has_same_members;
+}
+
 driver::UpdatedRoots look_at(driver::NodeConnections& quorum, const home::Home& home,
                              const home::Roster& roster, driver::Milliseconds timeout) {
   const driver::Answers said = driver::ask_all(quorum, driver::describe_questions(quorum), timeout,

@@ -105,6 +105,8 @@ struct StatusReport {
   bool do_policies_agree() const { return policies().size() < 2 && differences.empty(); }
   // Whether the hashes differ in a way that `differences` may not name.
   bool has_unnamed_differences() const;
+  // Whether those may be only profiles of roots that some nodes don't hold.
+  bool may_differ_by_roots() const;
   // The names of those that turn this client away.
   std::vector<std::string> turning_away() const;
 };

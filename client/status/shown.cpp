@@ -76,6 +76,12 @@ status::Root shown(const RootStatus& root) {
 
 void show(const StatusReport& report, const home::Home& home, const home::Roster& roster,
           status::Overview& overview) {
+  // The differences name people, and the page may be public.
+  if (!report.differences.empty() ||
+      (report.has_unnamed_differences() && !report.may_differ_by_roots()))
+    overview.extras.causes.push_back(
+        {Weight::worn,
+         "the policies of the nodes of " + roster.quorum + " differ: `quorate doctor` says how"});
   for (const RootStatus& root : report.roots) overview.roots.push_back(shown(root));
   for (const NodeStatus& node : report.nodes) {
     // It was replaced, and must not set off an alert.

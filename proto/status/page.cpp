@@ -25,8 +25,13 @@ std::string clock_of(std::uint64_t time_ms) {
          two_digits(second % 60);
 }
 
-Html state_of(const std::vector<Problem>& problems) {
+Html state_of(const Overview& overview, const std::vector<Problem>& problems) {
   Html out;
+  if (problems.empty() && overview.connections) {
+    return out.add(
+        "<div class=\"state good\"><p>This node is well. It can't see the others: <code>quorate "
+        "doctor</code> compares them.</p></div>");
+  }
   if (problems.empty()) {
     return out.add("<div class=\"state good\"><p>All is well.</p></div>");
   }
@@ -346,7 +351,7 @@ std::string page(const Overview& overview) {
     out.add(", up for ").say(format_span(up_ms / 1000));
   }
   out.add(", as of ");
-  out.say(clock_of(overview.now_ms)).add(" UTC</p>").add(state_of(problems));
+  out.say(clock_of(overview.now_ms)).add(" UTC</p>").add(state_of(overview, problems));
   out.add(waiting_of(overview)).add(extras_of(overview.extras));
   out.add(roots_of(overview)).add(nodes_of(overview)).add(guests_of(overview));
   out.add(documents_of(overview)).add(decisions_of(overview));

@@ -83,7 +83,7 @@ class Health(unittest.TestCase):
 
     def assert_well(self):
         self.assertNotIn("needs attention", self.status())
-        self.wait_for("All is well.", self.fetch)
+        self.wait_for("This node is well.", self.fetch)
         self.assertNotIn("quorate_node_fault", self.fetch("metrics"))
         self.assert_alerts([])
 

@@ -95,7 +95,7 @@ void Quorums::run() {
              health::refusing(node.faults, "") != nullptr;
     });
     lock.lock();
-    seen_ = {std::move(seen.roots), std::move(seen.nodes)};
+    seen_ = {std::move(seen.roots), std::move(seen.nodes), std::move(seen.extras.causes)};
     changed_.wait_for(lock, every_, [this] { return is_stopping_; });
   }
 }

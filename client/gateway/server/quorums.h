@@ -24,6 +24,7 @@ class Quorums {
   struct Seen {
     std::vector<status::Root> roots;  // those that survive least first
     std::vector<status::Node> nodes;  // those in trouble first
+    std::vector<status::Problem> causes;
   };
 
   // Fails with `configuration` where a home has no roster that reads, or no identity.

@@ -101,6 +101,7 @@ status::Overview StatusPage::overview() const {
     Quorums::Seen seen = quorums_->seen();
     overview.roots = std::move(seen.roots);
     overview.nodes = std::move(seen.nodes);
+    overview.extras.causes = std::move(seen.causes);
   }
   const std::lock_guard lock(mutex_);
   overview.tally = tally_;
