@@ -4,6 +4,7 @@
 
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"
+#include "platform/text/calendar.h"
 #include "proto/encoding/sha256.h"
 
 namespace quorate::node {
@@ -150,10 +151,13 @@ Result<std::uint64_t> Ceremonies::judging_time_s() const {
 Status Ceremonies::check_window(const Proposal& proposal) const {
   QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
   if (now_s < proposal.not_before || now_s >= proposal.not_after) {
-    return fail(Code::outside_window, "the proposal is good from " +
-                                          std::to_string(proposal.not_before) + " until " +
-                                          std::to_string(proposal.not_after) +
-                                          " (unix seconds); here it is " + std::to_string(now_s));
+    return fail(Code::outside_window,
+                "the proposal is good from " + std::to_string(proposal.not_before) + " until " +
+                    std::to_string(proposal.not_after) + " (unix seconds); here it is " +
+                    std::to_string(now_s) + ", which is " +
+                    (now_s < proposal.not_before
+                         ? calendar::format_span(proposal.not_before - now_s) + " too early"
+                         : calendar::format_span(now_s - proposal.not_after) + " too late"));
   }
   return Done{};
 }

@@ -99,4 +99,15 @@ std::optional<std::uint64_t> from_rfc3339(std::string_view text) {
   return static_cast<std::uint64_t>(seconds);
 }
 
+std::string format_span(std::uint64_t seconds) {
+  if (seconds < 60) return std::to_string(seconds) + " s";
+  if (seconds < 3'600) return std::to_string(seconds / 60) + " min";
+  if (seconds < std::uint64_t{2} * 86'400) {
+    const std::uint64_t minutes = seconds % 3'600 / 60;
+    return std::to_string(seconds / 3'600) + " h" +
+           (minutes == 0 ? "" : " " + std::to_string(minutes) + " min");
+  }
+  return std::to_string(seconds / 86'400) + " days";
+}
+
 }  // namespace quorate::calendar

@@ -19,4 +19,7 @@ std::string rfc3339(std::uint64_t seconds);
 // With any offset; parts of a second are dropped. None for other texts, and for times before 1970.
 std::optional<std::uint64_t> from_rfc3339(std::string_view text);
 
+// `3 min`, `2 h 5 min`, `4 days`
+std::string format_span(std::uint64_t seconds);
+
 }  // namespace quorate::calendar

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
+#include "platform/text/calendar.h"
 #include "proto/encoding/reader.h"
 #include "proto/encoding/writer.h"
 
@@ -40,7 +41,9 @@ Result<Approval> decode_approval(ByteView approval) {
 
 Status check_time(const Approval& approval, std::uint64_t now_s) {
   if (now_s < approval.time && approval.time - now_s > statement::clock_skew_s) {
-    return fail(Code::approval_expired, "the approval's time has not begun");
+    return fail(Code::approval_expired, "the approval's time has not begun: its maker's clock is " +
+                                            calendar::format_span(approval.time - now_s) +
+                                            " ahead of this one");
   }
   if (now_s >= approval.expires) return fail(Code::approval_expired, "the approval has expired");
   // Now expires > time - 120, so a difference can only be negative by the allowed skew.

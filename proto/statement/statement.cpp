@@ -4,6 +4,7 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/printable.h"
+#include "platform/text/calendar.h"
 #include "proto/encoding/reasons.h"
 #include "proto/statement/body_format.h"
 #include "proto/statement/release.h"
@@ -126,9 +127,15 @@ Status check_text(std::string_view text, std::size_t limit, std::string_view fie
 
 Status check_time(const Statement& statement, std::uint64_t now_s) {
   if (now_s < statement.not_before && statement.not_before - now_s > clock_skew_s) {
-    return fail(Code::not_yet, "the statement's time has not begun");
+    return fail(Code::not_yet, "the statement's time has not begun: its maker's clock is " +
+                                   calendar::format_span(statement.not_before - now_s) +
+                                   " ahead of this one");
   }
-  if (now_s >= statement.not_after) return fail(Code::expired, "the statement's time is over");
+  if (now_s >= statement.not_after)
+    return fail(Code::expired,
+                "the statement's time is over: it is " +
+                    calendar::format_span(now_s - std::min(now_s, statement.not_before)) +
+                    " old, or its maker's clock is so far behind this one");
   return Done{};
 }
 

@@ -2,5 +2,5 @@
 quorate_module(proto/status
   SOURCES tally.cpp
   COLD faults.cpp html.cpp life.cpp look.cpp metrics.cpp overview.cpp page.cpp replicas.cpp
-  PUBLIC quorate::proto_ceremony quorate::proto_wire quorate::proto_x509
-  PRIVATE quorate::crypto_rsa quorate::platform_text quorate::proto_statement PkgConfig::prometheus sodium)
+  PUBLIC quorate::platform_text quorate::proto_ceremony quorate::proto_wire quorate::proto_x509
+  PRIVATE quorate::crypto_rsa quorate::proto_statement PkgConfig::prometheus sodium)

@@ -12,7 +12,6 @@ namespace {
 
 constexpr std::uint64_t minute_s = 60;
 constexpr std::uint64_t hour_s = 60 * minute_s;
-constexpr std::uint64_t day_s = 24 * hour_s;
 constexpr std::uint64_t soon_s = 12 * hour_s;  // time for a person to do something
 
 std::string counted(std::uint64_t number, const char* one, const char* many) {
@@ -129,17 +128,6 @@ void judge(const Document& document, std::uint64_t now_s, std::vector<Problem>& 
 }
 
 }  // namespace
-
-std::string format_span(std::uint64_t seconds) {
-  if (seconds < minute_s) return std::to_string(seconds) + " s";
-  if (seconds < hour_s) return std::to_string(seconds / minute_s) + " min";
-  if (seconds < 2 * day_s) {
-    const std::uint64_t minutes = seconds % hour_s / minute_s;
-    return std::to_string(seconds / hour_s) + " h" +
-           (minutes == 0 ? "" : " " + std::to_string(minutes) + " min");
-  }
-  return std::to_string(seconds / day_s) + " days";
-}
 
 std::string name(Life::State state) {
   switch (state) {

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "platform/text/calendar.h"
 #include "proto/status/tally.h"
 #include "proto/wire/health.h"
 
@@ -213,7 +214,6 @@ std::vector<Problem> problems_of(const Overview& overview);
 // The faults of these nodes alone. What several have alike is one line: `alpha, bravo: ...`.
 std::vector<Problem> problems_of(const std::vector<Node>& nodes);
 
-// `3 min`, `2 h 5 min`, `4 days`: a span of time in the words of the page.
-std::string format_span(std::uint64_t seconds);
+using calendar::format_span;
 
 }  // namespace quorate::status
