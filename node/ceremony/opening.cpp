@@ -75,6 +75,8 @@ Status Ceremonies::check_fits(const Proposal& proposal) {
   }
   if (leaves || proposal.kind == Kind::refresh) QUORATE_CHECK(check_has_base(own, proposal));
   if (receives) QUORATE_CHECK(check_may_receive(store_, own, proposal));
+  if (receives && proposal.is_rsa() && proposal.kind != Kind::refresh)
+    QUORATE_CHECK(custody_.rsa_check_size(proposal.modulus_bits));
   if (own == nullptr) return Done{};
   QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
   QUORATE_CHECK(check_no_rival(store_, proposal, now_s));

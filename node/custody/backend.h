@@ -110,6 +110,8 @@ class ResidentShares {
 
   // Whether the operator wants new shares there. Those that are there stay, either way.
   virtual bool is_chosen() const = 0;
+  // By what the device says of itself. Some crash on a larger key, and take the node with them.
+  [[nodiscard]] virtual Status check_size(std::size_t modulus_bits) = 0;
 
   struct Name {
     KeyId key;

@@ -287,6 +287,8 @@ class Custody {
   // One unsealing and one check serve all, and all fail with `token_suspect` where that check does.
   [[nodiscard]] Result<std::vector<Bytes>> rsa_partials(const RsaShareRef& share,
                                                         std::span<const ByteView> to_be_signed);
+  // Before a ceremony that brings a new share: whether it could be kept as the operator wants.
+  [[nodiscard]] Status rsa_check_size(std::size_t modulus_bits);
   // Whether this share was found to lie inside the token, where its partials share no work.
   bool is_known_resident(const KeyId& key) const;
 

@@ -272,6 +272,11 @@ Result<std::vector<Bytes>> Custody::rsa_partials(const RsaShareRef& share,
   return *std::move(partials);
 }
 
+Status Custody::rsa_check_size(std::size_t modulus_bits) {
+  ResidentShares* token = backend_.resident_shares();
+  return token != nullptr && token->is_chosen() ? token->check_size(modulus_bits) : Done{};
+}
+
 bool Custody::is_known_resident(const KeyId& key) const {
   const std::lock_guard lock(problems_mutex_);
   return resident_.contains(key);

@@ -197,6 +197,16 @@ class TokenBackend final : public Backend, private ResidentShares {
 
   bool is_chosen() const override { return engine_->connection().config().keeps_rsa_shares; }
 
+  Status check_size(std::size_t modulus_bits) override {
+    QUORATE_TRY(const std::size_t most,
+                run<std::size_t>([](Session& session) { return session.largest_resident_bits(); }));
+    if (most > modulus_bits) return Done{};
+    return fail(Code::key_not_allowed,
+                "this node's token takes Diffie-Hellman keys of at most " + std::to_string(most) +
+                    " bits, and a share has more than " + std::to_string(modulus_bits) +
+                    "; it needs rsa_shares = \"sealed\" in node.toml");
+  }
+
   Status store(const Name& name, ByteView modulus, ByteView share) override {
     const auto secret = std::make_shared<GuardedMemory>(share.size());  // as in wrap()
     std::ranges::copy(share, secret->writable().begin());

@@ -349,6 +349,13 @@ Answer<Done> Session::create_resident(const KeyId& key, ByteView fingerprint, By
   return Done{};
 }
 
+Answer<std::size_t> Session::largest_resident_bits() const {
+  CK_MECHANISM_INFO info{};
+  const CK_RV code = table(functions_).C_GetMechanismInfo(slot_, CKM_DH_PKCS_DERIVE, &info);
+  if (code != CKR_OK && code != CKR_MECHANISM_INVALID) return problem("C_GetMechanismInfo", code);
+  return info.ulMaxKeySize;
+}
+
 Answer<Bytes> Session::raise(ObjectHandle share, ByteView base) const {
   CK_FUNCTION_LIST& token = table(functions_);
   CK_OBJECT_CLASS object_class = CKO_SECRET_KEY;

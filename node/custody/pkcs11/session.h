@@ -96,6 +96,8 @@ class Session {
   Answer<std::vector<ObjectHandle>> find_resident(const KeyId& key, ByteView fingerprint) const;
   Answer<Done> create_resident(const KeyId& key, ByteView fingerprint, ByteView modulus,
                                ByteView share) const;
+  // 0 without Diffie-Hellman.
+  Answer<std::size_t> largest_resident_bits() const;
   // As long as `base`.
   Answer<Bytes> raise(ObjectHandle share, ByteView base) const;
 
