@@ -189,7 +189,7 @@ std::string format(const Export& exported) {
 }
 
 Result<Export> parse_export(std::string_view text, const std::string& file) {
-  QUORATE_TRY(Section top, Section::parse(text, file));
+  QUORATE_TRY(Section top, Section::parse(settings::pasted_toml(text), file));
   if (top.text_or("kind", "") != export_kind)
     return fail(Code::configuration, file + " is not what `quorate-node export DIR` writes");
   QUORATE_CHECK(top.integer("version", 1, 1));

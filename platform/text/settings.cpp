@@ -9,6 +9,7 @@
 #include "platform/text/joined.h"
 #include "platform/text/lower_case.h"
 #include "platform/text/nearest.h"
+#include "platform/text/split.h"
 #include "platform/text/toml_text.h"
 #include "platform/text/whole_number.h"
 
@@ -95,6 +96,15 @@ bool looks_like(std::string_view written, std::string_view meant) {
   return slips(written, meant).has_value();
 }
 
+bool looks_like_toml(std::string_view line) {
+  line.remove_prefix(std::min(line.find_first_not_of("> \t"), line.size()));
+  const bool is_section = line.starts_with('[');
+  const std::size_t end = line.find_first_not_of("[abcdefghijklmnopqrstuvwxyz_");
+  if (end == 0 || end == line.npos) return false;
+  const std::size_t next = line.find_first_not_of(" \t", end);
+  return next != line.npos && line[next] == (is_section ? ']' : '=');
+}
+
 }  // namespace
 
 std::string did_you_mean(std::string_view written, const Words& words) {
@@ -159,6 +169,28 @@ Section::Section(std::unique_ptr<Position> position) : position_(std::move(posit
 Section::Section(Section&&) noexcept = default;
 Section& Section::operator=(Section&&) noexcept = default;
 Section::~Section() = default;
+
+std::string pasted_toml(std::string_view text) {
+  const Result<std::string> readable = toml_text(text);
+  if (!readable || Section::parse(text, "")) return std::string(text);
+  std::string out;
+  std::string_view marks;
+  std::size_t end = 0;  // of the last line that belongs to it
+  for (std::string_view rest = *readable; !rest.empty();) {
+    std::string_view line = take_until(rest, '\n');
+    const bool is_toml = looks_like_toml(line);
+    const std::size_t indent = std::min(line.find_first_not_of("> "), line.size());
+    if (is_toml && end == 0) marks = line.substr(0, indent);
+    line.remove_prefix(std::min(indent, marks.size()));
+    // A damaged last line must be refused, and not taken for the sender's greeting.
+    const bool goes_on = end != 0 && end == out.size() &&
+                         line.find_first_of("\"'=[] abcdefghijklmnopqrstuvwxyz") == 0;
+    if (is_toml || end != 0) out += line;
+    out += '\n';
+    if (is_toml || goes_on) end = out.size();
+  }
+  return end == 0 ? std::string(text) : out.substr(0, end);
+}
 
 Result<Section> Section::parse(std::string_view text, const std::string& file) {
   const Result<std::string> readable = toml_text(text);

@@ -45,6 +45,10 @@ std::string did_you_mean(std::string_view written, const Words& words);
 // The text as TOML writes it, in quotes: for files that programs write.
 std::string in_quotes(std::string_view text);
 
+// The TOML in a mail or a chat: without the text and the code fence around it, and the marks of a
+// quotation. Lines keep their numbers, and no line with a key or a section is left out.
+std::string pasted_toml(std::string_view text);
+
 // The most that a program reads of such a file.
 inline constexpr std::size_t file_limit = std::size_t{16} * 1024 * 1024;
 // In all of a file.

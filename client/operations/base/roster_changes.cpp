@@ -224,12 +224,13 @@ CommandResult<NodeEntries> read_node_entries(const Path& file) {
   const std::string shown = file == "-" ? "standard input" : utf8::printable(file.string());
   const Result<std::string> text = home::read_file(file, home::roster_limit);
   if (!text) return usage(text.error().message, "name a roster, or a node's card");
-  Result<settings::Section> top = settings::Section::parse(*text, shown);
+  const std::string toml = settings::pasted_toml(*text);
+  Result<settings::Section> top = settings::Section::parse(toml, shown);
   // Before the cards, since a roster may have had cards appended to it.
   if (top && (top->has("version") || top->has("quorum"))) {
     if (file.extension() == ".card")
       return usage(shown + " is a roster, and no node's card", "ask for the node's card again");
-    QUORATE_TRY(home::Roster whole, home::parse_roster(*text, shown));
+    QUORATE_TRY(home::Roster whole, home::parse_roster(toml, shown));
     return NodeEntries{shown, std::move(whole.quorum), std::move(whole.nodes), {}, true};
   }
   // Of a person's card too, so that the message says what it is.
