@@ -119,8 +119,8 @@ void Connection::ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answ
     ask.mutable_describe()->set_time_s(static_cast<std::uint64_t>(
         std::chrono::system_clock::to_time_t(std::chrono::system_clock::now())));
     ask.mutable_describe()->clear_features();
-    for (const std::string_view feature :
-         {layout::cards_feature, layout::details_feature, layout::replicas_feature}) {
+    for (const std::string_view feature : {layout::accounts_feature, layout::cards_feature,
+                                           layout::details_feature, layout::replicas_feature}) {
       ask.mutable_describe()->add_features(std::string(feature));
     }
   }

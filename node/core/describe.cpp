@@ -24,6 +24,16 @@ std::vector<details::Successor> Core::successors() const {
   return all;
 }
 
+details::Details Describe::readable(details::Details all) const {
+  if (with_accounts) return all;
+  all.other_people.clear();
+  for (details::Login& login : all.logins) {
+    login.trusted_email_claim.clear();
+    login.account_claim.clear();
+  }
+  return all;
+}
+
 details::Details Core::details_for(const ed25519::Point& client) const {
   details::Details told{
       {config_.name}, policy_.profile_digests(), {}, policy_.logins(), successors()};
@@ -65,7 +75,7 @@ Description Core::describe_from_memory(const ed25519::Point& client, const Descr
                      {}};
   for (const auto& [id, root] : roots_) answer.roots.push_back(line_of(root, time_s(now)));
   answer.refresh_every_s = parts_.config.refresh_every_s;
-  if (ask.with_details) answer.details = details_for(client);
+  if (ask.with_details) answer.details = ask.readable(details_for(client));
   return answer;
 }
 

@@ -66,11 +66,11 @@ void put(v1::Answer& answer, const Description& description) {
   for (const auto& waiting : description.waiting)
     *message.add_waiting() = wire::message_of(waiting);
   for (const std::string_view feature :
-       {layout::acme_feature, layout::addresses_feature, layout::batches_feature,
-        layout::brief_feature, layout::cards_feature, layout::details_feature,
-        layout::guests_feature, layout::inbox_feature, layout::openpgp_rsa_feature,
-        layout::packed_feature, layout::replicas_feature, layout::revocation_feature,
-        layout::trials_feature}) {
+       {layout::accounts_feature, layout::acme_feature, layout::addresses_feature,
+        layout::batches_feature, layout::brief_feature, layout::cards_feature,
+        layout::details_feature, layout::guests_feature, layout::inbox_feature,
+        layout::openpgp_rsa_feature, layout::packed_feature, layout::replicas_feature,
+        layout::revocation_feature, layout::trials_feature}) {
     message.add_features(std::string(feature));
   }
   *message.mutable_health() = wire::message_of(description.health);

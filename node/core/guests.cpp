@@ -158,7 +158,7 @@ Description Core::describe_to_guest(const Describe& ask, const Now& now) const {
   details::Details told{.caller = {}, .logins = policy_.logins(), .successors = successors()};
   std::erase_if(told.successors,
                 [this](const details::Successor& one) { return !is_for_logins(one.root); });
-  out.details = std::move(told);
+  out.details = ask.readable(std::move(told));
   if (ask.with_cards) out.cards = cards_.own_and(members);
   return out;
 }

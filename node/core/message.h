@@ -40,6 +40,10 @@ struct Describe {
   bool with_details = false;       // the client named the feature `details`
   bool with_cards = false;         // the client named the feature `cards`
   bool with_replicas = false;      // the client named the feature `replicas`
+  bool with_accounts = false;      // the client named the feature `accounts`
+
+  // Without the fields that the client can't read.
+  details::Details readable(details::Details all) const;
 };
 
 struct Commit {

@@ -181,7 +181,7 @@ Result<Template> parse_template(Section& section, std::string_view key, const It
     return section.expected(
         key, item,
         "a printable text, with no placeholders other than {person}, {oidc.sub}, "
-        "{oidc.email} and {oidc.email.local}" +
+        "{oidc.account}, {oidc.email} and {oidc.email.local}" +
             (is_printable(item.text) ? ", not `" + item.text + "`" : ""));
   }
   return *parsed;

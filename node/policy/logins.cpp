@@ -57,7 +57,6 @@ details::Login offer_of(const LoginRule& login, const oidc::Issuer& issuer,
                        ssh.at("extensions").get<std::vector<std::string>>(),
                        issuer.trusted_email_claim,
                        issuer.account_claim};
-  offer.takes_lower_case = true;
   // These allow any value, and so name none that a login could ask for.
   std::erase_if(offer.extensions, [](const std::string& one) { return one.ends_with("=*"); });
   std::ranges::sort(offer.extensions);

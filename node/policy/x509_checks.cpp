@@ -47,6 +47,7 @@ std::string_view overreach(const X509Rules& rules, const std::string& key, const
   };
   const bool has_unusual = is_unusual(Template::Place::person, identity.person) ||
                            is_unusual(Template::Place::subject, identity.subject.text) ||
+                           is_unusual(Template::Place::account, identity.account.text) ||
                            is_unusual(Template::Place::email, identity.email.text) ||
                            is_unusual(Template::Place::email_local, identity.email_local.text);
   return has_unusual ? "such characters take `free_placeholders = true`" : "";

@@ -36,6 +36,8 @@ inline constexpr std::string_view packed_feature = "packed";
 inline constexpr std::string_view replicas_feature = "replicas";
 // The node looks up a token's subject, address and account on the revocation list, beside its bearer's name.
 inline constexpr std::string_view addresses_feature = "addresses";
+// A principal may have an address in lower case. A client that names this too gets more of `details`.
+inline constexpr std::string_view accounts_feature = "accounts";
 // The ask `trial`.
 inline constexpr std::string_view trials_feature = "trials";
 

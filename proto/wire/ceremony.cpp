@@ -7,6 +7,7 @@
 #include "proto/encoding/reader.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::wire {
 
@@ -71,7 +72,7 @@ Result<ceremony::RootLife> decode(const v1::Root& message) {
   }
   // They end up in a command line that people copy.
   for (const std::string& name : message.old_clients()) {
-    if (layout::is_name(name)) life.old_clients.push_back(name);
+    if (card::is_person_name(name)) life.old_clients.push_back(name);
   }
   for (const std::string& name : message.turned_away()) life.turned_away.push_back(printable(name));
   return life;

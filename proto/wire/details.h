@@ -57,7 +57,7 @@ struct Login {
   std::vector<std::string> extensions;
   std::string trusted_email_claim = {};  // these two as in subject::Naming
   std::string account_claim = {};
-  bool takes_lower_case = false;  // of the address in the principal; older nodes don't
+  bool takes_lower_case = false;  // not sent: the node has the feature `accounts`
 
   friend bool operator==(const Login&, const Login&) = default;
 };

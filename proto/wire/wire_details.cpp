@@ -73,7 +73,6 @@ Result<details::Login> read_detail(const v1::Login& message) {
   out.validity_s = message.validity_s();
   QUORATE_TRY(out.trusted_email_claim, read_printable(message.trusted_email_claim(), "a claim"));
   QUORATE_TRY(out.account_claim, read_printable(message.account_claim(), "a claim"));
-  out.takes_lower_case = message.takes_lower_case();
   QUORATE_TRY(out.extensions, read_texts(message.extensions(), "extensions"));
   return out;
 }
@@ -139,7 +138,6 @@ void write_detail(v1::Login& out, const details::Login& login) {
   out.set_validity_s(login.validity_s);
   out.set_trusted_email_claim(printable(login.trusted_email_claim));
   out.set_account_claim(printable(login.account_claim));
-  out.set_takes_lower_case(login.takes_lower_case);
   for (const std::string& extension : login.extensions) out.add_extensions(printable(extension));
 }
 

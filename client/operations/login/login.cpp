@@ -78,6 +78,8 @@ CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& prov
       const bool is_member =
           root != roots.end() && root->members.find(answer.node.identity) != nullptr;
       offers.push_back({answer.node.name, offer, is_member ? root->members.threshold : 0U});
+      offers.back().login.takes_lower_case =
+          answer.description->features.contains(layout::accounts_feature);
     }
   }
   Result<details::Login> offer = login::agreed_offer(offers, provider);

@@ -158,7 +158,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "`name`: expected 1 to 63 of a-z, 0-9 and -, not beginning with -"},
         Mistake{"name_like_a_tokens", "name = \"erin\"", "name = \"corp:erin\"",
                 "name = \"corp:erin\"",
-                "`name`: expected 1 to 63 of a-z, 0-9 and -, not beginning with -"},
+                "`name`: expected 1 to 63 of a-z, 0-9 and ._-, beginning with a letter or digit"},
         Mistake{"member_unknown", "\"carol\", \"dave\", \"erin\"]", "\"carol\",\n\"mallory\"]",
                 "\"mallory\"", "`members`: expected names of [[person]] sections, not `mallory`"},
         Mistake{"member_twice", "\"carol\", \"dave\", \"erin\"]", "\"carol\", \"carol\"]",
@@ -218,7 +218,7 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{"template_unknown", "\"{person}\", \"deploy\"", "\"{user}\", \"deploy\"",
                 "\"{user}\"",
                 "`principals`: expected a printable text, with no placeholders other than "
-                "{person}, {oidc.sub}, "
+                "{person}, {oidc.sub}, {oidc.account}, "
                 "{oidc.email} and {oidc.email.local}, not `{user}`"},
         Mistake{
             "template_without_token", "\"{person}\", \"deploy\"", "\"{oidc.sub}\"", "principals",
