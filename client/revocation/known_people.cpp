@@ -130,8 +130,7 @@ void KnownPeople::see_token(std::string_view name, std::string_view token, std::
     const std::string& account = said.email_local.text;
     if (!account.empty() && account.find_first_of(":@") == std::string::npos)
       addresses_[{subject, said.email.text}] = time_ms;
-    // As the later of the two, since it says which account she has.
-    if (!said.account.text.empty()) addresses_[{subject, said.account.text}] = time_ms + 1;
+    if (!said.account.text.empty()) addresses_[{subject, said.account.text}] = time_ms;
   }
 }
 

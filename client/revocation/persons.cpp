@@ -129,7 +129,7 @@ void Persons::believe(const Witnesses& witnesses, const Coverage::Epoch& epoch) 
     const auto& [subject, address] = login;
     subjects_[in_lower_case(address)].insert(subject);
     subjects_[account_of(address)].insert(subject);
-    auto& last = last_addresses_[subject];
+    auto& last = (address.find('@') == address.npos ? last_accounts_ : last_addresses_)[subject];
     last = std::max(last, {std::ranges::max(times_ms), address});
   }
 }
@@ -163,6 +163,7 @@ bool Persons::are_one(const Names& owners, const std::string& account) const {
   if (owners.size() < 2) return true;
   std::map<std::string, Names> by_issuer;  // the policy's names stand under ""
   Names addresses;
+  Names accounts;
   for (const std::string& owner : owners) {
     if (spared_.contains(owner)) return false;
     if (!is_subject(owner)) by_issuer[""].insert(owner);
@@ -170,9 +171,12 @@ bool Persons::are_one(const Names& owners, const std::string& account) const {
       if (is_subject(one)) by_issuer[before_colon(one)].insert(owner);
       if (const auto last = last_addresses_.find(one); last != last_addresses_.end())
         addresses.insert(in_lower_case(last->second.second));
+      if (const auto last = last_accounts_.find(one); last != last_accounts_.end())
+        accounts.insert(last->second.second);
     }
   }
-  return addresses.size() == 1 && account_of(*addresses.begin()) == account &&
+  for (const std::string& address : addresses) accounts.insert(account_of(address));
+  return addresses.size() <= 1 && accounts.contains(account) &&
          std::ranges::all_of(by_issuer, [](const auto& some) { return some.second.size() == 1; });
 }
 
@@ -200,6 +204,8 @@ Person Persons::person_of(const std::string& owner) const {
       if (spared_.contains(one)) continue;
       if (!is_fingerprint(one)) person.requesters.insert(one);
       if (used_keys_.contains(one)) person.keys.insert(one);
+      if (const auto own = last_accounts_.find(one); own != last_accounts_.end())
+        take_bearers(own->second.second);
       const auto last = last_addresses_.find(one);
       if (last == last_addresses_.end()) continue;
       take_bearers(last->second.second);
@@ -232,7 +238,8 @@ std::vector<Person> Persons::called(const std::string& text) const {
   if (owners.empty() && requesters_.contains(text)) owners.insert(text);
   for (const std::string& one : spared_) owners.erase(one);
   std::vector<std::string> in_order(owners.begin(), owners.end());
-  std::ranges::stable_partition(in_order, [&](const std::string& one) { return one == text; });
+  std::stable_partition(in_order.begin(), in_order.end(),
+                        [&](const std::string& one) { return one == text; });
   std::vector<Person> all;
   for (const std::string& owner : in_order) {
     if (std::ranges::none_of(all,
@@ -251,9 +258,9 @@ std::vector<revocation::Doubt> Persons::doubts_about(const Person& person,
   };
   for (const auto& [login, nodes] : logins_) {
     const auto& [subject, address] = login;
-    const auto last = last_addresses_.find(subject);
-    if (last != last_addresses_.end() && last->second.second == address)
-      continue;  // are_one() has decided
+    const auto& newest = address.find('@') == address.npos ? last_accounts_ : last_addresses_;
+    const auto last = newest.find(subject);
+    if (last != newest.end() && last->second.second == address) continue;  // are_one() has decided
     const std::string account = account_of(address);
     const bool is_own = person.requesters.contains(subject);
     if (is_own ? !names_.contains(account) : !is_hers(account) && !is_hers(in_lower_case(address)))

@@ -70,7 +70,9 @@ class Persons {
   NamesBy credentials_;                        // the same, by owner
   std::map<std::string, std::string> renamed_;
   std::map<std::string, std::pair<std::uint64_t, std::string>> last_addresses_;  // by subject
-  NamesBy subjects_;  // by address and by account, in lower case
+  std::map<std::string, std::pair<std::uint64_t, std::string>>
+      last_accounts_;  // by `account_claim`
+  NamesBy subjects_;   // by address and by account, in lower case
   std::map<std::pair<std::string, std::string>, Names>
       logins_;  // subject and address, to the nodes
   Names spared_;
