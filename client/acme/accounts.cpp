@@ -161,14 +161,15 @@ Reply Engine::change_key(const Post& post) {
     conflict.value().headers = {{"Location", account_url(other->id)}};
     return conflict;
   }
-  if (post.jws.text.size() > acme::key_change_limit)
-    return malformed("the request is much longer than its keys need");
   // Each key is kept for ever, as an account is.
   QUORATE_CHECK(charge(accounts_, post, "new accounts and keys"));
   Account account = *post.account;
   account.jwk = key.jwk();
   store_.put(account, key.account());
-  store_.add({post.key.jwk(), post.jws.text}, key.account());
+  // A stolen key must be replaceable even if the request is padded or the database is full.
+  const std::size_t needed = 2048 + 4 * (post.key.jwk().size() + key.jwk().size());
+  if (post.jws.text.size() <= std::min(needed, acme::key_change_limit) && check_room())
+    store_.add({post.key.jwk(), post.jws.text}, key.account());
   store_.end_orders_of(account.id, why_orders_ended("the account's key was replaced"));
   log(Log::Level::info,
       "account " + acme::thumb(account.id) + " has the new key " + acme::thumb(key.account()));

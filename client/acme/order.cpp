@@ -165,9 +165,9 @@ Json Documents::challenge_object(const StoredOrder& order, std::size_t place,
   if (method == acme::Method::dns_persist_01) {
     body["issuer-domain-names"] = Json::array({identity});
     body["accounturi"] = url + "/acct/" + acme::thumb(order.order.terms.account);
-  } else {
-    body["token"] = acme::token(order.row.id, place);
   }
+  // Also where it has no use: Ansible and Ruby's client fail on any challenge without one.
+  body["token"] = acme::token(order.row.id, place);
   if (status == "valid") body["validated"] = calendar::rfc3339(row.validated_s);
   if (status == "invalid" && !row.problem.empty()) body["error"] = stored_json(row.problem);
   return body;

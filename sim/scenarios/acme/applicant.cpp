@@ -159,7 +159,8 @@ void Applicant::take_authorization(const Page& page) {
       x509::parse_name(member_text(page.json.at("identifier"), "value")).value();
   for (const nlohmann::json& challenge : page.json.at("challenges")) {
     if (member_text(challenge, "type") != acme::name(wish_.method)) continue;
-    const std::string token = member_text(challenge, "token");
+    const std::string token =
+        wish_.method == acme::Method::dns_persist_01 ? "" : member_text(challenge, "token");
     around_.internet.put_up({&around_.internet.site_of(name), wish_.party, wish_.method, token});
     if (!token.empty()) tokens_.push_back(token);
     return post(member_text(challenge, "url"), "{}", &Applicant::take_challenge);
@@ -200,7 +201,12 @@ void Applicant::finalize(const std::string& url) {
   around_.oracle.finalized(wish_.party, order_, certified, wish_.names);
   const std::string common_name = order_.front() % 2 == 0 ? x509::text(wish_.names.front()) : "";
   const Bytes csr = csr_for(certified.key, wish_.names, x509::attributes_of({}, common_name));
-  post(url, R"({"csr":")" + to_base64url(csr) + "\"}", &Applicant::take_finalized);
+  nlohmann::json payload = {{"csr", to_base64url(csr)}};
+  if (order_.back() % 3 == 0) {  // as older clients write it
+    payload = {{"csr", to_base64url(csr) + std::string((3 - csr.size() % 3) % 3, '=')},
+               {"resource", "new-cert"}};
+  }
+  post(url, payload.dump(), &Applicant::take_finalized);
 }
 
 void Applicant::take_finalized(const Page& page) {
