@@ -75,7 +75,7 @@ class Files(unittest.TestCase):
 
     def test_the_guides_script_installs_what_is_signed_and_newer(self):
         script = re.search(r"```\n(#!/bin/sh\n.*?)```", GUIDE.read_text(), re.DOTALL)[1]
-        script = script.replace("/etc/quorate/tls", "server").replace("https://trust.corp.example/tls.crl", f"{address}/offered")
+        script = script.replace("/etc/quorate/tls", "server").replace("http://trust.corp.example/tls.crl", f"{address}/offered")
         (q.folder / "fetch").write_text('systemctl() { test ! -e broken && echo reloaded; }\n' + script)
 
         def fetch(offered, exit=0):

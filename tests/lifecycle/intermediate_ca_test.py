@@ -214,6 +214,9 @@ class Chains(Case):
         sh("cat renewed.crt renewed-top.crt >renewed.chain")
         importing("renewed", "renewed.chain")
         issue("renewed", "r", "-V +90d")
+        # As earlier releases issued it: it outlasts its chain.
+        sh("openssl x509 -x509toreq -copy_extensions copy -in r.pem -key r.key | openssl x509 -req -copy_extensions copy"
+           " -CA renewed.crt -CAkey renewed.key -days 90 -out r.long; cat r.long renewed.crt >r.pem")
         self.assertIn("no longer one", sh("cat r.key >>r.pem; cp r.pem r.old; quorate x509-cert --renew-in r.pem; cmp r.pem r.old"))
         answer("renewed", "renewed-top", 5000)
         sh("quorate root chain renewed renewed.answer")

@@ -135,6 +135,7 @@ class Renewal(Case):
         self.assertEqual(self.json("root certify short")["valid_before"], renewed["valid_before"])
         self.assertNotIn("root certify", self.sh("quorate status"))
         self.sh("quorate root show short --format x509 --nodes charlie >root.pem\n"
+                "openssl verify -x509_strict -trusted root.pem a.pem; quorate x509-cert --renew-in a.pem --before 31d\n"
                 f"openssl verify -x509_strict -attime {renewed['valid_after'] + 60 * 86400} -trusted root.pem a.pem")
 
     def test_a_node_tells_what_ends_next(self) -> None:

@@ -233,7 +233,7 @@ CommandResult<KeptRoot> HomeKeeper::kept_root(Client& client, const status::Root
 }
 
 CommandResult<Done> HomeKeeper::fetch_chain(Client& client, const ceremony::EpochRecord& record) {
-  QUORATE_CHECK(operations::x509_issuer(record));
+  QUORATE_TRY(const x509::Issuer issuer, operations::x509_issuer(record));
   QUORATE_TRY(const operations::HeldChain held,
               operations::fetch_x509_chain(client, record, keeper_patience));
   KeptChain chain;
@@ -242,7 +242,10 @@ CommandResult<Done> HomeKeeper::fetch_chain(Client& client, const ceremony::Epoc
     if (chain.sent.empty()) chain.sent = held->chain.certificates;  // an imported CA's own
   } else {
     QUORATE_TRY(const auto own, operations::fetch_x509_root(client, record, keeper_patience));
-    chain = {{own.der}, own.validity.valid_before};
+    chain = {
+        {own.der},
+        ending_of(own.validity.valid_before, issuer.terms, client.is_imported(record.root), held)
+            .until_s};
   }
   chains_.insert_or_assign(record.root_id(), std::move(chain));
   return Done{};

@@ -13,6 +13,7 @@
 #include "proto/encoding/wrong_file.h"
 #include "proto/statement/describe.h"
 #include "proto/statement/x509.h"
+#include "proto/x509/build.h"
 #include "proto/x509/read.h"
 #include "proto/x509/subject.h"
 
@@ -165,7 +166,10 @@ CommandResult<statement::Statement> fit_to_chain(Client& client,
                        "ask for less, or for another chain; `quorate root show " + record.root +
                            " --format x509-chain` writes the present one"});
   } else if (end_s > own_s) {
-    own_s = self_signed_end(fetch_x509_root(client, record, chain_wait(client)));
+    if (said.all == 0) return asked;
+    const auto own = fetch_x509_root(client, record, chain_wait(client));
+    if (!own && own.error().code != name(Code::evidence_missing)) return Unexpected(own.error());
+    if (own) own_s = own->validity.valid_before;
   }
   const x509::Ending ending =
       x509::ending_of(own_s, issuer.terms, client.is_imported(record.root), said.newest);
@@ -222,7 +226,13 @@ CommandResult<std::vector<Bytes>> chain_behind(Client& client, const ceremony::E
   if (said.all < signature.signers.size()) {
     QUORATE_TRY(said.newest, fetch_x509_chain(client, record, client.options().timeout()));
   }
-  return said.newest ? x509::intermediates(said.newest->chain) : std::vector<Bytes>();
+  if (!said.newest || said.newest->chain.certificates.empty()) return std::vector<Bytes>();
+  QUORATE_TRY(const x509::Certificate made,
+              x509::read_certificate(
+                  x509::assemble(signature.to_be_signed, record.public_key(), signature.bytes)));
+  if (made.validity.valid_before > common_validity(said.newest->chain).valid_before)
+    return usage("the root's chain has changed, and ends before this certificate", "ask again");
+  return x509::intermediates(said.newest->chain);
 }
 
 CommandResult<Signed> write_with_chain(Client& client, Signed made, Overwrite overwrite) {
