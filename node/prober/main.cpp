@@ -12,8 +12,8 @@
 #include "node/prober/server.h"
 #include "node/prober/socket.h"
 #include "platform/cli/parse.h"
+#include "platform/net/systemd.h"
 #include "platform/net/unix_socket.h"
-#include "platform/os/systemd.h"
 #include "platform/text/whole_number.h"
 #include "version.h"
 

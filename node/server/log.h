@@ -9,7 +9,7 @@
 
 #include "crypto/base/printable.h"
 #include "node/core/message.h"
-#include "platform/os/systemd.h"
+#include "platform/net/systemd.h"
 #include "platform/text/utf8.h"
 
 namespace quorate::node {

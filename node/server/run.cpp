@@ -22,8 +22,8 @@
 #include "node/server/test_modes.h"
 #include "node/server/waiting_folder.h"
 #include "platform/net/place.h"
+#include "platform/net/systemd.h"
 #include "platform/os/heap.h"
-#include "platform/os/systemd.h"
 #include "platform/sql/server.h"
 #include "version.h"
 

@@ -28,7 +28,6 @@ void RunningNode::note_roots(const Now& now) {
   if (recorder_.is_on()) recorder_.roots(roots, now);
 }
 
-// On the worker's thread, like everything that touches the core.
 namespace {
 
 bool is_for_guests(const wire::v1::Ask& ask) {
@@ -36,8 +35,17 @@ bool is_for_guests(const wire::v1::Ask& ask) {
          ask.ceremony().has_fetch();
 }
 
+std::optional<wire::v1::Answer> refusal_of_guest(Core& core, const server::Worker::Asked& asked,
+                                                 const Ask& ask) {
+  if (!asked.is_guest) return std::nullopt;
+  Answered<Done> allowed = core.may_ask({asked.client, ask, asked.protocol}, read_clocks());
+  if (allowed) return std::nullopt;
+  return encode(Answer(Refused{std::move(allowed).error()}));
+}
+
 }  // namespace
 
+// On the worker's thread, like everything that touches the core.
 std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
     std::span<const server::Worker::Asked> asks) {
   std::vector<std::optional<wire::v1::Answer>> answers(asks.size());
@@ -49,24 +57,12 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   decoded.reserve(asks.size());
   acme_.begin_batch();
   for (std::size_t i = 0; i < asks.size(); ++i) {
-    if (asks[i].is_guest && !is_for_guests(asks[i].ask)) {
-      // It is not decoded. An ask that no guest may make stands in for it.
-      Answered<Done> allowed =
-          core_->may_ask({asks[i].client, Publish{}, asks[i].protocol}, read_clocks());
-      if (!allowed) {
-        answers[i] = encode(Answer(Refused{std::move(allowed).error()}));
-        continue;
-      }
-    }
+    // It is not decoded. An ask that no guest may make stands in for it.
+    if (!is_for_guests(asks[i].ask)) answers[i] = refusal_of_guest(*core_, asks[i], Publish{});
+    if (answers[i]) continue;
     Result<Ask> ask = decode(asks[i].ask);
-    if (ask && asks[i].is_guest) {
-      Answered<Done> allowed =
-          core_->may_ask({asks[i].client, *ask, asks[i].protocol}, read_clocks());
-      if (!allowed) {
-        answers[i] = encode(Answer(Refused{std::move(allowed).error()}));
-        continue;
-      }
-    }
+    if (ask) answers[i] = refusal_of_guest(*core_, asks[i], *ask);
+    if (answers[i]) continue;
     if (ask && acme_.takes(asks[i], *ask, i)) continue;
     // Before the recording, which then has the ask once.
     if (auto errand = ask && !asks[i].is_guest ? core_->errand_before(*ask) : std::nullopt) {

@@ -1,7 +1,7 @@
 # Files and processes of the operating system: an open file that is closed once and read with a limit, another program,
-# systemd, and this one's heap.
+# and this one's heap.
 quorate_module(platform/os
   SOURCES open_file.cpp
-          heap.cpp spawning.cpp systemd.cpp
+          heap.cpp spawning.cpp
   PUBLIC quorate::crypto_base
   PRIVATE quorate::platform_text)

@@ -14,8 +14,8 @@
 
 #include "client/acme/server/commands.h"
 #include "client/acme/server/front_end.h"
+#include "platform/net/systemd.h"
 #include "platform/os/open_file.h"
-#include "platform/os/systemd.h"
 
 namespace quorate::acme_program {
 namespace {

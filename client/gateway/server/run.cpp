@@ -25,9 +25,9 @@
 #include "crypto/base/system_entropy.h"
 #include "platform/net/place.h"
 #include "platform/net/server.h"
+#include "platform/net/systemd.h"
 #include "platform/os/heap.h"
 #include "platform/os/open_file.h"
-#include "platform/os/systemd.h"
 #include "platform/text/settings.h"
 #include "proto/attestation/lint.h"
 

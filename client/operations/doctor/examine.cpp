@@ -106,7 +106,7 @@ void look_at_defaults(const home::Home& home, const home::Defaults& defaults,
 }
 
 void look_at_units(doctor::Facts& facts) {
-  if (!home::is_there("/run/systemd/system")) return;
+  if (std::error_code ignored; !std::filesystem::exists("/run/systemd/system", ignored)) return;
   const auto state_of = [](const std::string& unit) {
     return dev::run("systemctl", {"show", "--value", "--property=ActiveState", unit}).value_or("");
   };

@@ -1,4 +1,4 @@
-#include "platform/os/systemd.h"
+#include "platform/net/systemd.h"
 
 #include <sys/socket.h>
 #include <sys/un.h>
