@@ -87,9 +87,14 @@ def main():
             is_closed, said = site.check(*who)
             assert is_closed, said
 
-        # Below `Match all`, where the last line is for those without a gateway.
+        # As earlier releases had it: sshd then reads ~/none, which the account's owner can write.
+        site.write("d/00-quorate.conf", "\n".join(example).replace("File /nonexistent", "File none") + "\n")
+        for who in ((), BACKUP):
+            is_closed, said = site.check(*who)
+            assert not is_closed and "~/none" in said, said
+
         match = example.index("Match all")
-        closing = [at for at, line in enumerate(example) if at > match and line.startswith("Auth")][:-1]
+        closing = [at for at, line in enumerate(example) if at > match and line.startswith("Auth")]
         assert len(closing) == 6
         for at in [match] + closing:
             rest = example[:at] + example[at + 1:]

@@ -57,7 +57,7 @@ TEST_F(GatewaySshd, ACertificateCountsWithAnAttestationBesideIt) {
   const std::string folder = shell_.folder().string();
   shell_.write("00-quorate.conf",
                example("sshd/quorate.conf",
-                       {{"#AuthorizedPrincipalsCommand", "AuthorizedPrincipalsCommand"},
+                       {{"#AuthorizedPrincipals", "AuthorizedPrincipals"},
                         {"/var/lib/quorate-krl/revoked_keys", "/dev/null"},
                         {"/usr/bin/quorate-gateway", program},
                         {"/run/quorate-gateway/socket", folder + "/socket"},

@@ -20,7 +20,7 @@ using Words = std::vector<std::string>;
 
 constexpr const char* methods = "AuthenticationMethods publickey";
 constexpr const char* keys_file = "AuthorizedKeysFile none";
-constexpr const char* principals_file = "AuthorizedPrincipalsFile none";
+constexpr const char* principals_file = "AuthorizedPrincipalsFile /nonexistent";
 constexpr const char* command_user = "AuthorizedPrincipalsCommandUser quorate-sshd";
 
 std::string first_word(std::string_view line) {
@@ -95,7 +95,7 @@ class Reader {
   bool asks_the_gateway() const;
   void look_at_methods();
   void look_at_keys();
-  void look_at_certificates();
+  void look_at_certificates(std::string_view debugging);
   void look_at_matches(std::string_view debugging);
 
   Settings settings_;
@@ -170,13 +170,22 @@ bool Reader::asks_the_gateway() const {
   return command_.socket.empty() ? words[2].starts_with('/') : words[2] == escaped(command_.socket);
 }
 
-void Reader::look_at_certificates() {
+// sshd reads its settings again for a connection, and then sets only those below a `Match`.
+bool is_set_by_match(std::string_view debugging, const std::string& key) {
+  const std::size_t again = debugging.find("config reprocess config");
+  return in_lower_case(debugging).find(" setting " + key, again) != std::string::npos;
+}
+
+void Reader::look_at_certificates(std::string_view debugging) {
   findings_.takes_certificates = !is_none("trustedusercakeys");
   if (!findings_.takes_certificates) return;
-  if (!is_none("authorizedprincipalsfile")) {
-    add("whoever stands in " + value("authorizedprincipalsfile") +
-            " gets in with a certificate alone",
+  const std::string key = "authorizedprincipalsfile";
+  if (is_none(key) && is_set_by_match(debugging, key)) {
+    add("below a `Match`, `AuthorizedPrincipalsFile none` names the file ~/none: whoever stands in "
+        "it gets in with a certificate alone",
         {principals_file});
+  } else if (!is_none(key) && value(key) != "/nonexistent") {
+    add("whoever stands in " + value(key) + " gets in with a certificate alone", {principals_file});
   }
   if (!asks_the_gateway()) {
     add(is_none("authorizedprincipalscommand")
@@ -237,7 +246,7 @@ SshdFindings Reader::read(const SshdReport& report) {
   // Without public keys there are neither keys nor certificates.
   if (is_on("pubkeyauthentication")) {
     look_at_keys();
-    look_at_certificates();
+    look_at_certificates(report.debugging);
   } else {
     findings_.takes_certificates = false;
   }
