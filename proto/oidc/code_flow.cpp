@@ -8,6 +8,7 @@
 
 #include "crypto/base/base64url.h"
 #include "platform/http/fields.h"
+#include "platform/text/split.h"
 #include "platform/text/utf8.h"
 #include "proto/oidc/form.h"
 #include "proto/oidc/strict_json.h"
@@ -77,13 +78,25 @@ std::string logout_url(const std::string& endpoint, const std::string& client_id
 }
 
 Result<Returned> parse_return(std::string_view query) {
-  QUORATE_TRY(const auto fields, http::parse_form(query));
+  // The description is free text, at Entra ID of several lines. No other field may have those.
+  constexpr std::string_view described = "error_description=";
+  std::string others;
+  std::string description;
+  for (const std::string_view one : split(query, '&')) {
+    if (one.starts_with(described)) {
+      description = one.substr(described.size());
+    } else {
+      others += (others.empty() ? "" : "&") + std::string(one);
+    }
+  }
+  std::ranges::replace(description, '+', ' ');
+  QUORATE_TRY(const auto fields, http::parse_form(others));
   const auto field = [&](const char* name) {
     const auto found = fields.find(name);
     return found == fields.end() ? std::string() : found->second;
   };
   Returned out{field("state"), field("code"), field("error"), std::nullopt,
-               field("error_description")};
+               http::percent_decode(description).value_or("")};
   if (fields.contains("iss")) out.issuer = field("iss");
   const bool is_short = std::ranges::all_of(
       fields, [](const auto& one) { return one.second.size() <= longest_value; });
