@@ -11,6 +11,7 @@
 #include "platform/text/settings.h"
 #include "proto/encoding/reader.h"
 #include "proto/ssh/key_text.h"
+#include "proto/wire/person_card.h"
 
 namespace quorate::cli {
 namespace {
@@ -67,8 +68,8 @@ CommandResult<Exit> introduce_requester(const IntroduceArguments& arguments,
 
 CommandResult<Exit> introduce(const IntroduceArguments& arguments, const Common& common,
                               const Console& console) {
-  if (!layout::is_name(arguments.name)) {
-    return usage("NAME has 1 to 63 characters of a-z, 0-9 and -, and does not begin with -");
+  if (!card::is_person_name(arguments.name)) {
+    return usage(std::string("NAME has ") + card::person_name_rule);
   }
   if (has_terminal()) {
     console.note(

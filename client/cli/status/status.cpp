@@ -2,6 +2,7 @@
 
 #include "client/cli/status/status.h"
 
+#include <algorithm>
 #include "client/cli/status/format_status.h"
 #include "client/home/file.h"
 #include "client/operations/roots/status.h"
@@ -56,7 +57,13 @@ CommandResult<Exit> run_status(const StatusArguments& arguments, const Common& c
       json["expiring_keys"].push_back(line);
     }
     console.result(text, json);
-    if (!arguments.is_watching) return exit_of(report);
+    // Whoever joined under a name wants more than to log in.
+    const bool is_unknown =
+        !client.defaults().name.empty() && std::ranges::all_of(report.nodes, [](const auto& node) {
+          return !node.is_reachable || node.takes_for_guest();
+        });
+    if (!arguments.is_watching)
+      return is_unknown && exit_of(report) == Exit::done ? Exit::too_few : exit_of(report);
     QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
     quorum->run_for(between_looks);
   }

@@ -45,4 +45,15 @@ std::optional<NodeOutcome> why_roots_are_hidden(const driver::NodeDescription& a
   return NodeOutcome{node.name, std::string(name(why.code)), why.message};
 }
 
+std::optional<CommandError> all_roots_hidden(const std::vector<driver::NodeDescription>& answers) {
+  CommandError out = command_error(Error{Code::too_few_nodes, "no node shows its roots"}).value();
+  for (const driver::NodeDescription& answer : answers) {
+    if (answer.node.is_retired) continue;
+    const std::optional<NodeOutcome> why = why_roots_are_hidden(answer);
+    if (!why) return std::nullopt;
+    out.nodes.push_back(*why);
+  }
+  return out;
+}
+
 }  // namespace quorate::operations

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <optional>
+#include <vector>
+
 #include "client/operations/base/error.h"
 #include "client/rpc/description.h"
 #include "client/rpc/forward.h"
@@ -16,5 +18,8 @@ CommandError for_newcomer(CommandError error, const driver::Unknown& unknown);
 
 // Why this node's roots are not known: it did not answer, or shows a guest only those for logins.
 std::optional<NodeOutcome> why_roots_are_hidden(const driver::NodeDescription& answer);
+
+// `too_few_nodes`, if that holds for every node.
+std::optional<CommandError> all_roots_hidden(const std::vector<driver::NodeDescription>& answers);
 
 }  // namespace quorate::operations

@@ -20,6 +20,8 @@ CommandResult<std::string> name_to_join_as(const JoinParams& params, const home:
   }
   if (!card::is_person_name(chosen))
     return usage(std::string("NAME has ") + card::person_name_rule);
+  if (params.kind != card::Kind::person && !layout::is_name(chosen))
+    return usage("only a person's name may have a dot or an underscore");
   if (!defaults.name.empty() && defaults.name != chosen) {
     return usage(
         "the home " + home.folder().string() + " belongs to " + defaults.name,

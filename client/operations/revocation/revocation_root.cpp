@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "client/operations/base/newcomer.h"
 #include "client/operations/signing/crl_files.h"
 #include "client/operations/signing/krl_from_home.h"
 #include "client/operations/trust/renew_bundle.h"
@@ -53,6 +54,7 @@ CommandResult<ceremony::EpochRecord> choose_list_root(
   if (const std::string usual = client.defaults().revocation_root; !usual.empty())
     return client.root(usual);
   if (roots.empty()) {
+    if (auto hidden = all_roots_hidden(answers)) return Unexpected(*std::move(hidden));
     return usage("there is no root that signs revocation lists",
                  "`quorate root create revocations --purpose revocation --help` shows how to make "
                  "one; the nodes' policies need a profile for it (docs/reference/policy.md)");
@@ -73,7 +75,15 @@ CommandResult<home::HeldTrust> with_newest_bundle(
   const bool is_behind = std::ranges::any_of(answers, [&](const driver::NodeDescription& one) {
     return one.description && one.description->health.bundle_version > own;
   });
-  if (!is_behind || (!held.chain() && list_roots < 2)) return held;
+  // A successor may have too few nodes up to be pinned.
+  const bool has_choice =
+      list_roots > 1 || std::ranges::any_of(answers, [](const driver::NodeDescription& one) {
+        const auto signs_lists = [](const driver::DescribedRoot& root) {
+          return root.record.purpose == list_purpose;
+        };
+        return one.description && std::ranges::count_if(one.description->roots, signs_lists) > 1;
+      });
+  if (!is_behind || (!held.chain() && !has_choice)) return held;
   if (const auto followed = follow_own_bundles(client); !followed)
     client.observer().warn("the newest trust bundle was not fetched: " + followed.error().what);
   QUORATE_TRY(home::HeldTrust newer, home::HeldTrust::open(client.home()));

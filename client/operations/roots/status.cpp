@@ -1,5 +1,6 @@
 #include "client/operations/roots/status.h"
 
+#include "client/operations/base/newcomer.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/doctor/trials.h"
 #include "client/operations/releases/release_key.h"
@@ -25,8 +26,12 @@ CommandResult<std::vector<EpochRecord>> list_roots(Client& client, Survey* surve
   QUORATE_CHECK(client.learn_roots(answers));
   if (survey != nullptr) survey->answers = answers;
   QUORATE_TRY(std::vector<EpochRecord> roots, client.roots());
-  if (std::ranges::any_of(answers, [](const auto& one) { return one.description.has_value(); }))
+  if (std::ranges::any_of(answers, [](const auto& one) { return one.description.has_value(); })) {
+    // Whoever joined under a name wants more than the roots for guests.
+    auto hidden = client.defaults().name.empty() ? std::nullopt : all_roots_hidden(answers);
+    if (hidden) return Unexpected(*std::move(hidden));
     return roots;
+  }
   if (roots.empty())
     return command_error({Code::too_few_nodes, "no node answers, and no root is pinned here"});
   client.observer().warn("no node answers: these are the roots as they were pinned here");
