@@ -30,8 +30,8 @@ class People(Typist):
         return Terminal(words, f"{command.place}: {command.line}")
 
     def carry(self, source, name, target):
-        content = self.machines[machine_of(source)].run(f"cat {name}", user=user_of(source)).stdout
-        self.machines[machine_of(target)].run(f"cat >{name}", user=user_of(target), stdin=content)
+        content = self.machines[machine_of(source)].run(f"set -o pipefail; tar -c {name} | base64", user=user_of(source)).stdout
+        self.machines[machine_of(target)].run("base64 -d | tar -x --no-same-owner", user=user_of(target), stdin=content)
 
 
 def checkout(programs):

@@ -128,6 +128,7 @@ def a_server_joins(c):
 
 @step(a_server_joins)
 def the_server_gets_certificates(c):
+    c.type_page("docs/how-to/add-a-server.md", "Serve")
     with chore(c, "its certificates, sshd and renewals", "1 command for each certificate", ours=2, others=9):
         c.type_page("docs/how-to/add-a-server.md", "Get a host certificate", "Set up sshd", "Get a TLS certificate")
     visit_web(c)
@@ -283,13 +284,13 @@ def an_address_changes(c):
 
 @step(set_up)
 def back_up(c):
-    with chore(c, "backup", "a list", ours=3 + 1, others=1):
+    with chore(c, "backup", "a list", ours=3 + 1, others=3 + 2):
         c.type_page("docs/how-to/back-up.md", "Back up every day")
 
 
 @step(back_up)
 def a_home_is_restored(c):
-    c.run(ALICE, "mv .config/quorate lost-home")
+    c.run(ALICE, "mv .config lost-home && mv .ssh/id_ed25519 lost-key")
     c.type_page("docs/how-to/back-up.md", "Recover")
     c.run(ALICE, "quorate ssh-cert")
 

@@ -26,9 +26,9 @@ from terminal import PATIENCE_S, Terminal
 
 ALICE = "alice@desk"
 OPERATORS = ("alpha", "bravo", "charlie")
-FOLDERS = ("etc/quorate", "etc/prometheus", "etc/ssh/sshd_config.d", "var/lib/quorate", "tmp")
+FOLDERS = ("etc/quorate", "etc/prometheus", "etc/nginx/conf.d", "etc/ssh/sshd_config.d", "var/lib/quorate", "tmp")
 ELSEWHERE = re.compile(r"(?<![\w./~-])/(?:usr/bin/(?=quorate)|usr/libexec/quorate/|(?:etc|var/lib|home)/)"
-                       r"|(?<![\w.])[a-z]+\.example:\d+|https://trust\.corp\.example")
+                       r"|(?<![\w.])[a-z]+\.example:\d+|https?://trust\.corp\.example(?!/tls)")
 # Only writes down what a program asks of the system, so that nothing reaches the real one.
 STAND_IN = '#!/bin/sh\necho "${0##*/} $*" >>"$HOME/asked-of-the-system"\n'
 
@@ -90,7 +90,7 @@ class Company(Typist):
 
     def localized(self, place, line):
         def here(found):
-            if found[0].startswith("https:"):
+            if found[0].startswith("http"):
                 return f"file://{self.path('desk', 'var/lib/quorate-trust')}"
             if not found[0].startswith("/"):
                 return self.address(found[0])
@@ -206,7 +206,7 @@ class Company(Typist):
         elif (verb, name) == ("reload", "prometheus"):
             if shutil.which("promtool"):
                 self.run(place, "promtool check config /etc/prometheus/prometheus.yml")
-        else:
+        elif name != "nginx":  # servers read its folder itself
             assert verb in ("enable", "start"), f"{place}: {verb} {name}"
             self.run_service(place, name.removesuffix(".timer"))
 
