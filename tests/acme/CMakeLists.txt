@@ -9,7 +9,7 @@ function(quorate_acme_test name file labels)
 endfunction()
 
 quorate_acme_test(orders orders "end_to_end;whole_run")
-foreach(test stolen failures)
+foreach(test stolen failures field)
   quorate_acme_test(${test} ${test} end_to_end)
 endforeach()
 foreach(test stock_clients dev hijack tutorial how_to)  # other people's clients, and promtool
@@ -21,6 +21,7 @@ endforeach()
 quorate_acme_test(side_by_side_76be2d4a side_by_side "end_to_end;heavy" 76be2d4a)
 quorate_acme_test(stored_76be2d4a stored "end_to_end;heavy" ${PROJECT_SOURCE_DIR}/tests/compatibility/76be2d4a-acme.tar.xz)
 
-# ctest hides what a test that passes has left out. Debian has no Traefik.
+# ctest hides what a test that passes has left out. Debian has no Traefik, and no certbot 1.21.
 add_test(NAME acme_stock_clients_test_has_traefik COMMAND sh -c "command -v traefik || exit 77")
-set_tests_properties(acme_stock_clients_test_has_traefik PROPERTIES SKIP_RETURN_CODE 77 LABELS heavy)
+add_test(NAME acme_stock_clients_test_has_old_certbot COMMAND sh -c "test -d ${PROJECT_SOURCE_DIR}/build/judges/certbot-1.21 || exit 77")
+set_tests_properties(acme_stock_clients_test_has_traefik acme_stock_clients_test_has_old_certbot PROPERTIES SKIP_RETURN_CODE 77 LABELS heavy)

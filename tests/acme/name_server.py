@@ -55,6 +55,7 @@ class Resolver(socketserver.UDPServer):
     def __init__(self, address, zone, port=53):
         super().__init__((address, port), None)
         self.address, self.zone, self.lies, self.asked = address, zone, Zone(), []
+        self.delays_s = {}  # by name
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
     def __exit__(self, *_):
@@ -80,4 +81,8 @@ class Resolver(socketserver.UDPServer):
         # Without a start of authority libunbound takes an empty answer for a broken server's.
         start = [] if found else [record(name.split(".")[-1], 6, wire_name("ns.invalid") * 2 + struct.pack("!5I", 1, 60, 60, 60, 0))]
         header = query[:2] + struct.pack("!5H", 0x8180 | (2 if found == FAILS else 0), 1, len(answers), len(start), 0)
-        request[1].sendto(header + query[12:at + 5] + b"".join(answers + start), client_address)
+        reply = header + query[12:at + 5] + b"".join(answers + start), client_address
+        if name in self.delays_s:
+            threading.Timer(self.delays_s[name], request[1].sendto, reply).start()
+        else:
+            request[1].sendto(*reply)

@@ -105,6 +105,29 @@ class StampedOrder:
                                                   nonce="any", kid="any")
 
 
+def connect(folder, address):
+    """With the key and certificate that the folder has."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    context.minimum_version = ssl.TLSVersion.TLSv1_3
+    context.set_alpn_protocols(["quorate/3"])
+    context.load_cert_chain(folder / "channel.pem", folder / "channel.key")
+    with context.wrap_socket(socket.create_connection(address.split(":"), PATIENCE_S)) as connection:
+        return connection.makefile("rwb")  # which keeps the socket open
+
+
+def ask(channel, number, *fields):
+    """Returns the fields of the answer's body, or raises Refused."""
+    channel.write(blob(message((1, int.from_bytes(os.urandom(4), "big") + 1), (number, message(*fields)))))
+    channel.flush()
+    answer = fields_of(channel.read(int.from_bytes(channel.read(4), "big")))
+    assert answer.pop(1, None), f"the node could not read the ask: {answer}"
+    [(kind, body)] = answer.items()
+    if kind == 6:
+        raise Refused(fields_of(body)[1], fields_of(body).get(2))
+    return fields_of(body)
+
+
 class NodeWire:
     """Connects to each node of a home's roster with that home's identity key."""
 
@@ -116,15 +139,9 @@ class NodeWire:
         key = ed25519.Ed25519PrivateKey.from_private_bytes(bytes.fromhex((home / "identity.key").read_text()))
         q.write("channel.key", key.private_bytes(PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()))
         q.run("openssl req -x509 -key channel.key -subj /CN=client -out channel.pem")
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        context.minimum_version = ssl.TLSVersion.TLSv1_3
-        context.set_alpn_protocols(["quorate/3"])
-        context.load_cert_chain(q.folder / "channel.pem", q.folder / "channel.key")
         self.channels = {}
         for node in nodes:
-            with context.wrap_socket(socket.create_connection(node["address"].split(":"), PATIENCE_S)) as connection:
-                self.channels[node["name"]] = connection.makefile("rwb")  # which keeps the socket open
+            self.channels[node["name"]] = connect(q.folder, node["address"])
             self.ask(node["name"], 2, (1, b"acme"))
 
     def __enter__(self):
@@ -135,16 +152,7 @@ class NodeWire:
             channel.close()
 
     def ask(self, node, number, *fields):
-        """Returns the fields of the answer's body, or raises Refused."""
-        channel = self.channels[node]
-        channel.write(blob(message((1, int.from_bytes(os.urandom(4), "big") + 1), (number, message(*fields)))))
-        channel.flush()
-        answer = fields_of(channel.read(int.from_bytes(channel.read(4), "big")))
-        assert answer.pop(1, None), f"{node} could not read the ask: {answer}"
-        [(kind, body)] = answer.items()
-        if kind == 6:
-            raise Refused(fields_of(body)[1], fields_of(body).get(2))
-        return fields_of(body)
+        return ask(self.channels[node], number, *fields)
 
     def open(self, account, names):
         terms = Terms(self.root_id, account, names)

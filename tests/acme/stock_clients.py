@@ -6,6 +6,7 @@ server, that is what curl was shown and accepted.
 
 import json
 import os
+import pathlib
 import re
 import shutil
 
@@ -37,8 +38,10 @@ class StockClient:
 class Certbot(StockClient):
     """http-01."""
 
+    program = "certbot"
+
     def certbot(self, command):
-        self.run(f"certbot {command} --server {self.directory} -n --config-dir . --work-dir . --logs-dir .")
+        self.run(f"{self.program} {command} --server {self.directory} -n --config-dir . --work-dir . --logs-dir .")
 
     def chain(self):
         return self.read(f"live/{self.name}/fullchain.pem")
@@ -54,6 +57,60 @@ class Certbot(StockClient):
     def renew(self):
         self.certbot("renew --force-renewal --no-random-sleep-on-renew")
         return self.chain()
+
+
+class OldCertbot(Certbot):
+    """As Ubuntu 22.04 has it."""
+
+    library = pathlib.Path(__file__).resolve().parents[2] / "build/judges/certbot-1.21"
+    program = f"PYTHONPATH={library} /usr/bin/python3 {library}/bin/certbot"
+
+    def revoke(self):
+        assert "1.21" in self.run(f"{self.program} --version").stdout
+        self.certbot(f"revoke --cert-name {self.name} --no-delete-after-revoke")
+
+
+class Ruby(StockClient):
+    """Debian's ruby-acme-client, with dns-01."""
+
+    def ruby(self, lines):
+        self.write("run.rb", f"""require "acme-client"
+client = Acme::Client.new(private_key: OpenSSL::PKey.read(File.read("account.key")), directory: "{self.directory}")
+{lines}""")
+        self.run(f"SSL_CERT_FILE={self.roots} /usr/bin/ruby run.rb")
+
+    def get(self):
+        self.run("openssl genrsa -out account.key")
+        self.ruby(f"""client.new_account(contact: "mailto:ruby@corp.example", terms_of_service_agreed: true)
+order = client.new_order(identifiers: ["{self.name}"])
+challenge = order.authorizations.first.dns
+File.write("{self.q.zone.folder}/_acme-challenge.{self.name}", challenge.record_content)
+challenge.request_validation
+order.reload while order.status == "pending"
+order.finalize(csr: Acme::Client::CertificateRequest.new(names: ["{self.name}"]))
+order.reload while order.status == "processing"
+File.write("chain.pem", order.certificate)""")
+        return self.read("chain.pem")
+
+    def revoke(self):
+        self.ruby('client.revoke(certificate: File.read("chain.pem"))')
+
+
+class Ansible(StockClient):
+    """community.crypto, with dns-01, for a name in capitals."""
+
+    def get(self):
+        self.run("openssl genrsa -out account.key && openssl req -new -newkey rsa:2048 -nodes -keyout key -out csr"
+                 f" -subj /CN={self.name.upper()} -addext subjectAltName=DNS:{self.name.upper()}")
+        module = "community.crypto.acme_certificate"
+        order = {"acme_directory": self.directory, "acme_version": 2, "account_key_src": "account.key", "terms_agreed": True,
+                 "csr": "csr", "challenge": "dns-01", "fullchain_dest": f"{self.folder}/chain.pem"}
+        record = {"dest": f"{self.q.zone.folder}/_acme-challenge.{self.name}",
+                  "content": "{{ first.challenge_data_dns.values() | first | first }}"}
+        tasks = [{module: order, "register": "first"}, {"copy": record}, {module: order | {"data": "{{ first }}"}}]
+        self.write("play.yml", json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
+        self.run(f"SSL_CERT_FILE={self.roots} LC_ALL=C.UTF-8 ANSIBLE_REMOTE_TMP={self.folder} ansible-playbook play.yml")
+        return self.read("chain.pem")
 
 
 class Lego(StockClient):

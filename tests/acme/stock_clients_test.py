@@ -7,7 +7,7 @@ import unittest
 import namespace
 from acme_client import Certificate
 from acme_site import URL, Case, main
-from stock_clients import Apache, Caddy, Certbot, Dehydrated, Lego, Traefik, WebServer
+from stock_clients import Ansible, Apache, Caddy, Certbot, Dehydrated, Lego, OldCertbot, Ruby, Traefik, WebServer
 from web_host import TLS_PORT, server_context
 
 
@@ -19,9 +19,20 @@ class StockClients(Case):
         cls.site.prepare()
         cls.site.start()
 
-    def gets_and_renews(self, kind):
+    def make(self, kind):
         client = kind(self.q, f"{URL}/directory", self.site.roots, next(self.addresses))
         self.zone[client.name, "A"] = [client.address]
+        return client
+
+    def gets_and_revokes(self, kind):
+        client = self.make(kind)
+        self.site.verify(chain := client.get(), client.name)
+        client.revoke()
+        self.site.renew_lists()
+        self.assertTrue(self.site.is_revoked(chain))
+
+    def gets_and_renews(self, kind):
+        client = self.make(kind)
         if isinstance(client, WebServer):
             self.addCleanup(client.stop)
         serials = set()
@@ -48,6 +59,17 @@ class StockClients(Case):
     def test_certbot(self):
         self.gets_and_renews(Certbot)
         self.assert_proved_by("http-01")
+
+    @unittest.skipUnless(OldCertbot.library.exists(), "script/field-judges fetches certbot 1.21")
+    def test_old_certbot(self):
+        self.gets_and_revokes(OldCertbot)
+
+    def test_ruby(self):
+        self.gets_and_revokes(Ruby)
+
+    def test_ansible(self):
+        client = self.make(Ansible)
+        self.site.verify(client.get(), client.name)
 
     def test_lego(self):
         self.gets_and_renews(Lego)

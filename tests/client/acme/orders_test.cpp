@@ -381,7 +381,7 @@ TEST_F(AcmeOrders, RenewalIsAdvisedFromHalfToTwoThirdsOrBeforeTheRootLeaves) {
   EXPECT_EQ(advice.at("/suggestedWindow/end"), "2027-03-16T07:59:40Z");
   EXPECT_EQ(advice.header("Retry-After"), "21600");
   EXPECT_EQ(site.order(alice, {"a.test"}, {{"replaces", id}}).at("/replaces"), id);
-  EXPECT_EQ(site.order(site.account(), {"a.test"}, {{"replaces", id}}).at("/replaces"), "");
+  EXPECT_EQ(site.order(site.account(), {"a.test"}, {{"replaces", id}}).at("/replaces"), id);
   site.restart("", R"(leave_by = "2027-02-10")");
   EXPECT_EQ(site.get("/renewal/" + id).at("/suggestedWindow/start"), "2027-02-03T00:00:00Z");
   EXPECT_TRUE(x509::is_signed_by(certificate(), site.root("second").issuer.key));

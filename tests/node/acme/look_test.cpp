@@ -23,10 +23,10 @@ TEST(Look, FetchesTheProofFromTheAddressThatItChecked) {
   EXPECT_THAT(world.asked, ElementsAre("AAAA web.corp.example", "A web.corp.example", first_get));
 }
 
-TEST(Look, TheBodyEqualsTheProofButForWhiteSpaceBehindIt) {
+TEST(Look, TheBodyEqualsTheProofButForWhiteSpaceAroundIt) {
   World world;
-  EXPECT_THAT(look_after(world, probe::Page{200, "", proof + " \r\n"}), IsOk());
-  for (const std::string& body : {proof + "secret", " " + proof, token, token + ".secret",
+  EXPECT_THAT(look_after(world, probe::Page{200, "", " " + proof + " \r\n"}), IsOk());
+  for (const std::string& body : {proof + "secret", "a " + proof, token, token + ".secret",
                                   proof + "\nsecret", std::string(), std::string("secret")})
     EXPECT_THAT(look_after(world, probe::Page{200, "", body}), FailsWith(Code::proof_absent));
   EXPECT_EQ(look_after(world, probe::Page{404, "secret", proof}).error().message,
@@ -168,7 +168,7 @@ TEST(Look, FindsTheDigestOfAWildcardAmongTxtRecords) {
   World world;
   world.name("*.corp.example");
   world.task.method = acme::Method::dns_01;
-  world.answers["TXT _acme-challenge.corp.example"] = probe::Texts{{"secret", proof_hash + " "}};
+  world.answers["TXT _acme-challenge.corp.example"] = probe::Texts{{"secret", proof_hash + " a"}};
   EXPECT_THAT(world.look(), FailsWith(Code::proof_absent));
   world.answers["TXT _acme-challenge.corp.example"] = probe::Texts{{"secret", proof_hash}};
   EXPECT_EQ(world.look().value().address, Bytes{});

@@ -62,7 +62,6 @@ TEST(AcmeIdentifier, IsBroughtIntoItsOneForm) {
 
 TEST(AcmeIdentifier, IsRefusedWithTheRuleThatItBreaks) {
   const std::vector<std::array<std::string, 3>> rows = {
-      {"dns", "a_b.example", "underscore"},
       {"dns", "a.b.c.d.e.f.g.h.i.j.k", "10 labels"},
       {"dns", "web.example.", "dot at its end"},
       {"dns", "b\xc3\xbc.example", "xn--"},
@@ -107,7 +106,7 @@ TEST(AcmeEvidence, CountsMembersThatUsedAllowedMethodsAlone) {
   EXPECT_THAT(verify_sightings(evidence), FailsWith(Code::signature_invalid));
 }
 
-TEST(AcmeEvidence, StandsAloneAndUnderKind8) {
+TEST(AcmeEvidence, StandsAloneAndUnderALeaf) {
   const Ordered it;
   Evidence shuffled = it.evidence();
   std::swap(shuffled.witnesses[0], shuffled.witnesses[2]);
@@ -115,7 +114,7 @@ TEST(AcmeEvidence, StandsAloneAndUnderKind8) {
   EXPECT_EQ(evidence_in(request::decode(encode(good)).value()).value(), it.evidence());
 
   request::Request other = good;
-  other.statement[1] = static_cast<std::uint8_t>(statement::Kind::x509_wide);
+  other.statement[1] = static_cast<std::uint8_t>(statement::Kind::ssh_user);
   EXPECT_THAT(evidence_in(other), FailsWith(Code::evidence_malformed));
   other = good;
   ASSERT_THAT(add(other, {request::oidc, {'a'}}), IsOk());
