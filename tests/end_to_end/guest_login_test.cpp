@@ -74,7 +74,7 @@ std::string GuestLogin::port_;
 TEST_F(GuestLogin, ANewEmployeeHasAShellAndAsksTheProviderOnceFromTheSecondDayOn) {
   const Ended first = run(login("./dana.browser"));
   ASSERT_EQ(first.exit, 0) << shown(first);
-  EXPECT_THAT(first.out, HasSubstr("ssh dana@SERVER"));
+  EXPECT_THAT(first.out, HasSubstr("/id_ed25519 dana@SERVER"));
   expect_a_shell_as("dana");
 
   stop_node("alpha");

@@ -444,6 +444,61 @@ class EarlierRelease(Case):
         self.assertTrue(self.listed("bob-cert.pub"))
 
 
+class Misleading(Case):
+    def test_a_second_proposal_replaces_only_a_published_one(self):
+        for _ in range(2):
+            self.alice("trust draft >trust.toml && quorate trust propose trust.toml")
+        self.ends(2, "alice", "echo mine >trust.json && quorate trust propose trust.toml")
+
+    def test_a_request_that_was_approved_by_file_waits_nowhere(self):
+        self.alice("sign provider.pem --save file.request")
+        self.alice("request sign file.request", 1)
+        self.d.run("approver", "quorate approve file.request --yes")
+        self.alice("request sign file.request")
+        for pair in ("alpha,bravo", "bravo,charlie"):
+            self.assertNotRegex(self.alice(f"request list --nodes {pair} --json"), '"state": ?"waiting"')
+
+    def test_an_operator_of_node_toml_is_known(self):
+        key = self.d.run("alpha", "ssh-keygen -q -t ed25519 -N '' -f olga && cat olga.pub").strip()
+        self.d.append("alpha", "alpha/node.toml", f'[[person]]\nname = "olga"\nkeys = ["{key}"]\nroles = ["operator"]')
+        self.d.reload()
+        self.alice("revoke olga ops-bravo")
+        self.assertLessEqual({"olga", "ops-bravo"}, self.entries())
+
+    def test_the_page_says_that_policies_differ(self):
+        page = "quorate status --page page.html >/dev/null; cat page.html; rm page.html"
+        self.assertIn("All is well", self.d.run("alice", page))
+        self.d.run("alpha", "quorate-node admit alpha approver --group engineers --yes")
+        self.assertIn("policies of the nodes", self.d.run("alice", page))
+
+    def test_a_refusal_says_how_far_the_clocks_are_apart(self):
+        for seconds, words in ((3 * DAY_S + 900, "3 days ahead"), (-3 * DAY_S - 900, "3 days old")):
+            self.assertIn(words, self.ends(1, "alice", f"echo {seconds} >own; QUORATE_TEST_CLOCK=own quorate ssh-cert"))
+
+    def test_a_card_serves_an_account_with_a_dot_or_an_underscore(self):
+        for name in ("dana.lee", "d_lee"):
+            self.hire(name)
+            self.assertRegex(self.d.run(name, f"quorate doctor && ssh-keygen -L -f {name}-cert.pub"), rf"Principals: \s+{name}\n")
+            self.d.add_node(f"adopts-{len(name)}")
+            self.alice(f"revoke {name}")
+            self.assertTrue(self.listed(f"{name}-cert.pub"))
+            self.d.at_nodes(f"quorate-node dismiss DIR {name} --yes")
+        self.ends(2, "web", "quorate join web.lab --server")
+
+    def test_a_roster_and_an_export_survive_a_mail_and_a_chat(self):
+        roster, export = self.d.run("alice", "quorate roster show"), self.d.run("alpha", "quorate-node export alpha")
+        forms = (lambda text: f"```toml\n{text}```\n", lambda text: f"Hello,\n\nhere:\n{text}\nthanks\n-- \nAlice\n".replace("\n", "\r\n"),
+                 lambda text: "Alice wrote:\n" + re.sub("(?m)^", "> ", text) + "\n\nThanks\n")
+        for number, form in enumerate(forms):
+            (self.d.folder / "roster").write_text(form(roster))
+            (self.d.folder / "export").write_text(form(export))
+            self.assertEqual(self.d.run(f"new{number}", "quorate roster add --whole roster >&2 && quorate roster show"), roster)
+            self.d.create_node(f"node{number}", "--adopt export --yes")
+            self.d.run("alpha", f"cmp alpha/policy.toml node{number}/policy.toml")
+        (self.d.folder / "roster").write_text(forms[0](roster + "retired true\n"))
+        self.assertIn("not TOML", self.ends(2, "new", "quorate roster add --whole roster"))
+
+
 class Dev(unittest.TestCase):
     def test_dev_up_finds_a_node_that_was_moved(self):
         d = self.enterContext(Deployment(BIN))

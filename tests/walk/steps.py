@@ -6,7 +6,7 @@ import re
 
 from cryptography import x509
 
-from acme_client import Problem
+from acme_client import Key, Problem
 from deployment import ADMINS, DAY_S, Broken, said
 from model import Certificate, Model, Revocable, State
 
@@ -240,6 +240,21 @@ class Life:
         if is_down:
             self.d.start_front_end()
 
+    @step(1)
+    def subscriber_changes_key(self):
+        """An account of its own orders, replaces its key, and revokes what the old key ordered."""
+        key, file = Key(), f"rolled{len(self.d.typed)}.pem"
+        try:
+            certificate = self.d.order(key, file)
+        except Problem:
+            return  # order_by_acme judges refusals
+        self.d.typed.append(f"# that account changes its key, and revokes {file}")
+        subscriber = self.d.subscriber(key)
+        subscriber.roll_over(Key())
+        subscriber.revoke(certificate)
+        if self.d.attempt("timer", self.d.renewal("timer")).returncode == 0 and not self.d.is_listed(file, "timer"):
+            raise Broken(1, "the CRL lacks a certificate", file)
+
     @step(2)
     def refused_revocation(self):
         """One administrator has a revocation refused: a mistyped name, or the other's name with a key that may not ask for that."""
@@ -337,7 +352,7 @@ class Life:
             raise Broken(2, "a node can't be replaced", said(done))
         # A client that reaches no node of its roster learns nothing, so each comes by now and then.
         for home in self.d.homes:
-            self.d.attempt(home, "quorate status")
+            self.d.attempt(home, "quorate root list")
         self.order_by_acme()
         self.d.switch_off(old)
 
