@@ -1,7 +1,7 @@
 # deploy/ and docs/tutorials/deploy.md, held to what they say by systemd, Debian and the programs that there are examples for. What needs root or a
 # network says so, and is skipped where there is none.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(test alerts examples image socket sshd units walkthrough)
+foreach(test alerts examples image maintainer_scripts socket sshd units walkthrough)
   add_test(NAME deploy_${test}_test
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py ${PROJECT_BINARY_DIR}/bin)
   set_tests_properties(deploy_${test}_test PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300 LABELS "end_to_end;heavy")

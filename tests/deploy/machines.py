@@ -7,11 +7,16 @@ themselves, where each has its name and its address.
     with Machines(["alpha", "bravo"], {"/root/deploy": "deploy"}) as machines:
         machines["alpha"].run("systemctl is-system-running")
 
+`Hosts` are the same over a bare Debian, each with a network device of its own.
+
 Needs root, and a kernel with overlayfs and cgroup2; `why_not()` says what is missing.
 """
 
+import contextlib
 import os
+import pathlib
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -24,15 +29,24 @@ WITH_US = ["setpriv", "--pdeathsig", "KILL"]
 # Runs as the first process of the new namespaces, and becomes the machine's systemd.
 BOOT = r"""
 set -eu
-folder=$1 name=$2
+folder=$1 name=$2 base=$3
 root=$folder/root
 mount --make-rprivate /
-mount -t overlay overlay -o "lowerdir=/,upperdir=$folder/upper,workdir=$folder/work" "$root"
+mount -t overlay overlay -o "lowerdir=$base,upperdir=$folder/upper,workdir=$folder/work" "$root"
 mount -t proc proc "$root/proc"
 mount -t sysfs -o ro sysfs "$root/sys"
 mount -t tmpfs tmpfs "$root/sys/fs/cgroup"
 mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
-for place in run tmp dev root home; do mount -t tmpfs -o mode=755 tmpfs "$root/$place"; done
+for place in run tmp dev; do mount -t tmpfs -o mode=755 tmpfs "$root/$place"; done
+# Services of the machine that lends its files have no place here, nor have its people: their names are free.
+if [ "$base" = / ]; then
+  for place in root home; do mount -t tmpfs -o mode=755 tmpfs "$root/$place"; done
+  rm -rf "$root"/etc/systemd/system/*.wants
+  people() { awk -F: '$3 >= 1000 && $3 < 60000 { print $1 }' "$root/etc/$1"; }
+  for person in $(people passwd); do userdel --root "$root" --force "$person"; done
+  for person in $(people group); do groupdel --root "$root" --force "$person"; done
+  for unit in dbus.service dbus.socket; do ln -sf /dev/null "$root/etc/systemd/system/$unit"; done
+fi
 chmod 1777 "$root/tmp"
 while read -r inside outside; do
   mkdir -p "$root$inside"
@@ -46,14 +60,8 @@ mkdir "$root/dev/pts" "$root/dev/shm" "$root/run/old"
 mount -t devpts -o newinstance,ptmxmode=0666 devpts "$root/dev/pts"
 ln -s pts/ptmx "$root/dev/ptmx"
 mount -t tmpfs -o mode=1777 tmpfs "$root/dev/shm"
-# Services of the machine that lends its files have no place here, nor have its people: their names are free.
-rm -rf "$root"/etc/systemd/system/*.wants
-people() { awk -F: '$3 >= 1000 && $3 < 60000 { print $1 }' "$root/etc/$1"; }
-for name in $(people passwd); do userdel --root "$root" --force "$name"; done
-for name in $(people group); do groupdel --root "$root" --force "$name"; done
-tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"
-for unit in systemd-logind.service systemd-udevd.service systemd-sysctl.service getty.target \
-  dbus.service dbus.socket; do
+echo "$folder" | md5sum | cut -c-32 >"$root/etc/machine-id"
+for unit in systemd-logind.service systemd-udevd.service systemd-sysctl.service systemd-binfmt.service getty.target; do
   ln -sf /dev/null "$root/etc/systemd/system/$unit"
 done
 : >"$root/etc/fstab"
@@ -70,9 +78,9 @@ exec env -i container=quorate-test PATH=/usr/sbin:/usr/bin:/sbin:/bin \
 
 def cgroup_folder():
     """Where this process stands in the cgroup2 hierarchy, or None."""
-    mounts = [line.split() for line in open("/proc/self/mounts", encoding="utf-8")]
+    mounts = [line.split() for line in pathlib.Path("/proc/self/mounts").read_text().splitlines()]
     top = next((words[1] for words in mounts if words[2] == "cgroup2"), None)
-    own = next((line.rstrip("\n")[3:] for line in open("/proc/self/cgroup", encoding="utf-8")
+    own = next((line[3:] for line in pathlib.Path("/proc/self/cgroup").read_text().splitlines()
                 if line.startswith("0::")), None)
     return None if top is None or own is None else top + own
 
@@ -100,20 +108,20 @@ def why_not():
 
 
 class Machine:
-    def __init__(self, name, folder, network_of):
+    def __init__(self, name, folder, network_of, base="/"):
         self.name = name
         self.folder = folder
         self.cgroup = os.path.join(cgroup_folder(), f"quorate-{os.getpid()}-{name}")
         os.mkdir(self.cgroup)
         for part in ("root", "upper", "work"):
-            os.makedirs(os.path.join(folder, part))
+            os.makedirs(os.path.join(folder, part), exist_ok=True)
         self.log = open(os.path.join(folder, "console"), "wb")
         # Into its cgroup first: the cgroup namespace begins where its first process stands.
         enter = 'echo $$ >"$0/cgroup.procs"; exec "$@"'
         self.boot = subprocess.Popen(
             [*WITH_US, "sh", "-c", enter, self.cgroup, "nsenter", f"--net=/proc/{network_of}/ns/net",
              "unshare", "--pid", "--mount", "--uts", "--ipc", "--cgroup", "--fork",
-             "--kill-child", "sh", "-c", BOOT, "boot", folder, name],
+             "--kill-child", "sh", "-c", BOOT, "boot", folder, name, base],
             stdin=subprocess.DEVNULL, stdout=self.log, stderr=self.log)
         self.pid = None
 
@@ -142,13 +150,13 @@ class Machine:
         # A leak checker can't look into a process that forbids others to, unless root runs it.
         line = ["nsenter", "--all", "--target", str(self.pid), "env", "-i", "ASAN_OPTIONS=detect_leaks=0",
                 "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8",
-                f"HOME={home}", f"USER={user}"]
+                "DEBIAN_FRONTEND=noninteractive", f"HOME={home}", f"USER={user}"]
         if user != "root":
             line += ["runuser", "-u", user, "--"]
         return line + ["bash", "-c", f"cd {home} && {command}"]
 
     def run(self, command, check=True, user="root", stdin=None):
-        done = subprocess.run(self.words_for(command, user), capture_output=True, text=True, check=False, input=stdin,
+        done = subprocess.run(self.words_for(command, user), capture_output=True, text=True, check=False, input=stdin or "",
                               timeout=PATIENCE_S * 2)
         if check and done.returncode != 0:
             raise RuntimeError(f"{self.name}: {command}\nends with {done.returncode}:\n"
@@ -172,14 +180,17 @@ class Machine:
                     time.sleep(0.01)
 
 
-class Machines:
+class Machines(contextlib.ExitStack):
     """The machines by their names; machine number i has the address 127.0.1.i and that name. `lent` are folders
     of this machine that they see, each by its path there."""
 
+    base = "/"
+
     def __init__(self, names, lent):
+        super().__init__()
         self.names = names
         self.lent = "".join(f"{inside} {os.path.abspath(outside)}\n" for inside, outside in lent.items())
-        self.machines = {}
+        self.machines, self.networks, self.hosts = {}, {}, "127.0.0.1 localhost\n"
 
     def __getitem__(self, name):
         return self.machines[name]
@@ -187,35 +198,71 @@ class Machines:
     def __iter__(self):
         return iter(self.machines.values())
 
+    def new_network(self):
+        """It has nothing but a loopback device, which systemd brings up. Returns the process that keeps it."""
+        keeper = self.enter_context(subprocess.Popen([*WITH_US, "unshare", "--net", "sh", "-c", "echo up && exec sleep infinity"],
+                                                     stdout=subprocess.PIPE, text=True))
+        self.callback(keeper.kill)
+        if keeper.stdout.readline() != "up\n":
+            raise RuntimeError("no network of its own could be made")
+        return keeper.pid
+
+    def connect(self):
+        self.networks = dict.fromkeys(self.names, self.new_network())
+        self.hosts += "".join(f"127.0.1.{i} {name}.example {name}\n" for i, name in enumerate(self.names, 1))
+
+    def boot(self, *names):
+        for name in names:
+            folder = self.folder / name
+            folder.mkdir(exist_ok=True)
+            (folder / "hosts").write_text(self.hosts)
+            (folder / "lent").write_text(self.lent)
+            self.machines[name] = Machine(name, str(folder), self.networks[name], self.base)
+        for name in names:
+            self[name].wait_until_up()
+
     def __enter__(self):
-        self.folder = tempfile.mkdtemp(prefix="quorate-machines-")
-        # A network with nothing but a loopback device, which the first systemd brings up; kept by a process that waits.
-        self.network = subprocess.Popen(
-            [*WITH_US, "unshare", "--net", "sh", "-c", "echo up && exec sleep infinity"],
-            stdout=subprocess.PIPE, text=True)
         try:
-            if self.network.stdout.readline() != "up\n":
-                raise RuntimeError("no network of its own could be made")
-            hosts = "127.0.0.1 localhost\n" + "".join(
-                f"127.0.1.{i} {name}.example {name}\n" for i, name in enumerate(self.names, 1))
-            for name in self.names:
-                folder = os.path.join(self.folder, name)
-                os.mkdir(folder)
-                for file, text in (("hosts", hosts), ("lent", self.lent)):
-                    with open(os.path.join(folder, file), "w", encoding="utf-8") as out:
-                        out.write(text)
-                self.machines[name] = Machine(name, folder, self.network.pid)
-            for machine in self:
-                machine.wait_until_up()
+            self.folder = pathlib.Path(tempfile.mkdtemp(prefix="quorate-machines-"))
+            self.callback(shutil.rmtree, self.folder, ignore_errors=True)
+            self.connect()
+            self.callback(lambda: [machine.stop() for machine in self])
+            self.boot(*self.names)
         except BaseException:
-            self.__exit__()
+            self.close()
             raise
         return self
 
-    def __exit__(self, *_):
+
+class Hosts(Machines):
+    """`names` has further names for each host. `base` is a folder with a Debian.
+    Host number i is 192.0.2.i, on a bridge that leads nowhere else."""
+
+    def __init__(self, names, base):
+        super().__init__(names, {})
+        self.base = base
+
+    def connect(self):
+        def ip(network, *lines):
+            subprocess.run(["nsenter", f"--net=/proc/{network}/ns/net", "ip", "-batch", "-"], input="\n".join(lines), text=True, check=True)
+        switch = self.new_network()
+        ip(switch, "link add name switch up type bridge")
+        for i, (name, others) in enumerate(self.names.items(), 1):
+            own = self.networks[name] = self.new_network()
+            ip(switch, f"link add name port{i} type veth peer name eth0 netns {own}", f"link set port{i} master switch up")
+            ip(own, f"address add 192.0.2.{i}/24 dev eth0", "link set eth0 up")
+            self.hosts += f"192.0.2.{i} {name}.example {name} {others}\n"
+
+    def restart(self, cuts_power):
+        """A cut kills all processes at once. It loses no write that the kernel has taken: the simulator plays that."""
         for machine in self:
+            os.kill(machine.pid, signal.SIGKILL if cuts_power else signal.SIGRTMIN + 4)  # to systemd: power off
+        for machine in self:
+            machine.boot.wait(2 * PATIENCE_S)
             machine.stop()
-        self.network.kill()
-        self.network.wait()
-        self.network.stdout.close()
-        shutil.rmtree(self.folder, ignore_errors=True)
+        self.boot(*self.names)
+
+    def replace(self, name):
+        self[name].stop()
+        shutil.rmtree(self.folder / name)
+        self.boot(name)

@@ -18,6 +18,7 @@ door = socket.socket(socket.AF_UNIX)
 door.bind("{FOLDER}/socket")
 os.chmod("{FOLDER}/socket", 0o660)
 door.listen()
+socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto(b"READY=1", os.environ["NOTIFY_SOCKET"])
 while True:
     asking = door.accept()[0]
     asking.recv(4096)

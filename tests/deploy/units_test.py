@@ -15,6 +15,7 @@ import tempfile
 UNITS = os.path.join(os.path.dirname(__file__), "..", "..", "deploy", "systemd")
 WITHOUT_DEVICES = 20  # tenths: 0 is safe, 100 is not
 WITH_DEVICES = 25
+WITH_CHOWN = 21  # quorate-tls@ replaces other users' files
 
 
 def told(*command):
@@ -119,7 +120,7 @@ def main():
         if missing:
             print(f"passed over {os.path.basename(unit)}: this build has no {missing[0]}")
             continue
-        wrong += judge(unit, WITHOUT_DEVICES, programs)
+        wrong += judge(unit, WITH_CHOWN if "quorate-tls@" in unit else WITHOUT_DEVICES, programs)
     for timer in timers:
         wrong += judge_timer(timer, programs)
     with tempfile.TemporaryDirectory() as folder:

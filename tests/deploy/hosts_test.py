@@ -1,0 +1,217 @@
+"""The packages on bare Debian 12 hosts under systemd, in a network of their own. It types the pages as they are written. Then it
+upgrades, reboots, cuts the power and restores a backup. After each, sshd must refuse a newly revoked person without anybody's help.
+
+    hosts_test.py PACKAGES
+
+Needs root, mmdebstrap and a Debian mirror. One thing differs from a real deployment: two timers fire every three seconds.
+"""
+
+import itertools
+import os
+import pathlib
+import shlex
+import shutil
+import sys
+import tempfile
+import unittest
+
+from bare_debian import Debian
+from machines import Hosts, why_not
+from walkthrough_test import SKIPPED, People
+
+PACKAGES = sys.argv.pop(1)
+EARLIER = pathlib.Path(os.environ.get("QUORATE_SHARED", "/nonexistent")) / "compat/76be2d4a/packages"
+NODES = ("alpha", "bravo", "charlie")
+OURS = dict.fromkeys(NODES, ["quorate-node"]) | {"desk": ["quorate", "quorate-acme", "quorate-gateway"], "web": ["quorate"]}
+OTHERS = {"desk": "prometheus", "web": "openssh-server nginx"}
+NAMES = {"desk": "trust.corp.example chat.corp.example", "web": "web.corp.example"}
+SOON = "[Timer]\nOnCalendar=*:*:0/3\nAccuracySec=100ms\nRandomizedDelaySec=0\n"
+UNITS = "systemctl list-units --plain --no-legend --state=active 'quorate*' | cut -d' ' -f1"
+GATEWAY = """cd /etc/quorate
+cat >gateway.toml <<END
+name = "https://gw.corp.example"
+socket = "/run/quorate-gateway/socket"
+policy = "policy.toml"
+memory = "/var/lib/quorate-gateway/memory.db"
+not_demanded = ["bundle", "revocation"]
+END
+cat >policy.toml <<END
+root = [{ name = "alice", type = "ssh", key = "$(cat ~alice/.ssh/id_ed25519.pub)", person = "alice", operator = "desk" }]
+require = { rule = "alice" }
+END
+systemctl enable --now quorate-gateway"""
+numbers = itertools.count()
+
+
+def make_base(root):
+    """Nothing but systemd is installed. All else waits in apt's cache, since the hosts reach no mirror."""
+    debian = Debian(root)
+    shutil.copytree(PACKAGES, debian.path("/srv/new"))
+    shutil.copytree(EARLIER if EARLIER.exists() else PACKAGES, debian.path("/srv/old"))
+    apt = "apt-get -qq -y install"
+    debian.run(f"""printf 'APT::Get::Assume-Yes true;\\nDPkg::Options {{ "--force-unsafe-io"; }};\\n' >/etc/apt/apt.conf.d/test
+        {apt} --no-install-recommends systemd systemd-sysv dbus procps ca-certificates >/dev/null 2>&1
+        for packages in '/srv/new/*.deb' '/srv/old/*.deb' 'nginx prometheus-alertmanager'; do {apt} -d $packages; done
+        {apt} -d --no-install-recommends {" ".join(OTHERS.values())}
+        for timer in renew krl; do
+          mkdir /etc/systemd/system/quorate-$timer.timer.d; echo '{SOON}' >/etc/systemd/system/quorate-$timer.timer.d/soon.conf
+        done""")
+
+
+class RealHosts(unittest.TestCase):
+    """The tests run in the order of their numbers, on one deployment."""
+
+    @classmethod
+    def setUpClass(cls):
+        base = cls.enterClassContext(tempfile.TemporaryDirectory(prefix="quorate-debian-")) + "/root"
+        make_base(base)
+        cls.hosts = cls.enterClassContext(Hosts({name: NAMES.get(name, "") for name in OURS}, base))
+        cls.people = People(cls.hosts)
+        cls.addClassCleanup(cls.people.abandon)
+        for name in OURS:
+            cls.equip(name)
+        cls.lacking_ssh = [name for name in NODES if cls.hosts[name].run("command -v ssh-keygen", check=False).returncode]
+        for name in cls.lacking_ssh:
+            cls.hosts[name].run("apt-get install openssh-client")
+        cls.people.type_page("docs/tutorials/deploy.md")
+        cls.people.type_page("docs/how-to/add-a-server.md")
+
+    @classmethod
+    def equip(cls, name):
+        cls.install(name)
+        cls.hosts[name].run(f"apt-get install --no-install-recommends {OTHERS.get(name, '')}")
+
+    @classmethod
+    def install(cls, name, folder="new"):
+        files = " ".join(f"/srv/{folder}/{one}_*.deb" for one in OURS[name])
+        cls.hosts[name].run(f"apt-get install --reinstall --allow-downgrades {files}")
+
+    def at(self, place, line, fails=False):
+        user, _, name = place.rpartition("@")
+        done = self.hosts[name].run(line, check=False, user=user or "root")
+        if (done.returncode != 0) != fails:
+            journal = self.hosts[name].run("journalctl --no-pager -n 20").stdout
+            self.fail(f"{place}: {line}\nended with {done.returncode}:\n{done.stdout}{done.stderr[-2000:]}\n{journal}")
+        return done.stdout + done.stderr
+
+    def eventually(self, place, line):
+        self.at(place, "timeout 60 sh -c " + shlex.quote(f"until ({line}) >said 2>&1; do sleep 0.3; done") + " || ! cat said")
+
+    def printed_by(self, words):
+        return next(command.output for command in self.people.typed if words in command.line)
+
+    def revocation_arrives(self):
+        name = f"person{next(numbers)}"
+        person = f"{name}@desk"
+        for host in ("desk", "web"):
+            self.at(host, f"useradd --create-home {name}")
+        self.people.carry("web", "acme-public", person)
+        self.at(person, f"quorate join {name} --roster acme-public/roster.toml -o card && cp acme-public/known_hosts .ssh")
+        for node in NODES:
+            self.people.carry(person, "card", node)
+            self.at(node, f"quorate-node admit /var/lib/quorate/{node} card --group engineers --yes")
+        ssh = "ssh -o BatchMode=yes web.corp.example true"
+        self.at(person, f"quorate ssh-cert && {ssh}")
+        self.at("alice@desk", f"quorate revoke {name}")
+        self.eventually(person, f"{ssh} 2>&1 | grep 'Permission denied'")
+
+    def test_01_the_pages_give_a_deployment_that_revokes(self):
+        self.revocation_arrives()
+        self.at("alice@desk", "quorate doctor")
+        self.at("web", "curl -fsS $(openssl x509 -in /etc/quorate/tls/nginx.pem -noout -ext crlDistributionPoints | sed -n 's/.*URI://p')"
+                       " | openssl crl -inform DER -noout -CAfile acme-public/tls.pem")
+
+    def test_02_a_node_has_ssh_keygen(self):
+        self.assertEqual(self.lacking_ssh, [])
+
+    def test_03_an_alert_reaches_the_chat(self):
+        self.assertIn("localhost:9093", self.printed_by("setup alerts"))
+        self.at("desk", """echo 'server { listen 8065; return 200 ok; }' >/etc/nginx/conf.d/chat.conf && systemctl reload nginx""")
+        self.people.type_page("docs/how-to/deliver-alerts.md")
+        self.eventually("desk", "grep 'POST /hooks/' /var/log/nginx/access.log")
+        self.eventually("desk", "curl -s localhost:9090/api/v1/alertmanagers | grep -F 'activeAlertmanagers\":[{'")
+
+    def test_04_a_restart_fails_if_the_node_does_not_start(self):
+        file, restart = "/var/lib/quorate/alpha/node.toml", "systemctl restart quorate-node@alpha"
+        self.addCleanup(self.at, "alpha", f"sed -i 1d {file} && {restart}")
+        self.at("alpha", f"sed -i '1i resolver = 1' {file}")
+        self.at("alpha", restart, fails=True)
+
+    def test_05_a_certificate_of_the_services_user_is_renewed(self):
+        file = "/etc/quorate/tls/nginx.pem"
+        self.at("web", f"quorate x509-cert --home /var/lib/quorate-tls --renew-in {file} --before 366d -V -5m:+2m")
+        before = self.at("web", f"chown www-data: {file} && chmod 640 {file} && cat {file}")
+        self.assertNotEqual(self.at("web", f"systemctl start quorate-tls@nginx && cat {file}"), before)
+        self.assertEqual(self.at("web", f"stat -c '%U %G %a' {file}"), "www-data www-data 640\n")
+
+    def test_06_init_warns_of_debians_loopback_line(self):
+        self.assertIn("loopback", self.at("alpha", "echo 127.0.1.1 own.example >>/etc/hosts && quorate-node init /var/lib/quorate/own"
+                                                   " --name own --quorum acme --operator o --listen own.example:7209 --custody file"))
+
+    def test_07_an_hsm_that_cannot_write_names_the_remedy(self):
+        module = "/usr/lib/softhsm/libsofthsm2.so"
+        self.at("alpha", f"""adduser quorate-node softhsm && echo 123456 >pin && install -o quorate-node -m 600 pin /etc/hsm.pin &&
+            runuser -u quorate-node -- softhsm2-util --init-token --free --label hsm --pin 123456 --so-pin 123456 &&
+            serial=$(softhsm2-util --show-slots | awk '/Serial/ {{ print $3; exit }}') &&
+            quorate-node init /var/lib/quorate/hsm --name hsm --quorum acme --operator o --listen alpha.example:7202 --custody pkcs11 \
+              --pin-file /etc/hsm.pin --uri "pkcs11:token=hsm;serial=$serial?module-path={module}" \
+              --usual-profiles corp.example --admin alice.card --card hsm.card && systemctl start quorate-node@hsm""")
+        self.addCleanup(self.at, "alpha", "systemctl stop quorate-node@hsm")
+        self.people.carry("alpha", "hsm.card", "alice@desk")
+        create = "cp -a .config/quorate copy && export QUORATE_HOME=~/copy && quorate roster add hsm.card && quorate root create other"
+        self.assertIn("ReadWritePaths=", self.at("alice@desk", f"{create} --purpose file --threshold 2 --members hsm,bravo", fails=True))
+
+    def test_08_the_stricter_sshd_lets_in_and_revokes(self):
+        self.at("web", "cp /usr/share/doc/quorate/examples/sshd/quorate.conf /etc/ssh/sshd_config.d/00-quorate.conf")
+        self.at("web", "systemctl restart ssh")
+        self.revocation_arrives()
+
+    def test_09_doctor_names_a_timer_that_does_not_run(self):
+        self.addCleanup(self.at, "web", "systemctl start quorate-krl.timer")
+        self.at("web", "systemctl stop quorate-krl.timer")
+        self.assertIn("systemctl start quorate-krl.timer", self.at("web", "quorate doctor --home /var/lib/quorate-tls", fails=True))
+
+    def test_10_an_upgrade_stops_nothing(self):
+        if not EARLIER.exists():
+            print("the packages of 76be2d4a are not here, so these are installed over themselves")
+        self.at("desk", "cd /tmp && install -m 644 /home/alice/acme-public/roster.toml . && runuser -u quorate-acme -- quorate-acme init"
+                        " /var/lib/quorate-acme --url http://localhost:8080 --listen 127.0.0.1:8080 --tls none --roster roster.toml"
+                        " --root tls && systemctl enable --now quorate-acme")
+        self.at("desk", GATEWAY)
+        running = {name: self.at(name, UNITS) for name in OURS}
+        for name in OURS:
+            self.install(name, "old")
+            self.at(name, "systemctl daemon-reload && systemctl start " + " ".join(running[name].split()))
+        for name in OURS:
+            self.install(name)
+        self.revocation_arrives()
+        self.assertEqual({name: self.at(name, UNITS) for name in OURS}, running)
+        self.assertNotIn("deleted", "".join(self.at(name, "ls -l /proc/[0-9]*/exe 2>&1 | grep quorate-") for name in (*NODES, "desk")))
+
+    def test_11_all_comes_back_after_a_reboot(self):
+        self.hosts.restart(cuts_power=False)
+        self.revocation_arrives()
+
+    def test_12_all_comes_back_after_a_power_cut(self):
+        self.hosts.restart(cuts_power=True)
+        self.revocation_arrives()
+
+    def test_13_a_backup_is_restored_on_a_new_host(self):
+        backups = {"alice@desk": "quorate-home.tar.gz", "desk": "timer-home.tar.gz"}
+        self.people.type_page("docs/how-to/back-up.md", "Back up every day")
+        for place, file in backups.items():
+            self.people.carry(place, file, "web")
+        self.hosts.replace("desk")
+        self.equip("desk")
+        for place, file in backups.items():
+            self.people.carry("web", file, place)
+        self.people.type_page("docs/how-to/back-up.md", "Recover")
+        self.people.type_page("docs/how-to/add-a-server.md", "Serve")
+        self.at("alice@desk", "quorate trust renew")
+        self.revocation_arrives()
+
+
+if missing := why_not():
+    print(f"SKIPPED: this machine can't boot hosts: {missing}")
+    sys.exit(SKIPPED)
+unittest.main(verbosity=2)
