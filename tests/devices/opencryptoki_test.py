@@ -40,6 +40,23 @@ def lend_places(folder: pathlib.Path) -> None:
         run("mount", "--bind", ours, theirs)
 
 
+def refuse_resident_shares(folder: pathlib.Path) -> None:
+    """Its module aborts the process for a Diffie-Hellman key of more than 2048 bits."""
+    settings, quorate = folder / "q/nodes/alpha/node.toml", folder / "bin/quorate"
+    settings.write_text(settings.read_text().replace("[custody]\n", '[custody]\nrsa_shares = "resident"\n'))
+    run(*"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=old".split(), "-keyout", folder / "ca", "-out", folder / "ca.pem")
+    home = ("--home", folder / "q/client")
+    run(quorate, "dev", "up", "--dir", folder / "q")
+    try:
+        words = "root import old --from ca --certificate ca.pem --keep-key --old-crl none --purpose x509-ca --threshold 2"
+        refused = subprocess.run([PROGRAMS / "quorate", *words.split(), "--members", ",".join(NODES), *home],
+                                 cwd=folder, capture_output=True, text=True, check=False)
+        assert refused.returncode == 1 and 'rsa_shares = "sealed"' in refused.stderr, refused
+        run(quorate, "status", *home)
+    finally:
+        run(quorate, "dev", "down", "--dir", folder / "q")
+
+
 def sign() -> None:
     with tempfile.TemporaryDirectory() as temporary:
         folder = pathlib.Path(temporary)
@@ -60,6 +77,7 @@ def sign() -> None:
                     tokens[name] = Token(f"pkcs11:token={name};serial={SERIAL}?module-path={MODULE}", pin)
                 said = sign_on_each(PROGRAMS, folder, tokens)
                 assert {node["mode"] for node in said.values()} == {"cbc"}, said
+                refuse_resident_shares(folder)
             finally:
                 daemon.terminate()
 

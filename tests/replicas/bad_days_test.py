@@ -5,6 +5,7 @@ Nothing is signed meanwhile, and no restart is needed afterwards.
 """
 
 import contextlib
+import re
 import sys
 
 from replicated_quorum import REPLICAS, ReplicatedQuorum, expect, step, with_key
@@ -62,6 +63,24 @@ def a_move_takes_only_an_empty_database():
     refused = q.run(into_another.removesuffix(" --json"), exit=2).stderr
     expect("another node", refused)
     expect("can still run on node.db", refused)
+
+
+def a_hosted_database_gets_advice_that_helps():
+    server.create_database("bravo")
+    server.sql("ALTER SCHEMA public OWNER TO pg_monitor; CREATE TABLE spatial_ref_sys (srid int);"
+               " ALTER EXTENSION plpgsql ADD TABLE spatial_ref_sys", "bravo")
+    server.run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=127.0.0.1",
+               "-keyout", server.data / "server.key", "-out", server.data / "server.crt")
+    server.set("ssl", "on")
+
+    def move(parameter):
+        url = url_of("bravo", server)
+        return q.move_command("bravo", server).replace(url, f"'{url}?{parameter}'").removesuffix(" --json")
+    expect("`schema`", q.run(move("schema=public"), exit=2).stderr)
+    expect("verify failed", q.run(move("sslrootcert=system"), exit=None).stderr)
+    trusting = f"SSL_CERT_FILE={server.data}/server.crt {move('sslrootcert=system')}"
+    server.sql(re.search("GRANT .* TO quorate", q.run(trusting, exit=2).stderr)[0], "bravo")
+    q.run(trusting)
 
 
 def a_start_waits_for_the_server():
@@ -162,3 +181,5 @@ with Postgres() as server, ReplicatedQuorum(sys.argv[1]) as q:
                  a_replica_has_another_policy, a_replica_has_another_clock, there_is_no_way_back):
         with step(play.__name__):
             play()
+    q.stop("bravo")
+    a_hosted_database_gets_advice_that_helps()

@@ -56,9 +56,10 @@ TEST(PostgresUrl, RefusesAPasswordWithoutShowingIt) {
 TEST(PostgresUrl, RefusesWhatCouldNotWork) {
   for (const char* url :
        {"", "mysql://localhost/a", "postgresql://[::1/a", "postgresql://localhost:sesame/a",
-        "postgresql://localhost:65536/a", "postgresql://localhost/a?sesame=1"}) {
+        "postgresql://localhost:65536/a", "postgresql://localhost/a?password=open&sesame=1"}) {
     expect_bad_url(url, "malformed");
   }
+  expect_bad_url("postgresql://localhost/a?schema=sesame", "`schema`");
   expect_bad_url("postgresql:///a?service=b", "service");
   expect_bad_url("postgresql:///a?replication=true", "replication");
   expect_bad_url("postgresql:///a?sslmode=verify", "sslmode");
