@@ -100,7 +100,7 @@ class Case(unittest.TestCase):
         self.assertIn(words, self.sh(line, exit))
 
     def until(self, line: str, words: str, fails: bool = False) -> None:
-        """Servers start and reload in their own time."""
+        """Servers start and reload in their own time, and a status page shows what it saw a moment ago."""
         deadline = time.monotonic() + (60 if line.startswith(("curl", "psql")) else 0)
         while True:
             done = self.q.run(self.preamble + line, None)

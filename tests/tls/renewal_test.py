@@ -125,7 +125,7 @@ class Renewal(Case):
         self.assertIn("3 of 3 shares have signed", said)
         self.assertIn("ends first", self.sh("quorate x509-cert --root short --name a.corp.example -V +90d -o a.pem"))
         for line in ("quorate status --page page", "cat page", "curl -sS http://$PAGE/"):
-            self.assertIn("quorate root certify short -V", self.sh(line))
+            self.until(line, "quorate root certify short -V")
         self.q.kill("charlie")
         try:
             renewed = self.q.json("root certify short -V +10y", 3)
@@ -141,12 +141,12 @@ class Renewal(Case):
     def test_a_node_tells_what_ends_next(self) -> None:
         issued = self.issue("a", "--name next.corp.example --nodes alpha,bravo -V +1h")
         self.issue("b", "--common-name requester --nodes alpha,bravo")
+        self.until("curl -sS http://$PAGE/", "next.corp.example in ")
         metrics = self.sh("curl -sS http://$PAGE/metrics")
         ends = re.findall(r'quorate_certificate_expiry_timestamp_seconds\{root="ed",name="next.corp.example"\} (.*)', metrics)
         self.assertEqual([float(end) for end in ends], [issued["valid_before"]])
         self.assertIn('quorate_root_expiry_timestamp_seconds{root="ed"}', metrics)
         self.assertNotIn('"requester"', metrics)
-        self.assertIn("next.corp.example in ", self.sh("curl -sS http://$PAGE/"))
 
     def test_root_show_knows_an_rsa_key(self) -> None:
         self.assertEqual(self.sh(f"openssl x509 -in {root('rsa')} -noout -pubkey"), self.sh("quorate root show rsa --format pem"))
