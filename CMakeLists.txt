@@ -60,7 +60,7 @@ target_include_directories(quorate_version INTERFACE ${PROJECT_BINARY_DIR}/versi
 include(cmake/Module.cmake)
 
 # The modules, each before those that look into it. An arrow that is not in a module's own CMakeLists.txt does not
-# compile (docs/explanation/architecture.md has the picture).
+# compile (docs/contributing/architecture.md has the picture).
 add_subdirectory(crypto)
 add_subdirectory(platform)
 add_subdirectory(proto)

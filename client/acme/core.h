@@ -1,4 +1,4 @@
-// The ACME server (RFC 8555, RFC 9773) without sockets, threads or clocks: docs/reference/acme.md.
+// The ACME server (RFC 8555, RFC 9773) without sockets, threads or clocks: docs/protocol/acme-front-end.md.
 //
 //   QUORATE_TRY(const auto store, Store::open(folder));
 //   Core core(config, *store, entropy);

@@ -1,4 +1,4 @@
-// `quorate agent` without its sockets: docs/how-to/agent.md. Events go in, actions come out.
+// `quorate agent` without its sockets: docs/use/agent.md. Events go in, actions come out.
 //
 // A connection is opened(), then has one message at a time received(), each of which ends in one
 // Reply, unless it is closed() before. A PassOn is answered(), a Start is ended().

@@ -1,4 +1,4 @@
-// Finishes the hand-overs of a root: docs/reference/protocol-handover.md. Any client may, at any
+// Finishes the hand-overs of a root: docs/protocol/handover.md. Any client may, at any
 // time, and as often as it likes. It needs no trust, since the member verifies all that it brings.
 
 #pragma once

@@ -37,7 +37,7 @@ struct BatchedCertificates {
   bool names(std::string_view entry, std::uint64_t now_s) const;
 };
 
-// The bundles and lists that this gateway took, which never go back (docs/reference/lists-and-bundles.md).
+// The bundles and lists that this gateway took, which never go back (docs/protocol/lists-and-bundles.md).
 class TrustKeeper {
  public:
   enum class Kind { bundle, list };

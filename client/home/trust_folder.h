@@ -1,5 +1,5 @@
 // A trust folder: signed bundles and lists as files, for gateways, web servers and other machines
-// (docs/reference/lists-and-bundles.md). `trust/` of a home is one, and another machine's copy is one.
+// (docs/protocol/lists-and-bundles.md). `trust/` of a home is one, and another machine's copy is one.
 //
 //   bundle.json, bundle-1.json, bundle-2.json, …     the newest bundle, and each of its chain
 //   revocation.json                                  the newest revocation list

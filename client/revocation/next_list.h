@@ -1,6 +1,6 @@
 // The revocation list that may follow those that are known, as nodes demand it: nothing that still
 // counts is left out, not too much is new at once, and room stays for people
-// (docs/reference/lists-and-bundles.md).
+// (docs/protocol/lists-and-bundles.md).
 //
 //   for (;;) {
 //     QUORATE_TRY(const NextList next, next_list(lists, wanted, terms));

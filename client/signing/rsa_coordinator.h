@@ -1,5 +1,5 @@
 // Gathers one signature of an RSA root, with the events and actions of coordinator.h and without
-// commitments (docs/reference/protocol-rsa.md).
+// commitments (docs/protocol/rsa.md).
 //
 // The t best members are asked, and one more for each that refuses, is lost or is slower than the
 // hedge. Any t right partials give the signature. Where a set does not, everybody is asked, other sets

@@ -1,4 +1,4 @@
-// How long a client leaves a busy node alone, whatever it asks of it (docs/reference/protocol.md, "Signing").
+// How long a client leaves a busy node alone, whatever it asks of it (docs/protocol/README.md, "Signing").
 
 #pragma once
 

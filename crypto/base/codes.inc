@@ -1,5 +1,5 @@
 // Everything that may go wrong: the one table of codes, name and number. A new code is a row here,
-// and from 100 on a line in docs/reference/protocol.md, which lists them for other implementations. Names and
+// and from 100 on a line in docs/protocol/README.md, which lists them for other implementations. Names and
 // numbers are stable, and a number is never reused.
 //
 // code.h and code.cpp include it, each with its own QUORATE_CODE(name, number).

@@ -1,5 +1,5 @@
 // Dealing an RSA key: Shoup's "Practical Threshold Signatures", with shares over the integers, so that
-// any modulus can be shared (docs/reference/protocol-rsa.md).
+// any modulus can be shared (docs/protocol/rsa.md).
 //
 //   the dealer   deal(), then seal() of envelope.h for each member
 //   everybody    fresh_sharing() of the numbers that travelled, then check_sharing()

@@ -1,4 +1,4 @@
-// Partial signatures, and the ordinary RSA signature that t of them give (docs/reference/protocol-rsa.md). A
+// Partial signatures, and the ordinary RSA signature that t of them give (docs/protocol/rsa.md). A
 // partial is x_i = x^(2 D s_i), as long as the modulus. Only its square counts.
 
 #pragma once

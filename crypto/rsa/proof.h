@@ -1,5 +1,5 @@
 // The proof that a partial signature is right: Chaum-Pedersen in the squares modulo N
-// (docs/reference/protocol-rsa.md). An honest member's verifies under every modulus. Making or checking one takes
+// (docs/protocol/rsa.md). An honest member's verifies under every modulus. Making or checking one takes
 // two exponentiations, so it is asked for only after partials failed to combine.
 
 #pragma once

@@ -1,4 +1,4 @@
-// New shares of the same RSA key, without a dealer who has it: docs/reference/protocol-dealing.md. In a refresh
+// New shares of the same RSA key, without a dealer who has it: docs/protocol/dealing.md. In a refresh
 // every member deals zero, and each adds what it gets to its share. In a reshare members deal their
 // shares, and each receiver interpolates what it gets from the first t of them.
 //

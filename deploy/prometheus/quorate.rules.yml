@@ -1,4 +1,4 @@
-# The alerts that matter: docs/how-to/operations.md says what to do about each. They expect the scrape jobs
+# The alerts that matter: docs/run/routine.md says what to do about each. They expect the scrape jobs
 # `quorate-node`, `quorate-gateway` and `quorate-acme` of prometheus.yml beside this file.
 groups:
   - name: quorate
@@ -214,7 +214,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "The own certificate of root {{ $labels.root }} ends within a year"
-  # docs/how-to/acme.md says what to do about these.
+  # docs/use/acme.md says what to do about these.
   - name: quorate-acme
     rules:
       - alert: QuorateViewsDiffer

@@ -1,5 +1,5 @@
 // One look: whether the proof for one name of an ACME order is there, as this node sees it.
-// docs/reference/acme-validation.md has the rules.
+// docs/protocol/acme-validation.md has the rules.
 //
 //   Look look(settings, task);
 //   Step step = look.start(now_ms);

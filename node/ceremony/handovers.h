@@ -1,4 +1,4 @@
-// One node's part in the hand-overs of its roots: docs/reference/protocol-handover.md.
+// One node's part in the hand-overs of its roots: docs/protocol/handover.md.
 //
 //   a giver               give(no part) -> its note       give(hash) -> that part
 //   a member that waits   take(notes) -> what it lacks    take(part) -> what it lacks, or done

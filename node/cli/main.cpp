@@ -61,7 +61,7 @@ void add_plant([[maybe_unused]] CLI::App& run, [[maybe_unused]] RunOptions& opti
         if (!bug) throw CLI::ValidationError("--plant", "there is no planted bug " + id);
         options.planted = *bug;
       },
-      "Run with this planted bug (docs/explanation/simulation.md), on a loopback address only");
+      "Run with this planted bug (docs/contributing/simulator.md), on a loopback address only");
   run.add_flag("--small-segments", options.has_small_segments,
                "For tests: archive 16 records at a time")
       ->group("");

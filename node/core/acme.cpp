@@ -1,4 +1,4 @@
-// ACME: stamps, looks, and who asks where the evidence is of type 5 (docs/reference/protocol-acme.md).
+// ACME: stamps, looks, and who asks where the evidence is of type 5 (docs/protocol/acme.md).
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-// Custody's part of a ceremony: the steps of docs/reference/protocol.md, "Ceremonies", that use secrets.
+// Custody's part of a ceremony: the steps of docs/protocol/README.md, "Ceremonies", that use secrets.
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 // it stores for custody are sealed blobs (blob.h) and the ids of the keys under which they were
 // sealed; a key destroyed makes every copy of its blobs noise.
 //
-// A ceremony, in this order (docs/reference/protocol.md, "Ceremonies"):
+// A ceremony, in this order (docs/protocol/README.md, "Ceremonies"):
 //
 //   receive_keys(...)        store `sealed` with the ceremony, send the public keys
 //   frost_deal(...)          send commitments, proof, envelopes; nothing secret remains
@@ -15,7 +15,7 @@
 //   frost_nonces(...)        ahead of time
 //   frost_partials(...)      after the verdict is durable
 //
-// An RSA root (docs/reference/protocol-rsa.md): receive_keys() for one dealer, rsa_random(), rsa_accept(),
+// An RSA root (docs/protocol/rsa.md): receive_keys() for one dealer, rsa_random(), rsa_accept(),
 // rsa_keep(); and rsa_partials() after the verdict is durable.
 //
 // All calls may be made from several threads; each may block as long as the backend's deadline.
@@ -114,7 +114,7 @@ struct Candidate {
 };
 
 // A dealer whose envelope does not open, or holds no share that fits the commitments: for a
-// complaint (docs/reference/protocol.md, "Blame"). Reveals the key of this one envelope and of no other.
+// complaint (docs/protocol/README.md, "Blame"). Reveals the key of this one envelope and of no other.
 struct Accusation {
   frost::Identifier dealer;
   ByteArray<32> receive_secret;

@@ -12,7 +12,7 @@
 namespace quorate::node {
 namespace {
 
-// Never leave this machine; docs/reference/protocol.md, "One encoding", has the labels that do.
+// Never leave this machine; docs/protocol/README.md, "One encoding", has the labels that do.
 constexpr std::string_view answer_key_label = "quorate/v1/answer-key";
 constexpr std::string_view answer_label = "answer";
 constexpr std::string_view stored_approval_label = "standing";

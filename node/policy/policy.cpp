@@ -67,7 +67,7 @@ Status read_files(std::vector<ParsedFile>& files, std::span<const config::Person
   return settle_logins(contents);
 }
 
-// In the order of docs/reference/protocol.md: the first that fails is the answer, so that two nodes with one
+// In the order of docs/protocol/README.md: the first that fails is the answer, so that two nodes with one
 // policy refuse alike.
 Check first_breach(const Case& asked) {
   const Rules* rules = asked.profile.rules.get();

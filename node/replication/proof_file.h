@@ -1,4 +1,4 @@
-// A replica's Proof on its own disk. docs/explanation/replicas.md has the format.
+// A replica's Proof on its own disk. docs/protocol/replicas.md has the format.
 //
 // The file has two slots, each with a checksum. A save writes one slot and syncs, so a power cut leaves
 // the other whole. It then copies that slot over the other without a sync, so that damage to one slot

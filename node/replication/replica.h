@@ -1,6 +1,6 @@
 // One of the processes that are a node together, on a database that they share. They take turns at the
 // server's lock, and none serves from a database that lacks a commit which any of them has acted on.
-// docs/explanation/replicas.md has the rules and their reasons.
+// docs/protocol/replicas.md has the rules and their reasons.
 //
 //   QUORATE_TRY(const Replica::Turn turn, replica->begin(settings, Length::usual, clock_ms));
 //   ...                                // read again what is stale; any number of transactions

@@ -1,4 +1,4 @@
-// The tables `head`, `replica` and `change`. docs/explanation/replicas.md describes their columns.
+// The tables `head`, `replica` and `change`. docs/protocol/replicas.md describes their columns.
 //
 // Everything fails with `io`, also where a row is not as a replica would have written it. What writes
 // does so within a transaction of the caller's.

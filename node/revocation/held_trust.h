@@ -1,5 +1,5 @@
 // What this node holds of revocation lists and trust bundles, and what it may sign of them:
-// docs/reference/lists-and-bundles.md.
+// docs/protocol/lists-and-bundles.md.
 //
 //   QUORATE_TRY(HeldTrust held, HeldTrust::open(database));
 //   held.know_roots(...);        // at the start, and when a root becomes active

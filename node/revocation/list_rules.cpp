@@ -1,4 +1,4 @@
-// Which revocation list this node signs next: docs/reference/lists-and-bundles.md.
+// Which revocation list this node signs next: docs/protocol/lists-and-bundles.md.
 
 #include <algorithm>
 

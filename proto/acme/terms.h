@@ -1,4 +1,4 @@
-// What an order asks for, and the one statement that follows from it: docs/reference/protocol-acme.md.
+// What an order asks for, and the one statement that follows from it: docs/protocol/acme.md.
 //
 //   terms  u8 version=1 ‖ raw32 root id ‖ str root name ‖ str profile ‖ raw32 account ‖ raw16 random
 //          ‖ u64 opened ‖ u64 valid_before ‖ u8 usages ‖ list(u8 tag ‖ blob name)

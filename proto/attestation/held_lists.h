@@ -1,4 +1,4 @@
-// The revocation lists of one root that a verifier holds (docs/reference/lists-and-bundles.md): the newest,
+// The revocation lists of one root that a verifier holds (docs/protocol/lists-and-bundles.md): the newest,
 // and when those before it were issued.
 //
 //   HeldLists held(root, list);           // both as the trust bundle names them

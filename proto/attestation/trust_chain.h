@@ -1,4 +1,4 @@
-// Follows a chain of trust bundles (docs/reference/lists-and-bundles.md): which roots there are today, as far
+// Follows a chain of trust bundles (docs/protocol/lists-and-bundles.md): which roots there are today, as far
 // as somebody who began with one hash can know.
 //
 //   TrustChain chain(sha256);                     // of the first bundle, from a source one trusts

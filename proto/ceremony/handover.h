@@ -1,5 +1,5 @@
 // The hand-over after a reshare: what the old members knew of revocations, releases and
-// retirements reaches the new ones before they sign. docs/reference/protocol-handover.md.
+// retirements reaches the new ones before they sign. docs/protocol/handover.md.
 //
 //   note   raw32 root id ‖ raw32 transcript ‖ raw32 giver ‖ u8 is done ‖ list(blob SSH public key)
 //          ‖ list(blob retirement) ‖ raw32 first bundle ‖ list(raw32 hash of a part)

@@ -1,4 +1,4 @@
-// What a member of an RSA root signs with its identity key when it answers (docs/reference/protocol-rsa.md):
+// What a member of an RSA root signs with its identity key when it answers (docs/protocol/rsa.md):
 //
 //   context      = raw32 root id ‖ u64 epoch ‖ raw32 request id
 //   partial body = context ‖ raw32 document ‖ u16 sender ‖ blob x_i          sign("rsa-partial")

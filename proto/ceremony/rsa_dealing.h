@@ -1,4 +1,4 @@
-// What the ceremonies of an RSA root have of their own: docs/reference/protocol-dealing.md.
+// What the ceremonies of an RSA root have of their own: docs/protocol/dealing.md.
 //
 //   rsa-hello    raw32 ceremony ‖ u16 sender ‖ raw32 receive key ‖ random_hash()
 //   rsa-opening  raw32 ceremony ‖ raw32 hellos ‖ u16 sender ‖ raw32 random

@@ -1,5 +1,5 @@
 // What nodes and clients hold to alike about nonce commitments that are asked for ahead of time
-// (docs/reference/protocol.md, "Signing").
+// (docs/protocol/README.md, "Signing").
 
 #pragma once
 

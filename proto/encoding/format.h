@@ -1,5 +1,5 @@
 // The file of a recording: what went into one core, entry by entry, so that it can be run again
-// (docs/how-to/recordings.md). What the bodies hold is the recorded side's own: client/signing,
+// (docs/contributing/recordings.md). What the bodies hold is the recorded side's own: client/signing,
 // node/core.
 //
 //   file    "QREC" ‖ u8 version ‖ u8 core ‖ entry ‖ entry ‖ ...

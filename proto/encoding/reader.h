@@ -1,4 +1,4 @@
-// Reads the layout of docs/reference/protocol.md, "One encoding". Cannot look past its field, knows every
+// Reads the layout of docs/protocol/README.md, "One encoding". Cannot look past its field, knows every
 // limit before it reads, and finish() refuses trailing bytes. Views point into the bytes that the
 // Reader was made from; the caller keeps those alive.
 //

@@ -1,4 +1,4 @@
-// Writes the layout of docs/reference/protocol.md, "One encoding": integers big-endian, fixed sizes, counted
+// Writes the layout of docs/protocol/README.md, "One encoding": integers big-endian, fixed sizes, counted
 // lists; one encoding for each value by construction. The caller keeps the limits: exceeding one
 // here is a mistake of ours (QUORATE_INVARIANT), never something a peer can cause.
 

@@ -4,7 +4,7 @@
 //   const oidc::Verifier tokens(providers, moment, names, was_listed);
 //   request::judge_evidence(request, statement, people, tokens);
 //
-// The codes come in the order of docs/reference/protocol.md, each as far as it can be known:
+// The codes come in the order of docs/protocol/README.md, each as far as it can be known:
 //
 //   token_invalid         its form; an algorithm that the issuer or the key does not have; its
 //                         signature, where the key is at hand

@@ -1,5 +1,5 @@
 // The Release file of an apt repository. Only a form is taken that apt and gpgv read as this does:
-// docs/reference/protocol-releases.md.
+// docs/protocol/releases.md.
 
 #pragma once
 

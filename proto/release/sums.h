@@ -1,4 +1,4 @@
-// A list of hashes, as `sha256sum` and `sha512sum` write and check it: docs/reference/protocol-releases.md.
+// A list of hashes, as `sha256sum` and `sha512sum` write and check it: docs/protocol/releases.md.
 
 #pragma once
 

@@ -2,7 +2,7 @@
 // people and of identity providers, the caller answers.
 //
 // One piece of invalid evidence refuses the whole request; only whoever adds it is harmed. The
-// codes come in the order of docs/reference/protocol.md whatever the order of the evidence: nothing is
+// codes come in the order of docs/protocol/README.md whatever the order of the evidence: nothing is
 // refused with 202 before all evidence has passed 201.
 //
 //   evidence_missing        none of type 1 or 3

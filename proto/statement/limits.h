@@ -1,4 +1,4 @@
-// How much a revocation list may hold: docs/reference/lists-and-bundles.md, "Room". The simulator
+// How much a revocation list may hold: docs/protocol/lists-and-bundles.md, "Room". The simulator
 // runs with smaller numbers, so that its lists fill up.
 
 #pragma once

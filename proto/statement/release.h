@@ -1,4 +1,4 @@
-// Kinds 11 to 17 and 44, by which software is released: docs/reference/protocol-releases.md. What takes a Statement here
+// Kinds 11 to 17 and 44, by which software is released: docs/protocol/releases.md. What takes a Statement here
 // takes one that parse() made.
 
 #pragma once

@@ -1,4 +1,4 @@
-// A node's replicas as they travel in its health: docs/reference/protocol-clients.md, "Replicas".
+// A node's replicas as they travel in its health: docs/protocol/clients.md, "Replicas".
 
 #pragma once
 

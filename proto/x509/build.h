@@ -1,4 +1,4 @@
-// Certificates and CRLs (RFC 5280), to the byte: docs/reference/protocol-x509.md. Written here and not by OpenSSL, because nodes with
+// Certificates and CRLs (RFC 5280), to the byte: docs/protocol/x509.md. Written here and not by OpenSSL, because nodes with
 // different releases of it must arrive at the same bytes.
 //
 //   Bytes der = assemble(to_be_signed(...), issuer.key, signature);

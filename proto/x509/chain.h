@@ -1,5 +1,5 @@
 // The certificate by which others know a root that was imported, or that stands under a parent, and
-// those above it: docs/reference/protocol-x509.md, "The chain". Anybody can certify a public key, so a
+// those above it: docs/protocol/x509.md, "The chain". Anybody can certify a public key, so a
 // chain counts only with the root's own signature, which its administrators decide.
 
 #pragma once

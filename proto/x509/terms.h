@@ -1,5 +1,5 @@
 // What all certificates of a root have in common, fixed for ever in its proposal: with them and the root's key, every node
-// and client builds the same bytes. docs/reference/protocol-x509.md.
+// and client builds the same bytes. docs/protocol/x509.md.
 //
 //   blob subject ‖ blob key id ‖ u64 valid_after ‖ u64 valid_before ‖ u8 issuing ‖ scope ‖ text crl
 

@@ -1,4 +1,4 @@
-"""docs/how-to/acme.md, with what `quorate-acme init` prints copied to the nodes as it is. Takes the folder of the programs.
+"""docs/use/acme.md, with what `quorate-acme init` prints copied to the nodes as it is. Takes the folder of the programs.
 
 The namespace has the guide's addresses and ports. One user plays all machines, and the test stands in for systemd.
 """
@@ -17,7 +17,7 @@ from local_quorum import Quorum
 from name_server import Resolver, Zone
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
-PAGE = (REPOSITORY / "docs/how-to/acme.md").read_text()
+PAGE = (REPOSITORY / "docs/use/acme.md").read_text()
 RESOLVER, WEB = "10.0.0.53", "10.0.3.7"
 SHOP = "--server https://acme.corp.example/p/shop/directory"
 PLACES = {"/var/lib/quorate-acme": "front", "/var/lib/quorate/": "q/nodes/", "/etc/letsencrypt": "certbot", "/etc/systemd": "systemd",

@@ -1,6 +1,6 @@
 """A front end in the test's own hands, which says to the nodes what `quorate-acme` never would.
 
-It is written from docs/reference/protocol.md and protocol-acme.md, and shares no code with the product. It knows Ed25519 roots
+It is written from docs/protocol/README.md and acme.md, and shares no code with the product. It knows Ed25519 roots
 in their first epoch, hosts, http-01, and certificates for P-256 keys without a common name.
 """
 

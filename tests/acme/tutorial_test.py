@@ -1,4 +1,4 @@
-"""docs/tutorials/acme.md, line by line, as an ordinary user. Takes the folder of the programs."""
+"""docs/use/acme-tutorial.md, line by line, as an ordinary user. Takes the folder of the programs."""
 
 import os
 import re
@@ -8,7 +8,7 @@ import unittest
 import namespace
 from private_ca import REPOSITORY, Case, machine
 
-PAGE = (REPOSITORY / "docs/tutorials/acme.md").read_text()
+PAGE = (REPOSITORY / "docs/use/acme-tutorial.md").read_text()
 ORDINARY = "QUORATE_TEST_IS_ORDINARY_USER"
 
 

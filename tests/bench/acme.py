@@ -1,4 +1,4 @@
-"""acme.py PROGRAMS SECONDS: `script/bench acme`. docs/explanation/performance.md has the method."""
+"""acme.py PROGRAMS SECONDS: `script/bench acme`. docs/run/performance.md has the method."""
 
 import collections
 import functools

@@ -1,4 +1,4 @@
-# deploy/ and docs/tutorials/deploy.md, held to what they say by systemd, Debian and the programs that there are examples for. What needs root or a
+# deploy/ and docs/start/deploy.md, held to what they say by systemd, Debian and the programs that there are examples for. What needs root or a
 # network says so, and is skipped where there is none.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(test alerts examples image maintainer_scripts socket sshd units walkthrough)

@@ -1,5 +1,5 @@
 """deploy/prometheus and the page about it, judged by promtool: the rules load, each alert fires for what it is
-for, and docs/how-to/operations.md and acme.md name the same, and no metric that there is not."""
+for, and docs/run/routine.md and acme.md name the same, and no metric that there is not."""
 
 import os
 import re
@@ -21,7 +21,7 @@ def main():
                     ["test", "rules", os.path.join(HERE, "rules_test.yml")]):
         subprocess.run(["promtool", *command], cwd=RULES, check=True)
     rules = read("deploy", "prometheus", "quorate.rules.yml")
-    page = read("docs", "how-to", "operations.md") + read("docs", "how-to", "acme.md")
+    page = read("docs", "run", "routine.md") + read("docs", "use", "acme.md")
     alerts = set(re.findall(r"alert: (\w+)", rules))
     told = set(re.findall(r"`(Quorate\w+)`", page))
     metrics = set(re.findall(r'families.begin\("(\w+)"', read("proto", "status", "metrics.cpp")))

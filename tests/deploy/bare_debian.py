@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tries Quorate as a stranger would, on a Debian 12 that has nothing else, in folders of this machine:
 
-  - the packages: `apt install`, the lines of the README and of docs/tutorials/private-ca.md, certbot,
+  - the packages: `apt install`, the lines of the README and of docs/use/private-ca.md, certbot,
     removal that leaves no program behind and keeps data
   - a fresh clone of this commit: `script/build`, `cmake --install`, and the same lines without the clone
 
@@ -61,7 +61,7 @@ class Debian:
 def try_private_ca(debian: Debian) -> None:
     """With a browser that needs no screen, and whose sandbox can't start in a chroot."""
     began = time.monotonic()
-    with open(f"{REPOSITORY}/docs/tutorials/private-ca.md", encoding="utf-8") as page:
+    with open(f"{REPOSITORY}/docs/use/private-ca.md", encoding="utf-8") as page:
         text = page.read().split("\n## Move to real machines")[0]
     debian.run("apt-get install -qq -y " + re.findall("`sudo apt install (.*?)`", text)[0] + " >/dev/null")
     installed = time.monotonic()

@@ -73,8 +73,8 @@ class RealHosts(unittest.TestCase):
         cls.lacking_ssh = [name for name in NODES if cls.hosts[name].run("command -v ssh-keygen", check=False).returncode]
         for name in cls.lacking_ssh:
             cls.hosts[name].run("apt-get install openssh-client")
-        cls.people.type_page("docs/tutorials/deploy.md")
-        cls.people.type_page("docs/how-to/add-a-server.md")
+        cls.people.type_page("docs/start/deploy.md")
+        cls.people.type_page("docs/use/add-a-server.md")
 
     @classmethod
     def equip(cls, name):
@@ -127,7 +127,7 @@ class RealHosts(unittest.TestCase):
     def test_03_an_alert_reaches_the_chat(self):
         self.assertIn("localhost:9093", self.printed_by("setup alerts"))
         self.at("desk", """echo 'server { listen 8065; return 200 ok; }' >/etc/nginx/conf.d/chat.conf && systemctl reload nginx""")
-        self.people.type_page("docs/how-to/deliver-alerts.md")
+        self.people.type_page("docs/run/deliver-alerts.md")
         self.eventually("desk", "grep 'POST /hooks/' /var/log/nginx/access.log")
         self.eventually("desk", "curl -s localhost:9090/api/v1/alertmanagers | grep -F 'activeAlertmanagers\":[{'")
 
@@ -198,15 +198,15 @@ class RealHosts(unittest.TestCase):
 
     def test_13_a_backup_is_restored_on_a_new_host(self):
         backups = {"alice@desk": "quorate-home.tar.gz", "desk": "timer-home.tar.gz"}
-        self.people.type_page("docs/how-to/back-up.md", "Back up every day")
+        self.people.type_page("docs/run/back-up.md", "Back up every day")
         for place, file in backups.items():
             self.people.carry(place, file, "web")
         self.hosts.replace("desk")
         self.equip("desk")
         for place, file in backups.items():
             self.people.carry("web", file, place)
-        self.people.type_page("docs/how-to/back-up.md", "Recover")
-        self.people.type_page("docs/how-to/add-a-server.md", "Serve")
+        self.people.type_page("docs/run/back-up.md", "Recover")
+        self.people.type_page("docs/use/add-a-server.md", "Serve")
         self.at("alice@desk", "quorate trust renew")
         self.revocation_arrives()
 

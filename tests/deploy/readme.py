@@ -1,11 +1,11 @@
-"""The commands that README.md and docs/tutorials/first-quorum.md tell a newcomer to type, as a shell script."""
+"""The commands that README.md and docs/start/first-quorum.md tell a newcomer to type, as a shell script."""
 
 import os
 import re
 import shlex
 
 REPOSITORY = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
-PAGES = ("README.md", "docs/tutorials/first-quorum.md")
+PAGES = ("README.md", "docs/start/first-quorum.md")
 CONSOLE_BLOCK = re.compile(r"^```console\n(.*?)^```", re.DOTALL | re.MULTILINE)
 # A line with a prompt, and the first line of the output below it, if the page shows any.
 COMMAND = re.compile(r"^\$ (.*)\n(?!\$ )(.*)|^\$ (.*)", re.MULTILINE)

@@ -1,4 +1,4 @@
-"""Runs docs/tutorials/deploy.md and docs/how-to/operations.md as they stand: every line with a prompt, on the machine and as the
+"""Runs docs/start/deploy.md and docs/run/routine.md as they stand: every line with a prompt, on the machine and as the
 person that the prompt names. Each machine is a real systemd in namespaces of its own (machines.py). tests/guides/pages.py says how
 a page is read.
 
@@ -15,7 +15,7 @@ from pages import REPOSITORY, Typist, machine_of, user_of  # noqa: E402
 from terminal import Terminal  # noqa: E402
 
 SKIPPED = 77
-PAGES = ("docs/tutorials/deploy.md", "docs/how-to/operations.md")
+PAGES = ("docs/start/deploy.md", "docs/run/routine.md")
 # tests/guides has promtool judge the files.
 PROMETHEUS = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\nExecReload=/bin/true\n"
 

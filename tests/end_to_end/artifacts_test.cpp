@@ -113,7 +113,7 @@ TEST_F(Artifacts, SshdLetsTheCertificateInAndTrustsNothingButTheRoot) {
 // The fenced blocks of a page that say this language, in its order, with /etc/ssh as the folder etc.
 std::vector<std::string> blocks_of(const std::string& page, const std::string& language,
                                    const std::string& folder) {
-  std::ifstream in(places::tree() + "/docs/how-to/" + page);
+  std::ifstream in(places::tree() + "/docs/use/" + page);
   std::vector<std::string> blocks;
   bool is_inside = false;
   for (std::string line; std::getline(in, line);) {

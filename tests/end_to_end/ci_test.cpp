@@ -1,4 +1,4 @@
-// The release jobs of docs/how-to/ci.md, played from their first line to their last, which is `ssh-keygen
+// The release jobs of docs/use/ci.md, played from their first line to their last, which is `ssh-keygen
 // -Y verify`. The quorum is real; in the place of GitHub and GitLab stands a key that the nodes pin
 // and a script that issues what those would issue for the job.
 
@@ -22,7 +22,7 @@ namespace {
 using nlohmann::json;
 
 std::vector<std::string> lines_of_page() {
-  std::ifstream in(places::tree() + "/docs/how-to/ci.md");
+  std::ifstream in(places::tree() + "/docs/use/ci.md");
   std::vector<std::string> lines;
   for (std::string line; std::getline(in, line);) lines.push_back(line);
   return lines;

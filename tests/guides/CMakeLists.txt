@@ -1,4 +1,4 @@
-# docs/tutorials/deploy.md and the how-to guides, typed by three operators with real processes. Each program takes the names of
+# docs/start/deploy.md and the how-to guides, typed by three operators with real processes. Each program takes the names of
 # its steps after the folder of the programs, to play only those and what they need.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(test chores crowd hostile)

@@ -18,9 +18,9 @@ from steps import Steps, awaited, expect, same
 
 BOB, SPARE, CAROL, DAVE, ERIN = "bob@laptop", "bob@spare", "carol@home", "dave@dell", "erin@attic"
 DAY_S = 86400
-GUIDES = ["docs/tutorials/deploy.md"] + [f"docs/how-to/{name}.md" for name in (
-    "add-a-person", "add-a-server", "approve", "list-certificates", "stolen-laptop", "somebody-leaves", "back-up", "upgrade", "calendar",
-    "replace-a-node", "replace-a-root", "troubleshooting")]
+GUIDES = [f"docs/{name}.md" for name in (
+    "start/deploy", "use/add-a-person", "use/add-a-server", "use/approve", "use/list-certificates", "use/stolen-laptop",
+    "use/somebody-leaves", "run/back-up", "run/upgrade", "run/calendar", "run/replace-a-node", "run/replace-a-root", "run/incidents")]
 EDITS = re.compile(r"\b(vi|vim|nano|sed|tee|EDITOR)\b|>.*(node|policy|roster)\.toml")
 # Keeps a small disk under a node's folder until its input ends.
 SMALL_DISK = ('cp -a "$0" "$0.copy" && mount -t tmpfs -o size=32m none "$0" && cp -a "$0.copy/." "$0" && rm -r "$0.copy" '
@@ -78,7 +78,7 @@ def signs_without(c, node, place):
 @step()
 def set_up(c):
     with chore(c, "set up SSH, host, TLS and release roots", "1 page, 20 steps", ours=20, others=20):
-        typed = c.type_page("docs/tutorials/deploy.md")
+        typed = c.type_page("docs/start/deploy.md")
         assert len(typed) <= 20, f"the page has {len(typed)} commands"
 
 
@@ -103,17 +103,17 @@ def the_new_quorum_is_whole(c):
 @step(set_up)
 def an_employee_joins(c):
     with chore(c, "an employee joins", "1 command, and 1 per operator", ours=1 + 3):
-        for command in c.type_page("docs/how-to/add-a-person.md", "1.", "2.")[1:]:
+        for command in c.type_page("docs/use/add-a-person.md", "1.", "2.")[1:]:
             expect("bob could ask for", command.output)
-    c.type_page("docs/how-to/add-a-person.md", "3.")
+    c.type_page("docs/use/add-a-person.md", "3.")
 
 
 @step(an_employee_joins)
 def a_daily_login(c):
     with chore(c, "daily login", "defaults in the home", ours=1):
-        [command] = c.type_page("docs/how-to/add-a-person.md", "Every day")
+        [command] = c.type_page("docs/use/add-a-person.md", "Every day")
         assert " -" not in command.line, command.line
-    c.type_page("docs/how-to/add-a-person.md", "Change the defaults")
+    c.type_page("docs/use/add-a-person.md", "Change the defaults")
     valid = re.search(r"Valid: from (\S+) to (\S+)", c.run(BOB, "quorate ssh-cert && ssh-keygen -L -f .ssh/id_ed25519-cert.pub").stdout)
     begins, ends = (int(c.run(BOB, f"date -d {one} +%s").stdout) for one in valid.groups())
     same(round((ends - begins) / 3600), 10)
@@ -123,14 +123,14 @@ def a_daily_login(c):
 def a_server_joins(c):
     c.run("web", "ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key")
     with chore(c, "a web server joins", "1 command, and 1 per operator", ours=1 + 3):
-        c.type_page("docs/how-to/add-a-server.md", "", "Join")
+        c.type_page("docs/use/add-a-server.md", "", "Join")
 
 
 @step(a_server_joins)
 def the_server_gets_certificates(c):
-    c.type_page("docs/how-to/add-a-server.md", "Serve")
+    c.type_page("docs/use/add-a-server.md", "Serve")
     with chore(c, "its certificates, sshd and renewals", "1 command for each certificate", ours=2, others=9):
-        c.type_page("docs/how-to/add-a-server.md", "Get a host certificate", "Set up sshd", "Get a TLS certificate")
+        c.type_page("docs/use/add-a-server.md", "Get a host certificate", "Set up sshd", "Get a TLS certificate")
     visit_web(c)
     certificate, asked = c.path("web", "etc/ssh/ssh_host_ed25519_key-cert.pub"), c.home("web") / "asked-of-the-system"
     first = certificate.read_text()
@@ -153,12 +153,12 @@ def approval_from_afar(c):
     c.join(CAROL, "carol")
     c.admit("carol.card --group engineers")
     chat = open_chat(c)
-    c.type_page("docs/how-to/approve.md", "Name the approvers", "Tell them in a chat")
+    c.type_page("docs/use/approve.md", "Name the approvers", "Tell them in a chat")
     c.run(BOB, "echo release >release.tar.gz && echo hotfix >hotfix.tar.gz")
     verify = "ssh-keygen -Y verify -f acme-public/allowed_signers -I releases -n file -s {0}.sig <{0}"
 
     def ask():
-        [asked] = c.type_page("docs/how-to/approve.md", "Ask", finishes=False)
+        [asked] = c.type_page("docs/use/approve.md", "Ask", finishes=False)
         message = chat.next_message()
         for words in ("bob", "carol", "release.tar.gz"):
             expect(words, message)
@@ -169,27 +169,27 @@ def approval_from_afar(c):
         ask()
         same([one["requester"] for one in c.json(CAROL, "quorate request list")["requests"]], ["bob"])
         assert not (c.home(BOB) / "release.tar.gz.sig").exists()
-        c.type_page("docs/how-to/approve.md", "Approve")
+        c.type_page("docs/use/approve.md", "Approve")
         assert re.search(r"requester +bob\b", c.typed[-1].output), c.typed[-1].output
     c.run(BOB, verify.format("release.tar.gz"))
 
     c.run(BOB, "rm release.tar.gz.sig && echo unreviewed >release.tar.gz")
     asked = ask()
     asked.exit = 1
-    c.type_page("docs/how-to/approve.md", "Decline")
+    c.type_page("docs/use/approve.md", "Decline")
     expect("not the reviewed build", asked.output)
     assert not (c.home(BOB) / "release.tar.gz.sig").exists()
 
-    c.type_page("docs/how-to/approve.md", "Use a file")
+    c.type_page("docs/use/approve.md", "Use a file")
     c.run(BOB, verify.format("hotfix.tar.gz"))
 
 
 @step(a_daily_login, the_server_gets_certificates)
 def what_ends_next_month(c):
     with chore(c, "what ends next month?", "1 command", ours=1):
-        [command] = c.type_page("docs/how-to/list-certificates.md", "What ends")
+        [command] = c.type_page("docs/use/list-certificates.md", "What ends")
         same(sorted(re.findall(r"valid +(\S+) +web +web\.corp\.example", command.output)), ["ssh-host", "x509-server"])
-    of_bob, of_web, of_tls = c.type_page("docs/how-to/list-certificates.md", "Find")
+    of_bob, of_web, of_tls = c.type_page("docs/use/list-certificates.md", "Find")
     serial = re.search(r"Serial: (\d+)", c.run(BOB, "ssh-keygen -L -f .ssh/id_ed25519-cert.pub").stdout)[1]
     expect(f"ssh-users:{serial}", of_bob.output)
     assert "web.corp.example" in of_web.output and "web.corp.example" not in of_bob.output
@@ -225,15 +225,15 @@ def policies_drift(c):
 
 @step(ssh_lets_bob_in_as_bob_only)
 def a_laptop_is_stolen(c):
-    [command] = c.type_page("docs/how-to/stolen-laptop.md", "1.")
+    [command] = c.type_page("docs/use/stolen-laptop.md", "1.")
     c.answers["SHA256:FINGERPRINT"] = re.search(r"key +(SHA256:\S+)", command.output)[1]
     with chore(c, "a laptop is stolen", "`revoke`, no restart", ours=1):
-        c.type_page("docs/how-to/stolen-laptop.md", "2.")
+        c.type_page("docs/use/stolen-laptop.md", "2.")
         expect("revoked", c.run(BOB, "quorate ssh-cert", 1).stderr)
         let_timers_fire(c)
         expect("revoked", c.ssh(BOB, "bob", is_let_in=False))
     with chore(c, "its owner gets a new one", "1 command, and 1 per operator", ours=1 + 3):
-        c.type_page("docs/how-to/stolen-laptop.md", "3.")
+        c.type_page("docs/use/stolen-laptop.md", "3.")
     c.run(SPARE, "cat acme-public/known_hosts >>~/.ssh/known_hosts && quorate ssh-cert")
     c.ssh(SPARE, "bob")
     expect("client_unknown", doctor_says(c, BOB))
@@ -243,11 +243,11 @@ def a_laptop_is_stolen(c):
 def somebody_leaves(c):
     c.run(DAVE, "quorate ssh-cert")
     c.ssh(DAVE, "dave")
-    expect("ssh-users:", c.type_page("docs/how-to/somebody-leaves.md", "1.")[0].output)
+    expect("ssh-users:", c.type_page("docs/use/somebody-leaves.md", "1.")[0].output)
     with chore(c, "somebody leaves", "`revoke`, no restart; 1 per operator", ours=1 + 3):
-        c.type_page("docs/how-to/somebody-leaves.md", "2.")
+        c.type_page("docs/use/somebody-leaves.md", "2.")
         expect("revoked", c.run(DAVE, "quorate ssh-cert", 1).stderr)
-        c.type_page("docs/how-to/somebody-leaves.md", "3.")
+        c.type_page("docs/use/somebody-leaves.md", "3.")
     let_timers_fire(c)
     expect("revoked", c.ssh(DAVE, "dave", is_let_in=False))
     expect("client_unknown", doctor_says(c, DAVE))
@@ -265,33 +265,33 @@ def erin_only_ever_asks_for_certificates(c):
 @step(set_up)
 def upgrade(c):
     with chore(c, "upgrade", "a page", ours=4, others=4, restarts=3):
-        c.type_page("docs/how-to/upgrade.md")
+        c.type_page("docs/run/upgrade.md")
 
 
 @step(set_up)
 def the_calendar(c):
     expires = c.json(ALICE, "quorate status")["bundle_expires"]
-    c.type_page("docs/how-to/calendar.md")
+    c.type_page("docs/run/calendar.md")
     assert c.json(ALICE, "quorate status")["bundle_expires"] > expires
 
 
 @step(erin_only_ever_asks_for_certificates)
 def an_address_changes(c):
     with chore(c, "an address changes", "followed", ours=3, others=2, restarts=1):
-        c.type_page("docs/how-to/replace-a-node.md", "Move")
+        c.type_page("docs/run/replace-a-node.md", "Move")
     signs_without(c, "charlie", ERIN)
 
 
 @step(set_up)
 def back_up(c):
     with chore(c, "backup", "a list", ours=3 + 1, others=3 + 2):
-        c.type_page("docs/how-to/back-up.md", "Back up every day")
+        c.type_page("docs/run/back-up.md", "Back up every day")
 
 
 @step(back_up)
 def a_home_is_restored(c):
     c.run(ALICE, "mv .config lost-home && mv .ssh/id_ed25519 lost-key")
-    c.type_page("docs/how-to/back-up.md", "Recover")
+    c.type_page("docs/run/back-up.md", "Recover")
     c.run(ALICE, "quorate ssh-cert")
 
 
@@ -301,7 +301,7 @@ def a_machine_burns(c):
         c.run("alpha", "quorate-node export /var/lib/quorate/alpha -o acme.export")
     c.burn("charlie")
     with chore(c, "a machine burns", "2, and 1 per operator", ours=2 + 3, others=2):
-        for command in c.type_page("docs/how-to/replace-a-node.md", "1.", "2.", "3."):
+        for command in c.type_page("docs/run/replace-a-node.md", "1.", "2.", "3."):
             assert "UNKNOWN" not in command.output, command.output
         c.members[c.members.index("charlie")] = c.successors["charlie"] = "delta"
     unspared = c.run(ALICE, "quorate root reshare --all --replace charlie=delta.card", None)
@@ -323,7 +323,7 @@ def rosters_follow_the_new_node(c):
 def the_ssh_ca_is_replaced(c):
     old = c.signer_of(ERIN)
     with chore(c, "the SSH CA is replaced", "a page; renewal moves over", ours=2 + 2 * 3, others=1):
-        c.type_page("docs/how-to/replace-a-root.md", "Replace an SSH CA")
+        c.type_page("docs/run/replace-a-root.md", "Replace an SSH CA")
         c.ssh(ERIN, "erin")
         c.run(ERIN, "quorate ssh-cert")
         assert c.signer_of(ERIN) != old
@@ -333,7 +333,7 @@ def the_ssh_ca_is_replaced(c):
 
 @step(the_ssh_ca_is_replaced)
 def the_old_ssh_ca_is_retired(c):
-    c.type_page("docs/how-to/replace-a-root.md", "Retire")
+    c.type_page("docs/run/replace-a-root.md", "Retire")
     expect("root_retired", c.run(ERIN, "quorate ssh-cert --root ssh-users", None).stderr)
     c.run(ERIN, "quorate ssh-cert")
     c.run(ALICE, "quorate ssh-cert")
@@ -344,7 +344,7 @@ def the_tls_root_is_replaced(c):
     issuer = "openssl x509 -noout -issuer -in /etc/quorate/tls/nginx.pem"
     old = c.run("web", issuer).stdout
     with chore(c, "the TLS root is replaced", "a page; renewal moves over", ours=3 + 3 * 3):
-        c.type_page("docs/how-to/replace-a-root.md", "Replace the TLS root")
+        c.type_page("docs/run/replace-a-root.md", "Replace the TLS root")
         visit_web(c)
         c.run_service("web", "quorate-tls@nginx", "--before 366d")  # as if it were due
         assert c.run("web", issuer).stdout != old
@@ -368,7 +368,7 @@ def a_clock_was_ahead(c):
 
     c.answers["FINDING"] = findings
     with chore(c, "a clock was ahead", "settled once", ours=4, others=2, restarts=1):
-        c.type_page("docs/how-to/troubleshooting.md", "A node's clock was ahead")
+        c.type_page("docs/run/incidents.md", "A node's clock was ahead")
         c.run(ERIN, "quorate ssh-cert --nodes alpha,bravo")
         c.run(ALICE, "quorate audit pull && quorate audit verify")
 
@@ -411,7 +411,7 @@ def the_timer_is_forgotten(c):
         c.type(Command(ALICE, "quorate doctor", exit=1))
         expect("is overdue", c.typed[-1].output)
         awaited("is overdue", lambda: c.page("alpha"))
-    c.type_page("docs/how-to/troubleshooting.md", "Servers refuse everybody")
+    c.type_page("docs/run/incidents.md", "Servers refuse everybody")
     assert "list_overdue" not in doctor_says(c)
     c.run(ALICE, verify_crl)
 

@@ -137,7 +137,7 @@ class Company(Typist):
             shutil.copy(sent, self.home(target) / name)
 
     def join(self, place, name, options="", to=None):
-        """As docs/how-to/add-a-person.md begins. The card is then with the operators."""
+        """As docs/use/add-a-person.md begins. The card is then with the operators."""
         self.carry(ALICE, "acme-public", place)
         self.run(place, f"quorate join {name} {options} --roster acme-public/roster.toml -o {name}.card"
                         " && cat acme-public/known_hosts >>~/.ssh/known_hosts")

@@ -75,8 +75,8 @@ def signing_goes_on(c):
 
 @step()
 def set_up(c):
-    c.type_page("docs/tutorials/deploy.md")
-    c.type_page("docs/how-to/add-a-person.md", "1.", "2.", "Every day")
+    c.type_page("docs/start/deploy.md")
+    c.type_page("docs/use/add-a-person.md", "1.", "2.", "Every day")
 
 
 @step(set_up)

@@ -64,8 +64,8 @@ class Page(html.parser.HTMLParser):
 
 @step()
 def set_up(c):
-    c.type_page("docs/tutorials/deploy.md")
-    c.type_page("docs/how-to/add-a-person.md", "1.", "2.", "Every day")
+    c.type_page("docs/start/deploy.md")
+    c.type_page("docs/use/add-a-person.md", "1.", "2.", "Every day")
     c.join(CAROL, "carol")
     c.admit("carol.card --group approvers")
 
@@ -93,7 +93,7 @@ def what_stands_around_a_card_is_not_shown(c):
 @step(set_up)
 def labels_and_reasons_stay_text(c):
     chat = open_chat(c)
-    c.type_page("docs/how-to/approve.md", "Tell them in a chat")
+    c.type_page("docs/use/approve.md", "Tell them in a chat")
     recorder, told = c.path("bravo", "recorder"), c.path("bravo", "told")
     recorder.write_text(RECORDER)
     recorder.chmod(0o755)

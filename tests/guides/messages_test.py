@@ -1,4 +1,4 @@
-"""The codes and messages by which docs/how-to/troubleshooting.md is sorted are ones that the programs have."""
+"""The codes and messages by which docs/run/incidents.md is sorted are ones that the programs have."""
 
 import re
 import unittest
@@ -20,7 +20,7 @@ class Messages(unittest.TestCase):
     def test_the_programs_say_what_the_page_quotes(self):
         known = sources()
         quoted = []
-        for section in (REPOSITORY / "docs/how-to/troubleshooting.md").read_text().split("\n## "):
+        for section in (REPOSITORY / "docs/run/incidents.md").read_text().split("\n## "):
             if not section.startswith(OF_OTHERS):
                 for cell in re.findall(r"^\| (.*?) \|", section, re.MULTILINE):
                     quoted += re.findall(r"`([a-z_]+)`", cell) + re.findall(r'"(.*?)"', cell)

@@ -1,4 +1,4 @@
-"""docs/how-to/replicas.md, typed by alpha's operator.
+"""docs/run/replicas.md, typed by alpha's operator.
 
     PYTHONPATH=tests/replicas:tests/lifecycle replicas_test.py BIN [STEP...]
 """
@@ -11,7 +11,7 @@ from replicated_company import ReplicatedCompany
 from steps import Steps, expect, same
 from stock_servers import wait_for
 
-GUIDE = "docs/how-to/replicas.md"
+GUIDE = "docs/run/replicas.md"
 BOB = "bob@laptop"
 BOTH_SERVE = {"alpha1": "serving", "alpha2": "serving"}
 
@@ -45,7 +45,7 @@ def the_servers_are_set_up(c):
 
 @step()
 def a_quorum_is_deployed(c):
-    c.type_page("docs/tutorials/deploy.md", "1.", "2.", "3.", "4.")
+    c.type_page("docs/start/deploy.md", "1.", "2.", "3.", "4.")
     c.run(ALICE, "quorate ssh-cert --nodes alpha,bravo && quorate audit pull")
 
 

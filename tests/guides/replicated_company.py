@@ -1,4 +1,4 @@
-"""The machines of docs/how-to/replicas.md beside those of company.py, with real PostgreSQL and HAProxy on loopback.
+"""The machines of docs/run/replicas.md beside those of company.py, with real PostgreSQL and HAProxy on loopback.
 
 A command is typed as company.py says, and also:
 

@@ -48,7 +48,7 @@ class Server(http.server.HTTPServer):
 
 
 def open_chat(company):
-    """The webhook of docs/how-to/approve.md."""
+    """The webhook of docs/use/approve.md."""
     chat = Server()
     company.at_the_end.append(chat.close)
     company.answers["https://chat.example.com"] = f"http://127.0.0.1:{chat.server_port}"

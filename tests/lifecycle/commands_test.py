@@ -1,4 +1,4 @@
-"""docs/how-to/root-lifecycle.md as it is typed, with stock tools as judges. Each test has a root of its own."""
+"""docs/run/roots.md as it is typed, with stock tools as judges. Each test has a root of its own."""
 
 import json
 import os

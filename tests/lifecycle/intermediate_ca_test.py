@@ -20,7 +20,7 @@ from certificate_authority import MEMBERS, TERMS
 from earlier_release import knows_chains, unpack_release
 from local_quorum import Quorum
 
-GUIDE = pathlib.Path(__file__).resolve().parents[2] / "docs/how-to/intermediate-ca.md"
+GUIDE = pathlib.Path(__file__).resolve().parents[2] / "docs/use/intermediate-ca.md"
 STEP = shutil.which("step", path=f"{GUIDE.parents[2]}/build/judges/bin:{os.environ['PATH']}")
 ROOTS = ("tls", "stepped", "vpn", "mid", "limited", "renewed", "wrong", "moving", "earlier", "beside")
 P256 = "-newkey ec -pkeyopt ec_paramgen_curve:P-256"

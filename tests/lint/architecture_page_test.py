@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Holds docs/explanation/architecture.md to the tree: every module has its line there, and the drivers are those of lint-modules."""
+"""Holds docs/contributing/architecture.md to the tree: every module has its line there, and the drivers are those of lint-modules."""
 
 import importlib.machinery
 import importlib.util
@@ -32,7 +32,7 @@ def drivers():
 
 def shown():
     """Each module of the page's tables, and whether its line says that it is a driver."""
-    with open(os.path.join(ROOT, "docs/explanation/architecture.md"), encoding="utf-8") as file:
+    with open(os.path.join(ROOT, "docs/contributing/architecture.md"), encoding="utf-8") as file:
         for line in file:
             if line.startswith("| `"):
                 _, names, _, driver_of, _ = line.split("|")
@@ -45,9 +45,9 @@ class ArchitecturePage(unittest.TestCase):
         found = set(modules())
         self.assertGreater(len(found), 10)
         named = {name for name, _ in shown()}
-        self.assertEqual(found - named, set(), "docs/explanation/architecture.md has no line for these modules")
+        self.assertEqual(found - named, set(), "docs/contributing/architecture.md has no line for these modules")
         gone = {name for name in named if not os.path.isdir(os.path.join(ROOT, name))}
-        self.assertEqual(gone, set(), "docs/explanation/architecture.md has lines for modules that are gone")
+        self.assertEqual(gone, set(), "docs/contributing/architecture.md has lines for modules that are gone")
 
     def test_says_which_modules_are_drivers(self):
         below_drivers = {name for name in modules() if any(f"{name}/".startswith(f"{driver}/") for driver in drivers())}

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Holds docs/reference/protocol.md to what it describes: its examples are the vectors, its codes the code's."""
+"""Holds docs/protocol/README.md to what it describes: its examples are the vectors, its codes the code's."""
 
 import hashlib
 import json
@@ -35,7 +35,7 @@ def examples(page):
 
 
 class ProtocolPage(unittest.TestCase):
-    page = read("docs/reference/protocol.md")
+    page = read("docs/protocol/README.md")
 
     def test_shows_the_vectors(self):
         shown = list(examples(self.page))

@@ -28,7 +28,7 @@ APT_LISTS = {str(path): signed_text(path.read_bytes()) for path in pathlib.Path(
 
 
 def blocks(page, language, heading=None):
-    text = (HERE.parent.parent / "docs/how-to" / page).read_text()
+    text = (HERE.parent.parent / "docs/use" / page).read_text()
     if heading:
         text = text.split(f"\n## {heading}\n")[1].split("\n## ")[0]
     found = re.findall(rf"^```{language}\n(.*?)^```", text, re.DOTALL | re.MULTILINE)

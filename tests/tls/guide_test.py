@@ -1,4 +1,4 @@
-"""docs/tutorials/private-ca.md, line by line."""
+"""docs/use/private-ca.md, line by line."""
 
 from ports import reserve_port
 from private_ca import Case, guide, machine, root

@@ -1,4 +1,4 @@
-"""One quorum with X.509 roots for the tests here, and the commands of docs/tutorials/private-ca.md."""
+"""One quorum with X.509 roots for the tests here, and the commands of docs/use/private-ca.md."""
 
 import atexit
 import functools
@@ -30,7 +30,7 @@ WIDE = ('usages = ["server", "client"], dns = ["*.corp.example"], common_names =
 
 def guide(heading: str, language: str = "sh") -> str:
     """With smaller primes, which are found sooner."""
-    text = (REPOSITORY / "docs/tutorials/private-ca.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    text = (REPOSITORY / "docs/use/private-ca.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
     found = re.findall(rf"^```{language}\n(.*?)^```", text, re.DOTALL | re.MULTILINE)
     assert found
     return "".join(found).replace("rsa-3072", "rsa-2048")

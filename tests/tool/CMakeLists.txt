@@ -1,4 +1,4 @@
-# quorate-primitives (docs/reference/primitives.md): the door for other implementations. Built beside the
+# quorate-primitives (docs/protocol/primitives.md): the door for other implementations. Built beside the
 # programs and never installed.
 quorate_program(quorate-primitives COLD
   SOURCES document_operations.cpp dkg_operations.cpp fields.cpp frost_operations.cpp json_line.cpp

@@ -1,4 +1,4 @@
-"""The quorum of docs/tutorials/deploy.md in one folder, with logins and ACME, and the commands of the guides. It judges nothing.
+"""The quorum of docs/start/deploy.md in one folder, with logins and ACME, and the commands of the guides. It judges nothing.
 
 Each node and each person's computer is a folder of that name. alice and adam are administrators, `timer` renews the lists,
 and approver approves files. All that is typed is kept in `typed`.

@@ -1,4 +1,4 @@
-"""`quorate login` with imitations of the providers that docs/how-to/log-in.md names, with a real Keycloak, and on awkward laptops.
+"""`quorate login` with imitations of the providers that docs/use/log-in.md names, with a real Keycloak, and on awkward laptops.
 
     logins_test.py BIN [what unittest takes]
 """
@@ -62,7 +62,7 @@ PRODUCTS = {
 
 def guide():
     """For each provider, the path of its issuer and the other options."""
-    text = (REPOSITORY / "docs/how-to/log-in.md").read_text().replace("\\\n", "").replace("CLIENT", "quorate")
+    text = (REPOSITORY / "docs/use/log-in.md").read_text().replace("\\\n", "").replace("CLIENT", "quorate")
     found = re.findall(r"^### ([^\n]*).*?^quorate-node allow-login \S+ --issuer (\S+) ([^\n]*)", text, re.M | re.S)
     return {name: (urllib.parse.urlsplit(issuer).path, options) for name, issuer, options in found}
 

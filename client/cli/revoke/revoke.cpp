@@ -95,7 +95,7 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
     words += "`quorate krl make` turns the list into the KRL that sshd reads\n";
   return words +
          "Was it a mistake? The entry stays until its end, so use another name or key: "
-         "docs/how-to/revoke.md\n";
+         "docs/use/revoke.md\n";
 }
 
 // An entry shuts a person or key out until it ends, but leaves them in the nodes' files.

@@ -1,5 +1,5 @@
 // Keeps a gateway's TrustState fresh without a restart: reads the policy, and follows the trust folder
-// on disk or on a web server (docs/reference/lists-and-bundles.md).
+// on disk or on a web server (docs/protocol/lists-and-bundles.md).
 //
 //   Refresher refresher(config, folder, log);
 //   QUORATE_TRY(auto state, refresher.begin(memory));         before the gateway listens

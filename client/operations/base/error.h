@@ -22,7 +22,7 @@ enum class Exit : int {
 // One node's part in a failure.
 struct NodeOutcome {
   std::string node;
-  std::string code;  // as in docs/reference/protocol.md, or `silent`, `lied`
+  std::string code;  // as in docs/protocol/README.md, or `silent`, `lied`
   std::string reason;
   std::optional<coordinator::ReportedVerdict> verdict = {};  // if it recorded one
   std::string evidence = {};                                 // the file with the proof, if it lied

@@ -46,7 +46,7 @@ struct Params {
   std::optional<AcmeParams> acme = {};
 };
 
-// Nodes that are late, refuse, and stay away for a while, within the rules (docs/how-to/rude-quorum.md):
+// Nodes that are late, refuse, and stay away for a while, within the rules (docs/contributing/rude-quorum.md):
 // for those who write clients. At most `unwell` of them are so at once that they can't sign.
 struct Rude {
   std::uint64_t seed;

@@ -87,7 +87,7 @@ root = "trust"
 statement = "bundle"
 requester = { groups = ["keepers"] }
 
-# For roots that you may create: docs/how-to/releases.md.
+# For roots that you may create: docs/use/releases.md.
 [[profile]]
 name = "archive"
 root = "archive"

@@ -1,5 +1,5 @@
 // Runs a recording again, on today's code and with the real group, and says where it decides
-// otherwise than it did then (docs/how-to/recordings.md).
+// otherwise than it did then (docs/contributing/recordings.md).
 //
 //   QUORATE_TRY(const Report report, replay(bytes, folder, [](const std::string& line) { ... }));
 //

@@ -1,4 +1,4 @@
-// The promises of a quorum, checked on everything that happens (docs/explanation/simulation.md lists them). An
+// The promises of a quorum, checked on everything that happens (docs/contributing/simulator.md lists them). An
 // observer that sees all: what each core answered, what each disk holds, what clients ended with.
 //
 //   Promises promises;

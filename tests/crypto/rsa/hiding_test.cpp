@@ -1,5 +1,5 @@
 // A reshare signs as well with short coefficients as with long ones, and then gives the dealers' shares
-// away. So these tests look at the deals. The lengths are those of docs/reference/protocol-dealing.md.
+// away. So these tests look at the deals. The lengths are those of docs/protocol/dealing.md.
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Tokens as identity providers and CI systems make them, judged by what docs/how-to/identity-providers.md
+// Tokens as identity providers and CI systems make them, judged by what docs/use/identity-providers.md
 // recommends for each. Their shapes are those of the providers' public documentation, with names and
 // keys of our own.
 
@@ -120,7 +120,7 @@ struct Recommended {
   std::string url, binding, claims;
 };
 std::map<std::string, Recommended> recommended() {
-  std::ifstream in(places::tree() + "/docs/how-to/identity-providers.md");
+  std::ifstream in(places::tree() + "/docs/use/identity-providers.md");
   const std::regex row(R"(\| ([^|]+) \| `(https[^`]+)` \| `(nonce|audience)` \| `([^`]+)` \|)");
   std::map<std::string, Recommended> out;
   for (std::string line; std::getline(in, line);) {

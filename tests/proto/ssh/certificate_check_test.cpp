@@ -273,7 +273,7 @@ TEST(CertificateCheck, AllowsTheLimitsThemselves) {
   EXPECT_TRUE(check(fields, root_key()).has_value());
 }
 
-// docs/reference/protocol.md, "Codes": layout first, then the codes in the order of the table.
+// docs/protocol/README.md, "Codes": layout first, then the codes in the order of the table.
 TEST(CertificateCheck, FailsWithTheFirstCodeOfTheTable) {
   CertificateFields fields = good_fields();
   fields.extensions = {"permit-all"};

@@ -173,7 +173,7 @@ TEST(Evidence, WithABrokenSignatureIsMalformed) {
   EXPECT_THAT(verify(cut, use, ask), FailsWith(Code::evidence_malformed));
 }
 
-// docs/reference/protocol.md, "Codes": the first of the table that fits, whatever else is wrong.
+// docs/protocol/README.md, "Codes": the first of the table that fits, whatever else is wrong.
 TEST(Evidence, FailsWithTheFirstCodeOfTheTable) {
   Sshsig wrong = evidence("file");
   wrong.signature.back() ^= 1;

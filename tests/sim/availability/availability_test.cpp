@@ -21,7 +21,7 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 using ::testing::StartsWith;
 
-// Nodes that fail every 720 h for 4 h, as in the table of docs/explanation/simulation.md.
+// Nodes that fail every 720 h for 4 h, as in the table of docs/contributing/simulator.md.
 std::string plain(unsigned threshold, unsigned nodes, const std::string& more = "",
                   const std::string& of_each = "") {
   std::string text = "root = { threshold = " + std::to_string(threshold) + " }\nnode = [\n";
