@@ -14,7 +14,7 @@ import unittest
 from certificate_authority import MEMBERS, TERMS, allow_servers, make_old_ca
 from local_quorum import Quorum
 
-GUIDE = pathlib.Path(__file__).parents[2] / "docs/run/routine.md"
+GUIDE = pathlib.Path(__file__).parents[2] / "docs/use/revoke.md"
 
 
 class Served(http.server.SimpleHTTPRequestHandler):
