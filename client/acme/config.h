@@ -1,4 +1,4 @@
-// acme.toml, the settings of `quorate-acme`: docs/protocol/acme-front-end.md. Reads no file. Paths stand
+// acme.toml, the settings of `quorate-acme`: docs/reference/settings/acme.md. Reads no file. Paths stand
 // here as they were written; a relative one is meant from the folder of acme.toml.
 
 #pragma once

@@ -1,4 +1,4 @@
-// What the front end's status page and metrics say beside its quorums: docs/reference/acme-commands.md.
+// What the front end's status page and metrics say beside its quorums: docs/reference/metrics.md.
 
 #pragma once
 

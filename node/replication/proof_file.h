@@ -1,4 +1,4 @@
-// A replica's Proof on its own disk. docs/protocol/replicas.md has the format.
+// A replica's Proof on its own disk.
 //
 // The file has two slots, each with a checksum. A save writes one slot and syncs, so a power cut leaves
 // the other whole. It then copies that slot over the other without a sync, so that damage to one slot
@@ -6,6 +6,29 @@
 //
 // After a failed sync nobody knows what the file holds, and a new process does not know which slot is
 // durable. In both cases the next save writes a new file, and renames it.
+//
+// Of the slots with a good checksum, that with the higher sequence number counts. Integers are
+// big-endian, and a name has one byte of length in front. A slot has these bytes:
+//
+//   14       `quorate-proof` and a line feed
+//   8        sequence number
+//   4        length of the body, which is all from here to the checksum
+//   1        version: 1
+//   4 + n    the node's origin, with its length
+//   1 + n    the replica's name
+//   16       its id
+//   8        the number of its newest process
+//   8 + 16   the round's number and id
+//   8 + 32   the ledger's size and root hash
+//   8 + 16   the number and id of the newest change
+//   2 + ...  the other replicas: their count, then the id and name of each
+//   2 + ...  its former ids: their count, then the ids
+//   32       SHA-256 of all bytes of the slot before it
+//
+// File and database can't be written at once. A round, a new replica's id and a process's number
+// go to the file first: after a crash the next turn writes the row, or begins another round.
+// Records and changes go to the database first: after a crash it has a commit of which no answer
+// has left, and which may stay or be lost.
 
 #pragma once
 

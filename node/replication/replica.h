@@ -8,6 +8,24 @@
 //
 // Outside of a turn no transaction begins. Each commit is noted in a file of this replica's own before
 // commit() returns. Once a commit has failed, so do all later ones of that turn, and end().
+//
+// An idle replica takes a turn each second, and writes its row no more often unless its state
+// changes. It waits 2 s for the lock. The server ends the connection of a holder that is idle for
+// 10 s. That is 120 s in a ceremony's step, which may wait for the token, and in a first turn or
+// after a failed one, which verify all revocation lists again.
+//
+// The keeper is the first by name of those that serve. It deletes a rate limit's row only 120 s
+// after the limit has refilled, so that a fast clock does not refill it for a slow one. A replica
+// that was away until the ledger's end that it knows was archived may need the archive to prove.
+//
+// Turn::may_set_settings is narrow for two reasons. The others may have been locked out together
+// with this replica. And one that was refused for old files must not put them in force when the
+// others next fall silent.
+//
+// All replicas use one token. One that does not see a share's key yet answers
+// `custody_unavailable`, records nothing, and looks again each second. One that has lost the lock
+// may make a key that another has made too. That is harmless: a share opens under the key that
+// sealed it, and both are destroyed with the epoch, once a commit has confirmed its end.
 
 #pragma once
 

@@ -1,7 +1,11 @@
-// The tables `head`, `replica` and `change`. docs/protocol/replicas.md describes their columns.
+// The tables `head`, `replica` and `change`. Integers are `bigint`, and all else is `bytea`.
 //
 // Everything fails with `io`, also where a row is not as a replica would have written it. What writes
 // does so within a transaction of the caller's.
+//
+// Only replicas and the commands of `quorate-node` write them, under the lock. `head` has one row,
+// whose `copy_id` and `enabled` say which move has filled the database, and whether it is finished.
+// `replica` has a row for each id that there ever was. Neither it nor `change` is ever pruned.
 
 #pragma once
 

@@ -34,6 +34,7 @@ bool is_clock_off(std::int64_t offset_ms);
 
 // health::Replica::state has their words.
 enum class State { serving, silent, joining, waiting, halted, other_settings, clock_off };
+// The first that applies of halted, silent, waiting, joining, clock_off, other_settings, serving.
 State state_of(const Row& row, const View& view, const Bytes& run, std::uint64_t server_ms);
 std::string word_for(State state);
 

@@ -153,7 +153,7 @@ class Reader:
         self.certbot(f"revoke {self.server} --cert-name web.corp.example --no-delete-after-revoke")
         self.q.run(f"quorate revoke --renew --to trust {options} --gap 0s")
         assert self.is_revoked("web.corp.example") and not self.is_revoked("shop.example")
-        assert "`quorate revoke shop`" in section("Revoke as an operator")
+        assert "`quorate revoke shop`" in section("Revoke as an administrator")
         self.q.run("quorate revoke shop --to trust")
         assert self.is_revoked("shop.example")
 

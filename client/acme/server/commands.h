@@ -1,4 +1,4 @@
-// The commands of `quorate-acme`: docs/reference/acme-commands.md. Only run() prints.
+// The commands of `quorate-acme`: docs/reference/commands/quorate-acme.md. Only run() prints.
 
 #pragma once
 
@@ -41,9 +41,13 @@ struct InitOptions {
   std::string profile = "acme";
   std::vector<std::string> dns;
 };
+// Refuses a folder that has an acme.toml, and keeps keys that are in `client` already. Writes one
+// profile, `servers`, for 90 days. Needs ssh-keygen, as does signing the front end's certificate.
 [[nodiscard]] Result<Printed> init(const InitOptions& options);
 
-// Serves until SIGTERM.
+// Serves until SIGTERM, and then answers for 3 s at most. Starts even if no node answers, but waits
+// for a certificate of its own, with pauses from 2 s to a minute. That lasts 30 days, and gets
+// a new key after 20. If SIGHUP finds wrong certificate files, the old certificate stays.
 [[nodiscard]] Status run(const Path& folder);
 
 struct CheckOptions {
@@ -51,6 +55,9 @@ struct CheckOptions {
   std::string name;
   std::string profile;  // empty: the first
 };
+// Orders with a new account key, which a profile that pins accounts refuses. Stores nothing, and
+// needs no run(). Exits with 0 if at each root enough nodes stamp and reach the host. For a
+// wildcard, or where http-01 is not allowed, the stamps alone count.
 [[nodiscard]] Result<Printed> check(const CheckOptions& options);
 
 struct InviteOptions {

@@ -6,6 +6,12 @@
 //   front_end->stop([&] { io.stop(); });
 //
 // It listens once it has asked each quorum for its roots, and has a certificate.
+//
+// A body above 64 KiB gets 413, and a header above 16 KiB 431. A handshake or a request may take
+// 10 s, and the pause between requests 60 s. Beyond 512 handshakes, the IPv4 address or /64 that
+// has the most loses its oldest. Beyond 2,048 connections, it loses the one that has been idle
+// longest. If none is idle, and the newcomer's address has fewer, it loses its oldest that waits
+// for no answer. Otherwise the newcomer gets 503.
 
 #pragma once
 

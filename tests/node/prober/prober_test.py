@@ -1,5 +1,5 @@
 """The real prober against nsd, signed and split, and against servers that are slow, endless or malformed. The test plays the
-node, with the layout of docs/protocol/acme-validation.md, in a namespace that has loopback alone.
+node, with the layout of node/prober/server.h, in a namespace that has loopback alone.
 
     prober_test.py BIN
 """

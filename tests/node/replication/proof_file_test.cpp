@@ -69,7 +69,7 @@ TEST_F(ProofFileTest, KeepsTheLargestProofOnARealDiskForItsOwnerAlone) {
   EXPECT_EQ(open_real().proof(), proof);
 }
 
-// Written from docs/protocol/replicas.md. Later releases must read these bytes.
+// Written from the layout in proof_file.h. Later releases must read these bytes.
 TEST_F(ProofFileTest, ReadsTheDocumentedFormatAndRefusesAnotherVersion) {
   const auto put_version = [&](const std::string& version) {
     const std::string rest_of_id(30, '0');
