@@ -1,5 +1,5 @@
-// acme.toml, the settings of `quorate-acme`: docs/reference/settings/acme.md. Reads no file. Paths stand
-// here as they were written; a relative one is meant from the folder of acme.toml.
+// acme.toml, the settings of `quorate-acme`: docs/reference/settings/acme.md. Reads no file. Paths
+// stand here as they were written; a relative one is meant from the folder of acme.toml.
 
 #pragma once
 
