@@ -11,6 +11,11 @@
 //
 // Memory holds only the certificates that concern what is sought. Of all others a few facts are
 // sorted in temporary files, since they can still share a key or a serial, or hide behind erased names.
+//
+// An SSH certificate stays on the list until an hour after it expires. If no node kept its expiry,
+// the command assumes the longest validity that its profile allows, or else a year. If more than 16
+// of a person's SSH certificates are for one key that nobody else uses, and that has asked for one
+// of them, the key is listed in their place.
 
 #pragma once
 

@@ -1,5 +1,16 @@
 // Whether enough members of each root hold a revocation list. With n - t + 1 of them, every t that
 // could sign include one that refuses, and so does every hand-over.
+//
+// A home can't count the holders of a root that it has not pinned, as when the home is new and the
+// members are down. If the trust bundle names that root and it may still sign, or if t of its
+// members describe it, the command fails with `too_few_holders`. If fewer nodes describe it, the
+// command warns, and `complete` is false.
+//
+// A node without the feature `addresses` looks up only the name that its policy gives. If it offers
+// logins, and the person has no known subject, it does not count as a holder.
+//
+// `quorate` creates, imports or deals a root only if fewer than t of its members lack the lists.
+// For a revocation root, none may.
 
 #pragma once
 

@@ -6,6 +6,9 @@
 // that epoch: a node that lost its database and was repaired has begun a new ledger. Epochs that
 // have been over for longer than a certificate lives need no ledgers. That is ten years for a root of
 // which some ledger shows a certificate of more than 366 days.
+//
+// Anything less is a gap. So are epochs that the client can't trace back, and valid certificates
+// whose requester or serial was erased from the ledgers.
 
 #pragma once
 

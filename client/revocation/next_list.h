@@ -7,6 +7,15 @@
 //     if (!next.is_needed) break;
 //     … offer its batches, have it signed, add it to `lists`
 //   }
+//
+// A renewal adds nothing of its own, and copies from other roots' lists only what fits. So it does
+// not fail for lack of room, unless lists that were signed side by side are too large together.
+// `list free` resolves that.
+//
+// `quorate revoke --batch` moves all X.509 entries into batches. Once a list names a batch, every
+// run does so when those entries would exceed 256 KiB or have no room. A run also begins batches by
+// itself if the certificates that it must copy from other roots' lists would not fit. Above 64
+// batches it packs a root's batches anew.
 
 #pragma once
 

@@ -1,6 +1,15 @@
 // Whether a certificate belongs to a person who is revoked, given that some ledger says so. A node
 // can write what it likes, and its operator can give any key any name. So it takes a threshold of
 // ledgers, or the requester's own signature and a threshold of policies.
+//
+// The first case that fits decides. t is the threshold of the certificate's epoch.
+//
+// - t ledgers name the person. Or the requester's signature verifies, and t policies give or gave
+//   that key to the person. Or the revoked ACME account signed the order. It is revoked.
+// - Wherever the person is named, the signature is false, or t policies give its key to somebody
+//   else. It stays valid, and a warning names the node.
+// - No ledger names anybody else. It is revoked, but at most 100 on the word of a single ledger.
+// - Anything else, and those beyond the 100, is in doubt: it is shown, and stays valid.
 
 #pragma once
 

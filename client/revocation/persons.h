@@ -8,6 +8,26 @@
 // One node must not get somebody revoked along with another. So what a policy says takes the word of a
 // threshold. So does a login, or the use of a key, but for the ledgers that were not read: only the
 // nodes that signed know of those.
+//
+// What belongs to a person, and on what condition:
+//
+// - a subject, `ISSUER:SUBJECT`, or an ACME account: t policies last gave it to that name
+// - a key: the same, and it has signed a request or an approval. Anybody can put a root's public
+//   key on their card.
+// - a former name: it left t policies, and this name got one of its keys, subjects or accounts.
+// - an address, and its account: the subject's last login had that verified address, in one of the
+//   issuer's `email_domains`
+// - whoever else has that account, by a card or by a login: together they have one name in the
+//   policy at most, one subject at each provider, and one address
+//
+// Somebody is in doubt if only fewer ledgers or an earlier address link them to the person, or if
+// they got the person's key under a new name. `revoke` then fails until you revoke them too, or
+// leave them out with `--except`. It also refuses to revoke you along with somebody else.
+//
+// If the last condition does not hold, the address or account could mean several people. `revoke`
+// then refuses it, and prints the command for each. The command for a subject leaves the shared
+// account off the list. `person:NAME` takes the one whom the policy calls so: the others keep their
+// certificates, but can log in again only once a policy gives their subjects a name.
 
 #pragma once
 

@@ -9,6 +9,11 @@
 //   6. make the CRLs                                            the caller, also after a shortfall
 //
 // Once a list is signed it does all that it can, and reports at the end.
+//
+// Step 3 goes back five times at most. If no ledger has more than 5,000 records, the caller also
+// reads them in step 1, to show what it finds. It reads longer ones then only if nothing else can
+// say what is meant: a serial, a request id, or a name that is in no group. `--renew` reads no
+// ledgers, and only warns of too few holders.
 
 #pragma once
 

@@ -4,6 +4,19 @@
 //   slice body = u32 size ‖ raw32 root                                         sign("partials")
 //
 // where root is that of the RFC 6962 tree whose leaves are the partials' bodies (session.h).
+//
+// If a client would take brief answers from all members of a session, it sends their commitments on
+// without decoding them. Nodes still test every point of the others. The client decodes a session's
+// commitments before it judges any partial of that session, and when a node answers
+// `commitments_malformed`:
+//
+// - a commitment that is no valid point: Its owner is left out. Every node that refuses this
+//   session, now or later, is free for the next one. A node that signed in it is left out.
+// - only valid points: The node that refused is left out.
+//
+// The client remembers a node that gave a bad point or named a wrong R for as long as it runs. It
+// asks that node for full answers, and decodes the commitments of its sessions before it sends
+// them.
 
 #pragma once
 

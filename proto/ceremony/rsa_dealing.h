@@ -4,6 +4,20 @@
 //   rsa-opening  raw32 ceremony ‖ raw32 hellos ‖ u16 sender ‖ raw32 random
 //   rsa-deal     raw32 ceremony ‖ raw32 hellos ‖ N ‖ v ‖ v_1 .. v_n ‖ n envelopes
 //   rsa-refresh  raw32 ceremony ‖ raw32 hellos ‖ u16 sender ‖ C_1 .. C_(t-1) ‖ n envelopes
+//
+// What a dishonest party can do when a key is dealt:
+//
+// - The dealer can keep the key, or choose weak primes. It can't deal shares that don't fit, use
+//   another threshold, or import another key than the one proposed.
+// - The leader can stop the ceremony, or change whatever people did not compare. It can't read
+//   shares, or show members different views.
+// - t - 1 members can end the ceremony, or block the name by never confirming. They can't learn the
+//   key, or choose their random bytes after seeing the others'.
+//
+// The files of `quorate dealer` are armoured, and have the layout of a certificate without
+// confirms. `QUORATE TO DEALER` has the proposal, the hellos, and the openings in place of deals.
+// `QUORATE DEALT` has the proposal and the deal. An imported Ed25519 key acts as its own `dealer`
+// key, and there are no openings.
 
 #pragma once
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Holds docs/contributing/architecture.md to the tree: every module has its line there, and the drivers are those of lint-modules."""
+"""Holds docs/contributing/modules.md to the tree: every module has its line there, and the drivers are those of lint-modules."""
 
 import importlib.machinery
 import importlib.util
@@ -32,12 +32,11 @@ def drivers():
 
 def shown():
     """Each module of the page's tables, and whether its line says that it is a driver."""
-    with open(os.path.join(ROOT, "docs/contributing/architecture.md"), encoding="utf-8") as file:
+    with open(os.path.join(ROOT, "docs/contributing/modules.md"), encoding="utf-8") as file:
         for line in file:
             if line.startswith("| `"):
-                _, names, _, driver_of, _ = line.split("|")
-                for name in re.findall(r"`([a-z0-9_/]+)`", names):
-                    yield name, bool(driver_of.strip())
+                cell = line.split("|")[1]
+                yield cell.split("`")[1], "(driver)" in cell
 
 
 class ArchitecturePage(unittest.TestCase):
@@ -45,9 +44,9 @@ class ArchitecturePage(unittest.TestCase):
         found = set(modules())
         self.assertGreater(len(found), 10)
         named = {name for name, _ in shown()}
-        self.assertEqual(found - named, set(), "docs/contributing/architecture.md has no line for these modules")
+        self.assertEqual(found - named, set(), "docs/contributing/modules.md has no line for these modules; run script/docs")
         gone = {name for name in named if not os.path.isdir(os.path.join(ROOT, name))}
-        self.assertEqual(gone, set(), "docs/contributing/architecture.md has lines for modules that are gone")
+        self.assertEqual(gone, set(), "docs/contributing/modules.md has lines for modules that are gone")
 
     def test_says_which_modules_are_drivers(self):
         below_drivers = {name for name in modules() if any(f"{name}/".startswith(f"{driver}/") for driver in drivers())}

@@ -52,6 +52,7 @@ class Marks(unittest.TestCase):
 
 class PlantedBugs(unittest.TestCase):
     maxDiff = None
+    page = read("docs/contributing/planted-bugs.md")
 
     def test_the_page_says_where_each_stands(self):
         planted = {}
@@ -59,7 +60,7 @@ class PlantedBugs(unittest.TestCase):
             for bug in re.findall(r"QUORATE_(?:IF_)?PLANTED\((\w+)", text):
                 planted.setdefault(bug, set()).add(path)
         page = {}
-        for bug, places in re.findall(r"^\| `(\w+)` \|[^|]*\|([^|]*)\|", read("docs/contributing/simulator.md"), re.MULTILINE):
+        for bug, places in re.findall(r"^\| `(\w+)`[^|]*\|([^|]*)\|", self.page, re.MULTILINE):
             page[bug] = set(re.findall(r"`([a-z0-9_/]+\.(?:h|cpp))`", places))
         # Those that stand in a host of the simulator are the simulator's own affair.
         ours = {bug: {path for path in paths if not path.startswith("sim/")} for bug, paths in page.items()}
@@ -69,7 +70,7 @@ class PlantedBugs(unittest.TestCase):
     def test_every_bug_has_a_line(self):
         listed_bugs = read("crypto/base/plant.h").split("enum class Bug", 1)[1].split("}", 1)[0]
         known = set(re.findall(r"^  (\w+),", listed_bugs, re.MULTILINE)) - {"none", "canary"}
-        self.assertEqual(known, set(re.findall(r"^\| `(\w+)` \|", read("docs/contributing/simulator.md"), re.MULTILINE)))
+        self.assertEqual(known, set(re.findall(r"^\| `(\w+)`", self.page, re.MULTILINE)))
 
 
 if __name__ == "__main__":

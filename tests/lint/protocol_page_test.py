@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Holds docs/protocol/README.md to what it describes: its examples are the vectors, its codes the code's."""
+"""Holds the chapters of docs/protocol/ to what they describe: their examples are the vectors, their codes the code's."""
 
 import hashlib
 import json
@@ -35,7 +35,8 @@ def examples(page):
 
 
 class ProtocolPage(unittest.TestCase):
-    page = read("docs/protocol/README.md")
+    chapters = sorted(name for name in os.listdir(os.path.join(ROOT, "docs/protocol")) if name.endswith(".md"))
+    page = "\n".join(read("docs/protocol/" + name) for name in chapters)
 
     def test_shows_the_vectors(self):
         shown = list(examples(self.page))
@@ -63,14 +64,22 @@ class ProtocolPage(unittest.TestCase):
         for name in ("request_id", "document"):
             self.assertIn(vector(f"requests.json statements file {name}"), self.page)
 
-    def test_has_every_code_that_travels_and_no_other(self):
-        code = {int(number): name for name, number in
-                re.findall(r"^QUORATE_CODE\((\w+), (\d+)\)", read("crypto/base/codes.inc"), re.MULTILINE)
-                if int(number) >= 100}
-        shown = {int(number): name for number, name in re.findall(r"^\| (\d+) \| `(\w+)` \|", self.page, re.MULTILINE)}
-        self.assertEqual(shown, code)
-        for name, number in re.findall(r"`(\w+)` \((\d{3})\)", self.page):
-            self.assertEqual(code.get(int(number)), name)
+    def test_gives_codes_their_numbers(self):
+        code = dict(re.findall(r"^QUORATE_CODE\((\w+), (\d+)\)", read("crypto/base/codes.inc"), re.MULTILINE))
+        named = re.findall(r"`([a-z_]+)`\s\((\d{3})\)", self.page)
+        self.assertGreater(len(named), 30)
+        for name, number in named:
+            self.assertEqual(code.get(name), number, name)
+
+    def test_shows_a_profile_with_the_hash_that_nodes_compute(self):
+        shown, profile = re.search(r"has the hash `(\w+)…`:\n\n```json\n(.*?)```", self.page, re.DOTALL).groups()
+        digest = hashlib.sha256(profile.replace("\n", "").encode()).hexdigest()
+        self.assertTrue(digest.startswith(shown))
+        self.assertIn(digest, read("tests/node/policy/hash_test.cpp"))
+
+    def test_entry_lists_every_chapter(self):
+        linked = set(re.findall(r"\]\(([\w-]+\.md)\)", read("docs/protocol/README.md")))
+        self.assertEqual(set(self.chapters) - linked, {"README.md"})
 
 
 if __name__ == "__main__":

@@ -1,5 +1,18 @@
 // The RSA roots of a run: their dealers, honest or not, and the certificates that are asked of them.
 // The module's own.
+//
+// With `--rsa`, the first root is dealt or imported as RSA, and the requests are for X.509
+// certificates. The code is the real code, with 512-bit keys (`sim/crypto`). OpenSSL verifies each
+// signature.
+//
+// In a third of the seeds, that root goes through the changes of epoch_plan.h. In the others, up to
+// two more roots are dealt during the faults, by leaders that crash and resume. Half of their
+// dealers lie, with a wrong share, verification key, threshold or key. No honest node may accept
+// such a root. Corrupt members and the adversary's client use the `rsa-…` strategies. Corrupt
+// members also use the strategies that work with any algorithm.
+//
+// P1a, P2 and the forgery attempt at the end of a run cover only Ed25519. CRLs of RSA roots,
+// resident shares and the node's RSA queue are not simulated.
 
 #pragma once
 

@@ -1,11 +1,81 @@
-// The promises of a quorum, checked on everything that happens (docs/contributing/simulator.md lists them). An
-// observer that sees all: what each core answered, what each disk holds, what clients ended with.
+// The promises of a quorum, checked on everything that happens. An observer that sees all:
+// what each core answered, what each disk holds, what clients ended with.
 //
 //   Promises promises;
 //   World world(seed, reader, promises);
 //   ...
 //   promises.at_end(nodes);
 //   promises.violations()
+//
+// How each is checked, here or by the oracle of its kind of run:
+//
+// - P1, no forgery: An honest node gives a partial only for a request that its policy allows and
+//   that it recorded as approved, and never while it has the root turned off. Every signature that
+//   anybody holds was approved by an honest node. At the end, everything that t - 1 members and all
+//   coordinators saw is combined, and must forge nothing.
+// - P1a, secrecy: In fast mode, every scalar that leaves an honest node is a linear combination of
+//   the values that honest nodes drew. Neither the root's secret nor an honest share may ever be in
+//   the span of those scalars.
+// - P2, no blind signing: Separate code rebuilds, from the statement, the bytes that each partial
+//   signs.
+// - P3, recorded first: When a partial leaves, its verdict is durable in the ledger. It is still
+//   there after every crash.
+// - P4, no nonce reuse: A table records every nonce pair that was used in an answer.
+// - P5, live: When all faults have ended, each root signs within half a minute. With ACME, an
+//   owner's order ends well if `views` nodes stayed up and were not misled. The front end loses no
+//   order and no revocation request that it has answered.
+// - P5a, no pressure: No client asks one node more than 400 times for one request.
+// - P6, blame: Only liars are convicted, and the evidence alone proves it. No honest node joins a
+//   malformed session.
+// - P7, old shares die: The adversary moves from node to node, and P1 and P1a hold over all epochs
+//   together. No nonce pair outlives its epoch. At the end, no honest HSM has a share key of an
+//   older epoch or a retired root.
+// - P8, nothing lost: All honest members of a root are in one epoch, each with its share. No node
+//   adopts an epoch in which fewer than t had a share. An imported key is destroyed only when every
+//   honest member has the root.
+// - P9, one key: The key, name, purpose and `imported` mark are the same in all records of a root.
+//   Every signature verifies under the first record.
+// - P10, secrets stay in: In one run in eight, all bytes that are written to a disk or sent are
+//   searched for identity keys and HSM keys.
+// - P11, ledger: At the end, each honest ledger verifies from its first leaf. A client that carries
+//   checkpoints for cosigning finds no honest node that contradicts itself, or shows less than
+//   before.
+// - P12, verifier: A second evaluator lets in exactly the same people as the gateway. It is slow,
+//   and shares no code with `proto/attestation`. The tests and the fuzzer for attestations use it
+//   too.
+// - P13, bounded: Batches, nonce pairs, refusals and frames stay within their limits. There is at
+//   most one timed refresh a day.
+// - P14, deterministic: Two runs of one seed have the same trace hash.
+// - P15, control is seen: Through ACME, an honest node signs only the key and names that the
+//   order's account asked for in that order. It saw each proof itself within the order's life, and
+//   `views` members saw them or lost their keys. One order gets one serial. A certificate is
+//   revoked only if its account or its key asked.
+// - P16, looks keep the rules: No probe goes to an address outside `reach`, to another path or
+//   port, or to a host outside the root's scope. None seeks a proof before CAA has allowed it.
+//   Servers mark what they send, and no reason, problem document or log line has that mark.
+// - P17, stays revoked: After `revoke` has ended with 0, no threshold approves a request of that
+//   person. Her living certificates are on the list, and on every later list and CRL. A released
+//   name gets no other content, and a retired root signs only CRLs. The CRLs of one revocation root
+//   have rising numbers.
+// - P18, nothing invented: No signed list adds what its requester may not add. No honest node takes
+//   a list of the adversary's own root. A search of all ledgers gives nobody's certificate to
+//   another person.
+// - P19, lists live: When all faults have ended, no member waits for a hand-over. A keeper with an
+//   empty home renews each list, gets its CRL, and revokes people.
+// - P20, admitted and approved: An honest node gives a partial only for somebody whom its operator
+//   admits at that moment, and only with an approval that counts there. No signature exists that
+//   fewer than t operators allow.
+// - P21, no node's word alone: A roster takes only members of proven records, with names and
+//   addresses that they signed. No client believes an approval, a decline, a request or an offer of
+//   a login that only hostile nodes show.
+// - P22, letters last: A letter that an honest node has shown is there after every crash, with its
+//   approval and its declines.
+// - P23, charged once: Without `--accept-clock`, no request is charged twice, and no serial serves
+//   two living certificates. That holds under pruning, erasing, migration and wrong clocks.
+// - P24, one node: The replicas of a node together exceed no rate limit. None changes a row outside
+//   of a transaction, or without the lock.
+//
+// A test of the coordinator checks the percentiles of P5a.
 
 #pragma once
 
