@@ -1,5 +1,5 @@
-// A node's own configuration, DIR/node.toml: docs/reference/node.md. Read strictly; every error
-// (`configuration`) names the file, the line and what was expected.
+// A node's own configuration, DIR/node.toml: deploy/settings/node.toml. Read strictly; every
+// error (`configuration`) names the file, the line and what was expected.
 
 #pragma once
 

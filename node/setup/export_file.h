@@ -1,5 +1,13 @@
 // A node's people and policy in one file, for a new node or a backup: `quorate-node export` writes it,
-// and `init --adopt` reads it. docs/reference/node.md has the format.
+// and `init --adopt` reads it. It is TOML:
+//
+//   kind, version                        "quorate-node-export" and 1
+//   quorum, node                         where it says that it comes from
+//   administrators_needed, refresh_every, retire_wait
+//   sections                             the text of node.toml's [[client]] and [[person]] sections
+//   [[file]]                             `path` and `text` of each policy and person's file
+//   [[pinned_keys]], [[certificates]]    `issuer` and `text` of each issuer's file
+//   [end]                                shows that the file was not cut short
 //
 // It holds no secret, and nothing that belongs to the one machine or its operator: no address, custody,
 // [web], [validation] or `on_waiting`, and nobody's role node-operator. It is not signed, and may come

@@ -1,4 +1,4 @@
-// Reads and writes people.d/NAME.toml: docs/reference/policy.md, "people.d".
+// Reads and writes people.d/NAME.toml: deploy/settings/people.d/bob.toml has every key.
 //
 //   version = 1
 //   name = "bob"

@@ -90,19 +90,19 @@ TEST(PolicyDifferences, AreOfMeaningAndNotOfWriting) {
               ElementsAre("profile release-files: removed", "profile files: added"));
 }
 
-// docs/reference/policy.md, whose example stands between the first ```toml and the next ```.
-std::string page() {
-  std::ifstream in(places::tree() + "/docs/reference/policy.md");
+std::string page(const std::string& path) {
+  std::ifstream in(places::tree() + "/" + path);
   return {std::istreambuf_iterator<char>(in), {}};
 }
-std::string block(const std::string& begin) {
-  const std::string text = page();
+// What stands between the first `begin` and the next ```.
+std::string block(const std::string& text, const std::string& begin) {
   const std::size_t at = text.find(begin) + begin.size();
   return text.substr(at, text.find("```", at) - at);
 }
 
 TEST(PolicyPage, ItsExampleLoadsAndSaysWhatThePageSays) {
-  std::string text = block("```toml\n");
+  std::string prose = page("docs/reference/policy.md");
+  std::string text = block(prose, "```toml\n");
   text = replaced(text, "\"ssh-ed25519 AAAA...\"", quoted(alice_key()));
   text = replaced(text, "\"sk-ssh-ed25519@openssh.com AAAA...\"", quoted(alice_fido()));
   text = replaced(text, "\"sk-ssh-ed25519@openssh.com AAAA...\"", quoted(carol_fido()));
@@ -112,7 +112,6 @@ TEST(PolicyPage, ItsExampleLoadsAndSaysWhatThePageSays) {
       "most "
       "7 d old";
   EXPECT_THAT(words, HasSubstr(promised));
-  std::string prose = page();
   std::replace(prose.begin(), prose.end(), '\n', ' ');
   EXPECT_THAT(prose, HasSubstr(promised));
 }
@@ -120,11 +119,12 @@ TEST(PolicyPage, ItsExampleLoadsAndSaysWhatThePageSays) {
 TEST(PolicyPage, ItsCanonicalJsonIsThatOfTheProfile) {
   const Policy policy = load(example());
   const Profile& profile = policy.contents().profiles[1];
-  std::string json = block("```json\n");
+  const std::string prose = page("docs/protocol/ledger.md");
+  std::string json = block(prose, "```json\n");
   json.erase(std::remove(json.begin(), json.end(), '\n'), json.end());
   json.erase(std::remove(json.begin(), json.end(), ' '), json.end());  // it has none of its own
   EXPECT_EQ(json, canonical_json(profile));
-  EXPECT_THAT(page(), HasSubstr(to_hex(profile.hash).substr(0, 16)));
+  EXPECT_THAT(prose, HasSubstr(to_hex(profile.hash).substr(0, 16)));
 }
 
 }  // namespace
