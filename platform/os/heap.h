@@ -1,4 +1,5 @@
 // The C library's heap, set up for a program that allocates and frees in batches.
+// We keep glibc's allocator, though tcmalloc is faster, because it detects a corrupt heap.
 
 #pragma once
 

@@ -3,6 +3,16 @@
 // The refresh timer runs once in every hour, at a random time. It makes new shares if they are
 // `refresh_every` old and every member is there; so does every repair. Ceremonies take no time, and
 // signing waits for none.
+//
+// A repair follows `mttr` and `repair_takes`, once that node and t others with shares are up. A
+// member that was down meanwhile needs no further ceremony. With fewer than t shares the root counts
+// as lost, and the run goes on with a new one. Nobody follows the advice to reshare.
+//
+// The formulas, with R for `refresh_every`:
+// - An outage of length x raises an alert with the probability (x - R) / R, and the advice to
+//   reshare with (x - 2R) / R, within 0 and 1. That ignores overlapping outages and upgrades.
+// - A node loses its share once in `mtbf` + `mttr` + `repair_takes`. That loses the root if exactly
+//   n - t other shares are lost at the time. This is exact while no repair waits for a node.
 
 #pragma once
 

@@ -1,4 +1,17 @@
-"""acme.py PROGRAMS SECONDS: `script/bench acme`. docs/run/performance.md has the method."""
+"""acme.py PROGRAMS SECONDS: `script/bench acme`.
+
+An order is for one new name, and includes its authorization, http-01, finalizing and the download. The rate is for 32 orders at once,
+and the time for one order on an idle server. Each figure is the median of three rounds, in which the servers take turns.
+
+All processes run in a network namespace with loopback alone, where nsd answers for the names. One program plays 64 subscribers, each
+with an address, an account and an open connection. It serves the proofs and verifies each certificate. It polls after 2 ms and then
+less often, because Retry-After counts whole seconds. Processor time is that of all the server's processes, and includes registering
+the accounts. A prober spends most of its time on a new DNS context for each query, so that it caches nothing.
+
+step-ca has its usual database and log, and validates once. Pebble stores nothing on disk, and its deliberate pauses and refusals are
+off. It deadlocks under 32 orders at once, so its rate is not comparable. To stay within the nodes' default limits, each measurement
+starts them anew, and ends before 6,000 orders.
+"""
 
 import collections
 import functools

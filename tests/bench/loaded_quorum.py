@@ -1,4 +1,15 @@
-"""A quorum of real processes with SoftHSM tokens, and quorate-load against it."""
+"""A quorum of real processes with SoftHSM tokens, and quorate-load against it.
+
+quorate-grow fills the nodes with the node's own code for storing. Up to 500,000 verdicts came a day ago in a rush of 2,000 a second,
+and the others at ten a second. So a node prunes 2,000 to 4,000 a second while it is measured. Their serials are not due for a week.
+
+Four clients, each with its own identity and connections, ask for 1,000 people. One thread runs them, with up to 240 requests under way.
+It signs each request with its person's key, and verifies each certificate. The rate is measured after 2 seconds of warming up. Latency
+is measured at half of that rate, from when each request was due, whether or not the earlier ones have been answered.
+
+Batches are small at half of the rate, and each costs a sync, an unsealing and two signatures. So two cores stay nearly busy, and one
+slow second of the machine makes a queue that decides p99. Emptying SQLite's log and pruning also hold requests for some milliseconds.
+"""
 
 import concurrent.futures
 import contextlib

@@ -1,4 +1,12 @@
-"""`script/bench peers`. The peers are built once, in build/peers."""
+"""`script/bench peers`. The peers are built once, in build/peers.
+
+FROST's figures are medians of seven runs. A partial signature includes decoding all commitments, and checking their order and the share.
+A node checks its share only once for each batch: `partial_share_open` is the time without that.
+
+loaded_quorum.py says how the quorum is loaded. step-ca has one Ed25519 key in a file, its usual log, and its usual database, which it
+syncs. Its own package fills that with certificates and spent tokens. Its load signs a token for each request, and verifies nothing.
+It is measured once it has compacted its database, with 32, 120 and 240 connections, and the best rate counts.
+"""
 
 import collections
 import contextlib

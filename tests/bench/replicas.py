@@ -1,4 +1,8 @@
-"""`script/bench replicas`."""
+"""`script/bench replicas`.
+
+Three copies of one quorum take turns. Ratios are taken within each round, and the figures are medians. A node on PostgreSQL has one
+replica and its own server, with default settings, on loopback, without TLS or a standby. RSA partials are counted and not combined.
+"""
 
 import concurrent.futures
 import contextlib

@@ -1,4 +1,11 @@
-"""`script/bench scale`. With a hundredth and a tenth of the size too, so that growth shows."""
+"""`script/bench scale`. With a hundredth and a tenth of the size too, so that growth shows.
+
+In each quorum two nodes hold the verdicts of the same requests, and only those two sign. The quorums take turns for three rounds, and
+the rate is the median. Memory is the most that a process had resident. One pull is killed halfway, and must go on.
+
+A node's start grows with the serials that it has not pruned, and not with its ledger. A first pull is limited by the node's processor
+if its database is in the system's cache. Without packed answers, as for texts in the archive, it takes up to twice as long.
+"""
 
 import contextlib
 import pathlib
