@@ -15,20 +15,52 @@
 namespace quorate::attestation {
 
 // Stable: programs, metrics and callers know them by name. In the order in which they are decided.
+// script/docs makes docs/reference/codes.md of the comment above each.
 enum class Reason : std::uint8_t {
+  // The attestation is not well formed or not canonical.
+  // Remedy: Send the output of `quorate attest` unchanged.
   malformed,
+  // The attestation exceeds the limits of docs/protocol/attestation.md.
+  // Remedy: Request one with fewer signatures or fields.
   too_large,
-  bundle_expired,  // the gateway's own: it must not go on with yesterday's roots
+  // The trust bundle has expired, so gateways let nobody in.
+  // Remedy: Run `quorate trust renew`. Deliver the result with `quorate trust update --to DIR`.
+  bundle_expired,
+  // Too few roots, or roots of too few operators, vouched. Nobody can vouch for themselves.
+  // Remedy: The gateway's log or `quorate attest` names the missing roots. Fix their refusals.
   rule_unmet,
+  // The attestation is for another gateway, or is for several and may be used only once.
+  // Remedy: Pass this gateway alone as `--aud`.
   audience,
+  // The attestation or client certificate is not valid yet.
+  // Remedy: Check that the clocks agree within a minute.
   not_yet,
+  // The attestation or client certificate has expired.
+  // Remedy: Get a new one.
   expired,
+  // The attestation lasts longer than the policy allows.
+  // Remedy: Request a shorter one.
   life,
+  // The attestation names a trust bundle that is too old, or unknown to the gateway.
+  // Remedy: Run `quorate trust update` for both client and gateway, and attest again.
   bundle_old,
+  // The gateway's revocation list is missing or overdue, lacks a batch, or is not the one that the
+  // attestation names.
+  // Remedy: Attest again. If everybody is refused, run `quorate revoke --renew`, and then `quorate
+  // trust update --to DIR` for the gateway.
   revocation_stale,
+  // The caller did not prove that they hold the attestation's key. Or their client certificate has
+  // the wrong root, usage or common name.
+  // Remedy: Use the key that the attestation names; see docs/use/gateway.md.
   possession,
+  // The attestation is for another resource or action, or no route matches.
+  // Remedy: Compare `--res` and `--act` with the gateway's routes.
   resource,
+  // The challenge is not open, or the attestation may have been used before.
+  // Remedy: Get a new challenge and attestation.
   replay,
+  // The person, key, certificate, attestation or a necessary root is revoked.
+  // Remedy: The gateway's log says which.
   revoked,
 };
 

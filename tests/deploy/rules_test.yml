@@ -1,5 +1,6 @@
-# `promtool test rules`: each alert fires for what it is for, and not before.
-rule_files: [../../deploy/prometheus/quorate.rules.yml]
+# `promtool test rules`: each alert fires for what it is for, and not before. Run it through alerts_test.py, which puts
+# the rules beside it without their remedies.
+rule_files: [quorate.rules.yml]
 evaluation_interval: 1m
 tests:
   - name: a root loses one node after the other
