@@ -205,7 +205,8 @@ class RealHosts(unittest.TestCase):
         self.equip("desk")
         for place, file in backups.items():
             self.people.carry("web", file, place)
-        self.people.type_page("docs/run/back-up.md", "Recover")
+        self.people.type_page("docs/run/incidents.md", "Restore the timer")
+        self.people.type_page("docs/run/incidents.md", "Restore an administrator")
         self.people.type_page("docs/use/add-a-server.md", "Serve")
         self.at("alice@desk", "quorate trust renew")
         self.revocation_arrives()

@@ -11,13 +11,46 @@ import sys
 from machines import Machines, why_not
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "..", "guides"))
-from pages import REPOSITORY, Typist, machine_of, user_of  # noqa: E402
+from pages import REPOSITORY, Command, Typist, commands_in, machine_of, user_of  # noqa: E402
 from terminal import Terminal  # noqa: E402
 
 SKIPPED = 77
 PAGES = ("docs/start/deploy.md", "docs/run/routine.md")
 # tests/guides has promtool judge the files.
 PROMETHEUS = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\nExecReload=/bin/true\n"
+# What no page types on these machines: the units of the KRL and of the gateway, in their sandboxes.
+SERVICES = r"""
+desk# runuser -u alice -- quorate root show revocations --format ssh >/etc/quorate/revocations.pub
+desk# echo 'QUORATE_TRUST=file:///var/lib/quorate-trust' >/etc/quorate/krl.conf
+desk# systemctl start quorate-krl
+desk# systemctl enable --now quorate-krl.timer
+desk# quorate krl show /var/lib/quorate-krl/revoked_keys
+alice@desk$ quorate trust show | sed -n 's/^ *sha256 //p' >first
+desk# cat >/etc/quorate/gateway.toml <<END
+name = "https://wiki.example.com"
+socket = "/run/quorate-gateway/socket"
+policy = "policy.toml"
+memory = "/var/lib/quorate-gateway/memory.db"
+
+[trust]
+first = "$(cat /home/alice/first)"
+folder = "/var/lib/quorate-trust"
+
+[[route]]
+path = "/*"
+resource = "wiki"
+action = "read"
+END
+desk# cat >/etc/quorate/policy.toml <<END
+[require]
+rule = "releases"
+END
+desk# quorate-gateway check /etc/quorate/gateway.toml
+desk# systemctl enable --now quorate-gateway
+desk# runuser -u quorate-sshd -- curl --fail --silent --show-error --retry 20 --retry-all-errors --retry-delay 1 \
+        --unix-socket /run/quorate-gateway/socket -X POST http://wiki.example.com/quorate/challenge
+desk# systemctl reload quorate-gateway
+"""
 
 
 class People(Typist):
@@ -63,6 +96,9 @@ def main():
         try:
             for page in pages:
                 people.type_page(page)
+            if pages == PAGES:
+                for place, line in commands_in(SERVICES):
+                    people.type(Command(place, line))
         except (AssertionError, RuntimeError) as error:
             print(error, people.abandon(), sep="\n")
             for machine in machines:

@@ -291,8 +291,24 @@ def back_up(c):
 @step(back_up)
 def a_home_is_restored(c):
     c.run(ALICE, "mv .config lost-home && mv .ssh/id_ed25519 lost-key")
-    c.type_page("docs/run/back-up.md", "Recover")
+    c.type_page("docs/run/incidents.md", "Restore an administrator", "Restore the timer")
     c.run(ALICE, "quorate ssh-cert")
+    c.type_page("docs/run/routine.md", "Audit")
+
+
+@step(set_up)
+def the_desk_is_lost_without_a_backup(c):
+    [c.answers["SHA256:OLD-KEY"]] = c.fingerprints(ALICE, ".ssh/id_ed25519.pub")
+    c.run(ALICE, "rm -r .config/quorate .ssh/id_ed25519*")
+    c.type_page("docs/run/incidents.md", "Replace an administrator")
+    c.run(ALICE, "quorate ssh-cert && quorate root refresh releases && quorate trust renew")
+    c.run("desk", "rm -r /var/lib/quorate-client /var/lib/quorate-trust/*"
+                  " && quorate join timer --timer --home /var/lib/quorate-client >timer.card")
+    for node in c.members:
+        c.carry("desk", "timer.card", node)
+    c.admit("timer.card --replace")
+    c.type(Command("desk", "quorate setup timer --from /home/alice/acme-public"))
+    c.type_page("docs/run/back-up.md", "Back up every day")
 
 
 @step(erin_only_ever_asks_for_certificates)
@@ -350,6 +366,19 @@ def the_tls_root_is_replaced(c):
         assert c.run("web", issuer).stdout != old
         visit_web(c, "tls-2")
     expect("try-reload-or-restart nginx", (c.home("web") / "asked-of-the-system").read_text())
+
+
+@step(set_up)
+def two_clocks_are_behind(c):
+    c.set_clocks(-7200, "alpha", "bravo")
+    try:
+        expect("clock_behind", c.run(ALICE, "quorate ssh-cert", 1).stderr)
+        said = c.run(ALICE, "quorate doctor", 1).stdout
+        for words in ("alpha: its clock is", "bravo: its clock is", "behind what it last recorded", "timedatectl set-ntp true"):
+            expect(words, said)
+    finally:
+        c.set_clocks(0, "alpha", "bravo")
+    c.run(ALICE, "quorate ssh-cert --nodes alpha,bravo")
 
 
 @step(erin_only_ever_asks_for_certificates)

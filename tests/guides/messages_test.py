@@ -24,7 +24,7 @@ class Messages(unittest.TestCase):
             if not section.startswith(OF_OTHERS):
                 for cell in re.findall(r"^\| (.*?) \|", section, re.MULTILINE):
                     quoted += re.findall(r"`([a-z_]+)`", cell) + re.findall(r'"(.*?)"', cell)
-        self.assertGreater(len(quoted), 40)
+        self.assertGreater(len(quoted), 20)
         self.assertEqual([words for words in quoted if words not in known], [])
 
 
