@@ -3,7 +3,7 @@ cmake_minimum_required(VERSION 3.25)
 # Without a preset this builds the release: the programs alone, optimised and hardened.
 set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, Debug, RelWithDebInfo or None")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "What the release is compiled with")
-project(quorate VERSION 0.1.0 LANGUAGES CXX)
+project(quorate VERSION 0.4.0 LANGUAGES CXX)
 
 option(QUORATE_TESTS "Build the tests, the simulator and the benchmark" OFF)
 option(QUORATE_WERROR "Stop at a compiler's warning" OFF)
@@ -56,6 +56,14 @@ endif()
 configure_file(cmake/version.h.in ${PROJECT_BINARY_DIR}/version/version.h @ONLY)
 add_library(quorate_version INTERFACE)
 target_include_directories(quorate_version INTERFACE ${PROJECT_BINARY_DIR}/version)
+# The commit has a file of its own, so that a new commit compiles nothing else again.
+set(commit_file ${PROJECT_BINARY_DIR}/version/commit.cpp)
+add_custom_target(quorate_find_commit BYPRODUCTS ${commit_file}
+  COMMAND ${CMAKE_COMMAND} -Dtree=${PROJECT_SOURCE_DIR} -Dversion=${PROJECT_VERSION} -Doutput=${commit_file}
+          -P ${PROJECT_SOURCE_DIR}/cmake/Commit.cmake COMMENT "Looking up the commit" VERBATIM)
+add_library(quorate_commit STATIC ${commit_file})
+add_dependencies(quorate_commit quorate_find_commit)
+target_link_libraries(quorate_commit PUBLIC quorate_version)
 
 include(cmake/Module.cmake)
 

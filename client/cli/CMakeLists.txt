@@ -32,7 +32,7 @@ quorate_module(client/cli
   PRIVATE quorate::client_keys quorate::platform_cli quorate::platform_containers quorate::platform_net
           quorate::platform_text quorate::proto_acme quorate::proto_ceremony quorate::proto_encoding quorate::proto_io
           quorate::proto_oidc quorate::proto_release quorate::proto_ssh quorate::proto_statement quorate::proto_status
-          quorate_version CLI11::CLI11 sodium)
+          quorate_commit CLI11::CLI11 sodium)
 
 # Seen from bin/, where they are in an installation.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/lib/quorate)

@@ -28,6 +28,7 @@
 #include "client/cli/status/status.h"
 #include "client/cli/trust/trust.h"
 #include "client/cli/x509_cert/x509_cert.h"
+#include "platform/cli/command.h"
 #include "platform/cli/parse.h"
 #include "platform/os/heap.h"
 #include "version.h"
@@ -38,54 +39,75 @@ namespace {
 struct TopCommand {
   std::string_view name;
   void (*add)(CLI::App& program, Chosen& chosen);
+  const char* group;
 };
+
+constexpr const char* everyday = "Everyday";
+constexpr const char* setting_up = "Setting up";
+constexpr const char* administering = "Administering";
+constexpr const char* gateways = "Gateways";
 
 // In the order of the help.
 constexpr TopCommand top_commands[] = {
-    {"join", add_join},
-    {"login", add_login},
-    {"defaults", add_defaults},
-    {"roster", add_roster},
-    {"status", add_status},
-    {"doctor", add_doctor},
-    {"setup", add_setup},
-    {"root", add_root},
-    {"dealer", add_dealer},
-    {"sign", add_sign},
-    {"ssh-cert", add_ssh_cert},
-    {"x509-cert", add_x509_cert},
-    {"certs", add_certs},
-    {"acme", add_acme},
-    {"agent", add_agent},
-    {"request", add_request},
-    {"approve", add_approve},
-    {"audit", add_audit},
-    {"blame", add_blame},
-    {"attest", add_attest},
-    {"verify", add_verification},
-    {"policy", add_policy_lint},
-    {"introduce", add_introduce},
-    {"revoke", add_revoke},
-    {"krl", add_krl},
-    {"trust", add_trust},
-    {"dev", add_dev},
+    {"login", add_login, everyday},
+    {"ssh-cert", add_ssh_cert, everyday},
+    {"x509-cert", add_x509_cert, everyday},
+    {"sign", add_sign, everyday},
+    {"request", add_request, everyday},
+    {"approve", add_approve, everyday},
+    {"agent", add_agent, everyday},
+    {"status", add_status, everyday},
+    {"doctor", add_doctor, everyday},
+    {"dev", add_dev, setting_up},
+    {"join", add_join, setting_up},
+    {"setup", add_setup, setting_up},
+    {"defaults", add_defaults, setting_up},
+    {"roster", add_roster, setting_up},
+    {"acme", add_acme, setting_up},
+    {"revoke", add_revoke, administering},
+    {"certs", add_certs, administering},
+    {"root", add_root, administering},
+    {"audit", add_audit, administering},
+    {"krl", add_krl, administering},
+    {"dealer", add_dealer, administering},
+    {"attest", add_attest, gateways},
+    {"verify", add_verification, gateways},
+    {"policy", add_policy_lint, gateways},
+    {"trust", add_trust, gateways},
+    {"introduce", add_introduce, command_line::rarely_needed},
+    {"blame", add_blame, command_line::rarely_needed},
 };
 
 // Declaring the options of every command takes longer than most commands run. So a line that begins
 // with a command gets only that one, and any other line gets all: for help, completion and mistakes.
 void add_commands(CLI::App& program, Chosen& chosen, std::string_view first_word) {
-  program.set_version_flag("--version", std::string(version));
+  program.set_version_flag("--version", std::string(version_and_commit()));
   program.require_subcommand(1);
   program.footer(
       "Example:\n"
       "  quorate dev up                       start a test quorum on this machine\n"
       "  quorate sign --help                  every command ends its help with an example\n"
       "\n"
-      "Exit codes: 0 done; 1 refused, or does not verify; 2 usage or configuration;\n"
-      "3 too few nodes; 70 internal error.");
+      "Results go to standard output, and all else to standard error. As a file's name, - is "
+      "standard input or output.\n"
+      "\n"
+      "Exit codes:\n"
+      "  0   the whole job was done\n"
+      "  1   the nodes refused or are out of order, or something does not verify\n"
+      "  2   a mistake in the command line or a file, a missing tool, or a result that can't be "
+      "written\n"
+      "  3   too few nodes answered in time\n"
+      "  70  an internal error");
   const auto* const named = std::ranges::find(top_commands, first_word, &TopCommand::name);
-  if (named != std::end(top_commands)) return named->add(program, chosen);
-  for (const TopCommand& command : top_commands) command.add(program, chosen);
+  for (const TopCommand& command : top_commands) {
+    if (named != std::end(top_commands) && named != &command) continue;
+    const std::size_t before = program.get_subcommands({}).size();
+    command.add(program, chosen);
+    const std::vector<CLI::App*> all = program.get_subcommands({});
+    for (std::size_t i = before; i < all.size(); ++i) all[i]->group(command.group);
+  }
+  command_line::set_group(program, command_line::rarely_needed,
+                          {"nonce", "audience", "--rude", "--seed", "--record", "--leave-behind"});
 }
 
 // --json counts even on a command line that does not parse.

@@ -14,5 +14,5 @@ quorate_program(quorate-node COLD ALSO_PLANTED
   SOURCES init_command.cpp operator_options.cpp main.cpp  # so that one unit parses CLI11
   FIRST ${QUORATE_SIGNING} platform/sql node/custody node/custody/pkcs11 node/store node/ledger node/revocation node/policy
         node/core node/server
-  LINK quorate::node_cli quorate::platform_cli quorate::platform_text quorate_version nlohmann_json::nlohmann_json CLI11::CLI11
+  LINK quorate::node_cli quorate::platform_cli quorate::platform_text quorate_commit nlohmann_json::nlohmann_json CLI11::CLI11
        sodium)

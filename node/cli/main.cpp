@@ -21,12 +21,14 @@
 #include "node/cli/owner.h"
 #include "node/custody/memory.h"
 #include "node/server/run.h"
+#include "platform/cli/command.h"
 #include "platform/cli/parse.h"
 #include "platform/text/printable_lines.h"
 #include "version.h"
 
 namespace {
 
+namespace command_line = quorate::command_line;
 using quorate::Code;
 using quorate::Error;
 using quorate::node::as_owner;
@@ -61,7 +63,7 @@ void add_plant([[maybe_unused]] CLI::App& run, [[maybe_unused]] RunOptions& opti
         if (!bug) throw CLI::ValidationError("--plant", "there is no planted bug " + id);
         options.planted = *bug;
       },
-      "Run with this planted bug (docs/contributing/simulator.md), on a loopback address only");
+      "Run with this planted bug (docs/contributing/planted-bugs.md), on a loopback address only");
   run.add_flag("--small-segments", options.has_small_segments,
                "For tests: archive 16 records at a time")
       ->group("");
@@ -200,9 +202,9 @@ void add_replicas(CLI::App* database, Commands& all) {
   status->footer(
       "It asks the database, so no replica needs to run. Exits with 1 if none of them serves.\n"
       "Example:\n  quorate-node database status /var/lib/quorate/alpha");
-  CLI::App* accept = all.add(database, "accept",
-                             "Strike off a dead replica, so that the others stop waiting for it",
-                             of_any, as_owner<quorate::node::accept_loss_of_replica>);
+  CLI::App* accept =
+      all.add(database, "accept", "Remove a dead replica, so that the others stop waiting for it",
+              of_any, as_owner<quorate::node::accept_loss_of_replica>);
   accept->add_option("NAME", all.arguments.replica, "The replica that is gone for good")
       ->required();
   accept->add_flag("--yes", all.arguments.is_answered, "Do not ask for confirmation");
@@ -260,7 +262,7 @@ void add_trust(CLI::App& app, Commands& all) {
 void add_list(CLI::App& app, Commands& all) {
   CLI::App* group = add_group(app, "list", "Choose whose revocation lists bind the node");
   const char* const root_help = "The name or the id of the root that signs the lists";
-  CLI::App* trust = all.add(group, "trust", "Heed the lists of a revocation root from now on",
+  CLI::App* trust = all.add(group, "trust", "Enforce the lists of a revocation root from now on",
                             of_stopped, quorate::node::trust_list);
   trust->add_option("KEYFILE", all.arguments.key, "The root's public key, as OpenSSH writes it")
       ->required();
@@ -270,7 +272,7 @@ void add_list(CLI::App& app, Commands& all) {
       "Example:\n  quorate root show revocations --format ssh > revocations.pub\n"
       "  quorate-node list trust /var/lib/quorate/delta revocations.pub");
   CLI::App* forget =
-      all.add(group, "forget", "Drop the lists of a revocation root, and never heed it again",
+      all.add(group, "forget", "Drop the lists of a revocation root, and never enforce them again",
               of_stopped, as_owner<quorate::node::forget_list>);
   forget->add_option("ROOT", all.arguments.root, root_help)->required();
   forget->footer(
@@ -318,6 +320,45 @@ void add_policy(CLI::App& app, Commands& all) {
       "Example:\n  quorate-node policy diff /var/lib/quorate/alpha new-policy.toml");
 }
 
+void arrange_help(CLI::App& app) {
+  const auto put = [&](const char* group, std::initializer_list<const char*> names) {
+    for (const char* name : names) app.get_subcommand(name)->group(group);
+  };
+  put("Running the node", {"init", "run", "check", "reload", "move", "card"});
+  put("People and policy", {"admit", "dismiss", "people", "allow-login", "notify", "policy"});
+  put("Roots", {"accept", "reject", "replace-root"});
+  put("Stored data", {"export", "ledger", "database"});
+  command_line::set_group(app, command_line::rarely_needed,
+                          {"bundle", "list", "custody", "--rude", "--record", "--record-limit"});
+  app.footer(
+      "Each command takes the node's directory first.\n"
+      "Example:\n  quorate-node check /var/lib/quorate/alpha\n\n"
+      "Exit codes:\n"
+      "  0   the whole job was done\n"
+      "  1   something is refused, does not verify, or is not in force\n"
+      "  2   a mistake in the command line or a file, or a file that can't be read or written\n"
+      "  70  an internal error");
+}
+
+// For two everyday mistakes, of which the parser knows too little.
+command_line::Ended with_advice(const CLI::App& app, const std::filesystem::path& directory,
+                                command_line::Ended ended) {
+  if (const auto left = app.remaining(); !left.empty() && left.front() == "status") {
+    ended.next =
+        "`quorate-node check DIR` checks this node, and `quorate status` shows the whole quorum";
+  }
+  using std::filesystem::file_type;
+  std::error_code unseen;
+  const file_type type = std::filesystem::status(directory, unseen).type();
+  const bool lacks_argument = ended.mistake.ends_with(" is required") && ended.mistake[0] != '-';
+  if (lacks_argument && !directory.empty() && directory.extension() != ".toml" &&
+      (type == file_type::regular || type == file_type::not_found)) {
+    ended.mistake = "DIR is missing: the node's directory comes first, and '" +
+                    quorate::printable_lines(directory.string()) + "' is no directory";
+  }
+  return ended;
+}
+
 // A command with --json prints its errors as JSON too.
 int report_failure(const CLI::App& app, const Error& error, bool as_json) {
   const bool is_ledger = app.got_subcommand("ledger") || app.got_subcommand("database");
@@ -338,7 +379,7 @@ int quorate_node(int argc, char** argv) {
       "A node of Quorate. It holds one share of each root, protected by its own HSM, and signs "
       "what its own policy allows.",
       "quorate-node");
-  app.set_version_flag("--version", std::string(quorate::version));
+  app.set_version_flag("--version", std::string(quorate::version_and_commit()));
   app.require_subcommand(1);
   InitArguments init;
   RunOptions run;
@@ -353,7 +394,10 @@ int quorate_node(int argc, char** argv) {
   add_trust(app, all);
   add_list(app, all);
   add_policy(app, all);
-  if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
+  arrange_help(app);
+  if (const auto ended = command_line::parse(app, argc, argv))
+    return command_line::print_mistake(app.get_name(),
+                                       with_advice(app, all.arguments.directory, *ended));
   if (app.got_subcommand("notify")) {
     // As they were typed: CLI11 takes a word like "[quorate]" for a list, and drops its brackets.
     char** const end = argv + argc;
@@ -361,7 +405,7 @@ int quorate_node(int argc, char** argv) {
     if (directory != end) all.arguments.words.assign(directory + 1, end);
   }
   const auto printed = [&](int exit) {
-    return quorate::command_line::exit_after_output(app.get_name(), exit);
+    return command_line::exit_after_output(app.get_name(), exit);
   };
   if (app.got_subcommand("init")) {
     const quorate::Result<int> exit = run_init(init);

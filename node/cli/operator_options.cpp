@@ -1,4 +1,5 @@
 #include "node/cli/operator_options.h"
+#include "platform/cli/command.h"
 
 #include <CLI/CLI.hpp>
 
@@ -19,8 +20,12 @@ void add_change_flags(CLI::App* command, Arguments& arguments, const char* yes_h
   command->add_flag("--dry-run", arguments.is_dry_run,
                     "Show what would change, and change nothing");
 }
+
 // So that a script can give --yes to every command that changes something.
-constexpr const char* never_asks = "Has no effect: this command does not ask";
+void add_flags_of_unasked_change(CLI::App* command, Arguments& arguments) {
+  add_change_flags(command, arguments, "Has no effect: this command does not ask");
+  command_line::set_group(*command, command_line::rarely_needed, {"--yes"});
+}
 
 void add_admit(CLI::App& app, Commands& all) {
   Arguments& arguments = all.arguments;
@@ -69,7 +74,7 @@ void add_dismiss(CLI::App& app, Commands& all) {
   add_repeated(dismiss, "--group", arguments.groups, "Only take them out of this group")
       ->delimiter(',');
   add_repeated(dismiss, "--role", arguments.roles, "Only take this role from them")->delimiter(',');
-  add_change_flags(dismiss, arguments, never_asks);
+  add_flags_of_unasked_change(dismiss, arguments);
   dismiss->footer(
       "Their certificates stay valid until an admin runs `quorate revoke`.\n"
       "Example:\n  quorate-node dismiss /var/lib/quorate/alpha bob");
@@ -159,7 +164,7 @@ void add_settings(CLI::App& app, Commands& all) {
       "--renewals-from", arguments.renewals_from,
       "When clients begin to renew under the new root: now, +14d, or a date such as 2027-01-31");
   replace->add_flag("--off", arguments.turns_off, "Take the replacement back")->excludes(from);
-  add_change_flags(replace, arguments, never_asks);
+  add_flags_of_unasked_change(replace, arguments);
   replace->footer(
       "Example:\n  quorate-node replace-root /var/lib/quorate/alpha tls tls-2 --renewals-from "
       "+14d");
@@ -181,7 +186,7 @@ void add_settings(CLI::App& app, Commands& all) {
       ->required();
   move->add_option("--listen", arguments.listen,
                    "The HOST:PORT to listen on; this takes a restart");
-  add_change_flags(move, arguments, never_asks);
+  add_flags_of_unasked_change(move, arguments);
   move->footer(
       "Example:\n  quorate-node move /var/lib/quorate/alpha --address alpha.corp.example:7201");
 }

@@ -7,4 +7,4 @@ quorate_module(node/prober
 
 quorate_program(quorate-prober COLD
   SOURCES main.cpp
-  LINK quorate::node_prober quorate::platform_cli quorate::platform_net quorate::platform_text quorate_version CLI11::CLI11)
+  LINK quorate::node_prober quorate::platform_cli quorate::platform_net quorate::platform_text quorate_commit CLI11::CLI11)

@@ -57,7 +57,7 @@ int quorate_prober(int argc, char** argv) {
       "Speaks DNS, HTTP and TLS to the hosts that a Quorate node validates for ACME, so that the "
       "process with the shares does not.",
       "quorate-prober");
-  app.set_version_flag("--version", std::string(quorate::version));
+  app.set_version_flag("--version", std::string(quorate::version_and_commit()));
   std::string path;
   std::string mode = "0600";
   CLI::Option* const socket =

@@ -1,9 +1,13 @@
 #include "platform/cli/command.h"
 
 #include <algorithm>
+#include <array>
+#include <cctype>
 #include <sstream>
 
 #include <CLI/CLI.hpp>
+
+#include "platform/text/joined.h"
 
 namespace quorate::command_line {
 namespace {
@@ -26,6 +30,20 @@ void read_type(const std::string& type, Option& option) {
   }
 }
 
+// Where nobody named an option's value, CLI11 names its type. The option's last word says more.
+void name_value(Option& option) {
+  if (option.value == "INT" || option.value == "UINT" || option.value == "FLOAT")
+    option.value = "N";
+  if (option.value != "TEXT") return;
+  option.value = option.names.back().substr(option.names.back().rfind('-') + 1);
+  for (char& c : option.value) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+}
+
+auto rank_of(const Option& option) {
+  constexpr std::array order = {own_options, request_options, common_options, rarely_needed};
+  return std::ranges::find(order, option.group) - order.begin();
+}
+
 Option describe_option(const CLI::Option& source) {
   Option option;
   if (source.get_positional()) {
@@ -36,32 +54,79 @@ Option describe_option(const CLI::Option& source) {
   }
   option.what = source.get_description();
   option.is_required = source.get_required();
+  option.group = source.get_group();
   const int words = source.get_allow_extra_args() ? source.get_items_expected_max()
                                                   : source.get_items_expected_min();
   option.words = static_cast<std::size_t>(std::max(words, 0));
   if (option.words == 0) return option;
   read_type(source.get_type_name(), option);
+  name_value(option);
   option.usual = source.get_default_str();
   return option;
 }
 
 }  // namespace
 
+void set_group(CLI::App& command, const std::string& group, const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    if (!name.starts_with('-')) continue;
+    if (CLI::Option* const option = command.get_option_no_throw(name)) option->group(group);
+  }
+  for (CLI::App* below : command.get_subcommands({})) {
+    if (std::ranges::count(names, below->get_name()) > 0) below->group(group);
+    set_group(*below, group, names);
+  }
+}
+
 Command describe(const CLI::App& program) {
   Command command;
   command.name = program.get_name();
   command.what = program.get_description();
   command.notes = program.get_footer();
+  command.group = program.get_group() == "Subcommands" ? "Commands" : program.get_group();
   for (const CLI::Option* option : program.get_options()) {
     if (option->get_group().empty()) continue;
     (option->get_positional() ? command.places : command.options)
         .push_back(describe_option(*option));
   }
+  std::ranges::stable_sort(command.options, {}, rank_of);
   for (const CLI::App* below :
        program.get_subcommands([](const CLI::App* app) { return !app->get_group().empty(); })) {
     command.commands.push_back(describe(*below));
   }
   return command;
+}
+
+std::string label_of(const Option& option) {
+  const std::string names = joined(option.names);
+  if (!names.starts_with('-')) return names + (option.words > 1 ? "..." : "");
+  return option.value.empty() ? names : names + " " + option.value;
+}
+
+std::string meaning_of(const Option& option) {
+  std::vector<std::string> facts;
+  if (option.is_required && option.names.front().starts_with('-')) facts.emplace_back("required");
+  const auto is_named = [&](const std::string& one) {
+    return option.what.find(one) != std::string::npos;
+  };
+  if (!std::ranges::all_of(option.choices, is_named))
+    facts.push_back(enumerated(option.choices, " or "));
+  if (const std::size_t dash = option.range.find(" - "); dash != std::string::npos)
+    facts.push_back(option.range.substr(0, dash) + " to " + option.range.substr(dash + 3));
+  if (!option.usual.empty()) facts.push_back("default: " + option.usual);
+  return facts.empty() ? option.what : option.what + " (" + joined(facts, "; ") + ")";
+}
+
+std::string usage_of(const Command& command) {
+  if (!command.commands.empty()) return " COMMAND";
+  std::string out;
+  for (const Option& option : command.options) {
+    if (option.is_required) out += " " + option.names.back() + " " + option.value;
+  }
+  out += " [OPTIONS]";
+  for (const Option& place : command.places)
+    out += place.is_required ? " " + label_of(place) : " [" + label_of(place) + "]";
+  return out;
 }
 
 const Option* find_option(const Command& command, std::string_view name) {

@@ -11,6 +11,7 @@
 
 #include "platform/cli/command.h"
 #include "platform/cli/completion.h"
+#include "platform/cli/help.h"
 #include "platform/cli/man_page.h"
 #include "platform/text/nearest.h"
 
@@ -81,7 +82,7 @@ Ended explain(const CLI::App& program, const CLI::ParseError& error) {
       }
     }
     if (last.app->get_require_subcommand_min() > 0) {
-      std::cerr << program.help();
+      std::cerr << help_text(describe(*last.app), last.name, Shown::usual);
       return {exit_usage};
     }
   }
@@ -98,33 +99,68 @@ Ended print_candidates(const CLI::App& program, const std::vector<std::string>& 
   return {0};
 }
 
+Ended print_answer(const CLI::App& program, const std::string& text) {
+  std::cout << text;
+  return {exit_after_output(program.get_name(), 0)};
+}
+
+Ended print_help(const CLI::App& program, const Level& level, Shown shown) {
+  return print_answer(program, help_text(describe(*level.app), level.name, shown));
+}
+
+// `words` follow `help` on the line.
+Ended print_help_on(const CLI::App& program, const std::vector<std::string>& words) {
+  Level level{&program, program.get_name()};
+  for (const std::string& word : words) {
+    if (word.starts_with('-')) break;
+    const auto below =
+        level.app->get_subcommands([&](const CLI::App* app) { return app->get_name() == word; });
+    if (below.empty()) return explain(level, level, word);
+    level = {below.front(), level.name + " " + word};
+  }
+  return print_help(program, level, Shown::usual);
+}
+
+void add_help_all(CLI::App& command) {
+  command.set_help_all_flag("--help-all")->group("");
+  for (CLI::App* below : command.get_subcommands({})) add_help_all(*below);
+}
+
 }  // namespace
 
 std::optional<Ended> parse(CLI::App& program, int argc, const char* const* argv) {
   const std::string_view first = argc > 1 ? argv[1] : "";
   if (first == "--complete") return print_candidates(program, {argv + 2, argv + argc});
-  if (first == "--man-page" && argc == 3) {
-    std::cout << man_page(describe(program), {program.version(), argv[2]});
-    return Ended{exit_after_output(program.get_name(), 0)};
-  }
+  if (first == "--man-page" && argc == 3)
+    return print_answer(program, man_page(describe(program), {program.version(), argv[2]}));
+  if (first == "--help-json") return print_answer(program, help_json(describe(program)));
+  if (first == "help") return print_help_on(program, {argv + 2, argv + argc});
+  if (first == "version") return print_answer(program, program.version() + "\n");
+  add_help_all(program);
   try {
     program.parse(argc, argv);
     return std::nullopt;
+  } catch (const CLI::CallForHelp&) {
+    return print_help(program, levels_of(program).back(), Shown::usual);
+  } catch (const CLI::CallForAllHelp&) {
+    return print_help(program, levels_of(program).back(), Shown::all);
+  } catch (const CLI::CallForVersion&) {
+    return print_answer(program, program.version() + "\n");
   } catch (const CLI::ParseError& error) {
-    if (error.get_exit_code() != 0) return explain(program, error);
-    program.exit(error, std::cout, std::cerr);
-    return Ended{exit_after_output(program.get_name(), 0)};
+    return explain(program, error);
   }
+}
+
+int print_mistake(std::string_view program, const Ended& ended) {
+  if (!ended.mistake.empty())
+    std::cerr << program << ": " << ended.mistake << "\n  next: " << ended.next << "\n";
+  return ended.exit;
 }
 
 std::optional<int> parse_or_explain(CLI::App& program, int argc, const char* const* argv) {
   const std::optional<Ended> ended = parse(program, argc, argv);
   if (!ended) return std::nullopt;
-  if (!ended->mistake.empty()) {
-    std::cerr << program.get_name() << ": " << ended->mistake << "\n  next: " << ended->next
-              << "\n";
-  }
-  return ended->exit;
+  return print_mistake(program.get_name(), *ended);
 }
 
 int exit_after_output(std::string_view program, int exit) {

@@ -7,8 +7,10 @@
 //   ...                                                       do what the line says
 //
 // A line without a command gets the help; a mistyped command or option, the name of the nearest
-// one. Two further words are for other programs, and not in --help:
+// one. `help COMMAND` and `version` stand for the flags, and every command gets --help-all. Three
+// further words are for other programs, and not in --help:
 //
+//   quorate --help-json               its help as data (help.h)
 //   quorate --man-page 2026-01-31     its man page, of that date (man_page.h)
 //   quorate --complete WORD...        what may stand in the last word's place (completion.h), one a
 //                                     line, with a tabulator and what it is; exit code 1: a file
@@ -34,7 +36,10 @@ struct Ended {
 
 [[nodiscard]] std::optional<Ended> parse(CLI::App& program, int argc, const char* const* argv);
 
-// The same, with the mistake on standard error. The exit code, where there is nothing to run.
+// Prints the mistake, if there is one, on standard error. Returns the exit code.
+[[nodiscard]] int print_mistake(std::string_view program, const Ended& ended);
+
+// Both in one. The exit code, where there is nothing to run.
 [[nodiscard]] std::optional<int> parse_or_explain(CLI::App& program, int argc,
                                                   const char* const* argv);
 

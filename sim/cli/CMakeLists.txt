@@ -13,7 +13,7 @@ quorate_module(sim/cli
          quorate::sim_world
   PRIVATE quorate::client_home quorate::client_rpc quorate::client_signing quorate::crypto_ed25519 quorate::node_setup
           quorate::platform_cli quorate::platform_os quorate::platform_text quorate::proto_ledger quorate::proto_wire
-          quorate::proto_x509 quorate::sim_availability CLI11::CLI11 nlohmann_json::nlohmann_json quorate_version)
+          quorate::proto_x509 quorate::sim_availability CLI11::CLI11 nlohmann_json::nlohmann_json quorate_commit)
 
 # Two things that make the simulator faster and change no trace; it does without either. A sanitizer brings its own
 # allocator. SQLite's archive is taken whole, so nothing is left for the shared library, in which calls are indirect.

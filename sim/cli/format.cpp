@@ -311,7 +311,7 @@ std::string list_of(std::string_view what) {
       if (!mutant.where.empty()) by = mutant.where;
       out << std::left << std::setw(29) << plant::name(mutant.bug) << "caught by " << by << '\n';
     }
-    out << "docs/contributing/simulator.md says what each is, and where it stands\n";
+    out << "docs/contributing/planted-bugs.md says what each is, and where it stands\n";
   }
   return out.str();
 }

@@ -94,7 +94,7 @@ unsigned jobs_or_all(unsigned jobs) {
 int run_program(int argc, char** argv, Mode mode) {
   if (const auto failed = change_program(argc, argv, mode)) return *failed;
   CLI::App app(about, "quorate-sim");
-  app.set_version_flag("--version", std::string(version));
+  app.set_version_flag("--version", std::string(version_and_commit()));
   app.require_subcommand(1);
   app.fallthrough();
   std::string ignored = mode == Mode::fast ? "fast" : "real";

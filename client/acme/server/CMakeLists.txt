@@ -11,4 +11,4 @@ quorate_module(client/acme/server
 quorate_program(quorate-acme COLD
   SOURCES main.cpp
   FIRST ${QUORATE_SIGNING} client/signing client/rpc client/acme
-  LINK quorate::client_acme_server quorate::platform_cli quorate_version CLI11::CLI11 sodium)
+  LINK quorate::client_acme_server quorate::platform_cli quorate_commit CLI11::CLI11 sodium)

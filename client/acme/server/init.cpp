@@ -75,7 +75,7 @@ std::string tls_setting(const InitOptions& options) {
 std::string config_text(const InitOptions& options, const acme::Origin& origin) {
   const std::string root = in_quotes(options.root);
   std::string text =
-      "# The settings of quorate-acme: docs/protocol/acme-front-end.md. Changes need a restart.\n";
+      "# The settings of quorate-acme: docs/reference/settings/acme.md. Changes need a restart.\n";
   text += "version = 1\n\n# Every URL that clients are given begins with this.\n";
   text += "url = " + in_quotes(origin.url) + "\nlisten = " + in_quotes(options.listen) + "\n\n";
   text +=

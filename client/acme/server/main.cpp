@@ -83,7 +83,8 @@ void add_init(CLI::App& app, commands::InitOptions& options) {
       ->allow_extra_args(false);
   command.footer(
       "It asks no node.\nExample:\n"
-      "  quorate-acme init /var/lib/quorate-acme --url https://acme.corp.example --roster "
+      "  quorate-acme init /var/lib/quorate-acme --url https://acme.corp.example \\\n"
+      "      --roster "
       "roster.toml --root tls");
 }
 
@@ -114,7 +115,7 @@ void add_invite(CLI::App& app, commands::InviteOptions& options) {
 int quorate_acme(int argc, char** argv) {
   CLI::App app("Gives web servers certificates by ACME. Every node checks the domain itself.",
                "quorate-acme");
-  app.set_version_flag("--version", std::string(quorate::version));
+  app.set_version_flag("--version", std::string(quorate::version_and_commit()));
   app.require_subcommand(1);
   commands::InitOptions init;
   commands::Path folder;

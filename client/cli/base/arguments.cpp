@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 
 #include "client/cli/base/typed_empty.h"
+#include "platform/cli/command.h"
 #include "platform/os/open_file.h"
 #include "proto/io/ssh_keygen.h"
 
@@ -27,12 +28,32 @@ void check_if_key(CLI::Option& option, const Named& named) {
   });
 }
 
+void add_common_options(CLI::App& command, Nodes nodes, Common& common) {
+  add_flag(command, {"--json", "print the result as one JSON object"}, common.wants_json);
+  add_flag(command, {"--verbose,--progress", "show progress, even without a terminal"},
+           common.wants_progress);
+  if (nodes == Nodes::not_asked) return;
+  add_path(command,
+           {"--home",
+            "the client's folder (default: $QUORATE_HOME, or $XDG_CONFIG_HOME/quorate, or "
+            "~/.config/quorate)",
+            "DIR"},
+           common.home);
+  if (nodes == Nodes::home) return;
+  add(command, {"--timeout", "seconds to wait for the nodes", "S"}, Need::optional,
+      common.timeout_s)
+      .check(CLI::Range(0.1, 86400.0))
+      ->capture_default_str();
+  if (nodes == Nodes::of_quorums) return;
+  add_list(command, {"--nodes", "ask these nodes only", "A,B,..."}, Need::optional, common.nodes);
+}
+
 }  // namespace
 
 CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& what,
-                      const std::string& example) {
+                      const std::string& example, const std::string& notes) {
   CLI::App* const command = parent.add_subcommand(name, what);
-  command->footer("Example:\n" + example);
+  command->footer(notes + (notes.empty() ? "" : "\n") + "Example:\n" + example);
   return *command;
 }
 
@@ -53,22 +74,9 @@ void choose(CLI::App& command, Chosen& chosen, std::shared_ptr<Common> common,
 std::shared_ptr<Common> add_common(CLI::App& command, Nodes nodes, double timeout_s) {
   auto common = std::make_shared<Common>();
   common->timeout_s = timeout_s;
-  add_flag(command, {"--json", "print the result as one JSON object (docs/reference/cli.md)"},
-           common->wants_json);
-  add_flag(command, {"--verbose,--progress", "show progress, even without a terminal"},
-           common->wants_progress);
-  if (nodes == Nodes::not_asked) return common;
-  add_path(command,
-           {"--home", "the client's folder (default: $QUORATE_HOME, or $XDG_CONFIG_HOME/quorate)",
-            "DIR"},
-           common->home);
-  if (nodes == Nodes::home) return common;
-  add(command, {"--timeout", "seconds to wait for the nodes", "S"}, Need::optional,
-      common->timeout_s)
-      .check(CLI::Range(0.1, 86400.0))
-      ->capture_default_str();
-  if (nodes == Nodes::of_quorums) return common;
-  add_list(command, {"--nodes", "ask these nodes only", "A,B,..."}, Need::optional, common->nodes);
+  command.option_defaults()->group(command_line::common_options);
+  add_common_options(command, nodes, *common);
+  command.option_defaults()->group(command_line::own_options);
   return common;
 }
 

@@ -30,9 +30,9 @@ struct Chosen {
   std::function<CommandResult<Exit>(const Common&, const Console&)> run;
 };
 
-// A command under `parent`. `example` stands at the end of its --help.
+// A command under `parent`. `notes` and `example` stand at the end of its --help.
 CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& what,
-                      const std::string& example);
+                      const std::string& example, const std::string& notes = "");
 // A command that has only subcommands, one of which must be given.
 CLI::App& add_group(CLI::App& parent, const std::string& name, const std::string& what,
                     const std::string& example);

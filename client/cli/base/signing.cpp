@@ -1,5 +1,7 @@
 #include "client/cli/base/signing.h"
 
+#include "platform/cli/command.h"
+
 namespace quorate::cli {
 namespace {
 
@@ -35,6 +37,8 @@ void add_credentials(CLI::App& command, Credentials& credentials) {
             "by the values that it must carry",
             "CMD"},
            Need::optional, credentials.token.command);
+  command_line::set_group(command, command_line::request_options,
+                          {"--key", "--token", "--token-command"});
 }
 
 void add_request_params(CLI::App& command, Common& common, RequestParams& params) {
@@ -59,6 +63,8 @@ void add_request_params(CLI::App& command, Common& common, RequestParams& params
             "with --save: add no key signature or ID token; `quorate request sign` adds it later"},
            params.credentials.is_left_out);
   add_flag(command, {"--wait", "if the request needs approvals, wait for them"}, params.waits);
+  command_line::set_group(command, command_line::request_options,
+                          {"--root", "--profile", "--save", "--life", "--unsigned", "--wait"});
   params.may_need_approvals = true;
 }
 

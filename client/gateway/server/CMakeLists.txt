@@ -14,4 +14,4 @@ quorate_module(client/gateway/server
 quorate_program(quorate-gateway COLD
   SOURCES main.cpp
   FIRST ${QUORATE_SIGNING} proto/attestation platform/http platform/net client/gateway client/gateway/server
-  LINK quorate::client_gateway_server quorate::platform_cli quorate_version CLI11::CLI11 sodium)
+  LINK quorate::client_gateway_server quorate::platform_cli quorate_commit CLI11::CLI11 sodium)

@@ -126,7 +126,7 @@ void add_sshd(CLI::App& app, SshdQuestion& question) {
 int quorate_gateway(int argc, char** argv) {
   CLI::App app("Lets somebody in only when k of m independent roots vouch for the same person.",
                "quorate-gateway");
-  app.set_version_flag("--version", std::string(quorate::version));
+  app.set_version_flag("--version", std::string(quorate::version_and_commit()));
   app.require_subcommand(1);
   quorate::gateway::RunOptions options;
   bool is_restored = false;
