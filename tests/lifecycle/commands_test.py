@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import subprocess
 import sys
 import unittest
 
@@ -103,6 +104,23 @@ class Commands(unittest.TestCase):
             q.signs("moved", key, "--nodes alpha,delta")
         q.run(f"quorate root reject {waiting(command)}")
         self.assertIn("nothing waits", q.run("quorate-node accept q/nodes/delta").stdout)
+
+    def test_with_wait_each_ceremony_goes_on_when_the_operator_accepts(self):
+        key_of("patient")
+        members = "--threshold 2 --members alpha,bravo,delta"
+        for command in (f"deal patient-rsa --purpose apt --algorithm rsa-2048 {members}",
+                        f"import patient --purpose file {members} --from patient --keep-key",
+                        f"reshare patient {members},charlie", "repair patient --lost bravo"):
+            with subprocess.Popen(["quorate", "root", *command.split(), "--wait", "--json"], cwd=q.folder, env=q.environment,
+                                  stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as leader:
+                try:
+                    self.assertTrue(any("waiting for the operator of delta" in line for line in leader.stderr), command)
+                    q.run("quorate-node accept q/nodes/delta --all --key dora --yes")
+                    root, complaints = leader.communicate(timeout=600)
+                finally:
+                    leader.kill()
+            self.assertEqual(leader.returncode, 0, complaints)
+            self.assertIn("delta", str(json.loads(root)["members"]))
 
     def test_a_second_administrator_signs_at_another_machine(self):
         command = "root create shared --purpose file --algorithm ed25519 --threshold 2 --members alpha,bravo,echo"

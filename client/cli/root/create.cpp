@@ -143,6 +143,7 @@ void add_dealing(CLI::App& command, DealingParams& params, const std::string& pu
            params.dealt);
   add_administrators(command, params.signers);
   add_operator_key(command, params.signers);
+  add_wait_for_operators(command, params.signers.waits_for_operators);
 }
 
 void add_old_ca(CLI::App& command, OldCaParams& ca) {
@@ -207,7 +208,9 @@ void add_root_import(CLI::App& root, Chosen& chosen) {
       "alpha,bravo,charlie \\\n"
       "      --from ~/.ssh/release_key\n"
       "  quorate root import tls --purpose x509-ca --threshold 2 --members alpha,bravo,charlie \\\n"
-      "      --certificate ca.pem --old-crl ca.crl --from ca.key");
+      "      --certificate ca.pem --old-crl ca.crl --from ca.key",
+      "Whoever kept a copy of the key can still sign alone. With --wait, the key stays in this "
+      "command's memory while it waits.");
   auto& params = bind_command(command, chosen, run_import, Nodes::asked, usual_timeout_s);
   add_dealing(
       command, params,

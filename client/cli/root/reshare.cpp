@@ -114,8 +114,8 @@ CommandResult<Exit> run_replace(const ReshareArguments& arguments, const Common&
 CommandResult<Exit> run_any_reshare(const ReshareArguments& arguments, const Common& common,
                                     const Console& console) {
   if (!arguments.replacements.empty()) return run_replace(arguments, common, console);
-  if (arguments.takes_all || arguments.waits || arguments.skips_bundle)
-    return usage("--all, --wait and --no-bundle need --replace OLD=NEW");
+  if (arguments.takes_all || arguments.skips_bundle)
+    return usage("--all and --no-bundle need --replace OLD=NEW");
   if (!arguments.without_ledger.empty()) return usage("--without-ledger needs --replace OLD=NEW");
   const std::string next = "give NAME, --threshold and --members, or --all and --replace OLD=NEW";
   if (arguments.name.empty()) return usage("NAME is required", next);
@@ -123,6 +123,7 @@ CommandResult<Exit> run_any_reshare(const ReshareArguments& arguments, const Com
   if (arguments.members.empty()) return usage("--members is required", next);
   ReshareParams params = static_cast<const ReshareParams&>(arguments);
   params.threshold = *arguments.typed_threshold;
+  params.signers.waits_for_operators = arguments.waits;
   return run_reshare(params, common, console);
 }
 
@@ -221,6 +222,7 @@ void add_root_reshare(CLI::App& root, Chosen& chosen) {
   add_list(repair,
            {"--lost", "the node without a share; members that do not answer are left out", "NODE"},
            Need::required, repaired.lost);
+  add_wait_for_operators(repair, repaired.signers.waits_for_operators);
 
   CLI::App& handover = add_command(
       root, "handover", "Finish a reshare: tell members that wait what the old ones knew",

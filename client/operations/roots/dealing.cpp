@@ -3,6 +3,7 @@
 #include "client/home/identity.h"
 #include "client/home/proposals.h"
 #include "client/operations/roots/certify.h"
+#include "client/operations/roots/open_ceremonies.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/text/saved.h"
@@ -126,6 +127,12 @@ Result<ed25519::SigningKey> local_dealer(const Client& client, const std::string
 CommandResult<DealingOutcome> lead_dealing(Client& client, const Survey& survey,
                                            const ceremony::Proposal& proposal,
                                            const Signers& signers, const Dealer* dealer) {
+  if (signers.waits_for_operators) {
+    QUORATE_TRY(const Signers accepted,
+                await_consent(client, survey, {proposal, signers}, signers));
+    QUORATE_TRY(const Survey later, take_survey(client));
+    return lead_dealing(client, later, proposal, accepted, dealer);
+  }
   std::optional<ceremony::ToDealer> asked;
   const auto deal = [&](const ceremony::Proposal& led,
                         const std::vector<layout::Signed>& messages) -> Result<layout::Signed> {

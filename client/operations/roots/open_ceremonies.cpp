@@ -225,6 +225,16 @@ void wait_for_operators(Client& client, const Survey& survey, const Signers& sig
   }
 }
 
+CommandResult<Signers> await_consent(Client& client, const Survey& survey,
+                                     const CeremonyParams& plan, Signers signers) {
+  signers.waits_for_operators = false;
+  QUORATE_TRY(std::vector<OpenCeremony> opened, open_ceremonies(client, survey, {plan}, signers));
+  wait_for_operators(client, survey, signers, opened, Patience::until_expired,
+                     [](std::size_t) -> CommandResult<Done> { return Done{}; });
+  if (auto failure = failure_of(client, opened)) return Unexpected(*std::move(failure));
+  return signers;
+}
+
 std::optional<CommandError> failure_of(const Client& client,
                                        const std::vector<OpenCeremony>& opened) {
   std::vector<CommandError> all;

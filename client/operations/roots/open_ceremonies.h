@@ -49,6 +49,10 @@ void wait_for_operators(Client& client, const Survey& survey, const Signers& sig
                         std::vector<OpenCeremony>& opened, Patience patience,
                         const std::function<CommandResult<Done>(std::size_t)>& lead);
 
+// Both for one ceremony: returns when the operators have accepted it, with the signers that resume it.
+[[nodiscard]] CommandResult<Signers> await_consent(Client& client, const Survey& survey,
+                                                   const CeremonyParams& plan, Signers signers);
+
 // What to report for all of them; none if none has failed. A failure that waiting does not mend comes first.
 std::optional<CommandError> failure_of(const Client& client,
                                        const std::vector<OpenCeremony>& opened);

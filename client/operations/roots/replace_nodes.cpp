@@ -241,7 +241,9 @@ std::vector<CommandError> finish_moving(Client& client, const TypedReplacements&
     std::string what;
     for (const std::string& leaver : lacking) what += shortfall_of_copy(client, leaver) + "; ";
     leave(
-        what + "`quorate revoke` needs a leaver's ledger for a year",
+        what +
+            "`quorate revoke` needs a leaver's ledger for a year, and for ten where certificates "
+            "last longer",
         "while it still runs: `quorate audit pull --nodes " + names +
             "`, as a client with the role auditor; if it is gone for good, add --without-ledger " +
             names + " to this command");

@@ -8,6 +8,7 @@
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/roots/certify.h"
 #include "client/operations/roots/hand_over.h"
+#include "client/operations/roots/open_ceremonies.h"
 #include "client/rpc/node_connections.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/text/joined.h"
@@ -220,11 +221,11 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
     if (node.is_up_to_date) std::erase(lacking, node.node);
     if (node.problem) warn(node.node, node.problem->reason);
   }
-  client.observer().note(
-      "whoever revokes needs the ledgers of " + joined(leavers) +
-      " for another year: before those nodes are switched off, run `quorate audit "
-      "pull` in each home that revokes, or copy " +
-      client.home().audit().string());
+  client.observer().note("whoever revokes needs the ledgers of " + joined(leavers) +
+                         " for another year, or for ten if a certificate lasts over 366 days: "
+                         "before those nodes are switched off, run `quorate audit "
+                         "pull` in each home that revokes, or copy " +
+                         client.home().audit().string());
   return lacking;
 }
 
@@ -290,6 +291,11 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
     return Reshared{base.record, true, std::move(undone)};
   }
   QUORATE_TRY(const CeremonyParams plan, prepare_reshare(client, params, survey, base));
+  if (params.signers.waits_for_operators) {
+    ReshareParams accepted = params;
+    QUORATE_TRY(accepted.signers, await_consent(client, survey, plan, params.signers));
+    return reshare_root(client, accepted);  // days may have passed, so it checks everything again
+  }
   const bool has_handover = handover::is_part_of(plan.proposal);
   QUORATE_TRY(EpochRecord record, lead_ceremony(client, survey, plan));
   const auto is_new = [&](const ceremony::Member& one) {

@@ -19,6 +19,7 @@ struct Signers {
   std::optional<Path> operator_key;
   // What sign_proposals() has had signed. Nobody is asked for these again.
   std::map<ceremony::Id, ceremony::ask::Open> made{};
+  bool waits_for_operators = false;  // in a deal, import or reshare: until the proposal ends
 
   // The key with which the administrator asks for a signature. None: the home's default.
   std::optional<Path> requester_key() const;
