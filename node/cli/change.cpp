@@ -199,6 +199,9 @@ std::vector<std::string> all_warnings(const folder::Folder& files) {
   std::vector<std::string> warnings = files.warnings;
   for (std::string& warning : policy::warnings(files.policy.policy))
     warnings.push_back(std::move(warning));
+  for (std::string& warning :
+       policy::erasure_warnings(files.policy.policy, files.config.keep_texts_s))
+    warnings.push_back(std::move(warning));
   return warnings;
 }
 

@@ -18,6 +18,9 @@ std::string formatted(const Policy& policy);
 // because several could take them; who could get more certificates than can be revoked; and what a
 // profile for ACME risks.
 std::vector<std::string> warnings(const Policy& policy);
+// The profiles whose certificates last over 366 days, and longer than the ledger knows whose they are.
+// The reader of node.toml warns about shorter ones.
+std::vector<std::string> erasure_warnings(const Policy& policy, std::uint64_t keep_texts_s);
 
 // What must change in `before` so that it means what `after` means: a line each, empty where they
 // mean the same, however they are written.

@@ -148,6 +148,22 @@ std::vector<std::string> login_warnings(const Contents& contents) {
 
 }  // namespace
 
+std::vector<std::string> erasure_warnings(const Policy& policy, std::uint64_t keep_texts_s) {
+  constexpr std::uint64_t request_days = 8;  // it lives for seven days, and is kept a day longer
+  std::vector<std::string> out;
+  for (const Profile& profile : policy.contents().profiles) {
+    const auto* const rules = dynamic_cast<const X509Rules*>(profile.rules.get());
+    if (rules == nullptr || rules->max_validity_s <= x509::longest_validity_s) continue;
+    const std::uint64_t days =
+        (rules->max_validity_s + x509::day_s - 1) / x509::day_s + request_days;
+    if (keep_texts_s == 0 || keep_texts_s >= days * x509::day_s) continue;
+    out.push_back("node.toml: `keep_texts` is below " + std::to_string(days) +
+                  " days, so `quorate revoke PERSON` will miss valid certificates of profile " +
+                  profile.name);
+  }
+  return out;
+}
+
 std::vector<std::string> warnings(const Policy& policy) {
   std::vector<std::string> out = policy.contents().warnings;
   std::ranges::move(login_warnings(policy.contents()), std::back_inserter(out));
