@@ -33,11 +33,16 @@ code { font: .9em ui-monospace, "DejaVu Sans Mono", monospace; }
 .cards { display: grid; gap: .75rem; grid-template-columns: repeat(auto-fill, minmax(min(100%, 19rem), 1fr)); }
 .cards > li, .panel { background: var(--card); border: 1px solid var(--line); border-radius: .5rem; padding: .8rem 1rem; }
 .cards p { overflow-wrap: anywhere; }
+table { width: 100%; border-collapse: collapse; table-layout: fixed; }
+th, td { padding: .4rem .75rem .4rem 0; text-align: left; vertical-align: top; overflow-wrap: anywhere; }
+thead th, th p { color: var(--quiet); font-weight: normal; }
+thead th:first-child { width: 18%; } thead th:last-child { width: 38%; }
+tbody tr { border-top: 1px solid var(--line); }
 .left { white-space: nowrap; }
 .command { display: block; margin-top: .5rem; padding: .4rem .6rem; background: var(--ground); border-radius: .35rem;
   overflow-wrap: anywhere; user-select: all; }
 .top { display: flex; gap: .5rem; justify-content: space-between; align-items: baseline; }
-.pips { display: flex; flex-wrap: wrap; gap: .3rem; margin: .5rem 0 .35rem; }
+.pips { display: flex; flex-wrap: wrap; gap: .3rem; margin: .25rem 0 .2rem; }
 .pips i { width: .95rem; height: .95rem; border-radius: 50%; border: 2px solid var(--quiet); }
 .pips i.on { background: currentColor; border-color: currentColor; }
 .pips b { width: 2px; margin: -.15rem .1rem; background: var(--quiet); }
@@ -53,6 +58,10 @@ svg .yes { fill: var(--bar); } svg .no { fill: var(--bad); } svg .floor { fill: 
 .rows span { overflow-wrap: anywhere; }
 .late main { opacity: .55; }
 @media (max-width: 40rem) {
+  thead { display: none; }
+  tbody tr { display: grid; grid-template-columns: 2fr 3fr; padding: .5rem 0; }
+  tbody tr:first-child { border-top: 0; }
+  th, td { padding: 0 .5rem 0 0; }
   .rows li { grid-template-columns: 5rem 1fr; }
   .rows li span:nth-child(n+3) { grid-column: 2 / -1; }
 }

@@ -155,15 +155,14 @@ void add_issued(Families& families, const std::vector<Root>& roots) {
                  "When the newest certificate begins that this node signed for the name");
   each(&Issued::from_s);
   families.begin("quorate_certificate_expiry_timestamp_seconds", MetricType::Gauge,
-                 "When it ends; other nodes may have signed a newer one");
+                 "When that newest certificate ends; other nodes may have signed a newer one");
   each(&Issued::until_s);
 }
 
 void add_nodes(Families& families, const std::vector<Node>& nodes) {
   families.begin("quorate_node_up", MetricType::Gauge, "Whether the node answers");
   for (const Node& node : nodes) families.gauge({{"node", node.name}}, truth(node.is_reachable));
-  families.begin("quorate_custody_ready", MetricType::Gauge,
-                 "Whether the node has its keys at hand");
+  families.begin("quorate_custody_ready", MetricType::Gauge, "Whether the node can use its keys");
   for (const Node& node : nodes) {
     if (node.is_reachable) families.gauge({{"node", node.name}}, truth(node.has_custody()));
   }
@@ -325,7 +324,7 @@ std::string metrics(const Overview& overview) {
   add_waiting(families, overview.waiting);
   if (overview.connections) add_connections(families, *overview.connections);
   families.begin("quorate_acme_looks_total", MetricType::Counter,
-                 "Looks for ACME proofs since the start, by method and stable code");
+                 "Validations of ACME challenges since the start, by method and stable code");
   for (const auto& [key, count] : overview.looks)
     families.count({{"method", key.first}, {"code", key.second}}, count);
   add_roots(families, overview.roots);

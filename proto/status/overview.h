@@ -214,6 +214,17 @@ std::vector<Problem> problems_of(const Overview& overview);
 // The faults of these nodes alone. What several have alike is one line: `alpha, bravo: ...`.
 std::vector<Problem> problems_of(const std::vector<Node>& nodes);
 
+// What a status begins with where no root has enough usable members. A node whose clock is off is not
+// usable, but signs those requests that its clock still takes for valid.
+std::string outage_headline(const auto& nodes) {
+  for (const auto& node : nodes) {
+    for (const health::Fault& fault : node.faults) {
+      if (fault.code == health::clock_off) return "Nothing can be signed reliably.";
+    }
+  }
+  return "Nothing can be signed.";
+}
+
 using calendar::format_span;
 
 }  // namespace quorate::status

@@ -5,6 +5,7 @@
 #include <sodium.h>
 
 #include "platform/text/joined.h"
+#include "proto/ceremony/format.h"
 #include "proto/status/html.h"
 #include "proto/status/look.h"
 #include "proto/status/replicas.h"
@@ -25,6 +26,18 @@ std::string clock_of(std::uint64_t time_ms) {
          two_digits(second % 60);
 }
 
+std::string day_of(std::uint64_t time_ms) {
+  const std::string minute = ceremony::format_minute(time_ms / 1000);
+  return minute.substr(0, minute.find(' '));
+}
+
+bool signs_nothing(const std::vector<Root>& roots) {
+  const auto is_in_use = [](const Root& root) { return root.life.is_in_use(); };
+  return std::ranges::any_of(roots, is_in_use) &&
+         std::ranges::none_of(
+             roots, [&](const Root& root) { return is_in_use(root) && root.spare() >= 0; });
+}
+
 Html state_of(const Overview& overview, const std::vector<Problem>& problems) {
   Html out;
   if (problems.empty() && overview.connections) {
@@ -35,8 +48,13 @@ Html state_of(const Overview& overview, const std::vector<Problem>& problems) {
   if (problems.empty()) {
     return out.add("<div class=\"state good\"><p>All is well.</p></div>");
   }
-  out.add(problems.front().weight <= Weight::broken ? Markup("<div class=\"state bad\"><ul>")
-                                                    : Markup("<div class=\"state worn\"><ul>"));
+  out.add(problems.front().weight <= Weight::broken ? Markup("<div class=\"state bad\">")
+                                                    : Markup("<div class=\"state worn\">"));
+  if (signs_nothing(overview.roots)) {
+    out.add("<p><strong>").say(outage_headline(overview.nodes));
+    out.add("</strong> <code>quorate doctor</code> says who should do what.</p>");
+  }
+  out.add("<ul>");
   for (const Problem& problem : problems) {
     out.add(problem.weight <= Weight::broken ? Markup("<li class=\"bad\">")
                                              : Markup("<li class=\"worn\">"));
@@ -109,12 +127,15 @@ Html roots_of(const Overview& overview) {
     return out.add(may_have_some ? Markup("None can be shown now.") : Markup("None yet."))
         .add("</p>");
   }
-  out.add("<ul class=\"cards\">");
+  out.add(
+      "<div "
+      "class=\"panel\"><table><thead><tr><th>root</th><th>state</th><th>members</th><th>details</"
+      "th></tr></thead><tbody>");
   for (const Root& root : overview.roots) {
-    out.add("<li><div class=\"top\"><h3>").say(root.name).add("</h3><span class=\"quiet\">");
-    out.say(root.purpose).add("</span></div><div class=\"").add(mood_of(root)).add("\">");
+    out.add("<tr><th scope=\"row\">").say(root.name).add("<p class=\"quiet\">");
+    out.say(root.purpose).add("</p></th><td class=\"").add(mood_of(root)).add("\">");
     if (root.usable && root.life.is_in_use()) out.add(pips(root, *root.usable));
-    out.add("<p>").add(words_of(root)).add("</p></div><p class=\"quiet\">any ");
+    out.add("<p>").add(words_of(root)).add("</p></td><td><p class=\"quiet\">any ");
     out.say(root.threshold).add(" of ").say(root.members).add(" sign</p>");
     for (const Missing& missing : root.missing) {
       if (!root.life.is_in_use()) break;
@@ -122,6 +143,7 @@ Html roots_of(const Overview& overview) {
       if (!is_said_of_node(missing, overview.nodes)) out.add(": ").say(missing.why);
       out.add("</p>");
     }
+    out.add("</td><td>");
     if (root.life.epoch != 0) {
       out.add("<p class=\"quiet\">")
           .say(format_shares(root.life, overview.now_ms / 1000))
@@ -132,9 +154,9 @@ Html roots_of(const Overview& overview) {
       if (notice.weight != Weight::note) continue;
       out.add("<p class=\"note\">").say(notice.words).add("</p>");
     }
-    out.add("</li>");
+    out.add("</td></tr>");
   }
-  return out.add("</ul>");
+  return out.add("</tbody></table></div>");
 }
 
 Html ledger_of(const Ledger& ledger) {
@@ -350,10 +372,10 @@ std::string page(const Overview& overview) {
         overview.now_ms > overview.started_ms ? overview.now_ms - overview.started_ms : 0;
     out.add(", up for ").say(format_span(up_ms / 1000));
   }
-  out.add(", as of ");
+  out.add(", as of ").say(day_of(overview.now_ms)).add(" ");
   out.say(clock_of(overview.now_ms)).add(" UTC</p>").add(state_of(overview, problems));
   out.add(waiting_of(overview)).add(extras_of(overview.extras));
-  out.add(roots_of(overview)).add(nodes_of(overview)).add(guests_of(overview));
+  out.add(nodes_of(overview)).add(roots_of(overview)).add(guests_of(overview));
   out.add(documents_of(overview)).add(decisions_of(overview));
   return out.add("</main><script>").add(script).add("</script></body></html>\n").text();
 }

@@ -4,6 +4,7 @@
 
 #include "client/status/shown.h"
 #include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
 #include "platform/text/joined.h"
 #include "proto/ceremony/format.h"
 #include "proto/status/replicas.h"
@@ -56,7 +57,8 @@ std::string format_nodes(const std::vector<NodeStatus>& nodes) {
       out += format_absence(node) + "\n" + format_blames(node);
       continue;
     }
-    out += "answers  custody " + node.custody + ": " + node.custody_state;
+    out += node.version.empty() ? "answers" : "answers  version " + printable(node.version);
+    out += "  custody " + node.custody + ": " + node.custody_state;
     if (node.ledger) {
       out += "  ledger " + std::to_string(node.ledger->tree.size) + " records, hash " +
              to_hex(node.ledger->tree.root).substr(0, 16);
@@ -104,6 +106,19 @@ std::string format_alarms(const StatusReport& report) {
     }
   }
   return out;
+}
+
+// Nodes that were not asked, or that don't know this computer, may well sign for others.
+std::string format_outage(const StatusReport& report) {
+  bool has_root = false;
+  for (const RootStatus& root : report.roots) {
+    if (!root.life.is_in_use()) continue;
+    if (root.survives() >= 0 || !std::ranges::all_of(root.members, &status::MemberStatus::is_asked))
+      return "";
+    has_root = true;
+  }
+  if (!has_root || !report.turning_away().empty()) return "";
+  return status::outage_headline(report.nodes) + " `quorate doctor` says who should do what.\n";
 }
 
 std::string format_newcomer(const StatusReport& report) {
@@ -329,9 +344,10 @@ Exit exit_of(const StatusReport& report) {
 }
 
 std::string formatted(const StatusReport& report) {
-  return format_alarms(report) + format_faults(report) + format_policies(report) +
-         format_roots(report) + format_documents(report.newest_documents()) +
-         format_unaccepted(report) + format_nodes(report.nodes) + format_client(report);
+  return format_alarms(report) + format_outage(report) + format_faults(report) +
+         format_policies(report) + format_roots(report) +
+         format_documents(report.newest_documents()) + format_unaccepted(report) +
+         format_nodes(report.nodes) + format_client(report);
 }
 
 Json json_of(const home::Roster& roster, const StatusReport& report) {
