@@ -29,11 +29,19 @@ bool has_node_db(const fs::path& directory) {
   return fs::exists(store::newest_generation(directory / "node.db"), unseen);
 }
 
+Result<std::unique_ptr<store::Store>> open_unless_running(const fs::path& file) {
+  Result<std::unique_ptr<store::Store>> opened = store::Store::open(file);
+  if (opened || opened.error().message.find("database is locked") == std::string::npos)
+    return opened;
+  return fail(opened.error().code, "the node in " + file.parent_path().string() +
+                                       " already runs, or another command is using its database");
+}
+
 // Only a move that has barred node.db leaves a proof file. So a node.db that opens beside one is from a
 // backup, and would sign other records under numbers that the replicas have used.
 Result<std::unique_ptr<store::Store>> open_node_db(const fs::path& directory) {
   const fs::path file = directory / "node.db";
-  if (!replicas::proof_file_in(store::real_files(), directory)) return store::Store::open(file);
+  if (!replicas::proof_file_in(store::real_files(), directory)) return open_unless_running(file);
   if (has_node_db(directory)) QUORATE_CHECK(store::Store::open(file));  // it may know better why
   return fail(
       Code::configuration,

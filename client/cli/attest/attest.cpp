@@ -70,8 +70,20 @@ CommandResult<Exit> attest_to(const AttestArguments& arguments, const Common& co
   return Exit::done;
 }
 
+Unexpected<CommandError> explain_missing_policy(const Path& file) {
+  if (file.extension() != ".sig")
+    return usage("--policy is required",
+                 "name the gateway's policy: `quorate verify` checks only attestations");
+  return usage(
+      "`quorate verify` checks attestations for gateways; ssh-keygen checks a file's signature",
+      "`echo \"signer $(quorate root show ROOT --format ssh)\" >allowed_signers && "
+      "ssh-keygen -Y verify -f allowed_signers -I signer -n file -s " +
+          shell_word(file) + " <" + shell_word(Path(file).replace_extension()) + "`");
+}
+
 CommandResult<Exit> verify_files(const VerifyAttestationParams& params, const Common& common,
                                  const Console& console) {
+  if (params.policy.file.empty()) return explain_missing_policy(params.files.front());
   QUORATE_TRY(const auto decisions, verify_attestations(common, params));
   std::string words;
   Json list = Json::array();
@@ -87,9 +99,9 @@ CommandResult<Exit> verify_files(const VerifyAttestationParams& params, const Co
   return exit;
 }
 
-void add_policy(CLI::App& command, PolicyFile& policy) {
+void add_policy(CLI::App& command, Need need, PolicyFile& policy) {
   add_path(command, {"--policy", "the gateway's policy, which says which roots must vouch", "P"},
-           Need::required, policy.file);
+           need, policy.file);
   add_bundle(command, policy);
 }
 
@@ -143,7 +155,7 @@ void add_attest(CLI::App& program, Chosen& chosen) {
       "      -o wiki.json\n"
       "  asks every root at once, and stops when the policy's rule is met");
   auto& arguments = bind_command(command, chosen, attest_to, Nodes::of_quorums);
-  add_policy(command, arguments.params.policy);
+  add_policy(command, Need::required, arguments.params.policy);
   add_params(command, arguments.params);
   add_repeated(
       command,
@@ -174,9 +186,11 @@ void add_verification(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       program, "verify", "Check attestations offline, as a gateway with this policy would",
       "  quorate verify --policy gateway-policy.toml --aud gw.example wiki.json\n"
-      "  says who vouches, and lists the checks that only the gateway can make");
+      "  says who vouches, and lists the checks that only the gateway can make",
+      "It needs --policy. To check a file's signature, use `ssh-keygen -Y verify`.");
   auto& arguments = bind_command(command, chosen, verify_files, Nodes::home);
-  add_policy(command, arguments.policy);
+  add_policy(command, Need::optional,
+             arguments.policy);  // verify_files() says more than the parser
   add_text(command, {"--aud", "the gateway's name", "G"}, Need::optional, arguments.audience);
   add_text(command, {"--res", "the resource that is asked for", "R"}, Need::optional,
            arguments.resource);

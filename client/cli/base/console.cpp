@@ -96,10 +96,11 @@ CommandError Console::with_cause(const CommandError& problem) const {
 void Console::explain(const CommandError& problem) const { write_error(with_cause(problem)); }
 
 void Console::write_error(const CommandError& problem) const {
-  std::string text = "quorate: " + problem.what + "\n";
+  const CommandError shown = with_reason_first(problem);
+  std::string text = "quorate: " + shown.what + "\n";
   std::size_t width = 0;
-  for (const NodeOutcome& node : problem.nodes) width = std::max(width, node.node.size());
-  for (const NodeOutcome& node : problem.nodes) {
+  for (const NodeOutcome& node : shown.nodes) width = std::max(width, node.node.size());
+  for (const NodeOutcome& node : shown.nodes) {
     text += "  " + padded(node.node, width) + "  " + formatted(node) + "\n";
   }
   if (!problem.next.empty()) text += "  next: " + problem.next + "\n";

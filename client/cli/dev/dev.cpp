@@ -106,23 +106,10 @@ CommandResult<std::vector<EpochRecord>> create_roots(const UpArguments& argument
 }
 
 std::string what_next(const dev::Place& place) {
-  const std::string policy = shell_word(dev::gateway_policy_file(place));
-  std::string out =
-      "\nWhat to type next:\n  export QUORATE_HOME=" + shell_word(place.client()) + R"text(
-  quorate status
-  date >note.txt && quorate sign --root files --namespace file note.txt
-  echo "files $(quorate root show files --format ssh)" >allowed_signers
-  ssh-keygen -Y verify -f allowed_signers -I files -n file -s note.txt.sig <note.txt
-  ssh-keygen -q -t ed25519 -N '' -f alice_key
-  quorate ssh-cert --root ssh-users -I alice@laptop -n alice -V +8h alice_key.pub
-  ssh-keygen -L -f alice_key-cert.pub
-  quorate trust draft >trust.toml && quorate trust propose trust.toml
-  quorate revoke --renew
-)text";
-  out += "  quorate attest --policy " + policy + " --aud " + std::string(dev::gateway_name) +
-         " \\\n    --res wiki/home --act read -o wiki.json\n";
-  out += "  quorate verify --policy " + policy + " wiki.json\n";
-  return out + "  quorate dev down --dir " + shell_word(place.folder()) + "\n";
+  return "\nWhat to type next:\n  export QUORATE_HOME=" + shell_word(place.client()) +
+         "\n  ssh-keygen -q -t ed25519 -N '' -f alice && quorate ssh-cert alice.pub"
+         "\n  quorate dev down --dir " +
+         shell_word(place.folder()) + "\n";
 }
 
 std::string format_up(const dev::Place& place, const std::vector<dev::LocalNode>& nodes,

@@ -27,9 +27,10 @@ CommandResult<Done> check_card_output(const Path& file) {
   return usage(file.string() + " exists, and is no card", "name another file with -o");
 }
 
-std::string usual_group(const card::PersonCard& made) {
+std::string usual_grants(const card::PersonCard& made) {
   switch (made.kind) {
-    case card::Kind::person: return made.asks_to_administer ? "admins" : "engineers";
+    case card::Kind::person:
+      return made.asks_to_administer ? "admins --role administrator,operator,auditor" : "engineers";
     case card::Kind::server: return "servers";
     case card::Kind::timer: return "timers";
   }
@@ -42,9 +43,15 @@ std::string what_follows_joining(const Joined& done, const std::string& file) {
   std::string out = "The home of " + done.card.name + " is " + done.home.home.folder().string() +
                     ", and its key is " + done.key.string() + ".\n" + "Send " +
                     (file.empty() ? "this card" : word) + " to each operator, who runs:\n" +
-                    "  quorate-node admit DIR " + word + " --group " + usual_group(done.card) +
+                    "  quorate-node admit DIR " + word + " --group " + usual_grants(done.card) +
                     "\n" + "Tell them its check code by another way, such as the telephone: " +
                     card::check_code(done.card);
+  if (done.card.asks_to_administer || done.card.kind == card::Kind::timer) {
+    out += std::string(
+               "\nFor a node that does not exist yet, its operator gives the card to `quorate-node "
+               "init ") +
+           (done.card.asks_to_administer ? "--admin" : "--timer") + "` instead.";
+  }
   if (!done.home.has_roster)
     out +=
         "\nThis home has no roster yet: `quorate roster add FILE` takes one, or the nodes' cards.";

@@ -93,9 +93,8 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
         "Servers need the new CRL, and a reload: `quorate revoke --renew --to DIR` writes it\n";
   if (certificates < std::ssize(added))
     words += "`quorate krl make` turns the list into the KRL that sshd reads\n";
-  return words +
-         "Was it a mistake? The entry stays until its end, so use another name or key: "
-         "docs/use/revoke.md\n";
+  return words + "Was it a mistake? The entry stays until its end, so use another name or key: " +
+         manual_page("docs/use/revoke.md") + "\n";
 }
 
 // An entry shuts a person or key out until it ends, but leaves them in the nodes' files.
@@ -328,7 +327,9 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
       "  quorate revoke web.pem --stolen             an X.509 certificate and its key; or "
       "tls:SERIAL\n"
       "  quorate revoke --renew                      for a timer: renews the list before it "
-      "expires");
+      "expires",
+      "Revoking is final: nothing takes an entry off the list before it ends. The command shows "
+      "what it found, and asks first.");
   auto& arguments = bind_command(command, chosen, run_revoke, Nodes::asked);
   RevokeParams& params = arguments.params;
   add_places(command,

@@ -79,7 +79,7 @@ CommandResult<Exit> run_setup_alerts(const AlertParams& params, const Common& co
   text +=
       "Alerts reach people only through an Alertmanager with a receiver.\nA new prometheus.yml "
       "looks for it at " +
-      params.alertmanager + ": docs/run/deliver-alerts.md\n";
+      params.alertmanager + ": " + manual_page("docs/run/deliver-alerts.md") + "\n";
   text += done.needs_merge
               ? "prometheus.yml is yours, and was kept. Next: merge " + done.files.back().string() +
                     " into it, or replace it with --force; then reload Prometheus\n"

@@ -48,7 +48,7 @@ CommandResult<std::uint16_t> parse_code(const std::string& text) {
     if (known && name(*known) == text) return static_cast<std::uint16_t>(code);
   }
   return usage("there is no code " + text,
-               "docs/protocol/README.md lists them, with their numbers");
+               manual_page("docs/reference/codes.md") + " lists them, with their numbers");
 }
 
 CommandResult<Wanted> parse(const RecordFilter& filter, const RootNames& roots) {

@@ -1,5 +1,8 @@
 #include "client/operations/base/error.h"
 
+#include <algorithm>
+#include <array>
+#include <filesystem>
 #include <utility>
 
 namespace quorate::operations {
@@ -28,7 +31,17 @@ std::string words_for_code(const NodeOutcome& node) {
   if (node.code != coordinator::name(coordinator::Conduct::answered)) return node.code;
   const record::Verdict* const verdict = node.verdict ? node.verdict->decided() : nullptr;
   if (verdict != nullptr && verdict->decision == record::Decision::approve) return "approved";
-  return "reachable, but gave no verdict on the request";
+  return "is up, and has not refused";
+}
+
+// A node that refused has the refusal's code in the place of its conduct.
+bool has_refused(const NodeOutcome& node) {
+  using coordinator::Conduct;
+  constexpr std::array others = {Conduct::answered, Conduct::unreachable, Conduct::silent,
+                                 Conduct::unstable, Conduct::malformed,   Conduct::lied,
+                                 Conduct::not_asked};
+  return std::ranges::none_of(others,
+                              [&](Conduct one) { return node.code == coordinator::name(one); });
 }
 
 }  // namespace
@@ -47,6 +60,28 @@ std::string formatted(const NodeOutcome& node) {
   if (!verdict.empty()) text += " (" + verdict + ")";
   if (!node.evidence.empty()) text += "; the proof is in " + node.evidence;
   return text;
+}
+
+CommandError with_reason_first(CommandError error) {
+  const auto first = std::ranges::find_if(error.nodes, has_refused);
+  if (!error.what.starts_with("refused: ") || first == error.nodes.end()) return error;
+  const NodeOutcome shared{"", first->code, first->reason};
+  const auto differs = [&](const NodeOutcome& node) {
+    return has_refused(node) && node.code != shared.code;
+  };
+  if (std::ranges::any_of(error.nodes, differs)) return error;
+  error.what = "refused: " + formatted(shared);
+  for (NodeOutcome& node : error.nodes) {
+    if (has_refused(node) && node.reason == shared.reason) node.reason.clear();
+  }
+  return error;
+}
+
+std::string manual_page(const std::string& page) {
+  std::error_code unknown;
+  const std::filesystem::path program = std::filesystem::read_symlink("/proc/self/exe", unknown);
+  const auto installed = program.parent_path().parent_path() / "share/doc/quorate" / page;
+  return std::filesystem::exists(installed, unknown) ? installed.string() : page;
 }
 
 Exit exit_of(Code code) {

@@ -44,6 +44,13 @@ std::string formatted(const coordinator::ReportedVerdict& verdict);
 // `refused: the reason`
 std::string formatted(const NodeOutcome& node);
 
+// For people: where all nodes that refused give one code, the reason replaces the count of nodes in
+// `what`, and their lines don't repeat it.
+CommandError with_reason_first(CommandError error);
+
+// For advice: where a page such as "docs/use/revoke.md" is installed, or else that path in a checkout.
+std::string manual_page(const std::string& page);
+
 Exit exit_of(Code code);
 
 // Give `next` if the error's own message does not say what to do.

@@ -62,7 +62,8 @@ CommandError without_crl(CommandError problem, const std::string& root) {
   if (has_refusal(Code::requester_not_allowed, problem)) {
     problem.next =
         "have `quorate revoke --renew` run by a requester of a profile with statement = \"crl\" "
-        "(docs/reference/policy.md)";
+        "(" +
+        manual_page("docs/reference/settings/policy.md") + ")";
   } else if (has_refusal(Code::profile_unknown, problem)) {
     problem.next = "`quorate revoke --renew --crl-profile NAME`";
   }

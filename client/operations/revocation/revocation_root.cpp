@@ -57,7 +57,8 @@ CommandResult<ceremony::EpochRecord> choose_list_root(
     if (auto hidden = all_roots_hidden(answers)) return Unexpected(*std::move(hidden));
     return usage("there is no root that signs revocation lists",
                  "`quorate root create revocations --purpose revocation --help` shows how to make "
-                 "one; the nodes' policies need a profile for it (docs/reference/policy.md)");
+                 "one; the nodes' policies need a profile for it (" +
+                     manual_page("docs/reference/settings/policy.md") + ")");
   }
   if (roots.size() == 1) return roots.front();
   std::string names;

@@ -148,7 +148,8 @@ CommandResult<Revocation> renew_with(Client& client, ListRoot& root, const Revok
               run_revocation(client, root, {params}, {{}, {}, Goal::Signing::when_due}, {}));
   why.what = "the certificates that subscribers asked to revoke are NOT revoked: " + why.what;
   if (std::ranges::count(why.nodes, name(Code::field_not_allowed), &NodeOutcome::code) > 0)
-    why.next = "this requester's profile needs `adds = \"x509\"`: docs/use/acme.md";
+    why.next =
+        "this requester's profile needs `adds = \"x509\"`: " + manual_page("docs/use/acme.md");
   add_failure(plain, std::move(why), client.observer());
   plain.is_complete = false;
   return plain;

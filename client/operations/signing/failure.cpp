@@ -43,7 +43,7 @@ std::string advice_on_faults(const coordinator::Report& report) {
   }
   if (names.empty() || possible < report.threshold) return "";
   return names +
-         " can sign nothing now, whatever is asked: `quorate status` says what to mend; then "
+         " can sign nothing now, whatever is asked: `quorate status` says what to fix; then "
          "give the same command again";
 }
 

@@ -7,7 +7,7 @@ namespace {
 
 TEST(NodeOutcomes, SayWhetherANodeThatAnsweredHasApproved) {
   NodeOutcome node{"alpha", "answered", ""};
-  EXPECT_EQ(formatted(node), "reachable, but gave no verdict on the request");
+  EXPECT_EQ(formatted(node), "is up, and has not refused");
   record::Verdict verdict{};
   verdict.decision = record::Decision::approve;
   record::Record written{};
