@@ -28,10 +28,10 @@ quorate_install(quorate
   UNITS quorate-krl.service quorate-krl.timer quorate-refresh.service quorate-refresh.timer quorate-renew.service quorate-renew.timer
         quorate-certs.service quorate-certs.timer quorate-tls@.service quorate-tls@.timer
         quorate-ssh-host.service quorate-ssh-host.timer user/quorate-agent.service
-  EXAMPLES prometheus sshd systemd/quorate-renew.service.d)
+  EXAMPLES prometheus settings sshd systemd/quorate-renew.service.d)
 quorate_install(quorate-node
   UNITS quorate-node@.service
-  EXAMPLES polkit systemd/drop-in)
+  EXAMPLES haproxy polkit systemd/drop-in)
 quorate_install(quorate-gateway
   UNITS quorate-gateway.service
   EXAMPLES caddy envoy ingress-nginx nginx sshd traefik)
@@ -42,7 +42,7 @@ quorate_install(quorate-prober
 install(TARGETS quorate-read-key DESTINATION libexec/quorate COMPONENT quorate)
 install(PROGRAMS deploy/notify/notify-chat deploy/notify/notify-mail DESTINATION libexec/quorate COMPONENT quorate-node)
 install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/quorate DESTINATION lib COMPONENT quorate)
-install(FILES README.md SECURITY.md DESTINATION share/doc/quorate COMPONENT quorate)
+install(FILES README.md SECURITY.md CONTRIBUTING.md LICENSE proto/wire/quorate.proto DESTINATION share/doc/quorate COMPONENT quorate)
 install(DIRECTORY docs DESTINATION share/doc/quorate COMPONENT quorate)
 
 # What `script/build` makes for those who want to use it.

@@ -1,5 +1,8 @@
 // What the bytes mean that an agent is given to sign. Roots sign statements only, so those bytes
 // are read back into the fields from which nodes build them again.
+//
+// Two requests with the same fields, nonce and serial give the same certificate, and `audit trace`
+// then names both requesters.
 
 #pragma once
 

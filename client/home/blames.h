@@ -1,6 +1,9 @@
 // blame/: the proofs against nodes that lied to this client, each a file that anybody can check
 // (`quorate audit verify --blame FILE`). A node that stands here is asked last, until an operator
 // knows why it lied and clears it: its files then go to blame/cleared/, since they stay true.
+//
+// Without the root's ceremony certificate, which members show to the role `operator`, a proof
+// convinces only those who trust the epoch record.
 
 #pragma once
 

@@ -1,4 +1,4 @@
-// Requests as files, to be shown, approved and sent later: the armour of docs/protocol/README.md.
+// Requests as files, to be shown, approved and sent later: the armour of docs/protocol/statements.md.
 
 #pragma once
 

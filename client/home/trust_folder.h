@@ -10,6 +10,10 @@
 //   NAME.crl.der                                     that CRL in DER, for the address in certificates
 //
 // Each file is replaced as a whole. Nothing that is read here has been verified.
+//
+// A self-signed NAME.pem gives way only to a self-signed one that lasts as long and may sign CRLs,
+// since servers may trust it. One that is not the root's is left alone. `trust update --from` takes
+// either CRL file, and only if it matches the newest list.
 
 #pragma once
 

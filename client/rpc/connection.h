@@ -1,4 +1,4 @@
-// A client's connection to one node. docs/protocol/README.md, "Channel".
+// A client's connection to one node. docs/protocol/wire.md, "Channel".
 //
 //   auto connection = Connection::open(io, context, {"127.0.0.1", 7201, identity}, deadlines,
 //                                      [=](Status opened) { ... });

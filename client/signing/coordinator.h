@@ -24,7 +24,7 @@
 // It checks what is needed when it is needed. A partial's identity signature matters only as evidence,
 // and is verified when the partial has turned out wrong. Where all members of a session are asked for
 // brief answers, their commitments stay undecoded and R is taken as they name it, unless that gives no
-// signature: docs/protocol/README.md, "Brief answers".
+// signature: docs/protocol/signing.md, "Brief answers".
 
 #pragma once
 

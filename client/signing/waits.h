@@ -1,4 +1,4 @@
-// How long a client leaves a busy node alone, whatever it asks of it (docs/protocol/README.md, "Signing").
+// How long a client leaves a busy node alone, whatever it asks of it (docs/protocol/signing.md).
 
 #pragma once
 

@@ -16,7 +16,7 @@ std::string_view name(Level level);
 
 struct Check {
   Level level;
-  std::string code;  // stable: docs/reference/cli.md
+  std::string code;  // stable: checks.toml
   std::string what;
   std::string next = {};  // a command; every problem has one
   std::string who = {};   // who types it: `you`, `the operator of bravo`, `an administrator`

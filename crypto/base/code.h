@@ -16,7 +16,7 @@ enum class Code : std::uint16_t {
 #include "crypto/base/codes.inc"
 };
 
-// `malformed`, `nonce_unknown`, ...: the name as in that table and in docs/protocol/README.md.
+// `malformed`, `nonce_unknown`, ...: the name as in that table and in docs/reference/codes.md.
 std::string_view name(Code code);
 
 // The code that travelled as `number` (100 and up), if there is one.

@@ -9,7 +9,7 @@
 //   QUORATE_IF_PLANTED(nonces_on_disk, Planted::save_nonces(*this));
 //
 // Without -DQUORATE_PLANT=ON the condition is the constant `false`, the second line is empty, and
-// so are those files: a release holds none of them. docs/contributing/simulator.md says what each bug is, and
+// so are those files: a release holds none of them. docs/contributing/planted-bugs.md says what each bug is, and
 // which property catches it.
 
 #pragma once

@@ -1,5 +1,5 @@
 // `[validation]` of node.toml: whom a node asks for names, and where it may connect.
-// docs/protocol/acme-validation.md describes the keys.
+// docs/reference/settings/node.md describes the keys.
 //
 // The parsers fail with `configuration`, and say what to write instead. The caller adds file and
 // line, and keeps the limits on lists that proto/acme/probe.h has.

@@ -1,4 +1,4 @@
-// One node's part in the ceremonies of all its roots: docs/protocol/README.md, "Ceremonies".
+// One node's part in the ceremonies of all its roots: docs/protocol/ceremonies.md.
 //
 //   open(proposal) -> hello     hellos -> deal     deals -> confirm, or a complaint
 //   certificate -> active, or removed

@@ -193,13 +193,18 @@ void add_init(CLI::App& app, InitArguments& arguments) {
   init->add_option("--quorum", options.quorum, "The quorum's name, which can't be changed later")
       ->required();
   init->add_option("--operator", options.operator_name, "A name for whoever runs the node")
+      ->type_name("NAME")
       ->required();
-  init->add_option("--listen", options.listen, "The address to listen on: HOST:PORT")->required();
+  init->add_option("--listen", options.listen, "The address to listen on")
+      ->type_name("HOST:PORT")
+      ->required();
   init->add_option("--address", options.address,
-                   "The HOST:PORT that clients connect to, if it differs from --listen");
+                   "The HOST:PORT that clients connect to, if it differs from --listen")
+      ->type_name("HOST:PORT");
   init->add_option(
           "--custody", options.custody,
           "What protects the keys: an HSM (pkcs11), or a passphrase (file, for trying out)")
+      ->type_name("KIND")
       ->required()
       ->check(CLI::IsMember({"pkcs11", "file"}));
   init->add_option("--uri", options.uri,
@@ -213,7 +218,8 @@ void add_init(CLI::App& app, InitArguments& arguments) {
       ->check(CLI::IsMember({"gcm", "gcm-device-iv", "cbc", "rsa-oaep"}));
   init->add_option("--existing-key", options.existing_key,
                    "With --uri: encrypt shares with the AES or RSA key of this label, which you "
-                   "created with the vendor's tool");
+                   "created with the vendor's tool")
+      ->type_name("LABEL");
   init->add_option("--operator-key", arguments.operator_key,
                    "The public SSH key of whoever runs the node, to accept ceremonies with");
   CLI::Option* usual =
@@ -224,21 +230,26 @@ void add_init(CLI::App& app, InitArguments& arguments) {
           ->type_name("DOMAIN");
   init->add_option("--adopt", arguments.adopt,
                    "Take people and policy from a file that `quorate-node export` wrote")
+      ->type_name("FILE")
       ->excludes(usual);
   init->add_option("--admin", arguments.admins,
                    "An administrator's card file: in admins and engineers, with the roles operator "
                    "and auditor; may be repeated")
+      ->type_name("CARD")
       ->allow_extra_args(false);
   init->add_option("--timer", arguments.timers,
                    "The card file of a renewal timer: in timers; may be repeated")
+      ->type_name("CARD")
       ->allow_extra_args(false);
   init->add_option("--web", arguments.web,
-                   "Serve the status page and metrics at HOST:PORT, to everybody who reaches it");
+                   "Serve the status page and metrics at HOST:PORT, to everybody who reaches it")
+      ->type_name("HOST:PORT");
   init->add_option("--on-waiting", arguments.on_waiting,
                    "A program to run when a request waits for approval; see `quorate-node notify`")
       ->type_name("PROGRAM");
   init->add_option("--card", arguments.card,
-                   "Where to write the node's card, for `quorate roster add`");
+                   "Where to write the node's card, for `quorate roster add`")
+      ->type_name("FILE");
   init->add_flag("--yes", arguments.is_answered, "With --adopt: do not ask for confirmation");
   init->add_flag("--json", arguments.as_json, "Print one JSON object");
   init->footer(

@@ -337,7 +337,7 @@ class Core {
     return *std::move(result);
   }
 
-  // sign.cpp: the order of docs/protocol/README.md.
+  // sign.cpp: the order of docs/protocol/signing.md.
   void begin_signing(Batch& batch, std::size_t place, const ed25519::Point& client,
                      const SignAsk& ask, const Now& now, Slots& slots);
   void decode_commitments(Batch& batch, std::span<const Asked> asks);

@@ -56,7 +56,7 @@ struct SignAsk {
   Bytes request;
   RootId root;
   std::uint64_t epoch;
-  // What does not decode is answered in its turn, after the epoch: docs/protocol/README.md, "Verdict".
+  // What does not decode is answered in its turn, after the epoch: docs/protocol/signing.md.
   // Whether they are points, the core finds out for a whole batch at once.
   Result<std::vector<frost::EncodedCommitment>> commitments;
   Bytes first{};             // minisign's first signature, where the second is asked for

@@ -1,4 +1,4 @@
-// Custody's part of a ceremony: the steps of docs/protocol/README.md, "Ceremonies", that use secrets.
+// Custody's part of a ceremony: the steps of docs/protocol/ceremonies.md, that use secrets.
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 // it stores for custody are sealed blobs (blob.h) and the ids of the keys under which they were
 // sealed; a key destroyed makes every copy of its blobs noise.
 //
-// A ceremony, in this order (docs/protocol/README.md, "Ceremonies"):
+// A ceremony, in this order (docs/protocol/ceremonies.md):
 //
 //   receive_keys(...)        store `sealed` with the ceremony, send the public keys
 //   frost_deal(...)          send commitments, proof, envelopes; nothing secret remains
@@ -114,7 +114,7 @@ struct Candidate {
 };
 
 // A dealer whose envelope does not open, or holds no share that fits the commitments: for a
-// complaint (docs/protocol/README.md, "Blame"). Reveals the key of this one envelope and of no other.
+// complaint (docs/protocol/ceremonies.md, "Blame"). Reveals the key of this one envelope and of no other.
 struct Accusation {
   frost::Identifier dealer;
   ByteArray<32> receive_secret;

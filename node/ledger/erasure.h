@@ -1,5 +1,8 @@
 // Forgetting what is behind the veils of old records: names, tokens, reasons. The leaves stay, so
 // the tree still verifies; nobody can try candidates against a veil whose salt is gone.
+//
+// `ledger erase` also drops expired requests from the inbox, and refills the rate limits that were
+// last used before its date.
 
 #pragma once
 

@@ -20,6 +20,9 @@
 //   if (!upkeep.is_due(time)) return;              // outside of a turn; if it is due, take one
 //   is_keeper ? upkeep.work(time, ages) : upkeep.watch(time);
 //   upkeep.stand_by(time);                         // after the turn, unless it worked and ended well
+//
+// The files of up to 64 segments are checked every 10 seconds. Archiving waits while a file of the
+// newest segment is missing, since its disk may not be mounted.
 
 #pragma once
 

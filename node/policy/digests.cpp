@@ -1,5 +1,5 @@
 // What a node tells of its profiles and groups, so that clients can name those that differ between
-// nodes. docs/reference/policy.md, "The group's hash", has the layout.
+// nodes. docs/protocol/ledger.md, "The group's hash", has the layout.
 
 #include <algorithm>
 #include <set>

@@ -8,7 +8,7 @@ std::string initial_text() {
   for (const std::string_view kind : kind_words()) kinds.append(" ").append(kind);
   return R"(# This file says what this node signs, and for whom. The node refuses whatever no profile allows, so
 # it signs nothing until you add one. Every operator writes their own file.
-# `quorate-node policy check DIR` shows what it allows; docs/reference/policy.md lists every key.
+# `quorate-node policy check DIR` shows what it allows; docs/reference/settings/policy.md lists every key.
 version = 1
 
 # [[group]]                    # `quorate-node admit DIR CARD --group engineers` adds a member

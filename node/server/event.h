@@ -1,4 +1,4 @@
-// What the operator's program is told: docs/run/routine.md, "Tell approvers what waits".
+// What the operator's program is told: docs/reference/files.md.
 //
 // Requesters choose some of these texts. So each is cut at `longest_text` bytes, and control
 // characters, invisible ones and bytes that are not UTF-8 are written as \x1b. What is left may still

@@ -1,4 +1,4 @@
-// A node's listening socket and the connections behind it. docs/protocol/README.md, "Channel".
+// A node's listening socket and the connections behind it. docs/protocol/wire.md, "Channel".
 //
 //   QUORATE_TRY(auto server, Server::open(io, identity, settings, allowed, service));
 //   io.run();                                   // one thread, from which all of this is called

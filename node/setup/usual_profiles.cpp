@@ -18,7 +18,7 @@ constexpr std::string_view usual_text =
     R"(# This file says what this node signs, and for whom. The node refuses whatever no profile allows.
 # You may edit it. Afterwards `quorate-node check DIR` looks for mistakes, and `quorate-node reload DIR`
 # puts it in force. Agree on a profile's change with the other operators: a signature takes several nodes.
-# docs/reference/policy.md lists every key.
+# docs/reference/settings/policy.md lists every key.
 version = 1
 
 # Groups. `quorate-node admit DIR CARD --group NAME` adds a member, in a file in people.d/.

@@ -9,6 +9,9 @@
 // has read in this turn.
 //
 // What writes does so inside a transaction of the caller's. What that rolls back was never there.
+//
+// Serials below 2^48, and those from before layout 4, stay for ever. Memory holds 10.5 million.
+// Once `serial` has one of 2^48 or more, each new certificate costs a look-up there.
 
 #pragma once
 

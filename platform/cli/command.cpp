@@ -61,6 +61,8 @@ Option describe_option(const CLI::Option& source) {
   if (option.words == 0) return option;
   read_type(source.get_type_name(), option);
   name_value(option);
+  option.is_repeatable =
+      option.words == 1 && source.get_expected_max() > 1 && source.get_delimiter() == 0;
   option.usual = source.get_default_str();
   return option;
 }
@@ -114,7 +116,12 @@ std::string meaning_of(const Option& option) {
   if (const std::size_t dash = option.range.find(" - "); dash != std::string::npos)
     facts.push_back(option.range.substr(0, dash) + " to " + option.range.substr(dash + 3));
   if (!option.usual.empty()) facts.push_back("default: " + option.usual);
-  return facts.empty() ? option.what : option.what + " (" + joined(facts, "; ") + ")";
+  if (option.is_repeatable && !is_named("repeat")) facts.emplace_back("may be repeated");
+  if (facts.empty()) return option.what;
+  const std::string& what = option.what;
+  const bool has_default = what.ends_with(')') && what.find("(default") == what.rfind('(');
+  return (has_default ? what.substr(0, what.size() - 1) + "; " : what + " (") +
+         joined(facts, "; ") + ")";
 }
 
 std::string usage_of(const Command& command) {

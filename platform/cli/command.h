@@ -33,6 +33,7 @@ struct Option {
   std::string range;                 // "2 - 26", where it takes numbers between two
   std::size_t words = 0;             // that it takes behind its name, at most
   bool is_required = false;
+  bool is_repeatable = false;
   std::string group;
 };
 

@@ -1,5 +1,5 @@
 // An open file of the operating system, closed once, and the ways to read one. Each takes a limit:
-// docs/reference/limits.md lists them, and script/lint-modules refuses readers that have none.
+// docs/reference/limits.md lists most, and script/lint-modules refuses readers that have none.
 
 #pragma once
 

@@ -1,5 +1,5 @@
 // What a node asks of `quorate-prober`, which speaks DNS, HTTP and TLS to strangers in its place.
-// docs/protocol/acme-validation.md has the layout.
+// node/prober/server.h has the layout.
 //
 // A connection to the prober's Unix socket carries one probe and its answer, each as
 // `u32 length ‖ bytes`. The node keeps the connection open until the answer is there. If it closes

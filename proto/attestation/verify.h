@@ -1,4 +1,4 @@
-// The ten steps between an attestation and an open door (docs/protocol/README.md has the statement): a
+// The ten steps between an attestation and an open door (docs/protocol/statements.md has the statement): a
 // function of the envelope, the policy and what the gateway knows at this moment.
 //
 //   Context context;              // knows nothing: everything would be denied

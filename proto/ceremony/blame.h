@@ -1,5 +1,5 @@
 // A wrong partial signature, signed by the node that sent it, and all that anybody needs to see it:
-// docs/protocol/README.md, "Blame".
+// docs/protocol/ceremonies.md, "Blame".
 //
 //   Result<WrongPartial> evidence = decode_armour(file);      malformed, too_large, ...
 //   QUORATE_TRY(Guilt guilt, prove(*evidence));               who, of which root, in which session

@@ -1,4 +1,4 @@
-// What a brief answer has in place of a signature of its own: docs/protocol/README.md, "Brief answers".
+// What a brief answer has in place of a signature of its own: docs/protocol/signing.md, "Brief answers".
 // A node signs once for a slice, the partials that it has computed and checked together:
 //
 //   slice body = u32 size ‖ raw32 root                                         sign("partials")

@@ -57,7 +57,7 @@ Status check_frost_deal(const Proposal& proposal, const Deal& deal) {
   return dkg::check_proof(deal.sender, dealt.commitments, *dealt.proof, deal.ceremony);
 }
 
-// The three questions of docs/protocol/README.md, "Blame", in their order.
+// The three questions of docs/protocol/ceremonies.md, "Blame", in their order.
 bool deals_right_frost_share(const Proposal& proposal, const FrostDeal& deal, Identifier receiver,
                              const dkg::ReceiveKey& key) {
   // It fails where the envelope does not open, or holds no canonical scalar.

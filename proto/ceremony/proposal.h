@@ -1,5 +1,5 @@
 // What administrators sign and what every other message of a ceremony refers to. Its hash is the
-// ceremony's id. Layout: docs/protocol/README.md, "Ceremonies".
+// ceremony's id. Layout: docs/protocol/ceremonies.md.
 
 #pragma once
 

@@ -1,5 +1,5 @@
 // What administrators and a node's operator sign to turn a root off there, for good or for a drill.
-// Each node takes it by itself: docs/protocol/README.md, "Retiring".
+// Each node takes it by itself: docs/protocol/epochs.md, "Retiring".
 //
 //   u8 what ‖ raw32 root id ‖ u64 from ‖ u64 until
 

@@ -1,5 +1,5 @@
 // What nodes and clients hold to alike about nonce commitments that are asked for ahead of time
-// (docs/protocol/README.md, "Signing").
+// (docs/protocol/signing.md).
 
 #pragma once
 

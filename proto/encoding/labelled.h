@@ -5,7 +5,7 @@
 //
 // by a node's identity key.
 //
-// The labels in use are listed in docs/protocol/README.md; a label never changes its layout.
+// The labels in use are in docs/protocol/; a label never changes its layout.
 
 #pragma once
 

@@ -1,7 +1,7 @@
 // Refusals that share a code, and that a client must tell apart. Released nodes say no more than the
 // code and the reason, and a new code would change what ledgers and scripts see. So these phrases are
 // part of the protocol: a node builds the reason from one, a client looks for the same, and none may
-// ever change (docs/protocol/README.md). No other words of a reason may decide what a client does.
+// ever change (docs/protocol/wire.md). No other words of a reason may decide what a client does.
 
 #pragma once
 

@@ -1,4 +1,4 @@
-// One TLS connection that carries frames; node and client use the same class. docs/protocol/README.md,
+// One TLS connection that carries frames; node and client use the same class. docs/protocol/wire.md,
 // "Channel".
 //
 //   auto stream = Stream::make(std::move(connected_socket), context, deadlines, check);

@@ -1,5 +1,5 @@
 // Leaves or texts, one behind the other in one buffer. So they travel in a packed answer to `history`
-// (docs/protocol/README.md, "Packed histories") and stand in an auditor's files, and so a node
+// (docs/protocol/wire.md, "Packed histories") and stand in an auditor's files, and so a node
 // stores the texts of a leaf. Many pass from one place to the next without an object for each.
 //
 //   leaves   u32 length ‖ leaf, for each

@@ -1,5 +1,5 @@
 // What a node's ledger holds: one record for each thing that the node did, in the layout of
-// docs/protocol/README.md, "Ledger records and receipts".
+// docs/protocol/ledger.md.
 //
 //   record  u8 version=1 ‖ u8 type ‖ raw32 node ‖ u64 time ‖ body
 //   leaf    raw16 salt ‖ record        the salt is drawn for this leaf alone (merkle.h hashes it)

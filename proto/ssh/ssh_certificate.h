@@ -1,4 +1,4 @@
-// OpenSSH certificates. docs/protocol/README.md, "The bytes that are signed"; OpenSSH's PROTOCOL.certkeys.
+// OpenSSH certificates. docs/protocol/statements.md, "The bytes that are signed"; OpenSSH's PROTOCOL.certkeys.
 //
 //   every node   check(fields, root), policy, then
 //                to_be_signed(fields, root, derived_nonce(…), derived_serial(…)),
@@ -68,7 +68,7 @@ struct CertificateFields {
   friend bool operator==(const CertificateFields&, const CertificateFields&) = default;
 };
 
-// The rules of docs/protocol/README.md, "Statement", in the order of the codes. Two parts, because a
+// The rules of docs/protocol/statements.md, "Statement", in the order of the codes. Two parts, because a
 // request's own time (1xx) is judged in between.
 //
 // check_form():   malformed, too_large: limits, characters, order, each once, flags without and

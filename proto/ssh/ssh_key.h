@@ -1,4 +1,4 @@
-// SSH public keys of the kinds that we accept, and their signatures. docs/protocol/README.md,
+// SSH public keys of the kinds that we accept, and their signatures. docs/protocol/statements.md,
 // "Statement"; RFC 4253 section 6.6 (RSA), RFC 5656 (ECDSA), RFC 8709 (Ed25519), OpenSSH's
 // PROTOCOL.u2f (FIDO).
 //

@@ -1,4 +1,4 @@
-// SSHSIG: signatures over files, and people's evidence. docs/protocol/README.md, "The bytes
+// SSHSIG: signatures over files, and people's evidence. docs/protocol/statements.md, "The bytes
 // that are signed"; OpenSSH's PROTOCOL.sshsig. What `ssh-keygen -Y sign` writes.
 //
 //   a node signs a file     signed_data(name_space, sha512) is what the root signs
@@ -59,7 +59,7 @@ Bytes signed_data(std::string_view name_space, MessageHash hash, ByteView digest
 Sshsig file_signature(std::string_view name_space, const ed25519::Point& root,
                       const ed25519::Signature& signature);
 
-// Evidence: all three below in the order of the codes in docs/protocol/README.md, "Evidence, and the
+// Evidence: all three below in the order of the codes in docs/protocol/statements.md, "Evidence, and the
 // request".
 [[nodiscard]] Result<Verification> verify(const Sshsig& sshsig, std::string_view expected_namespace,
                                           ByteView message);

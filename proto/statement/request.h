@@ -1,5 +1,5 @@
 // A statement's bytes with the evidence for it: what travels in `sign`, and what a request file
-// holds. docs/protocol/README.md, "Evidence, and the request".
+// holds. docs/protocol/statements.md, "Evidence, and the request".
 //
 //   evidence   u8 type ‖ blob data
 //   request    u8 version=1 ‖ blob statement ‖ list(evidence)

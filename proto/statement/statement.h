@@ -1,4 +1,4 @@
-// What a person asks a root to sign, as structure and never as a digest: docs/protocol/README.md,
+// What a person asks a root to sign, as structure and never as a digest: docs/protocol/statements.md,
 // "Statement".
 //
 //   statement  u8 version=1 ‖ u8 kind ‖ raw32 root id ‖ str root name ‖ str profile ‖ raw16 nonce

@@ -33,7 +33,7 @@ enum class Weight : std::uint8_t {
 
 struct Notice {
   Weight weight;
-  std::string code;  // stable: docs/run/routine.md
+  std::string code;  // stable: notices.toml
   std::string node;  // whom it is about, if it is one
   std::string words;
 };

@@ -22,7 +22,7 @@ struct Decision {
   std::uint64_t time_ms = 0;  // unix time
   Outcome outcome = Outcome::refused;
   std::string
-      code;  // stable, as in docs/protocol/README.md or docs/use/gateway.md; empty where allowed
+      code;  // stable, as in docs/reference/codes.md or docs/use/gateway.md; empty where allowed
   std::string about;  // such as "ssh-user under ssh-users", or the roots that vouched
 };
 

@@ -1,5 +1,5 @@
 # What travels: the protobuf messages, their frames and strict decoding, and the cards, refusals and reports that they
-# carry. docs/protocol/README.md, "Channel" and "Messages on the wire". Knows nothing of sockets.
+# carry. docs/protocol/wire.md, "Channel" and "Messages on the wire". Knows nothing of sockets.
 
 # Generated code is its own target: it is included as "proto/wire/quorate.pb.h", and answers to
 # nobody's warnings but its author's.

@@ -1,4 +1,4 @@
-// From what arrived to what a core can hold. docs/protocol/README.md, "Channel".
+// From what arrived to what a core can hold. docs/protocol/wire.md, "Channel".
 //
 // Decoding is strict and happens once, at the door. In this order:
 //   1. a walk over the raw bytes along the schema (shape.h): refuses more than 8,192 fields at all

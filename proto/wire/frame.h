@@ -1,4 +1,4 @@
-// Frames: how messages follow each other on a connection. docs/protocol/README.md, "Channel".
+// Frames: how messages follow each other on a connection. docs/protocol/wire.md, "Channel".
 //
 //   frame   u32 length, big-endian, 1 to 1,048,576 ‖ that many bytes: one message
 //

@@ -14,7 +14,7 @@
 namespace quorate::health {
 
 struct Fault {
-  std::string code;   // stable: docs/run/routine.md
+  std::string code;   // stable: proto/status/faults.toml
   std::string root;   // empty: it concerns all roots
   std::string words;  // the cause, then what to do. Whoever shows them puts the node's name first
   bool refuses = false;  // every request for that root; else it is a warning

@@ -87,12 +87,13 @@ def paragraph(text: str) -> str:
 
 
 def link_pages(root: pathlib.Path, text: str) -> str:
-    """Makes a link of each docs/PAGE.md, for a page in docs/reference."""
+    """Makes a link of each docs/run/incidents.md, for a page in docs/reference."""
     def link(page: re.Match[str]) -> str:
         if not (root / page[0]).exists():
             raise SystemExit(f"script/docs: there is no {page[0]}, which this text names: {text}")
-        return f"[{page[1]}]({posixpath.relpath(page[0], 'docs/reference')})"
-    return re.sub(r"\bdocs/([\w/-]+)\.md", link, text)
+        title = re.findall(r"^# (.*)", (root / page[0]).read_text(), re.MULTILINE)[0]
+        return f"[{title}]({posixpath.relpath(page[0], 'docs/reference')})"
+    return re.sub(r"\bdocs/[\w/-]+\.md", link, text)
 
 
 def read_comments(text: str, definition: str) -> list[Entry]:

@@ -6,6 +6,7 @@ README, `man`, the Tab key in three shells, and systemd.
 
 import glob
 import os
+import pathlib
 import re
 import subprocess
 import sys
@@ -67,6 +68,15 @@ def try_without_checkout(prefix: str, home: str) -> None:
     assert done.returncode == 0, done.returncode
 
 
+def judge_manual(prefix: str) -> None:
+    """Its links hold without a checkout."""
+    pages = list(pathlib.Path(prefix, "share/doc/quorate").rglob("*.md"))
+    links = [(page, link) for page in pages for link in re.findall(r"\]\(([^)#:\s]+)[)#]", page.read_text())]
+    assert len(links) > 100
+    broken = [(page.name, link) for page, link in links if not (page.parent / link).exists()]
+    assert not broken, broken
+
+
 def main() -> int:
     build = os.path.abspath(sys.argv[1])
     with tempfile.TemporaryDirectory() as folder:
@@ -74,7 +84,7 @@ def main() -> int:
         told("cmake", "--install", build, "--prefix", prefix)
         for program in PROGRAMS:
             assert told(f"{prefix}/bin/{program}", "--version") == told(f"{build}/bin/{program}", "--version")
-        assert os.path.exists(os.path.join(prefix, "share", "doc", "quorate", "README.md"))
+        judge_manual(prefix)
         for program in ("quorate-read-key", "notify-chat", "notify-mail"):
             assert os.access(f"{prefix}/libexec/quorate/{program}", os.X_OK)
         judge_man_pages(prefix)

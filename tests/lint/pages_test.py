@@ -64,17 +64,18 @@ class Pages(unittest.TestCase):
                     self.assertTrue(exists(path))
 
     def test_pages_that_files_name_exist(self) -> None:
-        names = {os.path.basename(page) for page in pages()}
+        names = {f"/{page}" for page in pages()}
         for path in files():
             if not path.endswith(WITH_COMMENTS) and not path.startswith(("deploy/", "script/")):
                 continue
             for page in PAGE.findall(read(path)):
                 with self.subTest(path=path, page=page):
-                    self.assertTrue(exists(page.lstrip("/")) or page in names)
+                    ending = "/" + page.rpartition("share/doc/quorate/")[2].lstrip("./")
+                    self.assertTrue(any(name.endswith(ending) for name in names))
 
     def test_index_names_every_page(self) -> None:
         self.assertIn(INDEX, LINK.findall(read("README.md")))
-        linked = {os.path.join("docs", link) for link in LINK.findall(read(INDEX))}
+        linked = {f"{folder}/{link}" for folder in ("docs", "docs/protocol") for link in LINK.findall(read(f"{folder}/README.md"))}
         found = {page for page in pages() if page.startswith("docs/")} - {INDEX}
         self.assertGreater(len(found), 10)
         self.assertEqual(found - linked, set())

@@ -42,6 +42,7 @@ class Help(unittest.TestCase):
         self.assertRegex(out("quorate --help"), r"(?s)Everyday:.* sign .* decline .*Setting up:\n  dev .*Administering:.*Gateways:")
         self.assertRegex(out("quorate x509-cert --help"), r"(?s)--csr .*--token .*--json ")
         self.assertIn("Revoking is final", out("quorate revoke --help"))
+        self.assertRegex(" ".join(out("quorate revoke --help").split()), r"--except NAME [^-]*\(may be repeated\)")
 
     def test_what_is_rarely_needed_is_only_in_the_whole_help_and_the_man_page(self):
         for command, name in (("quorate", "introduce"), ("quorate", "blame"), ("quorate request", "nonce"), ("quorate dev up", "--rude"),

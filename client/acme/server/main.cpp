@@ -117,6 +117,14 @@ int quorate_acme(int argc, char** argv) {
                "quorate-acme");
   app.set_version_flag("--version", std::string(quorate::version_and_commit()));
   app.require_subcommand(1);
+  app.footer(
+      "Exit codes:\n"
+      "  0   the whole job was done\n"
+      "  1   `check` found that nodes refuse, or that too few of them reach the name\n"
+      "  2   a mistake in the command line or a file, or another `run` uses the folder\n"
+      "  3   too few nodes answer `check`\n"
+      "  70  an internal error\n"
+      "  75  the disk failed or the port is taken; the service tries again");
   commands::InitOptions init;
   commands::Path folder;
   commands::CheckOptions check;

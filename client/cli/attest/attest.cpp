@@ -153,13 +153,17 @@ void add_attest(CLI::App& program, Chosen& chosen) {
       "Get an attestation: have as many independent roots vouch for you as a gateway demands",
       "  quorate attest --policy gateway-policy.toml --aud gw.example --res wiki --act read \\\n"
       "      -o wiki.json\n"
-      "  asks every root at once, and stops when the policy's rule is met");
+      "  asks every root at once, and stops when the policy's rule is met",
+      "People are asked last, and only if needed. Exits with 3 if the unreachable roots could have "
+      "met the rule.");
   auto& arguments = bind_command(command, chosen, attest_to, Nodes::of_quorums);
   add_policy(command, Need::required, arguments.params.policy);
   add_params(command, arguments.params);
   add_repeated(
       command,
-      {"--quorum", "the client home of another quorum that has roots of the policy", "[NAME=]HOME"},
+      {"--quorum",
+       "the client home of another quorum that has roots of the policy; messages call it NAME",
+       "[NAME=]HOME"},
       arguments.params.quorums);
   add_repeated(command,
                {"--vouch",

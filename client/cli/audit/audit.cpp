@@ -227,7 +227,8 @@ void add_trace(CLI::App& audit, Chosen& chosen) {
   CLI::App& command = add_command(
       audit, "trace", "Show who asked for an artifact, who approved it, and which nodes signed it",
       "  quorate audit trace ~/.ssh/id_ed25519-cert.pub\n"
-      "  quorate audit trace release.tar.gz.sig --file release.tar.gz");
+      "  quorate audit trace release.tar.gz.sig --file release.tar.gz",
+      "Exits with 1 if the signature is invalid, or is in fewer ledgers than the threshold.");
   auto& arguments = bind_command(command, chosen, run_trace, Nodes::asked);
   add_path(
       command,

@@ -34,7 +34,8 @@ void add_credentials(CLI::App& command, Credentials& credentials) {
   add_text(command,
            {"--token-command",
             "run `/bin/sh -c CMD` to get the ID token; {audience} and {nonce} in CMD are replaced "
-            "by the values that it must carry",
+            "by the values that it must carry; it prints the token, or JSON that has it in `value` "
+            "or `id_token`",
             "CMD"},
            Need::optional, credentials.token.command);
   command_line::set_group(command, command_line::request_options,

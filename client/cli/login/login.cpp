@@ -55,7 +55,8 @@ void add_login(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       program, "login", "Log in with your identity provider, and get an SSH certificate",
       "  quorate login --roster roster.toml      the first time\n"
-      "  quorate login                           each day; then ssh works");
+      "  quorate login                           each day; then ssh works",
+      "It opens $BROWSER, or else xdg-open.");
   auto& arguments = bind_command(command, chosen, run_login, Nodes::asked);
   add_path(command, {"--roster", "the nodes, if this home does not know them yet", "FILE"},
            arguments.roster_file);

@@ -328,8 +328,8 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
       "tls:SERIAL\n"
       "  quorate revoke --renew                      for a timer: renews the list before it "
       "expires",
-      "Revoking is final: nothing takes an entry off the list before it ends. The command shows "
-      "what it found, and asks first.");
+      "Revoking is final: nothing takes an entry off the list before it ends. At a terminal the "
+      "command shows what it found, and asks first. In scripts and with --json it does not ask.");
   auto& arguments = bind_command(command, chosen, run_revoke, Nodes::asked);
   RevokeParams& params = arguments.params;
   add_places(command,

@@ -114,7 +114,10 @@ void add_new_root(CLI::App& command, RootParams& params, const std::string& purp
 
 void add_terms(CLI::App& command, TermsParams& terms) {
   add_text(command,
-           {"--subject", "x509-ca: its name, as in \"O=Example, CN=Example TLS Root 1\"", "DN"},
+           {"--subject",
+            "x509-ca: its name, as in \"O=Example, CN=Example TLS Root 1\"; also takes OU, C, ST, "
+            "L, DC and serialNumber",
+            "DN"},
            Need::optional, terms.subject);
   add_list(
       command,

@@ -82,7 +82,9 @@ void add_sign(CLI::App& program, Chosen& chosen) {
       "  writes release.tar.gz.sig, which `ssh-keygen -Y verify` checks\n"
       "  quorate sign --root archive dists/stable/Release\n"
       "  writes InRelease and Release.gpg if the root has the purpose apt; the purposes git,\n"
-      "  sums, rpm, minisign and nix have their own formats");
+      "  sums, rpm, minisign and nix have their own formats",
+      "With several files, one failure does not stop the others, and the exit code is that of the "
+      "first. Each file needs its own FIDO touch or ID token.");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<SignArguments>();
   SignParams* const params = &arguments->params;

@@ -51,7 +51,9 @@ void add_ssh_cert(CLI::App& program, Chosen& chosen) {
       "  quorate ssh-cert                     for your key and name: see `quorate defaults`\n"
       "  quorate ssh-cert --host              for this server's sshd\n"
       "  quorate ssh-cert --root ssh-users -I alice@laptop -n alice -V +8h ~/.ssh/id_ed25519.pub\n"
-      "  writes ~/.ssh/id_ed25519-cert.pub, where ssh finds it");
+      "  writes ~/.ssh/id_ed25519-cert.pub, where ssh finds it",
+      "Like ssh-keygen, it asks for the five usual permissions unless -O says otherwise. If an "
+      "agent holds your key only with its certificate, give --key KEY-cert.pub.");
   const auto common = add_common(command, Nodes::asked);
   const auto arguments = std::make_shared<SshCertArguments>();
   add_request_params(command, *common, arguments->request);

@@ -220,7 +220,9 @@ void add_update(CLI::App& trust, Chosen& chosen) {
   CLI::App& command = add_command(
       trust, "update",
       "Fetch the newest bundle and revocation list, and send them to nodes that lack them",
-      "  quorate trust update --to /srv/www/quorate");
+      "  quorate trust update --to /srv/www/quorate",
+      "It writes whatever is valid. Then it exits with 1 if the bundle or list is expired or "
+      "invalid, with 2 if --from has neither, and with 3 if too few nodes answer.");
   auto& params = bind_command(command, chosen, run_update, Nodes::asked);
   add_folders(command, params);
 }

@@ -1,4 +1,4 @@
-// Why an operation failed: a code, the exit code of docs/reference/cli.md, and what a person can do about it.
+// Why an operation failed: a code, an exit code, and what a person can do about it.
 
 #pragma once
 
@@ -22,7 +22,7 @@ enum class Exit : int {
 // One node's part in a failure.
 struct NodeOutcome {
   std::string node;
-  std::string code;  // as in docs/protocol/README.md, or `silent`, `lied`
+  std::string code;  // as in docs/reference/codes.md, or `silent`, `lied`
   std::string reason;
   std::optional<coordinator::ReportedVerdict> verdict = {};  // if it recorded one
   std::string evidence = {};                                 // the file with the proof, if it lied

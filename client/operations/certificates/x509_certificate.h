@@ -1,4 +1,10 @@
 // Issues X.509 certificates: for a TLS server, a TLS client, or an issuing CA.
+//
+// Of a CSR's subject only the common name is taken, since tools fill in the rest unasked. A server
+// without a host gets it as its host; one that is none of its hosts is left out. With both usages,
+// a refused common name is left out in a second request (not with --save or --token). CA:TRUE,
+// other usages and other types of name are refused unless --issuing, --usage or --name replaces
+// them.
 
 #pragma once
 

@@ -4,6 +4,11 @@
 // The key stays, so one rename does it: wherever the process dies, key and certificate match.
 // FILE.then-due exists from before that rename until the command `then` has succeeded; while it
 // exists, each run tries that command again.
+//
+// The first certificate in the file is renewed, or the only leaf if the first is a CA's. One
+// without extendedKeyUsage becomes a server's and a client's. A host in the common name alone is
+// added as a subjectAltName. Hints about the old CA are left out; anything else that nodes don't
+// sign needs --drop. After a life of ten years there is no week of grace.
 
 #pragma once
 

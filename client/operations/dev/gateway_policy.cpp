@@ -16,7 +16,7 @@ Status write_gateway_policy(const Place& place, const ceremony::EpochRecord& rec
   while (!approver.empty() && approver.back() == '\n') approver.pop_back();
   const std::string text =
       "# Made by `quorate dev up`: who can let somebody in at a gateway. "
-      "docs/protocol/attestation.md has "
+      "docs/reference/settings/gateway.md has "
       "every "
       "key.\n"
       "[[root]]\n"

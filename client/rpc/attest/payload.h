@@ -1,4 +1,4 @@
-// The statement of an attestation, as its requester writes it: docs/protocol/README.md, section 3. Two
+// The statement of an attestation, as its requester writes it: docs/protocol/statements.md. Two
 // forms of one payload: what is asked for, and what the roots sign, which holds `req` besides.
 
 #pragma once

@@ -38,7 +38,7 @@ const std::vector<Mutant>& mutants() {
       {Bug::forgetful_audit, {"P11"}, "client_audit_test"},
       {Bug::receipt_before_commit, {"P3", "P11"}, ""},
       {Bug::session_freed_early, {"crash"}, ""},
-      {Bug::deadline_per_byte, {"P13"}, "proto_channel_test"},
+      {Bug::deadline_per_byte, {"P13"}, "proto_io_test"},
       {Bug::order_by_address, {"P14"}, ""},
       {Bug::hidden_clock, {"P14"}, ""},
       {Bug::no_backoff, {"P5a"}, ""},

@@ -19,7 +19,7 @@ TEST(Code, FromOneHundredOnEveryNumberIsReadBackAndBelowNoneIs) {
   EXPECT_FALSE(names.empty());
 }
 
-// Other implementations rely on these pairs: docs/protocol/README.md lists them.
+// Other implementations rely on these pairs: docs/reference/codes.md lists them.
 TEST(Code, NumbersAndNamesAreTheProtocols) {
   EXPECT_EQ(code_of_number(100), Code::malformed);
   EXPECT_EQ(code_of_number(202), Code::signature_invalid);
