@@ -44,10 +44,11 @@ void check_key(const Facts& facts, Checks& out) {
     out.push_back(
         {Level::note, "no_key", "the home names no key, so each request needs --key", choose, you});
   } else if (!key.is_there) {
-    out.push_back(
-        {Level::problem, "key_missing",
-         "the home's key " + key.path + " is not there; restore it, or name the one that you use",
-         "quorate defaults key=FILE", you});
+    out.push_back({Level::problem, "key_missing",
+                   "the home's key " + key.path +
+                       " is not there; restore it, or name the one that you use (an administrator "
+                       "also sets admin_key)",
+                   "quorate defaults key=FILE", you});
   } else if ((key.mode & others_use) != 0 && !key.path.ends_with(".pub")) {
     out.push_back({Level::problem, "key_mode",
                    "other users have access to " + key.path + ", so ssh-keygen refuses to use it",

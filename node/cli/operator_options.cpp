@@ -208,7 +208,7 @@ void add_accept(CLI::App& app, Commands& all) {
             ->add_option("--signature", arguments.signature,
                          "A file with the operator's signature, made elsewhere")
             ->excludes(key)
-            ->check(CLI::ExistingFile);
+            ->check(CLI::ExistingFile.description(""));
     command->add_flag("--yes", arguments.is_answered, "Do not ask for confirmation");
     std::string footer = "Example:\n  quorate-node " + command->get_name() +
                          " /var/lib/quorate/alpha 6966e5d1 --key ~/.ssh/id_ed25519";

@@ -15,11 +15,13 @@ namespace {
 // CLI11 has what an option takes in one text: its value's name, and what each check says of itself,
 // as in "FORMAT:{json,ssh}" or "N:INT in [2 - 26]".
 void read_type(const std::string& type, Option& option) {
-  const std::size_t end = type.find(':');
+  constexpr std::string_view before_range = " in [";
+  // A name may have a colon itself, as in HOST:PORT.
+  const std::size_t checked = std::min(type.find(":{"), type.find(before_range));
+  const std::size_t end = checked == std::string::npos ? checked : type.rfind(':', checked);
   option.value = type.substr(0, end);
   if (end == std::string::npos) return;
   const std::string check = type.substr(end + 1);
-  constexpr std::string_view before_range = " in [";
   const std::size_t range = check.find(before_range);
   if (check.starts_with('{') && check.ends_with('}')) {
     std::istringstream choices(check.substr(1, check.size() - 2));

@@ -228,7 +228,7 @@ void add_swarm(CLI::App& app, Action& action) {
   command
       ->add_option("--save", arguments->folder,
                    "save each failure as a file in this folder, for replay; the folder is created")
-      ->check(CLI::NonexistentPath | CLI::ExistingDirectory);
+      ->check((CLI::NonexistentPath | CLI::ExistingDirectory).description(""));
   command->add_flag("--json", arguments->json, "the report as JSON");
   command->callback([&action, arguments] { action = [arguments] { return arguments->act(); }; });
 }

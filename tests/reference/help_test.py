@@ -44,6 +44,9 @@ class Help(unittest.TestCase):
         self.assertIn("Revoking is final", out("quorate revoke --help"))
         self.assertRegex(" ".join(out("quorate revoke --help").split()), r"--except NAME [^-]*\(may be repeated\)")
 
+    def test_a_values_name_may_have_a_colon(self):
+        self.assertIn("--listen HOST:PORT ", out("quorate-node init --help"))
+
     def test_what_is_rarely_needed_is_only_in_the_whole_help_and_the_man_page(self):
         for command, name in (("quorate", "introduce"), ("quorate", "blame"), ("quorate request", "nonce"), ("quorate dev up", "--rude"),
                               ("quorate sign", "--record"), ("quorate root refresh", "--leave-behind"), ("quorate-node", "custody"),

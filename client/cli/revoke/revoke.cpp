@@ -270,12 +270,12 @@ void add_renewal_options(CLI::App& command, RevokeArguments& arguments) {
       command,
       {"--acme", "with --renew: also revoke what this ACME front end's subscribers ask for", "URL"},
       arguments.params.front_ends);
-  add_text(
-      command,
-      {"--gap",
-       "with --acme: sign a list for subscribers only when the newest is this old (default: 20m)",
-       "P"},
-      Need::optional, arguments.gap);
+  add_text(command,
+           {"--gap",
+            "with --acme: sign a list for subscribers only when this home's last one is this old "
+            "(default: 20m)",
+            "P"},
+           Need::optional, arguments.gap);
   add_text(command,
            {"--every", "with --renew: repeat it after this pause, until it is stopped", "P"},
            Need::optional, arguments.every);

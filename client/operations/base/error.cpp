@@ -31,7 +31,7 @@ std::string words_for_code(const NodeOutcome& node) {
   if (node.code != coordinator::name(coordinator::Conduct::answered)) return node.code;
   const record::Verdict* const verdict = node.verdict ? node.verdict->decided() : nullptr;
   if (verdict != nullptr && verdict->decision == record::Decision::approve) return "approved";
-  return "is up, and has not refused";
+  return "is up, but can't change the outcome";
 }
 
 // A node that refused has the refusal's code in the place of its conduct.

@@ -7,7 +7,7 @@ namespace {
 
 TEST(NodeOutcomes, SayWhetherANodeThatAnsweredHasApproved) {
   NodeOutcome node{"alpha", "answered", ""};
-  EXPECT_EQ(formatted(node), "is up, and has not refused");
+  EXPECT_EQ(formatted(node), "is up, but can't change the outcome");
   record::Verdict verdict{};
   verdict.decision = record::Decision::approve;
   record::Record written{};
