@@ -4,8 +4,6 @@ use_directory_urls: false
 theme:
   name: material
   font: false  # the site loads nothing from other hosts
-  palette:
-    primary: blue grey
 markdown_extensions:
   - toc:
       permalink: true
