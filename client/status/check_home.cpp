@@ -128,7 +128,8 @@ void check_own_certificate(const Facts& facts, Checks& out) {
          what + ", but ssh's configuration names other keys; add it as an IdentityFile, or name it",
          "ssh -i " + shell_word(own.key.substr(0, own.key.rfind(".pub"))) + " SERVER", you});
   } else {
-    out.push_back({Level::ok, "certificate", what});
+    out.push_back({Level::ok, "certificate",
+                   what + (is_guest(facts) ? "; a guest can't check whether it is revoked" : "")});
   }
 }
 

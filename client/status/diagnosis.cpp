@@ -53,8 +53,16 @@ std::vector<Check> diagnose(const Facts& facts) {
   if (facts.quorum && std::ranges::any_of(facts.quorum->nodes, &status::NodeStatus::is_reachable)) {
     check_rights(facts, checks);
     check_policies(facts, checks);
-    check_roots(facts, checks);
-    check_lists(facts, checks);
+    // Nodes hide most roots and all lists from a guest. For a home that was once admitted, they would
+    // seem to be lost.
+    const bool is_shut_out =
+        !facts.name.empty() && std::ranges::all_of(facts.quorum->nodes, [](const auto& node) {
+          return !node.is_reachable || node.takes_for_guest();
+        });
+    if (!is_shut_out) {
+      check_roots(facts, checks);
+      check_lists(facts, checks);
+    }
   }
   check_own_certificate(facts, checks);
   std::ranges::stable_sort(checks, {}, &Check::level);

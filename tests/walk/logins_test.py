@@ -196,6 +196,15 @@ class Laptops(Case):
         self.login(options="-V +1m")
         self.assertIn("quorate login", self.ends(1, "echo 100 >~/clock; QUORATE_TEST_CLOCK=~/clock quorate doctor"))
 
+    def test_doctor_does_not_judge_what_a_guest_is_not_told(self):
+        self.login()
+        with self.subTest("her certificate"):
+            self.assertIn("can't check whether it is revoked", self.ends(0, "quorate doctor"))
+        told = self.ends(1, "cp -a alice/.config/quorate ~/unknown && cp ~/.config/quorate/identity.key ~/unknown"
+                            " && quorate doctor --home ~/unknown")
+        self.assertIn("only a guest", told)
+        self.assertNotRegex(told, "too few nodes are left|no revocation list")
+
     def test_a_wrong_clock_is_named_before_the_browser_opens(self):
         for seconds, words in ((180, "3 min ahead"), (-1920, "32 min behind")):
             self.ends(0, f"echo {seconds} >~/clock")

@@ -104,9 +104,9 @@ class Trials {
   void try_for_somebody(Root& root) {
     if (triers_of(root).size() < root.record.members.threshold &&
         !std::exchange(has_skipped_, true))
-      note(
-          root, Weight::note, "skipped",
-          "signing was not tried: too few members have a release that can, and know this computer");
+      note(root, Weight::note, "skipped",
+           "signing was not tried: too many members run an old version, or don't know this "
+           "computer");
     const Status tried = attempt(root, Kind{});
     if (tried) return;
     const auto& [code, why] = tried.error();
