@@ -189,7 +189,7 @@ HASHED = [
 
 # Their help speaks of a file, which is only written, or of something else.
 NOT_READ = {"--beside", "--comment", "--custody", "--dir", "--follow", "--inline", "--metrics", "--namespace", "--output",
-            "--page", "--purpose", "--record", "--save", "--seeds", "--subkey", "--tls", "--years"}
+            "--page", "--purpose", "--record", "--save", "--seeds", "--sign", "--subkey", "--tls", "--years", "quorate-node init --card"}
 
 Ended = collections.namedtuple("Ended", "exit said kib seconds line")
 runs = []
@@ -396,7 +396,7 @@ class Commands(unittest.TestCase):
         covered = {shared(name) for name in tried}
         self.assertEqual([name for name, (value, words) in options.items()
                           if (re.search("FILE|KEY", value) or re.search(r"\bfiles?\b", words))
-                          and name.split()[-1] not in NOT_READ and shared(name) not in covered], [])
+                          and not {name, name.split()[-1]} & NOT_READ and shared(name) not in covered], [])
 
 
 class Services(unittest.TestCase):

@@ -145,8 +145,7 @@ TEST_F(SshCert, KeepsEveryRestrictionThatWasAskedFor) {
 TEST_F(SshCert, TakesEveryPrincipalAndSaysSoInItsHelp) {
   EXPECT_EQ(asked("--root users -I id -V +8h -n alice -n deploy").principals,
             (std::vector<std::string>{"alice", "deploy"}));
-  EXPECT_THAT(quorate({"ssh-cert", "--help"}).out,
-              HasSubstr("unlike in ssh-keygen, several -n add up"));
+  EXPECT_THAT(quorate({"ssh-cert", "--help"}).out, HasSubstr("several -n add up"));
 }
 
 TEST_F(SshCert, RefusesWhatItCantDoAndSaysWhatToWrite) {

@@ -14,9 +14,9 @@ TEST(ManPage, SaysWhatHelpSays) {
       ".SH SYNOPSIS\n\\fBtool\\fR [\\fIOPTION\\fR...] \\fICOMMAND\\fR\n",
       ".SS tool sign\n\\fBtool sign\\fR \\fB\\-\\-root\\fR \\fINAME\\fR [\\fIOPTION\\fR...] "
       "\\fIFILE\\fR\n.PP\nSign a file.\n",
-      ".TP\n\\fB\\-\\-format\\fR \\fITEXT\\fR\nhow it is written. One of: json, ssh. Default: "
+      ".TP\n\\fB\\-\\-format\\fR \\fIFORMAT\\fR\nhow it is written. One of: json, ssh. Default: "
       "ssh.\n",
-      ".TP\n\\fB\\-n\\fR, \\fB\\-\\-nodes\\fR \\fIINT\\fR\nhow many. Range: 2 \\- 26.\n",
+      ".TP\n\\fB\\-n\\fR, \\fB\\-\\-nodes\\fR \\fIN\\fR\nhow many. Range: 2 \\- 26.\n",
       ".SS tool root list\n",
       ".SH NOTES\nExample:\n.EX\n  tool sign FILE\n.EE\n.PP\nExit codes: 0 done; 2 "
       "usage.\n"};
