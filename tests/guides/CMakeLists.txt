@@ -11,3 +11,6 @@ set_tests_properties(guides_messages_test PROPERTIES TIMEOUT 120)
 add_test(NAME guides_replicas_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/replicas_test.py ${PROJECT_BINARY_DIR}/bin)
 set_tests_properties(guides_replicas_test PROPERTIES TIMEOUT 1200 LABELS "end_to_end;heavy"  # PostgreSQL, HAProxy
   ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/replicas:${PROJECT_SOURCE_DIR}/tests/lifecycle)
+add_test(NAME guides_gateway_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/gateway_test.py ${PROJECT_BINARY_DIR}/bin)
+set_tests_properties(guides_gateway_test PROPERTIES TIMEOUT 600 LABELS end_to_end
+  ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/lifecycle)
