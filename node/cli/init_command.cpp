@@ -140,6 +140,28 @@ void print_init_text(const InitArguments& arguments, const InitOptions& options,
   std::cout << "  quorate-node run " << directory << "\n";
 }
 
+void add_custody_options(CLI::App* init, InitOptions& options) {
+  init->add_option(
+          "--custody", options.custody,
+          "What protects the keys: an HSM (pkcs11), or a passphrase (file, for trying out)")
+      ->type_name("KIND")
+      ->required()
+      ->check(CLI::IsMember({"pkcs11", "file"}));
+  init->add_option("--uri", options.uri,
+                   "The RFC 7512 URI of an existing PKCS#11 token, with serial and module-path; by "
+                   "default a SoftHSM token is created in DIR");
+  init->add_option("--pin-file", options.pin_file,
+                   "A file with the HSM's PIN or the passphrase; it must have mode 0600");
+  init->add_option("--mode", options.mode,
+                   "How the HSM encrypts shares: gcm, gcm-device-iv, cbc or rsa-oaep; by default "
+                   "the first that works")
+      ->check(CLI::IsMember({"gcm", "gcm-device-iv", "cbc", "rsa-oaep"}));
+  init->add_option("--existing-key", options.existing_key,
+                   "With --uri: encrypt shares with the AES or RSA key of this label, which you "
+                   "created with the vendor's tool")
+      ->type_name("LABEL");
+}
+
 }  // namespace
 
 Result<int> run_init(const InitArguments& arguments) {
@@ -201,25 +223,7 @@ void add_init(CLI::App& app, InitArguments& arguments) {
   init->add_option("--address", options.address,
                    "The HOST:PORT that clients connect to, if it differs from --listen")
       ->type_name("HOST:PORT");
-  init->add_option(
-          "--custody", options.custody,
-          "What protects the keys: an HSM (pkcs11), or a passphrase (file, for trying out)")
-      ->type_name("KIND")
-      ->required()
-      ->check(CLI::IsMember({"pkcs11", "file"}));
-  init->add_option("--uri", options.uri,
-                   "The RFC 7512 URI of an existing PKCS#11 token, with serial and module-path; by "
-                   "default a SoftHSM token is created in DIR");
-  init->add_option("--pin-file", options.pin_file,
-                   "A file with the HSM's PIN or the passphrase; it must have mode 0600");
-  init->add_option("--mode", options.mode,
-                   "How the HSM encrypts shares: gcm, gcm-device-iv, cbc or rsa-oaep; by default "
-                   "the first that works")
-      ->check(CLI::IsMember({"gcm", "gcm-device-iv", "cbc", "rsa-oaep"}));
-  init->add_option("--existing-key", options.existing_key,
-                   "With --uri: encrypt shares with the AES or RSA key of this label, which you "
-                   "created with the vendor's tool")
-      ->type_name("LABEL");
+  add_custody_options(init, options);
   init->add_option("--operator-key", arguments.operator_key,
                    "The public SSH key of whoever runs the node, to accept ceremonies with");
   CLI::Option* usual =

@@ -92,7 +92,8 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
     words +=
         "Servers need the new CRL, and a reload: `quorate revoke --renew --to DIR` writes it\n";
   if (certificates < std::ssize(added))
-    words += "`quorate krl make` turns the list into the KRL that sshd reads\n";
+    words +=
+        "The timer publishes the KRL that sshd reads; without a timer, run `quorate krl make`\n";
   return words + "Was it a mistake? The entry stays until its end, so use another name or key: " +
          manual_page("docs/use/revoke.md") + "\n";
 }

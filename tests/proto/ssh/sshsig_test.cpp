@@ -5,6 +5,7 @@
 #include "proto/ssh/armour.h"
 #include "proto/ssh/ssh_buffer.h"
 #include "tests/proto/ssh/fixture.h"
+#include "tests/support/saved_as.h"
 
 namespace quorate::ssh {
 namespace {
