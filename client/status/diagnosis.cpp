@@ -53,13 +53,8 @@ std::vector<Check> diagnose(const Facts& facts) {
   if (facts.quorum && std::ranges::any_of(facts.quorum->nodes, &status::NodeStatus::is_reachable)) {
     check_rights(facts, checks);
     check_policies(facts, checks);
-    // Nodes hide most roots and all lists from a guest. For a home that was once admitted, they would
-    // seem to be lost.
-    const bool is_shut_out =
-        !facts.name.empty() && std::ranges::all_of(facts.quorum->nodes, [](const auto& node) {
-          return !node.is_reachable || node.takes_for_guest();
-        });
-    if (!is_shut_out) {
+    // To a home that was once admitted, what nodes hide from a guest would seem to be lost.
+    if (facts.name.empty() || !facts.quorum->is_view_of_guest()) {
       check_roots(facts, checks);
       check_lists(facts, checks);
     }

@@ -245,6 +245,17 @@ std::vector<std::string> StatusReport::turning_away() const {
   return names;
 }
 
+bool StatusReport::is_partial() const {
+  return !turning_away().empty() || std::ranges::any_of(roots, [](const RootStatus& root) {
+    return root.life.is_in_use() && !std::ranges::all_of(root.members, &MemberStatus::is_asked);
+  });
+}
+
+bool StatusReport::is_view_of_guest() const {
+  return std::ranges::all_of(
+      nodes, [](const NodeStatus& node) { return !node.is_reachable || node.takes_for_guest(); });
+}
+
 health::Health StatusReport::newest_documents() const {
   health::Health newest;
   for (const NodeStatus& node : nodes) {

@@ -109,6 +109,10 @@ struct StatusReport {
   bool may_differ_by_roots() const;
   // The names of those that turn this client away.
   std::vector<std::string> turning_away() const;
+  // Members were not asked, or turn this client away. They may well sign for others.
+  bool is_partial() const;
+  // Every node that answers takes this client for a guest, and so hides most roots and all lists.
+  bool is_view_of_guest() const;
 };
 
 // What each node's checkpoint came to, by the node's name: home::SeenLedgers::see(). Nodes that

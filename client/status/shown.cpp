@@ -82,6 +82,7 @@ void show(const StatusReport& report, const home::Home& home, const home::Roster
     overview.extras.causes.push_back(
         {Weight::worn,
          "the policies of the nodes of " + roster.quorum + " differ: `quorate doctor` says how"});
+  overview.is_partial = report.is_partial();
   for (const RootStatus& root : report.roots) overview.roots.push_back(shown(root));
   for (const NodeStatus& node : report.nodes) {
     // It was replaced, and must not set off an alert.

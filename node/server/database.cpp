@@ -34,7 +34,8 @@ Result<std::unique_ptr<store::Store>> open_unless_running(const fs::path& file) 
   if (opened || opened.error().message.find("database is locked") == std::string::npos)
     return opened;
   return fail(opened.error().code, "the node in " + file.parent_path().string() +
-                                       " already runs, or another command is using its database");
+                                       " already runs, or another command is using its database: "
+                                       "stop the node, or wait until that command has ended");
 }
 
 // Only a move that has barred node.db leaves a proof file. So a node.db that opens beside one is from a

@@ -203,6 +203,7 @@ struct Overview {
   Extras extras;
   LookCounts looks{};
   std::optional<Connections> connections{};
+  bool is_partial = false;  // members were not asked, or turn the asker away: they may well sign
 };
 
 // Whether the node's own line among the problems says why it is missing.

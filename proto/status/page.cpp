@@ -50,7 +50,7 @@ Html state_of(const Overview& overview, const std::vector<Problem>& problems) {
   }
   out.add(problems.front().weight <= Weight::broken ? Markup("<div class=\"state bad\">")
                                                     : Markup("<div class=\"state worn\">"));
-  if (signs_nothing(overview.roots)) {
+  if (!overview.is_partial && signs_nothing(overview.roots)) {
     out.add("<p><strong>").say(outage_headline(overview.nodes));
     out.add("</strong> <code>quorate doctor</code> says who should do what.</p>");
   }

@@ -97,7 +97,7 @@ class Messages(unittest.TestCase):
 
     def test_status_shows_versions_and_begins_with_an_outage(self):
         self.assertEqual(out("quorate status").count(f"version {out('quorate --version').split()[0]}"), 3)
-        self.assertNotIn("Nothing can be signed", out("quorate status --nodes alpha", None))
+        self.assertNotIn("Nothing can be signed", out("quorate status --nodes alpha --page page; cat page"))
         q.kill("bravo")
         self.assertNotIn("Nothing can be signed", out("quorate status --page page; cat page"))
         q.kill("charlie")

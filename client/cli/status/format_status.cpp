@@ -108,16 +108,14 @@ std::string format_alarms(const StatusReport& report) {
   return out;
 }
 
-// Nodes that were not asked, or that don't know this computer, may well sign for others.
 std::string format_outage(const StatusReport& report) {
   bool has_root = false;
   for (const RootStatus& root : report.roots) {
     if (!root.life.is_in_use()) continue;
-    if (root.survives() >= 0 || !std::ranges::all_of(root.members, &status::MemberStatus::is_asked))
-      return "";
+    if (root.survives() >= 0) return "";
     has_root = true;
   }
-  if (!has_root || !report.turning_away().empty()) return "";
+  if (!has_root || report.is_partial()) return "";
   return status::outage_headline(report.nodes) + " `quorate doctor` says who should do what.\n";
 }
 

@@ -58,10 +58,7 @@ CommandResult<Exit> run_status(const StatusArguments& arguments, const Common& c
     }
     console.result(text, json);
     // Whoever joined under a name wants more than to log in.
-    const bool is_unknown =
-        !client.defaults().name.empty() && std::ranges::all_of(report.nodes, [](const auto& node) {
-          return !node.is_reachable || node.takes_for_guest();
-        });
+    const bool is_unknown = !client.defaults().name.empty() && report.is_view_of_guest();
     if (!arguments.is_watching)
       return is_unknown && exit_of(report) == Exit::done ? Exit::too_few : exit_of(report);
     QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
