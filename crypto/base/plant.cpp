@@ -104,6 +104,9 @@ constexpr auto all = std::to_array<Named>({
     {Bug::shows_without_turn, "shows_without_turn"},
     {Bug::hello_outside_turn, "hello_outside_turn"},
     {Bug::bucket_cached, "bucket_cached"},
+    {Bug::revoked_approver_counts, "revoked_approver_counts"},
+    {Bug::revoked_account_orders, "revoked_account_orders"},
+    {Bug::inbox_not_reread, "inbox_not_reread"},
     {Bug::canary, "canary"},
 });
 

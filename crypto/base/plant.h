@@ -114,6 +114,9 @@ enum class Bug {
   shows_without_turn,
   hello_outside_turn,
   bucket_cached,
+  revoked_approver_counts,
+  revoked_account_orders,
+  inbox_not_reread,
   canary,  // a property that fails after an hour of virtual time
 };
 

@@ -262,6 +262,7 @@ Status Core::judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdd
                             time_ms / 1000,
                             is_stale ? policy::ListState::stale : policy::ListState::fresh,
                             [&](const std::string& person, const ssh::PublicKey& key) {
+                              QUORATE_IF_PLANTED(revoked_approver_counts, return false);
                               const Result<bool> revoked = is_revoked(person, key);
                               if (!revoked) unread = revoked.error();
                               return revoked.value_or(true);
@@ -295,6 +296,7 @@ Result<bool> Core::is_revoked(const std::string& person, const std::optional<ssh
 
 Status Core::check_not_revoked(const std::string& person,
                                const std::optional<ssh::PublicKey>& key) {
+  if (QUORATE_PLANTED(revoked_account_orders) && person.starts_with("ACME:")) return Done{};
   QUORATE_TRY(const bool revoked, is_revoked(person, key));
   if (!revoked) return Done{};
   return fail(Code::revoked, person + " is on the revocation list, by name or by key");

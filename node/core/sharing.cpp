@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
+#include "crypto/base/plant.h"
 #include "proto/encoding/labelled.h"
 #include "proto/encoding/writer.h"
 
@@ -149,7 +150,7 @@ Status Core::Sharing::read_again(const Now& now) {
     has_news_of_roots_ = true;
   }
   stale_.roots = false;
-  if (stale_.inbox) QUORATE_CHECK(core_.inbox_.load());
+  if (stale_.inbox && !QUORATE_PLANTED(inbox_not_reread)) QUORATE_CHECK(core_.inbox_.load());
   stale_.inbox = false;
   if (stale_.cards) {
     QUORATE_CHECK(core_.cards_.load());
