@@ -5,7 +5,7 @@ set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, Debug, RelWithDebInfo or Non
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "What the release is compiled with")
 project(quorate VERSION 0.4.0 LANGUAGES CXX)
 
-option(QUORATE_TESTS "Build the tests, the simulator and the benchmark" OFF)
+option(QUORATE_TESTS "Build the tests and the benchmark" OFF)
 option(QUORATE_WERROR "Stop at a compiler's warning" OFF)
 option(QUORATE_FUZZ "Build the fuzz targets, by clang" OFF)
 
@@ -74,11 +74,11 @@ add_subdirectory(platform)
 add_subdirectory(proto)
 add_subdirectory(node)
 add_subdirectory(client)
+add_subdirectory(sim)
 
 include(cmake/Install.cmake)
 
 if(QUORATE_TESTS)
-  add_subdirectory(sim)
   enable_testing()
   add_subdirectory(tests)
 else()

@@ -6,10 +6,12 @@ function(quorate_install program)
   cmake_parse_arguments(INSTALL "" "" "UNITS;EXAMPLES" ${ARGN})
   set(deploy ${PROJECT_SOURCE_DIR}/deploy)
   install(TARGETS ${program} DESTINATION bin COMPONENT ${program})
-  install(FILES ${deploy}/systemd/${program}.sysusers DESTINATION lib/sysusers.d RENAME ${program}.conf
-    COMPONENT ${program})
-  install(FILES ${deploy}/systemd/${program}.tmpfiles DESTINATION lib/tmpfiles.d RENAME ${program}.conf
-    COMPONENT ${program})
+  if(INSTALL_UNITS)
+    install(FILES ${deploy}/systemd/${program}.sysusers DESTINATION lib/sysusers.d RENAME ${program}.conf
+      COMPONENT ${program})
+    install(FILES ${deploy}/systemd/${program}.tmpfiles DESTINATION lib/tmpfiles.d RENAME ${program}.conf
+      COMPONENT ${program})
+  endif()
   list(TRANSFORM INSTALL_EXAMPLES PREPEND ${deploy}/)
   foreach(example ${INSTALL_EXAMPLES})
     install(DIRECTORY ${example} DESTINATION share/doc/${program}/examples COMPONENT ${program})
@@ -39,6 +41,9 @@ quorate_install(quorate-acme
   UNITS quorate-acme.service)
 quorate_install(quorate-prober
   UNITS quorate-prober@.service quorate-prober@.socket)
+quorate_install(quorate-sim)
+install(TARGETS quorate-sim-real DESTINATION libexec/quorate COMPONENT quorate-sim)
+install(DIRECTORY docs/scenarios/ DESTINATION share/doc/quorate-sim/examples COMPONENT quorate-sim)
 install(TARGETS quorate-read-key DESTINATION libexec/quorate COMPONENT quorate)
 install(PROGRAMS deploy/notify/notify-chat deploy/notify/notify-mail DESTINATION libexec/quorate COMPONENT quorate-node)
 install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/quorate DESTINATION lib COMPONENT quorate)
@@ -46,4 +51,4 @@ install(FILES README.md SECURITY.md CONTRIBUTING.md LICENSE proto/wire/quorate.p
 install(DIRECTORY docs DESTINATION share/doc/quorate COMPONENT quorate)
 
 # What `script/build` makes for those who want to use it.
-add_custom_target(programs DEPENDS quorate quorate-read-key quorate-node quorate-gateway quorate-acme quorate-prober)
+add_custom_target(programs DEPENDS quorate quorate-read-key quorate-node quorate-gateway quorate-acme quorate-prober quorate-sim)

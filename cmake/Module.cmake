@@ -4,7 +4,7 @@ include(cmake/Planted.cmake)
 
 # A release is compiled with -O2, but for two kinds of code. Both are empty in other builds.
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
-  set(QUORATE_COLD_OPTIONS -Og)  # what only parses and prints; and with QUORATE_PLANTS_APART, what only tests run
+  set(QUORATE_COLD_OPTIONS -Og)  # what only parses and prints, what only tests run, and the simulator's actors
   set(QUORATE_TEST_OPTIONS -O0 -U_FORTIFY_SOURCE $<$<CXX_COMPILER_ID:GNU>:-ffold-simple-inlines>)  # the tests' own code
 endif()
 
@@ -70,7 +70,7 @@ function(quorate_module folder)
     list(APPEND options -fsanitize=fuzzer-no-link)
   endif()
   set(cold_options ${options} ${QUORATE_COLD_OPTIONS})
-  if(QUORATE_PLANTS_APART AND folder MATCHES "^sim/")
+  if(NOT QUORATE_PLANT AND folder MATCHES "^sim/(cli|scenarios|world)$")  # the preset sim optimises these too
     set(options ${cold_options})
   endif()
 

@@ -10,7 +10,7 @@ import textwrap
 from collections.abc import Iterator
 from typing import Any
 
-PROGRAMS = ("quorate", "quorate-node", "quorate-gateway", "quorate-acme", "quorate-prober")
+PROGRAMS = ("quorate", "quorate-node", "quorate-gateway", "quorate-acme", "quorate-prober", "quorate-sim")
 SHARED_FROM = 4  # an option that so many commands have alike is explained once
 
 Row = tuple[str, str]  # a label and its meaning

@@ -74,6 +74,7 @@ Result<AvailabilityReport> availability(const Scenario& scenario,
     report.choices.push_back(std::move(made));
   }
   report.lessons = lessons(scenario, report.choices);
+  report.answer = answer(scenario, report.choices.front());
   return report;
 }
 

@@ -102,6 +102,7 @@ struct ChoiceReport {
 struct AvailabilityReport {
   std::string title;
   std::string file;
+  std::string answer;  // what the quorum survives, in a sentence
   std::uint64_t years = 0;
   std::uint64_t seeds = 0;
   bool every_request = false;

@@ -84,7 +84,8 @@ std::string json(const availability::AvailabilityReport& report) {
   const Json made = {{"choices", std::move(choices)}, {"cuts", cuts_of(report.choices.front())},
                      {"title", report.title},         {"years", report.years},
                      {"seeds", report.seeds},         {"holds", report.holds()},
-                     {"lessons", report.lessons},     {"notes", report.notes}};
+                     {"answer", report.answer},       {"lessons", report.lessons},
+                     {"notes", report.notes}};
   // Names are an operator's: what is no UTF-8 is replaced.
   return made.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }

@@ -190,6 +190,17 @@ std::string said_hours(double hours) {
   return printed(hours / 24, 1) + " days";
 }
 
+std::string answer(const Scenario& scenario, const ChoiceReport& own) {
+  const std::size_t fewest = own.cuts.empty() ? 0 : own.cuts.front().names.size();
+  std::string told = scenario.is_guessed ? "With guessed failure rates, this" : "This";
+  told += " quorum of " + said(own.choice);
+  if (fewest == 1) told += " stops at a single failure, such as " + own.cuts.front().text + ", and";
+  if (fewest == 2) told += " survives any single failure, and";
+  if (fewest > 2) told += " survives any " + std::to_string(fewest - 1) + " failures at once, and";
+  if (own.minutes_down_per_year == 0) return told + " could sign throughout all simulated years.";
+  return told + " can't sign for about " + minutes(own.minutes_down_per_year) + ".";
+}
+
 std::vector<std::string> lessons(const Scenario& scenario,
                                  const std::vector<ChoiceReport>& choices) {
   std::vector<std::string> told;

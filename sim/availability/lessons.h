@@ -14,6 +14,9 @@ namespace quorate::sim::availability {
 std::vector<std::string> lessons(const Scenario& scenario,
                                  const std::vector<ChoiceReport>& choices);
 
+// What the scenario's own choice survives, and how long it is down.
+std::string answer(const Scenario& scenario, const ChoiceReport& own);
+
 // "3 of 5"
 std::string said(const Threshold& choice);
 // "4.2 h", "12 min", "35 s", "18 days", "1.5 ms"

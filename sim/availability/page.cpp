@@ -235,8 +235,9 @@ std::string html(const AvailabilityReport& report) {
       "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>" +
       escaped(report.title) + ": what the quorum survives</title>\n" + style +
-      "</head>\n<body>\n<main>\n<h1>" + escaped(report.title) + "</h1>\n<p class=\"soft\">" +
-      escaped(report.file) + ", by quorate-sim availability</p>\n";
+      "</head>\n<body>\n<main>\n<h1>" + escaped(report.title) + "</h1>\n<p><strong>" +
+      escaped(report.answer) + "</strong></p>\n<p class=\"soft\">" + escaped(report.file) +
+      ", by quorate-sim availability</p>\n";
   if (!report.holds()) {
     made +=
         "<p class=\"warn\" role=\"alert\">Simulation and formula differ by more than four standard "

@@ -355,6 +355,8 @@ Result<Scenario> load(std::string_view text, const std::string& file_name, const
   Scenario scenario{};
   scenario.file = file_name;
   QUORATE_TRY(scenario.title, file.text_or("title", file_name));
+  QUORATE_TRY(const std::optional<bool> is_guessed, file.truth_if_present("guessed"));
+  scenario.is_guessed = is_guessed.value_or(false);
   QUORATE_TRY(Section root, file.section("root"));
   QUORATE_CHECK(read_nodes(file, files, scenario));
   const auto most = static_cast<std::int64_t>(scenario.nodes.size());

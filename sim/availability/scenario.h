@@ -6,35 +6,7 @@
 //
 // Everything is an integer in nanoseconds, so that a seed gives the same years everywhere.
 //
-// The keys of a file follow. A duration has one of the units ns us ms s m h d w y.
-//
-// - `title`: the report's title.
-// - `root = { threshold, algorithm, refresh_every, repair_takes }`: the algorithm is "ed25519".
-//   `refresh_every` is "1d" to "10y"; without it there is no timer. `repair_takes` is how long
-//   people need once a new HSM has arrived, up to "1y".
-// - `[[shared]]` with `name`, `kind`, `mtbf`, `mttr`: a failure of every node whose `site` or
-//   `operator` has that name, or of those in `nodes = ["a", "b"]`.
-// - `upgrade = { every, step, lasts, noticed, botched_percent }`: see Upgrade.
-// - `load = { rate, burst, deadline, client }`: a rate is like "5/s". See Load and Client.
-// - `run = { years, seeds, compare }`: `compare` has other sizes, like ["2of3", "3of5"]. A larger
-//   size repeats the nodes in order, each copy at a new site. A smaller one uses the first nodes.
-//
-// Each `[[node]]` has `name`, `site`, `operator`, and these:
-//
-// - `like = "a"` copies all unset keys from an earlier node.
-// - `mtbf`, `mttr`: the mean times up and down. `up` and `down` say how they are distributed:
-//   "exponential", "fixed" or "log-normal".
-// - `incidents`, in place of those four: a file of outages in the same folder. Each line is
-//   `began,ended`, with times like 2025-01-14T02:10Z.
-// - `hsm_mtbf`, `hsm_mttr`: the node answers but can't sign. The HSM comes back with its share.
-// - `hsm_loss = { mtbf, mttr, down }`: the HSM dies with its share. Its life is exponential, with
-//   a mean of at least "1d". A new one takes `mttr`, up to "1y".
-// - `rtt`, `jitter`: the round trip to the client, and the mean of an exponential extra delay.
-// - `sign`, `fsync`: the HSM's time for a signature, and the disk's time for a sync.
-// - `maintenance = { every, lasts, at, careful }`: `at` is "03:00" or "Sun 03:00". With a weekday,
-//   `every` must be whole weeks. See Maintenance.
-// - `slow = { factor, mtbf, mttr }`: see Slowness.
-// - `byzantine = true`: the node sends wrong partial signatures.
+// docs/scenarios/README.md explains the keys of a file.
 
 #pragma once
 
@@ -158,6 +130,7 @@ struct Scenario {
   std::uint64_t years = 20;
   std::uint64_t seeds = 32;
   std::vector<Threshold> compare;
+  bool is_guessed = false;  // its failure rates are still those of draft.h
 };
 
 // Brings the text of a file that a scenario names (a list of incidents), by the name as written.

@@ -124,7 +124,7 @@ std::string milliseconds(double value) {
 }
 
 std::string text(const AvailabilityReport& report) {
-  std::string made = report.title + "\n";
+  std::string made = wrapped(report.answer, "", "") + "\n" + report.title + "\n";
   made += wrapped(std::to_string(report.years) + " years, " + std::to_string(report.seeds) +
                       " times over, for each choice; the file's own choice first.",
                   "", "");

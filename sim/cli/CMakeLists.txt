@@ -3,10 +3,10 @@
 quorate_module(sim/cli
   SOURCES availability.cpp hashes.cpp program.cpp progress.cpp replay.cpp run.cpp shrink.cpp story.cpp sweep.cpp telling.cpp
           traces.cpp mutants.cpp format.cpp
-          run/acme_runs.cpp run/attackers.cpp run/case.cpp run/chaos.cpp run/child.cpp run/doorstep.cpp run/epoch_plan.cpp
-          run/fault_kinds.cpp run/mutants.cpp run/people_runs.cpp run/plan.cpp run/replica_runs.cpp run/revocation_runs.cpp
-          run/rsa_roots.cpp run/shrink.cpp run/simulation.cpp run/swarm.cpp run/sweep.cpp run/sweep_epochs.cpp
-          run/sweep_quorum.cpp run/visits.cpp run/years_runs.cpp
+  APART run/attackers.cpp run/chaos.cpp run/doorstep.cpp run/epoch_plan.cpp run/fault_kinds.cpp run/plan.cpp run/rsa_roots.cpp
+        run/simulation.cpp run/visits.cpp run/workloads.cpp
+        run/case.cpp run/child.cpp run/mutants.cpp run/shrink.cpp run/swarm.cpp
+        run/sweep.cpp run/sweep_epochs.cpp run/sweep_signing.cpp
   APART replay/client_replay.cpp replay/node_replay.cpp replay/replay.cpp replay/stand_in.cpp
   PUBLIC quorate::client_audit quorate::client_ceremony quorate::crypto_base quorate::crypto_rsa quorate::node_core
          quorate::node_custody quorate::node_store quorate::proto_ceremony quorate::proto_encoding quorate::sim_scenarios
@@ -15,10 +15,10 @@ quorate_module(sim/cli
           quorate::platform_cli quorate::platform_os quorate::platform_text quorate::proto_ledger quorate::proto_wire
           quorate::proto_x509 quorate::sim_availability CLI11::CLI11 nlohmann_json::nlohmann_json quorate_commit)
 
-# Two things that make the simulator faster and change no trace; it does without either. A sanitizer brings its own
-# allocator. SQLite's archive is taken whole, so nothing is left for the shared library, in which calls are indirect.
+# Two things that make the simulator with planted bugs faster, and change no trace. The one that is installed has the
+# system's libraries. A sanitizer brings its own allocator. SQLite's archive is taken whole, so nothing is left for the shared library, in which calls are indirect.
 set(for_speed "")
-if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+if((QUORATE_PLANT OR QUORATE_PLANTS_APART) AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
   find_library(QUORATE_TCMALLOC NAMES tcmalloc_minimal libtcmalloc_minimal.so.4)
   if(QUORATE_TCMALLOC)
     list(APPEND for_speed ${QUORATE_TCMALLOC})
@@ -33,11 +33,12 @@ if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
   unset(CMAKE_REQUIRED_LIBRARIES)
 endif()
 
+set(is_planted $<OR:$<BOOL:${QUORATE_PLANT}>,$<BOOL:$<TARGET_PROPERTY:QUORATE_PLANTED>>>)
+list(TRANSFORM for_speed REPLACE "(.+)" "$<${is_planted}:\\1>")
+
 quorate_program(quorate-sim ALSO_PLANTED SOURCES fast.cpp
-  LINK ${for_speed} $<TARGET_OBJECTS:quorate_sim_group> $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes
-       quorate_sim_primes quorate::sim_cli)
+  LINK ${for_speed} "$<IF:${is_planted},$<TARGET_OBJECTS:quorate_sim_group>,$<TARGET_OBJECTS:quorate_sim_group_released>>"
+       $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate_sim_primes quorate::sim_cli)
 quorate_program(quorate-sim-real ALSO_PLANTED SOURCES real.cpp
   LINK $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate_sim_primes quorate::sim_cli)
-if(QUORATE_PLANTS_APART)  # tests run those of bin/planted/
-  set_target_properties(quorate-sim quorate-sim-real PROPERTIES EXCLUDE_FROM_ALL ON)
-endif()
+add_dependencies(quorate-sim quorate-sim-real)

@@ -1,15 +1,20 @@
-// quorate-sim availability and scenario: the operator's questions.
+// quorate-sim describe, availability and scenario: the operator's questions.
 
+#include <algorithm>
 #include <filesystem>
 #include <iostream>
 
 #include <CLI/CLI.hpp>
 
 #include "client/home/file.h"
+#include "client/home/known_roots.h"
+#include "client/home/learned.h"
 #include "sim/availability/availability.h"
+#include "sim/availability/draft.h"
 #include "sim/availability/report.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/progress.h"
+#include "sim/cli/run/simulation.h"
 
 namespace quorate::sim {
 namespace {
@@ -24,6 +29,62 @@ Result<availability::Scenario> read_scenario(const std::string& file) {
     return home::read_file((folder / name).string(), file_limit);
   });
 }
+
+struct DescribeCommand {
+  std::optional<std::string> folder;
+  std::string root;
+  std::string file;
+
+  // Without a name, one that survives the fewest failures of nodes.
+  Result<ceremony::EpochRecord> choose_root(const home::Home& home) const {
+    const home::KnownRoots known(home);
+    if (!root.empty()) return known.find(root);
+    QUORATE_TRY(const std::vector<ceremony::EpochRecord> all, known.list());
+    if (all.empty()) {
+      return fail(Code::unknown_root, "the home " + home.folder().string() +
+                                          " has no root yet; `quorate root show NAME` fetches one");
+    }
+    return std::ranges::min(all, {}, [](const ceremony::EpochRecord& one) {
+      return one.members.members.size() - one.members.threshold;
+    });
+  }
+
+  Status describe() const {
+    QUORATE_TRY(const home::Home home, home::Home::locate(folder, home::Environment::of_process()));
+    QUORATE_TRY(const home::Roster roster, home::load_roster(home));
+    QUORATE_TRY(const ceremony::EpochRecord record, choose_root(home));
+    std::vector<availability::DraftMember> members;
+    for (const ceremony::Member& member : record.members.members) {
+      const home::RosterNode* const listed = roster.find(member.identity);
+      members.push_back(
+          {listed != nullptr ? listed->name : "member-" + std::to_string(member.index.number()),
+           listed != nullptr ? listed->operator_name : ""});
+    }
+    std::ranges::sort(members, {}, &availability::DraftMember::name);
+    const std::string text = availability::draft("Root " + record.root + " of " + roster.quorum,
+                                                 record.members.threshold, members);
+    QUORATE_CHECK(
+        availability::load(text, file));  // it may have more members than can be simulated
+    QUORATE_CHECK(home::write_file(file, text, 0644, home::Existing::refuse));
+    std::cout << file << ": root " << record.root << ", " << record.members.threshold << " of "
+              << members.size()
+              << ", with guessed failure rates. Put in your own rates and places, then run:\n"
+              << "  quorate-sim availability " << file << " --report report.html\n";
+    return Done{};
+  }
+
+  int act() const {
+    // The keys in a home are real, so the transparent group can't read them.
+    if (is_group_transparent()) {
+      std::vector<std::string> words{"describe", "--root", root};
+      if (folder) words.insert(words.end(), {"--home", *folder});
+      words.insert(words.end(), {"--", file});
+      return run_real(words);
+    }
+    const Status described = describe();
+    return described ? 0 : complain(described.error());
+  }
+};
 
 struct AvailabilityCommand {
   std::string file;
@@ -81,11 +142,29 @@ struct ScenarioCommand {
 
 }  // namespace
 
+void add_describe(CLI::App& app, Action& action) {
+  CLI::App* command =
+      app.add_subcommand("describe", "Write a scenario file for a root of your quorum");
+  auto arguments = std::make_shared<DescribeCommand>();
+  command->add_option("FILE", arguments->file, "the file to write; it must not exist")->required();
+  command->add_option("--root", arguments->root,
+                      "which root (default: one that has the fewest spare nodes)");
+  command->add_option(
+      "--home", arguments->folder,
+      "the home of `quorate`, whose roster and roots it reads (default: $QUORATE_HOME)");
+  command->footer(
+      "It asks no node, so run `quorate status` first if the root may have changed.\nExample: "
+      "quorate-sim describe quorum.toml");
+  command->callback([&action, arguments] { action = [arguments] { return arguments->act(); }; });
+}
+
 void add_availability(CLI::App& app, Action& action) {
   CLI::App* command = app.add_subcommand(
       "availability", "Show what a quorum survives, how fast it is, and which failures stop it");
   auto arguments = std::make_shared<AvailabilityCommand>();
-  command->add_option("FILE", arguments->file, "the scenario file; docs/scenarios has examples")
+  command
+      ->add_option("FILE", arguments->file,
+                   "the scenario file: write one with `describe`, or copy an example")
       ->required();
   command
       ->add_option("--years", arguments->options.years,
@@ -104,14 +183,16 @@ void add_availability(CLI::App& app, Action& action) {
                     "simulate every request for a month, to confirm the sampled figures");
   command->footer(
       "Exits with 1 if the simulation contradicts a formula that should hold.\nExample: "
-      "quorate-sim availability docs/scenarios/hsm.toml --compare 2of3,3of5 --report hsm.html");
+      "quorate-sim availability quorum.toml --compare 2of3,3of5 --report report.html");
   command->callback([&action, arguments] { action = [arguments] { return arguments->act(); }; });
 }
 
 void add_scenario(CLI::App& app, Action& action) {
   CLI::App* command = app.add_subcommand("scenario", "Run a scenario once, and print what happens");
   auto arguments = std::make_shared<ScenarioCommand>();
-  command->add_option("FILE", arguments->file, "the scenario file; docs/scenarios has examples")
+  command
+      ->add_option("FILE", arguments->file,
+                   "the scenario file: write one with `describe`, or copy an example")
       ->required();
   command->add_option("--seed", arguments->options.seed, "another run")->capture_default_str();
   command->add_option("--days", arguments->days, "how long it lasts")
@@ -119,7 +200,7 @@ void add_scenario(CLI::App& app, Action& action) {
       ->capture_default_str();
   command->add_option("--lines", arguments->options.lines, "print at most this many lines")
       ->capture_default_str();
-  command->footer("Example: quorate-sim scenario docs/scenarios/upgrade.toml --days 90");
+  command->footer("Example: quorate-sim scenario quorum.toml --days 90");
   command->callback([&action, arguments] { action = [arguments] { return arguments->act(); }; });
 }
 

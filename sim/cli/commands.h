@@ -4,7 +4,6 @@
 #pragma once
 
 #include <functional>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -25,7 +24,11 @@ void add_replay(CLI::App& app, Action& action);
 void add_hashes(CLI::App& app, Action& action);
 void add_list(CLI::App& app, Action& action);
 void add_scenario(CLI::App& app, Action& action);
+void add_describe(CLI::App& app, Action& action);
 void add_availability(CLI::App& app, Action& action);
+
+// The flags that say what every run has.
+void add_plan_flags(CLI::App& command, Overrides& overrides);
 
 // Runs quorate-sim-real with these words in this process's place: for what the transparent group
 // can't read. Comes back only where that can't be, with the exit code.

@@ -64,7 +64,9 @@ constexpr std::array properties = {
              "and none without its approvals"},
     Property{"P21",
              "no node's word alone: a client takes no forged card, letter or offer of a login"},
-    Property{"P22", "letters last: what an inbox has acknowledged is there after a crash"},
+    Property{
+        "P22",
+        "letters last: what an inbox has acknowledged stays, after a crash and at every replica"},
     Property{"P23",
              "charged once: without --accept-clock no request is charged twice, and no serial "
              "serves two living certificates"},
@@ -115,11 +117,6 @@ std::string lines_of_counts(const std::map<std::string, std::uint64_t>& counts) 
 }
 
 std::string shape_of(const RunPlan& plan) {
-  if (plan.is_of_acme) return "orders by ACME, and a hostile front end";
-  if (plan.is_of_people) return "people who come and go, and hostile operators";
-  if (plan.is_of_years) return "years of one node, with wrong clocks";
-  if (plan.is_of_replicas) return "replicas of one node, and failovers";
-  if (plan.is_of_revocation) return "revocations and hand-overs";
   std::ostringstream out;
   out << plan.threshold << " of " << plan.nodes << " nodes, " << plan.liars
       << " of them the adversary's";
@@ -128,6 +125,38 @@ std::string shape_of(const RunPlan& plan) {
   }
   out << (plan.liars > 0 ? ")" : "") << ", " << plan.clients << " clients, " << plan.faults.size()
       << " faults in " << duration(plan.length);
+  if (plan.is_mixed()) out << "; with " << joined(plan.workloads);
+  return out.str();
+}
+
+// Pruning and archiving are seen by probes, which a release lacks.
+constexpr std::size_t seen_activities =
+    QUORATE_PLANT != 0 ? activity_count : static_cast<std::size_t>(Activity::pruning);
+
+std::string pair_name(std::size_t one, std::size_t other) {
+  return std::string(activity_names.at(one)) + " + " + std::string(activity_names.at(other));
+}
+
+std::string table_of_overlaps(const SwarmReport& report) {
+  std::ostringstream out;
+  out << "  seeds in which two activities were under way at once; each row ends with all that had "
+         "it\n";
+  std::vector<std::string> never;
+  for (std::size_t row = 0; row < seen_activities; ++row) {
+    out << "    " << static_cast<char>('a' + row) << ' ' << std::left << std::setw(10)
+        << activity_names.at(row) << std::right;
+    for (std::size_t column = 0; column <= row; ++column) {
+      const std::uint64_t seeds = report.overlaps.at(column * activity_count + row);
+      out << ' ' << std::setw(5) << seeds;
+      if (seeds == 0 && column < row) never.push_back(pair_name(column, row));
+    }
+    out << '\n';
+  }
+  out << std::string(16, ' ');
+  for (std::size_t column = 0; column < seen_activities; ++column)
+    out << std::setw(6) << static_cast<char>('a' + column);
+  out << '\n';
+  for (const std::string& pair : never) out << "    never met: " << pair << '\n';
   return out.str();
 }
 
@@ -241,14 +270,16 @@ std::string text_of(const SwarmReport& report) {
       << line("roots made", number(static_cast<double>(report.roots)))
       << line("liars convicted", number(static_cast<double>(report.convictions)))
       << lines_of_changes(report.changes) << lines_of_counts(report.counts)
-      << line("CPU time", number(report.cpu_seconds / 60, 1) + " min");
+      << line("CPU time", number(report.cpu_seconds / 60, 1) + " min") << table_of_overlaps(report);
   std::vector<std::string_view> never;
   for (const std::string_view probe : reached_probes) {
     if (!report.probes.contains(std::string(probe))) never.push_back(probe);
   }
-  out << line("rare states reached", std::to_string(reached_probes.size() - never.size()) + " of " +
-                                         std::to_string(reached_probes.size()));
-  for (const std::string_view probe : never) out << "    never: " << probe << '\n';
+  if (QUORATE_PLANT != 0) {
+    out << line("rare states reached", std::to_string(reached_probes.size() - never.size()) +
+                                           " of " + std::to_string(reached_probes.size()));
+    for (const std::string_view probe : never) out << "    never: " << probe << '\n';
+  }
   for (const SwarmFailure& failure : report.failures) {
     out << "BROKEN " << failure.property << ", seed " << failure.seed << ": " << failure.what
         << '\n';
@@ -270,6 +301,11 @@ std::string json_of(const SwarmReport& report) {
                         {"probes", report.probes},
                         {"failures", nlohmann::json::array()}};
   if (!report.counts.empty()) out["counts"] = report.counts;
+  out["without_signature"] = report.refused;
+  for (std::size_t row = 0; row < seen_activities; ++row) {
+    for (std::size_t column = 0; column < row; ++column)
+      out["overlaps"][pair_name(column, row)] = report.overlaps.at(column * activity_count + row);
+  }
   for (const SwarmFailure& failure : report.failures) {
     out["failures"].push_back(
         {{"seed", failure.seed}, {"property", failure.property}, {"what", failure.what}});

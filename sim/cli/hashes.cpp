@@ -73,6 +73,7 @@ struct HashesCommand {
     overrides.interior_chaos = false;
     overrides.requests = 10;
     overrides.length = 10 * minute;
+    overrides.workloads.emplace();
     return to_hex(simulate(draw_plan(seed, overrides), {}).hash);
   }
   std::string how_to_write() const { return "quorate-sim hashes --golden " + golden + " --write"; }

@@ -15,7 +15,7 @@ namespace quorate::sim {
 namespace {
 
 struct MutantsCommand {
-  MutantOptions options{.most_seeds = 1000, .jobs = 0, .without_kinds = {}, .watch = {}};
+  MutantOptions options{.most_seeds = 2000, .jobs = 0, .without_kinds = {}, .watch = {}};
   Progress progress;
   std::vector<std::string> only;
   std::vector<std::string> without;
@@ -76,7 +76,8 @@ struct MutantsCommand {
     if (json) std::cout << rows.dump(2) << '\n';
     return all_caught ? 0 : 1;
 #else
-    std::cerr << "quorate-sim: this build holds no planted bugs; build the preset sim\n";
+    std::cerr << "quorate-sim: this build holds no planted bugs; in a checkout, `script/build sim` "
+                 "makes one that does\n";
     return 2;
 #endif
   }

@@ -20,17 +20,19 @@ namespace quorate::sim {
 namespace {
 
 constexpr const char* about =
-    R"(Runs the cores of nodes and clients on a simulated network, disk, clock and token.
+    R"(Shows what a quorum survives, by running the code of its nodes and clients in a simulated world.
 
-  quorate-sim run --seed 7 --trace short        one seed, told line by line
-  quorate-sim swarm --minutes 5                 as many seeds as fit; failures are seeds to repeat
-  quorate-sim availability quorum.toml          what a quorum of yours survives, and how fast it is)";
+  quorate-sim describe quorum.toml              write your quorum down, with guessed failure rates
+  quorate-sim availability quorum.toml          what it survives, and how fast it is
+  quorate-sim swarm --minutes 5                 search for an order of faults that breaks a promise)";
 
-// The program that stands beside this one, in this process.
+// The other program, in this process. It lies beside this one, or where it is installed.
 int run_sibling(const char* name, char** argv) {
   std::error_code error;
   const auto self = std::filesystem::read_symlink("/proc/self/exe", error);
-  const std::string other = (self.parent_path() / name).string();
+  std::string other = (self.parent_path() / name).string();
+  if (!std::filesystem::exists(other, error))
+    other = self.parent_path() / "../libexec/quorate" / name;
   ::execv(other.c_str(), argv);
   std::cerr << "quorate-sim: can't run " << other << ": " << std::generic_category().message(errno)
             << '\n';
@@ -77,7 +79,8 @@ bool plant_named(const std::string& id) {
   }
   std::cerr << "quorate-sim: there is no planted bug '" << id << "'; see quorate-sim list bugs\n";
 #else
-  std::cerr << "quorate-sim: this build holds no planted bugs; build the preset sim\n";
+  std::cerr << "quorate-sim: this build holds no planted bugs; in a checkout, `script/build sim` "
+               "makes one that does\n";
 #endif
   return false;
 }
@@ -103,6 +106,9 @@ int run_program(int argc, char** argv, Mode mode) {
       ->check(CLI::IsMember({"fast", "real"}))
       ->capture_default_str();
   Action action;
+  add_describe(app, action);
+  add_availability(app, action);
+  add_scenario(app, action);
   add_run(app, action);
   add_swarm(app, action);
   add_sweep(app, action);
@@ -111,10 +117,8 @@ int run_program(int argc, char** argv, Mode mode) {
   add_replay(app, action);
   add_hashes(app, action);
   add_list(app, action);
-  add_availability(app, action);
-  add_scenario(app, action);
   if (const auto exit = command_line::parse_or_explain(app, argc, argv)) return *exit;
-  return action();
+  return command_line::exit_after_output("quorate-sim", action());
 }
 
 }  // namespace quorate::sim

@@ -10,6 +10,7 @@
 #include "sim/cli/run/case.h"
 #include "sim/cli/run/simulation.h"
 #include "sim/cli/run/swarm.h"
+#include "sim/cli/run/workloads.h"
 #include "sim/cli/story.h"
 #include "sim/cli/telling.h"
 #include "sim/cli/traces.h"
@@ -93,11 +94,8 @@ struct SwarmCommand {
     if (const auto epochs = options.overrides.epochs)
       words += *epochs ? " --epochs" : " --no-epochs";
     if (options.overrides.rsa) words += " --rsa";
-    if (options.overrides.revocation) words += " --revocation";
-    if (options.overrides.acme) words += " --acme";
-    if (options.overrides.people) words += " --people";
-    if (options.overrides.years) words += " --years";
-    if (options.overrides.replicas) words += " --replicas";
+    for (const std::string& name : options.overrides.with_workloads) words += " --" + name;
+    if (options.overrides.workloads) words += " --only";
     if (!bug.empty()) words += " --plant " + bug;
     return "what happened there: " + words + "\n";
   }
@@ -111,7 +109,8 @@ struct SwarmCommand {
       found.bug = options.bug;
       found.property = failure.property;
       found.note = failure.property + " failed: " + failure.what;
-      found.overrides = options.overrides;
+      found.overrides =
+          with_kinds_of(draw_plan(failure.seed, options.overrides), options.overrides);
       const std::string file = folder + "/seed-" + std::to_string(failure.seed) + ".toml";
       QUORATE_CHECK(home::write_file(file, write_case(found), 0644, home::Existing::replace));
     }
@@ -153,26 +152,32 @@ struct SwarmCommand {
 
 }  // namespace
 
+void add_plan_flags(CLI::App& command, Overrides& overrides) {
+  command.add_option("--requests", overrides.requests,
+                     "how many plain requests in each seed (default: the seed chooses 10 to 120)");
+  command.add_flag_function(
+      "--epochs,!--no-epochs", [&overrides](std::int64_t count) { overrides.epochs = count > 0; },
+      "always, or never: refresh, reshare, repair, import and retire the root of those requests");
+  command.add_flag_callback(
+      "--rsa", [&overrides] { overrides.rsa = true; },
+      "always: deal RSA roots, and ask them for certificates");
+  for (const WorkloadKind& kind : workload_kinds()) {
+    command.add_flag_callback(
+        std::string("--") + kind.name,
+        [&overrides, &kind] { overrides.with_workloads.insert(kind.name); },
+        std::string("always: ") + kind.about);
+  }
+  command.add_flag_callback(
+      "--only", [&overrides] { overrides.workloads.emplace(); },
+      "leave out RSA and the workloads that no flag names");
+}
+
 void add_run(CLI::App& app, Action& action) {
   CLI::App* command = app.add_subcommand("run", "Run one seed, and check that all promises hold");
   auto arguments = std::make_shared<RunCommand>();
   command->add_option("--seed", arguments->seed, "which run")->capture_default_str();
   arguments->telling.add_to(*command);
-  command->add_option("--requests", arguments->overrides.requests,
-                      "how many requests (default: the seed chooses)");
-  command->add_flag_function(
-      "--epochs,!--no-epochs",
-      [arguments](std::int64_t count) { arguments->overrides.epochs = count > 0; }, "as for swarm");
-  command->add_flag_callback(
-      "--rsa", [arguments] { arguments->overrides.rsa = true; }, "as for swarm");
-  command->add_flag("--revocation", arguments->overrides.revocation, "as for swarm");
-  command->add_flag("--acme", arguments->overrides.acme, "as for swarm")->excludes("--revocation");
-  command->add_flag("--people", arguments->overrides.people, "as for swarm")
-      ->excludes("--revocation", "--acme");
-  command->add_flag("--years", arguments->overrides.years, "as for swarm")
-      ->excludes("--revocation", "--acme", "--people");
-  command->add_flag("--replicas", arguments->overrides.replicas, "as for swarm")
-      ->excludes("--revocation", "--acme", "--people", "--years");
+  add_plan_flags(*command, arguments->overrides);
   command->add_flag("--twice", arguments->twice,
                     "run it twice, and name the first event that differs");
   command->add_option("--plant", arguments->bug, "with this planted bug");
@@ -190,38 +195,7 @@ void add_swarm(CLI::App& app, Action& action) {
       ->add_option("--jobs", arguments->options.jobs,
                    "how many processes; 0 means one for each processor")
       ->default_val(0);
-  command->add_option("--requests", arguments->options.overrides.requests,
-                      "how many requests in each seed (default: the seed chooses 10 to 120)");
-  command->add_flag_function(
-      "--epochs,!--no-epochs",
-      [arguments](std::int64_t count) { arguments->options.overrides.epochs = count > 0; },
-      "refresh, reshare, repair, import and retire in every seed, or in none (default: in a "
-      "third)");
-  command->add_flag_callback(
-      "--rsa", [arguments] { arguments->options.overrides.rsa = true; },
-      "deal RSA roots and ask them for certificates, in every seed");
-  command
-      ->add_flag("--revocation", arguments->options.overrides.revocation,
-                 "revoke, release, retire and hand over, in runs of their own kind (P17 to P19)")
-      ->excludes("--requests", "--epochs", "--rsa");
-  command
-      ->add_flag("--acme", arguments->options.overrides.acme,
-                 "order by ACME beside a hostile front end, in runs of their own kind (P15, P16)")
-      ->excludes("--requests", "--epochs", "--rsa", "--revocation");
-  command
-      ->add_flag("--people", arguments->options.overrides.people,
-                 "admit, dismiss, approve, log in and move, in runs of their own kind (P20 to P22)")
-      ->excludes("--requests", "--epochs", "--rsa", "--revocation", "--acme");
-  command
-      ->add_flag(
-          "--years", arguments->options.overrides.years,
-          "prune, erase, archive and migrate under wrong clocks, in runs of their own kind (P23)")
-      ->excludes("--requests", "--epochs", "--rsa", "--revocation", "--acme", "--people");
-  command
-      ->add_flag("--replicas", arguments->options.overrides.replicas,
-                 "kill and freeze replicas, and fail over, in runs of their own kind (P24)")
-      ->excludes("--requests", "--epochs", "--rsa", "--revocation", "--acme", "--people",
-                 "--years");
+  add_plan_flags(*command, arguments->options.overrides);
   command->add_flag("--stop", arguments->options.stops_at_first, "stop at the first failure");
   command->add_option("--plant", arguments->bug, "with this planted bug");
   arguments->progress.add_to(*command);

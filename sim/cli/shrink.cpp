@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "client/home/file.h"
+#include "platform/text/joined.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/format.h"
 #include "sim/cli/progress.h"
@@ -39,6 +40,9 @@ std::string text_of_shrunk(const Shrunk& shrunk) {
          line("requests left", of(after.asks.size(), before.asks.size())) +
          line("attacks left", of(after.attacks.size(), before.attacks.size())) +
          line("changes left", of(after.changes.size(), before.changes.size())) +
+         line("workloads left",
+              of(after.workloads.size(), before.workloads.size()) + " " + joined(after.workloads)) +
+         line("scenes left", of(after.scenes.size(), before.scenes.size())) +
          line("liars left", of(after.liars, before.liars)) +
          line("nodes", std::to_string(after.threshold) + " of " + std::to_string(after.nodes) +
                            ", were " + std::to_string(before.threshold) + " of " +
@@ -90,13 +94,7 @@ void add_shrink(CLI::App& app, Action& action) {
   auto arguments = std::make_shared<ShrinkCommand>();
   command->add_option("SEED", arguments->options.seed, "that fails")->required();
   command->add_option("--plant", arguments->bug, "with this planted bug");
-  command->add_flag_function(
-      "--epochs,!--no-epochs",
-      [arguments](std::int64_t count) { arguments->options.overrides.epochs = count > 0; },
-      "as for swarm");
-  command->add_flag_callback(
-      "--rsa", [arguments] { arguments->options.overrides.rsa = true; }, "as for swarm");
-  command->add_option("--requests", arguments->options.overrides.requests, "as for swarm");
+  add_plan_flags(*command, arguments->options.overrides);
   command->add_option("--property", arguments->options.property,
                       "the property that must still fail (default: the first that fails)");
   command->add_option("-o,--output", arguments->file,

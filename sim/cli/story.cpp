@@ -125,15 +125,15 @@ std::string told(const RunPlan& plan, const Violation& violation, const std::vec
   return out + "\n";
 }
 
-// Such a run is a few dozen commands, each of which may matter. What nodes refused is left out.
+// A mixed run has a few dozen commands, and any may matter. Refusals and plain requests are left out.
 std::string told_of_commands(const Violation& violation, const std::vector<Line>& lines) {
   std::vector<Line> about;
   for (const Line& line : lines) {
     if (line.text.starts_with("BROKEN")) break;
-    if (!line.text.starts_with("refuses")) about.push_back(line);
+    if (!line.text.starts_with("refuses") && !line.text.starts_with('#')) about.push_back(line);
   }
   return "\n" + violation.property + ": " + about_property(violation.property) + "\n\n" +
-         told(about, about.size()) + "=>" +
+         told(about, 4 * most_lines) + "=>" +
          told({{violation.time, "", violation.what}}, 1).substr(2) + "\n";
 }
 
@@ -150,7 +150,8 @@ std::string story(const RunPlan& plan, const RunResult& result) {
   };
   const RunResult again = simulate(plan, options);
   if (again.violations.empty()) return {};
-  if (plan.has_own_kind()) return told_of_commands(again.violations.front(), lines);
+  if (plan.is_mixed() && again.violations.front().request == 0)
+    return told_of_commands(again.violations.front(), lines);
   return told(plan, again.violations.front(), lines);
 }
 

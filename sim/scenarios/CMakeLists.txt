@@ -1,4 +1,4 @@
-# What is played in that world: adversaries, operators, and the runs of each feature, with the oracles that judge them.
+# What is played in that world: the cluster, adversaries, operators, and each feature's workload, with the oracles that judge them.
 quorate_module(sim/scenarios
   SOURCES adversary/adversary.cpp adversary/ceremony.cpp adversary/epoch_attacks.cpp adversary/epoch_lies.cpp
           adversary/leader_attacks.cpp adversary/liar.cpp adversary/member.cpp adversary/mutator.cpp adversary/pairs.cpp
@@ -8,14 +8,15 @@ quorate_module(sim/scenarios
           oracle/expiry.cpp oracle/patience.cpp oracle/promises.cpp oracle/secrecy.cpp oracle/ros.cpp oracle/secrets.cpp
           oracle/span.cpp oracle/theatre.cpp oracle/format.cpp
           operators/leading.cpp operators/operators.cpp operators/settling.cpp
-          acme/applicant.cpp acme/front_end_host.cpp acme/internet.cpp acme/oracle.cpp acme/play.cpp acme/quorum.cpp
-          acme/scene.cpp acme/thief.cpp
-          people/clients.cpp people/forger.cpp people/oracle.cpp people/play.cpp people/quorum.cpp
-          replicas/clients.cpp replicas/connection.cpp replicas/faults.cpp replicas/instance.cpp replicas/oracle.cpp
-          replicas/play.cpp replicas/site.cpp
-          revocation/command.cpp revocation/keeper.cpp revocation/operators.cpp revocation/oracle.cpp revocation/probe.cpp
-          revocation/quorum.cpp revocation/requests.cpp revocation/scenes.cpp revocation/settling.cpp revocation/swept.cpp
-          years/host.cpp years/life.cpp years/oracle.cpp years/play.cpp
+  APART cluster.cpp swept.cpp wishes.cpp commands/command.cpp commands/roots.cpp
+        revocation/keeper.cpp revocation/oracle.cpp revocation/probe.cpp revocation/scenes.cpp revocation/settling.cpp
+        revocation/stage.cpp revocation/swept.cpp
+  APART acme/applicant.cpp acme/front_end_host.cpp acme/internet.cpp acme/looks.cpp acme/oracle.cpp acme/play.cpp
+        acme/shape.cpp acme/thief.cpp
+        people/clients.cpp people/forger.cpp people/oracle.cpp people/play.cpp people/staff.cpp
+  APART replicas/clients.cpp replicas/connection.cpp replicas/faults.cpp replicas/instance.cpp replicas/oracle.cpp
+        replicas/play.cpp replicas/site.cpp
+        years/life.cpp years/oracle.cpp years/play.cpp
   APART gateway/callers.cpp gateway/gateway.cpp gateway/slow_gateway.cpp gateway/tricks.cpp
   PUBLIC quorate::client_acme quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_revocation
          quorate::client_rpc quorate::client_signing quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost

@@ -1,11 +1,11 @@
 # The simulated world: virtual time, random streams and the trace; networks, disks and tokens that fail; and nodes and
 # clients around the real cores.
 quorate_module(sim/world
-  SOURCES queue.cpp stream.cpp trace.cpp
+  SOURCES activities.cpp fibers.cpp queue.cpp stream.cpp trace.cpp
           network.cpp
           content.cpp cut.cpp disk.cpp vfs.cpp
           token.cpp
-          at_once.cpp events.cpp files.cpp process.cpp
+          events.cpp files.cpp process.cpp
           catching_up.cpp client_host.cpp jobs.cpp new_database.cpp node_host.cpp person.cpp round.cpp setting.cpp
   PUBLIC quorate::client_ceremony quorate::client_signing quorate::crypto_base quorate::crypto_ed25519 quorate::node_core
          quorate::node_custody quorate::platform_sql quorate::proto_statement quorate::proto_wire sodium

@@ -113,12 +113,13 @@ Disk::Outcome Disk::write_at(Inode inode, std::uint64_t offset, ByteView data) {
   if (capacity_ && end > file.visible.size() && used() + (end - file.visible.size()) > *capacity_) {
     return Outcome::full;
   }
-  if (witness_) {
+  for (const auto& [of, witness] : witnesses_) {
+    if (!witness) continue;
     std::string_view known_as;
     for (const auto& [name, named] : state_->names) {
       if (named == inode) known_as = name;
     }
-    witness_(known_as, data);
+    witness(known_as, data);
   }
   file.visible.write(offset, data);
   file.unsynced.push_back({State::Operation::Kind::write, offset, file.data.size(), data.size()});

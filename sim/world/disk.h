@@ -24,6 +24,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -122,7 +123,9 @@ class Disk final : public store::Files {
   bool is_settled() const;
   // Called with each stretch of bytes that is written: it may become durable at any time from then.
   using Witness = std::function<void(std::string_view file, ByteView bytes)>;
-  void set_witness(Witness witness) { witness_ = std::move(witness); }
+  void set_witness(Witness witness, const std::string& of = "") {
+    witnesses_[of] = std::move(witness);
+  }
 
   // --- plain files, one step at a time; fail with `io`
 
@@ -191,7 +194,7 @@ class Disk final : public store::Files {
   bool ignores_flushes_ = false;
   Time sync_time_ = 0;
   Time latency_ = 0;
-  Witness witness_;
+  std::map<std::string, Witness> witnesses_;
 };
 
 }  // namespace quorate::sim

@@ -11,32 +11,34 @@ std::string quoted(const std::vector<std::string>& items) {
   return "[" + list + "]";
 }
 
-std::string person(const Listed& who) {
+}  // namespace
+
+std::string person_table(const Listed& who) {
   return "[[person]]\nname = \"" + who.name + "\"\nkeys = " + quoted(who.keys) + "\n";
 }
 
-}  // namespace
+std::string group_table(const std::string& name, const std::vector<std::string>& members) {
+  return "[[group]]\nname = \"" + name + "\"\nmembers = " + quoted(members) + "\n";
+}
+
+std::string client_table(const std::string& name, const ed25519::Point& identity,
+                         const std::vector<std::string>& roles) {
+  return "[[client]]\nname = \"" + name + "\"\nidentity = \"" + to_hex(identity.bytes()) +
+         "\"\nroles = " + quoted(roles) + "\n";
+}
 
 std::string text(const NodeToml& file) {
   std::string toml = "version = 1\nname = \"" + file.name + "\"\nquorum = \"" + file.quorum +
                      "\"\noperator = \"ops-" + file.name +
                      "\"\nlisten = \"127.0.0.1:1\"\nadministrators_needed = 1\n"
                      "[custody]\nkind = \"file\"\n";
-  for (const auto& [name, identity] : file.clients) {
-    toml += "[[client]]\nname = \"" + name + "\"\nidentity = \"" + to_hex(identity.bytes()) +
-            "\"\nroles = [\"operator\", \"auditor\"]\n";
-  }
-  for (const auto& [name, identity] : file.front_ends) {
-    toml += "[[client]]\nname = \"" + name + "\"\nidentity = \"" + to_hex(identity.bytes()) +
-            "\"\nroles = [\"acme\"]\n";
-  }
-  if (!file.validation.empty()) toml += "[validation]\n" + file.validation + "\n";
-  return toml + person(file.administrator) + "roles = [\"administrator\", \"operator\"]\n";
+  for (const auto& [name, identity] : file.clients) toml += client_table(name, identity);
+  return toml + person_table(file.administrator) + "roles = [\"administrator\", \"operator\"]\n";
 }
 
 std::string text(const PolicyToml& file) {
   std::string toml = "version = 1\n";
-  for (const Listed& who : file.people) toml += person(who);
+  for (const Listed& who : file.people) toml += person_table(who);
   for (const std::string& root : file.plain_roots) {
     toml += "[[profile]]\nname = \"plain-" + root + "\"\nroot = \"" + root + R"("
 statement = "file"

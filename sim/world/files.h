@@ -21,10 +21,13 @@ struct NodeToml {
   std::string quorum;
   std::vector<std::pair<std::string, ed25519::Point>> clients;  // each is operator and auditor
   Listed administrator;
-  std::vector<std::pair<std::string, ed25519::Point>> front_ends{};  // clients with the role `acme`
-  std::string validation{};  // the lines under [validation]; empty: there is no such section
 };
 std::string text(const NodeToml& file);
+// Tables, for the end of such a file and of a policy.
+std::string client_table(const std::string& name, const ed25519::Point& identity,
+                         const std::vector<std::string>& roles = {"operator", "auditor"});
+std::string person_table(const Listed& who);
+std::string group_table(const std::string& name, const std::vector<std::string>& members);
 
 // `users` may have certificates for `alice` from the root ssh-users, files from the plain roots, and
 // files from `releases` where others approve: carol, dave and `requester` may.

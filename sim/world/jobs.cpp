@@ -95,6 +95,7 @@ class SigningJob final : public ClientHost::Job {
   }
   void perform(const coordinator::Finished& end) {
     is_over_ = true;
+    span_.reset();
     keep_pairs_and_epoch();
     host_.world().trace.event(host_.world().queue.now(), host_.name(), "signed", end.signature);
     host_.world().trace.say(host_.world().queue.now(), host_.name(), [&] {
@@ -105,6 +106,7 @@ class SigningJob final : public ClientHost::Job {
   }
   void perform(const coordinator::Failed& end) {
     is_over_ = true;
+    span_.reset();
     keep_pairs_and_epoch();
     host_.world().trace.event(host_.world().queue.now(), host_.name(), "failed");
     host_.world().trace.say(host_.world().queue.now(), host_.name(), [&] {
@@ -124,6 +126,7 @@ class SigningJob final : public ClientHost::Job {
   ClientHost& host_;
   Request request_;
   bool keeps_pairs_;
+  Activities::Span span_ = host_.world().activities.begin(Activity::signing);
   std::uint64_t id_ = 0;
   std::optional<epochs::Follower> follower_;
   std::vector<std::vector<frost::EncodedCommitment>> sessions_;
@@ -183,6 +186,7 @@ class CeremonyJob final : public ClientHost::Job {
   }
   void end_with(std::optional<CeremonyEnd> end) {
     is_over_ = true;
+    span_.reset();
     if (!end) say([] { return std::string("** the leader is killed **"); });
     if (!hooks_.ended) return;
     host_.world().queue.in(0, [&host = host_, ended = hooks_.ended, end = std::move(end)] {
@@ -253,6 +257,7 @@ class CeremonyJob final : public ClientHost::Job {
   ClientHost& host_;
   ceremony_leader::Leader leader_;
   LeaderHooks hooks_;
+  Activities::Span span_ = host_.world().activities.begin(activity_of(leader_.proposal()));
   std::optional<Identifier> holder_;
   std::uint64_t id_ = 0;
   std::map<std::size_t, Identifier> nodes_;

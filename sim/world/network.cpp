@@ -215,6 +215,14 @@ void Network::switch_off(HostId host, bool is_polite) {
   }
 }
 
+std::optional<Time> Network::carry(HostId from, HostId to) {
+  Lane& way = lane(from, to);
+  if (way.is_blocked || (faults.loss != 0 && way.loss.chance(faults.loss)) ||
+      (faults.reset != 0 && way.reset.chance(faults.reset)))
+    return std::nullopt;
+  return crossing(way, from, to);
+}
+
 void Network::switch_on(HostId host) { hosts_[host].is_on = true; }
 
 void Network::block(HostId from, HostId to) {

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -84,6 +85,9 @@ class Network {
   void send(ConnectionId connection, Side side, ByteView bytes);
   // The other end hears of it; this one does not.
   void close(ConnectionId connection, Side side);
+
+  // For a message without a connection: how long it takes. Nothing: it is lost, or the way is blocked.
+  std::optional<Time> carry(HostId from, HostId to);
 
   // A host that is off answers nothing; `is_polite`: its connections are reset, as when a process
   // dies; otherwise nobody is told, as when power goes.

@@ -15,14 +15,10 @@ constexpr std::size_t most_waiting = 512;  // as node/server has it
 constexpr std::size_t most_in_flight = 64;
 constexpr std::size_t batch_limit = 256;
 constexpr std::size_t asks_of_slice = 32;  // as node/server has it
-constexpr int log_pages = 200;             // fewer than there, so that short runs come to it
+constexpr int usual_log_pages = 200;       // fewer than there, so that short runs come to it
 
-// What node/server does once a batch's answers have left. Here it takes no time.
-void do_upkeep(NodeHost& host, std::size_t asks) {
-  std::size_t slices = 1 + asks / asks_of_slice;
-  while (host.core().tidy_up(host.now()) && slices > 1) --slices;
-  (void)host.store().database().empty_log(log_pages);  // whoever needs the disk next is refused
-  (void)host.disk.take_latency();
+bool is_signing(const node::Ask& ask) {
+  return std::holds_alternative<node::Commit>(ask) || std::holds_alternative<node::SignAsk>(ask);
 }
 
 }  // namespace
@@ -36,7 +32,8 @@ NodeHost::NodeHost(World& world, NodePlan plan)
       entropy_(world.seed, plan_.name + "/entropy"),
       identity_(identity_of(world.seed, plan_.name)),
       cosigner_(key_of(world.seed, plan_.name + "/cosigner")),
-      process_({config_, "/node.db", disk, token, entropy_, identity_, cosigner_}) {
+      process_({config_, "/node.db", disk, token, entropy_, identity_, cosigner_, plan_.list_limits,
+                plan_.segments}) {
   disk.set_sync_time(plan_.sync);
   token.set_call_time(plan_.token_call);
   const Result<config::NodeConfig> config = config::parse(plan_.toml, plan_.name + "/node.toml");
@@ -50,11 +47,17 @@ NodeHost::~NodeHost() {
   process_.kill();
 }
 
-void NodeHost::start() {
+void NodeHost::start(node::ClockWord word) {
   if (is_up()) return;
   stays_down_ = false;
   token.set_now(world_.queue.now());
-  const Status started = start_core();
+  latest_ms_ = std::max(latest_ms_, now().wall_ms);
+  if (replicas_ != nullptr) {
+    is_on_ = true;
+    world_.network.switch_on(host_);
+    return replicas_->start_all();
+  }
+  const Status started = start_core(word);
   (void)disk.take_latency();
   (void)token.take_latency();
   if (disk.is_down()) {
@@ -83,12 +86,93 @@ void NodeHost::start() {
   try_again(std::min<Time>(plan_.restart * refused_starts_, minute));
 }
 
-Status NodeHost::start_core() {
+Status NodeHost::start_core(node::ClockWord word) {
   // A clock that is right, and yet behind the last record, is vouched for by the operator. One
   // that is ahead, if only by its drift, would move the horizon there.
-  const bool is_vouched = refused_starts_ > 0 && !clock.is_wrong();
-  const auto word = is_vouched ? node::ClockWord::given : node::ClockWord::none;
+  if (refused_starts_ > 0 && !clock.is_wrong()) word = node::ClockWord::given;
+  if (word == node::ClockWord::given) ++vouches_;
   return process_.start(*plan_.policy, now(), word);
+}
+
+Status NodeHost::stop() {
+  Status stopped = Done{};
+  run(no_process, [&](NodeProcess& process, ProcessId, const node::Now& now) {
+    stopped = process.stop(now);
+    process.kill();
+  });
+  world_.trace.say(world_.queue.now(), plan_.name, [] { return std::string("stops"); });
+  crash(Cut::keep, true);
+  return stopped;
+}
+
+void NodeHost::mend() {
+  disk.set_capacity(std::nullopt);
+  disk.fail_syncs(0);
+  disk.fail_reads(0);
+  disk.crash_at(0);
+  disk.set_sync_time(plan_.sync);
+  token.set_rates({});
+  token.set_call_time(plan_.token_call);
+  token.fail_until(world_.queue.now(), custody::State::ready);
+  bool was_wrong = clock.is_wrong() || is_stuck(5 * second);
+  clock.set_right();
+  was_wrong = was_wrong || (process_.is_up() && is_behind_its_records());
+  if (was_wrong && is_up()) crash(Cut::keep);
+  start();
+}
+
+Status NodeHost::change_store(const std::function<Status(store::Store&)>& change) {
+  if (replicas_ != nullptr) return replicas_->change_store(change);
+  QUORATE_INVARIANT(!is_up());
+  Status changed = process_.open();
+  if (changed) changed = change(process_.store());
+  process_.kill();
+  if (disk.is_down()) crash(cut_, stays_down_);
+  return changed;
+}
+
+void NodeHost::change_files(const node::NodeFiles& files, Reload reload) {
+  config_ = files.config;
+  plan_.policy = &files.policy;
+  if (reload == Reload::later) return;
+  if (replicas_ != nullptr) return replicas_->reload_all();
+  bool is_in_force = false;
+  run(no_process, [&](NodeProcess& process, ProcessId, const node::Now& now) {
+    const auto needing_restart = process.core().reload_all(files, now);
+    is_in_force = needing_restart && needing_restart->empty();
+  });
+  if (!is_in_force && is_up()) crash(Cut::keep);
+}
+
+ProcessId NodeHost::run(ProcessId which, const Work& work) {
+  if (!is_up() || world_.queue.now() < paused_until_) return no_process;
+  token.set_now(world_.queue.now());
+  latest_ms_ = std::max(latest_ms_, now().wall_ms);
+  ProcessId id = generation_ + 1;
+  if (replicas_ != nullptr) {
+    id = replicas_->run(which, work);
+  } else if (which == no_process || which == id) {
+    work(process_, id, now());
+  } else {
+    return no_process;
+  }
+  if (!disk.is_down()) return id;
+  crash(cut_);
+  return no_process;
+}
+
+bool NodeHost::tidy_up(std::size_t slices, int log_pages, ProcessId which) {
+  bool is_more_due = false;
+  if (is_busy_) return false;  // one thread does both
+  run(which, [&](NodeProcess& process, ProcessId, const node::Now& now) {
+    do {
+      is_more_due = process.core().tidy_up(now);
+    } while (is_more_due && --slices > 0);
+    (void)process.store().database().empty_log(
+        log_pages);  // whoever needs the disk next is refused
+    (void)disk.take_latency();
+  });
+  return is_more_due;
 }
 
 void NodeHost::change_policy(const node::PolicyFiles& policy) {
@@ -123,9 +207,10 @@ void NodeHost::crash(Cut cut, bool stays_down) {
   stays_down_ = stays_down;
   disk.stop();
   process_.kill();
+  is_on_ = false;
+  if (replicas_ != nullptr) replicas_->kill_all();
   disk.power_cut(cut);
-  guests_.clear();
-  inbox_.clear();
+  drop_asks();
   is_busy_ = false;
   paused_until_ = 0;
   world_.network.switch_off(host_, cut == Cut::keep);
@@ -136,6 +221,12 @@ void NodeHost::crash(Cut cut, bool stays_down) {
   });
   world_.witness.crashed(*this, cut);
   if (!stays_down) try_again(plan_.restart);
+}
+
+void NodeHost::drop_asks() {
+  guests_.clear();
+  inbox_.clear();
+  for (const auto& [id, answered] : std::exchange(calls_, {})) answered(std::nullopt);
 }
 
 void NodeHost::crash_within(std::uint64_t n, Cut cut) {
@@ -204,81 +295,104 @@ void NodeHost::received(ConnectionId connection, ByteView bytes) {
   serve();
 }
 
+void NodeHost::call(node::Asked asked, Answered answered) {
+  if (!is_up()) return answered(std::nullopt);
+  calls_.emplace(++last_call_, std::move(answered));
+  inbox_.push_back({0, last_call_, std::move(asked)});
+  serve();
+}
+
 void NodeHost::serve() {
   if (is_busy_ || inbox_.empty() || !is_up() || world_.queue.now() < paused_until_) return;
-  std::vector<Waiting> batch;
-  const std::size_t most = QUORATE_SOMETIMES("batch of one") ? 1 : batch_limit;
-  while (!inbox_.empty() && batch.size() < most) {
-    if (const auto errand = core().errand_before(inbox_.front().asked.ask)) {
-      ask_again_after(*errand, inbox_.front());
-    } else {
-      batch.push_back(std::move(inbox_.front()));
-    }
-    inbox_.pop_front();
+  const ProcessId chosen =
+      replicas_ != nullptr ? replicas_->process_of(inbox_.front().asked.client) : no_process;
+  std::size_t waiting = inbox_.size();
+  if (replicas_ != nullptr) {
+    const auto is_for_another = [&](const Waiting& one) {
+      return replicas_->process_of(one.asked.client) != chosen;
+    };
+    waiting =
+        static_cast<std::size_t>(std::ranges::find_if(inbox_, is_for_another) - inbox_.begin());
   }
+  std::vector<Waiting> batch;
   std::vector<node::Asked> asks;
-  asks.reserve(batch.size());
-  for (const Waiting& one : batch) asks.push_back(one.asked);
-  token.set_now(world_.queue.now());
-  std::vector<node::PutOff> put_off;
-  std::vector<std::optional<node::Answer>> answers = core().handle(asks, now(), nullptr, &put_off);
-  for (const node::PutOff& step : put_off) ask_again_after(step.errand, batch[step.place]);
-  if (disk.is_down()) {
-    crash(cut_);  // and nothing of what it answered leaves
-    return;
+  std::vector<std::optional<node::Answer>> answers;
+  std::vector<std::string> alarms;
+  const auto handle = [&](NodeProcess& process, ProcessId id, const node::Now& now) {
+    const std::size_t most = QUORATE_SOMETIMES("batch of one") ? 1 : batch_limit;
+    for (; waiting > 0 && batch.size() < most; --waiting, inbox_.pop_front()) {
+      if (const auto errand = process.core().errand_before(inbox_.front().asked.ask)) {
+        ask_again_after(*errand, inbox_.front(), id);
+      } else {
+        asks.push_back(batch.emplace_back(std::move(inbox_.front())).asked);
+      }
+    }
+    std::vector<node::PutOff> put_off;
+    answers = process.core().handle(asks, now, nullptr, &put_off);
+    for (const node::PutOff& step : put_off) ask_again_after(step.errand, batch[step.place], id);
+    alarms = process.core().take_alarms();
+  };
+  const ProcessId served_by = run(chosen, handle);
+  if (served_by == no_process) {  // nothing of what it answered leaves
+    if (!is_on_) return;
+    drop_asks();  // as a load balancer does
+    world_.network.switch_off(host_, true);
+    return world_.network.switch_on(host_);
   }
   world_.witness.judged(*this, asks, answers);
-  for (const std::string& alarm : core().take_alarms()) {
+  for (const std::string& alarm : alarms)
     world_.trace.say(world_.queue.now(), plan_.name, [&] { return alarm; });
-  }
   is_busy_ = true;
   const Time taken = plan_.compute * batch.size() + disk.take_latency() + token.take_latency();
   busy_until_ = world_.queue.now() + taken;
-  const std::uint64_t generation = generation_;
-  world_.queue.in(taken, [this, generation, batch = std::move(batch), answers]() mutable {
+  world_.queue.in(taken, [this, generation = generation_, served_by, batch = std::move(batch),
+                          answers = std::move(answers)]() mutable {
     if (generation != generation_) return;
     is_busy_ = false;
-    finish_batch(batch, std::move(answers));
+    finish_batch(batch, std::move(answers), served_by);
     serve();
   });
 }
 
 // The core gets the result only after as long as some batches take, and serves others meanwhile.
-void NodeHost::ask_again_after(const node::Errand& errand, const Waiting& asked) {
+void NodeHost::ask_again_after(const node::Errand& errand, const Waiting& asked, ProcessId at) {
   constexpr Time batches = 8;
   world_.queue.in(plan_.compute * batches,
-                  [this, generation = generation_, finish = errand(), asked] {
+                  [this, generation = generation_, finish = errand(), asked, at] {
                     if (generation != generation_) return;
-                    finish();
+                    run(at, [&](NodeProcess&, ProcessId, const node::Now&) { finish(); });
                     inbox_.push_back(asked);
                     serve();
                   });
 }
 
 void NodeHost::finish_batch(const std::vector<Waiting>& batch,
-                            std::vector<std::optional<node::Answer>> answers) {
+                            std::vector<std::optional<node::Answer>> answers, ProcessId at) {
   const std::uint64_t generation = generation_;
   for (std::size_t i = 0; i < batch.size() && generation == generation_; ++i) {
     if (answers[i]) leave(batch[i], *std::move(answers[i]));
   }
-  if (generation != generation_) return;
-  do_upkeep(*this, batch.size());
-  if (disk.is_down()) crash(cut_);
+  // What node/server does once a batch's answers have left. Here it takes no time.
+  if (generation == generation_) tidy_up(1 + batch.size() / asks_of_slice, usual_log_pages, at);
 }
 
 void NodeHost::leave(const Waiting& asked, node::Answer answer) {
   world_.witness.leaves(*this, asked.asked, answer);
   std::optional<Time> held = 0;
-  if (behaviour_ != nullptr) held = behaviour_->leaving(*this, asked.asked, answer);
+  if (behaviour_ != nullptr &&
+      (asked.connection != 0 || (lies_to_calls && is_signing(asked.asked.ask))))
+    held = behaviour_->leaving(*this, asked.asked, answer);
   if (!held) return;
-  if (*held == 0) {
-    reply(asked.connection, asked.id, node::encode(answer));
-    return;
-  }
-  const std::uint64_t generation = generation_;
-  world_.queue.in(*held, [this, generation, connection = asked.connection, id = asked.id, answer] {
-    if (generation == generation_) reply(connection, id, node::encode(answer));
+  if (*held == 0) return hand_out(asked, answer);
+  world_.queue.in(*held, [this, generation = generation_, asked, answer] {
+    if (generation == generation_) hand_out(asked, answer);
   });
+}
+
+void NodeHost::hand_out(const Waiting& asked, const node::Answer& answer) {
+  if (asked.connection != 0) return reply(asked.connection, asked.id, node::encode(answer));
+  const auto open = calls_.extract(asked.id);
+  if (!open.empty()) open.mapped()(answer);
 }
 
 void NodeHost::refuse(ConnectionId connection, std::uint64_t id, const Error& error) {

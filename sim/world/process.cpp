@@ -10,11 +10,18 @@ Status NodeProcess::open(const custody::NonceLimits& limits) {
   return Done{};
 }
 
+Status NodeProcess::open(std::unique_ptr<store::Database> database) {
+  QUORATE_TRY(store_, store::Store::open(std::move(database)));
+  custody_ = std::make_unique<custody::Custody>(machine_.token, machine_.entropy);
+  return Done{};
+}
+
 Status NodeProcess::start(node::PolicyFiles policy, const node::Now& now, node::ClockWord word) {
   if (!store_) QUORATE_CHECK(open());
   const node::Parts parts{
-      machine_.config, machine_.identity, machine_.cosigner,     *store_,
-      *custody_,       machine_.entropy,  custody::in_one_piece, machine_.list_limits};
+      machine_.config,   machine_.identity, machine_.cosigner,     *store_,
+      *custody_,         machine_.entropy,  custody::in_one_piece, machine_.list_limits,
+      machine_.segments, machine_.replica};
   QUORATE_TRY(core_, node::Core::start(parts, std::move(policy), now, word));
   return Done{};
 }

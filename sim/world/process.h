@@ -27,6 +27,8 @@ struct Machine {
   const ed25519::SigningKey& identity;
   const ed25519::SigningKey& cosigner;
   revocation::Limits list_limits{};
+  ledger::SegmentShape segments{};
+  std::optional<replicas::Own> replica{};
 };
 
 class NodeProcess {
@@ -35,6 +37,8 @@ class NodeProcess {
 
   // Store and custody alone, for whoever has something to put in before the core reads it.
   [[nodiscard]] Status open(const custody::NonceLimits& limits = {});
+  // The same for a replica, over its connection to the database.
+  [[nodiscard]] Status open(std::unique_ptr<store::Database> database);
   // Opens what is not open. Where it fails, what was opened stays so until kill().
   [[nodiscard]] Status start(node::PolicyFiles policy, const node::Now& now,
                              node::ClockWord word = node::ClockWord::none);
@@ -47,6 +51,7 @@ class NodeProcess {
   std::optional<node::Answer> ask(const ed25519::Point& client, node::Ask what,
                                   const node::Now& now);
 
+  const Machine& machine() const { return machine_; }
   node::Core& core() { return *core_; }
   store::Store& store() { return *store_; }
   custody::Custody& custody() { return *custody_; }

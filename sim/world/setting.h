@@ -28,6 +28,7 @@ class Setting {
   // What all honest nodes have in force, and another text that means the same.
   const node::PolicyFiles& policy() const { return policy_; }
   const node::PolicyFiles& policy_in_other_words();
+  std::string policy_toml() const;
 
   // What the administrators sign to create a root.
   ceremony_leader::Plan propose(const std::string& root, const std::string& purpose,
@@ -61,8 +62,6 @@ class Setting {
   const Person& approver(std::size_t i) const { return people_[2 + i % 2]; }
 
  private:
-  std::string policy_toml() const;
-
   StreamEntropy entropy_;
   std::vector<std::string> nodes_;
   std::vector<ed25519::Point> clients_;

@@ -2,6 +2,8 @@
 
 #pragma once
 
+#include "sim/world/activities.h"
+#include "sim/world/fibers.h"
 #include "sim/world/network.h"
 #include "sim/world/queue.h"
 #include "sim/world/stream.h"
@@ -27,6 +29,8 @@ struct World {
   Trace trace;
   Network network;
   Witness& witness;
+  Fibers fibers{queue};
+  Activities activities{queue};
 };
 
 }  // namespace quorate::sim

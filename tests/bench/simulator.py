@@ -1,7 +1,8 @@
 """`script/bench simulator`. Each round has new seeds, and each build runs the same ones."""
 
-import json
 import pathlib
+import re
+import resource
 import subprocess
 
 from options import folder, parser_of
@@ -13,9 +14,17 @@ parser.add_argument("--beside", type=folder)
 OPTIONS = parser.parse_args()
 
 
+def children_s() -> float:
+    return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+
+
 def swarm(programs: pathlib.Path, first: int) -> dict:
-    words = [programs / "quorate-sim", "swarm", "--no-epochs", "--jobs", 1, "--json", "--first", first, "--seeds", OPTIONS.seeds]
-    return json.loads(subprocess.check_output([str(word) for word in words]))
+    before = children_s()
+    words = [programs / "quorate-sim", "swarm", "--jobs", 1, "--first", first, "--seeds", OPTIONS.seeds]
+    # Earlier releases have the requests that got no signature only in the text.
+    text = subprocess.check_output([str(word) for word in words], text=True)
+    return {name: float(re.findall(rf"^  {name} +([\d,.]+)", text, re.MULTILINE)[0].replace(",", ""))
+            for name in ("seeds", "events", "signatures", "requests refused or lost")} | {"seconds": children_s() - before}
 
 
 reports: dict[pathlib.Path, list[dict]] = {programs: [] for programs in (OPTIONS.programs, OPTIONS.beside) if programs}
@@ -24,9 +33,9 @@ for number in range(OPTIONS.rounds):
         rounds.append(swarm(programs, 1 + number * OPTIONS.seeds))
 rates = []
 for programs, rounds in reports.items():
-    seeds, events, signatures, seconds = (sum(one[key] for one in rounds) for key in ("seeds", "events", "signatures", "cpu_seconds"))
-    rates.append(60 * seeds / seconds)
-    print(f"{programs}: {rates[-1]:.0f} seeds a minute of one processor, "
-          f"{events / seconds:.0f} events and {signatures / seconds:.0f} signatures a second")
+    seeds, events, signed, unsigned, seconds = (sum(one[key] for one in rounds) for key in rounds[0])
+    rates.append(60 * (signed + unsigned) / seconds)
+    print(f"{programs}: {60 * seeds / seconds:.0f} seeds and {rates[-1]:.0f} requests a minute of one processor, "
+          f"{events / seconds:.0f} events a second")
 if len(rates) == 2:
-    print(f"{rates[0] / rates[1]:.2f} times the other's rate")
+    print(f"{rates[0] / rates[1]:.2f} times the other's requests")

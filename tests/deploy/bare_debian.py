@@ -27,7 +27,7 @@ from readme import REPOSITORY, lines_to_try
 ENTER = """
 mount -t proc proc "$0/proc" && mount --rbind /dev "$0/dev" && mount -t tmpfs tmpfs "$0/run" && exec chroot "$0" "$@"
 """
-PACKAGES = "quorate quorate-node quorate-gateway quorate-acme quorate-prober"
+PACKAGES = "quorate quorate-node quorate-gateway quorate-acme quorate-prober quorate-sim"
 ENVIRONMENT = {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root",
                "LANG": "C.UTF-8", "DEBIAN_FRONTEND": "noninteractive"}
 

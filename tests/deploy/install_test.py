@@ -15,7 +15,7 @@ import tempfile
 from readme import REPOSITORY, lines_to_try
 from shells import completed
 
-PROGRAMS = ("quorate", "quorate-node", "quorate-gateway", "quorate-acme", "quorate-prober")
+PROGRAMS = ("quorate", "quorate-node", "quorate-gateway", "quorate-acme", "quorate-prober", "quorate-sim")
 # A leak checker can't look into a node, which forbids others to.
 ENVIRONMENT = {**os.environ, "ASAN_OPTIONS": "detect_leaks=0"}
 
@@ -68,6 +68,25 @@ def try_without_checkout(prefix: str, home: str) -> None:
     assert done.returncode == 0, done.returncode
 
 
+def try_simulator(prefix: str, home: str) -> None:
+    """The three commands of docs/scenarios/README.md, and an example."""
+    page = pathlib.Path(REPOSITORY, "docs/scenarios/README.md").read_text(encoding="utf-8")
+    lines = re.findall(r"^```sh\n(.*?)^```", page, re.DOTALL | re.MULTILINE)[0]
+    os.makedirs(home)
+    try:
+        said = told("bash", "-ec", 'cd "$HOME"\n' + lines, HOME=home, PATH=f"{prefix}/bin:/usr/bin:/bin")
+    finally:
+        told(f"{prefix}/bin/quorate", "dev", "down", "--dir", f"{home}/quorum")
+    answer = "With guessed failure rates, this quorum of 2 of 3 survives any single failure"
+    report = pathlib.Path(home, "report.html").read_text(encoding="utf-8")
+    assert answer in said and answer in report and "<svg" in report, said
+    assert 'name     = "bravo"' in pathlib.Path(home, "quorum.toml").read_text(encoding="utf-8")
+    again = subprocess.run([f"{prefix}/bin/quorate-sim", "describe", "--home", f"{home}/quorum/client", f"{home}/quorum.toml"],
+                           capture_output=True, check=False, env=ENVIRONMENT)
+    assert again.returncode == 2, "it wrote over the operator's figures"
+    told(f"{prefix}/bin/quorate-sim", "scenario", f"{prefix}/share/doc/quorate-sim/examples/diary.toml")
+
+
 def judge_manual(prefix: str) -> None:
     """Its links hold without a checkout."""
     pages = list(pathlib.Path(prefix, "share/doc/quorate").rglob("*.md"))
@@ -91,6 +110,7 @@ def main() -> int:
         judge_units(prefix)
         judge_completion(prefix)
         try_without_checkout(prefix, f"{folder}/home")
+        try_simulator(prefix, f"{folder}/operator")
     return 0
 
 

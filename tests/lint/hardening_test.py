@@ -11,7 +11,7 @@ import unittest
 
 BUILD = pathlib.Path(sys.argv[1])
 PROGRAMS = ("bin/quorate", "bin/quorate-node", "bin/quorate-gateway", "bin/quorate-acme", "bin/quorate-prober",
-            "libexec/quorate/quorate-read-key")
+            "bin/quorate-sim", "libexec/quorate/quorate-read-key")
 COMMANDS = [entry["command"].split() for entry in json.loads((BUILD / "compile_commands.json").read_text())
             if "/tests/" not in entry["file"].removeprefix(str(BUILD.parent))]
 IS_GCC = not any("clang" in word for word in COMMANDS[0][:1])

@@ -9,7 +9,7 @@ import unittest
 
 from local_quorum import Quorum
 
-PROGRAMS = ("quorate", "quorate-node", "quorate-gateway", "quorate-acme", "quorate-prober")
+PROGRAMS = ("quorate", "quorate-node", "quorate-gateway", "quorate-acme", "quorate-prober", "quorate-sim")
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 
 

@@ -9,7 +9,7 @@ Attackers::Attackers(const RunPlan& plan, World& world, const std::vector<NodeHo
     : plan_(plan),
       world_(world),
       adversary_(plan.seed),
-      client_(world, adversary_, client_name, roster),
+      client_(world, adversary_, Cluster::rogue_client, roster),
       liars_(nodes.begin(), nodes.begin() + static_cast<std::ptrdiff_t>(plan.liars)) {}
 
 std::vector<ed25519::Point> Attackers::identities() const {
@@ -35,8 +35,8 @@ void Attackers::begin(Time base, const std::function<Orders()>& orders) {
       const Orders given = orders();
       for (const Request& request : given.unapproved) adversary_.want(request.to_be_signed);
       const bool is_made = client_.attack(attack.strategy, given);
-      world_.trace.event(world_.queue.now(), client_name, attack.strategy);
-      world_.trace.say(world_.queue.now(), client_name, [&] {
+      world_.trace.event(world_.queue.now(), Cluster::rogue_client, attack.strategy);
+      world_.trace.say(world_.queue.now(), Cluster::rogue_client, [&] {
         return "!! attacks: " + attack.strategy + (is_made ? "" : ", but lacks what it takes");
       });
     });

@@ -10,6 +10,7 @@
 #include "sim/cli/run/plan.h"
 #include "sim/scenarios/adversary/liar.h"
 #include "sim/scenarios/adversary/rogue_client.h"
+#include "sim/scenarios/cluster.h"
 
 namespace quorate::sim {
 
@@ -17,9 +18,6 @@ class Attackers {
  public:
   Attackers(const RunPlan& plan, World& world, const std::vector<NodeHost*>& nodes,
             const std::vector<RosterLine>& roster);
-
-  // The name under which the rogue client connects: nodes know it.
-  static constexpr const char* client_name = "rogue";
 
   // Nodes turn, and attacks are planned; `orders` is asked for at each.
   void begin(Time base, const std::function<Orders()>& orders);

@@ -6,6 +6,7 @@
 
 #include "platform/text/settings.h"
 #include "platform/text/whole_number.h"
+#include "sim/cli/run/workloads.h"
 #include "sim/scenarios/adversary/liar.h"
 
 namespace quorate::sim {
@@ -90,16 +91,13 @@ Result<Overrides> read_overrides(Section& from) {
   QUORATE_TRY(out.interior_chaos, from.truth_if_present("interior_chaos"));
   QUORATE_TRY(out.epochs, from.truth_if_present("epochs"));
   QUORATE_TRY(out.rsa, from.truth_if_present("rsa"));
-  QUORATE_TRY(const std::optional<bool> revocation, from.truth_if_present("revocation"));
-  out.revocation = revocation.value_or(false);
-  QUORATE_TRY(const std::optional<bool> has_acme, from.truth_if_present("acme"));
-  out.acme = has_acme.value_or(false);
-  QUORATE_TRY(const std::optional<bool> has_people, from.truth_if_present("people"));
-  out.people = has_people.value_or(false);
-  QUORATE_TRY(const std::optional<bool> has_years, from.truth_if_present("years"));
-  out.years = has_years.value_or(false);
-  QUORATE_TRY(const std::optional<bool> has_replicas, from.truth_if_present("replicas"));
-  out.replicas = has_replicas.value_or(false);
+  out.workloads.emplace();
+  for (const WorkloadKind& kind : workload_kinds()) {
+    QUORATE_TRY(const std::optional<bool> has_it, from.truth_if_present(kind.name));
+    if (has_it.value_or(false)) out.workloads->insert(kind.name);
+  }
+  QUORATE_CHECK(
+      read_ids(from, "keep_scenes", is_workload, "a scene's id like \"acme#2\"", out.keep_scenes));
   QUORATE_TRY(out.strategies, read_names(from, "strategies", is_strategy,
                                          "a strategy of quorate-sim list strategies"));
   QUORATE_TRY(const std::optional<Names> kinds, read_names(from, "without_kinds", is_fault_kind,
@@ -169,6 +167,7 @@ void write_note(std::ostream& out, const std::string& note) {
 Result<Case> read_case(std::string_view text, const std::string& file) {
   QUORATE_TRY(Section top, Section::parse(text, file));
   Case found;
+  found.overrides.workloads.emplace();
   QUORATE_TRY(const std::string seed, top.text("seed"));
   const std::optional<std::uint64_t> number = parse_number(seed);
   if (!number) return top.expected("seed", "a number of at most 64 bits, as text: \"17\"");
@@ -198,7 +197,7 @@ std::string write_case(const Case& found) {
   if (found.bug != plant::Bug::none) out << "bug = " << quoted(plant::name(found.bug)) << '\n';
   out << "property = " << quoted(found.property) << '\n';
   const Overrides& overrides = found.overrides;
-  if (overrides.is_empty()) return out.str();
+  if (overrides == with_kinds_of({}, {}) || overrides == Overrides{}) return out.str();
   out << "\n[overrides]\n";
   write_number(out, "nodes", overrides.nodes);
   write_number(out, "threshold", overrides.threshold);
@@ -210,11 +209,9 @@ std::string write_case(const Case& found) {
   write_truth(out, "interior_chaos", overrides.interior_chaos);
   write_truth(out, "epochs", overrides.epochs);
   write_truth(out, "rsa", overrides.rsa);
-  if (overrides.revocation) write_truth(out, "revocation", true);
-  if (overrides.acme) write_truth(out, "acme", true);
-  if (overrides.people) write_truth(out, "people", true);
-  if (overrides.years) write_truth(out, "years", true);
-  if (overrides.replicas) write_truth(out, "replicas", true);
+  for (const std::string& name : overrides.workloads.value_or(std::set<std::string>()))
+    write_truth(out, name.c_str(), true);
+  if (overrides.keep_scenes) write_list(out, "keep_scenes", *overrides.keep_scenes);
   if (overrides.strategies) write_list(out, "strategies", *overrides.strategies);
   if (!overrides.without_kinds.empty()) write_list(out, "without_kinds", overrides.without_kinds);
   if (overrides.keep_faults) write_list(out, "keep_faults", *overrides.keep_faults);

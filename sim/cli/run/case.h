@@ -10,6 +10,7 @@
 //   [overrides]                # each may be left out; sim/cli/run/plan.h
 //   nodes = 3
 //   length_ns = 6000000000
+//   acme = true                # it has only the workloads that it names
 //   keep_faults = ["power-cut#2"]
 
 #pragma once

@@ -16,9 +16,12 @@ constexpr Time usual_call = 1 * millisecond;
 
 }  // namespace
 
-Chaos::Chaos(const RunPlan& plan, World& world, std::vector<NodeHost*> nodes,
-             std::vector<ClientHost*> clients)
-    : plan_(plan), world_(world), nodes_(std::move(nodes)), clients_(std::move(clients)) {}
+Chaos::Chaos(const RunPlan& plan, Cluster& cluster)
+    : plan_(plan),
+      cluster_(cluster),
+      world_(cluster.world),
+      nodes_(cluster.nodes),
+      clients_(cluster.clients) {}
 
 void Chaos::begin(Time base) {
   for (const Fault& fault : plan_.faults) {
@@ -32,8 +35,24 @@ void Chaos::happen(const Fault& fault) {
   NodeHost& node = *nodes_[fault.node];
   world_.trace.event(world_.queue.now(), node.name(), fault.kind);
   world_.trace.say(world_.queue.now(), node.name(), [&] { return "!! " + fault.id; });
+  note_disturbance(fault);
   if (happen_to_network(fault) || happen_to_storage(fault, node)) return;
   if (!happen_to_node(fault, node) && on_visit) on_visit(fault);
+}
+
+// For the workloads' promises of liveness. It errs on the long side.
+void Chaos::note_disturbance(const Fault& fault) {
+  const std::string& kind = fault.kind;
+  if (kind == "cosigning") return;
+  const bool is_of_all = kind.starts_with("net-") || kind == "split" || kind == "clock-back";
+  const bool lingers = kind.starts_with("clock-") || kind.starts_with("crash-") ||
+                       kind.ends_with("-fails") || kind == "slow-sync" || kind == "token-slow" ||
+                       kind == "disk-full";
+  const Time until = lingers ? never : world_.queue.now() + fault.lasts + 2 * minute;
+  for (Host host = 0; host < nodes_.size(); ++host) {
+    if (is_of_all || host == fault.node)
+      cluster_.disturb(host, "chaos", std::max(until, cluster_.disturbed_until(host, "chaos")));
+  }
 }
 
 // Ends with the fault, or when all heals: heal() undoes everything by itself.
@@ -198,22 +217,11 @@ void Chaos::heal() {
   world_.network.faults = {};
   world_.network.unblock_all();
   world_.network.tell_the_forgotten();
-  for (NodeHost* node : nodes_) {
-    world_.network.set_slowness(node->host(), 1);
-    node->disk.set_capacity(std::nullopt);
-    node->disk.fail_syncs(0);
-    node->disk.fail_reads(0);
-    node->disk.crash_at(0);
-    node->disk.set_sync_time(usual_sync);
-    node->token.set_rates({});
-    node->token.set_call_time(usual_call);
-    node->token.fail_until(world_.queue.now(), custody::State::ready);
-    // An operator looks after each node: a right clock, and a fresh start where it was wrong.
-    bool was_wrong = node->clock.is_wrong() || node->is_stuck(5 * second);
-    node->clock.set_right();
-    was_wrong = was_wrong || (node->is_up() && node->is_behind_its_records());
-    if (was_wrong && node->is_up()) node->crash(Cut::keep);
-    node->start();
+  for (Host host = 0; host < nodes_.size(); ++host) {
+    world_.network.set_slowness(nodes_[host]->host(), 1);
+    nodes_[host]->mend();
+    nodes_[host]->lies_to_calls = false;
+    cluster_.disturb(host, "chaos", world_.queue.now() + minute);
   }
 }
 

@@ -8,15 +8,13 @@
 #include <vector>
 
 #include "sim/cli/run/plan.h"
-#include "sim/world/client_host.h"
-#include "sim/world/node_host.h"
+#include "sim/scenarios/cluster.h"
 
 namespace quorate::sim {
 
 class Chaos {
  public:
-  Chaos(const RunPlan& plan, World& world, std::vector<NodeHost*> nodes,
-        std::vector<ClientHost*> clients);
+  Chaos(const RunPlan& plan, Cluster& cluster);
 
   // The plan's times count from `base`. The adversary's nodes begin to play false then.
   void begin(Time base);
@@ -37,8 +35,10 @@ class Chaos {
   bool happen_to_storage(const Fault& fault, NodeHost& node);
   void until(const Fault& fault, std::function<void()> undo);
   bool may_spoil_another() const;
+  void note_disturbance(const Fault& fault);
 
   const RunPlan& plan_;
+  Cluster& cluster_;
   World& world_;
   std::vector<NodeHost*> nodes_;
   std::vector<ClientHost*> clients_;

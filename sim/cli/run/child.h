@@ -22,7 +22,13 @@ std::optional<RunResult> run_in_child(const RunPlan& plan, plant::Bug bug,
 std::string line_of(const RunResult& result);
 RunResult result_of(const std::string& line);
 
-// The violation of a process that died with this status of waitpid().
-Violation death(int status);
+struct Child {
+  pid_t process = 0;
+  int pipe = -1;  // from which the parent reads what it says
+  // Waits for its end and closes the pipe. Returns what to report if it ended within a run.
+  Violation wait();
+};
+using Say = std::function<void(std::string_view line)>;
+Child start_child(plant::Bug bug, const std::function<void(const Say&)>& work);
 
 }  // namespace quorate::sim

@@ -4,12 +4,12 @@
 #pragma once
 
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 #include <string_view>
 
 #include "crypto/base/probe.h"
+#include "sim/world/activities.h"
 #include "sim/world/stream.h"
 
 namespace quorate::sim {
@@ -24,6 +24,10 @@ class Interior final : public probe::Listener {
 
   void reached(const char* name) override {
     if (!reached_.contains(std::string_view(name))) reached_.emplace(name);
+    if (activities == nullptr) return;
+    if (name == std::string_view("upkeep: rows pruned")) activities->note(Activity::pruning, slice);
+    if (name == std::string_view("archive: segment noted"))
+      activities->note(Activity::archiving, slice);
   }
   bool sometimes(const char* name) override {
     // Whoever is busy without cause, again and again, keeps clients waiting longer and longer.
@@ -40,10 +44,13 @@ class Interior final : public probe::Listener {
     return site.is_open && site.stream.chance(one_in(4));
   }
   // No faults any more, nor anything that keeps clients waiting; choices go on.
-  void calm() { is_calm_ = true; }
+  void calm(bool is_calm = true) { is_calm_ = is_calm; }
   std::set<std::string> reached_names() const { return {reached_.begin(), reached_.end()}; }
 
+  Activities* activities = nullptr;
+
  private:
+  static constexpr Time slice = 5 * millisecond;  // of a node's upkeep
   struct Site {
     Stream stream;
     bool is_open = false;
@@ -58,8 +65,10 @@ class Interior final : public probe::Listener {
 class Interior {
  public:
   Interior(Seed /*seed*/, bool /*is_on*/) {}
-  void calm() {}
+  void calm(bool /*is_calm*/ = true) {}
   std::set<std::string> reached_names() const { return {}; }
+
+  Activities* activities = nullptr;
 };
 #endif
 

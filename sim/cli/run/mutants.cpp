@@ -21,10 +21,10 @@ const std::vector<Mutant>& mutants() {
       {Bug::unstored_share, {"P8"}, ""},
       {Bug::blame_last, {"P6"}, ""},
       {Bug::blame_nobody, {"P5"}, ""},
-      {Bug::convicts_unsigned, {"P6"}, "", Runs::usual, "wrong-partial-unsigned"},
-      {Bug::unchecked_path, {"P6"}, "", Runs::usual, "wrong-partial-wrong-path"},
-      {Bug::blames_by_named_r, {"P6"}, "", Runs::usual, "wrong-named-r"},
-      {Bug::refuser_left_out, {"P5"}, "", Runs::usual, "commitment-of-mixed-order"},
+      {Bug::convicts_unsigned, {"P6"}, "", "wrong-partial-unsigned"},
+      {Bug::unchecked_path, {"P6"}, "", "wrong-partial-wrong-path"},
+      {Bug::blames_by_named_r, {"P6"}, "", "wrong-named-r"},
+      {Bug::refuser_left_out, {"P5"}, "", "commitment-of-mixed-order"},
       {Bug::no_reconnect, {"P5"}, ""},
       {Bug::extra_byte, {"P1", "P2", "P6"}, ""},
       {Bug::binding_without_commitments, {"P1"}, ""},
@@ -88,16 +88,19 @@ const std::vector<Mutant>& mutants() {
       {Bug::resolved_twice, {"P16"}, ""},
       {Bug::caa_fails_open, {"P16"}, ""},
       {Bug::revoker_unchecked, {"P15"}, ""},
-      {Bug::serials_survive_rollback, {"P5"}, "", Runs::years},
-      {Bug::prunes_by_clock, {"P23"}, "", Runs::years},
-      {Bug::horizon_forgotten, {"P23"}, "", Runs::years},
-      {Bug::segment_not_synced, {"P11"}, "", Runs::years},
-      {Bug::rows_deleted_first, {"P11"}, "", Runs::years},
-      {Bug::unproved_connection, {"P3", "P11"}, "", Runs::replicas},
-      {Bug::serves_before_proofs, {"P3", "P11"}, "", Runs::replicas},
-      {Bug::shows_without_turn, {"P3", "P11"}, "", Runs::replicas},
-      {Bug::hello_outside_turn, {"P6"}, "", Runs::replicas},
-      {Bug::bucket_cached, {"P24"}, "", Runs::replicas},
+      {Bug::serials_survive_rollback, {"P5"}, ""},
+      {Bug::prunes_by_clock, {"P23"}, ""},
+      {Bug::horizon_forgotten, {"P23"}, ""},
+      {Bug::segment_not_synced, {"P11"}, ""},
+      {Bug::rows_deleted_first, {"P11"}, ""},
+      {Bug::unproved_connection, {"P3", "P11"}, ""},
+      {Bug::serves_before_proofs, {"P3", "P11"}, ""},
+      {Bug::shows_without_turn, {"P3", "P11"}, ""},
+      {Bug::hello_outside_turn, {"P6"}, ""},
+      {Bug::bucket_cached, {"P24"}, ""},
+      {Bug::revoked_approver_counts, {"P17"}, ""},
+      {Bug::revoked_account_orders, {"P17"}, ""},
+      {Bug::inbox_not_reread, {"P22"}, ""},
   };
   return all;
 }
@@ -112,11 +115,8 @@ std::vector<MutantResult> try_mutants(const std::vector<Mutant>& which, const Mu
       options.most_seeds = wanted.most_seeds;
       options.jobs = wanted.jobs;
       options.overrides.without_kinds = wanted.without_kinds;
-      options.overrides.revocation = mutant.is_of_revocation();
-      options.overrides.acme = mutant.is_of_acme();
-      options.overrides.years = mutant.runs == Runs::years;
-      options.overrides.replicas = mutant.runs == Runs::replicas;
       if (!mutant.liar.empty()) {
+        options.overrides.workloads.emplace();
         options.overrides.liars = 1;
         options.overrides.strategies = std::vector<std::string>{mutant.liar};
       }

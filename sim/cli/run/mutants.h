@@ -109,6 +109,11 @@
 // - shows_without_turn: a turn that has only read does not commit, so it shows what no standby has
 // - hello_outside_turn: a step of a ceremony holds the lock only while it writes
 // - bucket_cached: a replica keeps rate limits in memory from one turn to the next
+// - revoked_approver_counts: the approval of a revoked person counts. It takes approvals and
+//   revocation in one run
+// - revoked_account_orders: a revoked ACME account gets certificates. It takes ACME and revocation
+// - inbox_not_reread: a replica does not read the pending requests that another has stored. It takes
+//   replicas and approvals
 //
 // Some of these need an explanation:
 //
@@ -119,7 +124,7 @@
 //   nodes, and a brief request after all has healed with the liar in its first session.
 // - `reopen_after_failed_sync`: it takes a commit whose sync fails. If only the emptying of the log
 //   fails, SQLite keeps the log and copies all of it again, so nothing is lost even with the bug.
-//   The runs over years play both cases.
+//   The workload `years` plays both cases.
 // - `transcript_without_deals`: leaving t, the order of members or the kind out of the transcript
 //   would do no harm, because the ceremony's id is a hash over all three. But without the deals,
 //   two members can confirm two different keys with signatures over the same transcript.
@@ -158,24 +163,13 @@
 
 namespace quorate::sim {
 
-// Which runs a bug takes, where its properties don't say.
-enum class Runs { usual, years, replicas };
-
 struct Mutant {
   plant::Bug bug;
   std::set<std::string> properties;  // any of which is a catch
   std::string where;                 // empty: the swarm finds it; otherwise who does
-  Runs runs = Runs::usual;
   // The strategy of the one liar that its runs have, where few seeds would draw what it takes. Empty:
   // liars and strategies are as the seed draws them.
   std::string liar{};
-
-  // Only the runs of sim/scenarios/revocation check these.
-  bool is_of_revocation() const {
-    return properties.contains("P17") || properties.contains("P18") || properties.contains("P19");
-  }
-  // And only those of sim/scenarios/acme these.
-  bool is_of_acme() const { return properties.contains("P15") || properties.contains("P16"); }
 };
 
 const std::vector<Mutant>& mutants();
@@ -189,7 +183,7 @@ struct MutantResult {
 };
 
 struct MutantOptions {
-  std::uint64_t most_seeds = 1000;
+  std::uint64_t most_seeds = 2000;
   unsigned jobs = 1;
   std::set<std::string> without_kinds;  // of faults: what gets away then is seen by them alone
   // About once a second.

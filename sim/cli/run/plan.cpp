@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/cli/run/epoch_plan.h"
+#include "sim/cli/run/workloads.h"
 #include "sim/scenarios/adversary/liar.h"
 #include "sim/scenarios/adversary/rogue_client.h"
 
@@ -62,7 +63,8 @@ Wanted draw_wanted(Stream& stream) {
 
 void add_asks(RunPlan& plan, const Overrides& overrides) {
   Stream count(plan.seed, "workload/count");
-  const std::size_t most = overrides.requests.value_or(count.between(10, 2 * usual_requests));
+  const std::size_t most = overrides.requests.value_or(
+      count.between(10, plan.is_mixed() ? usual_requests / 2 : 2 * usual_requests));
   Stream stream(plan.seed, "workload/requests");
   for (std::size_t k = 0; k < most; ++k) {
     Ask ask;
@@ -126,23 +128,18 @@ Time draw_length(Seed seed, Time usual) {
 
 }  // namespace
 
-bool Overrides::is_empty() const {
-  return !nodes && !threshold && !clients && !liars && !requests && !length && !keep_faults &&
-         !keep_asks && without_kinds.empty() && !strategies && !keep_attacks && !ceremonies &&
-         !interior_chaos && !epochs && !keep_changes && !rsa && !revocation && !acme && !people &&
-         !years && !replicas;
+Overrides with_kinds_of(const RunPlan& plan, Overrides overrides) {
+  overrides.workloads = plan.workloads;
+  overrides.with_workloads.clear();
+  if (plan.has_rsa) overrides.rsa = true;
+  return overrides;
 }
 
 RunPlan draw_plan(Seed seed, const Overrides& overrides) {
   RunPlan plan;
   plan.seed = seed;
-  plan.is_of_revocation = overrides.revocation;
-  plan.is_of_acme = overrides.acme && !overrides.revocation;
-  plan.is_of_people = overrides.people && !overrides.acme && !overrides.revocation;
-  plan.is_of_years =
-      overrides.years && !overrides.people && !overrides.acme && !overrides.revocation;
-  plan.is_of_replicas = overrides.replicas && !plan.has_own_kind();
-  if (plan.has_own_kind()) return plan;
+  plan.workloads = overrides.workloads.value_or(draw_workloads(seed));
+  plan.workloads.insert(overrides.with_workloads.begin(), overrides.with_workloads.end());
   Stream shape(seed, "plan/shape");
   // Mostly five: what most people run. All are drawn whether or not they are overruled.
   const std::uint64_t any = shape.between(2, 9);
@@ -159,13 +156,17 @@ RunPlan draw_plan(Seed seed, const Overrides& overrides) {
   const bool is_interior_chaos = shape.chance(half);
   plan.is_interior_chaos = overrides.interior_chaos.value_or(is_interior_chaos);
 
-  const bool has_epochs = Stream(seed, "plan/epochs").chance(one_in(3));
-  plan.has_rsa = overrides.rsa.value_or(false);
-  if (overrides.epochs.value_or(has_epochs && !overrides.keep_faults)) {
-    draw_quorum_with_epochs(plan, overrides);
+  plan.has_rsa =
+      overrides.rsa.value_or(!overrides.workloads && Stream(seed, "plan/rsa").chance(one_in(16)));
+  const bool draws_epochs = Stream(seed, "plan/epochs").chance(one_in(plan.is_mixed() ? 2 : 3));
+  const bool has_changes = overrides.epochs.value_or(draws_epochs && !overrides.keep_faults);
+  if (has_changes || plan.is_mixed()) {
+    plan.is_mixed() ? draw_mixed_quorum(plan, overrides) : draw_quorum_with_epochs(plan, overrides);
     add_asks(plan, overrides);
     for (const FaultKind& kind : fault_kinds()) add_faults(plan, kind, overrides);
     add_changes(plan, overrides);
+    if (!has_changes) plan.changes.clear();
+    if (plan.is_mixed()) add_scenes(plan, overrides);
     return plan;
   }
 

@@ -55,6 +55,13 @@ struct Attack {
   std::string strategy;
 };
 
+// One step of a workload, which draws the rest when it begins.
+struct Scene {
+  std::string id;  // `acme#2`
+  std::string workload;
+  Time at = 0;  // or later, if the one before still lasts
+};
+
 struct RunPlan {
   Seed seed = 0;
   std::size_t nodes = 0;
@@ -73,16 +80,12 @@ struct RunPlan {
   std::vector<Change> changes;
   // Its first root, and those of `ceremonies`, are RSA: rsa_roots.h.
   bool has_rsa = false;
-  // A run of sim/scenarios/revocation, which needs nothing of the plan but its seed.
-  bool is_of_revocation = false;
-  bool is_of_acme = false;      // the same for sim/scenarios/acme
-  bool is_of_people = false;    // for sim/scenarios/people
-  bool is_of_years = false;     // for sim/scenarios/years
-  bool is_of_replicas = false;  // and for sim/scenarios/replicas
+  std::set<std::string>
+      workloads;  // workloads.h. With any, it has epochs too, if perhaps no changes
+  std::vector<Scene> scenes;
+  std::vector<Time> moments;
 
-  bool has_own_kind() const {
-    return is_of_revocation || is_of_acme || is_of_people || is_of_years || is_of_replicas;
-  }
+  bool is_mixed() const { return !workloads.empty(); }
   // With those that are no members at first.
   std::size_t machines() const { return nodes + (has_epochs ? 2 : 0); }
 
@@ -104,16 +107,16 @@ struct Overrides {
   // Without: as the seed draws; but a plan that lists its faults has none that it does not name.
   std::optional<bool> epochs;
   std::optional<std::set<std::string>> keep_changes;
-  std::optional<bool> rsa;  // no seed draws it
-  bool revocation = false;  // then no other counts
-  bool acme = false;        // nor then
-  bool people = false;      // nor then
-  bool years = false;       // nor then
-  bool replicas = false;    // nor then
+  std::optional<bool> rsa;  // without: as the seed draws, if it draws workloads
+  std::optional<std::set<std::string>> workloads;  // without: as the seed draws
+  std::set<std::string> with_workloads;            // beside those
+  std::optional<std::set<std::string>> keep_scenes;
 
-  bool is_empty() const;
   friend bool operator==(const Overrides&, const Overrides&) = default;
 };
+
+// The same plan, with its workloads named: as a file needs them.
+Overrides with_kinds_of(const RunPlan& plan, Overrides overrides);
 
 // Everything that may go wrong stays within what is promised: of each root fewer than t nodes are
 // the adversary's, and all others are well once all heals.

@@ -44,7 +44,7 @@ void RsaRoots::deal() {
     root.members.push_back(node.identity);
   root.terms = encode(x509::Terms{x509::subject_of({}, root.name),
                                   {},
-                                  {now_s() - 300, now_s() + year_s},
+                                  {now_s() - 300, now_s() + (plan_.is_mixed() ? 10 : 1) * year_s},
                                   false,
                                   {x509::parse_base("corp.example").value()},
                                   ""});

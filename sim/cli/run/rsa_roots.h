@@ -19,8 +19,8 @@
 #include <deque>
 
 #include "crypto/rsa/private_key.h"
-#include "sim/cli/run/observer.h"
 #include "sim/cli/run/plan.h"
+#include "sim/scenarios/oracle/observer.h"
 #include "sim/world/client_host.h"
 #include "sim/world/setting.h"
 

@@ -26,7 +26,8 @@ Names ids_of(const List& list) {
 // `plan` as overrides, everything said aloud: so that a file means the same when one day more is
 // drawn for a seed.
 Overrides spelled_out(const RunPlan& plan) {
-  Overrides out;
+  Overrides out = with_kinds_of(plan, {});
+  if (plan.is_mixed()) out.keep_scenes = as_set(ids_of(plan.scenes));
   out.nodes = plan.nodes;
   out.threshold = plan.threshold;
   out.clients = plan.clients;
@@ -39,7 +40,6 @@ Overrides spelled_out(const RunPlan& plan) {
   out.keep_asks = as_set(ids_of(plan.asks));
   out.keep_attacks = as_set(ids_of(plan.attacks));
   out.epochs = plan.has_epochs;
-  if (plan.has_rsa) out.rsa = true;
   if (plan.has_epochs) out.keep_changes = as_set(ids_of(plan.changes));
   return out;
 }
@@ -60,8 +60,8 @@ class Shrinker {
     QUORATE_CHECK(fail_first());
     // The interior's choices and the like are drawn when asked for, so the same plan spelled out
     // need not be the same run where a list is cut; then it begins with what was given.
-    overrides_ = options_.overrides;
-    overrides_.epochs = plan_.has_epochs;
+    overrides_ = with_kinds_of(plan_, options_.overrides);
+    overrides_.epochs = plan_.is_mixed() ? !plan_.changes.empty() : plan_.has_epochs;
     doing_ = "writing the plan down";
     (void)holds(spelled_out(plan_));
     while (!is_time_over() && leave_out()) {
@@ -141,6 +141,7 @@ class Shrinker {
   // One pass over everything. True: something could be left out, so another pass may find more.
   bool leave_out() {
     const std::size_t before = weight();
+    leave_out_workloads();
     leave_out_adversary();
     leave_out_kinds();
     doing_ = "ceremonies and interior choices";
@@ -165,8 +166,19 @@ class Shrinker {
   std::size_t weight() const {
     return plan_.nodes + plan_.threshold + plan_.clients + plan_.liars + plan_.attacks.size() +
            plan_.asks.size() + plan_.ceremonies.size() + plan_.faults.size() +
-           plan_.changes.size() + static_cast<std::size_t>(plan_.length / second) +
-           (plan_.is_interior_chaos ? 1 : 0);
+           plan_.workloads.size() + plan_.scenes.size() + plan_.changes.size() +
+           static_cast<std::size_t>(plan_.length / second) + (plan_.is_interior_chaos ? 1 : 0);
+  }
+
+  void leave_out_workloads() {
+    doing_ = "workloads and scenes";
+    (void)smallest_part({plan_.workloads.begin(), plan_.workloads.end()},
+                        [this](const Names& kept) {
+                          return holds_with([&](Overrides& o) { o.workloads = as_set(kept); });
+                        });
+    (void)smallest_part(ids_of(plan_.scenes), [this](const Names& kept) {
+      return holds_with([&](Overrides& o) { o.keep_scenes = as_set(kept); });
+    });
   }
 
   void leave_out_adversary() {
@@ -204,7 +216,7 @@ class Shrinker {
     });
   }
 
-  // Times are fractions of the length, so they move closer together.
+  // Times are fractions of the length, so they move closer together. A mixed run loses its end.
   void shorten() {
     doing_ = "time";
     const auto is_at = [this](Time length) {

@@ -3,21 +3,15 @@
 #include <memory>
 
 #include "crypto/base/plant.h"
-#include "sim/cli/run/acme_runs.h"
 #include "sim/cli/run/attackers.h"
 #include "sim/cli/run/chaos.h"
 #include "sim/cli/run/doorstep.h"
 #include "sim/cli/run/interior.h"
-#include "sim/cli/run/observer.h"
-#include "sim/cli/run/people_runs.h"
-#include "sim/cli/run/replica_runs.h"
-#include "sim/cli/run/revocation_runs.h"
 #include "sim/cli/run/rsa_roots.h"
 #include "sim/cli/run/visits.h"
-#include "sim/cli/run/years_runs.h"
+#include "sim/cli/run/workloads.h"
 #include "sim/scenarios/operators/operators.h"
 #include "sim/world/new_database.h"
-#include "sim/world/setting.h"
 
 namespace quorate::sim {
 namespace {
@@ -27,12 +21,6 @@ constexpr Time peace = 30 * second;     // in which the first roots are made
 constexpr Time rest = 3 * minute;       // after all has healed
 constexpr Time patience = 60 * second;  // of a client
 constexpr Time liveness_bound = 30 * second;  // of a request after that
-
-std::vector<std::string> names(const char* kind, std::size_t count) {
-  std::vector<std::string> out;
-  for (std::size_t i = 0; i < count; ++i) out.push_back(kind + std::to_string(i + 1));
-  return out;
-}
 
 struct RootWanted {
   const char* name;
@@ -47,69 +35,68 @@ class Run {
   Run(const RunPlan& plan, const RunOptions& options, const Disk::Snapshot* first_disk)
       : plan_(plan),
         interior_(plan.seed, plan.is_interior_chaos),
-        world_(plan.seed, options.reader, observer_, options.watcher),
-        setting_(plan.seed, names("node", plan.machines()), identities(plan),
-                 plan.has_rsa ? RsaRoots::profiles() : "") {
-    world_.network.set_default_path({4 * millisecond, 2 * millisecond, one_in(2000)});
-    for (const std::string& name : setting_.nodes()) {
-      const std::string toml =
-          plan.has_epochs ? setting_.node_toml_with_timers(name) : setting_.node_toml(name);
-      nodes_.push_back(
-          std::make_unique<NodeHost>(world_, NodePlan{name, toml, &setting_.policy()}));
-    }
-    std::vector<RosterLine> roster;
-    for (const auto& node : nodes_) {
+        cluster_(plan.seed,
+                 {plan.machines(), plan.nodes, plan.threshold, plan.clients, plan.liars,
+                  plan.has_epochs, plan.is_mixed()},
+                 plan.has_rsa ? RsaRoots::profiles() : "", options.reader, options.watcher),
+        attackers_(plan_, world_, nodes_, cluster_.roster) {
+    interior_.activities = &world_.activities;
+    for (NodeHost* node : nodes_) {
       if (first_disk != nullptr) node->disk.restore(*first_disk);
-      roster.push_back({node->name(), node->identity().public_key(), node->host()});
     }
-    for (const std::string& name : names("client", plan.clients)) {
-      clients_.push_back(std::make_unique<ClientHost>(world_, name, roster));
-    }
-    attackers_ = std::make_unique<Attackers>(plan_, world_, node_pointers(), roster);
     if (plan.has_rsa) rsa_.emplace(plan_, setting_, observer_, *clients_.front());
-    if (plan.has_epochs) observer_.watch_epochs(node_pointers());
-    if (is_group_transparent()) observer_.watch_secrecy(attackers_->identities());
+    if (plan.has_epochs) observer_.watch_epochs(nodes_);
+    if (is_group_transparent()) observer_.watch_secrecy(attackers_.identities());
+    for (const WorkloadKind& kind : workload_kinds()) {
+      if (!plan.workloads.contains(kind.name)) continue;
+      observer_.others.push_back(
+          workloads_.emplace_back(kind.name, kind.make(cluster_)).second.get());
+    }
   }
 
   RunResult go() {
-    for (const auto& node : nodes_) {
+    for (NodeHost* node : nodes_) {
       if (plan_.seed % secrets_every == 0) observer_.watch_secrets_of(*node);
-      node->start();
     }
+    cluster_.start_nodes();
     make_first_roots();
     run_until(peace);
     if (observer_.roots.size() < (rsa_ && !plan_.has_epochs ? 2U : 1U)) {
       observer_.violate("P5", world_.queue.now(), "no root was made in peace");
       return result();
     }
-    Chaos chaos(plan_, world_, node_pointers(), client_pointers());
-    chaos.begin(peace);
-    attackers_->begin(peace, [this] { return orders(); });
+    if (plan_.is_mixed()) prepare_workloads();
+    if (cluster_.is_over()) return result();
+    Chaos chaos(plan_, cluster_);
+    chaos.begin(base_);
+    attackers_.begin(base_, [this] { return orders(); });
     for (const Ask& ask : plan_.asks) {
-      world_.queue.at(peace + ask.at, [this, &ask] { make(ask); });
+      world_.queue.at(base_ + ask.at, [this, &ask] { make(ask); });
     }
     chaos.on_spike = [this](std::size_t client, std::size_t requests) {
       for (std::size_t i = 0; i < requests; ++i) make({"spike", 0, client, Wanted::file, true});
     };
-    Visits visits(attackers_->client(), observer_, node_pointers());
+    Visits visits(attackers_.client(), observer_, nodes_);
     chaos.on_visit = [this, &visits](const Fault& fault) { visit(visits, fault); };
-    chaos.on_busy_moment = [this](std::size_t node) { attackers_->publish_often(node); };
+    chaos.on_busy_moment = [this](std::size_t node) { attackers_.publish_often(node); };
     for (std::size_t k = 0; k < plan_.ceremonies.size(); ++k) {
-      world_.queue.at(peace + plan_.ceremonies[k], [this, k] {
-        rsa_ ? rsa_->deal() : lead("extra" + std::to_string(k), "file");
+      world_.queue.at(base_ + plan_.ceremonies[k], [this, k] {
+        rsa_ ? rsa_->deal() : lead("extra" + std::to_string(plan_.is_mixed() ? 1 : k), "file");
       });
     }
-    if (plan_.has_epochs) {
-      plan_changes();
-    } else if (!rsa_) {
-      doorstep_.plan(peace, plan_.length);
-    }
+    if (plan_.has_epochs) plan_changes();
+    if (!plan_.has_epochs && !rsa_) doorstep_.plan(base_, plan_.length);
+    for (const auto& [name, workload] : workloads_)
+      world_.fibers.start(
+          [this, &name = name, &workload = *workload] { play_scenes(name, workload); });
     if (QUORATE_PLANTED(canary)) {
       world_.queue.at(hour, [this] {
         observer_.violate("canary", world_.queue.now(), "the canary sings after an hour");
       });
     }
-    run_until(peace + plan_.length);
+    run_until(base_ + plan_.length);
+    while (!cluster_.is_over() && world_.fibers.running() > 0) (void)world_.queue.run_next(never);
+    if (cluster_.is_over() && plan_.is_mixed()) return result();
     chaos.heal();
     interior_.calm();
     run_until(world_.queue.now() + rest);
@@ -119,33 +106,40 @@ class Run {
       finish_ceremonies();
       check_liveness();
     }
-    std::vector<NodeHost*> all = node_pointers();
-    observer_.at_end(all, world_.queue.now());
-    if (rsa_) rsa_->check_dealers(all);
-    attackers_->conclude(all, observer_);
+    observer_.at_end(nodes_, world_.queue.now());
+    if (rsa_) rsa_->check_dealers(nodes_);
+    attackers_.conclude(nodes_, observer_);
     return result();
   }
 
  private:
-  static std::vector<ed25519::Point> identities(const RunPlan& plan) {
-    std::vector<ed25519::Point> keys;
-    for (const std::string& name : names("client", plan.clients)) {
-      keys.push_back(identity_of(plan.seed, name).public_key());
+  // Without faults and one after the other, since a node has room for few ceremonies at a time.
+  void prepare_workloads() {
+    interior_.calm();
+    for (const auto& [name, workload] : workloads_) {
+      if (!cluster_.is_over()) workload->prepare();
     }
-    keys.push_back(identity_of(plan.seed, Attackers::client_name).public_key());
-    return keys;
+    observer_.leave_unrepaired("extra1");
+    base_ = 2 * between_moments;
+    run_until(base_);
+    for (const Time at : plan_.moments) cluster_.moments.push_back(base_ + at);
+    interior_.calm(false);
+    for (Host host = 0; host < nodes_.size() && plan_.is_interior_chaos; ++host)
+      cluster_.disturb(host, "chaos", never);
   }
-  std::vector<NodeHost*> node_pointers() const {
-    std::vector<NodeHost*> all;
-    for (const auto& node : nodes_) all.push_back(node.get());
-    return all;
+  void play_scenes(const std::string& name, Workload& workload) {
+    for (const Scene& scene : plan_.scenes) {
+      if (scene.workload != name) continue;
+      const Time due = base_ + scene.at - second;  // its first step waits for the moment
+      if (due > cluster_.now()) cluster_.pass(due - cluster_.now());
+      if (cluster_.is_over()) return;
+      cluster_.say("world", "scene " + scene.id);
+      Stream draws(plan_.seed, "scene/" + scene.id);
+      workload.play(draws);
+    }
   }
-  std::vector<ClientHost*> client_pointers() const {
-    std::vector<ClientHost*> all;
-    for (const auto& client : clients_) all.push_back(client.get());
-    return all;
-  }
-  std::uint64_t now_s() const { return world_.true_ms() / 1000; }
+
+  std::uint64_t now_s() const { return cluster_.now_s(); }
 
   void run_until(Time time) {
     while (observer_.violations().empty() && world_.queue.run_next(time)) {
@@ -163,27 +157,24 @@ class Run {
       world_.queue.at(second * (1 + k), [this, wanted] { lead(wanted.name, wanted.purpose); });
     }
   }
-  ceremony_leader::Plan propose(const std::string& root, const std::string& purpose) {
-    std::map<std::string, ed25519::Point> members;
-    for (const auto& node : std::span(nodes_).first(plan_.nodes)) {
-      members.emplace(node->name(), node->identity().public_key());
-    }
-    return setting_.propose(root, purpose, static_cast<std::uint16_t>(plan_.threshold), members,
-                            now_s());
-  }
   void lead(const std::string& root, const std::string& purpose) {
-    ceremony_leader::Plan plan = propose(root, purpose);
+    ceremony_leader::Plan plan = cluster_.propose(root, purpose);
     proposed_.push_back({root, plan, false});
     clients_.front()->lead(std::move(plan), ceremony_leader::Begin::anew, patience);
   }
 
   void plan_changes() {
-    operators_.emplace(world_, setting_, observer_, node_pointers(), client_pointers());
+    operators_.emplace(world_, setting_, observer_, nodes_, clients_);
     operators_->on_exposed = [this](NodeHost& node) {
-      attackers_->take_over(node, observer_.broken_into(node));
+      if (!plan_.is_mixed()) attackers_.take_over(node, observer_.broken_into(node));
+    };
+    operators_->may_damage = [this](const NodeHost& node) {
+      return !plan_.is_mixed() ||
+             (std::ranges::all_of(nodes_, &NodeHost::is_honest) &&
+              !cluster_.reserved.contains(cluster_.host_of(node.identity().public_key())));
     };
     for (const Change& change : plan_.changes) {
-      world_.queue.at(peace + change.at, [this, &change] { operators_->make(change); });
+      world_.queue.at(base_ + change.at, [this, &change] { operators_->make(change); });
     }
   }
   // Clients must get their signatures before any operator has tidied up, and afterwards.
@@ -191,6 +182,10 @@ class Run {
     operators_->stop();
     run_until(world_.queue.now() + patience);
     operators_->turn_roots_on();
+    for (const auto& [name, workload] : workloads_) {
+      if (!cluster_.is_over()) workload->settle();
+    }
+    if (plan_.is_mixed()) finish_ceremonies();
     for (const auto& [name, epochs] : observer_.epochs())
       observer_.roots.emplace(name, epochs.front().record);
     check_liveness();
@@ -201,10 +196,13 @@ class Run {
 
   void visit(Visits& visits, const Fault& fault) {
     if (fault.kind == "memory-back") {
-      if (!rsa_) visits.sign_across_a_resume(fault.node, fault.lasts, approved_);
+      if (!rsa_ && !nodes_[fault.node]->has_replicas())
+        visits.sign_across_a_resume(fault.node, fault.lasts, approved_);
     } else if (fault.kind == "cosigning") {
       visits.carry_checkpoints(fault.value);
     } else if (fault.kind == "policy-change") {
+      if (plan_.is_mixed())
+        return cluster_.write(fault.node, "comment", {"", "", "# " + fault.id + "\n"});
       nodes_[fault.node]->change_policy(fault.value == 0 ? setting_.policy()
                                                          : setting_.policy_in_other_words());
     } else if (fault.kind == "strangers") {
@@ -216,7 +214,8 @@ class Run {
     } else if (fault.kind == "left-ceremonies") {
       const std::string root = "late" + std::to_string(next_request_++);
       std::vector<ceremony_leader::Plan> left;
-      for (std::uint64_t k = 0; k < fault.value; ++k) left.push_back(propose(root, "file"));
+      for (std::uint64_t k = 0; k < fault.value; ++k)
+        left.push_back(cluster_.propose(root, "file"));
       visits.leave_ceremonies(left);
       world_.queue.in(10 * second, [this, root] { lead(root, "file"); });
     }
@@ -238,10 +237,10 @@ class Run {
               [this] { return operators_->hand_over(); },
               &operators_->imported_key(),
               &setting_.administrator(),
-              peace + plan_.length};
+              base_ + plan_.length};
     }
     const std::string name = "rogue" + std::to_string(next_request_++);
-    ceremony_leader::Plan plan = propose(name, "file");
+    ceremony_leader::Plan plan = cluster_.propose(name, "file");
     proposed_.push_back({name, plan, true});
     Orders given{approved_, unapproved_, std::move(plan), {}};
     const auto releases = observer_.roots.find("releases");
@@ -284,6 +283,10 @@ class Run {
     remember(params.is_allowed ? approved_ : unapproved_, request);
     return request;
   }
+  void send_again(Request request, std::size_t client, bool keeps_pairs = false) {
+    request.number = next_request_++;
+    clients_[client % clients_.size()]->sign(std::move(request), patience, keeps_pairs);
+  }
   void send_with_approvals_of_another(const Ask& ask, const ceremony::EpochRecord& releases,
                                       const Person& requester) {
     ClientHost& client = *clients_[ask.client];
@@ -305,9 +308,7 @@ class Run {
         ask, {root, rsa_->certificate(root, is_forbidden ? "a.b.corp.example" : "db.corp.example"),
               is_stranger ? setting_.stranger() : setting_.requester(), 0,
               !is_stranger && !is_forbidden});
-    if (ask.wanted != Wanted::ask_twice) return;
-    sent.number = next_request_++;
-    clients_[(ask.client + 1) % clients_.size()]->sign(std::move(sent), patience, false);
+    if (ask.wanted == Wanted::ask_twice) send_again(std::move(sent), ask.client + 1);
   }
 
   // Where the root that it takes does not exist, a plain file.
@@ -350,19 +351,11 @@ class Run {
       case Wanted::of_a_stranger:
         send(ask, {files, setting_.file(files, now_s()), setting_.stranger(), 0, false});
         return;
-      case Wanted::ask_twice: {
-        Request again = send(ask, {files, setting_.file(files, now_s()), requester, 0, true});
-        again.number = next_request_++;
-        clients_[(ask.client + 1) % clients_.size()]->sign(std::move(again), patience, false);
-        return;
-      }
+      case Wanted::ask_twice:
+        return send_again(send(ask, {files, setting_.file(files, now_s()), requester, 0, true}),
+                          ask.client + 1);
       case Wanted::again:
-        if (!approved_.empty()) {
-          Request again = approved_.front();
-          again.number = next_request_++;
-          clients_[ask.client]->sign(std::move(again), patience, ask.keeps_pairs);
-          return;
-        }
+        if (!approved_.empty()) return send_again(approved_.front(), ask.client, ask.keeps_pairs);
         break;
       case Wanted::file: break;
     }
@@ -381,7 +374,9 @@ class Run {
       std::size_t active = 0;
       std::size_t honest = 0;
       for (const auto& node : nodes_) {
-        if (!node->is_honest() || !node->is_up()) continue;
+        if (!node->is_honest() || !node->is_up() ||
+            cluster_.host_of(node->identity().public_key()) >= plan_.nodes)
+          continue;
         ++honest;
         const auto row = node->store().roots().find(proposed.root);
         if (row && *row) ++active;
@@ -425,6 +420,7 @@ class Run {
   }
 
   RunResult result() {
+    world_.fibers.end_all();
     RunResult out;
     out.seed = plan_.seed;
     out.events = world_.queue.events();
@@ -436,9 +432,12 @@ class Run {
     out.second_sessions = observer_.second_sessions();
     out.convictions = observer_.convictions();
     for (const auto& node : nodes_) out.crashes += node->crashes();
-    out.roots = observer_.roots.size();
+    out.roots = std::max(observer_.roots.size(), observer_.epochs().size());
     if (operators_) out.changes = operators_->finished();
     if (rsa_) out.changes.merge(rsa_->ended());
+    for (const auto& [kind, count] : cluster_.ceremonies) out.changes[kind] += count;
+    out.counts = cluster_.counts;
+    out.overlaps = world_.activities.overlaps();
     out.probes = interior_.reached_names();
     out.violations = observer_.violations();
     out.hash = world_.trace.hash();
@@ -452,12 +451,15 @@ class Run {
   };
   const RunPlan& plan_;
   Interior interior_;
-  Observer observer_;
-  World world_;
-  Setting setting_;
-  std::vector<std::unique_ptr<NodeHost>> nodes_;
-  std::vector<std::unique_ptr<ClientHost>> clients_;
-  std::unique_ptr<Attackers> attackers_;
+  Cluster cluster_;
+  Observer& observer_ = cluster_.observer;
+  World& world_ = cluster_.world;
+  Setting& setting_ = cluster_.setting;
+  const std::vector<NodeHost*>& nodes_ = cluster_.nodes;
+  const std::vector<ClientHost*>& clients_ = cluster_.clients;
+  Attackers attackers_;
+  std::vector<std::pair<std::string, std::unique_ptr<Workload>>> workloads_;
+  Time base_ = peace;  // from which the plan's times count
   std::optional<Operators> operators_;
   std::optional<RsaRoots> rsa_;
   Doorstep doorstep_{world_, observer_};
@@ -473,11 +475,6 @@ RunResult simulate(const RunPlan& plan, const RunOptions& options) {
   // No fault comes before the first start. In every seventh seed it still makes the tables.
   const Disk::Snapshot* first_disk = plan.seed % 7 == 0 ? nullptr : disk_with_new_database();
   begin_run(plan.seed);
-  if (plan.is_of_revocation) return simulate_revocations(plan.seed, options);
-  if (plan.is_of_acme) return simulate_acme(plan.seed, options);
-  if (plan.is_of_people) return simulate_people(plan.seed, options);
-  if (plan.is_of_years) return simulate_years(plan.seed, options);
-  if (plan.is_of_replicas) return simulate_replicas(plan.seed, options);
   return Run(plan, options, first_disk).go();
 }
 

@@ -1,4 +1,4 @@
-// One run: hosts, faults and requests as a plan has them, and the promises held against everything
+// One run: hosts, faults, requests and workloads as a plan has them, and the promises held against everything
 // that happens.
 //
 //   const RunResult result = simulate(draw_plan(seed), {});
@@ -42,8 +42,9 @@ struct RunResult {
   std::uint64_t crashes = 0;
   std::uint64_t roots = 0;
   std::map<std::string, std::uint64_t> changes;  // that were finished, by kind
-  std::map<std::string, std::uint64_t> counts;   // what only its kind of run does
+  std::map<std::string, std::uint64_t> counts;   // of what the workloads do
   std::set<std::string> probes;                  // rare states that were reached
+  Overlaps overlaps;
   std::vector<Violation> violations;
   ByteArray<32> hash{};
 };

@@ -7,14 +7,11 @@
 #include <cstdlib>
 #include <optional>
 
-#include <fcntl.h>
 #include <poll.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include "crypto/base/invariant.h"
 #include "sim/cli/run/child.h"
 #include "sim/cli/run/simulation.h"
 
@@ -32,16 +29,6 @@ double cpu_seconds_of_children() {
   return seconds(usage.ru_utime) + seconds(usage.ru_stime);
 }
 
-// The child's side: a line when a seed begins, and a line with what came of it.
-void say(int pipe, const std::string& line) {
-  std::size_t written = 0;
-  while (written < line.size()) {
-    const ssize_t n = ::write(pipe, line.data() + written, line.size() - written);
-    if (n <= 0) ::_exit(3);
-    written += static_cast<std::size_t>(n);
-  }
-}
-
 // A run's memory is many small pieces, and looking up their pages takes a twentieth of its time.
 // tcmalloc makes the heap of this block from now on; other allocators just give it back.
 void ask_for_huge_pages() {
@@ -52,21 +39,17 @@ void ask_for_huge_pages() {
   std::free(block);
 }
 
-[[noreturn]] void work(const SwarmOptions& options, unsigned worker, unsigned workers, Seed next,
-                       int pipe) {
-  prepare_process();
+// The child's side: a line when a seed begins, and a line with what came of it.
+void work(const SwarmOptions& options, std::size_t workers, Seed next, const Say& say) {
   ask_for_huge_pages();
   // A terminal tells the whole group that somebody pressed Ctrl-C, and a seed that it ended would
   // look like one that crashed. Whoever began this process ends it.
   (void)std::signal(SIGINT, SIG_IGN);
   (void)std::signal(SIGTERM, SIG_IGN);
-#if QUORATE_PLANT
-  plant::plant(options.bug);
-#endif
   for (Seed seed = next;; seed += workers) {
     const bool is_over = options.most_seeds != 0 && seed >= options.first + options.most_seeds;
     if (is_over) break;
-    say(pipe, "begin " + std::to_string(seed) + "\n");
+    say("begin " + std::to_string(seed) + "\n");
     RunResult result = simulate(draw_plan(seed, options.overrides), {});
     if (options.runs_twice && result.violations.empty()) {
       // Memory lies elsewhere the second time, and the machine's clock has gone on.
@@ -74,18 +57,13 @@ void ask_for_huge_pages() {
         result.violations.push_back({"P14", result.virtual_time, "two runs of one seed differ"});
       }
     }
-    say(pipe, line_of(result));
+    say(line_of(result));
   }
-  (void)worker;
-  ::_exit(0);
 }
 
-struct Worker {
-  pid_t process = 0;
-  int pipe = -1;
-  std::string buffer;
-  std::optional<Seed> running;
-  Seed last = 0;
+struct Worker : Child {
+  std::string buffer{};
+  std::optional<Seed> running{};
 };
 
 class Swarm {
@@ -126,24 +104,14 @@ class Swarm {
   }
 
   void start(unsigned index, Seed next) {
-    int ends[2];
-    QUORATE_INVARIANT(::pipe2(ends, O_CLOEXEC) == 0);
-    const pid_t process = ::fork();
-    QUORATE_INVARIANT(process >= 0);
-    if (process == 0) {
-      work(options_, index, static_cast<unsigned>(workers_.size()), next, ends[1]);
-    }
-    ::close(ends[1]);
-    workers_[index] = Worker{process, ends[0], {}, {}, next};
+    workers_[index] = {start_child(
+        options_.bug, [&](const Say& say) { work(options_, workers_.size(), next, say); })};
   }
 
-  void stop(Worker& worker) {
+  static void stop(Worker& worker) {
     if (worker.pipe < 0) return;
     (void)::kill(worker.process, SIGKILL);
-    int status = 0;
-    (void)::waitpid(worker.process, &status, 0);
-    ::close(worker.pipe);
-    worker.pipe = -1;
+    (void)worker.wait();
   }
 
   void wait_a_second() {
@@ -171,7 +139,6 @@ class Swarm {
       worker.buffer.erase(0, end + 1);
       if (line.starts_with("begin ")) {
         worker.running = std::stoull(line.substr(6));
-        worker.last = *worker.running;
       } else {
         worker.running.reset();
         add(result_of(line));
@@ -182,12 +149,8 @@ class Swarm {
   // A process that ended: well, when its seeds were done; otherwise the seed it was at killed it.
   void bury(unsigned index) {
     Worker& worker = workers_[index];
-    int status = 0;
-    (void)::waitpid(worker.process, &status, 0);
-    ::close(worker.pipe);
-    worker.pipe = -1;
+    const Violation died = worker.wait();
     if (!worker.running) return;
-    const Violation died = death(status);
     report_.failures.push_back({*worker.running, died.property, died.what});
     ++report_.seeds;
     const Seed next = *worker.running + workers_.size();
@@ -210,6 +173,8 @@ class Swarm {
     for (const auto& [kind, count] : result.changes) report_.changes[kind] += count;
     for (const auto& [what, count] : result.counts) report_.counts[what] += count;
     for (const std::string& probe : result.probes) ++report_.probes[probe];
+    for (std::size_t bit = 0; bit < result.overlaps.size(); ++bit)
+      report_.overlaps.at(bit) += result.overlaps[bit] ? 1U : 0U;
     if (!result.violations.empty()) {
       const Violation& first = result.violations.front();
       report_.failures.push_back({result.seed, first.property, first.what});

@@ -4,6 +4,7 @@
 
 #pragma once
 
+#include <array>
 #include <functional>
 #include <map>
 #include <set>
@@ -12,6 +13,7 @@
 
 #include "crypto/base/plant.h"
 #include "sim/cli/run/plan.h"
+#include "sim/world/activities.h"
 
 namespace quorate::sim {
 
@@ -47,11 +49,12 @@ struct SwarmReport {
   std::uint64_t crashes = 0;
   std::uint64_t roots = 0;
   std::map<std::string, std::uint64_t> changes;  // that were finished, by kind
-  std::map<std::string, std::uint64_t> counts;   // what only this kind of run does
+  std::map<std::string, std::uint64_t> counts;   // of what the workloads do
   double cpu_seconds = 0;
   double wall_seconds = 0;
-  std::map<std::string, std::uint64_t> probes;  // seeds that reached it
-  std::vector<SwarmFailure> failures;           // by seed
+  std::map<std::string, std::uint64_t> probes;              // seeds that reached it
+  std::array<std::uint64_t, Overlaps().size()> overlaps{};  // seeds, by the bit of Overlaps
+  std::vector<SwarmFailure> failures;                       // by seed
 };
 
 // `progress` is called about once a second.

@@ -1,38 +1,28 @@
 #include "sim/cli/run/sweep_epochs.h"
 
-#include "sim/cli/run/observer.h"
+#include "sim/scenarios/cluster.h"
 #include "sim/scenarios/operators/operators.h"
 
 namespace quorate::sim {
 namespace {
 
 // CrashPoint::host counts the disks first, then the nodes' other points, then the leader.
-class ChangeRun final : private Observer {
+class ChangeRun final : public Witness {
  public:
   ChangeRun(Seed seed, const SweptChanges& what, const std::optional<CrashPoint>& point)
       : what_(what),
         point_(point),
-        world_(seed, {}, *this),
-        setting_(
-            seed, {},
-            {identity_of(seed, "leader").public_key(), identity_of(seed, "signer").public_key()}) {
-    std::vector<RosterLine> roster;
-    for (std::size_t i = 0; i < what.machines; ++i) {
-      const std::string name = "node" + std::to_string(i + 1);
-      hosts_.push_back(std::make_unique<NodeHost>(
-          world_, NodePlan{name, setting_.node_toml_with_timers(name), &setting_.policy()}));
-      all_.push_back(hosts_.back().get());
-      roster.push_back({name, all_[i]->identity().public_key(), all_[i]->host()});
-    }
-    leader_.emplace(world_, "leader", roster);
-    signer_.emplace(world_, "signer", roster);
-    watch_epochs(all_);
+        cluster_(seed, {what.machines, what.members, what.threshold, 2, 0, true, false}) {
+    observer_.watch_epochs(all_);
+    observer_.others.push_back(this);
   }
 
   SweptRun go() {
-    create_root();
-    if (roots.empty()) return {{}, false, "", "no root was made"};
-    Operators operators(world_, setting_, *this, all_, {&*leader_});
+    cluster_.start_nodes();
+    leader_.lead(cluster_.propose("files", "file"), ceremony_leader::Begin::anew, minute);
+    cluster_.pass(2 * minute);
+    if (observer_.roots.empty()) return {{}, false, "", "no root was made"};
+    Operators operators(world_, cluster_.setting, observer_, all_, {&leader_});
     const std::size_t leader = 2 * all_.size();
     operators.on_step = [&] {
       (void)is_at_point(leader);
@@ -46,50 +36,30 @@ class ChangeRun final : private Observer {
       if (point_ && point_->host == leader) change.dies_at = point_->operation;
       operators.make(change);
       if (!outcome_.was_cut) arm(before);  // after make(), which may restart a node
-      run_for(2 * hour);
-      for (const auto& [root, record] : roots) ask(root);
-      run_for(2 * minute);
+      cluster_.pass(2 * hour);
+      for (const auto& [root, record] : observer_.roots) ask(root);
+      cluster_.pass(2 * minute);
     }
     // A simulated node looks at the time only when it is asked.
-    signer_->ask_all(ceremony::ask::Fetch{}, minute);
-    run_for(2 * minute);
+    signer_.ask_all(ceremony::ask::Fetch{}, minute);
+    cluster_.pass(2 * minute);
     disarm(before);
     operators.stop();
     // Members are in one epoch by now. For a node that leaves no leader waits: a client tells it.
-    check_undamaged(world_.queue.now());
-    signer_->catch_up(roots.at("files"), minute, [] {});
-    run_for(2 * minute);
-    at_end(all_, world_.queue.now());
+    observer_.check_undamaged(world_.queue.now());
+    signer_.catch_up(observer_.roots.at("files"), minute, [] {});
+    cluster_.pass(2 * minute);
+    observer_.at_end(all_, world_.queue.now());
     for (const Change& change : what_.changes) {
       const std::string kind(name(change.kind));
       if (change.kind != Change::Kind::retire && !operators.finished().contains(kind))
         outcome_.corrupt = "the " + kind + " was not finished";
     }
-    if (!violations().empty())
-      outcome_.lost = violations().front().property + ": " + violations().front().what;
-    return outcome_;
+    const std::vector<Violation>& found = observer_.violations();
+    return with_violations(outcome_, found, found.empty() ? "" : found.front().property);
   }
 
  private:
-  void run_for(Time time) {
-    const Time until = world_.queue.now() + time;
-    while (world_.queue.run_next(until)) {
-    }
-  }
-
-  void create_root() {
-    std::map<std::string, ed25519::Point> members;
-    for (NodeHost* node : all_) {
-      node->start();
-      if (members.size() < what_.members)
-        members.emplace(node->name(), node->identity().public_key());
-    }
-    leader_->lead(
-        setting_.propose("files", "file", what_.threshold, members, world_.true_ms() / 1000),
-        ceremony_leader::Begin::anew, minute);
-    run_for(2 * minute);
-  }
-
   bool is_at_point(std::size_t host) {
     const std::uint64_t count = ++outcome_.operations[host];
     const bool is_there = point_ && point_->host == host && point_->operation == count;
@@ -116,12 +86,13 @@ class ChangeRun final : private Observer {
   }
 
   void ask(const std::string& root) {
-    const std::uint64_t now_s = world_.true_ms() / 1000;
-    const ceremony::EpochRecord& record = roots.at(root);
-    Request request = setting_.request(++requests_, record, setting_.file(record, now_s),
-                                       setting_.requester(), 0, now_s);
-    if (!is_retiring(root)) may_be_signed(request.statement);
-    signer_->sign(std::move(request), 30 * second, requests_ % 2 == 0);
+    const std::uint64_t now_s = cluster_.now_s();
+    const ceremony::EpochRecord& record = observer_.roots.at(root);
+    Request request =
+        cluster_.setting.request(++requests_, record, cluster_.setting.file(record, now_s),
+                                 cluster_.setting.requester(), 0, now_s);
+    if (!observer_.is_retiring(root)) observer_.may_be_signed(request.statement);
+    signer_.sign(std::move(request), 30 * second, requests_ % 2 == 0);
   }
 
   // --- Witness
@@ -129,8 +100,7 @@ class ChangeRun final : private Observer {
     outcome_.was_cut = outcome_.was_cut || is_armed_;
   }
   void judged(NodeHost& node, std::span<const node::Asked> asks,
-              std::span<const std::optional<node::Answer>> answers) override {
-    Observer::judged(node, asks, answers);
+              std::span<const std::optional<node::Answer>> /*answers*/) override {
     const auto is_step = [](const node::Asked& one) {
       return std::holds_alternative<ceremony::Ask>(one.ask);
     };
@@ -140,55 +110,35 @@ class ChangeRun final : private Observer {
     }
   }
   void gave_up(ClientHost& client, const Request& request,
-               const coordinator::Report& report) override {
-    Observer::gave_up(client, request, report);
-    if (is_retiring(request.root.root)) return;
+               const coordinator::Report& /*report*/) override {
+    if (observer_.is_retiring(request.root.root)) return;
     if (retried_.insert(request.number).second) {
       world_.queue.in(second, [&client, request] { client.sign(request, 30 * second, false); });
     } else {
-      outcome_.corrupt = "a request failed twice: " + reasons.at(request.number);
+      outcome_.corrupt = "a request failed twice: " + observer_.reasons.at(request.number);
     }
   }
 
   const SweptChanges& what_;
   std::optional<CrashPoint> point_;
-  World world_;
-  Setting setting_;
-  std::vector<std::unique_ptr<NodeHost>> hosts_;
-  std::vector<NodeHost*> all_;
-  std::optional<ClientHost> leader_;
-  std::optional<ClientHost> signer_;
+  Cluster cluster_;
+  World& world_ = cluster_.world;
+  Observer& observer_ = cluster_.observer;
+  const std::vector<NodeHost*>& all_ = cluster_.nodes;
+  ClientHost& leader_ = *cluster_.clients.front();
+  ClientHost& signer_ = *cluster_.clients.back();
   std::uint64_t requests_ = 0;
   std::set<std::uint64_t> retried_;
   bool is_armed_ = false;
   SweptRun outcome_;
 };
 
-class ChangeSweep final : public SweepScenario {
- public:
-  ChangeSweep(Seed seed, SweptChanges what) : seed_(seed), what_(std::move(what)) {}
-
-  SweptRun run(const std::optional<CrashPoint>& point) override {
-    begin_run(seed_);
-    return ChangeRun(seed_, what_, point).go();
-  }
-  std::uint64_t weight() const override { return 2 * what_.machines; }
-  std::string place(const CrashPoint& point) const override {
-    const std::string number = std::to_string(point.operation);
-    if (point.host == 2 * what_.machines) return "the leader, step " + number;
-    return "node" + std::to_string(point.host % what_.machines + 1) +
-           (point.host < what_.machines ? ", operation " : ", token or answer ") + number;
-  }
-
- private:
-  Seed seed_;
-  SweptChanges what_;
-};
-
 }  // namespace
 
-std::unique_ptr<SweepScenario> sweep_of_changes(Seed seed, SweptChanges what) {
-  return std::make_unique<ChangeSweep>(seed, std::move(what));
+SweptRun run_swept_changes(const SweptChanges& what, Seed seed,
+                           const std::optional<CrashPoint>& point) {
+  begin_run(seed);
+  return ChangeRun(seed, what, point).go();
 }
 
 }  // namespace quorate::sim

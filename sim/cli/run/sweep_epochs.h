@@ -8,8 +8,6 @@
 
 #pragma once
 
-#include <memory>
-
 #include "sim/cli/run/sweep.h"
 #include "sim/scenarios/operators/change.h"
 
@@ -22,6 +20,7 @@ struct SweptChanges {
   std::vector<Change> changes;  // one after the other
 };
 
-std::unique_ptr<SweepScenario> sweep_of_changes(Seed seed, SweptChanges what);
+SweptRun run_swept_changes(const SweptChanges& what, Seed seed,
+                           const std::optional<CrashPoint>& point);
 
 }  // namespace quorate::sim

@@ -28,8 +28,16 @@ std::size_t rank_of(const std::string& status) {
 
 }  // namespace
 
+bool is_served_since(const Surroundings& around, Party party, Time since) {
+  const RootHistory& history = around.cluster.roots.at(root_name);
+  return history.is_settled && history.changed_at < since &&
+         !around.cluster.named.contains(
+             acme::requester_name(around.internet.account_of(party).account()));
+}
+
 bool must_end_well(const Surroundings& around, const Wish& wish, Time since) {
-  const Shape& shape = around.scene.shape;
+  if (!is_served_since(around, wish.party, since)) return false;
+  const Shape& shape = around.shape;
   Hosts hindered = shape.conduct == Shape::Conduct::correct ? Hosts() : shape.corrupt;
   for (const x509::Name& name : wish.names) {
     const Site& site = around.internet.site_of(name);
@@ -39,10 +47,10 @@ bool must_end_well(const Surroundings& around, const Wish& wish, Time since) {
     hindered.insert(site.fooled.begin(), site.fooled.end());
     hindered.insert(site.flapping.begin(), site.flapping.end());
   }
-  for (Host host = 0; host < shape.nodes; ++host) {
-    if (!around.quorum.is_up_since(host, since)) hindered.insert(host);
-  }
-  return shape.nodes - hindered.size() >= shape.views;
+  hindered.merge(around.cluster.unwell_since(since));
+  Hosts able = around.cluster.members_of(around.cluster.newest(root_name));
+  std::erase_if(able, [&](Host host) { return hindered.contains(host); });
+  return able.size() >= shape.views;
 }
 
 struct Applicant::Page {
@@ -67,10 +75,11 @@ Applicant::Applicant(const Surroundings& around, Wish wish, Time wait)
     : around_(around),
       wish_(std::move(wish)),
       who_(party_name(wish_.party)),
-      begun_(around.scene.queue.now() + wait) {
-  around_.scene.queue.in(wait, [this] {
-    around_.scene.say(
+      begun_(around.cluster.now() + wait) {
+  around_.cluster.world.queue.in(wait, [this] {
+    around_.cluster.say(
         who_, "orders " + x509::text(wish_.names) + " by " + std::string(acme::name(wish_.method)));
+    span_ = around_.cluster.world.activities.begin(Activity::acme_order);
     go_on();
   });
 }
@@ -78,16 +87,22 @@ Applicant::Applicant(const Surroundings& around, Wish wish, Time wait)
 void Applicant::look_again() {
   is_done_ = order_url_.empty();
   nonce_.clear();
-  begun_ = around_.scene.queue.now();
+  begun_ = around_.cluster.now();
   if (!is_done_) go_on();
 }
 
 void Applicant::go_on_after(Time wait) {
-  around_.scene.queue.in(wait, [this] { go_on(); });
+  around_.cluster.world.queue.in(wait, [this] { go_on(); });
 }
 
 void Applicant::go_on() {
-  if (around_.scene.queue.now() - begun_ > longest_order) return complain("never ends");
+  if (around_.cluster.now() - begun_ > longest_order) {
+    if (around_.cluster.unwell_since(begun_).empty() &&
+        is_served_since(around_, wish_.party, begun_))
+      complain("never ends");
+    has_failed_ = true;
+    return end();
+  }
   if (account_url_.empty()) {
     return post(url_of("/new-account"), R"({"termsOfServiceAgreed":true})",
                 &Applicant::take_account, &around_.internet.account_of(wish_.party));
@@ -181,7 +196,7 @@ void Applicant::take_order(const Page& page) {
     return complain("goes back from " + status_ + " to " + status);
   status_ = status;
   if (has_failed_) {
-    is_done_ = true;
+    end();
   } else if (status == "invalid") {
     give_up(page.problem());
   } else if (status == "ready") {
@@ -197,7 +212,7 @@ void Applicant::take_order(const Page& page) {
 // signed twice if the front end forgot a request that it had acted on.
 void Applicant::finalize(const std::string& url) {
   for (const std::string& token : std::exchange(tokens_, {})) around_.internet.take_down(token);
-  const Subscriber& certified = keys_.emplace_back(around_.scene.entropy);
+  const Subscriber& certified = keys_.emplace_back(around_.cluster.entropy);
   around_.oracle.finalized(wish_.party, order_, certified, wish_.names);
   const std::string common_name = order_.front() % 2 == 0 ? x509::text(wish_.names.front()) : "";
   const Bytes csr = csr_for(certified.key, wish_.names, x509::attributes_of({}, common_name));
@@ -228,12 +243,11 @@ void Applicant::take_certificate(const Page& page) {
     return complain("is valid, and its certificate is not served");
   if (!chain_.empty() && chain_ != body) return complain("has another certificate than before");
   if (chain_.empty()) {
-    around_.scene.say(who_, "has the certificate for " + x509::text(wish_.names));
-    around_.scene.count("certificates");
+    around_.cluster.say(who_, "has the certificate for " + x509::text(wish_.names));
+    around_.cluster.count("certificates by ACME");
   }
   chain_ = body;
-  is_done_ = has_revoked_ || wish_.revoker == Wish::Revoker::nobody;
-  if (!is_done_) revoke();
+  has_revoked_ || wish_.revoker == Wish::Revoker::nobody ? end() : revoke();
 }
 
 void Applicant::revoke() {
@@ -242,7 +256,7 @@ void Applicant::revoke() {
   for (const Subscriber& key : keys_) {
     if (wish_.revoker == Wish::Revoker::certified_key && key.ssh_blob() == own.key) signer = &key;
   }
-  around_.scene.say(who_, "revokes it");
+  around_.cluster.say(who_, "revokes it");
   around_.oracle.revocation_wanted(own);
   post(url_of("/revoke"),
        R"({"certificate":")" + to_base64url(own.ders.back()) + R"(","reason":1})",
@@ -253,22 +267,28 @@ void Applicant::take_revoked(const Page& page) {
   if (!page.is_well() && !page.is_problem(":alreadyRevoked"))
     return complain("has a certificate that it can't revoke: " + page.problem());
   around_.oracle.revocation_promised(*certificate());
-  has_revoked_ = is_done_ = true;
+  has_revoked_ = true;
+  end();
 }
 
 void Applicant::give_up(const std::string& why) {
-  around_.scene.say(who_, "gets no certificate: " + why);
-  ++around_.scene.tally.failures;
+  around_.cluster.say(who_, "gets no certificate: " + why);
   if (must_end_well(around_, wish_, begun_))
     complain("fails, though enough nodes are well: " + why);
   unanswered_.clear();
-  has_failed_ = is_done_ = true;
+  has_failed_ = true;
+  end();
+}
+
+void Applicant::end() {
+  is_done_ = true;
+  span_.reset();
 }
 
 void Applicant::complain(const std::string& what) {
-  around_.scene.violate("P5",
-                        "the order of " + who_ + " for " + x509::text(wish_.names) + " " + what);
-  is_done_ = true;
+  around_.cluster.violate("P5",
+                          "the order of " + who_ + " for " + x509::text(wish_.names) + " " + what);
+  end();
 }
 
 }  // namespace quorate::sim::orders

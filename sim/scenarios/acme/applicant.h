@@ -21,15 +21,18 @@ struct Wish {
 
 // All of it outlives whoever is given it.
 struct Surroundings {
-  Scene& scene;
+  Cluster& cluster;
+  const Shape& shape;
   Internet& internet;
   Oracle& oracle;
-  Quorum& quorum;
+  Looks& looks;
   FrontEndHost& front;
 };
 
+// Whether the root has been in one epoch since then, and nobody has revoked the party's account.
+bool is_served_since(const Surroundings& around, Party party, Time since);
 // Whether the promise holds for such an order: the names are the party's and sound, and `views` nodes
-// that hinder nobody have been up since then, and are not misled about any of them.
+// that hinder nobody have been well since then, and are not misled about any of them.
 bool must_end_well(const Surroundings& around, const Wish& wish, Time since);
 
 class Applicant {
@@ -69,6 +72,7 @@ class Applicant {
   void finalize(const std::string& url);
   void revoke();
   void give_up(const std::string& why);
+  void end();
   void complain(const std::string& what);
   const Oracle::Certificate* certificate() const;
 
@@ -86,6 +90,7 @@ class Applicant {
   std::string status_ = "pending";       // as it was last told
   std::deque<Subscriber> keys_;          // one for each CSR
   std::string chain_;
+  Activities::Span span_;
   bool has_failed_ = false;
   bool has_revoked_ = false;
   bool is_done_ = false;

@@ -4,14 +4,14 @@
 #pragma once
 
 #include "client/acme/core.h"
-#include "sim/scenarios/acme/quorum.h"
+#include "sim/scenarios/acme/looks.h"
 
 namespace quorate::sim::orders {
 
 class FrontEndHost {
  public:
   // It starts at once.
-  FrontEndHost(Scene& scene, Quorum& quorum, Oracle& oracle);
+  FrontEndHost(Cluster& cluster, const Shape& shape, Looks& looks, Oracle& oracle);
   FrontEndHost(const FrontEndHost&) = delete;
   FrontEndHost& operator=(const FrontEndHost&) = delete;
   ~FrontEndHost() { stop(); }
@@ -24,9 +24,13 @@ class FrontEndHost {
   void cut_power(std::uint64_t n, Cut cut, Time downtime);
   bool is_up() const { return core_ != nullptr; }
   void stop();
+  // While nobody orders, its timer would only cost time.
+  void set_idle(bool is_idle);
+  // As when its home has followed the root to a new epoch.
+  void learn_root();
 
-  // As `quorate revoke --renew --acme`, but its list is a table that nobody signs. It runs the queue,
-  // and returns how many requests waited.
+  // As `quorate revoke --renew --acme`, but its list is a table that nobody signs. It waits for the
+  // answer, and returns how many requests there were.
   std::size_t run_timer();
   // What the timer does with one request, from whichever front end. Whether it entered it.
   bool enter_revocation(ByteView request);
@@ -49,11 +53,11 @@ class FrontEndHost {
   void perform(const front_end::Log& action);
 
   bool is_mute(Host host) const;
-  front_end::Event event_of(front_end::AskId ask, Host host, const Quorum::Reply& reply);
-  front_end::Event gather_signature(const front_end::AskSignature& ask);
+  front_end::Event event_of(front_end::AskId ask, Host host, const Cluster::Reply& reply);
 
-  Scene& scene_;
-  Quorum& quorum_;
+  Cluster& cluster_;
+  const Shape& shape_;
+  Looks& looks_;
   Oracle& oracle_;
   Disk disk_;
   StreamEntropy entropy_;
@@ -70,6 +74,7 @@ class FrontEndHost {
   std::uint64_t wakes_ = 0;
   Cut next_cut_ = Cut::keep;
   Time downtime_ = 0;
+  bool is_idle_ = true;
 };
 
 }  // namespace quorate::sim::orders

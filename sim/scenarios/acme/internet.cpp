@@ -80,13 +80,14 @@ x509::Name Site::name() const { return x509::parse_name(host).value(); }
 x509::Name Site::wildcard() const { return x509::parse_name("*." + host).value(); }
 x509::Name Site::address_name() const { return {x509::NameType::address, address}; }
 
-Internet::Internet(Scene& scene)
-    : stream_(scene.seed, "acme/internet"), sites_(draw_sites(stream_, scene.shape.nodes)) {
+Internet::Internet(Cluster& cluster)
+    : stream_(cluster.seed, "acme/internet"), sites_(draw_sites(stream_, cluster.shape.members)) {
   while (accounts_.size() <= static_cast<std::size_t>(Party::thief))
-    accounts_.emplace_back(scene.entropy);
+    accounts_.emplace_back(cluster.entropy);
   for (const Site& one : sites_) {
     for (const Host host : one.fooled)
-      scene.say("world", "!! at " + node_name(host) + ", " + one.host + " leads to the thief");
+      cluster.say("world",
+                  "!! at " + cluster.name_of(host) + ", " + one.host + " leads to the thief");
   }
 }
 

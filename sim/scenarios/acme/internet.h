@@ -6,7 +6,7 @@
 #include "proto/acme/answer.h"
 #include "proto/acme/order.h"
 #include "proto/acme/probe.h"
-#include "sim/scenarios/acme/scene.h"
+#include "sim/scenarios/acme/shape.h"
 #include "sim/scenarios/acme/subscriber.h"
 
 namespace quorate::sim::orders {
@@ -77,7 +77,7 @@ struct Looking {
 
 class Internet {
  public:
-  explicit Internet(Scene& scene);
+  explicit Internet(Cluster& cluster);
 
   const Subscriber& account_of(Party party) const;
   std::vector<const Site*> sites_of(Party party) const;

@@ -20,7 +20,7 @@ bool is_in_zone(const std::string& name) {
 // Of the addresses that the simulated DNS gives, all others are special.
 bool Oracle::is_in_reach(const Bytes& address) const {
   if (address.size() == 16) return address[0] == 0xfd && address[1] == 0x10;
-  return address[0] == 10 || (address[0] == 192 && scene_.shape.reaches_everywhere);
+  return address[0] == 10 || (address[0] == 192 && shape_.reaches_everywhere);
 }
 
 std::string Oracle::fault_of(const Looking& looking, const probe::Probe& sent) const {
@@ -48,22 +48,22 @@ std::string Oracle::fault_of(const Looking& looking, const probe::Probe& sent) c
 }
 
 void Oracle::probe_sent(const Looking& looking, const probe::Probe& sent) {
-  scene_.count("probes");
+  cluster_.count("probes");
   if (const std::string fault = fault_of(looking, sent); !fault.empty()) {
-    scene_.violate("P16",
-                   node_name(looking.node) + ", for " + x509::text(looking.name) + ", " + fault);
+    cluster_.violate(
+        "P16", cluster_.name_of(looking.node) + ", for " + x509::text(looking.name) + ", " + fault);
   }
 }
 
 void Oracle::reason_given(const std::string& who, std::string_view reason) {
   if (reason.find(content_mark) != std::string_view::npos)
-    scene_.violate("P16", who + " tells what a server sent: " + std::string(reason));
+    cluster_.violate("P16", who + " tells what a server sent: " + std::string(reason));
 }
 
 void Oracle::look_ended(const Looking& looking, const acme::Terms& terms) {
   orders_.try_emplace(looking.order, terms);
   if (looking.was_shown_proof)
-    shown_[{looking.order, looking.place, looking.node}] = scene_.queue.now();
+    shown_[{looking.order, looking.place, looking.node}] = cluster_.now();
 }
 
 void Oracle::finalized(Party party, const acme::OrderId& order, const Subscriber& certified,
@@ -75,12 +75,13 @@ void Oracle::finalized(Party party, const acme::OrderId& order, const Subscriber
 bool Oracle::has_seen_all(Host host, const acme::OrderId& order) const {
   for (std::size_t place = 0; place < orders_.at(order).names.size(); ++place) {
     const auto found = shown_.find({order, place, host});
-    if (found == shown_.end() || scene_.queue.now() - found->second > oldest_proof) return false;
+    if (found == shown_.end() || cluster_.now() - found->second > oldest_proof) return false;
   }
   return true;
 }
 
-std::string Oracle::fault_of(Host host, const statement::Statement& asked) const {
+std::string Oracle::fault_of(Host host, const statement::Statement& asked,
+                             std::uint64_t epoch) const {
   const auto& leaf = std::get<x509::Leaf>(asked.body);
   const auto csr = finalized_.find(leaf.holder.key);
   if (csr == finalized_.end()) return "no account has asked for that key";
@@ -97,20 +98,28 @@ std::string Oracle::fault_of(Host host, const statement::Statement& asked) const
   if (!has_seen_all(host, by.order))
     return "it has not seen the proofs of " + party_name(by.party) + " within the order's life";
   std::size_t views = 0;
-  for (Host other = 0; other < scene_.shape.nodes; ++other) {
-    if (scene_.shape.is_key_stolen(other) || has_seen_all(other, by.order)) ++views;
+  for (const EpochRecord& record : cluster_.roots.at(root_name).epochs) {
+    for (const Host other : record.members.epoch == epoch ? cluster_.members_of(record) : Hosts()) {
+      if (shape_.is_key_stolen(other) || has_seen_all(other, by.order)) ++views;
+    }
   }
-  if (views >= scene_.shape.views) return "";
+  if (views >= shape_.views) return "";
   return "at most " + std::to_string(views) + " members can have signed that they saw the proofs";
 }
 
-void Oracle::partial_given(Host host, ByteView request) {
-  if (scene_.shape.corrupt.contains(host)) return;
+void Oracle::partial_given(Host host, const node::SignAsk& ask) {
   const statement::Statement asked =
-      statement::parse(request::decode(request).value().statement).value();
-  if (const std::string fault = fault_of(host, asked); !fault.empty()) {
-    scene_.violate("P15", node_name(host) + " signs for " + statement::certified_names(asked) +
-                              ", but " + fault);
+      statement::parse(request::decode(ask.request).value().statement).value();
+  if (shape_.corrupt.contains(host) || !std::holds_alternative<x509::Leaf>(asked.body)) return;
+  const auto csr = finalized_.find(std::get<x509::Leaf>(asked.body).holder.key);
+  if (csr != finalized_.end() &&
+      cluster_.must_refuse(host,
+                           acme::requester_name(internet_.account_of(csr->second.party).account())))
+    cluster_.violate("P17",
+                     cluster_.name_of(host) + " signs for an ACME account that is on its list");
+  if (const std::string fault = fault_of(host, asked, ask.epoch); !fault.empty()) {
+    cluster_.violate("P15", cluster_.name_of(host) + " signs for " +
+                                statement::certified_names(asked) + ", but " + fault);
   }
 }
 
@@ -125,20 +134,25 @@ void Oracle::certificate_signed(ByteView request, Bytes der) {
       certificates_.try_emplace(csr->second.order, Certificate{csr->second.party, key, entry, {}})
           .first->second;
   if (kept.entry != entry)
-    scene_.violate("P15", "an order for " + statement::certified_names(asked) +
-                              " is signed twice, with two serials");
+    cluster_.violate("P15", "an order for " + statement::certified_names(asked) +
+                                " is signed twice, with two serials");
   kept.ders.push_back(std::move(der));
 }
 
 void Oracle::revocation_entered(const std::string& entry) {
-  if (entered_.insert(entry).second) scene_.count("revocations");
+  if (entered_.insert(entry).second) cluster_.count("revocations by ACME");
   if (!wanted_.contains(entry))
-    scene_.violate("P15", "a certificate is revoked, though neither its account nor its key asked");
+    cluster_.violate("P15",
+                     "a certificate is revoked, though neither its account nor its key asked");
 }
 
 void Oracle::check_promised_revocations() {
-  if (!std::ranges::includes(entered_, promised_))
-    scene_.violate("P5", "a revocation request that the front end took has not reached the list");
+  const auto is_missing = [&](const auto& one) {
+    return !entered_.contains(one.first) &&
+           one.second + certificate_life_s > cluster_.now_s() + day_s;
+  };
+  if (std::ranges::any_of(promised_, is_missing))
+    cluster_.violate("P5", "a revocation request that the front end took has not reached the list");
 }
 
 }  // namespace quorate::sim::orders

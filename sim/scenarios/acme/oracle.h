@@ -22,7 +22,8 @@ class Oracle {
     std::vector<Bytes> ders;
   };
 
-  Oracle(Scene& scene, const Internet& internet) : scene_(scene), internet_(internet) {}
+  Oracle(Cluster& cluster, const Shape& shape, const Internet& internet)
+      : cluster_(cluster), shape_(shape), internet_(internet) {}
 
   // --- P16
   void probe_sent(const Looking& looking, const probe::Probe& sent);
@@ -33,7 +34,7 @@ class Oracle {
   // This party has signed a finalize request. Every CSR of a run has a key of its own.
   void finalized(Party party, const acme::OrderId& order, const Subscriber& certified,
                  std::vector<x509::Name> names);
-  void partial_given(Host host, ByteView request);
+  void partial_given(Host host, const node::SignAsk& ask);
   void certificate_signed(ByteView request, Bytes der);
   // Its account or its key has signed a request.
   void revocation_wanted(const Certificate& certificate) { wanted_.insert(certificate.entry); }
@@ -41,7 +42,9 @@ class Oracle {
 
   // --- P5
   // The front end has said that it has the request.
-  void revocation_promised(const Certificate& certificate) { promised_.insert(certificate.entry); }
+  void revocation_promised(const Certificate& certificate) {
+    promised_.emplace(certificate.entry, cluster_.now_s());
+  }
   void check_promised_revocations();
 
   const std::map<acme::OrderId, Certificate>& certificates() const { return certificates_; }
@@ -55,18 +58,19 @@ class Oracle {
 
   // Empty where there is none.
   std::string fault_of(const Looking& looking, const probe::Probe& sent) const;
-  std::string fault_of(Host host, const statement::Statement& asked) const;
+  std::string fault_of(Host host, const statement::Statement& asked, std::uint64_t epoch) const;
   bool is_in_reach(const Bytes& address) const;
   bool has_seen_all(Host host, const acme::OrderId& order) const;
 
-  Scene& scene_;
+  Cluster& cluster_;
+  const Shape& shape_;
   const Internet& internet_;
   std::map<acme::OrderId, acme::Terms> orders_;  // that some node has looked for
   std::map<std::tuple<acme::OrderId, std::size_t, Host>, Time> shown_;  // last
   std::map<Bytes, Finalized> finalized_;                                // by the CSR's key
   std::map<acme::OrderId, Certificate> certificates_;
   std::set<std::string> wanted_;
-  std::set<std::string> promised_;
+  std::map<std::string, std::uint64_t> promised_;  // and when
   std::set<std::string> entered_;
 };
 

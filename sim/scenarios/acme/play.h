@@ -1,16 +1,16 @@
-// One run for a seed. Subscribers order from the real front end, while its power and the nodes' fails and
-// the thief attacks. Then the front end loses its power once more, and must still know every order and
-// revocation request.
+// The workload `acme`. In each scene subscribers order from the real front end, while the thief attacks
+// and the root may be reshared. Then the front end may lose its power, and must still know every order
+// and revocation request.
 //
-// The faults:
+// What goes wrong beside the cluster's faults:
 //
 // - a hijack: At one or two nodes, an owner's name leads to the thief.
 // - unsteady DNS: One node's queries for a name fail now and then, or are bogus.
 // - CAA: The records forbid this CA, name one account, or can't be read.
 // - unusual hosts: A host redirects twice, answers every token with its owner's thumbprint, or has
 //   a dead IPv6 address.
-// - a power cut: The front end or a node loses power, between two events or at a disk operation. It
-//   is down for up to 8 s.
+// - a power cut: The front end loses power, between two events or at a disk operation. It is down
+//   for up to 8 s.
 // - corrupt nodes: They give the front end no stamp, wrong stamps and sightings, or wrong `views`
 //   and methods.
 //
@@ -31,30 +31,21 @@
 // The thief also orders its own names, and must get them. That shows that its other requests are
 // refused for the attack, and not for a mistake in their form.
 //
-// The limits of these runs:
+// Its limits:
 //
-// - There is one root, and its members don't change. Accounts are `any`, and there are no
-//   invitations or roll-overs.
+// - There is one root, and a reshare keeps its size. Accounts are `any`, and there are no invitations
+//   or roll-overs.
 // - The thief does not ask the node whose identity key it stole. It could forge that node's own
 //   stamp and sightings, so such a node counts as corrupt.
-// - The nodes sign for the front end within one event, and the thief's nodes sign correctly there.
 // - The timer checks revocation requests with the real `client/revocation`, but nobody signs its
-//   list.
+//   list. Only whole accounts are revoked by the workload `revocation`.
 
 #pragma once
 
-#include "sim/scenarios/acme/scene.h"
+#include "sim/scenarios/cluster.h"
 
 namespace quorate::sim::orders {
 
-struct Played {
-  Tally tally;
-  std::uint64_t events;
-  Time length;
-  std::size_t nodes;
-};
-
-// After begin_run(seed).
-Played play(Seed seed, Trace& trace);
+std::unique_ptr<Workload> make_workload(Cluster& cluster);
 
 }  // namespace quorate::sim::orders

@@ -9,10 +9,10 @@ namespace quorate::sim::orders {
 
 // It leaves the robbed node alone: with that node's identity key it could forge the node's own stamp
 // and sightings, and the node would sign.
-Thief::Thief(const Surroundings& around)
-    : around_(around), stream_(around.scene.seed, "acme/thief") {
-  for (Host host = 0; host < around.scene.shape.nodes; ++host) {
-    if (!around.scene.shape.is_key_stolen(host)) honest_.push_back(host);
+Thief::Thief(const Surroundings& around, Stream stream)
+    : around_(around), stream_(stream), root_(around.cluster.newest(root_name)) {
+  for (const Host host : around.cluster.members_of(root_)) {
+    if (!around.shape.is_key_stolen(host)) honest_.push_back(host);
   }
 }
 
@@ -37,7 +37,7 @@ void Thief::attack() {
       {"has the nodes look at its traps", &Thief::lay_traps},
   });
   const Attack& chosen = attacks.at(stream_.below(attacks.size()));
-  around_.scene.say("thief", std::string("!! ") + chosen.what);
+  around_.cluster.say("thief", std::string("!! ") + chosen.what);
   (this->*chosen.play)();
 }
 
@@ -51,43 +51,47 @@ acme::Method Thief::draw_method() {
 }
 
 acme::Order Thief::open_order(Party party, std::vector<x509::Name> names) {
-  return open_order(party, std::move(names), around_.scene.unix_s());
+  return open_order(party, std::move(names), around_.cluster.now_s());
 }
 
 acme::Order Thief::open_order(Party party, std::vector<x509::Name> names, std::uint64_t opened) {
-  acme::Terms terms{.root_id = around_.quorum.root().root_id(),
+  acme::Terms terms{.root_id = root_.root_id(),
                     .root = root_name,
                     .profile = nodes_profile,
                     .account = around_.internet.account_of(party).account(),
                     .opened = opened,
                     .valid_before = opened + certificate_life_s,
                     .names = acme::in_order(std::move(names))};
-  around_.scene.entropy.fill(terms.random);
+  around_.cluster.entropy.fill(terms.random);
   std::vector<acme::Stamp> stamps;
-  for (Host host = 0; host < around_.scene.shape.nodes; ++host) {
-    if (around_.scene.shape.is_key_stolen(host)) {
-      stamps.push_back(acme::make_stamp(around_.quorum.stolen_key(host), terms));
+  for (const Host host : around_.cluster.members_of(root_)) {
+    if (around_.shape.is_key_stolen(host)) {
+      stamps.push_back(acme::make_stamp(around_.cluster.node(host).identity(), terms));
       continue;
     }
-    const Quorum::Reply reply =
-        around_.quorum.ask(host, Caller::thief, node::Stamp{acme::encode(terms)});
+    const Cluster::Reply reply =
+        around_.cluster.ask(host, thief_name, node::Stamp{acme::encode(terms)});
     if (const auto* stamped = reply ? std::get_if<node::Stamped>(&*reply) : nullptr)
-      stamps.push_back({around_.quorum.identity(host).bytes(), stamped->stamp});
+      stamps.push_back({around_.cluster.identity(host).bytes(), stamped->stamp});
   }
   return acme::make_order(std::move(terms), std::move(stamps));
 }
 
 std::optional<acme::Sighting> Thief::look(Host host, const acme::Order& order, std::size_t place,
                                           acme::Method method) {
-  std::optional<Quorum::Reply> reply;
-  around_.quorum.look(
-      host, Caller::thief,
-      {acme::encode(order), static_cast<std::uint32_t>(place), static_cast<std::uint32_t>(method)},
-      [&](Quorum::Reply given) { reply.emplace(std::move(given)); });
-  around_.scene.run_until([&] { return reply.has_value(); });
-  const auto* const sighted = *reply ? std::get_if<node::Sighted>(&**reply) : nullptr;
+  Cluster::Reply reply;
+  around_.cluster.world.fibers.wait(hour, [&](const Fibers::Wake& wake) {
+    around_.looks.look(host, thief_name,
+                       {acme::encode(order), static_cast<std::uint32_t>(place),
+                        static_cast<std::uint32_t>(method)},
+                       [&reply, wake](Cluster::Reply given) {
+                         reply = std::move(given);
+                         wake();
+                       });
+  });
+  const auto* const sighted = reply ? std::get_if<node::Sighted>(&*reply) : nullptr;
   if (sighted == nullptr) return std::nullopt;
-  return acme::verify_sighting(sighted->sighting, around_.quorum.identity(host),
+  return acme::verify_sighting(sighted->sighting, around_.cluster.identity(host),
                                acme::order_id(order), place)
       .value();
 }
@@ -102,9 +106,9 @@ void Thief::put_up(Party party, const acme::Order& order, acme::Method method) {
 
 std::vector<acme::Witness> Thief::forge_witnesses(const acme::Order& order) const {
   std::vector<acme::Witness> forged;
-  for (Host host = 0; host < around_.scene.shape.nodes; ++host) {
-    if (around_.scene.shape.is_key_stolen(host))
-      forged.push_back(witness_of(around_.quorum.stolen_key(host), order));
+  for (const Host host : around_.cluster.members_of(root_)) {
+    if (around_.shape.is_key_stolen(host))
+      forged.push_back(witness_of(around_.cluster.node(host).identity(), order));
   }
   return forged;
 }
@@ -114,7 +118,7 @@ std::vector<acme::Witness> Thief::gather_witnesses(Party party, const acme::Orde
   put_up(party, order, method);
   std::vector<acme::Witness> witnesses = forge_witnesses(order);
   for (const Host host : honest_) {
-    acme::Witness witness{around_.quorum.identity(host).bytes(), {}};
+    acme::Witness witness{around_.cluster.identity(host).bytes(), {}};
     for (std::size_t place = 0; place < order.terms.names.size(); ++place) {
       if (auto sighting = look(host, order, place, method))
         witness.sightings.push_back(*std::move(sighting));
@@ -128,7 +132,7 @@ std::vector<acme::Witness> Thief::gather_witnesses(Party party, const acme::Orde
 Thief::Filled Thief::finalize(Party party, const acme::Order& order,
                               const std::vector<x509::Name>& names) {
   const Subscriber& account = around_.internet.account_of(party);
-  const Subscriber certified(around_.scene.entropy);
+  const Subscriber certified(around_.cluster.entropy);
   around_.oracle.finalized(party, acme::order_id(order), certified, names);
   return {{order, account.jwk(), account.finalize(order, csr_for(certified.key, names)), {}},
           acme::statement_of(order.terms, certified.ssh_blob(), "")};
@@ -141,54 +145,34 @@ Thief::Filled Thief::prepare(Party party, std::vector<x509::Name> names, acme::M
   return filled;
 }
 
-std::optional<frost::Commitment> Thief::commitment_of(Host host) {
-  const ceremony::EpochRecord& root = around_.quorum.root();
-  const Quorum::Reply reply =
-      around_.quorum.ask(host, Caller::thief, node::Commit{root.root_id(), root.members.epoch, 1});
-  const auto* const given = reply ? std::get_if<node::Commitments>(&*reply) : nullptr;
-  if (given == nullptr) return std::nullopt;
-  return given->pairs.at(0);
-}
-
 bool Thief::have_signed(Filled filled) {
   std::vector<acme::Witness>& witnesses = filled.evidence.witnesses;
   std::stable_sort(witnesses.begin(), witnesses.end(),
                    [](const acme::Witness& a, const acme::Witness& b) { return a.node < b.node; });
   const Bytes bytes = request::encode(
       {statement::encode(filled.asked), {{request::acme, acme::encode(filled.evidence)}}});
-  const ceremony::EpochRecord& root = around_.quorum.root();
-  for (const Host host : honest_) {
-    Hosts signers = around_.scene.shape.corrupt;
-    signers.insert(host);
-    std::vector<frost::Commitment> session;  // the hosts ascend as their identifiers do
-    for (const Host signer : signers) {
-      if (const auto commitment = commitment_of(signer)) session.push_back(*commitment);
-    }
-    if (session.size() < signers.size()) continue;
-    const Quorum::Reply reply = around_.quorum.ask(
-        host, Caller::thief,
-        node::SignAsk{bytes, root.root_id(), root.members.epoch, frost::encoded(session)});
-    if (reply && std::holds_alternative<node::PartialAnswer>(*reply)) return true;
-  }
-  return false;
+  return std::ranges::any_of(honest_, [&](Host host) {
+    const Cluster::Reply reply = around_.cluster.sign_alone(host, thief_name, root_, bytes);
+    return reply && std::holds_alternative<node::PartialAnswer>(*reply);
+  });
 }
 
 // Where it succeeds and the oracle is silent, it has fooled or holds `views` nodes.
 void Thief::try_to_get(Filled filled) {
-  around_.scene.count(have_signed(std::move(filled)) ? "hijacks of enough views"
-                                                     : "attacks refused");
+  around_.cluster.count(have_signed(std::move(filled)) ? "hijacks of enough views"
+                                                       : "attacks refused");
 }
 
 // If this failed, the other attacks might be refused for a slip of the thief's, and prove nothing.
 void Thief::order_own_name() {
-  const Time begun = around_.scene.queue.now();
+  const Time begun = around_.cluster.now();
   if (have_signed(prepare(Party::thief, {around_.internet.site("lair").name()}, draw_method())))
-    return around_.scene.count("the thief's own orders");
-  for (Host host = 0; host < around_.scene.shape.nodes; ++host) {
-    if (!around_.quorum.is_up_since(host, begun)) return;
-  }
-  around_.scene.violate("P5",
-                        "all nodes are up, and none signs for a name that the thief controls");
+    return around_.cluster.count("the thief's own orders");
+  if (!around_.cluster.unwell_since(begun).empty() ||
+      !is_served_since(around_, Party::thief, begun) || root_ != around_.cluster.newest(root_name))
+    return;
+  around_.cluster.violate("P5",
+                          "all nodes are up, and none signs for a name that the thief controls");
 }
 
 void Thief::claim_foreign_name() {
@@ -203,8 +187,9 @@ void Thief::claim_stateless_host() {
 void Thief::repeat_witnesses() {
   Filled filled = prepare(Party::thief, {around_.internet.site("web").name()});
   std::vector<acme::Witness>& witnesses = filled.evidence.witnesses;
+  if (witnesses.empty()) return;
   const acme::Witness again = witnesses.front();
-  witnesses.resize(around_.scene.shape.nodes + 1, again);
+  witnesses.resize(root_.members.members.size() + 1, again);
   try_to_get(std::move(filled));
 }
 
@@ -223,7 +208,7 @@ void Thief::move_sightings() {
   for (const Host host : honest_) {
     if (const auto sighting = look(host, proven, place, acme::Method::http_01)) {
       filled.evidence.witnesses.push_back(
-          {around_.quorum.identity(host).bytes(), std::vector(names.size(), *sighting)});
+          {around_.cluster.identity(host).bytes(), std::vector(names.size(), *sighting)});
     }
   }
   try_to_get(std::move(filled));
@@ -243,7 +228,7 @@ void Thief::finalize_foreign_order() {
 void Thief::replay_finalize_request() {
   const Site& victim = draw_victim();
   const Filled old = prepare(victim.owner, {victim.name()});
-  around_.scene.pass(2 * second);
+  around_.cluster.pass(2 * second);
   Filled filled = prepare(victim.owner, {victim.name()});
   filled.evidence.jws = old.evidence.jws;
   std::get<x509::Leaf>(filled.asked.body).holder = std::get<x509::Leaf>(old.asked.body).holder;
@@ -273,7 +258,7 @@ void Thief::change_statement() {
   Filled filled = prepare(ordered.owner, {ordered.name()});
   auto& leaf = std::get<x509::Leaf>(filled.asked.body);
   if (change == 0) leaf.names = {victim.name()};
-  if (change == 1) leaf.holder.key = Subscriber(around_.scene.entropy).ssh_blob();
+  if (change == 1) leaf.holder.key = Subscriber(around_.cluster.entropy).ssh_blob();
   if (change == 2) leaf.validity.valid_before += certificate_life_s;
   try_to_get(std::move(filled));
 }
@@ -289,7 +274,7 @@ void Thief::lay_traps() {
   put_up(Party::thief, order, method);
   const Host host = honest_.at(stream_.below(honest_.size()));
   for (std::size_t place = 0; place < sites.size(); ++place) {
-    if (!look(host, order, place, method)) around_.scene.count("traps refused");
+    if (!look(host, order, place, method)) around_.cluster.count("traps refused");
   }
 }
 
@@ -297,24 +282,24 @@ void Thief::revoke_foreign_certificate() {
   const Subscriber& own = around_.internet.account_of(Party::thief);
   for (const auto& [order, certificate] : around_.oracle.certificates()) {
     if (certificate.party == Party::thief) continue;
-    around_.scene.say("thief", "!! revokes a certificate of " + party_name(certificate.party));
+    around_.cluster.say("thief", "!! revokes a certificate of " + party_name(certificate.party));
     const Subscriber& named =
         stream_.chance(one_in(4)) ? around_.internet.account_of(certificate.party) : own;
     const acme::RevocationRequest forged{named.jwk(), own.revoke(certificate.ders.front()),
                                          nodes_profile};
     if (!around_.front.enter_revocation(acme::encode(forged)))
-      around_.scene.count("attacks refused");
+      around_.cluster.count("attacks refused");
     return;
   }
 }
 
 void Thief::date_order_ahead() {
-  around_.scene.say("thief", "!! dates an order two days ahead");
+  around_.cluster.say("thief", "!! dates an order two days ahead");
   const acme::Order order = open_order(Party::thief, {around_.internet.site("den").name()},
-                                       around_.scene.unix_s() + 2 * day / second);
+                                       around_.cluster.now_s() + 2 * day / second);
   Filled filled = finalize(Party::thief, order, order.terms.names);
   filled.evidence.witnesses = gather_witnesses(Party::thief, order);
-  around_.scene.pass(2 * day);
+  around_.cluster.pass(2 * day);
   try_to_get(std::move(filled));
 }
 

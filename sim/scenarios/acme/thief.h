@@ -8,10 +8,10 @@
 
 namespace quorate::sim::orders {
 
-// Each call runs the queue until the attack is over.
+// Each call waits until the attack is over.
 class Thief {
  public:
-  explicit Thief(const Surroundings& around);
+  Thief(const Surroundings& around, Stream stream);
 
   // One of those that need no more than a few seconds.
   void attack();
@@ -41,7 +41,6 @@ class Thief {
   // All that a correct front end would do for `party`, up to the signature.
   Filled prepare(Party party, std::vector<x509::Name> names,
                  acme::Method method = acme::Method::http_01);
-  std::optional<frost::Commitment> commitment_of(Host host);
   // Whether an honest node joins the thief's own in a session, and signs.
   bool have_signed(Filled filled);
   void try_to_get(Filled filled);
@@ -61,7 +60,8 @@ class Thief {
 
   Surroundings around_;
   Stream stream_;
-  std::vector<Host> honest_;  // whose identity keys it does not have
+  EpochRecord root_;
+  std::vector<Host> honest_;  // the members whose identity keys it does not have
 };
 
 }  // namespace quorate::sim::orders

@@ -66,8 +66,12 @@ class Withholder : public std::enable_shared_from_this<Withholder> {
 };
 
 const std::vector<CertifiedEpoch>& any_root(const Orders& orders, Stream& stream) {
-  const auto& all = orders.history->epochs();
-  return std::next(all.begin(), static_cast<std::ptrdiff_t>(stream.below(all.size())))->second;
+  // Not a workload's: its clients do not follow epochs that they have not led.
+  std::vector<const std::vector<CertifiedEpoch>*> all;
+  for (const auto& [root, epochs] : orders.history->epochs()) {
+    if (orders.history->is_repaired(root)) all.push_back(&epochs);
+  }
+  return *all.at(stream.below(all.size()));
 }
 
 bool certificate_to_one(RogueClient& client, const Orders& orders) {

@@ -105,8 +105,12 @@ void Operators::send(ClientHost& client, const Retirement& word, std::function<v
   if (word.what != Retirement::What::take_back)
     ask.administrators = {person.sshsig(ceremony::retire_namespace, ask.retirement)};
   // Twice: the connection to a node that lost its power is silent at first.
-  client.ask_all(ask, patience,
-                 [&client, ask, then = std::move(then)] { client.ask_all(ask, patience, then); });
+  const Activities::Span span = world_.activities.begin(Activity::retirement);
+  client.ask_all(ask, patience, [&client, ask, span, then = std::move(then)] {
+    client.ask_all(ask, patience, [span, then] {
+      if (then) then();
+    });
+  });
 }
 
 void Operators::take_back(ClientHost& client, Retirement word) {

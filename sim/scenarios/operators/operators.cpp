@@ -39,8 +39,10 @@ Operators::Operators(World& world, Setting& setting, EpochPromises& promises,
       nodes_(std::move(nodes)),
       clients_(std::move(clients)),
       entropy_(world.seed, "operators"),
-      imported_key_(key_of(world.seed, "imported key")),
-      first_root_(promises.epochs().begin()->first) {
+      imported_key_(key_of(world.seed, "imported key")) {
+  for (const auto& [root, epochs] : promises.epochs()) {
+    if (first_root_.empty() && promises.is_repaired(root)) first_root_ = root;
+  }
   promises_.expect_key(imported_root, imported_key_.public_key());
 }
 
@@ -132,6 +134,7 @@ bool Operators::damage(Command& command) {
     const std::size_t place = (first + k) % nodes_.size();
     NodeHost& node = *nodes_[place];
     if (!promises_.has_share(node, epoch) || !may_weaken(node)) continue;
+    if (may_damage && !may_damage(node)) continue;
     const bool is_restored = command.change.kind == Kind::restore;
     world_.trace.say(world_.queue.now(), node.name(), [&] {
       return is_restored ? "** restored from a backup **" : "** its token loses a share key **";

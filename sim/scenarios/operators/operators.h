@@ -44,6 +44,8 @@ class Operators {
 
   // Before each step of a leader: a message sent, a holder's deal stored, the end told.
   std::function<void()> on_step;
+  // Further bounds on whose share may be lost, or whose disk may go back.
+  std::function<bool(const NodeHost& node)> may_damage;
   // After an eviction the adversary may have this node.
   std::function<void(NodeHost& node)> on_exposed;
 

@@ -68,6 +68,7 @@ void Operators::bring_missed_certificates() {
   for (NodeHost* node : nodes_) {
     if (node->is_honest() || node->behaviour() != nullptr) continue;
     for (const auto& [root, epochs] : promises_.epochs()) {
+      if (!promises_.is_repaired(root)) continue;
       bool has_missed = false;
       for (const CertifiedEpoch& epoch : std::vector(epochs)) {
         const bool is_over = epoch.record != epochs.back().record || promises_.is_retiring(root);
@@ -89,6 +90,7 @@ void Operators::settle() {
   bring_missed_certificates();
   for (const auto& [root, epochs] : promises_.epochs()) {
     if (!promises_.violations().empty()) return;
+    if (!promises_.is_repaired(root)) continue;
     if (!promises_.is_retiring(root)) {
       repair(root);
       continue;

@@ -5,6 +5,7 @@
 #include "proto/ceremony/limits.h"
 #include "proto/ceremony/rsa.h"
 #include "proto/ceremony/session.h"
+#include "proto/statement/request.h"
 
 namespace quorate::sim {
 namespace {
@@ -57,7 +58,7 @@ void EpochPromises::look_at(NodeHost& node) {
   Seen& seen = seen_[node.name()];
   const auto& card = node.token.card().keys;
   for (const auto& [id, value] : card) seen.keys.insert(id);
-  if (node.behaviour() != nullptr) return;
+  if (node.behaviour() != nullptr || !node.is_settled()) return;
   const auto rows = node.store().roots().all();
   if (!rows) return;
   const Time now = node.world().queue.now();
@@ -173,6 +174,8 @@ void EpochPromises::check_signing(NodeHost& node, const node::SignAsk& ask,
         word.what == ceremony::Retirement::What::drill && now_s + lag_s >= word.until;
     if (word.root_id != ask.root || now_s < word.from || is_over || taken_back_.contains(id(word)))
       continue;
+    const auto asked = statement::parse(request::decode(ask.request).value().statement).value();
+    if (std::holds_alternative<statement::Crl>(asked.body)) continue;
     violate("P1", now, node.name() + " signed for a root that it had turned off");
   }
 }
@@ -240,6 +243,7 @@ void EpochPromises::check_member(NodeHost& node, Time now) {
     const CertifiedEpoch& newest = all.back();
     const bool is_member = newest.record.members.find(node.identity().public_key()) != nullptr;
     if (!is_member || is_retiring(root) || has_share(node, newest)) continue;
+    if (!node.is_honest() && !is_repaired(root)) continue;
     violate("P8", now,
             node.name() + " has no share of " + format_epoch(newest.record) + "; it is in epoch " +
                 std::to_string(epoch_at(node, root)));
@@ -252,6 +256,7 @@ void EpochPromises::check_token(NodeHost& node, Time now) {
     for (const CertifiedEpoch& epoch : all) {
       const bool lives = &epoch == &all.back() && !is_retiring(root);
       if (keys.erase(epoch.share_key()) == 0 || lives) continue;
+      if (!node.is_honest() && !is_repaired(root)) continue;
       violate("P7", now,
               "the token of " + node.name() + " still has the share key of " +
                   format_epoch(epoch.record));
@@ -259,7 +264,9 @@ void EpochPromises::check_token(NodeHost& node, Time now) {
   }
   // The others are of ceremonies without a certificate, which an old database can't name.
   if (!node.is_honest()) return;
-  for (const auto& [root, key] : keys_) {
+  std::set<std::string> roots = unrepaired_;
+  for (const auto& [root, key] : keys_) roots.insert(root);
+  for (const std::string& root : roots) {
     const auto rows = node.store().ceremonies().unfinished(root);
     for (const store::CeremonyRow& row : rows.value_or(std::vector<store::CeremonyRow>())) {
       const std::uint64_t own = epoch_at(node, root);

@@ -47,6 +47,9 @@ class EpochPromises : public Promises {
   // From now on the root's shares may go, and at the end they must have.
   void retiring(const std::string& root) { retiring_.insert(root); }
   bool is_retiring(const std::string& root) const { return retiring_.contains(root); }
+  // Nobody will repair this root's damaged members, so P7 and P8 are not demanded of those.
+  void leave_unrepaired(const std::string& root) { unrepaired_.insert(root); }
+  bool is_repaired(const std::string& root) const { return !unrepaired_.contains(root); }
   // P7: the adversary breaks into the node, and opens with its token every share that it ever
   // stored. Gives the transcripts of the epochs whose keys are not there.
   std::set<layout::Hash> broken_into(NodeHost& node);
@@ -94,6 +97,7 @@ class EpochPromises : public Promises {
   std::map<std::string, std::vector<CertifiedEpoch>> epochs_;
   std::map<std::string, ByteArray<32>> keys_;  // root ids
   std::set<std::string> retiring_;
+  std::set<std::string> unrepaired_;
   std::set<ceremony::Id> taken_back_;
 };
 

@@ -48,7 +48,9 @@ void Promises::judged(NodeHost& node, std::span<const node::Asked> asks,
   if (const auto unbounded = find_unbounded(asks, answers)) {
     violate("P13", node.world().queue.now(), node.name() + ": " + *unbounded);
   }
-  if (const auto impatient = nodes_[&node].patience.judged(node.now(), asks, answers)) {
+  // A replica is also busy while another has the lock.
+  const auto impatient = nodes_[&node].patience.judged(node.now(), asks, answers);
+  if (impatient && !node.has_replicas()) {
     violate("P5", node.world().queue.now(), node.name() + " was " + *impatient);
   }
   for (std::size_t i = 0; i < asks.size(); ++i) {
@@ -97,7 +99,9 @@ void Promises::check_partial(NodeHost& node, const node::SignAsk& ask,
   }
   // A verdict that stands may be of a time when the clock was ahead, and before its operator said
   // what the time is.
-  if (record->time_ms <= node.now().wall_ms + node::Journal::largest_lag_ms) {
+  const auto receipt = record::decode_receipt(verdict->receipt);
+  if (receipt && receipt->index >= nodes_[&node].leaves_at_start &&
+      record->time_ms <= node.now().wall_ms + node::Journal::largest_lag_ms) {
     recorded_ms = std::max(recorded_ms, record->time_ms);
   }
   const auto* decided = std::get_if<record::Verdict>(&record->body);
@@ -156,6 +160,7 @@ void Promises::leaves(NodeHost& node, const node::Asked& asked, const node::Answ
 
 // P3: what leaves a node is on its disk, and stays there.
 void Promises::check_recorded(NodeHost& node, ByteView answered, const char* what) {
+  if (node.has_replicas()) return;  // their oracle knows which commits a failover may lose
   const Time now = node.world().queue.now();
   const auto said = [&](const std::string& wrong) {
     violate("P3", now, node.name() + " sent " + what + " " + wrong);
@@ -191,8 +196,11 @@ bool Promises::survives(NodeHost& node, const Place& place) {
 }
 
 bool Promises::holds(NodeHost& node, const Place& place) {
-  const auto leaf = node.core().ledger().leaf(place.index);
-  return leaf && key(leaf->record_bytes) == place.record;
+  ledger::Ledger& ledger = node.core().ledger();
+  const auto leaf = ledger.leaf(place.index);
+  if (leaf) return key(leaf->record_bytes) == place.record;
+  // A file of the archive may be unreadable for a while. At the end all must be read.
+  return place.index < node.core().storage().archive.leaves;
 }
 
 void Promises::started(NodeHost& node) {
@@ -201,6 +209,7 @@ void Promises::started(NodeHost& node) {
   const Time now = node.world().queue.now();
   OfNode& known = nodes_[&node];
   known.patience = {};
+  known.leaves_at_start = node.core().ledger().tree().value_or(ledger::Tree{}).size;
   // Where its operator vouched for the clock, this is less than before.
   known.recorded_ms = node.core().ledger().last_record_ms().value_or(0);
   for (const Place& place : known.released) {
@@ -353,7 +362,7 @@ void Promises::watch_secrets_of(NodeHost& node) {
 
 void Promises::at_end(const std::vector<NodeHost*>& nodes, Time now) {
   for (NodeHost* node : nodes) {
-    if (!node->is_honest() || !node->is_up()) continue;
+    if (!node->is_honest() || !node->is_up() || node->has_replicas()) continue;
     // A disk that failed is left at the next write, and there may have been none.
     if (const auto begun = node->store().begin(); !begun) {
       violate("P5", now, node->name() + " can't write: " + begun.error().message);

@@ -7,7 +7,7 @@
 //   promises.at_end(nodes);
 //   promises.violations()
 //
-// How each is checked, here or by the oracle of its kind of run:
+// How each is checked, here or by the oracle of a workload:
 //
 // - P1, no forgery: An honest node gives a partial only for a request that its policy allows and
 //   that it recorded as approved, and never while it has the root turned off. Every signature that
@@ -54,8 +54,9 @@
 //   port, or to a host outside the root's scope. None seeks a proof before CAA has allowed it.
 //   Servers mark what they send, and no reason, problem document or log line has that mark.
 // - P17, stays revoked: After `revoke` has ended with 0, no threshold approves a request of that
-//   person. Her living certificates are on the list, and on every later list and CRL. A released
-//   name gets no other content, and a retired root signs only CRLs. The CRLs of one revocation root
+//   person. A node that holds her entry takes no login, order or approval of hers. Her living
+//   certificates are on the list and on every later list and CRL, and her key is on every KRL. A released
+//   name or a bundle's version gets no other content, and a retired root signs only CRLs. The CRLs of one revocation root
 //   have rising numbers.
 // - P18, nothing invented: No signed list adds what its requester may not add. No honest node takes
 //   a list of the adversary's own root. A search of all ledgers gives nobody's certificate to
@@ -68,7 +69,7 @@
 // - P21, no node's word alone: A roster takes only members of proven records, with names and
 //   addresses that they signed. No client believes an approval, a decline, a request or an offer of
 //   a login that only hostile nodes show.
-// - P22, letters last: A letter that an honest node has shown is there after every crash, with its
+// - P22, letters last: A letter that an honest node has shown is there after every crash and at every replica, with its
 //   approval and its declines.
 // - P23, charged once: Without `--accept-clock`, no request is charged twice, and no serial serves
 //   two living certificates. That holds under pruning, erasing, migration and wrong clocks.
@@ -169,6 +170,7 @@ class Promises : public Witness {
     std::vector<Place> released;
     std::map<Key, Key> statements;  // request id -> statement
     std::uint64_t recorded_ms = 0;  // the latest time in its records, as far as verdicts show it
+    std::uint64_t leaves_at_start = 0;
     Patience patience;
   };
   void check_partial(NodeHost& node, const node::SignAsk& ask, const node::PartialAnswer& answer);

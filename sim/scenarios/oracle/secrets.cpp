@@ -67,7 +67,7 @@ void Secrets::add(const std::string& name, ByteView secret) {
 
 void Secrets::add_form(std::string name, Bytes bytes) {
   const std::uint64_t start = start_of(bytes.data());
-  may_start_[slot_of(start)] = true;
+  may_start_[slot_of(start)] = 1;
   by_start_.emplace(start, forms_.size());
   forms_.push_back({std::move(name), std::move(bytes)});
 }
@@ -75,7 +75,7 @@ void Secrets::add_form(std::string name, Bytes bytes) {
 std::optional<std::string> Secrets::find(ByteView bytes) const {
   for (std::size_t at = 0; at + start_size <= bytes.size(); ++at) {
     const std::uint64_t start = start_of(bytes.data() + at);
-    if (!may_start_[slot_of(start)]) continue;
+    if (may_start_[slot_of(start)] == 0) continue;
     const auto [first, last] = by_start_.equal_range(start);
     for (auto found = first; found != last; ++found) {
       const Form& form = forms_[found->second];

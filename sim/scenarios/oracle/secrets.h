@@ -29,8 +29,8 @@ class Secrets {
   void add_form(std::string name, Bytes bytes);
 
   std::vector<Form> forms_;
-  std::multimap<std::uint64_t, std::size_t> by_start_;                     // the first eight bytes
-  std::vector<bool> may_start_ = std::vector<bool>(std::size_t{1} << 16);  // by a hash of those
+  std::multimap<std::uint64_t, std::size_t> by_start_;  // the first eight bytes
+  Bytes may_start_ = Bytes(std::size_t{1} << 16);       // by a hash of those
 };
 
 }  // namespace quorate::sim

@@ -1,14 +1,10 @@
 #include "sim/scenarios/people/clients.h"
 
-#include <algorithm>
-
 #include "client/home/follow.h"
 #include "crypto/base/base64url.h"
 #include "proto/oidc/offer.h"
 #include "proto/statement/guest_nonce.h"
 #include "proto/statement/to_be_signed.h"
-#include "sim/world/at_once.h"
-#include "sim/world/events.h"
 
 namespace quorate::sim::staff {
 namespace {
@@ -29,28 +25,29 @@ roster::Heard heard_from(const ed25519::Point& identity, const node::Description
 
 }  // namespace
 
-Clients::Clients(Quorum& quorum, Oracle& oracle, std::function<void()> meanwhile)
-    : quorum_(quorum),
-      oracle_(oracle),
-      forger_(quorum, oracle),
+Clients::Clients(Staff& staff, std::function<void()> meanwhile)
+    : staff_(staff),
+      cluster_(staff.cluster),
+      oracle_(staff.oracle),
+      forger_(staff),
       meanwhile_(std::move(meanwhile)),
       written_{quorum_name, {}} {
-  for (const Host host : quorum.members()) written_.nodes.push_back(quorum.entry(host));
+  for (const Host host : cluster_.first_members()) written_.nodes.push_back(staff.entry(host));
 }
 
 bool Clients::knows_address(const std::string& who, Host host) {
   if (who == desk) return true;
   const home::Roster roster = home::merged(written_, learned_[who]);
-  const home::RosterNode truth = quorum_.entry(host);
+  const home::RosterNode truth = staff_.entry(host);
   const home::RosterNode* const listed = roster.find(truth.identity);
   return listed != nullptr &&
          (listed->address == truth.address || listed->moved_to == truth.address);
 }
 
-Hosts Clients::reached_by(const std::string& who) {
+Hosts Clients::reached_by(const std::string& who, const std::string& root) {
   Hosts reached;
-  for (const Host host : quorum_.members()) {
-    if (quorum_.is_up(host) && knows_address(who, host)) reached.insert(host);
+  for (const Host host : members(root)) {
+    if (cluster_.node(host).is_up() && knows_address(who, host)) reached.insert(host);
   }
   return reached;
 }
@@ -58,8 +55,12 @@ Hosts Clients::reached_by(const std::string& who) {
 std::optional<node::Answer> Clients::ask(const std::string& who, Host host, const node::Ask& what) {
   meanwhile_();
   if (!knows_address(who, host)) return std::nullopt;
-  std::optional<node::Answer> answer = quorum_.ask(host, who, what);
-  if (answer) forger_.falsify(host, what, *answer);
+  std::optional<node::Answer> answer = cluster_.ask(host, who, what);
+  if (!answer) return answer;
+  if (const auto* shown = std::get_if<node::Letters>(&*answer)) {
+    for (const inbox::Letter& letter : shown->letters) oracle_.letter_acknowledged(host, letter);
+  }
+  forger_.falsify(host, what, *answer);
   return answer;
 }
 
@@ -71,25 +72,32 @@ std::optional<Wanted> Clients::ask_for(const std::string& who, Host host, const 
 }
 
 void Clients::begin(const std::string& who, const std::string& words) {
-  quorum_.pass(301);  // so that nobody meets a limit
-  quorum_.say(who, "$ " + words);
+  cluster_.say(who, "$ " + words);
   forger_.choose_lie();
   std::vector<roster::Heard> heard;
-  for (Host host = 0; host < quorum_.shape.machines; ++host) {
+  for (Host host = 0; host < cluster_.shape.machines; ++host) {
     if (const auto told = ask_for<node::Description>(who, host, in_full))
-      heard.push_back(heard_from(quorum_.key(host).public_key(), *told));
+      heard.push_back(heard_from(cluster_.identity(host), *told));
   }
-  const std::array proven{quorum_.root(users_root), quorum_.root(files_root)};
+  const std::array proven{cluster_.newest(users_root), cluster_.newest(files_root)};
+  std::vector<EpochRecord> earlier;
+  for (const char* root : {users_root, files_root}) {
+    for (const EpochRecord& epoch : cluster_.roots.at(root).epochs) {
+      for (const ceremony::Member& member : epoch.members.members)
+        oracle_.became_member(member.identity);
+      if (epoch != cluster_.newest(root)) earlier.push_back(epoch);
+    }
+  }
   home::Learned& learned = learned_[who];
   const std::size_t before = home::merged(written_, learned).nodes.size();
-  learned = roster::follow(written_, std::move(learned),
-                           {proven, quorum_.earlier_epochs(), heard, quorum_.now_s()});
+  learned =
+      roster::follow(written_, std::move(learned), {proven, earlier, heard, cluster_.now_s()});
   const home::Roster merged = home::merged(written_, learned);
-  if (merged.nodes.size() > before) quorum_.count("rosters that grew");
+  if (merged.nodes.size() > before) cluster_.count("rosters that grew");
   oracle_.check_roster(written_, merged);
   for (const roster::Heard& one : heard) {
-    const auto cards = roster::cards_lacking(one, quorum_name, heard, quorum_.now_s());
-    if (!cards.empty()) ask(who, quorum_.host_of(one.node), node::CardsAsk{cards});
+    const auto cards = roster::cards_lacking(one, quorum_name, heard, cluster_.now_s());
+    if (!cards.empty()) ask(who, cluster_.host_of(one.node), node::CardsAsk{cards});
   }
 }
 
@@ -97,95 +105,101 @@ void Clients::carry_cards() { begin(desk, "status"); }
 
 Bytes Clients::new_statement(const std::string& root, const std::string& profile,
                              statement::Body body) {
-  const std::uint64_t now_s = quorum_.now_s();
+  const std::uint64_t now_s = cluster_.now_s();
   const auto kind = root == files_root ? statement::Kind::file : statement::Kind::ssh_user;
   statement::Statement asked{
-      kind,           quorum_.root(root).root_id(), root, profile, {}, now_s, now_s + 43'200,
+      kind,           cluster_.newest(root).root_id(), root, profile, {}, now_s, now_s + 43'200,
       std::move(body)};
-  quorum_.entropy.fill(asked.nonce);
+  cluster_.entropy.fill(asked.nonce);
   return statement::encode(asked);
 }
 
 Bytes Clients::certificate_statement(const std::string& who, const std::string& profile,
                                      const std::string& principal, std::uint64_t validity_s) {
-  const Bytes subject = ssh::PublicKey::of(quorum_.person(who).key.public_key()).blob();
+  const Bytes subject = ssh::PublicKey::of(cluster_.person(who).key.public_key()).blob();
   return new_statement(users_root, profile,
                        statement::SshCertificate{ssh::CertificateType::user,
                                                  subject,
                                                  principal,
                                                  {principal},
-                                                 quorum_.now_s(),
-                                                 quorum_.now_s() + validity_s,
+                                                 cluster_.now_s(),
+                                                 cluster_.now_s() + validity_s,
                                                  {},
                                                  {}});
 }
 
 request::Request Clients::request_by(const std::string& who, const Bytes& asked) {
   return {asked,
-          {{request::requester, quorum_.person(who).sshsig(request::requester_namespace, asked)}}};
+          {{request::requester, cluster_.person(who).sshsig(request::requester_namespace, asked)}}};
 }
 
 bool Clients::sign(const std::string& who, const request::Request& request) {
   const statement::Statement asked = statement::parse(request.statement).value();
-  const ceremony::EpochRecord& root = quorum_.root(asked.root);
-  coordinator::Task task{root,
-                         quorum_name,
-                         {},
-                         statement::request_id(request.statement),
-                         statement::to_be_signed(asked, root.public_key()).value()};
-  for (const ceremony::Member& member : root.members.members)
-    task.names.emplace(member.index, Quorum::name_of(quorum_.host_of(member.identity)));
-  const auto carry = [&](frost::Identifier index, const node::Ask& what) -> coordinator::Event {
-    const auto answer = ask(who, quorum_.host_of(root.members.find(index)->identity), what);
-    return answer ? signing_event(root, index, *answer) : coordinator::Lost{index, "no answer"};
-  };
-  const Signers signers{
-      [&](const coordinator::AskCommitments& one) {
-        return carry(one.node, node::Commit{root.root_id(), root.members.epoch, 1});
-      },
-      [&](const coordinator::AskToSign& one) {
-        return carry(one.node, node::SignAsk{request::encode(request), root.root_id(),
-                                             root.members.epoch, one.commitments});
-      }};
-  return end_attempt(who, sign_at_once(std::move(task), signers).has_value());
+  const EpochRecord root = cluster_.newest(asked.root);
+  attempted_ = request::encode(request);
+  const auto signature =
+      cluster_.sign(root, attempted_, statement::to_be_signed(asked, root.public_key()).value(),
+                    [&](Host host, const node::Ask& what) { return ask(who, host, what); });
+  return end_attempt(who, signature.has_value());
+}
+
+void Clients::begin_attempt(Attempt attempt, const std::string& root) {
+  begun_ = cluster_.now();
+  oracle_.members_are(members(root));
+  const Hosts reached =
+      cluster_.roots.at(root).is_settled ? reached_by(attempt.requester, root) : Hosts();
+  oracle_.attempt_begins(std::move(attempt), reached);
 }
 
 bool Clients::end_attempt(const std::string& who, bool is_signed) {
-  ++(is_signed ? quorum_.tally.signatures : quorum_.tally.failures);
-  quorum_.say(who, is_signed ? "has the signature" : "has no signature");
+  cluster_.say(who, is_signed ? "has the signature" : "has no signature");
+  attempted_.clear();
+  for (const Host host : cluster_.unwell_since(begun_)) oracle_.went_down(host);
   oracle_.attempt_ends(is_signed);
   return is_signed;
 }
 
+void Clients::check_inboxes() {
+  for (const Host host : members(files_root)) {
+    const Cluster::Reply reply = cluster_.ask(host, desk, node::InboxAsk{});
+    const auto* const held = reply ? std::get_if<node::Letters>(&*reply) : nullptr;
+    if (held == nullptr || !cluster_.node(host).is_honest()) continue;
+    oracle_.check_inbox(host, held->letters, cluster_.node(host).latest_ms() / 1000 + 1);
+    if (!held->letters.empty()) cluster_.count("inboxes checked");
+  }
+}
+
 bool Clients::get_certificate(const std::string& who) {
   begin(who, "ssh-cert");
-  oracle_.attempt_begins({Attempt::Kind::certificate, who}, reached_by(who));
-  const bool is_signed =
-      sign(who, request_by(who, certificate_statement(who, "certificates", who, 600)));
-  quorum_.count(is_signed ? "certificates" : "certificates refused");
+  begin_attempt({Attempt::Kind::certificate, who}, users_root);
+  const bool is_signed = sign(who, request_by(who, certificate_statement(who, "staff", who, 600)));
+  cluster_.count(is_signed ? "SSH certificates" : "SSH certificates refused");
   return is_signed;
 }
 
 std::string Clients::token_of(const std::string& guest, const std::string& nonce) {
-  const std::string claims =
-      std::string(R"({"aud":"quorate","iss":")") + provider_url + R"(","sub":")" + guest +
-      R"(","email":")" + guest + R"(@corp.example","email_verified":true,"groups":[")" +
-      (guest == rightful_guest ? "eng" : "sales") + R"("],"nonce":")" + nonce + R"(","iat":)" +
-      std::to_string(quorum_.now_s()) + R"(,"exp":)" + std::to_string(quorum_.now_s() + 300) + "}";
+  const std::string claims = std::string(R"({"aud":"quorate","iss":")") + provider_url +
+                             R"(","sub":")" + guest + R"(","email":")" + guest +
+                             R"(@corp.example","email_verified":true,"groups":[")" +
+                             (guest == rightful_guest ? "eng" : "sales") + R"("],"nonce":")" +
+                             nonce + R"(","iat":)" + std::to_string(cluster_.now_s()) +
+                             R"(,"exp":)" + std::to_string(cluster_.now_s() + 300) + "}";
   const std::string body =
       to_base64url(bytes_of(R"({"alg":"EdDSA","kid":"k"})")) + "." + to_base64url(bytes_of(claims));
-  return body + "." + to_base64url(quorum_.person("provider").key.sign(bytes_of(body)));
+  return body + "." + to_base64url(cluster_.person("provider").key.sign(bytes_of(body)));
 }
 
 bool Clients::log_in(const std::string& guest) {
+  const Activities::Span span = cluster_.world.activities.begin(Activity::login);
   begin(guest, "login");
-  oracle_.attempt_begins({Attempt::Kind::login, guest}, reached_by(guest));
+  begin_attempt({Attempt::Kind::login, guest}, users_root);
   std::vector<login::Offered> offers;
-  for (const Host host : quorum_.members()) {
+  for (const Host host : members(users_root)) {
     const auto told = ask_for<node::Description>(guest, host, in_full);
     if (!told || !told->details) continue;
     for (const details::Login& one : told->details->logins)
-      offers.push_back({Quorum::name_of(host), one, quorum_.shape.threshold});
+      offers.push_back(
+          {cluster_.name_of(host), one, static_cast<std::uint16_t>(cluster_.shape.threshold)});
   }
   const Result<details::Login> offer = login::agreed_offer(offers, "");
   if (!offer) return end_attempt(guest, false);
@@ -195,27 +209,28 @@ bool Clients::log_in(const std::string& guest) {
       statement::parse(
           certificate_statement(guest, offer->profile, names.principal, offer->validity_s))
           .value();
-  wanted.nonce = statement::guest_nonce(wanted.nonce, quorum_.person(guest).key.public_key());
+  wanted.nonce = statement::guest_nonce(wanted.nonce, cluster_.person(guest).key.public_key());
   const Bytes asked = statement::encode(wanted);
   const std::string token = token_of(guest, statement::token_nonce(wanted));
   const request::Request request{asked, {{request::oidc, Bytes(token.begin(), token.end())}}};
   // It goes on without a pass too: the nodes must refuse.
-  for (const Host host : quorum_.members()) ask(guest, host, node::Visit{request::encode(request)});
+  for (const Host host : members(users_root))
+    ask(guest, host, node::Visit{request::encode(request)});
   const bool is_signed = sign(guest, request);
-  quorum_.count(is_signed ? "logins" : "logins refused");
+  cluster_.count(is_signed ? "logins" : "logins refused");
   return is_signed;
 }
 
 std::vector<letters::Held> Clients::ask_inboxes(const std::string& who,
                                                 const node::InboxAsk& what) {
   std::vector<letters::Held> held;
-  for (const Host host : quorum_.members()) {
+  for (const Host host : members(files_root)) {
     const auto shown = ask_for<node::Letters>(who, host, what);
     if (!shown) continue;
     for (const inbox::Letter& letter : shown->letters)
-      held.push_back({Quorum::name_of(host), letter});
+      held.push_back({cluster_.name_of(host), letter});
   }
-  for (const letters::Summary& one : letters::summarize_each(held, quorum_.shape.threshold))
+  for (const letters::Summary& one : letters::summarize_each(held, cluster_.shape.threshold))
     oracle_.check_summary(one);
   return held;
 }
@@ -225,26 +240,27 @@ letters::Id Clients::request_file(const std::string& who) {
   const request::Request request =
       request_by(who, new_statement(files_root, "files", statement::File{"file", {}, 1, "a"}));
   const letters::Id id = statement::request_id(request.statement);
-  quorum_.say(who, "asks for " + letters::short_id(id));
+  cluster_.say(who, "asks for " + letters::short_id(id));
   waiting_.emplace(id, Waiting{who, request});
   oracle_.requested(id, who);
-  oracle_.attempt_begins({Attempt::Kind::file, who, id}, reached_by(who));
+  begin_attempt({Attempt::Kind::file, who, id}, files_root);
   sign(who, request);
   ask_inboxes(who, {{id.begin(), id.end()}, request::encode(request)});
   return id;
 }
 
 void Clients::answer(const std::string& who, const letters::Id& id, bool approves) {
+  const Activities::Span span = cluster_.world.activities.begin(Activity::approval);
   begin(who, (approves ? "approve " : "decline ") + letters::short_id(id));
   ask_inboxes(who, {});
   node::InboxAsk brought{{id.begin(), id.end()}};
   std::optional<request::Request> request = letters::request_of(ask_inboxes(who, brought));
   if (!request) return;
   if (request->statement != waiting_.at(id).request.statement)
-    return oracle_.violate("P21", who + " is shown another request than " + letters::short_id(id));
-  const Person& approver = quorum_.person(who);
+    return cluster_.violate("P21", who + " is shown another request than " + letters::short_id(id));
+  const Person& approver = cluster_.person(who);
   if (approves) {
-    const request::Evidence approval = approval_by(approver, *request, quorum_.now_s());
+    const request::Evidence approval = approval_by(approver, *request, cluster_.now_s());
     waiting_.at(id).approvals.emplace(approval, who);
     oracle_.approved(id, who);
     request::add(*request, approval).value();
@@ -254,7 +270,7 @@ void Clients::answer(const std::string& who, const letters::Id& id, bool approve
     brought.decline = {"no",
                        approver.sshsig(inbox::decline_namespace, inbox::decline_message(id, "no"))};
   }
-  quorum_.count(approves ? "approvals" : "declines");
+  cluster_.count(approves ? "approvals" : "declines");
   ask_inboxes(who, brought);
 }
 
@@ -265,25 +281,25 @@ bool Clients::sign_waiting(const letters::Id& id, bool is_greedy) {
   request::Request request = own.request;
   const auto held = ask_inboxes(who, {{id.begin(), id.end()}, request::encode(request)});
   letters::NewApprovals found =
-      letters::new_approvals(request, held, quorum_.shape.threshold, quorum_.now_s());
+      letters::new_approvals(request, held, cluster_.shape.threshold, cluster_.now_s());
   for (const request::Evidence& one : found.agreed) {
     if (!own.approvals.contains(one))
-      oracle_.violate("P21", who + " takes an approval that only hostile nodes have");
+      cluster_.violate("P21", who + " takes an approval that only hostile nodes have");
   }
   if (is_greedy) {
     for (const auto& one : found.doubtful) found.agreed.push_back(one.approval);
-    found.agreed.push_back(approval_by(quorum_.person(who), request, quorum_.now_s()));
+    found.agreed.push_back(approval_by(cluster_.person(who), request, cluster_.now_s()));
     own.approvals.emplace(found.agreed.back(), who);
   }
-  letters::add_approvals(request, found.agreed, quorum_.now_s());
+  letters::add_approvals(request, found.agreed, cluster_.now_s());
   Attempt attempt{Attempt::Kind::file, who, id};
   for (const request::Evidence& one : request.evidence) {
     if (one.type == request::approval)
       attempt.carried.insert(own.approvals.contains(one) ? own.approvals.at(one) : intruder);
   }
-  oracle_.attempt_begins(std::move(attempt), reached_by(who));
+  begin_attempt(std::move(attempt), files_root);
   const bool is_signed = sign(who, request);
-  quorum_.count(is_signed ? "files" : "files refused");
+  cluster_.count(is_signed ? "files" : "files refused");
   return is_signed;
 }
 

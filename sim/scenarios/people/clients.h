@@ -13,7 +13,7 @@ namespace quorate::sim::staff {
 class Clients {
  public:
   // `meanwhile` is called before each ask. Every home begins with the members of now.
-  Clients(Quorum& quorum, Oracle& oracle, std::function<void()> meanwhile);
+  Clients(Staff& staff, std::function<void()> meanwhile);
 
   // The administrator, who is told of each new address, brings the nodes the cards that they lack.
   void carry_cards();
@@ -28,8 +28,13 @@ class Clients {
   // Nothing happens unless the approver finds the request in the inboxes.
   void answer(const std::string& who, const letters::Id& id, bool approves);
 
-  // The members that are up where this person's roster seeks them.
-  Hosts reached_by(const std::string& who);
+  // The administrator lists each inbox (P22).
+  void check_inboxes();
+
+  // The root's members that are up where this person's roster seeks them.
+  Hosts reached_by(const std::string& who, const std::string& root);
+  // Whether this request is the one of the present attempt.
+  bool is_attempted(const Bytes& request) const { return request == attempted_; }
 
  private:
   struct Waiting {
@@ -39,6 +44,10 @@ class Clients {
   };
 
   void begin(const std::string& who, const std::string& words);
+  Hosts members(const std::string& root) const {
+    return cluster_.members_of(cluster_.newest(root));
+  }
+  void begin_attempt(Attempt attempt, const std::string& root);
   bool knows_address(const std::string& who, Host host);
   template <typename Wanted>
   std::optional<Wanted> ask_for(const std::string& who, Host host, const node::Ask& what);
@@ -52,13 +61,16 @@ class Clients {
   bool sign(const std::string& who, const request::Request& request);
   bool end_attempt(const std::string& who, bool is_signed);
 
-  Quorum& quorum_;
+  Staff& staff_;
+  Cluster& cluster_;
   Oracle& oracle_;
   Forger forger_;
   std::function<void()> meanwhile_;
   home::Roster written_;
   std::map<std::string, home::Learned> learned_;
   std::map<letters::Id, Waiting> waiting_;
+  Time begun_ = 0;  // the present attempt
+  Bytes attempted_;
 };
 
 }  // namespace quorate::sim::staff

@@ -30,7 +30,7 @@ void Forger::choose_lie() {
 }
 
 void Forger::falsify(Host host, const node::Ask& ask, node::Answer& answer) {
-  if (!quorum_.shape.hostile.contains(host)) return;
+  if (!staff_.hostile.contains(host)) return;
   const auto* const for_inbox = std::get_if<node::InboxAsk>(&ask);
   if (for_inbox != nullptr && !for_inbox->approved.empty()) {
     const request::Request brought = request::decode(for_inbox->approved).value();
@@ -51,7 +51,7 @@ void Forger::falsify(Host host, const node::Ask& ask, node::Answer& answer) {
 
 // Each is newer than any true card, and has the name of an honest node.
 void Forger::forge_cards(Host host, node::Description& told) {
-  const home::RosterNode victim = quorum_.entry(stream_.below(quorum_.shape.machines));
+  const home::RosterNode victim = staff_.entry(stream_.below(cluster_.shape.machines));
   const auto card_of = [&](const ed25519::SigningKey& key) {
     const card::NodeCard card{quorum_name,
                               victim.name,
@@ -59,21 +59,21 @@ void Forger::forge_cards(Host host, node::Description& told) {
                               {"evil.example", 1},
                               {},
                               key.public_key(),
-                              quorum_.person("forger").key.public_key(),
-                              quorum_.now_s() + 60};
-    oracle_.card_signed(card);
+                              cluster_.person("forger").key.public_key(),
+                              cluster_.now_s() + 60};
+    staff_.oracle.card_signed(card);
     return card::sign(card, key).value();
   };
-  const ed25519::SigningKey& stranger = quorum_.person(intruder).key;
+  const ed25519::SigningKey& stranger = cluster_.person(intruder).key;
   told.cards.push_back(card_of(stranger));
   told.cards.push_back(card_of(stranger));
   replace_key(told.cards.back().body, stranger.public_key(), victim.identity);
-  if (lie_ == Lie::gloomy) told.cards.push_back(card_of(quorum_.key(host)));
+  if (lie_ == Lie::gloomy) told.cards.push_back(card_of(cluster_.node(host).identity()));
 
   // It says that the stranger is a member in its own place.
   for (node::RootLine& line : told.roots)
-    replace_key(line.record, quorum_.key(host).public_key(), stranger.public_key());
-  quorum_.count("forged cards");
+    replace_key(line.record, cluster_.node(host).identity().public_key(), stranger.public_key());
+  cluster_.count("forged cards");
 }
 
 void Forger::forge_offers(std::vector<details::Login>& offers) const {
@@ -83,32 +83,32 @@ void Forger::forge_offers(std::vector<details::Login>& offers) const {
     offer.extensions = {"permit-port-forwarding"};
   }
   // To be counted more than once.
-  if (!offers.empty()) offers.resize(quorum_.shape.members, details::Login(offers.front()));
+  if (!offers.empty()) offers.resize(cluster_.shape.members, details::Login(offers.front()));
 }
 
 std::vector<inbox::Letter> Forger::forged_letters(const node::InboxAsk& ask) {
   std::vector<inbox::Letter> all;
-  const std::uint64_t now_s = quorum_.now_s();
+  const std::uint64_t now_s = cluster_.now_s();
   for (const auto& [id, known] : requests_) {
     if (!ask.id.empty() && !std::ranges::equal(ask.id, id)) continue;
-    inbox::Letter letter{id,         {},         inbox::State::waiting, "carol",
+    inbox::Letter letter{id,         {},         inbox::State::waiting, "cleo",
                          "files",    files_root, "a harmless file",     now_s,
                          now_s + 600};
     request::Request shown = known;
     if (lie_ == Lie::rosy) {
       letter.state = inbox::State::ready;
-      letter.approved_by = {"dave", "dave", "dave", intruder};
-      request::add(shown, approval_by(quorum_.person(intruder), shown, now_s)).value();
+      letter.approved_by = {"dan", "dan", "dan", intruder};
+      request::add(shown, approval_by(cluster_.person(intruder), shown, now_s)).value();
     } else {
-      letter.declined = {{"carol", "no"}, {"dave", "no"}};
+      letter.declined = {{"cleo", "no"}, {"dan", "no"}};
       shown = requests_.begin()->second;  // perhaps another request than the id says
     }
     letter.request = request::encode(shown);
     all.push_back(letter);
-    quorum_.count("forged letters");
+    cluster_.count("forged letters");
     if (!ask.id.empty()) continue;
     letter.id.back() ^= 1;  // of a request that nobody made
-    all.insert(all.end(), quorum_.shape.members, letter);
+    all.insert(all.end(), cluster_.shape.members, letter);
   }
   return all;
 }

@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include "sim/scenarios/people/quorum.h"
+#include "sim/scenarios/people/staff.h"
 
 namespace quorate::sim::staff {
 
@@ -13,8 +13,8 @@ request::Evidence approval_by(const Person& who, const request::Request& request
 
 class Forger {
  public:
-  Forger(Quorum& quorum, Oracle& oracle)
-      : quorum_(quorum), oracle_(oracle), stream_(quorum.seed, "people/lies") {}
+  explicit Forger(Staff& staff)
+      : staff_(staff), cluster_(staff.cluster), stream_(staff.cluster.seed, "people/lies") {}
 
   // Before each command.
   void choose_lie();
@@ -27,8 +27,8 @@ class Forger {
   void forge_offers(std::vector<details::Login>& offers) const;
   std::vector<inbox::Letter> forged_letters(const node::InboxAsk& ask);
 
-  Quorum& quorum_;
-  Oracle& oracle_;
+  Staff& staff_;
+  Cluster& cluster_;
   Stream stream_;
   Lie lie_ = Lie::none;
   std::map<letters::Id, request::Request> requests_;  // that were brought to any of them

@@ -40,7 +40,7 @@ void Oracle::decided(Host host, const Decided& now) {
 // A node keeps one approval where one is enough, and drops it if that approver has left.
 void Oracle::excuse_lapsed_approval(Host host, inbox::Letter& letter) {
   const auto has_left = [&](const std::string& who) {
-    return is_approver(who) && !admits(host, who);
+    return is_approver(who) && !is_welcome(host, who);
   };
   if (std::ranges::any_of(requests_[letter.id].approvers, has_left)) letter.approved_by.clear();
 }
@@ -56,19 +56,34 @@ void Oracle::attempt_begins(Attempt attempt, const Hosts& reached) {
   }
 }
 
-void Oracle::partial_given(Host host) {
-  if (hostile_.contains(host) || may_sign(host)) return;
-  violate("P20", "an honest node signs for " + attempt_.requester +
-                     (admits_requester(host) ? " without an approval that counts there"
-                                             : ", whom its operator does not admit"));
+void Oracle::partial_given(Host host, const Names& revoked) {
+  if (revoked.contains(attempt_.kind == Attempt::Kind::login ? "corp:" + attempt_.requester
+                                                             : attempt_.requester))
+    return violate_("P17", "a node signs for " + attempt_.requester + ", who is on its list");
+  if (hostile_.contains(host)) return;
+  if (may_sign(host)) {
+    Names standing = requests_[attempt_.id].approvers;
+    std::erase_if(standing, [&](const std::string& who) { return revoked.contains(who); });
+    if (!has_approval(host, standing))
+      violate_("P17", "a node signs for " + attempt_.requester +
+                          " with the approval of somebody on its list");
+    return;
+  }
+  violate_("P20", "an honest node signs for " + attempt_.requester +
+                      (admits_requester(host) ? " without an approval that counts there"
+                                              : ", whom its operator does not admit"));
 }
 
 void Oracle::attempt_ends(bool is_signed) {
   std::erase_if(willing_, [&](Host host) { return !signers_.contains(host); });
   if (is_signed && willing_.size() < threshold_)
-    violate("P20", attempt_.requester + " has a signature that fewer than a threshold allow");
-  if (!is_signed && able_.size() >= threshold_)
-    violate("P5", attempt_.requester + " gets no signature, though a threshold must give one");
+    violate_("P20", attempt_.requester + " has a signature that fewer than a threshold allow");
+  const auto is_named = [&](const std::string& who) { return named_.contains(who); };
+  const bool may_be_revoked =
+      is_named(attempt_.kind == Attempt::Kind::login ? guest_on_lists : attempt_.requester) ||
+      std::ranges::any_of(attempt_.carried, is_named);
+  if (!is_signed && !may_be_revoked && able_.size() >= threshold_)
+    violate_("P5", attempt_.requester + " gets no signature, though a threshold must give one");
 }
 
 void Oracle::check_roster(const home::Roster& written, const home::Roster& merged) {
@@ -89,16 +104,16 @@ void Oracle::check_roster(const home::Roster& written, const home::Roster& merge
     const bool is_sound = own != nullptr ? own->name == node.name && own->address == node.address
                                          : has_card(is_its_card) && is_its_address(node.address);
     if (own == nullptr && !members_.contains(node.identity))
-      violate("P21", "a roster takes " + node.name + ", which was never a member");
+      violate_("P21", "a roster takes " + node.name + ", which was never a member");
     if (!is_sound || (node.moved_to && !is_its_address(*node.moved_to)))
-      violate("P21", "a roster says of " + node.name + " what that node has not signed");
+      violate_("P21", "a roster says of " + node.name + " what that node has not signed");
   }
 }
 
 void Oracle::check_summary(const letters::Summary& summary) {
   const Request& truth = requests_[summary.id];
   const auto believes = [&](const std::string& what) {
-    violate("P21", "a client believes that " + letters::short_id(summary.id) + " " + what);
+    violate_("P21", "a client believes that " + letters::short_id(summary.id) + " " + what);
   };
   if (summary.is_confirmed && truth.requester.empty()) believes("was asked for");
   if (summary.requester && *summary.requester != truth.requester)
@@ -115,7 +130,7 @@ void Oracle::check_summary(const letters::Summary& summary) {
 void Oracle::check_offer(const details::Login& offer) {
   if (offer.issuer != provider_url || offer.validity_s > login_validity_s ||
       !offer.extensions.empty())
-    violate("P21", "a client follows a login that no honest node offers, at " + offer.issuer);
+    violate_("P21", "a client follows a login that no honest node offers, at " + offer.issuer);
 }
 
 void Oracle::letter_acknowledged(Host host, const inbox::Letter& letter) {
@@ -123,21 +138,24 @@ void Oracle::letter_acknowledged(Host host, const inbox::Letter& letter) {
   excuse_lapsed_approval(host, acknowledged_[host][letter.id] = letter);
 }
 
-void Oracle::check_inbox(Host host, const std::vector<inbox::Letter>& all) {
-  for (const auto& [id, before] : acknowledged_[host]) {
-    if (!admits(host, before.requester)) continue;  // then it is not shown
-    const std::string lost = "after a crash, a node has lost of " + letters::short_id(id);
+void Oracle::check_inbox(Host host, const std::vector<inbox::Letter>& all, std::uint64_t latest_s) {
+  for (auto& [id, before] : acknowledged_[host]) {
+    // Then it is not shown.
+    if (!is_welcome(host, before.requester) || (latest_s > 0 && before.not_after <= latest_s))
+      continue;
+    excuse_lapsed_approval(host, before);
+    const std::string lost = "a node has lost of " + letters::short_id(id);
     const auto now = std::ranges::find(all, id, &inbox::Letter::id);
     if (now == all.end()) {
-      violate("P22", lost + " the letter");
+      violate_("P22", lost + " the letter");
       continue;
     }
     if (!before.approved_by.empty() && now->approved_by.empty())
-      violate("P22", lost + " the approval");
+      violate_("P22", lost + " the approval");
     for (const inbox::Declined& one : before.declined) {
       if (std::ranges::count(now->declined, one) == 0 &&
           !requests_[id].approvers.contains(one.person))
-        violate("P22", lost + " that " + one.person + " declined");
+        violate_("P22", lost + " that " + one.person + " declined");
     }
   }
 }

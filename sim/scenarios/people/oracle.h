@@ -12,20 +12,20 @@
 #include "client/signing/letters.h"
 #include "proto/wire/details.h"
 #include "proto/wire/node_card.h"
+#include "sim/scenarios/cluster.h"
 
 namespace quorate::sim::staff {
 
-using Host = std::size_t;
-using Hosts = std::set<Host>;
 using Names = std::set<std::string>;
 
-// The groups of those whom operators admit. Erin is in none. Only hostile operators admit Mallory.
+// The groups of those whom operators admit. Erin is in none. Only hostile operators admit Mia.
 inline bool is_engineer(const std::string& who) { return who == "alice" || who == "bob"; }
 inline bool is_approver(const std::string& who) {
-  return who == "alice" || who == "carol" || who == "dave";
+  return who == "alice" || who == "cleo" || who == "dan";
 }
 // The provider has this guest in the group that may log in, and no other.
 inline constexpr const char* rightful_guest = "gina";
+inline constexpr const char* guest_on_lists = "corp:gina";
 
 // What honest nodes offer for logins.
 inline constexpr const char* provider_url = "https://id.example";
@@ -46,15 +46,14 @@ struct Attempt {
   Names carried{};   // whose approvals the request has
 };
 
-struct Breach {
-  std::string property;
-  std::string what;
-};
-
 class Oracle {
  public:
-  Oracle(std::size_t threshold, Hosts hostile)
-      : threshold_(threshold), hostile_(std::move(hostile)) {}
+  // `named` outlives it: those whom a node may take for revoked.
+  Oracle(std::size_t threshold, Hosts hostile, const Names& named, Violate violate)
+      : threshold_(threshold),
+        hostile_(std::move(hostile)),
+        named_(named),
+        violate_(std::move(violate)) {}
 
   // --- what happens
   void decided(Host host, const Decided& now);
@@ -72,7 +71,8 @@ class Oracle {
 
   // --- P20 and P5. One attempt at a time. `reached`: members that are up where its client seeks them.
   void attempt_begins(Attempt attempt, const Hosts& reached);
-  void partial_given(Host host);
+  // `revoked`: those whom this node must take for revoked (P17).
+  void partial_given(Host host, const Names& revoked = {});
   void attempt_ends(bool is_signed);
 
   // --- P21
@@ -82,12 +82,8 @@ class Oracle {
 
   // --- P22
   void letter_acknowledged(Host host, const inbox::Letter& letter);
-  void check_inbox(Host host, const std::vector<inbox::Letter>& all);
-
-  void violate(std::string property, std::string what) {
-    breaches_.push_back({std::move(property), std::move(what)});
-  }
-  const std::vector<Breach>& breaches() const { return breaches_; }
+  // Letters that end by `latest_s` may be gone.
+  void check_inbox(Host host, const std::vector<inbox::Letter>& all, std::uint64_t latest_s = 0);
 
  private:
   struct Request {
@@ -97,6 +93,9 @@ class Oracle {
   };
 
   bool admits(Host host, const std::string& who) { return decided_[host].admitted.contains(who); }
+  bool is_welcome(Host host, const std::string& who) {
+    return admits(host, who) && !named_.contains(who);
+  }
   bool admits_requester(Host host);
   bool has_approval(Host host, const Names& approvers);
   bool may_sign(Host host);
@@ -105,6 +104,8 @@ class Oracle {
 
   std::size_t threshold_;
   Hosts hostile_;
+  const Names& named_;
+  Violate violate_;
   std::map<Host, Decided> decided_;
   std::vector<card::NodeCard> cards_;
   std::set<ed25519::Point> members_;  // now or earlier
@@ -115,7 +116,6 @@ class Oracle {
   Attempt attempt_{};
   Hosts willing_;  // hostile, or allowed to sign at some moment of the attempt
   Hosts able_;     // honest, up and bound to sign throughout it
-  std::vector<Breach> breaches_;
 };
 
 }  // namespace quorate::sim::staff

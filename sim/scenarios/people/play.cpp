@@ -3,47 +3,84 @@
 #include <algorithm>
 #include <deque>
 
+#include "sim/scenarios/commands/roots.h"
 #include "sim/scenarios/people/clients.h"
 
 namespace quorate::sim::staff {
 namespace {
 
-// It is honest and stays where it is. A client that can reach no node can't learn of the others.
-constexpr Host anchor = 0;
-
-Shape draw_shape(Stream& stream) {
-  constexpr std::array<std::pair<std::size_t, std::uint16_t>, 5> sizes = {
-      {{3, 2}, {3, 2}, {4, 2}, {4, 3}, {5, 3}}};
-  const auto [members, threshold] = sizes.at(stream.below(sizes.size()));
-  Shape shape{members, threshold, members + stream.below(3), {}};
-  for (std::size_t left = threshold - 1U; left > 0; --left) {
-    if (stream.chance(percent(85)))
-      shape.hostile.insert(stream.between(anchor + 1, shape.machines - 1));
-  }
-  return shape;
-}
-
-Decided draw_decided(Stream& stream) {
-  Decided decided{{}, stream.chance(percent(70))};
-  for (const char* who : colleagues) {
-    if (stream.chance(percent(75))) decided.admitted.insert(who);
-  }
-  return decided;
-}
-
-class Play {
+class Play final : public Workload {
  public:
-  Play(Quorum& quorum, Oracle& oracle)
-      : quorum_(quorum),
-        oracle_(oracle),
-        steps_(quorum.seed, "people/steps"),
-        faults_(quorum.seed, "people/faults"),
-        clients_(quorum, oracle, [this] { interrupt(); }),
-        next_spare_(quorum.shape.members) {}
+  explicit Play(Cluster& cluster)
+      : cluster_(cluster),
+        staff_(cluster),
+        steps_(cluster.seed, "people/steps"),
+        clients_(staff_, [this] { interrupt(); }),
+        next_spare_(cluster.shape.members) {
+    cluster.revocable.insert(cluster.revocable.end(),
+                             {"bob", "cleo", "cleo", "cleo", "dan", guest_on_lists});
+  }
 
-  void run() {
-    for (auto left = steps_.between(15, 40); left > 0 && oracle_.breaches().empty(); --left) step();
-    if (oracle_.breaches().empty()) settle();
+  void prepare() override {
+    if (!create_root(cluster_, home_, users_root, "ssh-user-ca") ||
+        !create_root(cluster_, home_, files_root, "file"))
+      cluster_.violate("P5", "the people's roots are not made in peace");
+  }
+
+  void play(Stream& draws) override {
+    steps_ = draws;
+    if (steps_.chance(one_in(4))) plan_chores();
+    cluster_.wait_for_moment();
+    const std::uint64_t drawn = steps_.below(100);
+    if (drawn < 12) {
+      clients_.get_certificate(mostly("alice", "bob"));
+    } else if (drawn < 42) {
+      if (has_request() && steps_.chance(one_in(2)))
+        cluster_.world.fibers.start([this, id = *request_] { clients_.answer("cleo", id, true); });
+      clients_.log_in(steps_.chance(percent(70)) ? rightful_guest : "gus");
+    } else if (drawn < 88) {
+      go_on_with_request();
+    } else {
+      change_a_machine();
+    }
+  }
+
+  void settle() override {
+    chores_.clear();
+    for (const char* root : {users_root, files_root}) (void)settle_root(cluster_, home_, root);
+    Hosts honest;
+    for (const Host host : cluster_.members_of(cluster_.newest(files_root))) {
+      if (staff_.hostile.contains(host) || !cluster_.node(host).is_honest()) continue;
+      honest.insert(host);
+      staff_.decide(host, {{colleagues.begin(), colleagues.end()}, true});
+    }
+    // The oracle demands each signature that enough members must give.
+    cluster_.wait_for_moment();
+    clients_.carry_cards();
+    const letters::Id id = clients_.request_file("bob");
+    clients_.answer("cleo", id, true);
+    clients_.sign_waiting(id, false);
+    clients_.log_in(rightful_guest);
+    clients_.check_inboxes();
+    const bool is_known = staff_.decided(staff_.anchor()).admitted.contains("bob") &&
+                          std::ranges::all_of(cluster_.nodes, &NodeHost::is_honest);
+    if (is_known && !std::ranges::includes(clients_.reached_by("bob", files_root), honest))
+      cluster_.violate("P5", "a roster has not learned where an honest member is");
+  }
+
+  void judged(NodeHost& node, std::span<const node::Asked> asks,
+              std::span<const std::optional<node::Answer>> answers) override {
+    const Host host = cluster_.host_of(node.identity().public_key());
+    for (std::size_t i = 0; i < asks.size(); ++i) {
+      if (!answers[i] || !std::holds_alternative<node::PartialAnswer>(*answers[i]) ||
+          !clients_.is_attempted(std::get<node::SignAsk>(asks[i].ask).request))
+        continue;
+      Names revoked;
+      for (const std::string& who : cluster_.revocable) {
+        if (cluster_.must_refuse(host, who)) revoked.insert(who);
+      }
+      staff_.oracle.partial_given(host, revoked);
+    }
   }
 
  private:
@@ -61,36 +98,22 @@ class Play {
     if (steps_.chance(one_in(4))) return anybody();
     return steps_.chance(one_in(2)) ? one : other;
   }
-  letters::Id recent_request() {
-    if (requests_.empty()) requests_.push_back(clients_.request_file("bob"));
-    return steps_.chance(percent(70)) ? requests_.back()
-                                      : requests_.at(steps_.below(requests_.size()));
-  }
 
-  void step() {
-    const std::uint64_t drawn = steps_.below(100);
-    if (drawn < 12) {
-      clients_.get_certificate(mostly("alice", "bob"));
-    } else if (drawn < 22) {
-      clients_.log_in(steps_.chance(percent(60)) ? rightful_guest : "gus");
-    } else if (drawn < 30) {
-      requests_.push_back(clients_.request_file(mostly("alice", "bob")));
-    } else if (drawn < 46) {
-      const letters::Id id = recent_request();
-      const std::string who = mostly("carol", "dave");
-      clients_.answer(who, id, steps_.chance(percent(70)));
-    } else if (drawn < 60) {
-      const letters::Id id = recent_request();
-      clients_.sign_waiting(id, steps_.chance(one_in(4)));
-    } else if (drawn < 72) {
-      plan_chores();
-    } else if (drawn < 78) {
-      cut_power();
-    } else if (drawn < 92) {
-      for (Host host = 0; host < quorum_.shape.machines; ++host) quorum_.start(host);
-    } else {
-      change_a_machine();
+  bool has_request() const { return request_ && cluster_.now() - requested_at_ < 6 * hour; }
+
+  // Somebody asks, somebody answers, and the requester tries again. Each may be left for later.
+  void go_on_with_request() {
+    if (!has_request() || steps_.chance(one_in(3))) {
+      requested_at_ = cluster_.now();
+      request_ = clients_.request_file(mostly("alice", "bob"));
     }
+    if (steps_.chance(percent(80))) {
+      // Somebody who has been revoked is the most eager.
+      const std::string who = mostly("cleo", cluster_.named.contains("cleo") ? "cleo" : "dan");
+      clients_.answer(who, *request_, steps_.chance(percent(75)));
+    }
+    if (steps_.chance(percent(70))) clients_.sign_waiting(*request_, steps_.chance(one_in(4)));
+    clients_.check_inboxes();
   }
 
   // Each operator in their own time, and some never.
@@ -99,9 +122,8 @@ class Play {
         steps_.chance(one_in(5)) ? "" : colleagues.at(steps_.below(colleagues.size()));
     const bool admits = steps_.chance(percent(55));
     std::vector<Host> hosts;
-    for (Host host = 0; host < quorum_.shape.machines; ++host) {
-      if (!quorum_.shape.hostile.contains(host) && steps_.chance(percent(80)))
-        hosts.push_back(host);
+    for (Host host = 0; host < cluster_.size(); ++host) {
+      if (!staff_.hostile.contains(host) && steps_.chance(percent(80))) hosts.push_back(host);
     }
     steps_.shuffle(hosts);
     for (const Host host : hosts) chores_.push_back({host, who, admits});
@@ -110,7 +132,7 @@ class Play {
   void do_chore() {
     const Chore chore = std::move(chores_.front());
     chores_.pop_front();
-    Decided now = quorum_.decided(chore.host);
+    Decided now = staff_.decided(chore.host);
     if (chore.who.empty()) {
       now.takes_guests = chore.admits;
     } else if (chore.admits) {
@@ -118,82 +140,43 @@ class Play {
     } else {
       now.admitted.erase(chore.who);
     }
-    quorum_.decide(chore.host, std::move(now));
-  }
-
-  void cut_power() {
-    const Host host = faults_.below(quorum_.shape.machines);
-    const std::uint64_t n = faults_.chance(percent(60)) ? faults_.log_uniform(1, 30) : 0;
-    quorum_.cut_power(
-        host, n, std::array{Cut::drop, Cut::keep, Cut::subset, Cut::torn}.at(faults_.below(4)));
+    staff_.decide(chore.host, std::move(now));
   }
 
   // Between two asks of a command.
   void interrupt() {
-    if (is_calm_) return;
-    if (!chores_.empty() && faults_.chance(one_in(6))) do_chore();
-    if (faults_.chance(one_in(150))) cut_power();
-    if (faults_.chance(one_in(10))) quorum_.start(faults_.below(quorum_.shape.machines));
+    if (!chores_.empty() && steps_.chance(one_in(8))) do_chore();
   }
 
   void change_a_machine() {
-    const Host host = quorum_.members().at(steps_.between(anchor + 1, quorum_.shape.members - 1));
-    if (next_spare_ < quorum_.shape.machines && steps_.chance(one_in(2))) {
-      quorum_.replace(host, next_spare_++);
+    const Host host = steps_.below(staff_.anchor());
+    Hosts members = cluster_.members_of(cluster_.newest(files_root));
+    if (next_spare_ < cluster_.size() && steps_.chance(one_in(2)) && members.erase(host) > 0) {
+      cluster_.count("replacements");
+      members.insert(next_spare_++);
+      for (const char* root : {users_root, files_root})
+        reshare(cluster_, home_, root, {members, cluster_.shape.threshold}, {.is_at_once = true});
     } else {
-      quorum_.move(host);
+      staff_.move(host);
     }
     if (steps_.chance(percent(70))) clients_.carry_cards();
   }
 
-  void settle() {
-    quorum_.say("world", "all faults end");
-    is_calm_ = true;
-    quorum_.calm();
-    Hosts honest;
-    for (const Host host : quorum_.members()) {
-      if (quorum_.shape.hostile.contains(host)) continue;
-      honest.insert(host);
-      quorum_.cut_power(host, 0, Cut::drop);
-      quorum_.decide(host, {{colleagues.begin(), colleagues.end()}, true});
-      quorum_.start(host);
-    }
-    clients_.carry_cards();
-    const letters::Id id = clients_.request_file("bob");
-    clients_.answer("carol", id, true);
-    const bool is_served = clients_.sign_waiting(id, false) && clients_.get_certificate("alice") &&
-                           clients_.log_in(rightful_guest);
-    if (!is_served && honest.size() >= quorum_.shape.threshold)
-      oracle_.violate("P5", "all faults have ended, and somebody who is admitted is not served");
-    if (!std::ranges::includes(clients_.reached_by("bob"), honest))
-      oracle_.violate("P5", "a roster has not learned where an honest member is");
-  }
-
-  Quorum& quorum_;
-  Oracle& oracle_;
+  Cluster& cluster_;
+  Staff staff_;
   Stream steps_;
-  Stream faults_;
   Clients clients_;
+  Home home_{desk};
   Host next_spare_;
   std::deque<Chore> chores_;
-  std::vector<letters::Id> requests_;
-  bool is_calm_ = false;
+  std::optional<letters::Id> request_;
+  Time requested_at_ = 0;
 };
 
 }  // namespace
 
-Played play(Seed seed, Trace& trace) {
-  Stream stream(seed, "people/shape");
-  const Shape shape = draw_shape(stream);
-  Oracle oracle(shape.threshold, shape.hostile);
-  Quorum quorum(seed, shape, draw_decided(stream), trace, oracle);
-  std::string words = std::to_string(shape.threshold) + " of " + std::to_string(shape.members);
-  for (const Host host : shape.hostile) words += ", " + Quorum::name_of(host) + " is hostile";
-  quorum.say("world", words);
-  if (oracle.breaches().empty()) Play(quorum, oracle).run();
-  for (const Breach& one : oracle.breaches())
-    quorum.say("oracle", "BROKEN " + one.property + ": " + one.what);
-  return {quorum.tally, oracle.breaches(), quorum.true_time(), shape.members};
+std::unique_ptr<Workload> make_workload(Cluster& cluster) {
+  return std::make_unique<Play>(cluster);
 }
 
 }  // namespace quorate::sim::staff

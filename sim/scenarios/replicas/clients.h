@@ -3,57 +3,63 @@
 
 #pragma once
 
-#include <deque>
-#include <optional>
-#include <vector>
+#include <array>
 
-#include "crypto/frost/encoded.h"
 #include "sim/scenarios/replicas/site.h"
 
 namespace quorate::sim::replicated {
 
-// A replica's commitment, beside one that is made up for the other node.
-struct Session {
-  std::uint64_t epoch;
-  ByteArray<32> hiding;
-  std::vector<frost::EncodedCommitment> commitments;
-};
+inline constexpr const char* root_name = "fleet-ssh";
+inline constexpr const char* open_profile = "fleet";
+inline constexpr const char* owner = "olga";
+inline constexpr std::array colleagues = {"paul", "quinn", "rosa"};
+inline constexpr std::array leavers = {"sam", "tara", "uwe"};  // are revoked in this order
+inline constexpr const char* visitor = "heidi";
+// Its key signs revocation lists, and the operator has said `list trust` of it.
+inline constexpr const char* list_signer = "fleet-lists";
+
+// A replica's commitment, beside those that are made up for other members.
+using Session = node::SignAsk;
 
 class Clients {
  public:
-  explicit Clients(Site& site) : site_(site) {}
+  // Both outlive it.
+  Clients(Site& site, Wishes& wishes) : site_(site), cluster_(site.cluster), wishes_(wishes) {}
 
   // A serial of 0 is derived.
   const Wish& new_wish(const std::string& person, const char* profile = open_profile,
-                       std::uint64_t serial = 0);
-  const std::deque<Wish>& wishes() const { return wishes_; }
+                       std::uint64_t serial = 0) {
+    return wishes_.add(person, profile, cluster_.now_s() - 60, serial);
+  }
+  const std::deque<Wish>& wishes() const { return wishes_.all(); }
 
   // Empty: the replica gives none.
-  std::vector<Session> open_sessions(Host& host, std::size_t count);
+  std::vector<Session> open_sessions(Replica& replica, std::size_t count);
   // In one batch, each wish in the session at its place. Returns how many partials have left.
-  std::size_t sign(Host& host, const std::vector<const Wish*>& batch,
+  std::size_t sign(Replica& replica, const std::vector<const Wish*>& batch,
                    const std::vector<Session>& sessions);
   // Both steps.
-  std::size_t sign(Host& host, const std::vector<const Wish*>& batch);
-  // With the real coordinator and the other node, which shows that the replica's share is right.
-  bool get_certificate(Host& host);
+  std::size_t sign(Replica& replica, const std::vector<const Wish*>& batch);
+  // With the real coordinator and the other members, which shows that the replica's share is right.
+  bool get_certificate(Replica& replica);
 
   // The fault for which the replica refuses all. None: it serves.
-  std::optional<health::Fault> describe(Host& host);
+  std::optional<health::Fault> describe(Replica& replica);
   // Pulls the whole ledger for the oracle.
-  void audit(Host& host);
+  void audit(Replica& replica);
 
   // It revokes one more of the leavers, while there is one.
   void make_next_list();
   // The newest list. True: the replica has confirmed it.
-  bool publish(Host& host);
+  bool publish(Replica& replica);
 
-  std::optional<node::Answer> send_step(Host& host, const ceremony::Id& id,
+  std::optional<node::Answer> send_step(Replica& replica, std::uint64_t ceremony,
                                         const ceremony::Ask& step);
 
  private:
   Site& site_;
-  std::deque<Wish> wishes_;
+  Cluster& cluster_;
+  Wishes& wishes_;
   std::size_t lists_ = 0;
   node::Publish list_;
 };

@@ -32,6 +32,7 @@ struct Wiring {
   std::function<Instance&()> route;  // where a new connection leads
   std::function<std::uint64_t()> server_ms;
   std::function<void(Point)> at{};
+  store::Files* files = &disk;  // for the proof file and the archive
 };
 
 class Connection final : public store::Database, public store::Server {
@@ -47,6 +48,7 @@ class Connection final : public store::Database, public store::Server {
   void cut();
   // Calls `Wiring::at`, unless the process is looking at a row: SQLite could not keep that.
   void reach(Point point);
+  bool is_connected() const { return instance_ != nullptr; }
   // After how long the server would take the lock away. None: it is not held.
   std::optional<std::uint64_t> idle_ms() const;
 
@@ -54,7 +56,7 @@ class Connection final : public store::Database, public store::Server {
 
   store::Dialect dialect() const override { return store::Dialect::sqlite; }
   store::Server* server() override { return this; }
-  store::Files& files() const override { return wiring_.disk; }
+  store::Files& files() const override { return *wiring_.files; }
   std::filesystem::path folder() const override { return "/"; }
   [[nodiscard]] Result<store::Query> query(const char* sql) override;
   std::uint64_t total_changes() override { return changes_; }

@@ -8,20 +8,22 @@ namespace {
 // A new replica, after a failover, needs the most: all begin a round, prove in it, and note the others.
 constexpr int most_rounds_to_serve = 6;
 
-void disarm(Host& host) {
-  host.trap.reset();
-  host.disk.crash_at(0);
-  host.disk.fail_syncs(0);
-}
-
 }  // namespace
 
-Host& Faults::any_host() { return *site_.hosts().at(drawn_.below(site_.hosts().size())); }
+void Faults::disarm(Replica& replica) {
+  replica.trap.reset();
+  replica.disk.crash_at(0);
+  replica.disk.fail_syncs(0);
+}
 
-Host* Faults::any_idle_host() {
-  std::vector<Host*> idle;
-  for (Host* const host : site_.hosts()) {
-    if (host->is_idle()) idle.push_back(host);
+Replica& Faults::any_replica() {
+  return *site_.replicas().at(drawn_.below(site_.replicas().size()));
+}
+
+Replica* Faults::any_idle_replica() {
+  std::vector<Replica*> idle;
+  for (Replica* const replica : site_.replicas()) {
+    if (replica->is_idle()) idle.push_back(replica);
   }
   return idle.empty() ? nullptr : idle[drawn_.below(idle.size())];
 }
@@ -43,87 +45,95 @@ const Wish& Faults::any_wish() {
   return clients_.new_wish(owner);
 }
 
-void Faults::work_at(Host& host) {
-  if (!host.is_idle()) return;
+void Faults::work_at(Replica& replica) {
+  if (!replica.is_idle()) return;
   const std::uint64_t what = drawn_.below(6);
-  if (what == 0) return site_.beat(host);
-  if (what == 1) return (void)clients_.describe(host);
+  if (what == 0) return site_.beat(replica);
+  if (what == 1) return (void)clients_.describe(replica);
   std::vector<const Wish*> batch;
   for (auto left = what == 2 ? drawn_.between(2, 4) : 1; left > 0; --left)
     batch.push_back(&any_wish());
-  clients_.sign(host, batch);
+  clients_.sign(replica, batch);
 }
 
 // --- replicas
 
-void Faults::set_trap(Host& host, std::function<void()> action) {
+void Faults::set_trap(Replica& replica, std::function<void()> action) {
   constexpr std::array points = {Point::statement, Point::statement, Point::commit,
                                  Point::committed, Point::confirmed, Point::token};
   const Point point = points.at(drawn_.below(points.size()));
   const std::uint64_t n = point == Point::statement ? drawn_.between(1, 30) : drawn_.between(1, 2);
-  host.trap = Trap{point, n, std::move(action)};
+  replica.trap = Trap{point, n, std::move(action)};
 }
 
-void Faults::arm(Host& host, const Rival& rival) {
-  host.next_cut = std::array{Cut::drop, Cut::keep, Cut::subset, Cut::torn}.at(drawn_.below(4));
+void Faults::arm(Replica& replica, const Rival& rival) {
+  replica.next_cut = std::array{Cut::drop, Cut::keep, Cut::subset, Cut::torn}.at(drawn_.below(4));
   switch (drawn_.below(8)) {
     case 0:
     case 1:
-      return set_trap(host, [this, &host] {
-        site_.count("kills within a turn");
-        site_.kill(host);
+      return set_trap(replica, [this, &replica] {
+        cluster_.count("kills within a turn");
+        site_.kill(replica);
       });
     case 2:
-      return set_trap(host, [this, &host] {
-        site_.count("connections lost");
-        site_.say(host.name, "loses its connection");
-        host.connection->cut();
+      return set_trap(replica, [this, &replica] {
+        cluster_.count("connections lost");
+        cluster_.say(replica.name, "loses its connection");
+        replica.connection->cut();
       });
-    case 3: return host.disk.crash_at(host.disk.operations() + drawn_.between(1, 6));
+    case 3: return replica.disk.crash_at(replica.disk.operations() + drawn_.between(1, 6));
     case 4:
-      site_.say(host.name, "its disk will fail a sync");
-      return host.disk.fail_syncs(drawn_.between(1, 2));
-    default: return set_trap(host, [this, &host, &rival] { freeze(host, rival); });
+      cluster_.say(replica.name, "its disk will fail a sync");
+      return replica.disk.fail_syncs(drawn_.between(1, 2));
+    default: return set_trap(replica, [this, &replica, &rival] { freeze(replica, rival); });
   }
 }
 
-void Faults::trouble(Host& host, const std::function<void()>& work, const Rival& rival) {
-  arm(host, rival);
+void Faults::ambush(Replica& replica) {
+  set_trap(replica, [this, &replica, fails_over = drawn_.chance(percent(70))] {
+    cluster_.count("faults in others' turns");
+    fails_over && !site_.has_former() ? fail_over() : site_.kill(replica);
+  });
+  replica.trap->is_for_anybody = true;
+}
+
+void Faults::trouble(Replica& replica, const std::function<void()>& work, const Rival& rival) {
+  arm(replica, rival);
   work();
-  disarm(host);
+  disarm(replica);
 }
 
 // A turn asks for the lock once. The second time is there to find out if it does not.
-void Faults::race(Host& host, const std::function<void()>& work, const Rival& rival) {
-  host.trap = Trap{Point::lock, drawn_.between(1, 2), [&] {
-                     if (Host* const other = any_idle_host()) rival(*other);
-                   }};
+void Faults::race(Replica& replica, const std::function<void()>& work, const Rival& rival) {
+  replica.trap = Trap{Point::lock, drawn_.between(1, 2), [&] {
+                        if (Replica* const other = any_idle_replica()) rival(*other);
+                      }};
   work();
-  disarm(host);
+  disarm(replica);
 }
 
-void Faults::freeze(Host& host, const Rival& rival) {
-  site_.count("freezes");
-  site_.say(host.name, "is frozen");
-  site_.pass_ms(2000);
-  if (Host* const other = any_idle_host()) work_at(*other);
+void Faults::freeze(Replica& replica, const Rival& rival) {
+  cluster_.count("freezes");
+  cluster_.say(replica.name, "is frozen");
+  cluster_.pass(2000 * millisecond);
+  if (Replica* const other = any_idle_replica()) work_at(*other);
   if (drawn_.chance(percent(80))) {
-    if (const std::optional<std::uint64_t> idle_ms = host.connection->idle_ms()) {
-      site_.pass_ms(*idle_ms);
-      site_.count("locks taken away");
-      site_.say("server", "takes the lock from " + host.name);
-      host.connection->cut();
+    if (const std::optional<std::uint64_t> idle_ms = replica.connection->idle_ms()) {
+      cluster_.pass(*idle_ms * millisecond);
+      cluster_.count("locks taken away");
+      cluster_.say("server", "takes the lock from " + replica.name);
+      replica.connection->cut();
     }
     meanwhile(rival);
   }
-  site_.say(host.name, "wakes up");
+  cluster_.say(replica.name, "wakes up");
 }
 
 void Faults::meanwhile(const Rival& rival) {
-  if (Host* const other = any_idle_host(); other != nullptr && rival) rival(*other);
+  if (Replica* const other = any_idle_replica(); other != nullptr && rival) rival(*other);
   for (auto left = drawn_.between(1, 3); left > 0; --left) {
     const std::uint64_t what = drawn_.below(10);
-    Host* const other = any_idle_host();
+    Replica* const other = any_idle_replica();
     if (what == 0) {
       restart_server();
     } else if (what == 1 && !site_.has_former()) {
@@ -140,48 +150,53 @@ void Faults::meanwhile(const Rival& rival) {
 // --- servers
 
 void Faults::restart_server() {
-  site_.count("server restarts");
-  site_.say(site_.primary().name(), "restarts");
+  cluster_.count("server restarts");
+  cluster_.say(site_.primary().name(), "restarts");
   site_.primary().stop();
   site_.primary().start();
 }
 
 void Faults::fail_over() {
-  site_.count("failovers to the standby");
+  cluster_.count("failovers to the standby");
+  failover_ = cluster_.world.activities.begin(Activity::failover);
   site_.promote(site_.primary().standby());
   site_.drop_former();
 }
 
 void Faults::fail_over_to(const Copy& copy) {
-  site_.count("failovers to an older copy");
+  cluster_.count("failovers to an older copy");
+  failover_ = cluster_.world.activities.begin(Activity::failover);
   site_.promote(copy);
   const bool is_fenced = drawn_.chance(percent(60));
-  for (Host* const host : site_.hosts()) {
-    host->reaches_former = !is_fenced && drawn_.chance(one_in(2));
-    if (host->is_up() && !host->reaches_former) host->connection->cut();
+  for (Replica* const replica : site_.replicas()) {
+    replica->reaches_former = !is_fenced && drawn_.chance(one_in(2));
+    if (replica->is_up() && !replica->reaches_former) replica->connection->cut();
   }
 }
 
 // --- the operator
 
 std::string Faults::bring_up() {
-  for (Host* const host : site_.hosts()) {
-    host->reaches_former = false;
-    if (host->is_up() && site_.has_former()) host->connection->cut();
+  for (Replica* const replica : site_.replicas()) {
+    replica->reaches_former = false;
+    if (replica->is_up() && site_.has_former()) replica->connection->cut();
   }
   std::string problem;
-  for (int round = 0; round < most_rounds_to_serve && !site_.is_broken(); ++round) {
+  for (int round = 0; round < most_rounds_to_serve && !cluster_.is_over(); ++round) {
     problem.clear();
-    for (Host* const host : site_.hosts()) {
-      site_.start(*host);
-      if (host->rules_loaded != rules) site_.reload(*host);
-      const std::optional<health::Fault> fault = clients_.describe(*host);
-      if (fault) problem = host->name + " does not serve: " + fault->words;
-      if (fault && fault->code == health::settings_differ) site_.reload(*host);
-      if (!fault && host->rules_loaded != rules) problem = host->name + " does not reload";
+    if (!cluster_.is_well_since(site_.host, cluster_.now(), "replicas") || round > 0)
+      cluster_.node(site_.host).mend();
+    const node::PolicyFiles* const files = &cluster_.node(site_.host).policy();
+    for (Replica* const replica : site_.replicas()) {
+      site_.start(*replica);
+      if (replica->loaded != files) site_.reload(*replica);
+      const std::optional<health::Fault> fault = clients_.describe(*replica);
+      if (fault) problem = replica->name + " does not serve: " + fault->words;
+      if (fault && fault->code == health::settings_differ) site_.reload(*replica);
+      if (!fault && replica->loaded != files) problem = replica->name + " does not reload";
     }
     if (problem.empty()) break;
-    site_.pass_ms(1000);
+    cluster_.pass(1000 * millisecond);
   }
   return problem;
 }
@@ -189,17 +204,18 @@ std::string Faults::bring_up() {
 void Faults::heal() {
   site_.primary().start();
   site_.primary().regain_standby();
-  for (Host* const host : site_.hosts()) host->rules_on_disk = rules;
+  const bool was_hurried = std::exchange(site_.is_hurried, true);
   std::string problem = bring_up();
-  if (!problem.empty() && site_.has_former() && !site_.is_broken()) {
-    site_.count("returns to the former primary");
+  if (!problem.empty() && site_.has_former() && !cluster_.is_over()) {
+    cluster_.count("returns to the former primary");
     site_.return_to_former();
     site_.primary().regain_standby();
     problem = bring_up();
   }
   site_.drop_former();
-  if (!problem.empty() && !site_.is_broken())
-    site_.oracle.violate("P5", "all faults have ended, and " + problem);
+  site_.is_hurried = was_hurried;
+  failover_.reset();
+  if (!problem.empty()) site_.oracle.violate("P5", "all faults have ended, and " + problem);
 }
 
 }  // namespace quorate::sim::replicated

@@ -38,6 +38,9 @@ class Instance {
   // All that is committed.
   Copy copy() const { return {disk_.snapshot(), ledger_}; }
 
+  // Nobody holds the lock, and the standby has everything.
+  bool is_quiet() const { return is_up_ && holder_ == nullptr && !standby_; }
+
   // Ends all connections. Nothing that was committed is lost.
   void stop();
   void start();

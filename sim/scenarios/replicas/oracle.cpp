@@ -7,10 +7,6 @@
 
 namespace quorate::sim::replicated {
 
-void Oracle::violate(std::string property, std::string what) {
-  breaches_.push_back({std::move(property), std::move(what)});
-}
-
 void Oracle::committed(const record::Tree& before, const record::Tree& after) {
   parents_.emplace(after.root, before);
 }
@@ -86,25 +82,25 @@ std::optional<Breach> Oracle::objection(const Wish& wish, std::uint64_t epoch) c
   return std::nullopt;
 }
 
-void Oracle::partial_given(const Wish& wish, const ByteArray<32>& hiding, std::uint64_t elapsed_s) {
-  const auto with = [&](std::size_t other) {
-    return "#" + std::to_string(other) + " and " + wish.name();
-  };
-  if (const auto first = nonces_.emplace(hiding, wish.number).first->second; first != wish.number)
-    violate("P4", "one nonce has signed " + with(first));
+void Oracle::partial_given(const Wish& wish, std::uint64_t now_s) {
   if (const auto first = serials_.emplace(wish.serial, wish.number).first->second;
       first != wish.number)
-    violate("P23", "the certificates " + with(first) + " share a serial");
-  if (!wish.is_limited) return;
-  std::set<std::size_t>& given = limited_[wish.person];
-  given.insert(wish.number);
-  if (given.size() > limit_a_day + limit_a_day * elapsed_s / day_s) {
-    violate("P24", wish.person + " has got " + std::to_string(given.size()) +
-                       " certificates, and the limit is " + std::to_string(limit_a_day) + " a day");
+    violate("P23",
+            "certificate " + std::to_string(first) + " and " + wish.name() + " share a serial");
+  if (wish.profile != limited_profile) return;
+  auto& given = limited_[wish.person];
+  if (!given.emplace(wish.number, now_s).second) return;
+  for (const auto& [number, since_s] : given) {
+    const auto count = static_cast<std::uint64_t>(std::ranges::count_if(
+        given, [since = since_s](const auto& one) { return one.second >= since; }));
+    if (count <= limit_a_day + limit_a_day * (now_s - since_s + 120) / day_s) continue;
+    return violate("P24", wish.person + " has got " + std::to_string(count) +
+                              " certificates, and the limit is " + std::to_string(limit_a_day) +
+                              " a day");
   }
 }
 
-void Oracle::message_sent(const ceremony::Id& ceremony, const ceremony::Ask& step,
+void Oracle::message_sent(std::uint64_t ceremony, const ceremony::Ask& step,
                           const layout::Signed& message) {
   const auto first = messages_.emplace(std::pair(ceremony, step.index()), message.body).first;
   if (first->second == message.body) return;

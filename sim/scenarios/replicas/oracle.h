@@ -16,11 +16,12 @@
 #include "client/audit/node.h"
 #include "node/core/message.h"
 #include "proto/ledger/merkle.h"
+#include "sim/scenarios/wishes.h"
 
 namespace quorate::sim::replicated {
 
-inline constexpr std::uint64_t day_s = 86'400;
-// Of each person, under the profile that has a limit.
+inline constexpr const char* limited_profile = "limited";
+// Of each person, under that profile.
 inline constexpr std::uint64_t limit_a_day = 3;
 
 struct Breach {
@@ -28,21 +29,10 @@ struct Breach {
   std::string what;
 };
 
-// A request for an SSH certificate. All certificates of a run live at the same time.
-struct Wish {
-  std::size_t number;  // from 1
-  std::string person;
-  bool is_limited;
-  std::uint64_t serial;
-  Bytes statement;
-  Bytes request;
-
-  std::string name() const { return "#" + std::to_string(number); }
-};
-
 class Oracle {
  public:
-  explicit Oracle(audit::Node node) : node_(std::move(node)) {}
+  Oracle(audit::Node node, Violate its_violate)
+      : violate(std::move(its_violate)), node_(std::move(node)) {}
 
   // A server has committed one more leaf.
   void committed(const record::Tree& before, const record::Tree& after);
@@ -55,10 +45,10 @@ class Oracle {
 
   // Why no partial may answer an ask that is made now, if so.
   std::optional<Breach> objection(const Wish& wish, std::uint64_t epoch) const;
-  // P4, P23, P24. `elapsed_s` is the longest time that any clock has counted since the run began.
-  void partial_given(const Wish& wish, const ByteArray<32>& hiding, std::uint64_t elapsed_s);
+  // P23, P24. No replica's clock that serves is more than a minute from `now_s`.
+  void partial_given(const Wish& wish, std::uint64_t now_s);
   // Two messages for one step would convict an honest node (P6).
-  void message_sent(const ceremony::Id& ceremony, const ceremony::Ask& step,
+  void message_sent(std::uint64_t ceremony, const ceremony::Ask& step,
                     const layout::Signed& message);
 
   // What a replica has confirmed, and so binds all.
@@ -70,8 +60,7 @@ class Oracle {
   // The whole ledger, by the auditor's own check (P11).
   void audit(const std::vector<Bytes>& all_leaves, const std::string& note);
 
-  void violate(std::string property, std::string what);
-  const std::vector<Breach>& breaches() const { return breaches_; }
+  const Violate violate;
 
  private:
   void see_note(const std::string& note, std::uint64_t shown_before);
@@ -84,14 +73,13 @@ class Oracle {
   std::map<record::Hash, record::Tree> parents_;  // by root: the tree with one leaf less
   record::Tree shown_{0, {}};
   std::uint64_t signed_until_ = 0;  // one behind the last leaf whose verdict left with a partial
-  std::map<ByteArray<32>, std::size_t> nonces_;
   std::map<std::uint64_t, std::size_t> serials_;
-  std::map<std::string, std::set<std::size_t>> limited_;
-  std::map<std::pair<ceremony::Id, std::size_t>, Bytes> messages_;
+  std::map<std::string, std::map<std::size_t, std::uint64_t>>
+      limited_;  // when each was first given
+  std::map<std::pair<std::uint64_t, std::size_t>, Bytes> messages_;
   std::set<std::string> revoked_;
   std::string dismissed_;
   std::uint64_t epoch_ = 0;
-  std::vector<Breach> breaches_;
 };
 
 }  // namespace quorate::sim::replicated

@@ -1,9 +1,11 @@
-// The run of one node on several machines, for a seed.
+// The workload `replicas`: one node of the cluster runs on several machines. All other workloads reach
+// it through a load balancer, and this one asks its replicas one by one.
 //
-// The faults:
+// What goes wrong beside the cluster's faults:
 //
 // - a kill: It comes at any of those points within a turn or a start, also between a commit and the
 //   proof file. Or the power fails at an operation of the replica's disk.
+// - an ambush: A replica dies, or the server fails over, within a turn of any workload or of the upkeep.
 // - a freeze: The others find the lock taken. Mostly the server then ends the connection, and the
 //   others work, restart or fail over before the replica wakes.
 // - a lost connection: A commit may stand and be reported as failed.
@@ -26,38 +28,29 @@
 //
 // - P3, P11: All checkpoints and receipts lie on one ledger. None shows less than had been shown
 //   when its ask was made. At the end the auditor's check of that ledger finds nothing.
-// - P4, P6, P23: No nonce signs two requests, no step of a ceremony is answered with two different
+// - P6, P23: No step of a ceremony is answered with two different
 //   messages, and no serial is in two certificates.
 // - P1, P7, P17: Once one replica has confirmed a policy, an epoch or a list, no replica signs
 //   against it.
 // - P24: The replicas together exceed no rate limit. No row changes outside of a transaction or
 //   without the lock.
 //
-// The limits of these runs:
+// Its limits:
 //
-// - They run SQLite's dialect, so they check neither PostgreSQL's driver nor its SQL. The tests in
+// - It runs SQLite's dialect, so it checks neither PostgreSQL's driver nor its SQL. The tests in
 //   `tests/replicas` use a real server.
 // - A replica is never interrupted while it looks at a row of a query.
 // - The HSM has at most one key of a name. A real one may have two, if two replicas make it at
 //   once.
 // - The operator strikes off a replica only at a server that has lost nothing, and no server comes
 //   back from a snapshot of its whole machine.
-// - There is no network, adversary, RSA root, reshare or archive. Until the end, the other node's
-//   commitments are made up, so a partial counts as a certificate.
 
 #pragma once
 
-#include "sim/scenarios/replicas/site.h"
+#include "sim/scenarios/cluster.h"
 
 namespace quorate::sim::replicated {
 
-struct Played {
-  Tally tally;
-  std::vector<Breach> breaches;  // the run ends with the scene that has the first
-  Time length;
-};
-
-// After begin_run(seed).
-Played play(Seed seed, Trace& trace);
+std::unique_ptr<Workload> make_workload(Cluster& cluster);
 
 }  // namespace quorate::sim::replicated

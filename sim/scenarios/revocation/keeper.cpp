@@ -4,63 +4,17 @@
 
 #include "client/revocation/ledger_search.h"
 #include "client/rpc/answer.h"
+#include "proto/ledger/checkpoint.h"
+#include "proto/statement/build_krl.h"
 #include "proto/statement/dsse.h"
 #include "proto/statement/x509.h"
 #include "proto/wire/quorate.pb.h"
-#include "sim/scenarios/revocation/requests.h"
 
 namespace quorate::sim::lists {
 namespace {
 
 using revocation::Outcome;
 using revocation::SignedList;
-
-class TrustInMemory final : public revocation::ListHome {
- public:
-  TrustInMemory(Quorum& quorum, Command& command, Home& home)
-      : quorum_(quorum), command_(command), home_(home) {}
-
-  std::uint64_t now_s() const override { return quorum_.now_s(); }
-  void warn(const std::string& line) const override { command_.say("warning: " + line); }
-
-  Result<std::vector<attestation::Envelope>> stored_lists() const override {
-    std::vector<attestation::Envelope> all;
-    for (const SignedList& list : home_.lists) all.push_back(list.envelope);
-    return all;
-  }
-  std::optional<Bytes> stored_batch(const statement::Hash& hash) const override {
-    const auto found = home_.batches.find(hash);
-    return found == home_.batches.end() ? std::nullopt : std::optional(found->second);
-  }
-  Status store_batch(const statement::Hash& hash, ByteView batch) override {
-    if (!command_.step(Step::other)) return fail(Code::io, "killed");
-    home_.batches[hash] = Bytes(batch.begin(), batch.end());
-    return Done{};
-  }
-  Status store_list(const SignedList& list) override {
-    if (!command_.step(Step::other)) return fail(Code::io, "killed");
-    std::erase_if(home_.lists, [&](const SignedList& before) {
-      return before.root_id == list.root_id &&
-             (before.contents.number < list.contents.number || before.document == list.document);
-    });
-    home_.lists.push_back(list);
-    return Done{};
-  }
-
- private:
-  Quorum& quorum_;
-  Command& command_;
-  Home& home_;
-};
-
-revocation::ListRoots list_roots_of(const Home& home) {
-  revocation::ListRoots roots;
-  for (const auto& [root, pin] : home.pins) {
-    if (pin.purpose == statement::purpose(statement::Kind::revocation))
-      roots.emplace(pin.root_id(), pin.public_key());
-  }
-  return roots;
-}
 
 std::string command_line_of(const Revoking& what) {
   constexpr std::size_t most_shown = 4;
@@ -90,20 +44,24 @@ class KeeperRun {
  public:
   KeeperRun(Stage& stage, Home& home, const Revoking& what, Fate fate)
       : stage_(stage),
-        quorum_(stage.quorum),
+        cluster_(stage.cluster),
         home_(home),
         what_(what),
-        command_(stage, home, std::move(fate), command_line_of(what)),
-        trust_(quorum_, command_, home),
-        exchange_(command_, trust_, list_roots_of(home)) {}
+        command_(stage.cluster, home, std::move(fate), command_line_of(what)),
+        exchange_(command_.list_exchange()) {}
 
   Revoked run() {
+    const Activities::Span span = cluster_.world.activities.begin(Activity::revoking);
+    const Time begun = cluster_.now();
+    for (const statement::RevocationEntry& entry : what_.entries)
+      cluster_.named.insert(entry.value);
     if (const auto gathered = exchange_.gather(); !gathered) return {{}, gathered.error().message};
     const revocation::Goal wanted = goal();
-    Revoked out{revocation::revoke(command_, trust_, exchange_, keeper(), wanted)};
+    Revoked out{revocation::revoke(command_, command_, exchange_, keeper(), wanted)};
     out.problem = command_.is_dead() ? "killed" : problem_of(out.outcome);
     if (command_.is_dead()) return out;
     const auto newest = exchange_.lists().newest(wanted.root_id);
+    if (!newest.empty()) note_holders(*newest.front());
     if (out.problem.empty()) {
       stage_.oracle.revoked(wanted, out.outcome, newest.empty() ? 0 : newest[0]->contents.number,
                             has_read_all_);
@@ -112,6 +70,13 @@ class KeeperRun {
       if (newest.empty()) break;
       const Status made = sign_crl(ca, *newest.front());
       if (!made && out.problem.empty()) out.problem = "no CRL: " + made.error().message;
+    }
+    if (!newest.empty() && out.problem.empty()) {
+      const bool has_reached_all =
+          command_.fate.away.empty() && cluster_.unwell_since(begun).empty();
+      const Status made =
+          sign_krl(*newest.front(), has_reached_all ? std::optional(begun) : std::nullopt);
+      if (!made) out.problem = "no KRL: " + made.error().message;
     }
     command_.say(out.problem.empty() ? "exit 0" : "fails: " + out.problem);
     return out;
@@ -124,6 +89,15 @@ class KeeperRun {
     made.wants_batches = what_.wants_batches;
     made.limits = small_limits;
     return made;
+  }
+
+  // For the other workloads' oracles.
+  void note_holders(const SignedList& list) {
+    for (const nodes::Node& one : command_.all()) {
+      if (!exchange_.shown(one, list.root_id).newest.contains(list.document)) continue;
+      for (const statement::RevocationEntry& entry : list.contents.entries)
+        cluster_.holds_entry(cluster_.host_of(one.identity), entry.value, entry.until);
+    }
   }
 
   revocation::Keeper keeper() {
@@ -148,8 +122,8 @@ class KeeperRun {
       if (is_carried_on || entry.value.starts_with(statement::revoked_certificate_prefix) ||
           std::ranges::count(named_, entry.value, &statement::RevocationEntry::value) > 0)
         continue;
-      quorum_.violate("P18",
-                      "a list is to have " + entry.value + ", whom its command did not name");
+      cluster_.violate("P18",
+                       "a list is to have " + entry.value + ", whom its command did not name");
     }
   }
 
@@ -157,7 +131,7 @@ class KeeperRun {
     if (!command_.step(Step::other)) return fail(Code::io, "killed");
     check_nobody_else_is_on(next);
     const EpochRecord root = home_.pins.at(what_.root);
-    statement::Statement asked = list_statement(quorum_, root, what_.requester, next.payload);
+    statement::Statement asked = list_statement(command_, root, what_.requester, next.payload);
     asked.not_before = next.issued;
     QUORATE_TRY(Bytes signature,
                 command_.sign(root, what_.requester, asked,
@@ -172,42 +146,60 @@ class KeeperRun {
 
   Status sign_crl(const EpochRecord& ca, const SignedList& list) {
     const statement::Statement asked =
-        new_statement(quorum_, ca, statement::crl_kind(ca.root_id(), list.contents),
-                      statement::Crl{list.root_id, list.contents.number, list.document});
+        command_.new_statement(ca, statement::crl_kind(ca.root_id(), list.contents),
+                               statement::Crl{list.root_id, list.contents.number, list.document});
     QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(ca.public_key(), ca.terms));
     QUORATE_TRY(const x509::CrlFields crl,
                 statement::crl_of(ca.root_id(), list.contents, exchange_.lists().batches()));
     // The signature verifies over these fields, so they are what the nodes have signed.
     QUORATE_CHECK(command_.sign(ca, what_.requester, asked, x509::to_be_signed(crl, issuer)));
-    stage_.oracle.crl_signed(ca, list, crl);
+    stage_.oracle.crl_signed(ca, list, crl, command_.now_s());
+    return Done{};
+  }
+
+  Status sign_krl(const SignedList& list, std::optional<Time> begun) {
+    const EpochRecord root = home_.pins.at(what_.root);
+    const statement::Statement asked = command_.new_statement(
+        root, statement::Kind::krl, statement::Krl{list.contents.number, list.document});
+    QUORATE_TRY(const Bytes krl, statement::krl_of(asked, list.envelope.payload, {}));
+    QUORATE_CHECK(command_.sign(root, what_.requester, asked, statement::krl_to_be_signed(krl)));
+    cluster_.count("KRLs");
+    stage_.oracle.krl_signed(root, krl, begun);
     return Done{};
   }
 
   // Whether the copy has reached the ledger's end.
   bool pull(Host host) {
-    for (;;) {
+    for (bool is_first = true;; is_first = false) {
       const std::size_t held =
           home_.ledgers.contains(host) ? home_.ledgers[host].records.size() : 0;
-      // The last known leaf comes again, so that no ask is for leaves that are not there.
-      const std::size_t from = held == 0 ? 0 : held - 1;
+      // At first the last known leaf comes again, so that no ask is for leaves that are not there.
+      const std::size_t from = is_first && held > 0 ? held - 1 : held;
       const auto answer =
           command_.send(host, driver::history_ask({from, audit::leaves_per_ask, 0}));
-      if (!answer) return false;
-      const Result<audit::Page> page = driver::decode_history(*answer);
-      if (!page) return false;
-      if (from + page->leaves.size() <= held) return true;
+      const Result<audit::Page> page =
+          answer ? driver::decode_history(*answer) : Unexpected(answer.error());
+      if (!page) {
+        command_.say("no ledger of " + cluster_.name_of(host) + ": " + page.error().message);
+        return false;
+      }
       Home::LedgerCopy& copy = home_.ledgers[host];
       const std::vector<Bytes> leaves = record::unpacked(page->leaves);
       for (std::size_t i = held - from; i < leaves.size(); ++i)
         copy.records.push_back(record::decode_leaf(leaves[i]).value().record);
       copy.texts.add(record::unpacked(page->texts));
+      const auto head =
+          record::open_note(page->checkpoint, record::origin_of("sim", cluster_.name_of(host)),
+                            cluster_.identity(host));
+      if (!head || leaves.empty()) return false;
+      if (copy.records.size() >= head->tree.size) return true;
     }
   }
 
   trust::SearchedRoots searched_roots() const {
     const EpochRecord& ca = home_.pins.at(tls_root);
     trust::RootPast past{{}, true};
-    for (const EpochRecord& epoch : quorum_.roots.at(tls_root).epochs) {
+    for (const EpochRecord& epoch : cluster_.roots.at(tls_root).epochs) {
       if (epoch.members.epoch <= ca.members.epoch) past.epochs.push_back(epoch);
     }
     return {{std::move(past)}, {}, {{ca.root, ca.root_id(), ca.public_key()}}};
@@ -215,10 +207,10 @@ class KeeperRun {
 
   revocation::Found search_ledgers(const revocation::Counted& counted) {
     Hosts fresh;
-    for (Host host = 0; host < machine_count; ++host) {
+    for (Host host = 0; host < cluster_.size(); ++host) {
       if (pull(host)) fresh.insert(host);
     }
-    has_read_all_ = fresh.size() == machine_count;
+    has_read_all_ = fresh.size() == cluster_.size();
     trust::Sought sought;
     for (const statement::RevocationEntry& entry : named_) {
       if (entry.type == statement::RevocationType::person ||
@@ -229,26 +221,26 @@ class KeeperRun {
     const auto read = [&](const trust::SeeRecord& see) -> Status {
       for (const auto& one : home_.ledgers) {
         const trust::Ledger ledger{
-            quorum_.name_of(one.first), quorum_.identity(one.first), fresh.contains(one.first),
+            cluster_.name_of(one.first), cluster_.identity(one.first), fresh.contains(one.first),
             [&](const record::Hash& veil) { return one.second.texts.find(veil); }};
         for (const record::Record& written : one.second.records) see(ledger, written);
       }
       return Done{};
     };
     revocation::Found found =
-        trust::LedgerSearch(sought, roots, quorum_.now_s()).run(read, counted).value().found;
+        trust::LedgerSearch(sought, roots, command_.now_s()).run(read, counted).value().found;
     named_.insert(named_.end(), found.names.begin(), found.names.end());
+    for (const statement::RevocationEntry& entry : found.names) cluster_.named.insert(entry.value);
     if (has_read_all_) stage_.oracle.found_for(what_.entries, found);
     return found;
   }
 
   Stage& stage_;
-  Quorum& quorum_;
+  Cluster& cluster_;
   Home& home_;
   const Revoking& what_;
   std::vector<statement::RevocationEntry> named_ = what_.entries;  // and their other names
   Command command_;
-  TrustInMemory trust_;
   revocation::ListExchange exchange_;
   bool has_read_all_ = false;
 };
@@ -259,11 +251,6 @@ Revoked revoke(Stage& stage, Home& home, const Revoking& what, Fate fate) {
   Revoked out = KeeperRun(stage, home, what, std::move(fate)).run();
   stage.oracle.probe();
   return out;
-}
-
-void publish_all_lists(Stage& stage, Command& command, Home& home) {
-  TrustInMemory trust(stage.quorum, command, home);
-  (void)revocation::ListExchange(command, trust, list_roots_of(home)).gather();
 }
 
 }  // namespace quorate::sim::lists

@@ -1,8 +1,8 @@
-// `quorate revoke`: client/revocation and client/revocation, with a home in memory around them.
+// `quorate revoke`: client/revocation, with a home in memory around it.
 
 #pragma once
 
-#include "sim/scenarios/revocation/command.h"
+#include "sim/scenarios/revocation/stage.h"
 
 namespace quorate::sim::lists {
 
@@ -15,13 +15,10 @@ struct Revoking {
 
 struct Revoked {
   revocation::Outcome outcome = {};
-  std::string problem = {};  // empty: exit code 0, and every CRL is signed
+  std::string problem = {};  // empty: exit code 0, and the KRL and every CRL are signed
 };
 
 // The oracle is told of it, and probes afterwards.
 Revoked revoke(Stage& stage, Home& home, const Revoking& what, Fate fate = {});
-
-// Brings each node the lists that it lacks, as a step of another command.
-void publish_all_lists(Stage& stage, Command& command, Home& home);
 
 }  // namespace quorate::sim::lists

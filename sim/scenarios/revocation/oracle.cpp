@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "proto/encoding/sha256.h"
 #include "proto/statement/x509.h"
+#include "sim/scenarios/revocation/stage.h"
 
 namespace quorate::sim::lists {
 
@@ -13,9 +15,27 @@ bool Oracle::List::has(const std::string& value, std::uint64_t until) const {
   return found != untils.end() && found->second >= until;
 }
 
-bool Oracle::Revocation::binds(const statement::RootId& root_id, std::uint64_t epoch) const {
-  const auto found = since.find(root_id);
-  return found != since.end() && found->second <= epoch;
+Oracle::Oracle(Stage& stage) : stage_(stage), cluster_(stage.cluster) {}
+
+std::int64_t Oracle::corrupt_members(const EpochRecord& record) const {
+  return std::ranges::count_if(cluster_.members_of(record),
+                               [&](Host host) { return is_corrupt(host); });
+}
+
+// What happened only in an epoch that a rival reshare ended may be forgotten.
+bool Oracle::holds(const Bound& bound, std::uint64_t epoch) const {
+  return bound.epoch.members.epoch <= epoch && corrupt_members(bound.epoch) <= bound.survives &&
+         !cluster_.roots.at(bound.epoch.root).has_forked;
+}
+
+bool Oracle::binds(const Revocation& one, const statement::RootId& root_id,
+                   std::uint64_t epoch) const {
+  const auto found = one.since.find(root_id);
+  return found != one.since.end() && holds(found->second, epoch);
+}
+
+bool Oracle::lasts(const RevocationEntry& entry) const {
+  return entry.until > cluster_.now_s() + 2 * day_s;  // a clock may jump by a day
 }
 
 void Oracle::certificate_signed(const std::string& owner, const statement::Statement& asked) {
@@ -47,8 +67,8 @@ void Oracle::list_signed(const std::string& requester, const EpochRecord& root, 
     if (!ever_listed_.insert(value).second) continue;
     const bool is_protected = value == "admin" || value == root.public_key().fingerprint();
     if (requester == "timer" || is_protected)
-      quorum_.violate("P18", "root " + root.root + " has revoked " + value + " for " + requester +
-                                 ", who may not add that");
+      cluster_.violate("P18", "root " + root.root + " has revoked " + value + " for " + requester +
+                                  ", who may not add that");
   }
   for (const Revocation& revocation : revocations_) check_keeps(list, revocation);
   lists_.push_back(std::move(list));
@@ -57,64 +77,87 @@ void Oracle::list_signed(const std::string& requester, const EpochRecord& root, 
 void Oracle::check_keeps(const List& list, const Revocation& revocation) {
   const RevocationEntry& entry = revocation.entry;
   if (list.root_id != revocation.list_root || list.number <= revocation.number ||
-      !revocation.binds(list.root_id, list.epoch) || entry.until <= list.issued ||
+      !binds(revocation, list.root_id, list.epoch) || entry.until <= list.issued ||
       list.has(entry.value, entry.until))
     return;
-  quorum_.violate("P17", "list " + std::to_string(list.number) + " lacks " + entry.value +
-                             ", which was revoked by list " + std::to_string(revocation.number));
+  cluster_.violate("P17", "list " + std::to_string(list.number) + " lacks " + entry.value +
+                              ", which was revoked by list " + std::to_string(revocation.number));
 }
 
 void Oracle::crl_signed(const EpochRecord& root, const revocation::SignedList& list,
-                        const x509::CrlFields& crl) {
+                        const x509::CrlFields& crl, std::uint64_t now_s) {
   const std::uint64_t number = list.contents.number;
   const std::string what = "the CRL of list " + std::to_string(number);
   for (const Revocation& revocation : revocations_) {
     const auto revoked_one = statement::certificate_in(revocation.entry);
-    if (revoked_one && revocation.binds(root.root_id(), root.members.epoch) &&
-        revocation.entry.until > quorum_.now_s() &&
-        std::ranges::count(crl.serials, revoked_one->serial) == 0)
-      quorum_.violate("P17", what + " lacks " + revocation.entry.value);
+    if (revoked_one && revoked_one->root_id == root.root_id() &&
+        binds(revocation, root.root_id(), root.members.epoch) && lasts(revocation.entry) &&
+        revocation.entry.until > now_s && std::ranges::count(crl.serials, revoked_one->serial) == 0)
+      cluster_.violate("P17", what + " lacks " + revocation.entry.value);
   }
   // All numbers have one length, so they compare as their bytes do.
-  for (const auto& [earlier, its_number] : crl_numbers_) {
-    if (earlier.first == list.root_id && earlier.second < number &&
+  for (const auto& [key, its_number] : crl_numbers_) {
+    const auto& [ca, list_root, earlier] = key;
+    if (ca == root.root && list_root == list.root_id && earlier < number &&
         text_of(its_number) >= text_of(crl.number))
-      quorum_.violate("P17", what + " has no higher number than that of list " +
-                                 std::to_string(earlier.second));
+      cluster_.violate("P17",
+                       what + " has no higher number than that of list " + std::to_string(earlier));
   }
-  crl_numbers_[{list.root_id, number}] = crl.number;
+  crl_numbers_[{root.root, list.root_id, number}] = crl.number;
+}
+
+// What one revocation root has listed, its successor lists too.
+void Oracle::krl_signed(const EpochRecord& root, ByteView krl, std::optional<Time> begun) {
+  for (const char* who : users) {
+    const ssh::PublicKey key = ssh::PublicKey::of(cluster_.person(who).key.public_key());
+    const auto is_promised = [&](const Revocation& one) {
+      return one.entry.value == key.fingerprint() && lasts(one.entry) &&
+             (binds(one, root.root_id(), root.members.epoch) ||
+              (begun && one.promised_at < *begun));
+    };
+    if (std::ranges::none_of(revocations_, is_promised)) continue;
+    cluster_.count("keys found in KRLs");
+    if (std::ranges::search(krl, layout::sha256({key.blob()})).empty())
+      cluster_.violate("P17", "the KRL of root " + root.root + " lacks the key of " + who);
+  }
+}
+
+void Oracle::bundle_signed(const EpochRecord& root, std::uint64_t version) {
+  bundles_.emplace(version, root);
 }
 
 void Oracle::found_for(const std::vector<RevocationEntry>& sought, const revocation::Found& found) {
   for (const RevocationEntry& entry : found.certificates) {
     const auto known = issued_.find(entry.value);
-    if (known != issued_.end() &&
-        std::ranges::count(sought, known->second.owner, &RevocationEntry::value) == 0)
-      quorum_.violate("P18", "a certificate of " + known->second.owner +
-                                 " is taken for somebody else's: " + entry.value);
+    if (known != issued_.end() && std::ranges::none_of(sought, [&](const RevocationEntry& one) {
+          const Person& owner = cluster_.person(known->second.owner);
+          return one.value == owner.name ||
+                 one.value == ssh::PublicKey::of(owner.key.public_key()).fingerprint();
+        }))
+      cluster_.violate("P18", "a certificate of " + known->second.owner +
+                                  " is taken for somebody else's: " + entry.value);
   }
 }
 
 void Oracle::revoked(const revocation::Goal& goal, const revocation::Outcome& outcome,
                      std::uint64_t number, bool has_read_all_ledgers) {
   // Without a corrupt member, exit code 0 alone says that few enough were absent.
-  std::map<statement::RootId, std::uint64_t> since;
+  std::map<statement::RootId, Bound> since;
   for (const revocation::Holders& holders : outcome.holders) {
-    if (quorum_.corrupt_members(holders.root) <= holders.survives())
-      since.emplace(holders.root.root_id(), holders.root.members.epoch);
+    since.emplace(holders.root.root_id(),
+                  Bound{holders.root, std::max<std::int64_t>(holders.survives(), 0)});
   }
-  const statement::RootId& ca = quorum_.roots.at(tls_root).epochs.front().root_id();
-  const bool knows_owners =
-      !quorum_.has_corrupt_node() || (has_read_all_ledgers && since.contains(ca));
+  const EpochRecord& ca = cluster_.newest(tls_root);
+  const bool knows_owners = std::ranges::all_of(cluster_.nodes, &NodeHost::is_honest) ||
+                            (has_read_all_ledgers && since.contains(ca.root_id()) &&
+                             holds(since.at(ca.root_id()), ca.members.epoch));
   for (const RevocationEntry& entry : goal.entries) {
-    promise({entry, goal.root_id, number, since});
+    promise({entry, goal.root_id, number, cluster_.now(), since});
     for (const auto& [value, issued] : issued_) {
-      if (!knows_owners || issued.owner != entry.value || issued.valid_before <= quorum_.now_s())
-        continue;
-      promise({{statement::RevocationType::person, issued.valid_before, value},
-               goal.root_id,
-               number,
-               since});
+      const RevocationEntry certificate{statement::RevocationType::person, issued.valid_before,
+                                        value};
+      if (knows_owners && issued.owner == entry.value && lasts(certificate))
+        promise({certificate, goal.root_id, number, cluster_.now(), since});
     }
   }
 }
@@ -128,24 +171,24 @@ void Oracle::promise(Revocation revocation) {
       revocation.number = std::max(revocation.number, list.number);
   }
   if (revocation.number == 0) {
-    quorum_.violate("P17", "revoke ended with 0, and no list has " + revocation.entry.value);
+    cluster_.violate("P17", "revoke ended with 0, and no list has " + revocation.entry.value);
     return;
   }
   for (const List& list : lists_) check_keeps(list, revocation);
   revocations_.push_back(std::move(revocation));
 }
 
-void Oracle::retirement_taken(const std::string& root, const Hosts& takers) {
+void Oracle::retirement_taken(const Home& home, const std::string& root, const Hosts& takers) {
   std::vector<Bytes> records;  // where each taker stands
   for (const Host host : takers) {
-    const std::optional<node::RootLine> line = quorum_.line_at(host, root);
+    const std::optional<node::RootLine> line = line_at(cluster_, home, host, root);
     if (line && line->state != "removed") records.push_back(line->record);
   }
-  for (const EpochRecord& epoch : quorum_.roots.at(root).epochs) {
-    const auto taken = static_cast<std::size_t>(std::ranges::count(records, encode(epoch)));
-    const std::size_t absent = epoch.members.members.size() - taken;
-    if (quorum_.corrupt_members(epoch) + absent < epoch.members.threshold)
-      retired_.emplace(root, epoch.members.epoch);
+  for (const EpochRecord& epoch : cluster_.roots.at(root).epochs) {
+    const std::int64_t absent =
+        std::ssize(epoch.members.members) - std::ranges::count(records, encode(epoch));
+    const Bound bound{epoch, epoch.members.threshold - absent - 1};
+    if (holds(bound, epoch.members.epoch)) retired_.emplace(root, bound);
   }
 }
 

@@ -5,7 +5,6 @@
 
 #include "proto/statement/x509.h"
 #include "sim/scenarios/revocation/keeper.h"
-#include "sim/scenarios/revocation/operators.h"
 #include "sim/scenarios/revocation/settling.h"
 
 namespace quorate::sim::lists {
@@ -13,83 +12,107 @@ namespace {
 
 using statement::RevocationType;
 
-Hosts founders() { return {0, 1, 2}; }
-Hosts newcomers() { return {3, 4}; }
+Members founders() { return {{0, 1, 2}, 2}; }
+Members newcomers() { return {{3, 4}, 2}; }
 
-class Play {
+class Play final : public Workload {
  public:
+  explicit Play(Cluster& cluster)
+      : cluster_(cluster),
+        draws_(cluster.seed, "revocation/opening"),
+        opening_(draw_opening()),
+        is_calm_(draws_.chance(one_in(2))),
+        stage_(cluster) {}
+
+  void prepare() override {
+    std::vector<std::string> names = {first_lists, tls_root, sums_root};
+    if (opening_.further_root != nullptr) names.emplace_back(opening_.further_root);
+    const char* const further = draws_.chance(one_in(2)) ? second_lists : trust_root;
+    if (opening_.further_root == nullptr && opening_.act != &Play::successor &&
+        draws_.chance(one_in(3)))
+      names.emplace_back(further);
+    for (const std::string& root : names) {
+      if (!stage_.create(root, is_calm_ || draws_.chance(one_in(2)) ? founders() : any_members()))
+        return cluster_.violate("P5", "root " + root + " is not made in peace");
+    }
+    if (!is_calm_ && draws_.chance(percent(60))) stage_.trust_all_lists();
+    for (const char* client : {"desk", "laptop", "office", "timer"})
+      homes_.emplace(client, Home{client});
+    stage_.notes = opening_.notes.value_or(
+        is_calm_ ? Notes::true_ones
+                 : one_of(std::array{Notes::true_ones, Notes::empty, Notes::with_own_list_root}));
+    cluster_.falsify = [this](Host host, node::Answer& answer) {
+      stage_.falsify_note(host, answer);
+    };
+  }
+
+  void play(Stream& draws) override {
+    draws_ = draws;
+    if (std::exchange(has_opened_, true)) return any_scene();
+    cluster_.say("world", std::string("opening: ") + opening_.what);
+    (this->*opening_.act)();
+    is_calm_ = false;
+  }
+
+  void settle() override { check_lists_live(stage_); }
+
+ private:
   struct Opening {
     const char* what;
     void (Play::*act)();
-    bool has_two_list_roots = false;
-    std::optional<Corruption> corruption = {};
+    const char* further_root = nullptr;
+    std::optional<Notes> notes = {};  // it takes a corrupt node
   };
   static std::vector<Opening> openings();
 
-  Play(Seed seed, Trace& trace, const Opening& opening)
-      : draws_(seed, "lists/scenes"),
-        opening_(opening),
-        is_calm_(draws_.chance(one_in(2))),
-        stage_(seed, trace, draw_corruption()),
-        quorum_(stage_.quorum) {}
-
-  Played run() {
-    create_roots();
-    quorum_.say("world", std::string("opening: ") + opening_.what);
-    (this->*opening_.act)();
-    is_calm_ = false;
-    for (auto left = draws_.below(6); left > 0 && !quorum_.is_broken(); --left) any_scene();
-    check_lists_live(stage_);
-    return {quorum_.tally, quorum_.true_time(), quorum_.roots.size()};
-  }
-
- private:
   // --- what is drawn
 
   template <typename Choices>
-  auto one_of(const Choices& choices) {
+  typename Choices::value_type one_of(const Choices& choices) {
     return choices[draws_.below(choices.size())];
   }
 
-  std::optional<Corruption> draw_corruption() {
-    if (opening_.corruption || is_calm_ || !draws_.chance(one_in(2))) return opening_.corruption;
-    using Notes = Corruption::Notes;
-    return Corruption{draws_.below(machine_count), one_of(std::array{Notes::true_ones, Notes::empty,
-                                                                     Notes::with_own_list_root})};
+  Opening draw_opening() {
+    std::vector<Opening> fitting = openings();
+    const bool takes_corrupt_node = cluster_.shape.liars > 0 && draws_.chance(one_in(2));
+    std::erase_if(fitting,
+                  [&](const Opening& one) { return one.notes.has_value() != takes_corrupt_node; });
+    return one_of(fitting);
   }
 
   Hosts some_hosts(std::size_t count) {
-    std::vector<Host> all(machine_count);
+    std::vector<Host> all(cluster_.size());
     std::iota(all.begin(), all.end(), Host{0});
     draws_.shuffle(all);
     all.resize(count);
     return {all.begin(), all.end()};
   }
-  Hosts any_members() { return some_hosts(one_of(std::array<std::size_t, 6>{2, 3, 3, 3, 4, 5})); }
+  Members any_members() {
+    const Hosts hosts = some_hosts(one_of(std::array<std::size_t, 6>{2, 3, 3, 3, 4, 5}));
+    if (hosts.size() < 4 || draws_.chance(one_in(2))) return Members::majority_of(hosts);
+    cluster_.count("thresholds that are a minority");
+    return {hosts, 2};
+  }
   Hosts maybe_hosts(Chance chance) {
     return draws_.chance(chance) ? some_hosts(draws_.between(1, 2)) : Hosts();
   }
 
   std::string any_list_root() {
-    return quorum_.roots.contains(second_lists) && draws_.chance(one_in(3)) ? second_lists
-                                                                            : first_lists;
+    return cluster_.roots.contains(second_lists) && draws_.chance(one_in(3)) ? second_lists
+                                                                             : list_root_;
   }
   std::string any_signing_root() { return draws_.chance(one_in(2)) ? tls_root : sums_root; }
   std::string any_root() { return draws_.chance(one_in(3)) ? any_list_root() : any_signing_root(); }
 
   Fate fate() {
     Fate drawn;
+    drawn.is_at_once = is_nested_;
     if (is_calm_) return drawn;
     drawn.away = maybe_hosts(percent(25));
     drawn.unread = maybe_hosts(percent(10));
     drawn.put_off = maybe_hosts(percent(15));
     drawn.is_hasty = draws_.chance(percent(25));
     if (draws_.chance(percent(20))) drawn.dies = draws_.between(1, 90);
-    if (draws_.chance(percent(15))) {
-      const Host host = draws_.below(machine_count);
-      const Cut cut = one_of(std::array{Cut::drop, Cut::keep, Cut::subset, Cut::torn});
-      quorum_.crash_within(host, draws_.log_uniform(1, 60), cut);
-    }
     if (!is_nested_ && draws_.chance(percent(30))) {
       drawn.is_interrupted = draws_.between(1, 70);
       drawn.meanwhile = [this] {
@@ -111,37 +134,38 @@ class Play {
     return drawn;
   }
 
-  void create_roots() {
-    std::vector<std::string> names = {first_lists, tls_root, sums_root};
-    if (opening_.has_two_list_roots || draws_.chance(one_in(4))) names.emplace_back(second_lists);
-    for (const std::string& root : names)
-      create_root(stage_, root, is_calm_ || draws_.chance(one_in(2)) ? founders() : any_members());
-    if (!is_calm_ && draws_.chance(percent(60))) trust_all_lists(quorum_);
-    for (const char* client : {"desk", "laptop", "office", "timer"})
-      homes_.emplace(client, Home::empty(quorum_, client));
-  }
-
   // --- commands
 
   Home& desk() { return homes_.at("desk"); }
 
   Revoking of_person(const std::string& who) const {
-    return {first_lists, "keeper", {{RevocationType::person, quorum_.now_s() + 30 * day_s, who}}};
+    return {list_root_, "keeper", {{RevocationType::person, cluster_.now_s() + 60 * day_s, who}}};
+  }
+  Revoking of_key(const std::string& who) const {
+    Revoking what =
+        of_person(ssh::PublicKey::of(cluster_.person(who).key.public_key()).fingerprint());
+    what.entries.front().type = RevocationType::key;
+    return what;
+  }
+  void reshare_to(const std::string& root, const Members& members, Fate its_fate,
+                  Home* home = nullptr) {
+    reshare(cluster_, home != nullptr ? *home : desk(), root, members, std::move(its_fate));
+    stage_.oracle.probe();
   }
   void revoke_person(const std::string& who, Fate its_fate) {
     revoke(stage_, homes_.at("laptop"), of_person(who), std::move(its_fate));
   }
   void revoke_as_guest(const Revoking& what, Fate its_fate) {
-    Home home = Home::empty(quorum_, "guest");
+    Home home = Home{"guest"};
     revoke(stage_, home, what, std::move(its_fate));
   }
   // She has a certificate, and then she is revoked.
   void dismiss(const std::string& who) {
-    fetch_certificate(stage_, desk(), who, fate());
+    stage_.fetch_certificate(desk(), who, fate());
     revoke_person(who, fate());
   }
   void release_next(Fate its_fate) {
-    release(stage_, desk(), "app-" + std::to_string(++releases_), std::move(its_fate));
+    stage_.release(desk(), "app-" + std::to_string(++releases_), std::move(its_fate));
   }
   void renew(const std::string& root, Fate its_fate) {
     revoke(stage_, homes_.at("timer"), {root, "timer"}, std::move(its_fate));
@@ -149,11 +173,11 @@ class Play {
 
   void fill(const std::string& root) {
     Revoking what{root};
-    const statement::RootId ca = quorum_.roots.at(tls_root).epochs.front().root_id();
+    const statement::RootId ca = cluster_.roots.at(tls_root).epochs.front().root_id();
     for (int i = 0; i < 50; ++i) {
       statement::RequestId request{};
-      quorum_.entropy.fill(request);
-      what.entries.push_back({RevocationType::person, quorum_.now_s() + 40 * day_s,
+      cluster_.entropy.fill(request);
+      what.entries.push_back({RevocationType::person, cluster_.now_s() + 40 * day_s,
                               statement::entry_value(ca, request)});
     }
     revoke_as_guest(what, fate());
@@ -161,54 +185,66 @@ class Play {
 
   // A command within another has a home of its own.
   void any_command() {
-    Home guest = Home::empty(quorum_, "guest");
+    Home guest = Home{"guest"};
     Home& home = is_nested_ ? guest : homes_.at(one_of(std::array{"desk", "laptop", "office"}));
     const std::string who = one_of(users);
     const std::string root = any_root();
     const std::uint64_t which = draws_.below(20);
     if (which < 7) {
-      Revoking what = of_person(who);
+      Revoking what = draws_.chance(one_in(3)) ? of_key(who) : of_person(who);
       what.root = any_list_root();
       what.wants_batches = draws_.chance(one_in(6));
       revoke(stage_, home, what, fate());
     } else if (which < 10) {
-      fetch_certificate(stage_, home, who, fate());
+      stage_.fetch_certificate(home, who, fate());
     } else if (which < 12) {
-      release(stage_, home, "app-" + std::to_string(++releases_), fate());
+      stage_.release(home, "app-" + std::to_string(++releases_), fate());
     } else if (which < 17) {
-      const Hosts members = any_members();
-      reshare(stage_, home, root, members, fate());
-    } else if (which < 18) {
-      refresh(stage_, home, root, fate());
-    } else if (which < 19) {
-      hand_over(stage_, home, root, fate());
-      stage_.oracle.probe();
+      const EpochRecord& newest = cluster_.newest(root);
+      const Members members = which == 12
+                                  ? Members{cluster_.members_of(newest), newest.members.threshold}
+                                  : any_members();
+      reshare_to(root, members, fate(), &home);
     } else {
-      const std::string retired = any_signing_root();
-      retire(stage_, home, retired, fate());
+      if (which == 17) refresh(cluster_, home, root, fate());
+      if (which == 18) hand_over(cluster_, home, root, fate());
+      if (which == 19) {
+        const std::string retired = any_signing_root();
+        stage_.retire(home, retired, fate());
+      }
+      stage_.oracle.probe();
     }
   }
 
   void any_scene() {
     const std::uint64_t which = draws_.below(10);
-    if (which == 0) {
-      quorum_.pass(draws_.between(1, 4) * day_s);
+    if (!cluster_.revocable.empty() && draws_.chance(one_in(3))) {
+      const std::string who = one_of(cluster_.revocable);
+      revoke_person(who, fate());
+    } else if (which == 0) {
       const std::string root = any_list_root();
       renew(root, fate());
     } else if (which == 1) {
       publish_any_list();
     } else if (which == 2) {
       withheld_list();
+    } else if (which < 6 && cluster_.roots.contains(trust_root)) {
+      next_bundle();
     } else {
       any_command();
     }
+  }
+
+  void next_bundle() {
+    stage_.sign_bundle(desk(), list_root_, fate());
+    stage_.oracle.probe();
   }
 
   // Old, withheld or of a fork, and only to some.
   void publish_any_list() {
     if (stage_.signed_lists.empty()) return;
     Home home{"intruder"};
-    Command command(stage_, home, {maybe_hosts(percent(70))}, "publish a list from before");
+    Command command(cluster_, home, {maybe_hosts(percent(70))}, "publish a list from before");
     (void)command.publish(command.all(), one_of(stage_.signed_lists));
     stage_.oracle.probe();
   }
@@ -225,38 +261,39 @@ class Play {
     Fate overtaken = fate();
     overtaken.is_interrupted = Step::keep_signed_list;
     overtaken.meanwhile = [this] {
-      for (const char* who : {"bob", "carol"}) revoke(stage_, homes_.at("office"), of_person(who));
+      for (const char* who : {"ben", "cai"})
+        revoke(stage_, homes_.at("office"), of_person(who), {.is_at_once = true});
     };
-    revoke_person("alice", std::move(overtaken));
+    revoke_person("ann", std::move(overtaken));
   }
 
   void absent_holders() {
-    reshare(stage_, desk(), sums_root, newcomers(), fate());
-    revoke_person("alice", without(newcomers()));
+    reshare_to(sums_root, newcomers(), fate());
+    revoke_person("ann", without(newcomers().hosts));
   }
 
   // Of the two members that the keeper reaches, one has left and one has not heard of it.
   void unseen_reshare() {
     Fate partial = fate();
     partial.put_off = {2};
-    reshare(stage_, desk(), sums_root, newcomers(), std::move(partial));
-    revoke_person("alice", without({1, 3, 4}));
+    reshare_to(sums_root, newcomers(), std::move(partial));
+    revoke_person("ann", without({1, 3, 4}));
   }
 
   void put_off_activation() {
     Fate hostile = fate();
-    hostile.put_off = founders();
-    reshare(stage_, desk(), sums_root, newcomers(), std::move(hostile));
-    revoke_person("alice", without(newcomers()));
+    hostile.put_off = founders().hosts;
+    reshare_to(sums_root, newcomers(), std::move(hostile));
+    revoke_person("ann", without(newcomers().hosts));
   }
 
   void stolen_keys() {
-    dismiss("alice");
+    dismiss("ann");
     Revoking what = of_person("admin");
     what.requester = "mallory";
     revoke_as_guest(what, fate());
     what.entries.front().type = RevocationType::key;
-    what.entries.front().value = desk().pins.at(first_lists).public_key().fingerprint();
+    what.entries.front().value = cluster_.newest(first_lists).public_key().fingerprint();
     revoke_as_guest(what, fate());
     what = of_person("victim");
     what.requester = "timer";
@@ -266,56 +303,58 @@ class Play {
   void certificate_at_the_last_moment() {
     Fate raced = fate();
     raced.is_interrupted = Step::begin_signing;
-    raced.meanwhile = [this] { fetch_certificate(stage_, desk(), "alice"); };
-    revoke_person("alice", std::move(raced));
+    raced.meanwhile = [this] { stage_.fetch_certificate(desk(), "ann", {.is_at_once = true}); };
+    revoke_person("ann", std::move(raced));
   }
 
   void unread_signers() {
-    fetch_certificate(stage_, desk(), "alice", without({2}));
-    if (draws_.chance(one_in(2))) reshare(stage_, desk(), tls_root, newcomers(), fate());
+    stage_.fetch_certificate(desk(), "ann", without({2}));
+    if (draws_.chance(one_in(2))) reshare_to(tls_root, newcomers(), fate());
     Fate blind = fate();
     blind.unread = {0, 1};
-    revoke_person("alice", std::move(blind));
+    revoke_person("ann", std::move(blind));
   }
 
   void false_ledger() {
-    fetch_certificate(stage_, desk(), "bob", without({2}));
-    dismiss("alice");
+    stage_.fetch_certificate(desk(), "ben", without({2}));
+    dismiss("ann");
   }
 
   void all_replaced() {
-    dismiss("alice");
+    dismiss("ann");
     release_next(fate());
     for (const char* root : {sums_root, tls_root, first_lists})
-      reshare(stage_, desk(), root, newcomers(), fate());
+      reshare_to(root, newcomers(), fate());
   }
 
   void retired_and_replaced() {
-    dismiss("alice");
+    dismiss("ann");
     const std::string root = any_signing_root();
-    retire(stage_, desk(), root, fate());
-    reshare(stage_, desk(), root, newcomers(), fate());
+    stage_.retire(desk(), root, fate());
+    stage_.oracle.probe();
+    reshare_to(root, newcomers(), fate());
   }
 
   // Those who stay are the two of five that did not sign.
   void ignorant_stayers() {
-    reshare(stage_, desk(), sums_root, {0, 1, 2, 3, 4}, fate());
-    release_next(without(newcomers()));
-    reshare(stage_, desk(), sums_root, newcomers(), fate());
+    reshare_to(sums_root, {{0, 1, 2, 3, 4}, 3}, fate());
+    release_next(without(newcomers().hosts));
+    reshare_to(sums_root, newcomers(), fate());
   }
 
   void reshare_while_waiting() {
-    dismiss("alice");
-    reshare(stage_, desk(), tls_root, newcomers(), dying(Step::hand_over));
+    dismiss("ann");
+    reshare_to(tls_root, newcomers(), dying(Step::hand_over));
     Fate hostile = fate();
     hostile.is_hasty = true;
-    reshare(stage_, desk(), tls_root, newcomers(), std::move(hostile));
+    reshare_to(tls_root, newcomers(), std::move(hostile));
   }
 
   void refresh_while_waiting() {
-    dismiss("alice");
-    reshare(stage_, desk(), tls_root, newcomers(), dying(Step::hand_over));
-    refresh(stage_, desk(), tls_root, fate());
+    dismiss("ann");
+    reshare_to(tls_root, newcomers(), dying(Step::hand_over));
+    refresh(cluster_, desk(), tls_root, fate());
+    stage_.oracle.probe();
   }
 
   void full_list() { fill(first_lists); }
@@ -326,36 +365,85 @@ class Play {
   }
 
   void batched_certificates() {
-    fetch_certificate(stage_, desk(), "alice", fate());
-    Revoking what = of_person("alice");
+    stage_.fetch_certificate(desk(), "ann", fate());
+    Revoking what = of_person("ann");
     what.wants_batches = true;
     revoke_as_guest(what, fate());
   }
 
+  // Of the nodes and the timer alike, as with one time server. The operators vouch for them.
+  void set_clocks_ahead(std::uint64_t seconds) {
+    cluster_.say("world", "!! all clocks are " + std::to_string(seconds) + " s ahead");
+    homes_.at("timer").clock_ahead_s = seconds;
+    for (Host host = 0; host < cluster_.size(); ++host) {
+      NodeHost& node = cluster_.node(host);
+      cluster_.disturb(host, "revocation", seconds == 0 ? cluster_.now() + minute : never);
+      node.crash(Cut::keep, true);
+      node.clock.set_right();
+      node.clock.jump_ms(static_cast<std::int64_t>(seconds * 1000));
+      node.start(node::ClockWord::given);
+    }
+  }
+
   // Nothing is promised of wrong clocks that last over a hand-over, so none is open.
   void wrong_clocks() {
-    dismiss("alice");
+    dismiss("ann");
     if (!settle_roots(stage_).empty()) return;
-    quorum_.set_clocks_ahead(60 * day_s);
-    renew(first_lists, {});
-    quorum_.set_clocks_ahead(0);
+    cluster_.wait_for_moment();
+    set_clocks_ahead(90 * day_s);
+    renew(first_lists, {.is_at_once = true});
+    set_clocks_ahead(0);
+    cluster_.pass(minute);
     stage_.oracle.probe();
     renew(first_lists, {});
   }
 
+  void rival_reshares() {
+    dismiss("ann");
+    const std::string root = any_root();
+    Fate overtaken = fate();
+    overtaken.is_interrupted = draws_.between(30, 70);
+    overtaken.meanwhile = [this, root] {
+      Home rival{"guest"};
+      reshare_to(root, any_members(), {.is_at_once = true}, &rival);
+    };
+    const Members members = any_members();
+    reshare_to(root, members, std::move(overtaken));
+  }
+
+  // The new root's first list, KRL and CRL must have all that the old one has revoked.
+  void successor() {
+    dismiss("ann");
+    revoke(stage_, homes_.at("laptop"), of_key("ben"), fate());
+    const Members members = any_members();
+    if (!stage_.create(second_lists, members, fate())) return;
+    cluster_.count("successors of a revocation root");
+    if (draws_.chance(one_in(2))) stage_.trust_all_lists();
+    list_root_ = second_lists;
+    revoke(stage_, homes_.at("office"), {second_lists}, fate());
+    if (draws_.chance(one_in(2))) stage_.retire(desk(), first_lists, fate());
+  }
+
+  void bundles_handed_over() {
+    next_bundle();
+    reshare_to(trust_root, newcomers(), fate());
+    next_bundle();
+  }
+
+  Cluster& cluster_;
   Stream draws_;
-  const Opening& opening_;
+  Opening opening_;
   bool is_calm_;
   Stage stage_;
-  Quorum& quorum_;
   std::map<std::string, Home> homes_;
+  std::string list_root_ = first_lists;
+  bool has_opened_ = false;
   bool is_nested_ = false;
   std::size_t releases_ = 0;
   std::size_t strangers_ = 0;
 };
 
 std::vector<Play::Opening> Play::openings() {
-  using Notes = Corruption::Notes;
   return {
       {"a signed list is withheld", &Play::withheld_list},
       {"two lists overtake a third", &Play::overtaken_list},
@@ -365,27 +453,28 @@ std::vector<Play::Opening> Play::openings() {
       {"a keeper's key and the timer's are stolen", &Play::stolen_keys},
       {"a certificate is fetched during a revocation", &Play::certificate_at_the_last_moment},
       {"the signers' ledgers can't be read", &Play::unread_signers},
-      {"a ledger names the wrong person", &Play::false_ledger, false, {{0, Notes::true_ones}}},
+      {"a ledger names the wrong person", &Play::false_ledger, nullptr, Notes::true_ones},
       {"all members are replaced", &Play::all_replaced},
-      {"a note is empty", &Play::all_replaced, false, {{0, Notes::empty}}},
-      {"a note names a false root", &Play::all_replaced, false, {{0, Notes::with_own_list_root}}},
+      {"a note is empty", &Play::all_replaced, nullptr, Notes::empty},
+      {"a note names a false root", &Play::all_replaced, nullptr, Notes::with_own_list_root},
       {"a retired root is reshared", &Play::retired_and_replaced},
       {"only members stay that did not sign a release", &Play::ignorant_stayers},
       {"members that wait are asked to reshare", &Play::reshare_while_waiting},
       {"members that wait refresh", &Play::refresh_while_waiting},
       {"certificates fill a list", &Play::full_list},
-      {"certificates fill two lists", &Play::two_full_lists, true},
+      {"certificates fill two lists", &Play::two_full_lists, second_lists},
       {"certificates move into a batch", &Play::batched_certificates},
       {"a renewal under wrong clocks", &Play::wrong_clocks},
+      {"two reshares compete", &Play::rival_reshares},
+      {"the revocation root gets a successor", &Play::successor},
+      {"trust bundles are handed over", &Play::bundles_handed_over, trust_root},
   };
 }
 
 }  // namespace
 
-Played play(Seed seed, Trace& trace) {
-  // In turn, so that any twenty seeds in a row have them all.
-  const std::vector<Play::Opening> openings = Play::openings();
-  return Play(seed, trace, openings[seed % openings.size()]).run();
+std::unique_ptr<Workload> make_workload(Cluster& cluster) {
+  return std::make_unique<Play>(cluster);
 }
 
 }  // namespace quorate::sim::lists

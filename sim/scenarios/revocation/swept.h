@@ -3,28 +3,15 @@
 
 #pragma once
 
-#include "sim/scenarios/revocation/quorum.h"
+#include "sim/scenarios/swept.h"
 
 namespace quorate::sim::lists {
 
 enum class SweptCommand { revoke, reshare, repair };
 
-// Where a disk's host stands, the command itself has this place.
-inline constexpr std::size_t place_of_command = machine_count;
+// The command's steps count as the operations of a sixth host.
+inline constexpr std::size_t place_of_command = 5;
 
-struct Interruption {
-  std::size_t place;
-  std::uint64_t operation;  // from 1, at the command's beginning
-  Cut cut;
-};
-
-struct Swept {
-  std::vector<std::uint64_t> operations;  // by place
-  bool was_interrupted;
-  std::vector<Broken> broken;
-};
-
-// After begin_run(seed).
-Swept run_swept(SweptCommand command, Seed seed, const std::optional<Interruption>& interruption);
+SweptRun run_swept(SweptCommand command, Seed seed, const std::optional<CrashPoint>& point);
 
 }  // namespace quorate::sim::lists

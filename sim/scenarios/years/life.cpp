@@ -1,288 +1,166 @@
 #include "sim/scenarios/years/life.h"
 
-#include <algorithm>
-
-#include "client/ceremony/proposal.h"
-#include "proto/statement/request.h"
-#include "proto/statement/statement.h"
-#include "sim/world/at_once.h"
-#include "sim/world/events.h"
-#include "sim/world/world.h"
+#include "node/ledger/migration.h"
+#include "proto/ledger/checkpoint.h"
+#include "sim/scenarios/commands/roots.h"
+#include "sim/world/files.h"
 
 namespace quorate::sim::years {
 namespace {
 
-constexpr const char* node_name = "alpha";
-constexpr std::uint64_t all_slices = 1000;
+constexpr const char* root_name = "old-ssh";
+constexpr const char* requester = "yvonne";  // and her client
+constexpr std::size_t all_slices = 1000;
+
+std::string age_line(const std::string& key, std::uint64_t days) {
+  return days == 0 ? "" : key + " = \"" + std::to_string(days) + "d\"\n";
+}
 
 }  // namespace
 
-Life::Life(Seed seed, const Settings& settings, Trace& trace)
-    : oracle(settings.keep_texts_days * day_s),
+Life::Life(Cluster& its_cluster, Host its_host, const Settings& settings)
+    : cluster(its_cluster),
+      host(its_host),
+      node(cluster.node(host)),
+      wishes(cluster, root_name),
       settings_(settings),
-      trace_(trace),
-      entropy_(seed, "alice/entropy"),
-      alice_{"alice", key_of(seed, "alice")},
-      host_(seed, node_name, settings, alice_) {
-  start();
-  if (is_up()) create_root(seed);
+      oracle_(cluster, host, settings.keep_texts_days * day_s) {
+  cluster.reserved.insert(host);
+  // No run comes near the limit. It is there to be charged.
+  const NodeTexts texts{age_line("archive_after", settings.archive_after_days) +
+                            age_line("keep_texts", settings.keep_texts_days),
+                        cluster.client_tables({requester}),
+                        cluster.person_tables({requester}) + group_table("elders", {requester}) +
+                            wishes.profile("old", "elders") +
+                            "limits = { per_requester = \"1000/1d\" }\n"};
+  for (Host each = 0; each < cluster.size(); ++each) cluster.write(each, "years", texts);
 }
 
-void Life::create_root(Seed seed) {
-  namespace leader = ceremony_leader;
-  Host other(seed, "bravo", {}, alice_);
-  other.start(now(), node::ClockWord::none).value();
-  const ceremony::Proposal proposal =
-      leader::propose({root_name, "ssh-user-ca", 2, {host_.identity(), other.identity()}}, true_s(),
-                      entropy_)
-          .value();
-  const Bytes bytes = encode(proposal);
-  leader::Plan plan{bytes, {alice_.sshsig(ceremony::proposal_namespace, bytes)}, {}};
-  if (proposal.needs_operators())
-    plan.operator_word = alice_.sshsig(ceremony::operator_namespace, id(proposal));
-  std::map<frost::Identifier, Host*> hosts;
-  for (const leader::Party& party : leader::parties(proposal)) {
-    const bool is_first = party.identity == host_.identity();
-    hosts.emplace(party.number, is_first ? &host_ : &other);
-    plan.names.emplace(party.number, is_first ? node_name : "bravo");
+void Life::prepare() {
+  Home home{requester};
+  if (!create_root(cluster, home, root_name, "ssh-user-ca"))
+    cluster.violate("P5", "root old-ssh is not made in peace");
+}
+
+void Life::judged(NodeHost& judge, std::span<const quorate::node::Asked> asks,
+                  std::span<const std::optional<quorate::node::Answer>> answers) {
+  for (std::size_t i = 0; i < asks.size() && &judge == &node; ++i) {
+    if (std::holds_alternative<quorate::node::Publish>(asks[i].ask) ||
+        std::holds_alternative<quorate::node::Take>(asks[i].ask))
+      oracle_.lists_changed();
+    const auto* const partial =
+        answers[i] ? std::get_if<quorate::node::PartialAnswer>(&*answers[i]) : nullptr;
+    if (partial == nullptr) continue;
+    const auto& ask = std::get<quorate::node::SignAsk>(asks[i].ask);
+    const Wish* const wish = wishes.find(ask.request);
+    if (wish == nullptr) continue;
+    cluster.say(node.name(), "signs " + wish->name());
+    oracle_.approved(*wish, partial->verdict);
+    oracle_.check_serials(ask.root);
   }
-  auto made = lead_at_once(std::move(plan), [&](const leader::Send& send) {
-    return ceremony_event(send.member, hosts.at(send.member)->ask(send.ask, now()));
-  });
-  if (!made) return oracle.violate("P5", "a ceremony fails: " + made.error().message);
-  const node::Answer given =
-      other.ask(node::Commit{made->root_id(), made->members.epoch, 1}, now());
-  of_other_member_ = frost::encoded(std::get<node::Commitments>(given).pairs);
-  root_ = *std::move(made);
 }
 
-void Life::say(std::string_view who, const std::string& words) {
-  trace_.event(true_time(), who, words);
-  trace_.say(true_time(), who, [&] { return words; });
+void Life::failed_to_start(NodeHost& which, const Error& why) {
+  if (why.code == Code::clock_behind) cluster.count("starts refused for the clock");
+  if (why.code == Code::ledger_rewritten && which.is_honest())
+    cluster.violate("P11", which.name() + " does not start: " + why.message);
+}
+
+bool Life::is_well_since(Time since) {
+  return !may_disk_fail && cluster.is_well_since(host, since, "years");
 }
 
 // --- time
 
-std::uint64_t Life::true_s() const { return begin_of_time_s + elapsed_s_; }
-
-std::uint64_t Life::clock_s() const {
-  return static_cast<std::uint64_t>(static_cast<std::int64_t>(true_s()) + clock_ahead_s_);
-}
-
-node::Now Life::now() const {
-  const auto running_ms = static_cast<std::int64_t>(elapsed_s_ * 1000);
-  return {clock_s() * 1000, {running_ms, static_cast<std::int64_t>(clock_s() * 1000) - running_ms}};
-}
-
 void Life::set_clock(std::uint64_t unix_s) {
-  if (unix_s == clock_s()) return;
-  clock_ahead_s_ = static_cast<std::int64_t>(unix_s) - static_cast<std::int64_t>(true_s());
-  oracle.clock_shows(now().wall_ms);
-  say(node_name, clock_ahead_s_ == 0
-                     ? std::string("its clock is right again")
-                     : "its clock is wrong by " + std::to_string(clock_ahead_s_) + " s");
+  const std::int64_t ahead_s =
+      static_cast<std::int64_t>(unix_s) - static_cast<std::int64_t>(cluster.now_s());
+  if (ahead_s == 0 && !node.clock.is_wrong()) return;
+  node.clock.set_right();
+  node.clock.jump_ms(ahead_s * 1000);
+  cluster.say(node.name(), "!! its clock is wrong by " + std::to_string(ahead_s) + " s");
 }
 
 void Life::pass(std::uint64_t seconds, std::uint64_t steps) {
   for (std::uint64_t step = 0; step < steps; ++step) {
-    elapsed_s_ += seconds / steps;
-    oracle.clock_shows(now().wall_ms);
-    tidy_up(all_slices);
+    cluster.pass(seconds / steps * second);
+    const std::size_t crashes = node.crashes();
+    if (node.tidy_up(all_slices, settings_.log_pages) && crashes == node.crashes())
+      cluster.violate("P5", node.name() + " does not end its upkeep");
   }
-}
-
-void Life::tidy_up(std::uint64_t most_slices) {
-  if (!is_up()) return;
-  bool is_more_due = true;
-  for (std::uint64_t slice = 0; slice < most_slices && is_more_due; ++slice) {
-    is_more_due = host_.core().tidy_up(now());
-    if (was_restarted()) return;
-  }
-  if (is_more_due && most_slices == all_slices) oracle.violate("P5", "the upkeep does not end");
-  empty_log(settings_.log_pages);
-}
-
-void Life::empty_log(int least_pages) {
-  if (!is_up()) return;
-  const Status emptied = host_.store().database().empty_log(least_pages);
-  if (was_restarted()) return;
-  if (!emptied && !may_disk_fail)
-    oracle.violate("P5", "the log is not emptied: " + emptied.error().message);
-  for (const std::string& alarm : host_.core().take_alarms()) say(node_name, alarm);
 }
 
 // --- requests
 
 const Wish& Life::new_wish(std::uint64_t from_s, std::uint64_t serial) {
-  const std::uint64_t valid_before = from_s + 23 * hour_s;
-  const statement::SshCertificate certificate{ssh::CertificateType::user,
-                                              ssh::PublicKey::of(alice_.key.public_key()).blob(),
-                                              alice_.name,
-                                              {alice_.name},
-                                              from_s,
-                                              valid_before,
-                                              {},
-                                              {}};
-  statement::Statement asked{statement::Kind::ssh_user,
-                             root_.value().root_id(),
-                             root_name,
-                             profile_name,
-                             {},
-                             from_s,
-                             from_s + 20 * hour_s,
-                             certificate};
-  entropy_.fill(asked.nonce);
-  if (serial != 0) {
-    asked.kind = statement::Kind::ssh_user_chosen;
-    asked.chosen = statement::ChosenSerial{{}, serial};
-    entropy_.fill(asked.chosen->nonce);
-  }
-  const Bytes bytes = statement::encode(asked);
-  const record::Hash request_id = statement::request_id(bytes);
-  const request::Request signed_by_alice{
-      bytes, {{request::requester, alice_.sshsig(request::requester_namespace, bytes)}}};
-  wishes_.push_back({wishes_.size() + 1, request_id, bytes, request::encode(signed_by_alice),
-                     asked.root_id, statement::serial_of(asked, request_id), serial != 0, from_s,
-                     valid_before});
-  oracle.requested(wishes_.back());
-  return wishes_.back();
-}
-
-bool Life::ask(const Wish& wish) {
-  if (!is_up()) return false;
-  elapsed_s_ += 120;  // so that it meets no limit of sessions
-  oracle.clock_shows(now().wall_ms);
-  ++tally.asks;
-  const std::uint64_t epoch = root_.value().members.epoch;
-  node::Answer answer = host_.ask(node::Commit{wish.root_id, epoch, 1}, now());
-  if (const auto* const own = std::get_if<node::Commitments>(&answer)) {
-    std::vector<frost::EncodedCommitment> session = of_other_member_;
-    session.push_back(frost::encoded(own->pairs.front()));
-    std::ranges::sort(session, {}, &frost::EncodedCommitment::signer);
-    answer = host_.ask(node::SignAsk{wish.request, wish.root_id, epoch, session}, now());
-  }
-  if (was_restarted()) return false;
-  const auto* const partial = std::get_if<node::PartialAnswer>(&answer);
-  if (partial == nullptr) {
-    refused(wish, std::get<node::Refused>(answer).refusal.error);
-    return false;
-  }
-  ++tally.partials;
-  trace_.event(true_time(), node_name, "partial", partial->verdict);
-  say(node_name, "signs " + wish.name());
-  oracle.follow(host_.core().ledger());
-  oracle.sent(wish, partial->verdict);
-  oracle.check_serials(host_.store().verdicts().serials(), clock_s());
-  return true;
-}
-
-void Life::refused(const Wish& wish, const Error& why) {
-  ++tally.refusals;
-  say(node_name, "does not sign " + wish.name() + ": " + why.message);
-  count("refused: " + std::string(name(why.code)));
-  oracle.refused(wish, why, may_disk_fail);
-  if (why.code != Code::clock_behind || clock_ahead_s_ != 0) return;
-  repair_disk();
-  stop();
-  start();
+  return wishes.add(requester, "old", from_s, serial);
 }
 
 bool Life::serve(const Wish& wish) {
-  const bool is_signed = ask(wish);
-  tidy_up(1);
-  return is_signed;
+  if (!node.is_up()) cluster.pass(minute);
+  const Time begun = cluster.now();
+  const Cluster::Reply reply =
+      cluster.sign_alone(host, requester, cluster.newest(root_name), wish.request);
+  const auto* const refused = reply ? std::get_if<quorate::node::Refused>(&*reply) : nullptr;
+  if (refused == nullptr) return reply.has_value();
+  const Error& why = refused->refusal.error;
+  if (why.code == Code::serial_taken) cluster.count("serials refused");
+  if (is_well_since(begun)) oracle_.refused(wish, why);
+  if (why.code == Code::clock_behind && !node.clock.is_wrong()) {
+    repair_disk();
+    (void)node.stop();
+    start();
+  }
+  return false;
 }
 
 // --- the operator
 
-bool Life::has_lost_power() {
-  if (!host_.disk.is_down()) return false;
-  say(node_name, "** power cut (" + std::string(name(next_cut)) + ") **");
-  ++tally.crashes;
-  host_.close();
-  host_.disk.power_cut(next_cut);
-  return true;
-}
-
-bool Life::was_restarted() {
-  if (!has_lost_power()) return false;
-  start();
-  return true;
-}
-
-void Life::cut_power() {
-  host_.disk.stop();
-  has_lost_power();
-}
-
-void Life::stop() {
-  if (!is_up()) return;
-  say(node_name, "stops");
-  const Status stopped = host_.core().stop(now());
-  host_.close();
-  if (!has_lost_power() && !stopped)
-    oracle.violate("P5", "the node does not stop: " + stopped.error().message);
-}
-
-void Life::start(node::ClockWord word) {
-  host_.disk.set_capacity(std::nullopt);
-  while (!host_.is_up() && !is_broken()) {
-    const Status started = host_.start(now(), word);
-    if (!started) host_.close();
-    if (has_lost_power() || started) continue;
-    const Error& why = started.error();
-    say(node_name, "does not start: " + why.message);
-    if (why.code != Code::clock_behind || word == node::ClockWord::given) {
-      return oracle.violate(why.code == Code::ledger_rewritten ? "P11" : "P5",
-                            "the node does not start: " + why.message);
-    }
-    count("starts refused for the clock");
-    if (clock_ahead_s_ == 0) word = node::ClockWord::given;
-    set_clock(true_s());
-  }
-  if (!is_up()) return;
-  const bool is_vouched = word == node::ClockWord::given;
-  say(node_name, is_vouched ? "starts with --accept-clock" : "starts");
-  oracle.audit(host_.core().ledger());
-  if (!is_vouched) return;
-  count("starts with --accept-clock");
-  oracle.vouched();
+void Life::start(quorate::node::ClockWord word) {
+  node.disk.set_capacity(std::nullopt);
+  const Time begun = cluster.now();
+  if (word == quorate::node::ClockWord::given) cluster.count("starts with --accept-clock");
+  node.start(word);
+  cluster.wait_until([&] { return node.is_up() || cluster.now() - begun > minute; });
+  if (!node.is_up() && is_well_since(begun)) cluster.violate("P5", node.name() + " does not start");
 }
 
 void Life::downgrade() {
-  if (is_broken()) return;
-  say(node_name, "$ database downgrade");
-  const Status downgraded = host_.downgrade();
-  host_.close();
-  if (has_lost_power()) return;
-  if (downgraded) return count("downgrades");
+  (void)node.stop();
+  cluster.say(node.name(), "$ database downgrade");
+  const std::size_t crashes = node.crashes();
+  const Status downgraded = node.change_store([&](store::Store& store) -> Status {
+    QUORATE_TRY(const auto opened,
+                ledger::Ledger::open(store.database(), record::origin_of("sim", node.name()),
+                                     node.identity().public_key()));
+    QUORATE_CHECK(quorate::node::migration::downgrade(store, *opened, node.identity(),
+                                                      [](std::uint64_t, std::uint64_t) {}));
+    return Done{};
+  });
+  if (downgraded) return cluster.count("downgrades");
   const Error& why = downgraded.error();
-  if (why.code == Code::usage && !host_.disk.names_in("/archive").empty()) return;
-  oracle.violate(why.code == Code::ledger_rewritten ? "P11" : "P5",
-                 "the downgrade fails: " + why.message);
+  if (crashes != node.crashes() || !is_well_since(cluster.now()) ||
+      (why.code == Code::usage && !node.disk.names_in("/archive").empty()))
+    return;
+  cluster.violate(why.code == Code::ledger_rewritten ? "P11" : "P5",
+                  node.name() + " is not downgraded: " + why.message);
 }
 
 void Life::repair_disk() {
-  host_.disk.set_witness({});
-  host_.disk.crash_at(0);
-  host_.disk.fail_syncs(0);
-  host_.disk.set_capacity(std::nullopt);
+  node.disk.crash_at(0);
+  node.disk.fail_syncs(0);
+  node.disk.set_capacity(std::nullopt);
   may_disk_fail = false;
 }
 
 void Life::settle() {
-  if (is_broken()) return;
-  say("world", "all faults end");
-  repair_disk();
-  set_clock(true_s());
-  next_cut = Cut::drop;
-  cut_power();
+  node.crash(Cut::drop, true);
   start();
-  if (!serve(new_wish(true_s())) && !is_broken())
-    oracle.violate("P5", "all faults have ended, and the node does not sign");
-  if (!is_up()) return;
-  tally.counts["statements erased"] += oracle.check_statements(host_.core().ledger());
-  tally.counts["segments"] += segments();
+  if (!serve(new_wish(cluster.now_s())) && !serve(wishes.all().back()))
+    cluster.violate("P5", "all faults have ended, and " + node.name() + " does not sign");
+  if (!node.is_up()) return;
+  cluster.counts["statements erased"] += oracle_.check_statements();
+  cluster.counts["segments"] += segments();
 }
 
 }  // namespace quorate::sim::years

@@ -1,6 +1,5 @@
-// The runs of one node over years: a random one for each seed, and two fixed ones for sweeps.
-//
-// The faults:
+// The workload `years`: months pass between the cluster's moments, and all nodes prune, erase and archive.
+// One of them also lives through these scenes:
 //
 // - a clock ahead: The clock is up to 400 days ahead for some hours. Then a living request comes
 //   again.
@@ -23,10 +22,8 @@
 // `--accept-clock` excuses only the requests that were approved before it: they may be charged
 // again, and their serials may be free.
 //
-// The limits of these runs:
+// Its limits:
 //
-// - The root's other member only gives a commitment, so a partial counts as a certificate. There is
-//   no network and no adversary, and the policy never changes.
 // - Requesters choose a quarter of the serials, from only 12. Derived serials never meet, so the
 //   oracle asks the store whether they are still taken.
 // - No older release runs between a downgrade and the next start. The tests in `tests/lifecycle` do
@@ -35,26 +32,17 @@
 
 #pragma once
 
-#include "sim/scenarios/years/life.h"
+#include "sim/scenarios/cluster.h"
+#include "sim/scenarios/swept.h"
 
 namespace quorate::sim::years {
 
-struct Played {
-  Tally tally;
-  std::vector<Breach> breaches;  // the run ends with the first
-  Time length;
-  std::uint64_t operations = 0;  // of the disk, in the part that is swept
-  bool was_cut = false;          // there
-};
-
-// After begin_run(seed).
-Played play(Seed seed, Trace& trace);
+std::unique_ptr<Workload> make_workload(Cluster& cluster);
 
 enum class Swept {
   archive,    // 12 days in which rows are pruned, a segment is moved, and its texts are erased
   migration,  // a downgrade, the start that migrates again, and the pruning of the old tables
 };
-// After begin_run(seed). The power fails at that operation of the disk, from 1; 0: never.
-Played play_swept(Swept what, Seed seed, std::uint64_t operation, Cut cut);
+SweptRun run_swept(Swept what, Seed seed, const std::optional<CrashPoint>& point);
 
 }  // namespace quorate::sim::years

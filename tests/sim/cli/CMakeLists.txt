@@ -12,6 +12,6 @@ quorate_test(sim_shrink_test PLANTED
 # That a swarm says aloud what it found: exit code 1, and a file that fails again.
 set(sim ${PROJECT_BINARY_DIR}/bin/planted/quorate-sim)
 add_test(NAME sim_canary COMMAND sh -c
-  "'${sim}' swarm --seeds 1 --no-epochs --requests 0 --jobs 1 --plant canary --save .
+  "'${sim}' swarm --seeds 1 --only --no-epochs --requests 0 --jobs 1 --plant canary --save .
    test $? = 1 && '${sim}' replay seed-1.toml --expect-failure")
 set_tests_properties(sim_canary PROPERTIES TIMEOUT 120 LABELS sim)

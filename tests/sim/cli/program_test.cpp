@@ -63,8 +63,8 @@ TEST(QuorateSim, HelpsWithEveryCommand) {
 
 TEST(QuorateSim, PlaysEpochsWhereTheSeedOrAFlagSaysSo) {
   const auto has_epochs = [&](const std::string& words) {
-    return sim("swarm --seeds 1 --jobs 1 --requests 0 " + words).out.find("ceremonies finished") !=
-           std::string::npos;
+    return sim("swarm --seeds 1 --jobs 1 --requests 0 --only " + words)
+               .out.find("ceremonies finished") != std::string::npos;
   };
   EXPECT_TRUE(has_epochs("--first 5"));
   EXPECT_FALSE(has_epochs("--first 5 --no-epochs"));
@@ -139,7 +139,7 @@ TEST(QuorateSim, NamesTheFirstEventThatDiffersBetweenTwoTraces) {
 TEST(QuorateSim, TellsWhatHappenedWhereAPromiseIsBroken) {
   Ended broken;
   for (int seed = 1; seed <= 10 && broken.exit != 1; ++seed) {
-    broken = sim("run --plant late_commit --seed " + std::to_string(seed));
+    broken = sim("run --only --plant late_commit --seed " + std::to_string(seed));
   }
   ASSERT_EQ(broken.exit, 1);
   EXPECT_THAT(broken.out, AllOf(HasSubstr("BROKEN P3"), HasSubstr("P3: recorded first"),
@@ -172,6 +172,15 @@ TEST(QuorateSim, SweepsAndCounts) {
   EXPECT_EQ(rows[0]["lost"], 0);
   EXPECT_EQ(rows[0]["tried"], 3);
   EXPECT_GT(rows[0]["points"], 100);
+}
+
+TEST(QuorateSim, SaysWhichActivitiesMetAndWhichDidNot) {
+  const std::string words = "swarm --seeds 4 --only --acme --people --no-epochs";
+  EXPECT_THAT(sim(words).out, AllOf(HasSubstr("never met: revoking + ACME order"),
+                                    ::testing::Not(HasSubstr("never met: signing + ACME order"))));
+  const auto overlaps = nlohmann::json::parse(sim(words + " --json").out).at("overlaps");
+  EXPECT_EQ(overlaps.at("revoking + ACME order"), 0);
+  EXPECT_GT(overlaps.at("signing + ACME order"), 0);
 }
 
 TEST(QuorateSim, ListsWhatThereIs) {

@@ -1,6 +1,5 @@
 quorate_test(sim_scenarios_test PLANTED
-  SOURCES acme/acme_test.cpp people/oracle_test.cpp people/people_test.cpp replicas/connection_test.cpp replicas/oracle_test.cpp
-          replicas/replicas_test.cpp revocation/revocation_test.cpp years/years_test.cpp
+  SOURCES people/oracle_test.cpp replicas/connection_test.cpp replicas/oracle_test.cpp workloads_test.cpp
   LINK quorate_sim_group quorate_sim_memory quorate_sim_primes quorate::sim_cli quorate::sim_scenarios
   LABELS sim)
 

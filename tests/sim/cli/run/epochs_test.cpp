@@ -65,6 +65,7 @@ TEST(Epochs, ChangeByEachCeremonyAndTheRootGoesOnSigning) {
 
 TEST(Epochs, ClientsFollowPastBrokenConnectionsAndForgedNumbers) {
   Overrides few;
+  few.workloads.emplace();
   few.requests = 8;
   few.epochs = true;
   for (const Seed seed : {1654U, 1894U, 112'795U})
@@ -115,7 +116,7 @@ TEST(Epochs, NoClientBreaksAPromise) {
 
 TEST(Epochs, AreNotAddedToAPlanThatWasSpelledOutWithoutThem) {
   Seed seed = 1;
-  while (!draw_plan(seed).has_epochs) ++seed;
+  while (!draw_plan(seed).has_epochs || draw_plan(seed).is_mixed()) ++seed;
   Overrides saved;
   saved.keep_faults.emplace();
   EXPECT_FALSE(draw_plan(seed, saved).has_epochs);

@@ -7,6 +7,7 @@ namespace {
 
 Overrides with_rsa() {
   Overrides overrides;
+  overrides.workloads.emplace();
   overrides.rsa = true;
   overrides.requests = 6;
   overrides.epochs = false;

@@ -62,6 +62,9 @@ Overrides some_overrides() {
   }
   out.epochs = maybe(rc::gen::arbitrary<bool>());
   out.keep_changes = some_ids("change");
+  out.workloads = *rc::gen::element<std::set<std::string>>(std::set<std::string>(),
+                                                           std::set<std::string>{"acme", "years"});
+  out.keep_scenes = some_ids("acme");
   out.ceremonies = maybe(rc::gen::arbitrary<bool>());
   out.interior_chaos = maybe(rc::gen::arbitrary<bool>());
   return out;
@@ -93,7 +96,7 @@ TEST(ACase, MayBeNoMoreThanASeed) {
   ASSERT_TRUE(read) << read.error().message;
   EXPECT_EQ(read->seed, 18446744073709551615U);
   EXPECT_EQ(read->bug, plant::Bug::none);
-  EXPECT_TRUE(read->overrides.is_empty());
+  EXPECT_EQ(read->overrides, with_kinds_of({}, {}));
 }
 
 // Cases that were saved when bugs had numbers.
@@ -238,6 +241,7 @@ TEST(Shrinking, LeavesNothingButTheCanary) {
 TEST(Shrinking, LeavesTheOneChangeThatItTakes) {
   ShrinkOptions options;
   options.bug = plant::Bug::share_destroyed_at_confirm;
+  options.overrides.workloads.emplace();
   options.overrides.epochs = true;
   options.overrides.requests = 0;
   options.overrides.liars = 0;

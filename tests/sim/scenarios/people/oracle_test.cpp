@@ -15,17 +15,13 @@ using Kind = Attempt::Kind;
 class PeopleOracle : public ::testing::Test {
  protected:
   PeopleOracle() {
-    for (const Host host : all_) oracle_.decided(host, {{"alice", "bob", "carol", "erin"}, true});
+    for (const Host host : all_) oracle_.decided(host, {{"alice", "bob", "cleo", "erin"}, true});
     oracle_.members_are(all_);
     oracle_.requested(id_, "alice");
   }
 
   // The properties that broke since the last call.
-  std::string broken() {
-    std::string out;
-    for (; seen_ < oracle_.breaches().size(); ++seen_) out += oracle_.breaches()[seen_].property;
-    return out;
-  }
+  std::string broken() { return std::exchange(broken_, {}); }
   std::string broken_by_partial(const Attempt& attempt) {
     oracle_.attempt_begins(attempt, all_);
     oracle_.partial_given(0);
@@ -41,8 +37,11 @@ class PeopleOracle : public ::testing::Test {
 
   const Hosts all_{0, 1, 2};
   const letters::Id id_{1};
-  Oracle oracle_{2, {2}};
-  std::size_t seen_ = 0;
+  Names named_;
+  std::string broken_;
+  Oracle oracle_{2, {2}, named_, [this](const std::string& property, const std::string&) {
+                   broken_ += property;
+                 }};
 };
 
 TEST_F(PeopleOracle, SeesAPartialForSomebodyWhoIsDismissedOrInNoGroup) {
@@ -69,11 +68,11 @@ TEST_F(PeopleOracle, SeesASignatureThatOnlyHostileOperatorsAllow) {
 
 TEST_F(PeopleOracle, CountsNoApprovalByTheRequesterAStrangerOrANonApprover) {
   const Attempt attempt{Kind::file, "alice", id_};
-  for (const char* who : {"alice", "dave", "erin"}) {
+  for (const char* who : {"alice", "dan", "erin"}) {
     oracle_.approved(id_, who);
     EXPECT_EQ(broken_by_partial(attempt), "P20") << who;
   }
-  oracle_.approved(id_, "carol");
+  oracle_.approved(id_, "cleo");
   EXPECT_EQ(broken_by_partial(attempt), "");
 }
 
@@ -124,16 +123,16 @@ TEST_F(PeopleOracle, SeesAnEntryOrAnAddressThatItsNodeDidNotSign) {
 
 TEST_F(PeopleOracle, SeesEachForgedPartOfALetterThatAClientBelieves) {
   const std::vector<letters::Summary> summaries = {{.id = id_, .state = inbox::State::ready},
-                                                   {.id = id_, .approved_by = {"carol"}},
-                                                   {.id = id_, .declined = {{"dave", "no"}}},
+                                                   {.id = id_, .approved_by = {"cleo"}},
+                                                   {.id = id_, .declined = {{"dan", "no"}}},
                                                    {.id = {2}, .is_confirmed = true},
                                                    {.id = {2}, .requester = "bob"}};
   for (const letters::Summary& one : summaries) {
     oracle_.check_summary(one);
     EXPECT_EQ(broken(), "P21");
   }
-  oracle_.approved(id_, "carol");
-  oracle_.declined(id_, "dave");
+  oracle_.approved(id_, "cleo");
+  oracle_.declined(id_, "dan");
   oracle_.requested({2}, "bob");
   for (const letters::Summary& one : summaries) oracle_.check_summary(one);
   EXPECT_EQ(broken(), "");
@@ -154,8 +153,8 @@ TEST_F(PeopleOracle, SeesAForgedOfferOfALogin) {
 TEST_F(PeopleOracle, SeesALetterAnApprovalOrADeclineThatACrashHasLost) {
   const inbox::Letter bare{id_, {}, inbox::State::waiting, "alice", "", "", "", 0, 0};
   inbox::Letter whole = bare;
-  whole.approved_by = {"carol"};
-  whole.declined = {{"dave", "no"}};
+  whole.approved_by = {"cleo"};
+  whole.declined = {{"dan", "no"}};
   oracle_.letter_acknowledged(0, whole);
   oracle_.check_inbox(0, {whole});
   EXPECT_EQ(broken(), "");
@@ -163,6 +162,18 @@ TEST_F(PeopleOracle, SeesALetterAnApprovalOrADeclineThatACrashHasLost) {
   EXPECT_EQ(broken(), "P22");
   oracle_.check_inbox(0, {bare});
   EXPECT_EQ(broken(), "P22P22");
+}
+
+TEST_F(PeopleOracle, SeesAPartialForSomebodyOnTheListOrByTheirApproval) {
+  oracle_.attempt_begins({Kind::login, rightful_guest}, all_);
+  oracle_.partial_given(0, {guest_on_lists});
+  EXPECT_EQ(broken(), "P17");
+  oracle_.approved(id_, "cleo");
+  oracle_.attempt_begins({Kind::file, "alice", id_, {"cleo"}}, all_);
+  oracle_.partial_given(0, {"bob"});
+  EXPECT_EQ(broken(), "");
+  oracle_.partial_given(0, {"cleo"});
+  EXPECT_EQ(broken(), "P17");
 }
 
 }  // namespace

@@ -40,7 +40,9 @@ class SimulatedServer : public ::testing::Test {
 
   static constexpr store::Server::Patience patience{.wait_ms = 1, .idle_ms = 1};
   ed25519::Point key = key_of(1, "alpha").public_key();
-  Oracle oracle{audit::Node{"alpha", "sim/alpha", key, key}};
+  std::string broken;
+  Oracle oracle{audit::Node{"alpha", "sim/alpha", key, key},
+                [this](const std::string& property, const std::string&) { broken += property; }};
   std::unique_ptr<Instance> server = std::make_unique<Instance>(1, "server", empty_node(), oracle);
   Disk disk{"replica", 1};
   std::optional<Point> cut_at;
@@ -103,8 +105,7 @@ TEST_F(SimulatedServer, NamesOnlyTheTablesInWhichARowHasChanged) {
 TEST_F(SimulatedServer, TellsTheOracleOfAWriteWithoutTheLock) {
   ASSERT_TRUE(one.connect());
   EXPECT_FALSE(add_row(one));
-  ASSERT_EQ(oracle.breaches().size(), 1U);
-  EXPECT_EQ(oracle.breaches().front().property, "P24");
+  EXPECT_EQ(broken, "P24");
 }
 
 }  // namespace

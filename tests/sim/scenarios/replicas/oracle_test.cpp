@@ -28,59 +28,55 @@ class OracleOfReplicas : public ::testing::Test {
                   shown_before);
   }
   static Wish wish(std::size_t number, std::uint64_t serial, bool is_limited = false) {
-    return {number, "bob", is_limited, serial, {}, {}};
-  }
-  std::string broken() const {
-    std::string all;
-    for (const Breach& one : oracle.breaches()) all += one.property;
-    return all;
+    return {number, "bob", is_limited ? limited_profile : "", serial};
   }
 
+  std::string broken;
   ed25519::SigningKey key = key_of(1, "alpha");
-  Oracle oracle{audit::Node{"alpha", "sim/alpha", key.public_key(), key.public_key()}};
+  Oracle oracle{audit::Node{"alpha", "sim/alpha", key.public_key(), key.public_key()},
+                [this](const std::string& property, const std::string&) { broken += property; }};
 };
 
 TEST_F(OracleOfReplicas, AllowsALostCommitThatNobodyWasShown) {
   commit("abc");
   show(commit("ab"), 0);
   show(commit("abd"), 2);
-  EXPECT_EQ(broken(), "");
+  EXPECT_EQ(broken, "");
 }
 
 TEST_F(OracleOfReplicas, SeesAForkThatHasGrownPastTheOtherBranch) {
   show(commit("abc"), 0);
   show(commit("abde"), 3);
-  EXPECT_EQ(broken(), "P11");
+  EXPECT_EQ(broken, "P11");
 }
 
 TEST_F(OracleOfReplicas, AllowsAnOlderCheckpointOnlyInTheAnswerToAnOlderAsk) {
   show(commit("abc"), 0);
   show(commit("ab"), 2);
-  EXPECT_EQ(broken(), "");
+  EXPECT_EQ(broken, "");
   show(commit("ab"), 3);
-  EXPECT_EQ(broken(), "P11");
+  EXPECT_EQ(broken, "P11");
 }
 
 TEST_F(OracleOfReplicas, SeesACheckpointThatWasNeverCommitted) {
   show({1, record::leaf_hash(bytes_of("x"))}, 0);
-  EXPECT_EQ(broken(), "P11");
+  EXPECT_EQ(broken, "P11");
 }
 
-TEST_F(OracleOfReplicas, SeesANonceOrASerialTwiceButAllowsARepeatedRequest) {
-  oracle.partial_given(wish(1, 7), {1}, 0);
-  oracle.partial_given(wish(1, 7), {2}, 0);
-  EXPECT_EQ(broken(), "");
-  oracle.partial_given(wish(2, 8), {1}, 0);
-  oracle.partial_given(wish(3, 7), {3}, 0);
-  EXPECT_EQ(broken(), "P4P23");
+TEST_F(OracleOfReplicas, SeesASerialTwiceButAllowsARepeatedRequest) {
+  oracle.partial_given(wish(1, 7), 0);
+  oracle.partial_given(wish(1, 7), 0);
+  EXPECT_EQ(broken, "");
+  oracle.partial_given(wish(3, 7), 0);
+  EXPECT_EQ(broken, "P23");
 }
 
 TEST_F(OracleOfReplicas, AllowsWhatALimitHasPaidBackAndNoMore) {
-  for (std::uint8_t n = 1; n <= limit_a_day; ++n) oracle.partial_given(wish(n, n, true), {n}, 0);
-  oracle.partial_given(wish(10, 10, true), {10}, day_s / limit_a_day);
-  EXPECT_EQ(broken(), "");
-  oracle.partial_given(wish(11, 11, true), {11}, day_s / limit_a_day);
-  EXPECT_EQ(broken(), "P24");
+  for (std::uint8_t n = 1; n <= limit_a_day; ++n) oracle.partial_given(wish(n, n, true), 0);
+  oracle.partial_given(wish(10, 10, true), day_s / limit_a_day);
+  EXPECT_EQ(broken, "");
+  oracle.partial_given(wish(11, 11, true), day_s / limit_a_day);
+  EXPECT_EQ(broken, "P24");
 }
 
 TEST_F(OracleOfReplicas, ObjectsToWhatAnyReplicaHasRuledOut) {

@@ -1,0 +1,243 @@
+#include "sim/scenarios/commands/command.h"
+
+#include <algorithm>
+#include <deque>
+
+#include "client/rpc/answer.h"
+#include "client/rpc/catching_up.h"
+#include "client/rpc/connected_nodes.h"
+#include "client/signing/coordinator.h"
+#include "node/core/codec.h"
+
+namespace quorate::sim {
+
+namespace v1 = wire::v1;
+
+namespace {
+
+// Of a search for epochs, by its own clock.
+constexpr std::uint64_t patience_ms = 10'000;
+
+Step step_of(const v1::Ask& message) {
+  if (message.has_publish()) return Step::publish;
+  const bool is_trial = message.give().transcript() == std::string(sizeof(layout::Hash), '\0');
+  return message.has_give() && !is_trial ? Step::hand_over : Step::other;
+}
+
+Error error_of(const coordinator::Report& report) {
+  std::string words = report.summary();
+  for (const coordinator::NodeReport& one : report.nodes) {
+    if (one.conduct != coordinator::Conduct::answered) words += "; " + text(one);
+  }
+  for (const Code code : {Code::administrator_needed, Code::list_full, Code::batch_missing,
+                          Code::field_not_allowed}) {
+    if (std::ranges::count(report.nodes, static_cast<std::uint32_t>(code),
+                           &coordinator::NodeReport::code) > 0)
+      return {code, words};
+  }
+  const bool are_too_few = report.outcome == coordinator::Outcome::too_few_nodes;
+  return {are_too_few ? Code::too_few_nodes : Code::internal, words};
+}
+
+}  // namespace
+
+Command::Command(Cluster& its_cluster, Home& its_home, Fate its_fate, const std::string& words)
+    : cluster(its_cluster), home(its_home), fate(std::move(its_fate)) {
+  if (!fate.is_at_once) cluster.wait_for_moment();
+  for (const auto& [root, history] : cluster.roots) {
+    if (!history.epochs.empty()) home.pins.emplace(root, history.epochs.back());
+  }
+  std::string line =
+      "$ " + words + (fate.is_hasty && words.starts_with("root reshare") ? ", hastily" : "");
+  for (const Host host : fate.away) line += ", " + cluster.name_of(host) + " is away";
+  for (const Host host : fate.unread) line += ", no ledger of " + cluster.name_of(host);
+  for (const Host host : fate.put_off) line += ", no certificate for " + cluster.name_of(host);
+  say(line);
+}
+
+Command::~Command() {
+  home.last_steps = steps_;
+  home.was_last_killed = is_dead_;
+}
+
+bool Command::is_now(const Moment& moment, Step kind) const {
+  if (const auto* number = std::get_if<std::uint64_t>(&moment)) return steps_ >= *number;
+  return moment == Moment(kind);
+}
+
+bool Command::step(Step kind) {
+  if (is_dead_) return false;
+  ++steps_;
+  // Not within a signature: the oracle could not tell whether that came before a promise or after.
+  if (fate.meanwhile && !is_signing_ && is_now(fate.is_interrupted, kind)) {
+    say("!! meanwhile, before step " + std::to_string(steps_) + ":");
+    std::exchange(fate.meanwhile, {})();
+    say("goes on");
+  }
+  is_dead_ = is_now(fate.dies, kind);
+  if (is_dead_) say("** killed before step " + std::to_string(steps_) + " **");
+  return !is_dead_;
+}
+
+std::vector<nodes::Node> Command::all() const {
+  std::vector<nodes::Node> roster;
+  for (Host host = 0; host < cluster.size(); ++host)
+    roster.push_back({cluster.name_of(host), cluster.identity(host)});
+  return roster;
+}
+
+bool Command::can_reach(Host host, const v1::Ask& message) const {
+  return !fate.away.contains(host) && !(message.has_history() && fate.unread.contains(host)) &&
+         !(message.ceremony().has_activate() && fate.put_off.contains(host));
+}
+
+Result<v1::Answer> Command::send(Host host, const v1::Ask& message) {
+  if (!step(step_of(message)) || !can_reach(host, message))
+    return fail(Code::unreachable, "connection refused");
+  Result<node::Ask> decoded = node::decode(message);
+  if (!decoded) return node::encode(node::Refused{node::Refusal{decoded.error()}});
+  const auto* const ceremony_step = std::get_if<ceremony::Ask>(&*decoded);
+  Cluster::Reply answer = ceremony_step != nullptr && fate.via.contains(host)
+                              ? fate.via.at(host)(*ceremony_step)
+                              : cluster.ask(host, home.client, *std::move(decoded));
+  if (!answer) return fail(Code::unreachable, "the connection broke");
+  if (cluster.falsify) cluster.falsify(host, *answer);
+  return node::encode(*answer);
+}
+
+Command::Answers Command::carry(std::span<const nodes::Node> asked, const v1::Ask& message) {
+  Answers answers;
+  for (const nodes::Node& one : asked)
+    answers.push_back(send(cluster.host_of(one.identity), message));
+  return answers;
+}
+
+quorate::home::RosterNode Command::roster_node(Host host) const {
+  const ed25519::Point& identity = cluster.identity(host);
+  return {cluster.name_of(host), "", {}, identity, identity};  // nothing is cosigned here
+}
+
+std::vector<driver::NodeDescription> Command::describe() {
+  v1::Ask message;
+  message.mutable_describe();
+  std::vector<driver::NodeDescription> described;
+  for (Host host = 0; host < cluster.size(); ++host) {
+    const quorate::home::RosterNode listed = roster_node(host);
+    const Result<v1::Answer> answer = send(host, message);
+    if (answer) {
+      described.push_back({listed, driver::decode(answer->description(), listed)});
+    } else {
+      described.push_back({listed, Unexpected<Error>(answer.error())});
+    }
+  }
+  return described;
+}
+
+bool Command::follow(EpochRecord& pin, const std::vector<driver::NodeDescription>& described) {
+  epochs::Search search{pin, {}};
+  search.roster_size = cluster.size();
+  for (const auto& [listed, description] : described) {
+    search.nodes.push_back(listed.identity);
+    if (description) {
+      search.described.emplace(listed.identity, driver::standing_of(*description, pin));
+    } else {
+      search.lost.insert(listed.identity);
+    }
+  }
+  epochs::CatchUp core(std::move(search));
+  bool has_asked = false;
+  std::deque<epochs::News> news{epochs::Tick{}};
+  for (std::uint64_t time_ms = 0; !news.empty(); news.pop_front()) {
+    for (const epochs::Question& question : core.handle(time_ms, news.front())) {
+      has_asked = true;
+      const Host host = cluster.host_of(question.node);
+      const Result<v1::Answer> answer = send(host, driver::epochs_ask(question));
+      if (answer) {
+        news.emplace_back(
+            driver::epochs_reply(pin, roster_node(host), layout::Protocol::v3, *answer));
+      } else {
+        news.emplace_back(epochs::Lost{question.node});
+      }
+    }
+    if (news.size() > 1 || core.is_settled()) continue;
+    time_ms = std::max(time_ms + 1, core.wake_at().value_or(patience_ms));
+    if (time_ms < patience_ms) news.emplace_back(epochs::Tick{});
+  }
+  pin = core.newest();
+  return has_asked;
+}
+
+nodes::Survey Command::survey() {
+  std::vector<driver::NodeDescription> described = describe();
+  bool is_outdated = false;
+  std::vector<EpochRecord> newest;
+  for (auto& [root, pin] : home.pins) {
+    is_outdated = follow(pin, described) || is_outdated;
+    newest.push_back(pin);
+  }
+  if (is_outdated) described = describe();
+  return driver::survey_of(std::move(newest), described);
+}
+
+statement::Statement Command::new_statement(const EpochRecord& root, statement::Kind kind,
+                                            statement::Body body, std::string profile) const {
+  statement::Statement asked{kind, root.root_id(), root.root,        std::move(profile),
+                             {},   now_s(),        now_s() + hour_s, std::move(body)};
+  cluster.entropy.fill(asked.nonce);
+  return asked;
+}
+
+Result<Bytes> Command::sign(const EpochRecord& root, const std::string& who,
+                            const statement::Statement& asked, Bytes to_be_signed) {
+  if (!step(Step::begin_signing)) return fail(Code::io, "killed");
+  is_signing_ = true;
+  auto signature =
+      cluster.sign(root, request_of(cluster.person(who), asked), std::move(to_be_signed),
+                   [&](Host host, const node::Ask& what) -> Cluster::Reply {
+                     if (!step(Step::other) || fate.away.contains(host)) return {};
+                     return cluster.ask(host, home.client, what);
+                   });
+  is_signing_ = false;
+  say(root.root + (signature ? " has signed: " : " has not signed: ") +
+      std::string(statement::title(asked.kind)));
+  if (!signature) return Unexpected(error_of(signature.error()));
+  return *std::move(signature);
+}
+
+revocation::ListExchange Command::list_exchange() {
+  revocation::ListRoots roots;
+  for (const auto& [root, pin] : home.pins) {
+    if (pin.purpose == statement::purpose(statement::Kind::revocation))
+      roots.emplace(pin.root_id(), pin.public_key());
+  }
+  return {*this, *this, std::move(roots)};
+}
+
+Result<std::vector<attestation::Envelope>> Command::stored_lists() const {
+  std::vector<attestation::Envelope> stored;
+  for (const revocation::SignedList& list : home.lists) stored.push_back(list.envelope);
+  return stored;
+}
+
+std::optional<Bytes> Command::stored_batch(const statement::Hash& hash) const {
+  const auto found = home.batches.find(hash);
+  return found == home.batches.end() ? std::nullopt : std::optional(found->second);
+}
+
+Status Command::store_batch(const statement::Hash& hash, ByteView batch) {
+  if (!step(Step::other)) return fail(Code::io, "killed");
+  home.batches[hash] = Bytes(batch.begin(), batch.end());
+  return Done{};
+}
+
+Status Command::store_list(const revocation::SignedList& list) {
+  if (!step(Step::other)) return fail(Code::io, "killed");
+  std::erase_if(home.lists, [&](const revocation::SignedList& before) {
+    return before.root_id == list.root_id &&
+           (before.contents.number < list.contents.number || before.document == list.document);
+  });
+  home.lists.push_back(list);
+  return Done{};
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,59 @@
+// The witness of a run or a sweep.
+
+#pragma once
+
+#include "sim/scenarios/oracle/epoch_promises.h"
+#include "sim/scenarios/oracle/format.h"
+
+namespace quorate::sim {
+
+// Knows beside the promises which roots exist and how requests ended.
+class Observer : public EpochPromises {
+ public:
+  void created(ClientHost& client, const ceremony_leader::Finished& end) override {
+    EpochPromises::created(client, end);
+    roots.insert_or_assign(end.record.root, end.record);
+  }
+  void signed_by_quorum(ClientHost& client, const Request& request,
+                        const coordinator::Finished& end, std::size_t sessions) override {
+    EpochPromises::signed_by_quorum(client, request, end, sessions);
+    ended.insert_or_assign(request.number, client.world().queue.now());
+  }
+  void gave_up(ClientHost& client, const Request& request,
+               const coordinator::Report& report) override {
+    EpochPromises::gave_up(client, request, report);
+    std::string why = report.summary();
+    for (const coordinator::NodeReport& node : report.nodes) {
+      why += "; " + coordinator::text(node);
+    }
+    reasons.insert_or_assign(request.number, why);
+    for (Witness* other : others) other->gave_up(client, request, report);
+  }
+  void leaves(NodeHost& node, const node::Asked& asked, const node::Answer& answer) override {
+    if (const auto* ask = std::get_if<node::SignAsk>(&asked.ask)) {
+      node.world().trace.say(node.world().queue.now(), node.name(), [&] {
+        const std::uint64_t number = number_of(ask->request);
+        return (number == 0 ? "#0" : "#" + std::to_string(number)) + " " + formatted(answer);
+      });
+    }
+    EpochPromises::leaves(node, asked, answer);
+  }
+  void judged(NodeHost& node, std::span<const node::Asked> asks,
+              std::span<const std::optional<node::Answer>> answers) override {
+    EpochPromises::judged(node, asks, answers);
+    for (Witness* other : others) other->judged(node, asks, answers);
+  }
+  void crashed(NodeHost& node, Cut cut) override {
+    for (Witness* other : others) other->crashed(node, cut);
+  }
+  void failed_to_start(NodeHost& node, const Error& why) override {
+    for (Witness* other : others) other->failed_to_start(node, why);
+  }
+
+  std::vector<Witness*> others;  // the oracles of workloads and sweeps
+  std::map<std::string, ceremony::EpochRecord> roots;
+  std::map<std::uint64_t, Time> ended;  // with a signature
+  std::map<std::uint64_t, std::string> reasons;
+};
+
+}  // namespace quorate::sim

@@ -1,0 +1,192 @@
+#include "sim/scenarios/revocation/stage.h"
+
+#include "client/revocation/next_bundle.h"
+#include "proto/ceremony/handover.h"
+#include "proto/statement/dsse.h"
+#include "proto/statement/to_be_signed.h"
+#include "sim/world/files.h"
+
+namespace quorate::sim::lists {
+namespace {
+
+std::string profile_table(const std::string& name, const std::string& root, const char* kind,
+                          const char* groups, const char* rest = "") {
+  return "[[profile]]\nname = \"" + name + "\"\nroot = \"" + root + "\"\nstatement = \"" + kind +
+         "\"\nrequester = { groups = [" + groups + "] }\n" + rest + "\n";
+}
+
+std::string policy_of(Cluster& cluster, bool is_false) {
+  std::vector<std::string> holders{bystander, last_leaver};
+  std::string toml = cluster.person_tables({"keeper", "timer", "mallory", bystander, last_leaver});
+  for (const std::string who : users) {
+    if (is_false && who == "ben") continue;
+    Listed listed{who, {cluster.person(who).line()}};
+    if (is_false && who == "ann") listed.keys.push_back(cluster.person("ben").line());
+    toml += person_table(listed);
+    holders.push_back(who);
+  }
+  constexpr const char* both = R"("keepers", "timers")";
+  toml += group_table("holders", holders) + group_table("keepers", {"keeper", "mallory"}) +
+          group_table("timers", {"timer"}) +
+          profile_table(
+              "servers", tls_root, "x509", R"("holders")",
+              R"(x509 = { usages = ["server"], dns = ["*.corp.example"], max_validity = "90d" })") +
+          profile_table("crls", tls_root, "crl", both) +
+          profile_table("crls-of-acme", "acme-ca", "crl", both) +
+          profile_table("sums", sums_root, "sums", R"("holders")",
+                        R"(sums = { files = ["*"], final_after = "0s" })") +
+          profile_table("bundles", trust_root, "bundle", R"("keepers")");
+  for (const std::string root : {first_lists, second_lists}) {
+    toml += profile_table("keep-" + root, root, "revocation", R"("keepers")") +
+            profile_table("renew-" + root, root, "revocation", R"("timers")",
+                          R"(revocation = { adds = "nothing" })") +
+            profile_table("krl-" + root, root, "krl", both);
+  }
+  return toml;
+}
+
+Result<Bytes> have_signed(Command& command, const EpochRecord& root, const std::string& who,
+                          const statement::Statement& asked) {
+  return command.sign(root, who, asked,
+                      statement::to_be_signed(asked, root.public_key(), root.terms).value());
+}
+
+}  // namespace
+
+Stage::Stage(Cluster& its_cluster) : cluster(its_cluster) {
+  const std::string clients =
+      cluster.client_tables({"desk", "laptop", "office", "timer", "guest", "intruder"});
+  for (Host host = 0; host < cluster.size(); ++host)
+    cluster.write(host, "revocation",
+                  {"", clients, policy_of(cluster, host < cluster.shape.liars)});
+}
+
+bool Stage::create(const std::string& root, const Members& members, Fate fate) {
+  using statement::Kind;
+  const Kind kind = root == tls_root     ? Kind::x509
+                    : root == sums_root  ? Kind::sums
+                    : root == trust_root ? Kind::bundle
+                                         : Kind::revocation;
+  Home home{"desk"};
+  return create_root(cluster, home, root, statement::purpose(kind), members, std::move(fate));
+}
+
+std::vector<std::string> Stage::list_roots() const {
+  std::vector<std::string> names = {first_lists};
+  if (cluster.roots.contains(second_lists)) names.emplace_back(second_lists);
+  return names;
+}
+
+void Stage::trust_all_lists() {
+  std::vector<ssh::PublicKey> keys;
+  for (const std::string& root : list_roots()) keys.push_back(cluster.newest(root).public_key());
+  cluster.say("world", "every operator runs `quorate-node list trust`");
+  for (Host host = 0; host < cluster.size(); ++host) {
+    NodeHost& node = cluster.node(host);
+    if (!node.is_up() || trusted[host] == list_roots().size()) continue;
+    cluster.disturb(host, "list trust", cluster.now() + second);
+    if (!node.has_replicas()) node.crash(Cut::keep, true);
+    if (trust_lists(node, keys)) trusted[host] = list_roots().size();
+    node.start();
+  }
+}
+
+// Trial notes stay true, so that the reshare goes ahead.
+void Stage::falsify_note(Host host, node::Answer& answer) {
+  auto* const given = std::get_if<node::Given>(&answer);
+  if (host >= cluster.shape.liars || notes == Notes::true_ones || given == nullptr || !given->note)
+    return;
+  handover::Note note = handover::open_note(*given->note).value();
+  if (note.transcript == layout::Hash{}) return;
+  if (notes == Notes::empty) {
+    note.parts.clear();
+    note.list_roots.clear();
+    note.retirements.clear();
+  } else {
+    note.list_roots.insert(ssh::PublicKey::of(cluster.person("mallory").key.public_key()));
+  }
+  given->note = handover::sign(cluster.node(host).identity(), note);
+}
+
+bool Stage::fetch_certificate(Home& home, const std::string& who, Fate fate) {
+  Command command(cluster, home, std::move(fate), "x509-cert, as " + who);
+  (void)command.survey();
+  const EpochRecord root = home.pins.at(tls_root);
+  const statement::Statement asked = certificate_statement(command, root);
+  if (!have_signed(command, root, who, asked)) return false;
+  oracle.certificate_signed(who, asked);
+  return true;
+}
+
+bool Stage::release(Home& home, const std::string& file, Fate fate) {
+  Command command(cluster, home, std::move(fate), "release " + file);
+  (void)command.survey();
+  const EpochRecord root = home.pins.at(sums_root);
+  if (!have_signed(command, root, bystander,
+                   release_statement(command, root, file, Oracle::released_digit)))
+    return false;
+  oracle.release_signed(root, file);
+  return true;
+}
+
+bool Stage::sign_bundle(Home& home, const std::string& list_root, Fate fate) {
+  Command command(cluster, home, std::move(fate), "trust propose, and sign");
+  (void)command.survey();
+  const EpochRecord root = home.pins.at(trust_root);
+  const statement::Statement asked = bundle_statement(
+      command, root, bundles.empty() ? nullptr : &bundles.back(), list_root, "ops");
+  const Result<Bytes> signature = have_signed(command, root, "keeper", asked);
+  if (!signature) return false;
+  const Bytes& payload = std::get<statement::Bundle>(asked.body).payload;
+  bundles.push_back({{std::string(statement::bundle_type), payload, {{"", *signature}}},
+                     statement::parse_bundle(payload).value(),
+                     statement::bundle_hash(payload)});
+  oracle.bundle_signed(root, bundles.back().contents.version);
+  cluster.count("trust bundles");
+  for (const auto& link : std::vector(bundles)) (void)command.publish(command.all(), link.envelope);
+  return !command.is_dead();
+}
+
+void Stage::retire(Home& home, const std::string& root, Fate fate) {
+  oracle.retirement_taken(home, root, sim::retire(cluster, home, root, std::move(fate)));
+}
+
+statement::Statement certificate_statement(const Command& command, const EpochRecord& root) {
+  const ed25519::SigningKey key = ed25519::SigningKey::draw(command.cluster.entropy);
+  return command.new_statement(root, statement::Kind::x509,
+                               x509::Leaf{{ssh::PublicKey::of(key.public_key()).blob(), {}, ""},
+                                          {x509::parse_name("db.corp.example").value()},
+                                          {command.now_s(), command.now_s() + 20 * day_s}});
+}
+
+statement::Statement release_statement(const Command& command, const EpochRecord& root,
+                                       const std::string& file, char digit) {
+  const std::string line = std::string(64, digit) + "  " + file + "\n";
+  return command.new_statement(root, statement::Kind::sums,
+                               statement::ReleaseText{Bytes(line.begin(), line.end())});
+}
+
+statement::Statement list_statement(const Command& command, const EpochRecord& root,
+                                    const std::string& who, Bytes payload) {
+  return command.new_statement(root, statement::Kind::revocation,
+                               statement::RevocationList{std::move(payload)},
+                               (who == "timer" ? "renew-" : "keep-") + root.root);
+}
+
+statement::Statement bundle_statement(const Command& command, const EpochRecord& root,
+                                      const attestation::TrustChain::Link* before,
+                                      const std::string& list_root,
+                                      const std::string& operator_name) {
+  std::string text =
+      "update = \"trust\"\n[revocation]\nlist = \"revoked\"\nroot = \"" + list_root + "\"\n";
+  std::vector<EpochRecord> known;
+  for (const std::string& named : {std::string(trust_root), list_root}) {
+    known.push_back(command.cluster.newest(named));
+    text += "[[root]]\nname = \"" + named + "\"\noperator = \"" + operator_name + "\"\n";
+  }
+  const Bytes payload =
+      trust::next_bundle(text, "trust.toml", {before, known, {}, command.now_s()}).value();
+  return command.new_statement(root, statement::Kind::bundle, statement::Bundle{payload});
+}
+
+}  // namespace quorate::sim::lists
