@@ -143,7 +143,8 @@ void Cluster::wait_for_moment() {
   const Time last = moments.empty() ? 0 : moments.back();
   const Time at =
       next != moments.end() ? *next : now() + between_moments - (now() - last) % between_moments;
-  pass(at - now() + delays_.below(40 * millisecond));
+  const Time within = delays_.chance(one_in(5)) ? 600 : 40;  // some meet the end of a long step
+  pass(at - now() + delays_.below(within * millisecond));
 }
 
 void Cluster::wait_until(const std::function<bool()>& is_reached) {

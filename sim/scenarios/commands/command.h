@@ -42,6 +42,7 @@ struct Fate {
   Hosts put_off = {};  // it withholds ceremony certificates from them
   // A hostile leader: it neither publishes lists nor asks for trial notes before a reshare.
   bool is_hasty = false;
+  bool is_slow = false;  // its hand-over begins only at the next moment
   Moment dies = {};
   Moment is_interrupted = {};
   std::function<void()> meanwhile = {};

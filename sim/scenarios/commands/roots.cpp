@@ -166,6 +166,7 @@ bool change_epoch(Command& command, RootHistory& history, const Members* members
   // As the command does, it proposes a new ceremony where the old one can't go on.
   if (resumes && led == Led::spoiled) return change_epoch(command, history, members);
   if (proposal.kind == ceremony::Kind::refresh) return led == Led::finished;
+  if (command.fate.is_slow) command.cluster.wait_for_moment();
   const EpochRecord newest = history.epochs.back();
   return carry_hand_over(command, newest) && led == Led::finished;
 }

@@ -20,7 +20,7 @@ class Clients {
   // These three return whether there is a signature.
   bool get_certificate(const std::string& who);
   bool log_in(const std::string& guest);
-  // With the approvals in the inboxes. A greedy requester adds their own and any that one node has.
+  // With the approvals in the inboxes. A greedy requester adds their own, any that one node has, and one that a revoked approver hands over.
   bool sign_waiting(const letters::Id& id, bool is_greedy);
 
   // Leaves a request for a file's signature in the inboxes.

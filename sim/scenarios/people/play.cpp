@@ -108,11 +108,11 @@ class Play final : public Workload {
       request_ = clients_.request_file(mostly("alice", "bob"));
     }
     if (steps_.chance(percent(80))) {
-      // Somebody who has been revoked is the most eager.
-      const std::string who = mostly("cleo", cluster_.named.contains("cleo") ? "cleo" : "dan");
+      const std::string who = mostly("cleo", "dan");
       clients_.answer(who, *request_, steps_.chance(percent(75)));
     }
-    if (steps_.chance(percent(70))) clients_.sign_waiting(*request_, steps_.chance(one_in(4)));
+    const bool is_greedy = steps_.chance(one_in(4)) || cluster_.named.contains("cleo");
+    if (steps_.chance(percent(70))) clients_.sign_waiting(*request_, is_greedy);
     clients_.check_inboxes();
   }
 

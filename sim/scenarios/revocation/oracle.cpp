@@ -117,7 +117,7 @@ void Oracle::krl_signed(const EpochRecord& root, ByteView krl, std::optional<Tim
     };
     if (std::ranges::none_of(revocations_, is_promised)) continue;
     cluster_.count("keys found in KRLs");
-    if (std::ranges::search(krl, layout::sha256({key.blob()})).empty())
+    if (text_of(krl).find(text_of(layout::sha256({key.blob()}))) == std::string::npos)
       cluster_.violate("P17", "the KRL of root " + root.root + " lacks the key of " + who);
   }
 }
@@ -145,7 +145,7 @@ void Oracle::revoked(const revocation::Goal& goal, const revocation::Outcome& ou
   std::map<statement::RootId, Bound> since;
   for (const revocation::Holders& holders : outcome.holders) {
     since.emplace(holders.root.root_id(),
-                  Bound{holders.root, std::max<std::int64_t>(holders.survives(), 0)});
+                  Bound{holders.root, static_cast<std::int64_t>(holders.survives())});
   }
   const EpochRecord& ca = cluster_.newest(tls_root);
   const bool knows_owners = std::ranges::all_of(cluster_.nodes, &NodeHost::is_honest) ||

@@ -21,7 +21,7 @@ class Play final : public Workload {
       : cluster_(cluster),
         draws_(cluster.seed, "revocation/opening"),
         opening_(draw_opening()),
-        is_calm_(draws_.chance(one_in(2))),
+        is_calm_(draws_.chance(percent(65))),
         stage_(cluster) {}
 
   void prepare() override {
@@ -36,8 +36,10 @@ class Play final : public Workload {
         return cluster_.violate("P5", "root " + root + " is not made in peace");
     }
     if (!is_calm_ && draws_.chance(percent(60))) stage_.trust_all_lists();
-    for (const char* client : {"desk", "laptop", "office", "timer"})
-      homes_.emplace(client, Home{client});
+    for (const char* client : {"desk", "laptop", "office", "timer"}) {
+      Home& home = homes_.emplace(client, Home{client}).first->second;
+      for (const std::string& root : names) home.pins.emplace(root, cluster_.newest(root));
+    }
     stage_.notes = opening_.notes.value_or(
         is_calm_ ? Notes::true_ones
                  : one_of(std::array{Notes::true_ones, Notes::empty, Notes::with_own_list_root}));
@@ -107,6 +109,7 @@ class Play final : public Workload {
   Fate fate() {
     Fate drawn;
     drawn.is_at_once = is_nested_;
+    drawn.is_slow = !is_nested_ && draws_.chance(one_in(2));
     if (is_calm_) return drawn;
     drawn.away = maybe_hosts(percent(25));
     drawn.unread = maybe_hosts(percent(10));
