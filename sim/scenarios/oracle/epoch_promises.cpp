@@ -209,6 +209,7 @@ void EpochPromises::signed_by_quorum(ClientHost& client, const Request& request,
 
 void EpochPromises::key_destroyed(const ceremony::Proposal& import, Time now) {
   for (const NodeHost* node : watched_) {
+    if (node->has_replicas()) continue;  // look_at() sees their database only between turns
     const bool is_member = import.target.find(node->identity().public_key()) != nullptr;
     if (!is_member || !node->is_honest() || epoch_at(*node, import.root) != 0) continue;
     violate("P8", now,

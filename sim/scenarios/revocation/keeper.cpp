@@ -164,7 +164,7 @@ class KeeperRun {
     QUORATE_TRY(const Bytes krl, statement::krl_of(asked, list.envelope.payload, {}));
     QUORATE_CHECK(command_.sign(root, what_.requester, asked, statement::krl_to_be_signed(krl)));
     cluster_.count("KRLs");
-    stage_.oracle.krl_signed(root, krl, begun);
+    stage_.oracle.krl_signed(root, krl, list.contents.issued, begun);
     return Done{};
   }
 

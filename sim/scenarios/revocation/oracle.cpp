@@ -107,11 +107,12 @@ void Oracle::crl_signed(const EpochRecord& root, const revocation::SignedList& l
 }
 
 // What one revocation root has listed, its successor lists too.
-void Oracle::krl_signed(const EpochRecord& root, ByteView krl, std::optional<Time> begun) {
+void Oracle::krl_signed(const EpochRecord& root, ByteView krl, std::uint64_t issued,
+                        std::optional<Time> begun) {
   for (const char* who : users) {
     const ssh::PublicKey key = ssh::PublicKey::of(cluster_.person(who).key.public_key());
     const auto is_promised = [&](const Revocation& one) {
-      return one.entry.value == key.fingerprint() && lasts(one.entry) &&
+      return one.entry.value == key.fingerprint() && lasts(one.entry) && one.entry.until > issued &&
              (binds(one, root.root_id(), root.members.epoch) ||
               (begun && one.promised_at < *begun));
     };
@@ -182,7 +183,9 @@ void Oracle::retirement_taken(const Home& home, const std::string& root, const H
   std::vector<Bytes> records;  // where each taker stands
   for (const Host host : takers) {
     const std::optional<node::RootLine> line = line_at(cluster_, home, host, root);
-    if (line && line->state != "removed") records.push_back(line->record);
+    // A node whose clock is behind signs until it reaches the retirement's beginning.
+    if (line && line->state != "removed" && line->state != "active")
+      records.push_back(line->record);
   }
   for (const EpochRecord& epoch : cluster_.roots.at(root).epochs) {
     const std::int64_t absent =

@@ -23,7 +23,8 @@ class Oracle {
   void crl_signed(const EpochRecord& root, const revocation::SignedList& list,
                   const x509::CrlFields& crl, std::uint64_t now_s);
   // `begun`: when its command began, if that reached every node.
-  void krl_signed(const EpochRecord& root, ByteView krl, std::optional<Time> begun);
+  void krl_signed(const EpochRecord& root, ByteView krl, std::uint64_t issued,
+                  std::optional<Time> begun);
   void bundle_signed(const EpochRecord& root, std::uint64_t version);
 
   // --- what commands did
