@@ -31,8 +31,8 @@ load = { rate = "1/s" }
             note("give nodes in one place the same site") + "mtbf     = \"180d\"" +
             note("how long the machine stays up, on average") + "mttr     = \"4h\"" +
             note("how long it then stays down") + "hsm_mtbf = \"2y\"" +
-            note("the same for its HSM") + "hsm_mttr = \"2d\"\n" + "rtt      = \"20ms\"" +
-            note("the round trip from your clients");
+            note("the same for its HSM") + "hsm_mttr = \"2d\"\njitter   = \"3ms\"\n" +
+            "rtt      = \"20ms\"" + note("the round trip from your clients");
     is_first = false;
   }
   return toml + R"(

@@ -198,7 +198,10 @@ std::string answer(const Scenario& scenario, const ChoiceReport& own) {
   if (fewest == 2) told += " survives any single failure, and";
   if (fewest > 2) told += " survives any " + std::to_string(fewest - 1) + " failures at once, and";
   if (own.minutes_down_per_year == 0) return told + " could sign throughout all simulated years.";
-  return told + " can't sign for about " + minutes(own.minutes_down_per_year) + ".";
+  // Outages are rare, so the mean alone would seem more exact than it is.
+  const double most = own.minutes_down_per_year * (1 - own.ci95_low) / (1 - own.availability);
+  return told + " can't sign for about " + minutes(own.minutes_down_per_year) + " (at most " +
+         said_figure(most) + ", with 95 % confidence).";
 }
 
 std::vector<std::string> lessons(const Scenario& scenario,

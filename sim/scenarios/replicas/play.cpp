@@ -356,6 +356,7 @@ class Scenes {
 
   // One replica gets the new policy first. After its reload no other may sign by the old one.
   void change_rules() {
+    faults_.heal();  // or one that has just been started would put its old files in force
     const bool dismisses = std::exchange(has_visitor_, !has_visitor_);
     site_.oracle.dismissed("");
     cluster_.write(site_.host, "replicas", texts_of(cluster_, wishes_, has_visitor_),

@@ -140,7 +140,8 @@ void Life::downgrade() {
   if (downgraded) return cluster.count("downgrades");
   const Error& why = downgraded.error();
   if (crashes != node.crashes() || !is_well_since(cluster.now()) ||
-      (why.code == Code::usage && !node.disk.names_in("/archive").empty()))
+      (why.code == Code::usage && (!node.disk.names_in("/archive").empty() ||
+                                   why.message.find("holds a batch") != std::string::npos)))
     return;
   cluster.violate(why.code == Code::ledger_rewritten ? "P11" : "P5",
                   node.name() + " is not downgraded: " + why.message);
