@@ -55,6 +55,7 @@ Child start_child([[maybe_unused]] plant::Bug bug, const std::function<void(cons
     ::close(ends[1]);
     return {process, ends[0]};
   }
+  ::close(ends[0]);  // so that its next write ends it, if the parent is killed
   prepare_process();
 #if QUORATE_PLANT
   plant::plant(bug);
