@@ -189,7 +189,8 @@ HASHED = [
 
 # Their help speaks of a file, which is only written, or of something else.
 NOT_READ = {"--beside", "--comment", "--custody", "--dir", "--follow", "--inline", "--metrics", "--namespace", "--output",
-            "--page", "--purpose", "--record", "--save", "--seeds", "--sign", "--subkey", "--tls", "--years", "quorate-node init --card"}
+            "--page", "--purpose", "--record", "--save", "--seeds", "--sign", "--subkey", "--tls", "--years", "quorate-node init --card",
+            "quorate-sim describe FILE"}
 
 Ended = collections.namedtuple("Ended", "exit said kib seconds line")
 runs = []

@@ -18,7 +18,7 @@ Bytes written_list(std::uint64_t number, std::uint64_t now_s, const std::string&
 
 // In an honest member.
 bool do_thresholds_overlap(const EpochRecord& epoch, std::int64_t corrupt) {
-  return corrupt + std::ssize(epoch.members.members) < 2 * epoch.members.threshold;
+  return corrupt + std::ssize(epoch.members.members) < std::int64_t{2} * epoch.members.threshold;
 }
 
 }  // namespace
