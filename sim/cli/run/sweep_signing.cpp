@@ -48,9 +48,13 @@ class SweptCluster final : public Witness {
  private:
   void create_root() {
     cluster_.start_nodes();
-    cluster_.clients.front()->lead(cluster_.propose("files", "file"), ceremony_leader::Begin::anew,
-                                   5 * minute);
-    cluster_.pass(6 * minute);
+    const ceremony_leader::Plan plan = cluster_.propose("files", "file");
+    // The connection to a node that lost its power is silent, so the command must be run again.
+    for (int i = 0; i < 3 && cluster_.observer.roots.empty(); ++i) {
+      using ceremony_leader::Begin;
+      cluster_.clients.front()->lead(plan, i == 0 ? Begin::anew : Begin::resume, minute);
+      cluster_.pass(2 * minute);
+    }
     if (cluster_.observer.roots.empty())
       cluster_.violate("P5", "the ceremony fails, though everybody came back");
   }

@@ -42,7 +42,14 @@ Ended shell(const std::string& commands) {
 }
 
 Ended sim(const std::string& words) {
-  return shell("'" + quorate::places::planted_programs() + "/quorate-sim' " + words);
+  Ended ended = shell("'" + quorate::places::planted_programs() + "/quorate-sim' " + words);
+  // ASan warns of fibers in each process, and has no option against that.
+  for (std::size_t at = 0;
+       (at = ended.out.find("==WARNING: ASan doesn't fully support")) != std::string::npos;) {
+    const std::size_t begin = ended.out.rfind("==", at - 1);
+    ended.out.erase(begin, ended.out.find('\n', at) + 1 - begin);
+  }
+  return ended;
 }
 
 // Files as a shell reads them: their folders may have any name.
