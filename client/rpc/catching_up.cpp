@@ -45,6 +45,10 @@ epochs::Standing standing_of(const Description& description, const ceremony::Epo
         one.proposal.target.epoch == standing.forgotten_epoch) {
       standing.forgotten_epoch = 0;  // that was another certificate of this number
     }
+    const bool is_first = one.proposal.makes_key() || one.proposal.kind == ceremony::Kind::import;
+    const bool has_confirmed = one.state == "confirmed" || one.state == "spoiled";
+    if (is_first && has_confirmed && !standing.record && one.proposal.root == root.root)
+      standing.confirmed_first.push_back(one.proposal.target);
     const bool is_open =
         one.state == "hello_sent" || one.state == "dealt" || one.state == "confirmed";
     if (!is_open || one.proposal.kind != ceremony::Kind::reshare || !check(one.proposal)) continue;

@@ -35,6 +35,17 @@ std::uint64_t rivals_from(const EpochRecord& record) {
   return record.members.epoch - std::min(record.members.epoch, ceremony::longest_window_s);
 }
 
+// Such a node has a share but no root, and refuses to be left out until it has the first certificate.
+bool lacks_first(const Standing& standing) {
+  return !standing.confirmed_first.empty() && !standing.unfinished_base;
+}
+
+// A creation that failed may have had the same name.
+bool has_confirmed_first(const Standing& standing, const Chain& chain) {
+  return !chain.links.empty() &&
+         std::ranges::count(standing.confirmed_first, chain.links.back()->record.members) > 0;
+}
+
 }  // namespace
 
 CatchUp::CatchUp(Search search)
@@ -222,7 +233,10 @@ std::uint64_t CatchUp::lacks_from(const Point& who, const Node& node, const Epoc
   if (standing.unfinished_base && is_newer(head, *standing.unfinished_base)) {
     return epoch_after(*standing.unfinished_base, head);
   }
-  return stays ? head.members.epoch : no_epoch;
+  if (stays) return head.members.epoch;
+  std::uint64_t first = no_epoch;
+  for (const ceremony::Side& side : standing.confirmed_first) first = std::min(first, side.epoch);
+  return first;
 }
 
 const Certified* CatchUp::next_for(const Point& who, const Node& node, const Chain& chain) {
@@ -282,7 +296,11 @@ void CatchUp::serve(const EpochRecord& head) {
     // Oldest first, unless the root can't sign until this member has the newest.
     const bool is_urgent = !can_sign && is_member(who, head);
     if (node.open != Open::nothing || (coming >= from && !is_urgent)) continue;
-    if (!is_member(who, head) && try_other_administrators(who, chain, head)) continue;
+    if (!is_member(who, head) &&
+        (lacks_first(*node.standing) ? !has_confirmed_first(*node.standing, chain)
+                                     : try_other_administrators(who, chain, head))) {
+      continue;
+    }
     if (const Certified* const next = next_for(who, node, chain)) {
       node.about = next->record;
       ask(node, Open::activate, {who, Activate{next->certificate}});

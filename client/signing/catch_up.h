@@ -44,6 +44,8 @@ struct Standing {
   std::uint64_t forgotten_epoch = 0;
   bool gives_certificates = true;  // not on `quorate/1`
   bool takes_certificates = true;  // nor where the root is retired, or its name is another's
+  // Of a node without the root: the members of each creation or import of that name that it confirmed.
+  std::vector<ceremony::Side> confirmed_first{};
 };
 
 // Questions. Each takes the place of the one before it to that node.

@@ -64,6 +64,17 @@ TEST_F(MovingRoot, WhoWasLeftOutLongAgoIsBroughtTheOldestCertificateAndNoMore) {
   EXPECT_EQ(catch_up(fourth, 1).certificates().chain(fourth, 1).links.size(), 4u);
 }
 
+TEST_F(MovingRoot, WhoMissedTheCreationAndWasLeftOutGivesItsShareUp) {
+  const auto creation =
+      ceremony_leader::propose({"other", "file", 2, keys({0, 1, 2})}, world.now_s(), world.entropy);
+  first = lead(creation.value(), {1, 2});
+  const EpochRecord second = reshare(first, {1, 2, 3}, {1, 2, 3});
+  tamper = [](wire::v1::Activate& known) { known.clear_administrators(); };
+  catch_up(second);
+  EXPECT_EQ(standing(0).record, second);
+  EXPECT_EQ(refused, 0u);
+}
+
 TEST_F(MovingRoot, WhoSpoilsTheAdministratorsSignaturesKeepsNoOldShareAlive) {
   const EpochRecord second = reshare(first, {2, 3, 4}, {1, 2, 3, 4});
   tamper = [](wire::v1::Activate& known) { known.clear_administrators(); };
