@@ -4,7 +4,7 @@
 
 #include <string>
 
-namespace quorate::sim::report {
+namespace quorate::sim::availability::report {
 
 std::string fixed(double value, int decimals);
 // 0.999908765 as "99.9909 %": with as many nines as say something.
@@ -12,4 +12,4 @@ std::string percent(double share);
 // "12.3 ms" without the unit: "12.3", "1,234".
 std::string milliseconds(double value);
 
-}  // namespace quorate::sim::report
+}  // namespace quorate::sim::availability::report

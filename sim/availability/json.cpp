@@ -2,26 +2,26 @@
 
 #include "sim/availability/report.h"
 
-namespace quorate::sim::report {
+namespace quorate::sim::availability::report {
 namespace {
 
 using Json = nlohmann::ordered_json;
 
-Json latency(const availability::LatencyFigures& figures) {
+Json latency(const LatencyFigures& figures) {
   return {{"p50", figures.p50}, {"p95", figures.p95}, {"p99", figures.p99}, {"p999", figures.p999}};
 }
 
-Json cuts_of(const availability::ChoiceReport& choice) {
+Json cuts_of(const ChoiceReport& choice) {
   Json cuts = Json::array();
-  for (const availability::Cut& cut : choice.cuts) cuts.push_back(cut.names);
+  for (const Cut& cut : choice.cuts) cuts.push_back(cut.names);
   return cuts;
 }
 
-Json compared(const availability::Compared& figure) {
+Json compared(const Compared& figure) {
   return {{"simulated", figure.simulated}, {"analytic", figure.analytic}};
 }
 
-Json refresh_json(const availability::RefreshFigures& one) {
+Json refresh_json(const RefreshFigures& one) {
   return {{"every_hours", one.every_hours},
           {"may_be_away_hours", one.may_be_away_hours},
           {"refreshes_per_year", one.refreshes_per_year},
@@ -32,7 +32,7 @@ Json refresh_json(const availability::RefreshFigures& one) {
           {"reshares_advised_per_year", compared(one.reshares_advised_per_year)}};
 }
 
-Json loss_json(const availability::LossFigures& one) {
+Json loss_json(const LossFigures& one) {
   return {{"losses_per_year", compared(one.losses_per_year)},
           {"mean_hours_without_share", compared(one.mean_hours_without_share)},
           {"longest_hours_without_share", one.longest_hours_without_share},
@@ -41,9 +41,9 @@ Json loss_json(const availability::LossFigures& one) {
           {"roots_lost_per_year", compared(one.roots_lost_per_year)}};
 }
 
-Json choice_json(const availability::ChoiceReport& one) {
+Json choice_json(const ChoiceReport& one) {
   Json cut_minutes = Json::array();
-  for (const availability::Cut& cut : one.cuts) cut_minutes.push_back(cut.minutes_per_year);
+  for (const Cut& cut : one.cuts) cut_minutes.push_back(cut.minutes_per_year);
   return {{"t", one.choice.threshold},
           {"n", one.choice.members},
           {"availability", one.availability},
@@ -72,9 +72,9 @@ Json choice_json(const availability::ChoiceReport& one) {
 
 }  // namespace
 
-std::string json(const availability::AvailabilityReport& report) {
+std::string json(const AvailabilityReport& report) {
   Json choices = Json::array();
-  for (const availability::ChoiceReport& one : report.choices) {
+  for (const ChoiceReport& one : report.choices) {
     Json made = choice_json(one);
     if (report.every_request) made["every_request_signed"] = one.every_request_signed;
     if (one.shares.refresh) made["refresh"] = refresh_json(*one.shares.refresh);
@@ -90,4 +90,4 @@ std::string json(const availability::AvailabilityReport& report) {
   return made.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
-}  // namespace quorate::sim::report
+}  // namespace quorate::sim::availability::report

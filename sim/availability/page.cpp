@@ -8,14 +8,8 @@
 #include "sim/availability/report.h"
 #include "sim/availability/report_shares.h"
 
-namespace quorate::sim::report {
+namespace quorate::sim::availability::report {
 namespace {
-
-using availability::AvailabilityReport;
-using availability::ChoiceReport;
-using availability::said;
-using availability::said_figure;
-using availability::said_hours;
 
 constexpr std::size_t most_cuts = 15;
 
@@ -197,7 +191,7 @@ std::string stops(const ChoiceReport& own) {
       "minutes.",
       {"Together", "Failures", "Minutes a year"});
   for (std::size_t i = 0; i < std::min(own.cuts.size(), most_cuts); ++i) {
-    const availability::Cut& cut = own.cuts[i];
+    const Cut& cut = own.cuts[i];
     grid.add({cut.text, std::to_string(cut.names.size()), said_figure(cut.minutes_per_year)});
   }
   made += grid.text();
@@ -255,4 +249,4 @@ std::string html(const AvailabilityReport& report) {
   return made + "</main>\n</body>\n</html>\n";
 }
 
-}  // namespace quorate::sim::report
+}  // namespace quorate::sim::availability::report

@@ -6,10 +6,8 @@
 #include "sim/availability/figures.h"
 #include "sim/availability/lessons.h"
 
-namespace quorate::sim::report {
+namespace quorate::sim::availability::report {
 namespace {
-
-using availability::ChoiceReport;
 
 constexpr double width = 720;
 constexpr double left = 96;  // room for labels, which a phone shows larger
@@ -63,7 +61,7 @@ std::string timeline(const ChoiceReport& choice) {
   const auto y = [&](double able) { return top + (members - able) * step; };
 
   std::string made = opened(
-      height, "Nodes that could sign, " + availability::said(choice.choice),
+      height, "Nodes that could sign, " + said(choice.choice),
       "A year of the simulation, the one with the longest time without signing. Signing needs " +
           std::to_string(choice.choice.threshold) + " nodes.");
   for (unsigned able = 0; able <= choice.choice.members; ++able) {
@@ -83,7 +81,7 @@ std::string timeline(const ChoiceReport& choice) {
   std::string path;
   std::string outages;
   for (std::size_t i = 0; i < choice.worst_year.size(); ++i) {
-    const availability::Step& one = choice.worst_year[i];
+    const Step& one = choice.worst_year[i];
     const double end =
         i + 1 < choice.worst_year.size() ? choice.worst_year[i + 1].day : days_a_year;
     path += (i == 0 ? "M" : "L") + at(x(one.day)) + " " + at(y(one.able)) + "L" + at(x(end)) + " " +
@@ -108,7 +106,7 @@ std::string latencies(const std::vector<ChoiceReport>& choices) {
   double least = 1e9;
   double most = 1;
   for (const ChoiceReport& choice : choices) {
-    for (const availability::Share& share : choice.latencies) {
+    for (const Share& share : choice.latencies) {
       least = std::min(least, std::max(share.at, 0.1));
       if (share.below < 1 - std::pow(10, -rarest)) most = std::max(most, share.at);
     }
@@ -148,7 +146,7 @@ std::string latencies(const std::vector<ChoiceReport>& choices) {
     if (choices[i].latencies.empty()) continue;
     std::string path = "M" + at(x(choices[i].latencies.front().at)) + " " + at(y(1));
     double before = 1;
-    for (const availability::Share& share : choices[i].latencies) {
+    for (const Share& share : choices[i].latencies) {
       path += "L" + at(x(share.at)) + " " + at(y(before));
       before = 1 - share.below;
       path += "L" + at(x(share.at)) + " " + at(y(before));
@@ -158,4 +156,4 @@ std::string latencies(const std::vector<ChoiceReport>& choices) {
   return made + "</svg>\n";
 }
 
-}  // namespace quorate::sim::report
+}  // namespace quorate::sim::availability::report

@@ -6,16 +6,16 @@
 
 #include "sim/availability/availability_report.h"
 
-namespace quorate::sim::report {
+namespace quorate::sim::availability::report {
 
 // How many nodes could sign, through a year; the threshold as a line; red where it isn't reached.
-std::string timeline(const availability::ChoiceReport& choice);
+std::string timeline(const ChoiceReport& choice);
 
 // The share of requests that took longer than so many milliseconds, a line for each choice. Both
 // axes are logarithmic, because what matters is the slow end.
-std::string latencies(const std::vector<availability::ChoiceReport>& choices);
+std::string latencies(const std::vector<ChoiceReport>& choices);
 
 // Text for HTML and SVG.
 std::string escaped(const std::string& text);
 
-}  // namespace quorate::sim::report
+}  // namespace quorate::sim::availability::report

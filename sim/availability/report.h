@@ -6,17 +6,17 @@
 
 #include "sim/availability/availability_report.h"
 
-namespace quorate::sim::report {
+namespace quorate::sim::availability::report {
 
 // Tables of at most 100 columns.
-std::string text(const availability::AvailabilityReport& report);
+std::string text(const AvailabilityReport& report);
 
 // {"choices":[{"t":2,"n":3,"availability":...,"ci95":[...,...],"analytic":...,
 //   "minutes_down_per_year":...,"outages_per_year":...,"latency_ms":{"p50":...,...}}],"cuts":[...]}
 // and further keys. The cuts are those of the first choice, the file's own.
-std::string json(const availability::AvailabilityReport& report);
+std::string json(const AvailabilityReport& report);
 
 // One file, which needs nothing else: styles and plots are in it.
-std::string html(const availability::AvailabilityReport& report);
+std::string html(const AvailabilityReport& report);
 
-}  // namespace quorate::sim::report
+}  // namespace quorate::sim::availability::report

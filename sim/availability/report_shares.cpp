@@ -3,19 +3,16 @@
 #include "sim/availability/figures.h"
 #include "sim/availability/lessons.h"
 
-namespace quorate::sim::report {
+namespace quorate::sim::availability::report {
 namespace {
 
-using availability::said_figure;
-using availability::said_hours;
-
-std::string beside(const availability::Compared& figure, std::string (*words)(double)) {
+std::string beside(const Compared& figure, std::string (*words)(double)) {
   return words(figure.simulated) + " (" + words(figure.analytic) + ")";
 }
 
 }  // namespace
 
-std::vector<ShareTable> share_tables(const availability::AvailabilityReport& report) {
+std::vector<ShareTable> share_tables(const AvailabilityReport& report) {
   const auto years = static_cast<double>(report.years * report.seeds);
   ShareTable ages{
       "How old shares get",
@@ -30,7 +27,7 @@ std::vector<ShareTable> share_tables(const availability::AvailabilityReport& rep
           said_figure(years) +
           " years. In brackets the formulas, in which no repair waits for a node.",
       {"t of n", "losses/y", "until repaired", "longest", "min/year", "roots lost"}};
-  for (const availability::ChoiceReport& one : report.choices) {
+  for (const ChoiceReport& one : report.choices) {
     if (const auto& refresh = one.shares.refresh) {
       ages.rows.push_back({said(one.choice), beside(refresh->all_there, percent),
                            said_hours(refresh->mean_age_hours), said_hours(refresh->oldest_hours),
@@ -51,4 +48,4 @@ std::vector<ShareTable> share_tables(const availability::AvailabilityReport& rep
   return tables;
 }
 
-}  // namespace quorate::sim::report
+}  // namespace quorate::sim::availability::report

@@ -7,7 +7,7 @@
 
 #include "sim/availability/availability_report.h"
 
-namespace quorate::sim::report {
+namespace quorate::sim::availability::report {
 
 struct ShareTable {
   std::string title;
@@ -17,6 +17,6 @@ struct ShareTable {
 };
 
 // Only those that the scenario has figures for.
-std::vector<ShareTable> share_tables(const availability::AvailabilityReport& report);
+std::vector<ShareTable> share_tables(const AvailabilityReport& report);
 
-}  // namespace quorate::sim::report
+}  // namespace quorate::sim::availability::report

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace quorate::sim::report {
+namespace quorate::sim::availability::report {
 
 std::string Table::text() const {
   std::vector<std::size_t> widths(rows_.front().size(), 0);
@@ -29,4 +29,4 @@ std::string Table::text() const {
   return made;
 }
 
-}  // namespace quorate::sim::report
+}  // namespace quorate::sim::availability::report

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace quorate::sim::report {
+namespace quorate::sim::availability::report {
 
 class Table {
  public:
@@ -19,4 +19,4 @@ class Table {
   std::vector<std::vector<std::string>> rows_;
 };
 
-}  // namespace quorate::sim::report
+}  // namespace quorate::sim::availability::report

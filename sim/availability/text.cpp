@@ -10,14 +10,8 @@
 #include "sim/availability/report_shares.h"
 #include "sim/availability/table.h"
 
-namespace quorate::sim::report {
+namespace quorate::sim::availability::report {
 namespace {
-
-using availability::AvailabilityReport;
-using availability::ChoiceReport;
-using availability::said;
-using availability::said_figure;
-using availability::said_hours;
 
 constexpr std::size_t width = 96;
 constexpr std::size_t most_cuts = 12;
@@ -89,7 +83,7 @@ std::string stops(const ChoiceReport& own) {
   if (own.cuts.empty()) return "  nothing in this file\n";
   Table table({"together", "failures", "min/year"});
   for (std::size_t i = 0; i < std::min(own.cuts.size(), most_cuts); ++i) {
-    const availability::Cut& cut = own.cuts[i];
+    const Cut& cut = own.cuts[i];
     table.add({cut.text, std::to_string(cut.names.size()), said_figure(cut.minutes_per_year)});
   }
   std::string text = table.text();
@@ -161,4 +155,4 @@ std::string text(const AvailabilityReport& report) {
   return made;
 }
 
-}  // namespace quorate::sim::report
+}  // namespace quorate::sim::availability::report

@@ -113,10 +113,11 @@ struct AvailabilityCommand {
     const auto report = availability::availability(*scenario, options);
     progress.clear();
     if (!report) return complain(report.error());
-    std::cout << (json ? report::json(*report) + "\n" : report::text(*report));
+    std::cout << (json ? availability::report::json(*report) + "\n"
+                       : availability::report::text(*report));
     if (!report_file.empty()) {
-      const Status written =
-          home::write_file(report_file, report::html(*report), 0644, home::Existing::replace);
+      const Status written = home::write_file(report_file, availability::report::html(*report),
+                                              0644, home::Existing::replace);
       if (!written) return complain(written.error());
       std::cerr << "the page is " << report_file << '\n';
     }

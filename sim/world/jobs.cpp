@@ -88,8 +88,7 @@ class SigningJob final : public ClientHost::Job {
   void perform(const coordinator::WakeAt& action) {
     const std::uint64_t wake = ++wake_;
     const Time at = std::max(action.time_ms * millisecond, host_.world().queue.now());
-    const std::weak_ptr<int> alive = alive_;
-    host_.world().queue.at(at, [this, alive, wake] {
+    host_.world().queue.at(at, [this, alive = std::weak_ptr(alive_), wake] {
       if (alive.lock() && wake == wake_) tell(epochs::Tick{});
     });
   }
@@ -222,8 +221,7 @@ class CeremonyJob final : public ClientHost::Job {
   void perform(const ceremony_leader::WakeAt& action) {
     const std::uint64_t wake = ++wake_;
     const Time at = std::max(action.time_ms * millisecond, host_.world().queue.now());
-    const std::weak_ptr<int> alive = alive_;
-    host_.world().queue.at(at, [this, alive, wake] {
+    host_.world().queue.at(at, [this, alive = std::weak_ptr(alive_), wake] {
       if (alive.lock() && wake == wake_) tell(ceremony_leader::Tick{});
     });
   }
@@ -275,8 +273,7 @@ void ClientHost::sign(Request request, Time deadline, bool keeps_pairs) {
   });
   auto job = std::make_unique<SigningJob>(*this, std::move(request), keeps_pairs);
   SigningJob& begun = *job;
-  const std::uint64_t id = begin(std::move(job), deadline);
-  begun.begin(id);
+  begun.begin(begin(std::move(job), deadline));
   sweep_jobs();
 }
 
@@ -286,8 +283,7 @@ void ClientHost::lead(ceremony_leader::Plan plan, ceremony_leader::Begin how, Ti
   QUORATE_INVARIANT(leader.has_value());
   auto job = std::make_unique<CeremonyJob>(*this, *std::move(leader), std::move(hooks));
   CeremonyJob& begun = *job;
-  const std::uint64_t id = begin(std::move(job), deadline);
-  begun.begin(id, how);
+  begun.begin(begin(std::move(job), deadline), how);
   sweep_jobs();
 }
 

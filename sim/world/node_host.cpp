@@ -327,6 +327,8 @@ void NodeHost::serve() {
         asks.push_back(batch.emplace_back(std::move(inbox_.front())).asked);
       }
     }
+    store::Database& database = process.store().database();
+    if (!database.write_problem().empty()) database.look_at_disk();  // as node/server does
     std::vector<node::PutOff> put_off;
     answers = process.core().handle(asks, now, nullptr, &put_off);
     for (const node::PutOff& step : put_off) ask_again_after(step.errand, batch[step.place], id);

@@ -192,7 +192,7 @@ void Applicant::take_challenge(const Page& page) {
 void Applicant::take_order(const Page& page) {
   if (!page.is_well()) return complain("is lost: " + page.problem());
   const std::string status = member_text(page.json, "status");
-  // The front end takes the refusal of a revoked account for a bad CSR, and waits for another.
+  // RFC 8555, section 7.4: an order whose account may not have the certificate is ready again.
   if (status_ == "processing" && status == "ready" && !is_served_since(around_, wish_.party, never))
     return give_up("its account is revoked");
   if (status != status_ && rank_of(status) <= rank_of(status_))

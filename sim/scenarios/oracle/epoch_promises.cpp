@@ -17,6 +17,17 @@ std::string format_epoch(const ceremony::EpochRecord& record) {
   return "epoch " + std::to_string(record.members.epoch) + " of root " + record.root;
 }
 
+// A stated limit: after 30 days the base of two competing reshares no longer ends the loser.
+bool lost_long_ago(const CertifiedEpoch& epoch, const std::vector<CertifiedEpoch>& all,
+                   const NodeHost& node) {
+  const ceremony::Proposal own = ceremony::decode_proposal(epoch.certificate.proposal).value();
+  return node.now().wall_ms / 1000 + lag_s >= own.not_after + ceremony::longest_window_s &&
+         std::ranges::any_of(all, [&](const CertifiedEpoch& other) {
+           return is_newer(other.record, epoch.record) &&
+                  ceremony::decode_proposal(other.certificate.proposal)->base == own.base;
+         });
+}
+
 }  // namespace
 
 std::uint64_t EpochPromises::epoch_at(const NodeHost& node, const std::string& root) const {
@@ -258,6 +269,8 @@ void EpochPromises::check_token(NodeHost& node, Time now) {
       const bool lives = &epoch == &all.back() && !is_retiring(root);
       if (keys.erase(epoch.share_key()) == 0 || lives) continue;
       if (!node.is_honest() && !is_repaired(root)) continue;
+      if (epoch_at(node, root) == epoch.record.members.epoch && lost_long_ago(epoch, all, node))
+        continue;
       violate("P7", now,
               "the token of " + node.name() + " still has the share key of " +
                   format_epoch(epoch.record));
