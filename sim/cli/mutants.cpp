@@ -9,7 +9,6 @@
 #include "sim/cli/commands.h"
 #include "sim/cli/progress.h"
 #include "sim/cli/run/mutants.h"
-#include "sim/cli/run/simulation.h"
 
 namespace quorate::sim {
 namespace {

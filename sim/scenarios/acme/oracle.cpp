@@ -62,8 +62,11 @@ void Oracle::reason_given(const std::string& who, std::string_view reason) {
 
 void Oracle::look_ended(const Looking& looking, const acme::Terms& terms) {
   orders_.try_emplace(looking.order, terms);
-  if (looking.was_shown_proof)
-    shown_[{looking.order, looking.place, looking.node}] = cluster_.now();
+  if (!looking.was_shown_proof) return;
+  // A stated limit: a clock that is ahead keeps a proof fresh for so much longer.
+  const std::uint64_t wall_ms = cluster_.node(looking.node).now().wall_ms;
+  const Time ahead = (wall_ms - std::min(wall_ms, cluster_.world.true_ms())) * millisecond;
+  shown_[{looking.order, looking.place, looking.node}] = cluster_.now() + ahead;
 }
 
 void Oracle::finalized(Party party, const acme::OrderId& order, const Subscriber& certified,
@@ -75,7 +78,7 @@ void Oracle::finalized(Party party, const acme::OrderId& order, const Subscriber
 bool Oracle::has_seen_all(Host host, const acme::OrderId& order) const {
   for (std::size_t place = 0; place < orders_.at(order).names.size(); ++place) {
     const auto found = shown_.find({order, place, host});
-    if (found == shown_.end() || cluster_.now() - found->second > oldest_proof) return false;
+    if (found == shown_.end() || cluster_.now() > found->second + oldest_proof) return false;
   }
   return true;
 }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <deque>
 
-#include "client/rpc/answer.h"
 #include "client/rpc/catching_up.h"
 #include "client/rpc/connected_nodes.h"
 #include "client/signing/coordinator.h"
