@@ -63,7 +63,7 @@ void Oracle::reason_given(const std::string& who, std::string_view reason) {
 void Oracle::look_ended(const Looking& looking, const acme::Terms& terms) {
   orders_.try_emplace(looking.order, terms);
   if (!looking.was_shown_proof) return;
-  // A stated limit: a clock that is ahead keeps a proof fresh for so much longer.
+  // A stated limit: a proof stays fresh longer, by as much as the clock was ahead.
   const std::uint64_t wall_ms = cluster_.node(looking.node).now().wall_ms;
   const Time ahead = (wall_ms - std::min(wall_ms, cluster_.world.true_ms())) * millisecond;
   shown_[{looking.order, looking.place, looking.node}] = cluster_.now() + ahead;

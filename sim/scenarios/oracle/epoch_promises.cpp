@@ -17,17 +17,6 @@ std::string format_epoch(const ceremony::EpochRecord& record) {
   return "epoch " + std::to_string(record.members.epoch) + " of root " + record.root;
 }
 
-// A stated limit: after 30 days the base of two competing reshares no longer ends the loser.
-bool lost_long_ago(const CertifiedEpoch& epoch, const std::vector<CertifiedEpoch>& all,
-                   const NodeHost& node) {
-  const ceremony::Proposal own = ceremony::decode_proposal(epoch.certificate.proposal).value();
-  return node.now().wall_ms / 1000 + lag_s >= own.not_after + ceremony::longest_window_s &&
-         std::ranges::any_of(all, [&](const CertifiedEpoch& other) {
-           return is_newer(other.record, epoch.record) &&
-                  ceremony::decode_proposal(other.certificate.proposal)->base == own.base;
-         });
-}
-
 }  // namespace
 
 std::uint64_t EpochPromises::epoch_at(const NodeHost& node, const std::string& root) const {
@@ -142,8 +131,19 @@ void EpochPromises::note_refusal(NodeHost& node, const node::Ask& ask, const nod
   const Error& error = refused->refusal.error;
   node.world().trace.say(node.world().queue.now(), node.name(),
                          [&] { return "refuses a certificate: " + error.message; });
-  if (error.code == Code::rolled_back)
-    seen_[node.name()].forgotten.insert(shown->certificate.proposal);
+  Seen& seen = seen_[node.name()];
+  if (error.code == Code::rolled_back) seen.forgotten.insert(shown->certificate.proposal);
+  seen.first_refused_s.emplace(shown->certificate.proposal, node.now().wall_ms / 1000 + lag_s);
+}
+
+// A stated limit: the winner of two competing reshares no longer ends the loser after 30 days.
+bool EpochPromises::was_told_too_late(const NodeHost& node, const CertifiedEpoch& loser) const {
+  const ceremony::Proposal own = ceremony::decode_proposal(loser.certificate.proposal).value();
+  return std::ranges::any_of(seen_.at(node.name()).first_refused_s, [&](const auto& refused) {
+    const auto rival = ceremony::decode_proposal(refused.first);
+    return own.kind == ceremony::Kind::reshare && rival && rival->kind == own.kind &&
+           rival->base == own.base && refused.second >= own.not_after + ceremony::longest_window_s;
+  });
 }
 
 bool EpochPromises::has_forgotten(const NodeHost& node, const CertifiedEpoch& epoch) const {
@@ -269,7 +269,7 @@ void EpochPromises::check_token(NodeHost& node, Time now) {
       const bool lives = &epoch == &all.back() && !is_retiring(root);
       if (keys.erase(epoch.share_key()) == 0 || lives) continue;
       if (!node.is_honest() && !is_repaired(root)) continue;
-      if (epoch_at(node, root) == epoch.record.members.epoch && lost_long_ago(epoch, all, node))
+      if (epoch_at(node, root) == epoch.record.members.epoch && was_told_too_late(node, epoch))
         continue;
       violate("P7", now,
               "the token of " + node.name() + " still has the share key of " +

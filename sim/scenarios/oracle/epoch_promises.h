@@ -77,13 +77,15 @@ class EpochPromises : public Promises {
     std::map<ByteArray<32>, std::uint64_t> pairs;      // hiding commitment -> epoch
     std::map<std::string, std::uint64_t> timed_until;  // of the last timed refresh, by root
     std::set<ceremony::Id> opened;
-    std::set<Bytes> forgotten;                      // proposals
-    std::vector<ceremony::Retirement> retirements;  // that it has said to have taken
+    std::set<Bytes> forgotten;                       // proposals
+    std::map<Bytes, std::uint64_t> first_refused_s;  // by a certificate's proposal
+    std::vector<ceremony::Retirement> retirements;   // that it has said to have taken
   };
 
   void look_at(NodeHost& node);
   bool add_epoch(NodeHost& node, const ceremony::Id& id, const ceremony::EpochRecord& record);
   void note_refusal(NodeHost& node, const node::Ask& ask, const node::Answer& answer);
+  bool was_told_too_late(const NodeHost& node, const CertifiedEpoch& loser) const;
   void check_answer(NodeHost& node, const node::Ask& ask, const node::Answer& answer);
   void check_signing(NodeHost& node, const node::SignAsk& ask, frost::Identifier signer);
   void check_timer(NodeHost& node, const ceremony::ask::Open& ask);

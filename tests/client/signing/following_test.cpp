@@ -75,6 +75,20 @@ TEST_F(MovingRoot, WhoMissedTheCreationAndWasLeftOutGivesItsShareUp) {
   EXPECT_EQ(refused, 0u);
 }
 
+TEST_F(MovingRoot, WhoConfirmedACreationMayHaveAShareAlsoIfItWasToldThatItIsSpoiled) {
+  const auto creation =
+      ceremony_leader::propose({"other", "file", 2, keys({0, 1, 2})}, world.now_s(), world.entropy);
+  const EpochRecord root = lead(creation.value(), {1, 2});
+  for (const auto& [state, may_have_share] :
+       {std::pair{"confirmed", true}, {"spoiled", true}, {"dealt", false}}) {
+    driver::Description description;
+    description.ceremonies.emplace_back().proposal = creation.value();
+    description.ceremonies.back().state = state;
+    EXPECT_EQ(!driver::standing_of(description, root).confirmed_first.empty(), may_have_share)
+        << state;
+  }
+}
+
 TEST_F(MovingRoot, WhoSpoilsTheAdministratorsSignaturesKeepsNoOldShareAlive) {
   const EpochRecord second = reshare(first, {2, 3, 4}, {1, 2, 3, 4});
   tamper = [](wire::v1::Activate& known) { known.clear_administrators(); };

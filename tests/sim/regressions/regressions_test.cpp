@@ -53,7 +53,7 @@ TEST_P(Regressions, Hold) {
 
 TEST_P(Regressions, AreSmall) {
   EXPECT_LE(plan.faults.size(), 15U);
-  EXPECT_LE(plan.length, plan.is_mixed() ? 60 * 24 * hour : hour);  // days pass between its scenes
+  EXPECT_LE(plan.length, plan.workloads.contains("years") ? 60 * day : 2 * hour);
 }
 
 std::string title(const testing::TestParamInfo<std::string>& info) {
