@@ -197,11 +197,12 @@ std::string answer(const Scenario& scenario, const ChoiceReport& own) {
   if (fewest == 1) told += " stops at a single failure, such as " + own.cuts.front().text + ", and";
   if (fewest == 2) told += " survives any single failure, and";
   if (fewest > 2) told += " survives any " + std::to_string(fewest - 1) + " failures at once, and";
-  if (own.minutes_down_per_year == 0) return told + " could sign throughout all simulated years.";
+  told += own.minutes_down_per_year == 0
+              ? " had no outage in the simulated years"
+              : " can't sign for about " + minutes(own.minutes_down_per_year);
   // Outages are rare, so the mean alone would seem more exact than it is.
-  const double most = own.minutes_down_per_year * (1 - own.ci95_low) / (1 - own.availability);
-  return told + " can't sign for about " + minutes(own.minutes_down_per_year) + " (at most " +
-         said_figure(most) + ", with 95 % confidence).";
+  return told + " (with 95 % confidence, at most " +
+         minutes((1 - own.ci95_low) * hours_per_year * 60) + ").";
 }
 
 std::vector<std::string> lessons(const Scenario& scenario,

@@ -137,15 +137,12 @@ std::string formula(const AvailabilityReport& report) {
             {"t of n", "Q", "Minutes a year", "Outages a year", "Mean outage", "Asking all n",
              "Asking t", "Simulation"});
   for (const ChoiceReport& one : report.choices) {
+    const std::string mark = !one.agrees ? "differs" : one.is_exact ? "agrees" : "";
     grid.add({said(one.choice), fixed(one.analytic, 9), said_figure(one.analytic_minutes),
               said_figure(one.analytic_outages), said_hours(one.analytic_mean_outage_hours),
               fixed(one.all_asked, 4), fixed(one.exactly_asked, 4),
-              !one.agrees    ? "differs"
-              : one.is_exact ? "agrees"
-                             : "is more exact"},
-             !one.agrees    ? "differs"
-             : one.is_exact ? "agrees"
-                            : "");
+              mark.empty() ? "is more exact" : mark},
+             mark.c_str());
   }
   return "<h2>The formulas</h2>\n" + grid.text() +
          "<p class=\"soft\">“Asking all n” and “asking t”: the time of the t-th of n answers, and "
