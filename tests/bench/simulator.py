@@ -1,4 +1,7 @@
-"""`script/bench simulator`. Each round has new seeds, and each build runs the same ones."""
+"""`script/bench simulator`. Each round has new seeds, and each build runs the same ones.
+
+Mixed seeds spend most of their time on ceremonies and other work that is no request. Plain seeds are what `76be2d4a` ran without flags.
+"""
 
 import pathlib
 import re
@@ -18,24 +21,25 @@ def children_s() -> float:
     return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
 
 
-def swarm(programs: pathlib.Path, first: int) -> dict:
+def swarm(programs: pathlib.Path, flags: str, first: int) -> dict:
     before = children_s()
-    words = [programs / "quorate-sim", "swarm", "--jobs", 1, "--first", first, "--seeds", OPTIONS.seeds]
+    words = [programs / "quorate-sim", "swarm", *flags.split(), "--jobs", 1, "--first", first, "--seeds", OPTIONS.seeds]
     # Earlier releases have the requests that got no signature only in the text.
     text = subprocess.check_output([str(word) for word in words], text=True)
     return {name: float(re.findall(rf"^  {name} +([\d,.]+)", text, re.MULTILINE)[0].replace(",", ""))
             for name in ("seeds", "events", "signatures", "requests refused or lost")} | {"seconds": children_s() - before}
 
 
-reports: dict[pathlib.Path, list[dict]] = {programs: [] for programs in (OPTIONS.programs, OPTIONS.beside) if programs}
+swarms = [(OPTIONS.programs, ""), (OPTIONS.programs, "--only --no-epochs"), *([(OPTIONS.beside, "")] if OPTIONS.beside else [])]
+reports: list[list[dict]] = [[] for _ in swarms]
 for number in range(OPTIONS.rounds):
-    for programs, rounds in reports.items():
-        rounds.append(swarm(programs, 1 + number * OPTIONS.seeds))
+    for (programs, flags), rounds in zip(swarms, reports, strict=True):
+        rounds.append(swarm(programs, flags, 1 + number * OPTIONS.seeds))
 rates = []
-for programs, rounds in reports.items():
+for (programs, flags), rounds in zip(swarms, reports, strict=True):
     seeds, events, signed, unsigned, seconds = (sum(one[key] for one in rounds) for key in rounds[0])
     rates.append(60 * (signed + unsigned) / seconds)
-    print(f"{programs}: {60 * seeds / seconds:.0f} seeds and {rates[-1]:.0f} requests a minute of one processor, "
+    print(f"{programs} {flags}: {60 * seeds / seconds:.0f} seeds and {rates[-1]:.0f} requests a minute of one processor, "
           f"{events / seconds:.0f} events a second")
-if len(rates) == 2:
-    print(f"{rates[0] / rates[1]:.2f} times the other's requests")
+if OPTIONS.beside:
+    print(f"times the other's requests: {rates[0] / rates[2]:.2f} with mixed seeds, {rates[1] / rates[2]:.2f} with plain ones")
