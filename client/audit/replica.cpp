@@ -21,7 +21,6 @@ using nlohmann::json;
 constexpr std::string_view first_line = "quorate audit 1";
 constexpr std::string_view first_line_of_progress = "quorate audit progress 1";
 constexpr std::size_t mark_limit = std::size_t{32} * 1024;
-constexpr std::size_t text_limit = std::size_t{1024} * 1024;  // of one; a node's answer is a frame
 constexpr std::size_t stored_leaf_limit = sizeof(record::Salt) + record::record_limit;
 constexpr std::size_t contradiction_limit = std::size_t{256} * 1024;
 
@@ -139,24 +138,29 @@ Result<Replica> Replica::open(const Path& folder, const std::string& node) {
   return replica;
 }
 
-Result<Leaves> Replica::leaves() const {
-  QUORATE_TRY(home::FileReader file,
-              home::FileReader::open(this->file("leaves"), mark_.leaves_bytes));
-  return Leaves(std::move(file), mark_.held.frontier.size());
+Result<Leaves> Replica::leaves(std::uint64_t first, std::uint64_t offset) const {
+  QUORATE_TRY(home::FileReader file, home::FileReader::open(leaves_file(), mark_.leaves_bytes));
+  QUORATE_CHECK(file.begin_at(offset));
+  return Leaves(std::move(file), mark_.held.frontier.size() - first);
 }
 
-Status Replica::read_texts(const std::function<void(const StoredText&)>& take) const {
-  const Path path = texts_file();
+std::uint64_t Replica::texts_size() const {
   std::error_code failed;
-  const std::uintmax_t found = std::filesystem::file_size(path, failed);
-  if (failed) return Done{};
-  const std::uint64_t size = std::min<std::uint64_t>(found, mark_.texts_bytes);
-  QUORATE_TRY(home::FileReader file, home::FileReader::open(path, size));
+  const std::uintmax_t found = std::filesystem::file_size(texts_file(), failed);
+  return failed ? 0 : std::min<std::uint64_t>(found, mark_.texts_bytes);
+}
+
+Status Replica::read_texts(const std::function<void(const StoredText&)>& take,
+                           std::uint64_t offset) const {
+  const std::uint64_t size = texts_size();
+  if (size <= offset) return Done{};
+  QUORATE_TRY(home::FileReader file, home::FileReader::open(texts_file(), size));
+  QUORATE_CHECK(file.begin_at(offset));
   while (file.left() > 0) {
     StoredText text{{}, {}, size - file.left()};
     QUORATE_TRY(const ByteView salt, file.read(text.salt.size()));
     std::ranges::copy(salt, text.salt.begin());
-    QUORATE_TRY(text.text, file.read_blob(text_limit));
+    QUORATE_TRY(text.text, file.read_blob(StoredText::text_limit));
     take(text);
   }
   return Done{};
@@ -290,6 +294,7 @@ Status Replica::move_to(const Path& target) const {
   const Path leaves = file("leaves");
   const Path checkpoint = file("checkpoint");
   std::error_code failed;
+  fs::remove_all(index_folder(), failed);  // it is made anew over there
   std::vector<Path> moved;
   for (fs::directory_iterator one(folder_, failed), end; !failed && one != end;
        one.increment(failed)) {

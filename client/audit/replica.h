@@ -53,7 +53,8 @@ std::string format(const Mark& mark);
 
 // An entry of NODE.texts. Its bytes are valid during the call that gives it.
 struct StoredText {
-  static constexpr std::size_t head_size = sizeof(record::Salt) + 4;  // before its bytes
+  static constexpr std::size_t head_size = sizeof(record::Salt) + 4;   // before its bytes
+  static constexpr std::size_t text_limit = std::size_t{1024} * 1024;  // a node's answer is a frame
 
   record::Salt salt;
   ByteView text;
@@ -82,10 +83,16 @@ class Replica {
   bool is_pulled() const { return !mark_.held.note.empty(); }
   const Mark& mark() const { return mark_; }
 
-  [[nodiscard]] Result<Leaves> leaves() const;
+  // From the record `first` on, which begins at this offset.
+  [[nodiscard]] Result<Leaves> leaves(std::uint64_t first = 0, std::uint64_t offset = 0) const;
   // Calls `take` with every text that is still there. Fails with `io` and `malformed`.
-  [[nodiscard]] Status read_texts(const std::function<void(const StoredText&)>& take) const;
+  [[nodiscard]] Status read_texts(const std::function<void(const StoredText&)>& take,
+                                  std::uint64_t offset = 0) const;
+  // In bytes: less than the mark says if they were deleted.
+  std::uint64_t texts_size() const;
   Path texts_file() const { return file("texts"); }
+  Path leaves_file() const { return file("leaves"); }
+  Path index_folder() const { return folder_ / "index" / node_; }
   // For temporary files, which may be as large as the copies: on their disk.
   spill::Room room() const { return {folder_.string()}; }
 

@@ -41,58 +41,53 @@ std::size_t hash_whole_texts(ByteView stretch, const Take& take) {
 
 }  // namespace
 
-Result<Texts> Texts::open(const Replica& replica, const spill::Room& room) {
+Result<Texts> Texts::open_in_order(const Replica& replica, std::uint64_t offset) {
   Texts texts;
+  texts.size_ = replica.texts_size();
+  if (texts.size_ <= offset) return texts;
+  texts.begin_ = texts.window_.end = offset;
+  texts.unindexed_ = &replica;
+  QUORATE_TRY(texts.file_, home::FileReader::open(replica.texts_file(), 0));
+  return texts;
+}
+
+Result<Texts> Texts::open(const Replica& replica, const spill::Room& room) {
+  QUORATE_TRY(Texts texts, open_in_order(replica, 0));
+  if (texts.unindexed_ != nullptr) QUORATE_CHECK(texts.make_index(room));
+  return texts;
+}
+
+Status Texts::make_index(const spill::Room& room) const {
   spill::Sorter rows(room);
-  QUORATE_CHECK(replica.read_texts([&](const StoredText& one) {
+  const auto add_row = [&](const StoredText& one) {
     ByteArray<row_size> row;
     const Hash hash = hash_of(one.salt, one.text);
     std::copy_n(hash.begin(), sizeof(Key), row.begin());
     for (std::size_t i = 0; i < sizeof(one.offset); ++i)
       row[row_size - 1 - i] = static_cast<std::uint8_t>(one.offset >> (8 * i));
     rows.add(row);
-    texts.size_ = one.offset + StoredText::head_size + one.text.size();
-  }));
-  if (rows.size() == 0) return texts;
-  texts.index_ = spill::ScratchFile(room.quarter().quarter());
+  };
+  QUORATE_CHECK(std::exchange(unindexed_, nullptr)->read_texts(add_row, begin_));
+  index_ = spill::ScratchFile(room.quarter().quarter());
   std::optional<Key> last;
-  QUORATE_CHECK(rows.each([&](ByteView row) -> Status {
+  return rows.each([&](ByteView row) -> Status {
     Key key;
     std::ranges::copy(row.first(key.size()), key.begin());
     if (std::exchange(last, key) == key) return Done{};  // a profile comes with every page
-    if (texts.index_.size() % (rows_per_page * row_size) == 0) texts.first_keys_.push_back(key);
-    return texts.index_.append(row);
-  }));
-  QUORATE_TRY(texts.file_, home::FileReader::open(replica.texts_file(), 0));
-  return texts;
+    if (index_.size() % (rows_per_page * row_size) == 0) first_keys_.push_back(key);
+    return index_.append(row);
+  });
 }
 
 bool Texts::is_damaged(const Replica& replica) {
   return !replica.read_texts([](const StoredText&) {});
 }
 
-Result<Texts> Texts::pick(const Replica& replica, const std::set<Hash>& wanted) {
-  Texts texts;
-  if (wanted.empty()) return texts;
-  QUORATE_CHECK(replica.read_texts([&](const StoredText& one) {
-    if (texts.added_.size() == wanted.size()) return;
-    const Hash hash = hash_of(one.salt, one.text);
-    if (wanted.contains(hash)) texts.added_.try_emplace(hash, one.text.begin(), one.text.end());
-  }));
-  return texts;
-}
-
-bool Texts::catch_up(const Replica& replica) {
-  constexpr std::uint64_t most_in_memory = std::uint64_t{4} << 20;
-  const std::uint64_t size = replica.mark().texts_bytes;
-  if (!file_ || size < size_ || size - size_ > most_in_memory) return false;
-  if (size == size_) return true;
-  const Result<Bytes> read = file_->read_at(size_, size - size_);
-  if (!read) return false;
+bool Texts::add_stored(ByteView stretch) {
   const auto keep = [&](const Hash& hash, ByteView text) {
     added_.try_emplace(hash, text.begin(), text.end());
   };
-  return hash_whole_texts(*read, keep) == read->size();
+  return hash_whole_texts(stretch, keep) == stretch.size();
 }
 
 void Texts::add(const std::vector<Text>& texts) {
@@ -123,7 +118,11 @@ Result<std::optional<std::uint64_t>> Texts::offset_of(const Hash& veil) const {
 Status Texts::move_window(std::uint64_t offset) const {
   constexpr std::uint64_t window_size = std::uint64_t{128} * 1024;
   window_.places.clear();
-  QUORATE_TRY(window_.bytes, file_->read_at(offset, std::min(window_size, size_ - offset)));
+  QUORATE_TRY(const Bytes entry, file_->read_at(offset, StoredText::head_size));
+  QUORATE_TRY(const TextHead first, head_of(entry));
+  const std::uint64_t size = window_size + std::min(first.size, StoredText::text_limit);
+  QUORATE_TRY(window_.bytes, file_->read_at(offset, std::min(size, size_ - offset)));
+  window_.begin = offset;
   const auto note = [&](const Hash& hash, ByteView text) {
     const auto begin = static_cast<std::size_t>(text.data() - window_.bytes.data());
     window_.places.push_back({hash, begin, text.size()});
@@ -133,38 +132,58 @@ Status Texts::move_window(std::uint64_t offset) const {
   return Done{};
 }
 
-std::optional<Bytes> Texts::in_window(const Hash& veil) const {
+std::optional<Texts::Found> Texts::in_window(const Hash& veil) const {
   const auto place = std::ranges::lower_bound(window_.places, veil, {}, &Window::Place::hash);
   if (place == window_.places.end() || place->hash != veil) return std::nullopt;
   const ByteView text = ByteView(window_.bytes).subspan(place->offset, place->size);
-  return Bytes(text.begin(), text.end());
+  return Found{{text.begin(), text.end()}, window_.begin + place->offset - StoredText::head_size};
 }
 
-Result<std::optional<Bytes>> Texts::read(const Hash& veil) const {
-  if (std::optional<Bytes> near = in_window(veil)) return near;
+Result<std::optional<Texts::Found>> Texts::read(const Hash& veil) const {
+  if (std::optional<Found> near = in_window(veil)) return near;
+  if (unindexed_ != nullptr) {
+    if (window_.end < size_) QUORATE_CHECK(move_window(window_.end));
+    if (std::optional<Found> next = in_window(veil)) return next;
+    QUORATE_CHECK(make_index(unindexed_->room()));
+  }
   QUORATE_TRY(const std::optional<std::uint64_t> offset, offset_of(veil));
-  if (!offset) return std::optional<Bytes>();
+  if (!offset) return std::optional<Found>();
   if (*offset >= window_.end) {
     QUORATE_CHECK(move_window(*offset));
-    if (std::optional<Bytes> ahead = in_window(veil)) return ahead;
+    if (std::optional<Found> ahead = in_window(veil)) return ahead;
   }
   QUORATE_TRY(const Bytes entry, file_->read_at(*offset, StoredText::head_size));
   QUORATE_TRY(const TextHead head, head_of(entry));
   const std::uint64_t begin = *offset + StoredText::head_size;
   if (head.size > size_ - begin) return fail(Code::io, "a ledger's texts changed while being read");
   QUORATE_TRY(Bytes text, file_->read_at(begin, head.size));
-  if (hash_of(head.salt, text) != veil) return std::optional<Bytes>();
-  return std::optional(std::move(text));
+  if (hash_of(head.salt, text) != veil) return std::optional<Found>();
+  return std::optional(Found{std::move(text), *offset});
 }
 
 const Bytes* Texts::find(const Hash& veil) const {
   if (const auto found = added_.find(veil); found != added_.end()) return &found->second;
-  if (const auto found = read_.find(veil); found != read_.end()) return &found->second;
+  if (const auto found = read_.find(veil); found != read_.end()) return &found->second.text;
   if (!file_) return nullptr;
-  Result<std::optional<Bytes>> text = read(veil);
-  if (!text) failure_ = text.error();
-  if (!text || !*text) return nullptr;
-  return &read_.emplace(veil, **std::move(text)).first->second;
+  Result<std::optional<Found>> found = read(veil);
+  if (!found) failure_ = found.error();
+  if (!found || !*found) return nullptr;
+  return &read_.emplace(veil, **std::move(found)).first->second.text;
+}
+
+std::vector<Texts::Stretch> Texts::stretches_found() const {
+  std::vector<Stretch> all;
+  all.reserve(read_.size());
+  for (const auto& [veil, found] : read_)
+    all.push_back({found.offset, StoredText::head_size + found.text.size()});
+  std::ranges::sort(all, {}, &Stretch::offset);
+  std::vector<Stretch> joined;
+  for (const Stretch& one : all) {
+    if (joined.empty() || joined.back().offset + joined.back().size != one.offset)
+      joined.push_back({one.offset, 0});
+    joined.back().size += one.size;
+  }
+  return joined;
 }
 
 Status Texts::release() {

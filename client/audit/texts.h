@@ -31,22 +31,25 @@ class Texts {
   // whether that was the file's fault, or there was no room for the index.
   [[nodiscard]] static Result<Texts> open(const Replica& replica, const spill::Room& room);
   static bool is_damaged(const Replica& replica);
-  // Only these texts, in memory, and no index.
-  [[nodiscard]] static Result<Texts> pick(const Replica& replica, const std::set<Hash>& wanted);
-
-  // After a later pull into the replica that was opened: takes its new texts into memory, which spares
-  // making the index again. False if they are too many, or can't be read: then open it anew.
-  [[nodiscard]] bool catch_up(const Replica& replica);
-
-  // Before the records are read from their beginning again. Without it each look-up reads the disk.
-  void rewind() { window_ = {}; }
+  // For whoever looks them up in the order of the file, from this offset on. It makes the index only once
+  // a text is not among the next ones. The replica must outlive it.
+  [[nodiscard]] static Result<Texts> open_in_order(const Replica& replica, std::uint64_t offset);
 
   // These stay in memory.
   void add(const std::vector<Text>& texts);
+  // The same of a stretch of the file. False if it ends within a text.
+  bool add_stored(ByteView stretch);
 
   // What was veiled to this hash, or has it itself. Nothing where it was erased. It is valid until
   // release().
   const Bytes* find(const Hash& veil) const;
+
+  // Where the texts lie in the file that were found since release().
+  struct Stretch {
+    std::uint64_t offset;
+    std::uint64_t size;
+  };
+  std::vector<Stretch> stretches_found() const;
 
   // Frees what find() has read. Fails with `io` if it could not read one, and so took it for erased.
   [[nodiscard]] Status release();
@@ -66,21 +69,30 @@ class Texts {
     };
     Bytes bytes;
     std::vector<Place> places;  // ascending by hash
-    std::uint64_t end = 0;      // of its last whole text, in the file
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;  // of its last whole text, in the file
   };
 
+  struct Found {
+    Bytes text;
+    std::uint64_t offset;  // of its entry
+  };
+
+  [[nodiscard]] Status make_index(const spill::Room& room) const;
   [[nodiscard]] Result<std::optional<std::uint64_t>> offset_of(const Hash& veil) const;
   [[nodiscard]] Status move_window(std::uint64_t offset) const;
-  std::optional<Bytes> in_window(const Hash& veil) const;
-  [[nodiscard]] Result<std::optional<Bytes>> read(const Hash& veil) const;
+  std::optional<Found> in_window(const Hash& veil) const;
+  [[nodiscard]] Result<std::optional<Found>> read(const Hash& veil) const;
 
   std::map<Hash, Bytes> added_;
-  std::optional<home::FileReader> file_;  // none without an index
-  std::uint64_t size_ = 0;                // of the file's texts
-  spill::ScratchFile index_{spill::Room{}};
-  std::vector<Key> first_keys_;  // of each page of the index
+  std::optional<home::FileReader> file_;        // none without texts
+  std::uint64_t begin_ = 0;                     // in the file
+  std::uint64_t size_ = 0;                      // of the file's texts
+  mutable const Replica* unindexed_ = nullptr;  // until the index is made
+  mutable spill::ScratchFile index_{spill::Room{}};
+  mutable std::vector<Key> first_keys_;  // of each page of the index
   mutable Window window_;
-  mutable std::map<Hash, Bytes> read_;
+  mutable std::map<Hash, Found> read_;
   mutable std::optional<Error> failure_;
 };
 

@@ -3,8 +3,8 @@
 quorate_module(client/operations
   # What loops over ledgers.
   SOURCES audit/explain.cpp audit/find_records.cpp audit/ledger_copies.cpp audit/ledgers.cpp audit/pull_ledgers.cpp
-          audit/read_artifact.cpp audit/root_history.cpp audit/trace.cpp audit/verify_ledgers.cpp audit/who.cpp
-          revocation/list_certificates.cpp revocation/revoked_in_ledgers.cpp
+          audit/read_artifact.cpp audit/record_reader.cpp audit/root_history.cpp audit/trace.cpp audit/verify_ledgers.cpp
+          audit/who.cpp revocation/list_certificates.cpp revocation/revoked_in_ledgers.cpp
   # These call nothing else in this module. quorate-acme links only them, and so needs no libcurl.
   COLD base/client.cpp base/default_root.cpp base/error.cpp base/newcomer.cpp base/roster_changes.cpp base/successor.cpp
        base/validity.cpp
@@ -33,8 +33,8 @@ quorate_module(client/operations
        roots/reshare.cpp roots/retire.cpp roots/signers.cpp roots/status.cpp roots/succession.cpp roots/survey.cpp
        roots/terms.cpp roots/trust_file.cpp
        setup/alerts.cpp setup/renewal.cpp setup/usual_roots.cpp
-  PUBLIC quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_keys quorate::client_revocation
-         quorate::client_rpc quorate::client_signing quorate::client_status quorate::crypto_base quorate::crypto_ed25519
+  PUBLIC quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_index quorate::client_keys
+         quorate::client_revocation quorate::client_rpc quorate::client_signing quorate::client_status quorate::crypto_base quorate::crypto_ed25519
          quorate::platform_os quorate::platform_text quorate::proto_acme quorate::proto_attestation quorate::proto_ceremony
          quorate::proto_encoding quorate::proto_ledger quorate::proto_oidc quorate::proto_release quorate::proto_ssh
          quorate::proto_statement quorate::proto_wire quorate::proto_x509

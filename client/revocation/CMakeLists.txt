@@ -4,7 +4,7 @@ quorate_module(client/revocation
   SOURCES holders.cpp known_lists.cpp list_exchange.cpp next_list.cpp revoking.cpp
           certificate_selection.cpp certificates.cpp draft.cpp known_people.cpp ledger_coverage.cpp ledger_search.cpp
           next_bundle.cpp ownership.cpp persons.cpp
-          revocable.cpp revocable_x509.cpp shown_serial.cpp subscribers.cpp typed_ids.cpp
+          revocable.cpp revocable_x509.cpp search_terms.cpp shown_serial.cpp subscribers.cpp typed_ids.cpp
           certificate.cpp inventory.cpp metrics.cpp
   PUBLIC quorate::client_home quorate::crypto_base quorate::crypto_ed25519 quorate::platform_containers
          quorate::proto_attestation quorate::proto_ceremony quorate::proto_ledger quorate::proto_statement quorate::proto_x509

@@ -24,11 +24,6 @@ using statement::RevocationType;
 
 namespace {
 
-bool is_certificate(const record::Verdict& verdict) {
-  const statement::KindInfo* kind = find_kind(statement::Kind{verdict.kind});
-  return verdict.decision == record::Decision::approve && kind != nullptr && kind->is_certificate;
-}
-
 // When it ends, as its request says: no policy allows a later end, and the request's id covers both
 // times.
 std::uint64_t end_of(const statement::Statement& asked, const statement::SshCertificate& fields) {
@@ -38,6 +33,11 @@ std::uint64_t end_of(const statement::Statement& asked, const statement::SshCert
 }
 
 }  // namespace
+
+bool is_certificate(const record::Verdict& verdict) {
+  const statement::KindInfo* kind = find_kind(statement::Kind{verdict.kind});
+  return verdict.decision == record::Decision::approve && kind != nullptr && kind->is_certificate;
+}
 
 const Bytes* statement_behind(const record::Hash& request_id, const FindText& text) {
   const Bytes* const found = text(request_id);
@@ -54,9 +54,24 @@ std::uint64_t longest_validity_in(const Bytes& profile_json) {
   return longest.is_number_unsigned() ? longest.get<std::uint64_t>() : UINT64_MAX;
 }
 
+std::uint64_t latest_end_s(const record::Record& approval, const FindText& text) {
+  const auto& verdict = std::get<record::Verdict>(approval.body);
+  if (const Bytes* const bytes = statement_behind(verdict.request_id, text)) {
+    const Result<statement::Statement> asked = statement::parse(*bytes);
+    if (const auto validity = asked ? validity_of(*asked) : std::nullopt)
+      return std::min<std::uint64_t>(validity->valid_before, INT64_MAX);
+  }
+  std::uint64_t life_s =
+      longest_life_of(statement::Kind{verdict.kind} == statement::Kind::x509_long);
+  if (const Bytes* const profile = text(verdict.profile))
+    life_s = std::min(life_s, longest_validity_in(*profile));
+  return approval.time_ms / 1000 + statement::clock_skew_s + life_s;
+}
+
 Certificates::Certificates(const Sought& sought, std::uint64_t now_s, const RootIds& roots,
                            const X509Roots& x509_roots, const spill::Room& room)
-    : takes_issued_(sought.takes_issued),
+    : wholly_shown_(sought.wholly_shown),
+      takes_issued_(sought.takes_issued),
       keeps_servers_(sought.keeps_servers),
       now_s_(now_s),
       x509_serials_(sought.other_serials),
@@ -288,12 +303,12 @@ void Certificates::see(const record::Record& record, const Witness& by, const Fi
   if (is_over && serials_.empty()) return;
   Claim claim = claim_of(*verdict, by, text);
   if (!root_names_.contains(id.root_id)) {
-    if (!is_over && (claim.names == Claim::Names::revoked || is_of_request))
-      of_unknown_roots_.insert(id);
+    if (is_over || (claim.names != Claim::Names::revoked && !is_of_request)) return;
+    if (latest_end_s(record, text) + clock_tolerance_s > now_s_) of_unknown_roots_.insert(id);
     return;
   }
   std::optional<Certificate> seen = read_approval(*verdict, claim, text);
-  if (!seen) return;
+  if (!seen || (wholly_shown_ && !wholly_shown_->contains(id.request_id))) return;
   seen->approved = approved;
   seen->claims.push_back(std::move(claim));
   const bool claims_root = kind == statement::Kind::x509_root;

@@ -39,12 +39,18 @@ inline constexpr std::size_t certificates_of_a_key = 16;
 // proof is true where the others could not be read, or invented: of that, so many entries are taken.
 inline constexpr std::size_t entries_of_one_ledger = 100;
 
+// Whether it approves an SSH or X.509 certificate.
+bool is_certificate(const record::Verdict& verdict);
+
 // The statement of this request, if the ledger kept it. A node could pass a veil off as a request id,
 // with any statement behind it: then, too, this is null.
 const Bytes* statement_behind(const record::Hash& request_id, const FindText& text);
 
 // How long a profile lets a certificate last, by its text in a ledger. UINT64_MAX if it does not say.
 std::uint64_t longest_validity_in(const Bytes& profile_json);
+
+// When an approved certificate ends at the latest, by this one ledger.
+std::uint64_t latest_end_s(const record::Record& approval, const FindText& text);
 
 struct Sought {
   std::vector<Revocable> revoked;
@@ -53,6 +59,9 @@ struct Sought {
   // For Remarks::x509_serials, beside those that are revoked: what a typed serial may mean.
   std::set<x509::Serial> other_serials = {};
   std::set<std::string> spared = {};  // who are other people, whatever the ledgers suggest
+  // Where not all records are shown: the requests of which all are. Nothing is decided about others,
+  // since one ledger's word would then go uncontested.
+  std::optional<std::set<record::Hash>> wholly_shown = {};
 };
 
 class Certificates {
@@ -168,6 +177,7 @@ class Certificates {
   std::set<std::string> keys_;
   std::set<record::Hash> requests_;
   std::set<std::string> serials_;  // SSH's and X.509's, as a list has them
+  std::optional<std::set<record::Hash>> wholly_shown_;
   bool takes_issued_;
   bool keeps_servers_;
   std::uint64_t now_s_;

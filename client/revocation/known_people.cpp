@@ -102,21 +102,37 @@ void KnownPeople::see_owner(const std::string& credential, const std::string& na
   if (!before.empty() && !all.contains(before)) renamed_[before] = name;
 }
 
-void KnownPeople::see_evidence(std::string_view name, std::uint8_t type, ByteView data,
-                               std::uint64_t time_ms) {
-  if (type == request::oidc) return see_token(name, text_of(data), time_ms);
-  if (type != request::requester && type != request::approval) return;
-  // Only the key of the SSHSIG: parsing all of it would take longer than the rest of a search.
+// Parsing all of the SSHSIG would take longer than the rest of a search.
+ByteView signing_key_in(std::uint8_t type, ByteView data) {
+  if (type != request::requester && type != request::approval) return {};
   constexpr std::size_t magic_and_version = 10;
   const std::size_t before = type == request::approval ? encode(request::Approval{}).size() : 0;
   layout::Reader in(data.subspan(std::min(data.size(), before + magic_and_version)));
-  const Result<ByteView> key = in.blob(data.size(), "key");
-  if (key && !used_keys_.contains(text_of(*key))) used_keys_.emplace(text_of(*key));
+  return in.blob(data.size(), "key").value_or(ByteView());
 }
 
-void KnownPeople::see_token(std::string_view name, std::string_view token, std::uint64_t time_ms) {
-  Result<oidc::Token> read = oidc::Token::parse(token);
-  if (!read) return;
+void KnownPeople::see_evidence(std::string_view name, std::uint8_t type, ByteView data,
+                               std::uint64_t time_ms) {
+  for (const Login& login : logins_in(name, type, data)) addresses_[login] = time_ms;
+  const std::string_view key = text_of(signing_key_in(type, data));
+  if (!key.empty() && !used_keys_.contains(key)) used_keys_.emplace(key);
+}
+
+std::vector<std::string> KnownPeople::facts_in(std::string_view name, std::uint8_t type,
+                                               ByteView data) const {
+  std::vector<std::string> facts;
+  facts.push_back(std::string(name).append("\n").append(text_of(signing_key_in(type, data))));
+  for (const auto& [subject, address] : logins_in(name, type, data))
+    facts.push_back(std::string(subject).append("\t").append(address));
+  return facts;
+}
+
+std::vector<KnownPeople::Login> KnownPeople::logins_in(std::string_view name, std::uint8_t type,
+                                                       ByteView data) const {
+  if (type != request::oidc) return {};
+  Result<oidc::Token> read = oidc::Token::parse(text_of(data));
+  if (!read) return {};
+  std::vector<Login> logins;
   const request::TokenFacts facts{"", "", read->subject, std::move(read->claims)};
   for (const auto& [called, issuer] : issuers_) {
     const std::string subject = called + ":" + facts.subject;
@@ -129,9 +145,10 @@ void KnownPeople::see_token(std::string_view name, std::string_view token, std::
     // With a colon or a second @, its account could pass for somebody else's subject or address.
     const std::string& account = said.email_local.text;
     if (!account.empty() && account.find_first_of(":@") == std::string::npos)
-      addresses_[{subject, said.email.text}] = time_ms;
-    if (!said.account.text.empty()) addresses_[{subject, said.account.text}] = time_ms;
+      logins.emplace_back(subject, said.email.text);
+    if (!said.account.text.empty()) logins.emplace_back(subject, said.account.text);
   }
+  return logins;
 }
 
 void KnownPeople::see_name(std::string_view name) {

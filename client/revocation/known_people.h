@@ -13,10 +13,14 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "crypto/base/bytes.h"
 
 namespace quorate::trust {
+
+// The key of a requester's or approver's signature, which is not verified. Empty for other evidence.
+ByteView signing_key_in(std::uint8_t type, ByteView data);
 
 class KnownPeople {
  public:
@@ -28,6 +32,8 @@ class KnownPeople {
   void see_present(const std::string& name);  // whom a node knows now, though no policy does
   // What somebody of that name asked or approved with, as a verdict has it.
   void see_evidence(std::string_view name, std::uint8_t type, ByteView data, std::uint64_t time_ms);
+  // What those two would learn, as texts. Where several verdicts give a text, the last is enough.
+  std::vector<std::string> facts_in(std::string_view name, std::uint8_t type, ByteView data) const;
   // How gateways know people: `{person}`, `{oidc.email}`.
   void see_subject(std::string_view pattern);
 
@@ -61,7 +67,8 @@ class KnownPeople {
     std::string account_claim;
   };
   void see_owner(const std::string& credential, const std::string& name, const Names& all);
-  void see_token(std::string_view name, std::string_view token, std::uint64_t time_ms);
+  using Login = std::pair<std::string, std::string>;  // ISSUER:SUBJECT, and an address or account
+  std::vector<Login> logins_in(std::string_view name, std::uint8_t type, ByteView data) const;
   bool is_among(std::string_view name, const Names& names) const;
 
   std::string policy_;  // the one that was seen last: most records repeat it
@@ -75,8 +82,7 @@ class KnownPeople {
   std::map<std::string, std::string> last_owners_;
   std::map<std::string, std::string> renamed_;  // a name that has gone, to the one that got its key
   Names used_keys_;                             // their blobs
-  // ISSUER:SUBJECT and an address or account that its token had, to the last time of that.
-  std::map<std::pair<std::string, std::string>, std::uint64_t> addresses_;
+  std::map<Login, std::uint64_t> addresses_;    // to the last time of each
 };
 
 }  // namespace quorate::trust

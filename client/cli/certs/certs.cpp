@@ -77,7 +77,9 @@ CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& com
     filter.ending_s = *period;
   }
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(certs::Listing listing, list_certificates(client, filter));
+  const auto listed =
+      arguments.metrics ? operations::Listed::of_everybody : operations::Listed::for_filter;
+  QUORATE_TRY(certs::Listing listing, list_certificates(client, filter, listed));
   const std::uint64_t now = now_s();
   if (arguments.metrics) {
     QUORATE_TRY(const std::string metrics, certs::metrics(listing, now));

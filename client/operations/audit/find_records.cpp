@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/operations/audit/ledger_copies.h"
+#include "client/operations/audit/record_reader.h"
 #include "client/operations/audit/who.h"
 #include "client/operations/base/validity.h"
 #include "client/rpc/holdings.h"
@@ -82,15 +83,34 @@ bool fits(const record::Record& record, const Wanted& wanted, const audit::Texts
          std::ranges::any_of(persons.approved, is_meant);
 }
 
+// By the part of the filter that is likely to leave the fewest records.
+Status select_wanted(const Wanted& wanted, const trust::Select& select) {
+  using trust::Field;
+  trust::Query query;
+  if (wanted.who) {
+    for (const std::string& name : *wanted.who)
+      query.terms.insert({Field::person, trust::person_term(name)});
+  } else if (wanted.code.value_or(0) != 0) {
+    query.terms.insert({Field::code, std::to_string(*wanted.code)});
+  } else if (wanted.since_ms > 0) {
+    query.terms.insert({Field::time, "", wanted.since_ms / 1000});
+  } else if (wanted.root_id) {
+    query.terms.insert({Field::root, std::string(text_of(*wanted.root_id))});
+  } else {
+    return fail(Code::too_large, "all records are wanted");
+  }
+  return select(query, {});
+}
+
 CommandResult<std::set<std::string>> find_who(const Client& client,
                                               const std::vector<audit::Replica>& replicas,
                                               const std::string& typed) {
   trust::Witnesses witnesses;
+  const RecordReader reader(client, replicas, records_with(trust::background_query()));
   for (const audit::Replica& replica : replicas) {
-    QUORATE_TRY(audit::Texts texts, audit::Texts::open(replica, replica.room()));
-    const trust::Ledger ledger{replica.node(), owner_of(replica, client.roster()).identity, false,
-                               [&](const record::Hash& veil) { return texts.find(veil); }};
-    QUORATE_CHECK(read_records(replica, texts, [&](const ReadRecord& read) {
+    trust::Ledger ledger{replica.node(), owner_of(replica, client.roster()).identity, false, {}};
+    QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
+      ledger.text = [&](const record::Hash& veil) { return texts.find(veil); };
       see_people(witnesses, ledger, read.record);
     }));
   }
@@ -102,8 +122,13 @@ CommandResult<record::Hash> whole_request_id(const Client& client, const std::st
   if (const auto id = from_hex_exactly<32>(start)) return *id;
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client));
   spill::Sorted<record::Hash> found(spill::Room{client.home().audit().string()});
+  const RecordReader reader(client, replicas, [&](const trust::Select& select) -> Status {
+    QUORATE_TRY(const auto prefix, from_hex_exactly<trust::request_prefix>(
+                                       start.substr(0, 2 * trust::request_prefix)));
+    return select({{{trust::Field::request, trust::request_term(prefix)}}}, {});
+  });
   for (const audit::Replica& replica : replicas) {
-    QUORATE_CHECK(read_records(replica, [&](const ReadRecord& read) {
+    QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts&) {
       const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
       if (verdict != nullptr && to_hex(verdict->request_id).starts_with(start))
         found.add(verdict->request_id, verdict->request_id);
@@ -140,13 +165,14 @@ CommandResult<Done> find_records(const Client& client, const RecordFilter& filte
   if (!filter.who.empty()) {
     QUORATE_TRY(wanted.who, find_who(client, replicas, filter.who));
   }
+  const RecordReader reader(
+      client, replicas, [&](const trust::Select& select) { return select_wanted(wanted, select); });
   for (const audit::Replica& replica : replicas) {
     if (!replica.is_pulled()) {
       client.observer().warn("nothing was pulled of " + replica.node() +
                              ": `quorate audit pull` fetches its records");
     }
-    QUORATE_TRY(audit::Texts texts, audit::Texts::open(replica, replica.room()));
-    QUORATE_CHECK(read_records(replica, texts, [&](const ReadRecord& read) {
+    QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
       if (fits(read.record, wanted, texts)) take(read, {texts, roots});
     }));
   }

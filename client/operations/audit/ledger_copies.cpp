@@ -44,24 +44,31 @@ Result<record::Checkpoint> checkpoint_of(const audit::Replica& replica,
   return record::open_note(note, note.substr(0, note.find('\n')), identity);
 }
 
-Result<LedgerCopy> open_intact_copy(const Path& folder, const std::string& name,
+Result<LedgerCopy> open_signed_copy(const Path& folder, const std::string& name,
                                     const home::Roster& roster) {
   QUORATE_TRY(audit::Replica replica, audit::Replica::open(folder, name));
   const std::optional<ed25519::Point> identity = signer_of(replica, roster);
   if (!identity) return fail(Code::signature_invalid, "its node has not signed its checkpoint");
   QUORATE_TRY(const record::Checkpoint checkpoint, checkpoint_of(replica, *identity));
-  QUORATE_TRY(audit::Leaves leaves, replica.leaves());
-  audit::Frontier frontier;
-  for (;;) {
-    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
-    if (!leaf) break;
-    frontier.add(record::leaf_hash(*leaf));
-  }
-  if (frontier.tree() != checkpoint.tree)
+  if (replica.mark().held.frontier.tree() != checkpoint.tree)
     return fail(Code::malformed, "its records are not those that were pulled");
   const home::RosterNode* node = roster.find(name);
   const bool is_former = node == nullptr || node->identity != *identity;
   return LedgerCopy{std::move(replica), *identity, is_former};
+}
+
+Status check_records(const audit::Replica& replica) {
+  QUORATE_TRY(audit::Leaves leaves, replica.leaves());
+  for (audit::Frontier frontier;;) {
+    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
+    if (!leaf && frontier == replica.mark().held.frontier) return Done{};
+    if (!leaf) return fail(Code::malformed, "its records are not those that were pulled");
+    frontier.add(record::leaf_hash(*leaf));
+  }
+}
+
+std::string damage_of(Path file, const Error& why) {
+  return "the copy " + file.replace_extension().string() + ".* is damaged: " + why.message;
 }
 
 }  // namespace
@@ -132,17 +139,24 @@ LedgerCopies all_ledger_copies(const Client& client) {
   LedgerCopies copies;
   for (const Path& file : marks_of_copies(client)) {
     Result<LedgerCopy> copy =
-        open_intact_copy(file.parent_path(), file.stem().string(), client.roster());
+        open_signed_copy(file.parent_path(), file.stem().string(), client.roster());
     if (copy) {
-      copies.intact.push_back(*std::move(copy));
+      copies.opened.push_back(*std::move(copy));
     } else {
-      copies.damaged.push_back("the copy " + Path(file).replace_extension().string() +
-                               ".* is damaged: " + copy.error().message);
+      copies.damaged.push_back(damage_of(file, copy.error()));
     }
   }
-  std::stable_partition(copies.intact.begin(), copies.intact.end(),
+  std::stable_partition(copies.opened.begin(), copies.opened.end(),
                         [](const LedgerCopy& copy) { return copy.is_former; });
   return copies;
+}
+
+void check_all_records(LedgerCopies& copies) {
+  std::erase_if(copies.opened, [&](const LedgerCopy& copy) {
+    const Status intact = check_records(copy.replica);
+    if (!intact) copies.damaged.push_back(damage_of(copy.replica.leaves_file(), intact.error()));
+    return !intact;
+  });
 }
 
 }  // namespace quorate::operations

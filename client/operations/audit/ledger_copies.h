@@ -28,11 +28,13 @@ struct LedgerCopy {
   bool is_former;  // the roster has no node of this name and identity
 };
 struct LedgerCopies {
-  std::vector<LedgerCopy> intact = {};    // their records are those that the node signed
+  std::vector<LedgerCopy> opened = {};    // their nodes have signed their checkpoints
   std::vector<std::string> damaged = {};  // a line for each of the others
 };
 // Whatever --nodes says. Those of former nodes come first.
 LedgerCopies all_ledger_copies(const Client& client);
+// Reads all records, and takes the copies for damaged in which they are not those that the node signed.
+void check_all_records(LedgerCopies& copies);
 
 // open_replicas(), and without --nodes also the copies of nodes that are not in the roster any more.
 [[nodiscard]] CommandResult<std::vector<audit::Replica>> open_with_former(const Client& client);

@@ -1,7 +1,6 @@
 #include "client/operations/audit/ledgers.h"
 
 #include <algorithm>
-#include <cstring>
 
 #include "client/operations/audit/ledger_copies.h"
 #include "client/signing/own_name.h"
@@ -11,26 +10,6 @@
 #include "proto/statement/request.h"
 
 namespace quorate::operations {
-namespace {
-
-// Decodes only the leaves that are wanted.
-template <typename IsWanted>
-Status read_wanted_records(const audit::Replica& replica, audit::Texts& texts,
-                           const IsWanted& is_wanted, const TakeRecord& take) {
-  if (!replica.is_pulled()) return Done{};
-  texts.rewind();
-  QUORATE_TRY(audit::Leaves leaves, replica.leaves());
-  for (std::uint64_t index = 0;; ++index) {
-    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
-    if (!leaf) return Done{};
-    if (!is_wanted(*leaf)) continue;
-    Result<record::Leaf> decoded = record::decode_leaf(*leaf);
-    if (decoded) take(ReadRecord{replica.node(), index, std::move(decoded->record)});
-    QUORATE_CHECK(texts.release());
-  }
-}
-
-}  // namespace
 
 audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node) {
   return {node.name,
@@ -95,29 +74,6 @@ Persons persons_of(const record::Verdict& verdict, const audit::Texts& texts) {
 
 std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts) {
   return verdict.reason == record::Hash{} ? "" : audit::name_behind(texts, verdict.reason);
-}
-
-Status read_records(const audit::Replica& replica, const TakeRecord& take) {
-  audit::Texts none;
-  return read_records(replica, none, take);
-}
-
-Status read_records(const audit::Replica& replica, audit::Texts& texts, const TakeRecord& take) {
-  return read_wanted_records(
-      replica, texts, [](ByteView) { return true; }, take);
-}
-
-Status read_records_with(const audit::Replica& replica, const std::set<record::Hash>& hashes,
-                         const TakeRecord& take) {
-  constexpr std::size_t few = 4;
-  if (hashes.size() > few) return read_records(replica, take);
-  const auto has_one = [&](ByteView leaf) {
-    return !leaf.empty() && std::ranges::any_of(hashes, [&](const record::Hash& hash) {
-      return ::memmem(leaf.data(), leaf.size(), hash.data(), hash.size()) != nullptr;
-    });
-  };
-  audit::Texts none;
-  return read_wanted_records(replica, none, has_one, take);
 }
 
 }  // namespace quorate::operations

@@ -62,20 +62,6 @@ struct ReadRecord {
   record::Record record;
 };
 
-// Calls `take` for every record in order. Skips a leaf that does not decode: verifying reports it.
-using TakeRecord = std::function<void(const ReadRecord&)>;
-[[nodiscard]] Status read_records(const audit::Replica& replica, const TakeRecord& take);
-
-// The same, for a `take` that looks up texts: what it finds is valid until it returns.
-[[nodiscard]] Status read_records(const audit::Replica& replica, audit::Texts& texts,
-                                  const TakeRecord& take);
-
-// As the first, but it may pass over leaves that have none of these hashes in their bytes: decoding
-// costs far more than looking for a few.
-[[nodiscard]] Status read_records_with(const audit::Replica& replica,
-                                       const std::set<record::Hash>& hashes,
-                                       const TakeRecord& take);
-
 // The names of the pinned roots, by id.
 using RootNames = std::map<record::Hash, std::string>;
 [[nodiscard]] CommandResult<RootNames> root_names(const Client& client);

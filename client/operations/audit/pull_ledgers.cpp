@@ -15,6 +15,7 @@
 #include "client/home/seen_ledgers.h"
 #include "client/operations/audit/ledger_copies.h"
 #include "client/operations/audit/ledgers.h"
+#include "client/operations/audit/record_reader.h"
 #include "client/operations/audit/root_history.h"
 #include "client/rpc/answer.h"
 #include "client/rpc/round.h"
@@ -96,7 +97,7 @@ std::uint64_t size_of_rest(const audit::Replica& replica) {
     const std::uint64_t size = std::filesystem::file_size(file, failed);
     return failed ? 0 : size - std::min(size, proven);
   };
-  return behind(replica.texts_file().replace_extension("leaves"), replica.mark().leaves_bytes) +
+  return behind(replica.leaves_file(), replica.mark().leaves_bytes) +
          behind(replica.texts_file(), replica.mark().texts_bytes);
 }
 
@@ -133,6 +134,9 @@ class Pulling {
     if (time == PullTime::unlimited) cosign_all();
     follow_roots();
     for (Puller& puller : pullers_) {
+      // If this fails, a search tries again, or reads the whole copy.
+      if (time == PullTime::unlimited && puller.report.is_up_to_date)
+        (void)open_index(client_, puller.replica);
       puller.report.size = puller.replica.mark().held.frontier.size();
       report_.nodes.push_back(std::move(puller.report));
     }

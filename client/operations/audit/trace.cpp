@@ -4,6 +4,7 @@
 
 #include "client/audit/approvals.h"
 #include "client/operations/audit/ledger_copies.h"
+#include "client/operations/audit/record_reader.h"
 #include "client/operations/audit/root_history.h"
 #include "crypto/base/printable.h"
 #include "proto/acme/finalize.h"
@@ -21,14 +22,19 @@ void add_once(std::vector<std::string>& names, const std::vector<std::string>& m
 }
 
 // Of a signature over a file there may be several requests: the same bytes, asked for again.
-CommandResult<std::set<Hash>> requests_of(const std::vector<audit::Replica>& replicas,
+CommandResult<std::set<Hash>> requests_of(const Client& client,
+                                          const std::vector<audit::Replica>& replicas,
                                           const Traced& traced) {
   if (traced.request_id) return std::set<Hash>{*traced.request_id};
   std::set<Hash> documents{traced.document};
   if (traced.first_document) documents.insert(*traced.first_document);
   std::set<Hash> requests;
+  trust::Query query;
+  for (const Hash& one : documents)
+    query.terms.insert({trust::Field::document, std::string(text_of(one))});
+  const RecordReader reader(client, replicas, records_with(query));
   for (const audit::Replica& replica : replicas) {
-    QUORATE_CHECK(read_records_with(replica, documents, [&](const ReadRecord& read) {
+    QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts&) {
       const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
       if (verdict == nullptr || verdict->root_id != traced.root_id) return;
       if (documents.contains(verdict->document)) requests.insert(verdict->request_id);
@@ -78,31 +84,25 @@ CommandResult<ArtifactHistory> look_up(const Client& client,
                                        const std::vector<audit::Replica>& replicas,
                                        const Traced& traced) {
   ArtifactHistory history;
-  QUORATE_TRY(history.requests, requests_of(replicas, traced));
+  QUORATE_TRY(history.requests, requests_of(client, replicas, traced));
   if (history.requests.empty()) return history;
+  trust::Query query;
+  for (const Hash& id : history.requests)
+    query.terms.insert({trust::Field::request, trust::request_term(id)});
+  const RecordReader reader(client, replicas, records_with(query));
   for (const audit::Replica& replica : replicas) {
-    std::vector<ReadRecord> found;
-    std::set<Hash> wanted;
-    QUORATE_CHECK(read_records_with(replica, history.requests, [&](const ReadRecord& read) {
-      const auto* verdict = std::get_if<record::Verdict>(&read.record.body);
-      if (verdict == nullptr || !history.requests.contains(verdict->request_id)) return;
-      found.push_back(read);
-      wanted.insert({verdict->request_id, verdict->reason});
-      for (const record::SeenEvidence& one : verdict->evidence)
-        wanted.insert({one.data, one.person});
-    }));
-    wanted.erase(Hash{});  // stands for no text, and would keep the search going to the end
-    QUORATE_TRY(const audit::Texts texts, audit::Texts::pick(replica, wanted));
     const ed25519::Point identity = owner_of(replica, client.roster()).identity;
-    for (const ReadRecord& read : found) {
-      const auto& verdict = std::get<record::Verdict>(read.record.body);
+    QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
+      const auto* found = std::get_if<record::Verdict>(&read.record.body);
+      if (found == nullptr || !history.requests.contains(found->request_id)) return;
+      const record::Verdict& verdict = *found;
       history.decided.push_back(
           {read, persons_of(verdict, texts), reason_of(verdict, texts), identity});
       if (const Status added = add_order(client, traced, verdict, texts, history.order); !added) {
         client.observer().warn("WARNING: the ACME evidence in the ledger of " + read.node +
                                " does not hold: " + printable(added.error().message));
       }
-    }
+    }));
   }
   std::ranges::stable_sort(history.decided, {},
                            [](const TracedVerdict& one) { return one.read.record.time_ms; });

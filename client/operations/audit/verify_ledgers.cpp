@@ -7,6 +7,7 @@
 #include "client/audit/receipts.h"
 #include "client/home/seen_ledgers.h"
 #include "client/home/trust_folder.h"
+#include "client/index/index.h"
 #include "client/operations/audit/ledger_copies.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/root_history.h"
@@ -170,10 +171,21 @@ class Verifying {
       return Done{};
     }
     add(check.take_findings());
+    check_index(replica);
     witnesses_.push_back({check.node(), number, replica.mark().pulled_at_s, check.recent(),
                           check.shared(), check.latest_ms(), texts_on_demand(replica)});
     out_.ledgers.push_back(std::move(verified));
     return Done{};
+  }
+
+  // It accuses nobody, and the next search makes a new one.
+  void check_index(const audit::Replica& replica) const {
+    client_.observer().progress("verifying the index of " + replica.node());
+    const Status checked = audit::Index::check(replica);
+    if (checked) return;
+    audit::Index::remove(replica);
+    client_.observer().warn("the index of " + replica.node() +
+                            " will be made anew: " + checked.error().message);
   }
 
   // The pull saw these records lead to the root that the node signed. Where they don't any more, it
@@ -186,6 +198,7 @@ class Verifying {
              "; move its files away, and pull again",
          {{"checkpoint pulled", replica.mark().held.note}});
     out_.damaged.push_back(replica.node());
+    audit::Index::remove(replica);  // so that searches notice it, too
   }
 
   Status take_all(const audit::Replica& replica, audit::LedgerCheck& check) {

@@ -11,7 +11,7 @@ namespace quorate::operations {
 std::optional<std::string> name_on_card(const std::string& typed);
 
 // What verdicts may call the people whom the text could mean. It warns if those are several.
-// `witnesses` have seen all records.
+// `witnesses` have seen the records of trust::background_query().
 [[nodiscard]] CommandResult<std::set<std::string>> requesters_called(
     const Client& client, const trust::Witnesses& witnesses, const std::string& typed);
 

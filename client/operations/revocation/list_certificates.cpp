@@ -53,7 +53,8 @@ void find_unseen_lists(HomeLists& lists, const std::vector<ceremony::EpochRecord
 
 }  // namespace
 
-CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& filter) {
+CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& filter,
+                                                Listed listed) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   driver::ConnectedNodes connected(*quorum, client.options().timeout());
   std::vector<driver::NodeDescription> answers;
@@ -79,16 +80,20 @@ CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& f
   const PullReport pulled = ledgers.pull(PullTime::unlimited);
   QUORATE_TRY(const trust::SearchedRoots searched, ledgers.searched_roots(pulled));
   const std::uint64_t now = now_s();
-  certs::Inventory inventory(searched, now, earliest_end_s(filter, now), ledgers.room());
-  trust::Witnesses witnesses;
-  QUORATE_CHECK(
-      ledgers.copies(pulled)([&](const trust::Ledger& ledger, const record::Record& record) {
-        inventory.see(ledger, record);
-        if (!filter.who.empty()) see_people(witnesses, ledger, record);
-      }));
   if (!filter.who.empty()) {
+    trust::Witnesses witnesses;
+    QUORATE_CHECK(ledgers.copies(pulled, records_with(trust::background_query()))(
+        [&](const auto& ledger, const auto& record) { see_people(witnesses, ledger, record); }));
     QUORATE_TRY(filter.other_names, requesters_called(client, witnesses, filter.who));
   }
+  certs::Filter needed = filter;
+  if (listed == Listed::of_everybody) needed.who = needed.name = "";
+  const auto choose = [&](const trust::Select& select) {
+    return trust::select_for(needed, searched, now, select);
+  };
+  certs::Inventory inventory(searched, now, earliest_end_s(filter, now), ledgers.room());
+  QUORATE_CHECK(ledgers.copies(pulled, choose)(
+      [&](const auto& ledger, const auto& record) { inventory.see(ledger, record); }));
 
   QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
   QUORATE_TRY(revocation::ListRoots list_roots, known_list_roots(client, held));

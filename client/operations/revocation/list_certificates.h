@@ -8,11 +8,13 @@
 
 namespace quorate::operations {
 
+enum class Listed { for_filter, of_everybody };
+
 // It takes a client with the role `auditor`. A ledger that can't be pulled is a warning, and a gap if too
 // few are left. Lists that can't be fetched are a gap, too. Fails with `usage` if the filter's root
-// issues no certificates. The listing has all roots and all people, since a renewal may come from
-// another, but no certificate that ended too long ago for the filter. It fills in `other_names`.
-[[nodiscard]] CommandResult<certs::Listing> list_certificates(Client& client,
-                                                              certs::Filter& filter);
+// issues no certificates. The listing has at least what certs::select() needs for this filter, and no
+// certificate that ended too long ago for it. It fills in `other_names`.
+[[nodiscard]] CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& filter,
+                                                              Listed listed);
 
 }  // namespace quorate::operations

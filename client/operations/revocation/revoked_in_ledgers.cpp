@@ -79,48 +79,32 @@ bool LedgerLookUp::are_short(const std::vector<driver::NodeDescription>& answers
   return bytes <= most_bytes;
 }
 
-Result<audit::Texts*> LedgerLookUp::texts_of(const audit::Replica& replica) {
-  if (!keeps_texts_) texts_.clear();
-  const audit::Path file = replica.texts_file();
-  if (const auto kept = texts_.find(file); kept != texts_.end()) {
-    if (kept->second.catch_up(replica)) return &kept->second;
-    texts_.erase(kept);
-  }
-  QUORATE_TRY(audit::Texts texts, audit::Texts::open(replica, room()));
-  return &texts_.emplace(file, std::move(texts)).first->second;
-}
-
-trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled) {
+trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled, const ChooseRecords& choose) {
   const auto all = std::make_shared<LedgerCopies>(all_ledger_copies(client_));
+  std::vector<const audit::Replica*> replicas;
+  for (const LedgerCopy& copy : all->opened) replicas.push_back(&copy.replica);
+  const auto reader = std::make_shared<RecordReader>(client_, replicas, choose);
+  if (!reader->is_indexed()) check_all_records(*all);
   for (const std::string& line : all->damaged) warn_once(line);
   const auto were_read = std::make_shared<std::set<const LedgerCopy*>>();
-  return [this, all, were_read, nodes = pulled.nodes](const trust::SeeRecord& see) -> Status {
-    for (const LedgerCopy& copy : all->intact) {
+  return [this, all, reader, were_read,
+          nodes = pulled.nodes](const trust::SeeRecord& see) -> Status {
+    for (const LedgerCopy& copy : all->opened) {
       const std::string& name = copy.replica.node();
-      const Result<audit::Texts*> texts = texts_of(copy.replica);
-      if (!texts) {
-        // A copy that has counted as read must not be left out of a second pass.
-        if (were_read->contains(&copy) || !audit::Texts::is_damaged(copy.replica))
-          return Unexpected(texts.error());
-        warn_once("the copy of the ledger of " + name + " is damaged: " + texts.error().message);
-        continue;
-      }
-      were_read->insert(&copy);
       const bool is_fresh = std::ranges::any_of(nodes, [&](const PulledNode& node) {
         return !copy.is_former && node.node == name && node.is_up_to_date;
       });
-      const trust::Ledger ledger{copy.is_former ? name + " (former)" : name, copy.identity,
-                                 is_fresh,
-                                 [&](const record::Hash& hash) { return (*texts)->find(hash); }};
-      QUORATE_CHECK(read_records(copy.replica, **texts, [&](const ReadRecord& read) {
-        see(ledger, read.record);
-        if (read.index == 0 || read.index % 262'144 != 0) return;
-        client_.observer().progress(
-            "reading " + ledger.node + ": " + std::to_string(read.index) + " of " +
-            std::to_string(copy.replica.mark().held.frontier.size()) + " records");
-      }));
+      trust::Ledger ledger{copy.is_former ? name + " (former)" : name, copy.identity, is_fresh, {}};
+      Status read = reader->read(copy.replica, [&](const ReadRecord& one, const auto& texts) {
+        were_read->insert(&copy);
+        ledger.text = [&](const record::Hash& hash) { return texts.find(hash); };
+        see(ledger, one.record);
+      });
+      if (read) continue;
+      // A copy that has counted as read must not be left out from there on, or of a second pass.
+      if (were_read->contains(&copy) || !audit::Texts::is_damaged(copy.replica)) return read;
+      warn_once("the copy of the ledger of " + name + " is damaged: " + read.error().message);
     }
-    if (!keeps_texts_) texts_.clear();
     return Done{};
   };
 }
@@ -128,11 +112,14 @@ trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled) {
 CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::Counted& counted) {
   const PullReport pulled = pull(time);
   QUORATE_TRY(const trust::SearchedRoots roots, searched_roots(pulled));
-  trust::LedgerSearch searching(sought_, roots, now_s(), room());
-  keeps_texts_ = true;
-  Result<trust::LedgerSearch::Report> searched = searching.run(copies(pulled), counted);
-  if (!searched) texts_.clear();  // their room may be what was lacking
-  QUORATE_TRY(trust::LedgerSearch::Report report, std::move(searched));
+  const std::uint64_t now = now_s();
+  trust::Sought sought = sought_;
+  const trust::ReadLedgers read = copies(pulled, [&](const trust::Select& select) -> Status {
+    QUORATE_TRY(sought, select_for(sought_, roots, now, select));
+    return Done{};
+  });
+  QUORATE_TRY(trust::LedgerSearch::Report report,
+              trust::LedgerSearch(sought, roots, now, room()).run(read, counted));
   for (const statement::RevocationEntry& name : report.found.names) {
     if (name.type == statement::RevocationType::person)
       sought_.revoked.push_back({name.type, name.value, name.until});

@@ -3,11 +3,10 @@
 
 #pragma once
 
-#include <map>
 #include <set>
 #include <string>
 
-#include "client/operations/audit/ledgers.h"
+#include "client/operations/audit/record_reader.h"
 #include "client/revocation/ledger_search.h"
 
 namespace quorate::operations {
@@ -24,7 +23,7 @@ class LedgerLookUp {
   LedgerLookUp(Client& client, trust::Sought sought, trust::RootIds roots,
                trust::X509Roots x509_roots);
 
-  // Pulls the ledgers, and reads every copy in the home. A ledger that can't be pulled or read is a
+  // Pulls the ledgers, and searches every copy in the home. A ledger that can't be pulled or read is a
   // warning, and may leave a gap. `counted` is empty if no holders were counted yet.
   [[nodiscard]] CommandResult<InLedgers> search(PullTime time, const revocation::Counted& counted);
 
@@ -34,15 +33,14 @@ class LedgerLookUp {
   // The steps of search(), for other searches of the same ledgers.
   PullReport pull(PullTime time);
   [[nodiscard]] CommandResult<trust::SearchedRoots> searched_roots(const PullReport& pulled) const;
-  // Of the copies that are intact now. It must not outlive this object.
-  trust::ReadLedgers copies(const PullReport& pulled);
+  // Of the copies that are intact now, at least the chosen records. It must not outlive this object.
+  trust::ReadLedgers copies(const PullReport& pulled, const ChooseRecords& choose);
   spill::Room room() const { return {client_.home().audit().string()}; }
 
   // What a person should know of the certificates that are entered or left.
   void warn_of(const trust::Certificates::Remarks& remarks);
 
  private:
-  [[nodiscard]] Result<audit::Texts*> texts_of(const audit::Replica& replica);
   void warn_once(const std::string& line);
   void warn_of_each(const std::vector<std::string>& things, const std::string& before,
                     const std::string& behind);
@@ -52,8 +50,6 @@ class LedgerLookUp {
   trust::RootIds roots_;
   trust::X509Roots x509_roots_;
   std::set<std::string> said_;
-  std::map<audit::Path, audit::Texts> texts_;  // by their files
-  bool keeps_texts_ = false;                   // of all copies, for a further pass or search
 };
 
 }  // namespace quorate::operations

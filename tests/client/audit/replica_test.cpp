@@ -265,20 +265,17 @@ TEST_F(ReplicaTest, TextsAreReadFromDiskWhenTheyAreLookedUp) {
   EXPECT_FALSE(texts.release().has_value()) << "unreadable is not erased";
 }
 
-TEST_F(ReplicaTest, TextsCatchUpWithALaterPullUnlessTheirFileIsCut) {
+TEST_F(ReplicaTest, TextsThatAreReadInOrderAreFoundInAnyOtherToo) {
+  for (int i = 0; i < 900; ++i)
+    alpha.texts.push_back({{10}, Bytes(static_cast<std::size_t>(500 + i), 't')});
   pull(open());
-  Texts texts = Texts::open(open(), {}).value();
-  EXPECT_TRUE(texts.catch_up(open()));
-  const Text bob{{9}, {'b', 'o', 'b'}};
-  alpha.texts.push_back(bob);
-  alpha.approve(hash_of(100), hash_of(3), noon_ms);
-  pull(open());
-  ASSERT_TRUE(texts.catch_up(open()));
-  EXPECT_EQ(name_behind(texts, record::veil(bob.salt, bob.text)), "bob");
-  EXPECT_NE(texts.find(record::veil(alpha.texts[0].salt, alpha.texts[0].text)), nullptr);
-
-  std::filesystem::resize_file(open().texts_file(), 0);
-  EXPECT_FALSE(texts.catch_up(open()));
+  const Replica replica = open();
+  Texts texts = Texts::open_in_order(replica, 0).value();
+  for (const std::size_t place : {0U, 1U, 300U, 2U, 900U, 0U}) {
+    const Text& text = alpha.texts[place];
+    EXPECT_NE(texts.find(record::veil(text.salt, text.text)), nullptr) << place;
+    ASSERT_TRUE(texts.release().has_value());
+  }
 }
 
 TEST_F(ReplicaTest, TextsAreAllErasedWithoutTheirFile) {

@@ -25,19 +25,8 @@ class InventoryTest : public ::testing::Test {
   Listing listing(const Filter& filter = {}) {
     Inventory inventory(quorum.roots, today, earliest_end_s(filter, today),
                         {folder.path().string(), 1});
-    for (const test::Node* node : {&quorum.alpha, &quorum.bravo, &quorum.charlie}) {
-      if (!node->is_read) continue;
-      const trust::Ledger ledger{node->name, node->identity, true, [&](const record::Hash& hash) {
-                                   return node->texts.contains(hash) ? &node->texts.at(hash)
-                                                                     : nullptr;
-                                 }};
-      for (const trust::RootPast& past : quorum.roots.pasts) {
-        const record::Ceremony made{
-            {}, record::CeremonyEvent::confirm, 1, past.epochs[0].transcript};
-        inventory.see(ledger, {node->identity.bytes(), today * 1000, made});
-      }
-      for (const record::Record& one : node->records) inventory.see(ledger, one);
-    }
+    (void)quorum.select_records(filter);
+    quorum.read_ledgers([&](const auto& ledger, const auto& one) { inventory.see(ledger, one); });
     return inventory
         .finish([&](statement::RevocationType, const std::string& value) {
           return revoked.contains(value);

@@ -76,6 +76,22 @@ TEST_F(Whose, IsHersOnTheWordOfOneLedgerButNotWithoutLimit) {
   EXPECT_EQ(report.found.in_doubt.size(), 7U);
 }
 
+// Each of alpha's approvals has ended by its own profile, so no index finds it, but together they live.
+TEST_F(Whose, IsNotHersByApprovalsThatWereSelectedWithoutThoseOfOtherLedgers) {
+  const Asked his = ask_tls();
+  for (Node* node : {&bravo, &charlie}) {
+    node->approve(his, {"bob"});
+    node->approve(ask_tls(today - 2 * hour), {"bob"});
+  }
+  for (const auto& [life_s, age_s] : {std::pair(100 * one_day, 101 * one_day), {0, 2 * hour}}) {
+    const std::string profile = nlohmann::json{{"x509", {{"max_validity", life_s}}}}.dump();
+    alpha.approve(his, {"alice", {}, request::requester, 1, false}).profile =
+        alpha.veil(bytes_of(profile));
+    alpha.records.back().time_ms = (today - age_s) * 1000;
+  }
+  EXPECT_THAT(entries(), IsEmpty());
+}
+
 TEST_F(Whose, IsInDoubtIfAMadeUpRequestChoosesHisSerial) {
   sign(ask_serial(42), {"bob"});
   const Asked made_up = ask_serial(42);

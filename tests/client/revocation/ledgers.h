@@ -4,7 +4,7 @@
 
 #include <deque>
 
-#include "client/revocation/ledger_search.h"
+#include "client/revocation/search_terms.h"
 #include "crypto/base/sha512.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
@@ -81,6 +81,41 @@ struct Node {
   std::uint64_t confirmed_s = today;
   std::deque<record::Record> records = {};
   std::map<record::Hash, Bytes> texts = {};
+
+  FindText text() const {
+    return [this](const record::Hash& hash) {
+      return texts.contains(hash) ? &texts.at(hash) : nullptr;
+    };
+  }
+  std::vector<RecordTerms> index() const {
+    std::vector<RecordTerms> all;
+    all.reserve(records.size());
+    TermFinder finder;
+    for (const record::Record& one : records) all.push_back(finder.terms_of(one, text()));
+    return all;
+  }
+  // Exactly those that an index must find.
+  std::set<const record::Record*> records_with(const Query& query,
+                                               const std::vector<RecordTerms>& index) const {
+    std::set<const record::Record*> found;
+    std::map<std::string, const record::Record*> facts;
+    for (std::size_t i = 0; i < records.size(); ++i) {
+      const record::Record& one = records[i];
+      const RecordTerms& terms = index[i];
+      for (const Term& term : terms.all) {
+        if (term.field == Field::fact) facts[term.value] = &one;
+        const auto sought = query.terms.lower_bound({term.field, term.value});
+        if (sought != query.terms.end() && sought->field == term.field &&
+            sought->value == term.value && sought->time_s <= term.time_s &&
+            !query.except.contains(terms.requester))
+          found.insert(&one);
+      }
+    }
+    for (const auto& fact : facts) {
+      if (query.terms.contains({Field::fact})) found.insert(fact.second);
+    }
+    return found;
+  }
 
   record::Hash veil(ByteView text) {
     const record::Hash hash = record::veil({1}, text);
@@ -207,16 +242,14 @@ struct Quorum {
 
   spill::Room room = {};
   int passes = 0;  // through the ledgers
+  bool has_index = true;
+  std::optional<std::set<const record::Record*>> selected = {};
 
   void read_ledgers(const SeeRecord& see) {
     ++passes;
     for (const Node* node : all()) {
       if (!node->is_read) continue;
-      const Ledger ledger{node->name, node->identity, node->is_fresh,
-                          [&](const record::Hash& hash) -> const Bytes* {
-                            const auto found = node->texts.find(hash);
-                            return found == node->texts.end() ? nullptr : &found->second;
-                          }};
+      const Ledger ledger{node->name, node->identity, node->is_fresh, node->text()};
       for (const RootPast& past : roots.pasts) {
         for (const ceremony::EpochRecord& epoch : past.epochs) {
           const ceremony::Side& side = epoch.members;
@@ -226,10 +259,34 @@ struct Quorum {
                record::Ceremony{{}, record::CeremonyEvent::confirm, side.epoch, epoch.transcript}});
         }
       }
-      for (const record::Record& one : node->records) see(ledger, one);
+      for (const record::Record& one : node->records) {
+        if (!selected || selected->contains(&one)) see(ledger, one);
+      }
     }
   }
-  LedgerSearch::Report search(const Sought& sought) {
+  // Of a Sought or a certs::Filter.
+  template <typename Question>
+  auto select_records(const Question& question) {
+    selected.emplace();
+    std::map<const Node*, std::vector<RecordTerms>> indexes;
+    const auto select = [&](const Query& query, const SeeSelected& see) -> Status {
+      if (!has_index) return fail(Code::io, "no index");
+      for (const Node* node : all()) {
+        if (!node->is_read) continue;
+        if (!indexes.contains(node)) indexes[node] = node->index();
+        for (const record::Record* one : node->records_with(query, indexes[node])) {
+          selected->insert(one);
+          if (see) see(*one, node->text());
+        }
+      }
+      return Done{};
+    };
+    auto result = select_for(question, roots, now_s, select);
+    if (!result) selected.reset();
+    return result;
+  }
+  LedgerSearch::Report search(const Sought& whole) {
+    const Sought sought = select_records(whole).value_or(whole);
     const auto read = [this](const SeeRecord& see) -> Status {
       read_ledgers(see);
       return Done{};

@@ -1,0 +1,374 @@
+// The lowest four bits of a row's tag say what it is:
+//
+//              rest of the tag    number                       value
+//   a term     its value's hash   the record's                 its time ‖ its requester's hash
+//   a fact     constant           the last record that has it  its hash
+//   a leaf     of its number      four bytes of its hash       offset ‖ u16 size
+//   texts      of the same        size                         offset
+
+#include "client/index/index.h"
+
+#include <algorithm>
+#include <bit>
+#include <chrono>
+#include <cstring>
+#include <unordered_map>
+
+#include "proto/encoding/sha256.h"
+#include "proto/statement/statement.h"
+
+namespace quorate::audit {
+namespace {
+
+using trust::Field;
+
+constexpr std::string_view index_version = "quorate audit index 1";
+constexpr std::uint32_t sort_bits = 15;
+constexpr std::uint32_t leaf_sort = 14;
+constexpr std::uint32_t texts_sort = 15;
+constexpr std::uint32_t fact_tag = static_cast<std::uint32_t>(Field::fact);
+static_assert(static_cast<std::uint32_t>(Field::erased) < leaf_sort);
+constexpr std::uint64_t hashed_texts = 4096;
+constexpr std::size_t most_found = 2'000'000;
+constexpr std::size_t most_terms = 1000;  // of one record
+
+std::uint32_t short_hash(const IndexKey& key, std::string_view text) {
+  return static_cast<std::uint32_t>(keyed_hash(key, bytes_of(text)));
+}
+
+std::uint32_t tag_of(const IndexKey& key, const trust::Term& term) {
+  return (short_hash(key, term.value) & ~sort_bits) | static_cast<std::uint32_t>(term.field);
+}
+
+// The factor is odd, so no two records of a file have the same.
+std::uint32_t tag_of_record(std::uint32_t number) { return number * 0x9e3779b1U << 4U; }
+
+std::uint32_t first_bytes(const Hash& hash) {
+  std::uint32_t first = 0;
+  std::memcpy(&first, hash.data(), sizeof first);
+  return first;
+}
+
+std::uint64_t short_time(std::uint64_t time_s) {
+  return std::min<std::uint64_t>(time_s, UINT32_MAX);
+}
+
+Result<Frontier> frontier_at_end(const IndexHead& head) {
+  const auto count = std::min(std::popcount(head.end), 32);
+  return Frontier::make(head.end, {head.subtrees.begin(), head.subtrees.begin() + count});
+}
+
+struct Rows {
+  std::vector<IndexRow> list;
+  std::unordered_map<std::uint64_t, std::uint32_t> facts;
+
+  std::size_t size() const { return list.size() + facts.size(); }
+  void add(const IndexRow& row) {
+    if (row.tag != fact_tag) return list.push_back(row);
+    std::uint32_t& last = facts[row.value];
+    last = std::max(last, row.number);
+  }
+  // Empties the list. Where a text lies is left out, since a node may give one several times.
+  std::uint64_t take_sum(const IndexKey& key) {
+    std::uint64_t sum = 0;
+    for (const IndexRow& row : list) {
+      if ((row.tag & sort_bits) != texts_sort) sum += keyed_hash(key, row.bytes());
+    }
+    list.clear();
+    return sum;
+  }
+};
+
+trust::FindText finder_of(const Texts& texts) {
+  return [&texts](const Hash& veil) { return texts.find(veil); };
+}
+
+}  // namespace
+
+// Makes the rows of one record after the other, from the end of a file on.
+class Index::Builder {
+ public:
+  static Result<Builder> after(const Index& index, const IndexHead& head) {
+    const Replica& replica = *index.replica_;
+    QUORATE_TRY(Frontier frontier, frontier_at_end(head));
+    QUORATE_TRY(Leaves leaves, replica.leaves(head.end, head.leaves_end));
+    QUORATE_TRY(Texts texts, Texts::open_in_order(replica, head.later_texts));
+    return Builder{index.key_,        std::move(frontier), head.leaves_end,
+                   std::move(leaves), std::move(texts),    head.end == 0 ? nullptr : &index};
+  }
+
+  Status add_next(Rows& rows) {
+    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
+    if (!leaf) return fail(Code::malformed, "its records end too early");
+    const auto number = static_cast<std::uint32_t>(frontier.size());
+    const Hash hash = record::leaf_hash(*leaf);
+    frontier.add(hash);
+    offset += sizeof(std::uint32_t);
+    rows.add({tag_of_record(number) | leaf_sort, first_bytes(hash), offset << 16U | leaf->size()});
+    offset += leaf->size();
+    const Result<record::Leaf> decoded = record::decode_leaf(*leaf);
+    return decoded ? add_record(number, decoded->record, rows) : Done{};
+  }
+
+  Status add_record(std::uint32_t number, const record::Record& record, Rows& rows) {
+    if (earlier != nullptr && trust::TermFinder::needs_policies(record))
+      QUORATE_CHECK(see_policies(*std::exchange(earlier, nullptr)));
+    // No term needs it, but whoever shows the record does.
+    const auto* verdict = std::get_if<record::Verdict>(&record.body);
+    if (verdict != nullptr && verdict->reason != Hash{}) texts.find(verdict->reason);
+    trust::RecordTerms terms = finder.terms_of(record, finder_of(texts));
+    if (terms.all.size() > most_terms) return fail(Code::too_large, "a record has too many terms");
+    // So that a search learns of a ledger that has nothing else for it.
+    if (number == 0) terms.all.push_back({Field::background});
+    const std::uint32_t requester = short_hash(key, terms.requester);
+    for (const trust::Term& term : terms.all) {
+      if (term.field == Field::fact) {
+        rows.add({fact_tag, number, keyed_hash(key, bytes_of(term.value))});
+      } else {
+        rows.add({tag_of(key, term), number, short_time(term.time_s) << 32U | requester});
+      }
+    }
+    for (const Texts::Stretch& one : texts.stretches_found())
+      rows.add(
+          {tag_of_record(number) | texts_sort, static_cast<std::uint32_t>(one.size), one.offset});
+    return texts.release();
+  }
+
+  Status see_policies(const Index& index) {
+    QUORATE_TRY(const Numbers numbers, index.find({{{Field::background}}}));
+    return index.read(numbers, [this](std::uint64_t, const auto& record, const Texts& its) {
+      finder.terms_of(record, finder_of(its));
+    });
+  }
+
+  IndexKey key;
+  Frontier frontier;
+  std::uint64_t offset;  // of the next leaf
+  Leaves leaves;
+  Texts texts;
+  const Index* earlier;  // has the policies that `finder` has not seen yet
+  trust::TermFinder finder = {};
+};
+
+Result<Hash> Index::hash_texts_before(std::uint64_t end) const {
+  const std::uint64_t size = std::min(end, hashed_texts);
+  QUORATE_TRY(const Bytes bytes, size == 0 ? Bytes() : texts_->read_at(end - size, size));
+  // Texts that were cut off may be put back.
+  const bool are_whole = texts_size_ == replica_->mark().texts_bytes;
+  return layout::sha256({bytes_of(index_version), bytes_of(are_whole ? "+" : "-"), bytes});
+}
+
+Result<Index> Index::load(const Replica& replica) {
+  QUORATE_TRY(home::FileReader leaves, home::FileReader::open(replica.leaves_file(), 0));
+  Index index(replica, std::move(leaves));
+  index.texts_size_ = replica.texts_size();
+  if (index.texts_size_ > 0) {
+    QUORATE_TRY(index.texts_, home::FileReader::open(replica.texts_file(), 0));
+  }
+  QUORATE_TRY(const Hash first, index.hash_texts_before(std::min(index.texts_size_, hashed_texts)));
+  std::copy_n(first.begin(), index.key_.size(), index.key_.begin());
+  for (Frontier reached;;) {
+    auto file =
+        IndexFile::open(replica.index_folder() / std::to_string(reached.size()), index.key_);
+    if (!file) return index;
+    const IndexHead& head = file->head();
+    const bool fits = head.begin == reached.size() && head.root_before == reached.root() &&
+                      head.begin < head.end && head.end <= replica.mark().held.frontier.size() &&
+                      head.texts_size <= index.texts_size_;
+    if (!fits) return index;
+    QUORATE_TRY(const Hash tail, index.hash_texts_before(head.texts_size));
+    if (tail != head.texts_tail) return index;
+    QUORATE_TRY(reached, frontier_at_end(head));
+    index.files_.push_back(*std::move(file));
+  }
+}
+
+Result<Index> Index::open(const Replica& replica, const Progress& progress,
+                          std::size_t rows_of_a_file) {
+  if (replica.mark().held.frontier.size() > UINT32_MAX)
+    return fail(Code::too_large, "it has too many records for an index");
+  QUORATE_TRY(Index index, load(replica));
+  const bool is_new = index.files_.empty();
+  if (is_new) remove(replica);
+  Status whole = index.extend(progress, rows_of_a_file);
+  if (!whole && whole.error().code == Code::malformed && !is_new) {
+    index.files_.clear();
+    whole = index.extend(progress, rows_of_a_file);
+  }
+  if (whole) return index;
+  // It is of a damaged copy, or may have taken the room that a search without it needs.
+  if (is_new || whole.error().code == Code::malformed) remove(replica);
+  return Unexpected(whole.error());
+}
+
+Status Index::extend(const Progress& progress, std::size_t rows_of_a_file) {
+  const Frontier& wanted = replica_->mark().held.frontier;
+  IndexHead head = last_head();
+  QUORATE_TRY(Builder builder, Builder::after(*this, head));
+  const bool is_behind = head.end < wanted.size();
+  while (head.end < wanted.size()) {
+    QUORATE_CHECK(home::make_folder(replica_->index_folder()));
+    head.begin = head.end;
+    head.root_before = builder.frontier.root();
+    Rows rows;
+    while (builder.frontier.size() < wanted.size() && rows.size() < rows_of_a_file)
+      QUORATE_CHECK(builder.add_next(rows));
+    head.end = builder.frontier.size();
+    std::ranges::copy(builder.frontier.subtrees(), head.subtrees.begin());
+    head.leaves_end = builder.offset;
+    head.texts_size = texts_size_;
+    if (head.end == wanted.size()) head.later_texts = texts_size_;
+    QUORATE_TRY(head.texts_tail, hash_texts_before(texts_size_));
+    std::size_t kept = files_.size();
+    for (; kept > 0; --kept) {
+      const IndexHead& before = files_[kept - 1].head();
+      if (before.rows > 2 * rows.size() || before.rows + rows.size() > rows_of_a_file) break;
+      QUORATE_CHECK(files_[kept - 1].read_all([&](const IndexRow& row) { rows.add(row); }));
+      head.begin = before.begin;
+      head.root_before = before.root_before;
+    }
+    for (const auto& [fact, number] : rows.facts) rows.list.push_back({fact_tag, number, fact});
+    const Path path = replica_->index_folder() / std::to_string(head.begin);
+    QUORATE_TRY(IndexFile file, IndexFile::write(path, key_, head, rows.list));
+    files_.erase(files_.begin() + static_cast<std::ptrdiff_t>(kept), files_.end());
+    files_.push_back(std::move(file));
+    if (progress && head.end < wanted.size()) progress(head.end);
+  }
+  if (builder.frontier != wanted)
+    return fail(Code::malformed, "its records are not those that were pulled");
+  if (is_behind) remove_other_files();
+  return Done{};
+}
+
+void Index::remove_other_files() const {
+  namespace fs = std::filesystem;
+  std::error_code failed;
+  const fs::file_time_type now =
+      fs::last_write_time(replica_->index_folder() / std::to_string(last_head().begin), failed);
+  for (fs::directory_iterator one(replica_->index_folder(), failed), end; !failed && one != end;
+       one.increment(failed)) {
+    const std::string name = one->path().filename().string();
+    const auto is_it = [&](const IndexFile& file) {
+      return name == std::to_string(file.head().begin);
+    };
+    std::error_code ignored;
+    const bool may_be_written =  // by another command, under a temporary name
+        name.find_first_not_of("0123456789") != name.npos &&
+        one->last_write_time(ignored) > now - std::chrono::hours(1);
+    if (!may_be_written && std::ranges::none_of(files_, is_it)) fs::remove(one->path(), ignored);
+  }
+}
+
+void Index::remove(const Replica& replica) {
+  std::error_code ignored;  // one that stays is used only as far as it fits
+  std::filesystem::remove_all(replica.index_folder(), ignored);
+}
+
+Status Index::check(const Replica& replica) {
+  QUORATE_TRY(const Index index, load(replica));
+  QUORATE_TRY(Builder builder, Builder::after(index, {}));
+  Rows stored;
+  Rows made;
+  std::uint64_t difference = 0;
+  for (const IndexFile& file : index.files_) {
+    QUORATE_CHECK(file.read_all([&](const IndexRow& row) { stored.add(row); }));
+    difference += stored.take_sum(index.key_);
+    while (builder.frontier.size() < file.head().end) {
+      QUORATE_CHECK(builder.add_next(made));
+      difference -= made.take_sum(index.key_);
+    }
+    // No search takes so many.
+    if (made.size() > most_found) stored.facts = made.facts = {};
+  }
+  if (difference == 0 && stored.facts == made.facts) return Done{};
+  return fail(Code::malformed, "its index differs from its records");
+}
+
+Status Index::read_bucket(const IndexFile& file, std::uint32_t tag,
+                          const IndexFile::TakeRow& take) const {
+  constexpr std::uint64_t usual_rows = 64;
+  constexpr std::uint64_t rows_for_a_record =
+      500;  // take about as long as searching it without an index
+  std::uint64_t rows = 0;
+  QUORATE_CHECK(file.read_bucket(tag, [&](const IndexRow& row) {
+    ++rows;
+    take(row);
+  }));
+  crowded_rows_ += rows - std::min(rows, usual_rows);
+  if (crowded_rows_ <= rows_for_a_record * (files_.back().head().end + 10'000)) return Done{};
+  return fail(Code::too_large, "its index is crowded");
+}
+
+Result<Numbers> Index::find(const trust::Query& query) const {
+  std::set<std::uint32_t> except;
+  for (const std::string& name : query.except) except.insert(short_hash(key_, name));
+  Numbers numbers;
+  Rows of_facts;
+  for (const trust::Term& term : query.terms) {
+    const std::uint32_t tag = term.field == Field::fact ? fact_tag : tag_of(key_, term);
+    const IndexFile::TakeRow take = [&](const IndexRow& row) {
+      if (row.tag != tag) return;
+      if (tag == fact_tag) return of_facts.add(row);
+      if (row.value >> 32U >= short_time(term.time_s) &&
+          !except.contains(static_cast<std::uint32_t>(row.value)))
+        numbers.push_back(row.number);
+    };
+    for (const IndexFile& file : files_) {
+      QUORATE_CHECK(read_bucket(file, tag, take));
+      if (numbers.size() + of_facts.size() > most_found)
+        return fail(Code::too_large, "too many records match");
+    }
+  }
+  for (const auto& fact : of_facts.facts) numbers.push_back(fact.second);
+  std::ranges::sort(numbers);
+  numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
+  return numbers;
+}
+
+Result<Bytes> Index::read_leaf(std::uint32_t number, Texts& texts) const {
+  const auto file = std::ranges::partition_point(
+      files_, [&](const IndexFile& one) { return one.head().end <= number; });
+  const auto changed = [&] {
+    return fail(Code::malformed, "record " + std::to_string(number) + " is not as it was pulled");
+  };
+  if (file == files_.end()) return changed();
+  const std::uint32_t tag = tag_of_record(number);
+  std::vector<IndexRow> rows;
+  QUORATE_CHECK(read_bucket(*file, tag, [&](const IndexRow& row) {
+    if (row.tag == (tag | leaf_sort) || row.tag == (tag | texts_sort)) rows.push_back(row);
+  }));
+  std::optional<Bytes> leaf;
+  for (const IndexRow& row : rows) {
+    if (row.tag == (tag | leaf_sort)) {
+      QUORATE_TRY(leaf, leaves_.read_at(row.value >> 16U, row.value & UINT16_MAX));
+      if (first_bytes(record::leaf_hash(*leaf)) != row.number) return changed();
+    } else {
+      if (row.value > texts_size_ || row.number > texts_size_ - row.value) return changed();
+      QUORATE_TRY(const Bytes stretch, texts_->read_at(row.value, row.number));
+      if (!texts.add_stored(stretch)) return changed();
+    }
+  }
+  if (!leaf) return changed();
+  return *std::move(leaf);
+}
+
+Status Index::read(const Numbers& numbers, const Take& take) const {
+  for (const std::uint32_t number : numbers) {
+    Texts texts;
+    QUORATE_TRY(const Bytes leaf, read_leaf(number, texts));
+    Result<record::Leaf> decoded = record::decode_leaf(leaf);
+    if (!decoded) continue;
+    // The names that were asked for come only with an approval, which may be later.
+    const auto* verdict = std::get_if<record::Verdict>(&decoded->record.body);
+    if (verdict != nullptr && verdict->decision != record::Decision::approve &&
+        is_x509(statement::Kind{verdict->kind})) {
+      QUORATE_TRY(const Numbers others,
+                  find({{{Field::request, trust::request_term(verdict->request_id), 1}}}));
+      if (!others.empty()) QUORATE_CHECK(read_leaf(others.back(), texts));
+    }
+    take(number, std::move(decoded->record), texts);
+  }
+  return Done{};
+}
+
+}  // namespace quorate::audit

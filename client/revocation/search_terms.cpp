@@ -1,0 +1,276 @@
+#include "client/revocation/search_terms.h"
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
+#include "platform/text/lower_case.h"
+#include "proto/acme/evidence.h"
+#include "proto/ssh/ssh_certificate.h"
+#include "proto/statement/kinds.h"
+#include "proto/statement/request.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::trust {
+namespace {
+
+constexpr std::string_view erased_serial = "serial";
+// A search holds their ids in memory.
+constexpr std::size_t most_selected_requests = 500'000;
+
+std::string as_term(ByteView bytes) { return std::string(text_of(bytes)); }
+
+void add_statement_terms(const statement::Statement& asked, RecordTerms& terms) {
+  const auto add_name = [&](std::string_view name) {
+    if (!name.empty()) terms.all.push_back({Field::name, in_lower_case(printable(name))});
+  };
+  if (const auto* fields = std::get_if<statement::SshCertificate>(&asked.body)) {
+    terms.is_personal = fields->type == ssh::CertificateType::user;
+    terms.all.push_back({Field::key, ssh::PublicKey::fingerprint_of_blob(fields->subject)});
+    std::ranges::for_each(fields->principals, add_name);
+  } else if (const x509::Holder* holder = holder_of(asked)) {
+    terms.all.push_back({Field::key, ssh::PublicKey::fingerprint_of_blob(holder->key)});
+    add_name(holder->common_name());
+    const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
+    if (leaf == nullptr) return;
+    terms.is_personal = !has_server(leaf->usages);
+    for (const x509::Name& name : leaf->names) add_name(x509::text(name));
+  }
+}
+
+// Returns when it ends at the latest.
+std::uint64_t add_certificate_terms(const record::Record& record, const FindText& text,
+                                    RecordTerms& terms) {
+  const auto& verdict = std::get<record::Verdict>(record.body);
+  const record::Hash& id = verdict.request_id;
+  const Bytes* const bytes = statement_behind(id, text);
+  const Result<statement::Statement> asked = statement::parse(bytes != nullptr ? *bytes : Bytes());
+  const std::optional<x509::Validity> validity = asked ? validity_of(*asked) : std::nullopt;
+  const statement::Kind kind = validity ? asked->kind : statement::Kind{verdict.kind};
+  terms.is_serial_chosen = has_chosen_serial(kind);
+  terms.is_x509 = is_x509(kind);
+  if (terms.is_x509) {
+    terms.all.push_back({Field::serial, as_term(x509::derived_serial(verdict.root_id, id))});
+  } else if (validity) {
+    terms.all.push_back({Field::serial, std::to_string(serial_of(*asked, id))});
+  } else if (terms.is_serial_chosen) {
+    terms.all.push_back({Field::erased, std::string(erased_serial)});
+  } else {
+    terms.all.push_back({Field::serial, std::to_string(ssh::derived_serial(verdict.root_id, id))});
+  }
+  if (!validity || terms.requester.empty() || !is_printable(terms.requester))
+    terms.all.push_back({Field::erased});
+  if (!validity) return latest_end_s(record, text);
+  add_statement_terms(*asked, terms);
+  return validity->valid_before;
+}
+
+void add_evidence_terms(const record::SeenEvidence& evidence, const FindText& text,
+                        RecordTerms& terms) {
+  const Bytes* const data = text(evidence.data);
+  const Bytes* const name = text(evidence.person);
+  terms.all.push_back({Field::person, person_term(name != nullptr ? text_of(*name) : "erased")});
+  if (evidence.type == request::approval) return;
+  if (name != nullptr && terms.requester.empty()) terms.requester = text_of(*name);
+  if (data == nullptr) return;
+  if (const ByteView key = signing_key_in(evidence.type, *data); !key.empty()) {
+    terms.all.push_back({Field::key, ssh::PublicKey::fingerprint_of_blob(key)});
+  } else if (const auto ordered = acme::evidence_behind(evidence.type, *data)) {
+    terms.all.push_back({Field::person, acme::requester_name(ordered->order.terms.account)});
+  }
+}
+
+class RequestSelector {
+ public:
+  explicit RequestSelector(const Select& select) : select_(select) {}
+
+  // Selects what the query finds, and what all ledgers say of the same requests. `see` gets the
+  // approvals of certificates among those.
+  Status add(const Query& query, const SeeSelected& see = {}) {
+    Query requests;
+    QUORATE_CHECK(select_(query, [&](const record::Record& record, const FindText&) {
+      const auto* verdict = std::get_if<record::Verdict>(&record.body);
+      if (verdict != nullptr && !is_full() && ids_.insert(verdict->request_id).second)
+        requests.terms.insert({Field::request, request_term(verdict->request_id)});
+    }));
+    if (is_full()) return fail(Code::too_large, "too many requests are selected");
+    return select_(requests, [&](const record::Record& record, const FindText& text) {
+      const auto* verdict = std::get_if<record::Verdict>(&record.body);
+      if (see && verdict != nullptr && is_certificate(*verdict) &&
+          ids_.contains(verdict->request_id))
+        see(record, text);
+    });
+  }
+  std::set<record::Hash> take_ids() { return std::move(ids_); }
+
+ private:
+  bool is_full() const { return ids_.size() >= most_selected_requests; }
+
+  const Select& select_;
+  std::set<record::Hash> ids_;
+};
+
+Query query_for(const Sought& sought, std::uint64_t living_s) {
+  Query query;
+  for (const x509::Serial& serial : sought.other_serials)
+    query.terms.insert({Field::serial, as_term(serial)});
+  for (const Revocable& one : sought.revoked) {
+    if (names_one_certificate(one)) {
+      query.terms.insert({Field::erased, std::string(erased_serial)});
+      if (const auto named = statement::certificate_in({one.type, 0, one.value})) {
+        query.terms.insert({Field::serial, as_term(named->serial)});
+      } else {
+        query.terms.insert({Field::serial, one.value.substr(one.value.rfind(':') + 1)});
+      }
+    } else if (one.type == statement::RevocationType::person) {
+      query.terms.insert({Field::person, person_term(one.value), living_s});
+    } else if (one.type == statement::RevocationType::key) {
+      query.terms.insert({Field::key, one.value, living_s});
+    } else if (const auto id = from_hex_exactly<32>(one.value)) {
+      query.terms.insert({Field::request, request_term(*id)});
+    }
+  }
+  return query;
+}
+
+}  // namespace
+
+std::string person_term(std::string_view name) {
+  constexpr std::size_t longest_shown = 320;
+  std::string term(name.substr(0, longest_shown));
+  for (char& c : term) c = is_printable(c) ? c : '?';
+  return term;
+}
+
+std::string request_term(ByteView id) { return as_term(id.first(request_prefix)); }
+
+RecordTerms terms_of(const record::Record& record, const FindText& text) {
+  RecordTerms terms;
+  terms.all.reserve(16);
+  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
+    terms.all.push_back({Field::root, as_term(verdict->root_id)});
+    terms.all.push_back({Field::request, request_term(verdict->request_id)});
+    if (verdict->document != record::Hash{})
+      terms.all.push_back({Field::document, as_term(verdict->document)});
+    if (verdict->code != 0) terms.all.push_back({Field::code, std::to_string(verdict->code)});
+    for (const record::SeenEvidence& one : verdict->evidence) add_evidence_terms(one, text, terms);
+    const std::uint64_t end_s =
+        is_certificate(*verdict) ? add_certificate_terms(record, text, terms) : 0;
+    for (Term& term : terms.all) term.time_s = end_s;
+  } else if (std::holds_alternative<record::Ceremony>(record.body) ||
+             std::holds_alternative<record::People>(record.body)) {
+    terms.all.push_back({Field::background});
+  }
+  terms.all.push_back({Field::time, "", record.time_ms / 1000});
+  return terms;
+}
+
+bool TermFinder::needs_policies(const record::Record& record) {
+  const auto* verdict = std::get_if<record::Verdict>(&record.body);
+  if (verdict == nullptr) return std::holds_alternative<record::People>(record.body);
+  return std::ranges::count(verdict->evidence, request::oidc, &record::SeenEvidence::type) > 0;
+}
+
+RecordTerms TermFinder::terms_of(const record::Record& record, const FindText& text) {
+  if (const auto* change = std::get_if<record::People>(&record.body)) {
+    for (const record::Hash& veil : {change->before, change->now}) {
+      if (const Bytes* policy = text(veil)) people_.see_policy(*policy, KnownPeople::Age::former);
+    }
+  }
+  RecordTerms terms = trust::terms_of(record, text);
+  const auto* verdict = std::get_if<record::Verdict>(&record.body);
+  if (verdict == nullptr) return terms;
+  for (const record::SeenEvidence& evidence : verdict->evidence) {
+    const Bytes* const name = text(evidence.person);
+    const Bytes* const data = text(evidence.data);
+    if (name == nullptr) continue;
+    const ByteView kept = data != nullptr ? ByteView(*data) : ByteView();
+    for (std::string& fact : people_.facts_in(text_of(*name), evidence.type, kept))
+      terms.all.push_back({Field::fact, std::move(fact)});
+  }
+  if (!is_certificate(*verdict)) return terms;
+  // Which roots sign which kinds, and the profiles that bound the life of what was erased.
+  std::string fact = as_term(verdict->root_id) + static_cast<char>(verdict->kind);
+  if (text(verdict->request_id) == nullptr && text(verdict->profile) != nullptr)
+    fact += text_of(verdict->profile);
+  terms.all.push_back({Field::fact, std::move(fact)});
+  return terms;
+}
+
+Query background_query() { return {{{Field::background}, {Field::fact}}}; }
+
+Result<Sought> select_for(Sought sought, const SearchedRoots& roots, std::uint64_t now_s,
+                          const Select& select) {
+  const std::uint64_t living_s = now_s - std::min(now_s, clock_tolerance_s);
+  Query first = query_for(sought, living_s);
+  if (sought.revoked.empty()) {
+    for (const auto& root : roots.ssh)
+      first.terms.insert({Field::root, as_term(root.second), living_s});
+    for (const X509Root& root : roots.x509)
+      first.terms.insert({Field::root, as_term(root.id), living_s});
+  }
+  Query related;    // renewals for the same key, and other uses of a chosen serial
+  Query of_others;  // whoever else ever had one of their keys certified
+  for (const Revocable& one : sought.revoked) {
+    if (one.type == statement::RevocationType::person && !names_one_certificate(one))
+      of_others.except.insert(one.value);
+  }
+  RequestSelector requests(select);
+  QUORATE_CHECK(requests.add(first, [&](const auto& record, const FindText& text) {
+    const RecordTerms terms = terms_of(record, text);
+    for (const Term& term : terms.all) {
+      if (term.field == Field::serial && terms.is_serial_chosen)
+        related.terms.insert({term.field, term.value});
+      if (term.field != Field::key) continue;
+      if (terms.is_x509) related.terms.insert({term.field, term.value, living_s});
+      if (!terms.is_x509 && !of_others.except.empty())
+        of_others.terms.insert({term.field, term.value});
+    }
+  }));
+  QUORATE_CHECK(requests.add(related));
+  QUORATE_CHECK(requests.add(of_others));
+  QUORATE_CHECK(requests.add({{{Field::erased, "", living_s}}}));
+  QUORATE_CHECK(select(background_query(), {}));
+  sought.wholly_shown = requests.take_ids();
+  return sought;
+}
+
+Status select_for(const certs::Filter& filter, const SearchedRoots& roots, std::uint64_t now_s,
+                  const Select& select) {
+  const std::uint64_t since_s = earliest_end_s(filter, now_s);
+  Query first;
+  const bool is_of_all = filter.who.empty() && filter.name.empty();
+  if (!filter.who.empty()) {
+    first.terms.insert({Field::person, person_term(filter.who), since_s});
+    for (const std::string& name : filter.other_names)
+      first.terms.insert({Field::person, person_term(name), since_s});
+  } else if (!filter.name.empty()) {
+    const std::string host = in_lower_case(filter.name);
+    first.terms.insert({Field::name, host, since_s});
+    for (std::size_t dot = host.find('.'); dot != host.npos; dot = host.find('.', dot + 1))
+      first.terms.insert({Field::name, "*" + host.substr(dot), since_s});
+  } else if (since_s == 0) {
+    return fail(Code::too_large, "all certificates are wanted");
+  }
+  for (const RootPast& past : roots.pasts) {
+    if (is_of_all && !past.epochs.empty())
+      first.terms.insert({Field::root, as_term(past.epochs.back().root_id()), since_s});
+  }
+  Query renewals;  // a person's are hers, and a server's have its names
+  const auto see = [&](const record::Record& record, const FindText& text) {
+    const RecordTerms terms = terms_of(record, text);
+    for (const Term& term : terms.all) {
+      const Term wanted{term.field, term.value, since_s};
+      if (term.field == (terms.is_personal ? Field::person : Field::name) &&
+          !first.terms.contains(wanted))
+        renewals.terms.insert(wanted);
+    }
+  };
+  RequestSelector requests(select);
+  QUORATE_CHECK(requests.add(first, is_of_all ? SeeSelected() : see));
+  QUORATE_CHECK(requests.add(renewals));
+  QUORATE_CHECK(requests.add({{{Field::erased, "", now_s}}}));
+  return select(background_query(), {});
+}
+
+}  // namespace quorate::trust
