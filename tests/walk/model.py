@@ -5,6 +5,7 @@
 2. Nobody else is refused. An allowed request succeeds while enough members run, and no list has a certificate that nobody revoked.
 3. Green means that it works. If `status` and `doctor` end with 0 in a home, its requests, revocations and renewals succeed.
 4. `certs` and `audit` tell the truth. Each certificate is listed in its real state and can be traced, and no honest node is accused.
+   They print the same with the index of the ledgers and without it.
 5. No program crashes or hangs.
 """
 

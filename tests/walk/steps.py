@@ -1,5 +1,6 @@
 """The steps of a company's life. Each types what a guide says, tells the model, and holds the outcome against it."""
 
+import difflib
 import hashlib
 import json
 import re
@@ -434,6 +435,41 @@ class Life:
                 any(one["kind"] != "too_few_ledgers" for one in json.loads(done.stdout)["findings"]):
             raise Broken(4, "`audit verify` accuses honest nodes", said(done))
 
+    @step(3)
+    def revoke_with_stale_index(self):
+        """The index of the ledgers is from before the person's last certificate, or is damaged, or its making was killed."""
+        admin, person = self.pick(ADMINS), self.employee()
+        index, fate = f"{admin}/.config/quorate/audit/index", self.pick(["behind", "damaged", "killed"])
+        self.d.attempt(admin, f"quorate audit pull; cp -a {index} old-index")
+        self.tls_certificate(person)
+        self.d.attempt(admin, "quorate audit pull", killed_at=self.pick(range(1, 120)) if fate == "killed" else None)
+        if fate == "behind":
+            self.d.attempt(admin, f"rm -r {index}; mv old-index {index}")
+        if fate == "damaged":
+            place = self.pick(range(1000, 4000, 100))
+            self.d.attempt(admin, f"for file in {index}/*/*; do dd if=/dev/zero of=$file bs=1 seek={place} count=999 conv=notrunc; done")
+        self.d.run(admin, "rm -rf old-index")
+        is_done = self.keep_list(admin, f"quorate revoke {person.name}", "a revocation")
+        self.model.revoke(person, State.REVOKED if is_done else State.UNSURE)
+        self.deliver_lists(admin)
+
+    def compare_without_index(self):
+        """Where a file stands in the place of its folder, the commands read every record."""
+        admin = self.pick(ADMINS)
+        index, names = f"{admin}/.config/quorate/audit/index", [name for one in self.model.people for name in one.names()]
+        lines = ["certs", "certs --name deploy", "certs --ending 100d", "audit show --since 5d", "audit show --root tls",
+                 "audit show --code revoked", *(f"audit trace --offline {one}" for one in self.model.certificates[-3:])]
+        for name in {self.pick(names) for _ in names[:3]}:
+            lines += [f"certs --who {name} --all", f"audit show --who {name}"]
+        script = "".join(f"quorate {line} --json; echo {line}: $?;" for line in lines)
+        with_it = self.d.run(admin, f"quorate audit pull >/dev/null; {script}")
+        if self.d.programs and not (self.d.folder / index).exists():
+            return  # an earlier release
+        without = self.d.run(admin, f"mv {index} index && touch {index} || exit; {script} rm {index}; mv index {index}")
+        if with_it != without:
+            difference = difflib.unified_diff(with_it.splitlines(), without.splitlines(), lineterm="")
+            raise Broken(4, "a command prints something else without the index", "\n".join(difference))
+
     def look_back(self):
         """The last step of each walk: the revoked try every road, and the administrators are still in."""
         self.start_all()
@@ -452,4 +488,5 @@ class Life:
         self.deliver_lists()
         if not self.restored:
             self.list_certificates()
+            self.compare_without_index()
             self.audit()
