@@ -12,27 +12,42 @@ import pathlib
 import signal
 import statistics
 import subprocess
+import sys
 import tempfile
 import time
 
 from loaded_quorum import BYTES_A_VERDICT, LoadedQuorum, need_room, peak_mb
-from options import parser_of
+from options import folder, parser_of
 
 parser = parser_of("scale", 10_000_000)
 parser.set_defaults(seconds=5)
+parser.add_argument("--beside", type=folder)
 OPTIONS = parser.parse_args()
 FILLED = ("alpha", "bravo")  # enough to sign; a third would take half as much room again
-BYTES_A_COPIED_RECORD = 800
+BYTES_A_COPIED_RECORD = 1000
 ROUNDS = 3
+MOST_BESIDE = 1_000_000  # an earlier release takes an hour for ten times as many
 
 
-def cost(quorum: LoadedQuorum, line: str, title: str = "") -> str:
-    """Returns what it printed. One that fails is shown with its reason, so that the other figures of a long run are not lost."""
-    done = quorum.run(f"/usr/bin/time -o cost -f '%e %M' {line}", None, timeout_s=None)
-    seconds, kib = (quorum.folder / "cost").read_text().splitlines()[-1].split()
-    failure = f"; FAILED with {done.returncode}: {(done.stderr + done.stdout)[:500]}" if done.returncode else ""
-    print(f"  {title or line}: {seconds} s, {int(kib) // 1024} MB{failure}", flush=True)
-    return done.stdout
+def cost(quorum: LoadedQuorum, line: str, title: str = "", times: int = 1) -> float:
+    """Returns the median of the seconds. One that fails is shown with its reason, so that the other figures of a long run are not lost."""
+    seconds, kib, failure = [], 0, ""
+    for _ in range(times):
+        done = quorum.run(f"/usr/bin/time -o cost -f '%e %M' {line}", None, timeout_s=None)
+        spent, memory = (quorum.folder / "cost").read_text().splitlines()[-1].split()
+        seconds, kib = [*seconds, float(spent)], max(kib, int(memory))
+        failure += f"; FAILED with {done.returncode}: {(done.stderr + done.stdout)[:500]}" if done.returncode else ""
+    print(f"  {title or line}: {statistics.median(seconds)} s, {kib // 1024} MB, {len(done.stdout.splitlines())} lines{failure}")
+    sys.stdout.flush()
+    return statistics.median(seconds)
+
+
+def compare(quorum: LoadedQuorum, words: str, times: int = 1, others: str = "") -> None:
+    """With the client of --beside, in a home of its own."""
+    seconds = cost(quorum, f"quorate {words}", times=times)
+    if (quorum.folder / "beside").exists():
+        other = cost(quorum, f"{OPTIONS.beside}/quorate {others or words} --home beside", "  beside it")
+        print(f"    that is {seconds / other:.2f} of the other's time", flush=True)
 
 
 def start_alpha(quorum: LoadedQuorum) -> None:
@@ -79,14 +94,18 @@ def audit(size: int, quorum: LoadedQuorum) -> None:
     print(f"{size} verdicts at each of two nodes, whose database has {(quorum.node('alpha') / 'node.db').stat().st_size / 1e9:.2f} GB:")
     start_alpha(quorum)
     quorum.start("bravo", "charlie")
-    quorum.run("ssh-keygen -q -t ed25519 -N '' -f key && quorate ssh-cert --root ssh-users -I me -n alice -V +1h key.pub")
-    cost(quorum, "quorate audit pull --nodes alpha", "the first pull of one ledger")
+    quorum.run("ssh-keygen -q -t ed25519 -N '' -f key && quorate ssh-cert --root ssh-users -I me -n deploy -V +1h key.pub")
+    if OPTIONS.beside and size <= MOST_BESIDE:
+        quorum.run(f"cp -a {quorum.home} beside")
+    compare(quorum, "audit pull --nodes alpha")
     kill_a_pull(quorum)
     cost(quorum, "quorate audit pull --nodes bravo", "the rest of a pull that was killed halfway")
-    for line in ("quorate audit pull", "quorate audit verify", "quorate audit trace key-cert.pub", "quorate certs >/dev/null"):
-        cost(quorum, line)
-    print(f"    {len(cost(quorum, 'quorate certs --who load-7').splitlines())} lines")
-    cost(quorum, "quorate revoke --yes load-7")
+    compare(quorum, "audit pull")
+    compare(quorum, "audit verify")
+    cost(quorum, "quorate certs")
+    for words in ("audit trace key-cert.pub", "certs --who load-7", "certs --name deploy", "audit show --who load-7 --since 1h"):
+        compare(quorum, words, times=5)
+    compare(quorum, "revoke --yes load-7", others="revoke --yes load-8")
     print(f"    the list then has {len(quorum.run('quorate revoke --list').stdout.splitlines())} lines")
     shut_out(quorum)
     print(f"  the node that was pulled had at most {peak_mb(quorum.running['alpha'].pid)} MB")
@@ -116,11 +135,13 @@ def main() -> None:
             began = time.monotonic()
             quorum.prepare(2, 3, size, FILLED)
             print(f"{size} verdicts were written in {time.monotonic() - began:.0f} s", flush=True)
-        compare_rates(quorums)
+        if OPTIONS.seconds:
+            compare_rates(quorums)
         for size, quorum in quorums.items():
             with stacks[size]:  # its room is free for the next one's copies
                 audit(size, quorum)
-    crowded(OPTIONS.verdicts // 200, max(OPTIONS.verdicts // 1000, 2))
+    if OPTIONS.seconds:
+        crowded(OPTIONS.verdicts // 200, max(OPTIONS.verdicts // 1000, 2))
 
 
 main()
