@@ -15,7 +15,7 @@ constexpr std::size_t offsets_begin = sizeof(IndexHead) + sizeof(Checksum);
 template <typename T>
 ByteView as_stored(const T& value) {
   static_assert(std::has_unique_object_representations_v<T>);
-  return {static_cast<const std::uint8_t*>(static_cast<const void*>(&value)), sizeof(T)};
+  return {reinterpret_cast<const std::uint8_t*>(&value), sizeof(T)};
 }
 
 template <typename T>
