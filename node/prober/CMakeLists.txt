@@ -1,8 +1,8 @@
 # quorate-prober: speaks DNS, HTTP and TLS to strangers in the place of a node, and decides nothing.
 quorate_module(node/prober
-  SOURCES deadline.cpp dns.cpp handshake.cpp http.cpp server.cpp socket.cpp
+  SOURCES deadline.cpp dns.cpp handshake.cpp http.cpp plain_dns.cpp server.cpp socket.cpp
   PUBLIC quorate::crypto_base quorate::platform_os quorate::proto_acme
-  PRIVATE quorate::platform_cli quorate::platform_text quorate::proto_encoding ${QUORATE_UNBOUND}
+  PRIVATE quorate::platform_cli quorate::platform_text quorate::proto_encoding ${QUORATE_UNBOUND} resolv
           CURL::libcurl OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 
 quorate_program(quorate-prober COLD

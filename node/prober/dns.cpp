@@ -2,11 +2,13 @@
 #include <mutex>
 #include <optional>
 
+#include <arpa/nameser.h>
 #include <poll.h>
 #include <unbound.h>
 #include <algorithm>
 
 #include "crypto/base/owned.h"
+#include "node/prober/plain_dns.h"
 #include "node/prober/probes.h"
 #include "platform/text/split.h"
 
@@ -114,6 +116,24 @@ Status make_context(const probe::Query& query, DnsContext& made) {
   return remove_built_in_zones(context, query.name);
 }
 
+// libunbound passes a resolver's referral on as an empty answer, which would read as "no CAA records".
+// A denial has a SOA or no NS records (RFC 2308, section 2.2).
+bool is_referral(const ub_result& result) {
+  if (result.rcode != no_error || result.havedata != 0) return false;
+  ns_msg reply{};
+  if (ns_initparse(static_cast<const std::uint8_t*>(result.answer_packet), result.answer_len,
+                   &reply) != 0)
+    return true;
+  bool has_ns = false;
+  for (int place = 0; place < ns_msg_count(reply, ns_s_ns); ++place) {
+    ns_rr record{};
+    if (ns_parserr(&reply, ns_s_ns, place, &record) != 0) return true;
+    if (record.type == ns_t_soa) return false;
+    has_ns = has_ns || record.type == ns_t_ns;
+  }
+  return has_ns;
+}
+
 struct Resolving {
   probe::RecordType type;
   std::optional<probe::Answer> answer{};
@@ -124,7 +144,8 @@ void take_result(void* argument, int error, ub_result* given) {
   const Owned<ub_result, ub_resolve_free> result(given);
   if (error == 0 && result->bogus != 0) {
     resolving.answer = probe::Failure::bogus;
-  } else if (error != 0 || (result->rcode != no_error && result->rcode != no_such_name)) {
+  } else if (error != 0 || (result->rcode != no_error && result->rcode != no_such_name) ||
+             is_referral(*result)) {
     resolving.answer = probe::Failure::dns;
   } else {
     std::vector<ByteView> records;
@@ -137,6 +158,8 @@ void take_result(void* argument, int error, ub_result* given) {
 }  // namespace
 
 Result<probe::Answer> perform(const probe::Query& query, const Deadline& deadline) {
+  if (auto answer = ask_plainly(query, deadline)) return *std::move(answer);
+  if (deadline.is_over()) return probe::Answer(probe::Failure::timeout);
   Resolving resolving{query.type};
   DnsContext context;
   QUORATE_CHECK(make_context(query, context));

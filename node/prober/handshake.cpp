@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -12,7 +11,7 @@
 
 #include "crypto/base/owned.h"
 #include "node/prober/probes.h"
-#include "platform/os/open_file.h"
+#include "node/prober/socket.h"
 
 namespace quorate::prober {
 namespace {
@@ -30,28 +29,6 @@ SSL_CTX* tls_context() {
     return made.release();
   }();
   return context;
-}
-
-bool connect_in_time(int socket, const probe::Endpoint& to, const Deadline& deadline) {
-  int begun = 0;
-  if (to.address.size() == 16) {
-    sockaddr_in6 address{};
-    address.sin6_family = AF_INET6;
-    address.sin6_port = htons(to.port);
-    std::memcpy(&address.sin6_addr, to.address.data(), to.address.size());
-    begun = connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address);
-  } else {
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(to.port);
-    std::memcpy(&address.sin_addr, to.address.data(), to.address.size());
-    begun = connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address);
-  }
-  if (begun != 0 && errno != EINPROGRESS) return false;
-  int error = 0;
-  socklen_t size = sizeof error;
-  return deadline.within(probe::connect_timeout_ms).wait(socket, POLLOUT) &&
-         getsockopt(socket, SOL_SOCKET, SO_ERROR, &error, &size) == 0 && error == 0;
 }
 
 Bytes content_of(const ASN1_STRING* string) {

@@ -11,6 +11,7 @@
 #include <fcntl.h>
 #include <openssl/ssl.h>
 #include <poll.h>
+#include <sodium.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 
@@ -137,9 +138,9 @@ Status serve(int listening) {
   // Each context of libunbound takes a megabyte. Giving that back to the kernel every time would
   // cost a third of a query's time.
   keep_freed_memory();
-  if (OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr) != 1 ||
+  if (sodium_init() < 0 || OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr) != 1 ||
       curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
-    return fail(Code::io, "can't initialize OpenSSL and libcurl");
+    return fail(Code::io, "can't initialize libsodium, OpenSSL and libcurl");
   if (fcntl(listening, F_SETFL, 0) != 0) return cannot("wait on", "the socket");
   // Never deleted, since its threads never end.
   static Threads* const threads = new Threads(listening, affordable_threads());

@@ -1,8 +1,12 @@
 #include "node/prober/socket.h"
 
+#include <cerrno>
 #include <cstddef>
 #include <cstdlib>
+#include <cstring>
 
+#include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -35,6 +39,28 @@ Result<OpenFile> inherited_socket() {
                 "expected one Unix socket from systemd: ListenStream=PATH, with Accept=no");
   }
   return OpenFile(first);
+}
+
+bool connect_in_time(int socket, const probe::Endpoint& to, const Deadline& deadline) {
+  int begun = 0;
+  if (to.address.size() == 16) {
+    sockaddr_in6 address{};
+    address.sin6_family = AF_INET6;
+    address.sin6_port = htons(to.port);
+    std::memcpy(&address.sin6_addr, to.address.data(), to.address.size());
+    begun = connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address);
+  } else {
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_port = htons(to.port);
+    std::memcpy(&address.sin_addr, to.address.data(), to.address.size());
+    begun = connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address);
+  }
+  if (begun != 0 && errno != EINPROGRESS) return false;
+  int error = 0;
+  socklen_t size = sizeof error;
+  return deadline.within(probe::connect_timeout_ms).wait(socket, POLLOUT) &&
+         getsockopt(socket, SOL_SOCKET, SO_ERROR, &error, &size) == 0 && error == 0;
 }
 
 }  // namespace quorate::prober

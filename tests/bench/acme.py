@@ -6,7 +6,7 @@ and the time for one order on an idle server. Each figure is the median of three
 All processes run in a network namespace with loopback alone, where nsd answers for the names. One program plays 64 subscribers, each
 with an address, an account and an open connection. It serves the proofs and verifies each certificate. It polls after 2 ms and then
 less often, because Retry-After counts whole seconds. Processor time is that of all the server's processes, and includes registering
-the accounts. A prober spends most of its time on a new DNS context for each query, so that it caches nothing.
+the accounts. The zone has no aliases and no DNSSEC, so the probers need no context of libunbound.
 
 step-ca has its usual database and log, and validates once. Pebble stores nothing on disk, and its deliberate pauses and refusals are
 off. It deadlocks under 32 orders at once, so its rate is not comparable. To stay within the nodes' default limits, each measurement

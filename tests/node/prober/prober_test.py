@@ -11,6 +11,7 @@ import os
 import pathlib
 import shutil
 import socket
+import socketserver
 import ssl
 import struct
 import subprocess
@@ -60,9 +61,9 @@ def ask(kind, body, timeout_ms):
     return framed[4:]
 
 
-def query(name, kind=A, resolvers=(OUTSIDE,), zones=(), anchors="", unsigned=(), timeout_ms=10_000):
+def query(name, kind=A, resolvers=(OUTSIDE,), zones=(), anchors="", unsigned=(), timeout_ms=10_000, servers=None):
     return ask(1, text(name) + struct.pack(">H", kind) + listed([endpoint(one) for one in resolvers])
-               + listed([text(zone) + listed([endpoint(INSIDE)]) for zone in zones]) + blob(anchors.encode())
+               + listed([text(zone) + listed([endpoint((servers or {}).get(zone, INSIDE))]) for zone in zones]) + blob(anchors.encode())
                + listed([text(zone) for zone in unsigned]) + listed([]), timeout_ms)
 
 
@@ -181,7 +182,97 @@ def asks_zones_at_their_own_servers():
     expect(query("web.home.arpa", resolvers=[], zones=["home.arpa"]), addresses("127.0.0.9"))
     expect(query("out.home.arpa", zones=["home.arpa"]), addresses("127.0.0.7"))
     expect(query("out.home.arpa", resolvers=[], zones=["home.arpa"]), DNS)
-    expect(query("app.localhost", resolvers=[]), addresses("127.0.0.1"))
+    for resolvers in ([], [OUTSIDE]):
+        expect(query("app.localhost", resolvers=resolvers), addresses("127.0.0.1"))
+    expect(query("web.corp.test", zones=["orp.test"]), addresses("127.0.0.7"))
+
+
+def rr(name, kind, data, family=1):
+    owner = b"".join(bytes([len(label)]) + label.encode() for label in name.split(".")) + b"\0"
+    return owner + struct.pack(">HHIH", kind, family, 3600, len(data)) + data
+
+
+def reply(asked, *answers, flags=0x8580, authority=()):
+    """To a question for web.corp.test."""
+    return asked[:2] + struct.pack(">5H", flags, 1, len(answers), len(authority), 0) + asked[12:31] + b"".join((*answers, *authority))
+
+
+@contextlib.contextmanager
+def name_server(*firsts):
+    """Gives these replies, and from then on 127.0.0.7. Yields its place, and the id and port of each question."""
+    heard = []
+
+    def answer(request, sender, _server):
+        heard.append((request[0][:2], sender[1]))
+        given = firsts[len(heard) - 1] if len(heard) <= len(firsts) else lambda asked: reply(asked, web("127.0.0.7"))
+        if (packet := given(request[0])) is not None:
+            request[1].sendto(packet, sender)
+    with socketserver.UDPServer(("127.0.0.1", 0), answer) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        yield server.server_address, heard
+        server.shutdown()
+
+
+def web(address):
+    return rr("WEB.corp.test", A, packed(address))
+
+
+def believes_only_a_plain_answer_to_its_own_question():
+    wrong, soa = web("127.0.0.66"), bytes(22)
+    for given, wanted in ((lambda asked: reply(asked, wrong), addresses("127.0.0.66")),
+                          (lambda asked: reply(asked, authority=[rr("corp.test", 6, soa)]), addresses()),
+                          (lambda asked: reply(asked, flags=0x8583, authority=[rr("test", 6, soa)]), addresses())):
+        with name_server(given) as (place, _):
+            expect(query("web.corp.test", resolvers=[place]), wanted)
+    for given in (lambda asked: reply(bytes([asked[0] ^ 1]) + asked[1:], wrong),
+                  lambda asked: reply(asked[:13] + b"x" + asked[14:], wrong),
+                  lambda asked: reply(asked[:28] + bytes([AAAA]) + asked[29:], wrong),
+                  *(lambda asked, flags=flags: reply(asked, wrong, flags=flags) for flags in (0x0580, 0x8D80, 0x8780, 0x8582, 0x8583)),
+                  lambda asked: reply(asked, wrong, rr("other.corp.test", A, packed("127.0.0.67"))),
+                  lambda asked: reply(asked, rr("web.corp.test", A, packed("127.0.0.66"), family=3)),
+                  lambda asked: reply(asked, rr("web.corp.test", TXT, b"\3abc")),
+                  lambda asked: reply(asked, *[wrong] * 20),
+                  lambda asked: reply(asked, wrong)[:-1],
+                  lambda asked: reply(asked, b"\xc0\x1f" + wrong[15:]),  # a name that points at itself
+                  lambda asked: reply(asked, authority=[rr("corp.test", 2, b"\0")]),
+                  lambda asked: reply(asked, authority=[rr("orp.test", 6, soa)]),
+                  lambda asked: reply(asked, flags=0x8582, authority=[rr("corp.test", 6, soa)]),
+                  reply, lambda asked: b""):
+        with name_server(given) as (place, _):
+            expect(query("web.corp.test", resolvers=[place]), addresses("127.0.0.7"))
+    with name_server(lambda asked: reply(asked, wrong, flags=0x8180)) as (place, _):  # from a cache, and not from the zone
+        expect(query("web.corp.test", zones=["corp.test"], servers={"corp.test": place}), addresses("127.0.0.7"))
+
+
+def does_not_take_a_referral_for_a_denial():
+    def refers(asked):
+        return reply(asked, flags=0x8100, authority=[rr("corp.test", 2, b"\2ns\4test\0")])
+    with name_server(*[refers] * 99) as (place, _):
+        expect(query("web.corp.test", CAA, resolvers=[place]), DNS)
+    with name_server(*[reply] * 99) as (place, _):  # as dnsmasq denies, without a SOA
+        expect(query("web.corp.test", CAA, resolvers=[place]), b"\4" + listed([]))
+
+
+def gets_over_a_lost_packet_and_a_dead_server():
+    with name_server(lambda asked: None) as (place, _), socket.socket(type=socket.SOCK_DGRAM) as silent:
+        silent.bind(("127.0.0.1", 0))
+        expect(query("web.corp.test", resolvers=[place]), addresses("127.0.0.7"))
+        for _ in range(6):
+            expect(query("web.corp.test", resolvers=[silent.getsockname(), place]), addresses("127.0.0.7"))
+
+
+def asks_at_the_narrowest_zone():
+    with name_server(*[lambda asked: reply(asked, web(f"127.0.1.{asked[2]}"))] * 3) as (place, _):  # 1 if recursion is desired
+        expect(query("web.corp.test", resolvers=[place]), addresses("127.0.1.1"))
+        for zones in (["test", "corp.test"], ["corp.test", "test"]):
+            expect(query("web.corp.test", zones=zones, servers={"corp.test": place}), addresses("127.0.1.0"))
+
+
+def remembers_nothing_between_queries():
+    with name_server(*(lambda asked, n=n: reply(asked, web(f"127.0.1.{n}")) for n in range(50))) as (place, heard):
+        for number in range(50):
+            expect(query("web.corp.test", resolvers=[place]), addresses(f"127.0.1.{number}"))
+    assert all(len(set(drawn)) > 40 for drawn in zip(*heard)), heard
 
 
 def verifies_dnssec(anchor):
@@ -280,6 +371,11 @@ def main():
             expect(ask(9, b"", 1000), PROBER)
             reads_records()
             asks_zones_at_their_own_servers()
+            believes_only_a_plain_answer_to_its_own_question()
+            does_not_take_a_referral_for_a_denial()
+            gets_over_a_lost_packet_and_a_dead_server()
+            asks_at_the_narrowest_zone()
+            remembers_nothing_between_queries()
             verifies_dnssec(anchor)
             fetches_pages()
             ends_with_bad_web_servers()
