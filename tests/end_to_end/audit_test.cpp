@@ -168,6 +168,15 @@ TEST_F(Audit, ExportsOneObjectALine) {
   EXPECT_GT(count, 20u);
 }
 
+TEST_F(Audit, APullThatCannotWriteTheIndexSaysSo) {
+  const Ended pulled =
+      run("rm -rf blocked && cp -a d/client blocked && rm -rf blocked/audit/index && "
+          "mkdir -p blocked/audit && touch blocked/audit/index && quorate audit pull --home "
+          "blocked");
+  EXPECT_EQ(pulled.exit, 0) << shown(pulled);
+  EXPECT_THAT(pulled.complaints, HasSubstr("the ledger of bravo has no index: "));
+}
+
 TEST_F(Audit, ACopyThatWasTouchedIsNoticed) {
   ASSERT_EQ(run("rm -rf touched && cp -a d/client touched").exit, 0);
   std::string leaves = shell().read("touched/audit/bravo.leaves");

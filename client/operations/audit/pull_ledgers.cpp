@@ -134,9 +134,7 @@ class Pulling {
     if (time == PullTime::unlimited) cosign_all();
     follow_roots();
     for (Puller& puller : pullers_) {
-      // If this fails, a search tries again, or reads the whole copy.
-      if (time == PullTime::unlimited && puller.report.is_up_to_date)
-        (void)open_index(client_, puller.replica);
+      if (time == PullTime::unlimited && puller.report.is_up_to_date) index(puller.replica);
       puller.report.size = puller.replica.mark().held.frontier.size();
       report_.nodes.push_back(std::move(puller.report));
     }
@@ -345,6 +343,13 @@ class Pulling {
       }
     }
     return Done{};
+  }
+
+  void index(const audit::Replica& replica) const {
+    const Result<audit::Index> opened = open_index(client_, replica);
+    if (opened) return;
+    client_.observer().warn("searches will be slow, since the ledger of " + replica.node() +
+                            " has no index: " + opened.error().message);
   }
 
   // After the ledgers, so that every epoch which they name is known.

@@ -184,8 +184,9 @@ class Verifying {
     const Status checked = audit::Index::check(replica);
     if (checked) return;
     audit::Index::remove(replica);
-    client_.observer().warn("the index of " + replica.node() +
-                            " will be made anew: " + checked.error().message);
+    client_.observer().warn(
+        "the index of " + replica.node() +
+        " could not be verified, so the next search makes a new one: " + checked.error().message);
   }
 
   // The pull saw these records lead to the root that the node signed. Where they don't any more, it
