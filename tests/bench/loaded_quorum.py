@@ -5,7 +5,7 @@ and the others at ten a second. So a node prunes 2,000 to 4,000 a second while i
 
 Four clients, each with its own identity and connections, ask for 1,000 people. One thread runs them, with up to 240 requests under way.
 It signs each request with its person's key, and verifies each certificate. The rate is measured after 2 seconds of warming up. Latency
-is measured at half of that rate, from when each request was due, whether or not the earlier ones have been answered.
+is measured at a lower rate, from when each request was due, whether or not the earlier ones have been answered.
 
 Batches are small at half of the rate, and each costs a sync, an unsealing and two signatures. So two cores stay nearly busy, and one
 slow second of the machine makes a queue that decides p99. Emptying SQLite's log and pruning also hold requests for some milliseconds.
@@ -60,6 +60,9 @@ class Figures:
 
     def nodes_us(self) -> float:
         return sum(self.cost_us.values()) - self.cost_us["client"]
+
+    def busiest_us(self) -> float:
+        return max(us for name, us in self.cost_us.items() if name != "client")
 
     def costs(self) -> str:
         """And how busy they kept the processors."""

@@ -6,6 +6,9 @@ A node checks its share only once for each batch: `partial_share_open` is the ti
 loaded_quorum.py says how the quorum is loaded. step-ca has one Ed25519 key in a file, its usual log, and its usual database, which it
 syncs. Its own package fills that with certificates and spent tokens. Its load signs a token for each request, and verifies nothing.
 It is measured once it has compacted its database, with 32, 120 and 240 connections, and the best rate counts.
+
+For latency, all are then offered a tenth and a half of that rate, in turn. A request is timed from when it was due, whether or not the
+earlier ones have been answered. step-ca has 32 connections for that.
 """
 
 import collections
@@ -74,7 +77,7 @@ class StepCa(tempfile.TemporaryDirectory):
         os.sync()
         return self
 
-    def measure(self, connections: int) -> Figures:
+    def measure(self, connections: int, rate: int = 0) -> Figures:
         with socket.create_server(("127.0.0.1", 0)) as free:
             address = f"127.0.0.1:{free.getsockname()[1]}"
         key = {"kty": "OKP", "crv": "Ed25519", "kid": "load", "x": output(self.load).strip()}
@@ -89,7 +92,7 @@ class StepCa(tempfile.TemporaryDirectory):
                     assert ca.poll() is None, said
                     time.sleep(0.1)
                 await_idle(ca.pid)  # at each start it compacts its database
-                words = [self.load, f"https://{address}", self.folder / "root.pem", connections]
+                words = [self.load, f"https://{address}", self.folder / "root.pem", connections, rate]
                 return measure_load(words, {"step-ca": ca.pid}, OPTIONS.seconds)
             finally:
                 ca.terminate()  # it closes its database, which the next round goes on with
@@ -99,21 +102,35 @@ def median_round(rounds: list[Figures]) -> Figures:
     return sorted(rounds, key=lambda one: one.rate)[len(rounds) // 2]
 
 
-def report(theirs: dict[str, list[Figures]], peaks: dict[str, list[Figures]], halves: dict[str, list[Figures]]) -> None:
+def report_rates(theirs: dict[str, list[Figures]], ours: dict[str, list[Figures]]) -> float:
+    """Returns step-ca's best."""
     best = max(median_round(rounds).rate for rounds in theirs.values())
     print(f"SSH certificates with {OPTIONS.verdicts} behind them, the median of {OPTIONS.rounds} rounds:")
-    for title, rounds in (theirs | peaks).items():
+    for title, rounds in (theirs | ours).items():
         most = median_round(rounds)
         print(f"{title}: {most.rate:.0f} a second, {most.rate / best:.2f} times step-ca's best")
         print(f"  processor us a certificate: {most.costs()}; {max(most.peak_mb.values())} MB")
-        if title in halves:
-            p50, p99, brief = map(statistics.median, zip(*((one.wait_ms(0.5), one.wait_ms(0.99), one.brief) for one in halves[title])))
-            print(f"  {most.brief:.0%} brief, {most.syncs:.0f} commits a second; at half of that load {brief:.0%} brief, "
-                  f"p50 {p50:.1f} ms, p99 {p99:.1f} ms")
+        if title in ours:
+            print(f"  the busiest node {most.busiest_us():.0f} us; {most.brief:.0%} brief, {most.syncs:.0f} commits a second", flush=True)
+    return best
+
+
+def compare_latency(peer: StepCa, rows: dict[str, tuple[LoadedQuorum, str]], rate: int) -> None:
+    found = collections.defaultdict(list)
+    for _ in range(OPTIONS.rounds):
+        found["step-ca"].append(peer.measure(STEP_CA_CONNECTIONS[0], rate))
+        for title, (quorum, answers) in rows.items():
+            found[title].append(quorum.measure("ssh-users", OPTIONS.seconds, rate, answers=answers))
+    print(f"Latency at {rate} a second, the median of {OPTIONS.rounds} rounds:")
+    theirs = statistics.median(one.wait_ms(0.99) for one in found["step-ca"])
+    for title, rounds in found.items():
+        p50, p99 = (statistics.median(one.wait_ms(share) for one in rounds) for share in (0.5, 0.99))
+        each = ", ".join(f"{one.wait_ms(0.99):.1f}" for one in rounds)
+        print(f"{title}: p50 {p50:.1f} ms, p99 {p99:.1f} ms ({each}), {p99 / theirs:.2f} times step-ca's", flush=True)
 
 
 def compare_step_ca() -> None:
-    theirs, peaks, halves = (collections.defaultdict(list) for _ in range(3))
+    theirs, peaks = (collections.defaultdict(list) for _ in range(2))
     with contextlib.ExitStack() as stack:
         peer = stack.enter_context(StepCa())
 
@@ -133,9 +150,10 @@ def compare_step_ca() -> None:
                 print(f"round {number}, {title}: {most.rate:.0f} a second", flush=True)
             for title, (quorum, answers) in rows.items():
                 peaks[title].append(most := quorum.measure("ssh-users", OPTIONS.seconds, answers=answers))
-                halves[title].append(half := quorum.measure("ssh-users", OPTIONS.seconds, int(most.rate / 2), answers=answers))
-                print(f"round {number}, {title}: {most.rate:.0f} a second, p99 {half.wait_ms(0.99):.1f} ms at half of that", flush=True)
-        report(theirs, peaks, halves)
+                print(f"round {number}, {title}: {most.rate:.0f} a second", flush=True)
+        best = report_rates(theirs, peaks)
+        for share in (0.1, 0.5):
+            compare_latency(peer, rows, round(share * best))
         print(f"alpha pruned {ours.oldest_answer('alpha') - oldest} verdicts meanwhile")
 
 

@@ -15,7 +15,7 @@ with LoadedQuorum(OPTIONS.programs) as quorum:
         quorum.kill(*quorum.names())
         most = quorum.measure(algorithm, OPTIONS.seconds)
         print(f"2 of 3, TLS certificates, {algorithm}: {most.rate:.0f} a second; processor us each: "
-              f"all nodes {most.nodes_us():.0f}, client {most.cost_us['client']:.0f}", flush=True)
+              f"all nodes {most.nodes_us():.0f}, the busiest {most.busiest_us():.0f}, client {most.cost_us['client']:.0f}", flush=True)
     for flooded in ("", "rsa-3072"):
         logins = quorum.measure("ssh-users", OPTIONS.seconds, LOGINS_A_SECOND, flooded=flooded)
         print(f"{LOGINS_A_SECOND} SSH certificates a second, {f'while {flooded} is flooded' if flooded else 'alone'}: "

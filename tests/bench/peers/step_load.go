@@ -1,6 +1,7 @@
-// step_load URL ROOT.PEM CONNECTIONS asks step-ca for SSH user certificates, each with a token of its own, until standard
-// input ends. As quorate-load does, it says `ready` after the first, and at the end its figures since a byte came on
-// standard input. Without arguments it prints the provisioner's public key.
+// step_load URL ROOT.PEM CONNECTIONS RATE asks step-ca for SSH user certificates, each with a token of its own, until standard
+// input ends: RATE a second, timed from when each was due, or with RATE 0 as fast as they come. As quorate-load does, it says
+// `ready` after the first, and at the end its figures since a byte came on standard input. Without arguments it prints the
+// provisioner's public key.
 package main
 
 import (
@@ -15,6 +16,7 @@ import (
 	"os"
 	"strconv"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -31,8 +33,24 @@ func ask(client *http.Client, url string) {
 
 func msSince(then time.Time) float64 { return 1000 * time.Since(then).Seconds() }
 
+// A request that finds no free connection keeps the time at which it was due.
+func schedule(rate int) <-chan time.Time {
+	due := make(chan time.Time)
+	go func() {
+		for next := time.Now(); ; next = next.Add(time.Second / time.Duration(rate)) {
+			// Go's own timers wake an idle process only in whole milliseconds.
+			for time.Until(next) > 0 {
+				left := syscall.NsecToTimespec(int64(time.Until(next)))
+				_ = syscall.Nanosleep(&left, nil)
+			}
+			due <- next
+		}
+	}()
+	return due
+}
+
 func main() {
-	if len(os.Args) != 4 {
+	if len(os.Args) != 5 {
 		fmt.Println(encode(public))
 		return
 	}
@@ -42,12 +60,19 @@ func main() {
 		ready sync.Once
 		lock  sync.Mutex
 		waits []float64
+		due   <-chan time.Time
 	)
+	if rate := must(strconv.Atoi(os.Args[4])); rate > 0 {
+		due = schedule(rate)
+	}
 	for left := must(strconv.Atoi(os.Args[3])); left > 0; left-- {
 		go func() {
 			client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}
 			for {
 				asked := time.Now()
+				if due != nil {
+					asked = <-due
+				}
 				ask(client, os.Args[1]+"/1.0/ssh/sign")
 				ready.Do(func() { fmt.Println("ready") })
 				lock.Lock()
