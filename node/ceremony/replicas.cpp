@@ -65,8 +65,10 @@ void Ceremonies::note_key_at_replica(HeldRoot& root, bool is_there) {
 
 void Ceremonies::catch_up_with_token() {
   constexpr std::uint64_t every_ms = 1000;
-  if (awaits_key() && (now_ms_ < keys_sought_ms_ || now_ms_ - keys_sought_ms_ >= every_ms)) {
+  if ((awaits_key() || are_keys_left()) &&
+      (now_ms_ < keys_sought_ms_ || now_ms_ - keys_sought_ms_ >= every_ms)) {
     keys_sought_ms_ = now_ms_;
+    is_destroying_due_ |= are_keys_left();  // a replica that gets no asks never tidies
     for (const std::string& root : std::set(unverified_)) look_for_share_key(roots_.at(root));
   }
   // The replica that ended an epoch may have died before it destroyed the key.

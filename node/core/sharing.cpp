@@ -130,7 +130,8 @@ Status Core::Sharing::prepare_to_serve(const Turn& turn, const Now& now) {
   // Auditors take any other record after a stop for a forgery.
   if (ends_with_stop_) QUORATE_CHECK(write_start(now));
   // Last, since it may write. An idle replica drops the shares of ended epochs here.
-  if (core_.are_roots_old_ || core_.ceremonies_.awaits_key()) return core_.load_roots(now);
+  if (core_.are_roots_old_ || core_.ceremonies_.awaits_key() || core_.ceremonies_.are_keys_left())
+    return core_.load_roots(now);
   return Done{};
 }
 

@@ -164,18 +164,23 @@ class TokenBackend final : public Backend, private ResidentShares {
     QUORATE_INVARIANT(key.kind != KeyKind::seal);
     if (key.kind == KeyKind::share) QUORATE_CHECK(destroy_resident(key));
     if (sealing().shares == Sealing::Shares::seal_key) return is_well();
-    QUORATE_CHECK(run<Done>([this_engine = engine_.get(), key](Session& session) -> Answer<Done> {
-      const auto found = find_surely(*this_engine, session, key);
-      if (!found) return Unexpected(found.error());
-      for (const ObjectHandle handle : *found) {
-        if (auto gone = session.destroy(handle); !gone) return gone;
-      }
-      this_engine->connection().forget_handles();
-      const auto left = session.find_all(key);
-      if (!left) return Unexpected(left.error());
-      if (!left->empty()) return problem(Remedy::report, "a destroyed key is still in the token");
-      return Done{};
-    }));
+    QUORATE_CHECK(run<Done>(
+        [this_engine = engine_.get(), key, creating = creating_](Session& session) -> Answer<Done> {
+          // A call that has missed its deadline goes on, and may make this very key.
+          const bool is_creating = !std::unique_lock(*creating, std::try_to_lock).owns_lock();
+          const auto found = find_surely(*this_engine, session, key);
+          if (!found) return Unexpected(found.error());
+          for (const ObjectHandle handle : *found) {
+            if (auto gone = session.destroy(handle); !gone) return gone;
+          }
+          this_engine->connection().forget_handles();
+          const auto left = session.find_all(key);
+          if (!left) return Unexpected(left.error());
+          if (!left->empty())
+            return problem(Remedy::report, "a destroyed key is still in the token");
+          if (is_creating) return problem(Remedy::report, "the token is still making a key");
+          return Done{};
+        }));
     // Nobody asks for it again: a power cut must not bring it back.
     return sync_token(engine_->connection().config().token_folder);
   }

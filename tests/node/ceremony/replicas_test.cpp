@@ -218,6 +218,17 @@ TEST_F(RootsOfReplicas, AKeyThatADeadReplicaHasMarkedIsDestroyed) {
   EXPECT_TRUE(has(next_key));
 }
 
+TEST_F(RootsOfReplicas, AKeyThatCouldNotBeDestroyedIsTriedAgainWithoutAnAsk) {
+  make(next_key);
+  mark(Mark::share_key_to_destroy, next_ceremony);
+  connection_->fail_commit(TestConnection::Failed::stands);
+  read_again();
+  ASSERT_TRUE(has(next_key));
+  (void)root_after(1000);
+  EXPECT_FALSE(has(next_key));
+  EXPECT_FALSE(ceremonies_.are_keys_left());
+}
+
 TEST_F(RootsOfReplicas, AKeyThatIsNotSeenYetIsWaitedFor) {
   activate_elsewhere(2, next_ceremony);
   const int commits = connection_->commits();

@@ -165,6 +165,26 @@ TEST_F(FaultTest, ASlowCallCostsItsCallerTheDeadlineAndThePoolOneWorker) {
   EXPECT_TRUE(eventually([&] { return open_blob(*backend, share_place, blob).has_value(); }));
 }
 
+TEST_F(FaultTest, AKeyDoesNotCountAsDestroyedWhileALateCallMayStillMakeIt) {
+  Config config = with_shim();
+  config.sessions = 2;
+  config.deadline = std::chrono::milliseconds(2000);
+  const auto backend = opened(config);
+  ASSERT_TRUE(reaches(*backend, State::ready));
+  const Bytes blob = sealed(*backend);
+  const KeyId key{KeyKind::ceremony, {7}};
+  faults().hold(1);
+  std::thread late([&] { EXPECT_FALSE(backend->create_key(key, entropy_)); });
+  EXPECT_TRUE(eventually([] { return faults().held() == 1; }));
+  EXPECT_TRUE(open_blob(*backend, share_place, blob));  // so the token stays ready
+  late.join();
+  EXPECT_FALSE(backend->destroy_key(key));
+
+  faults().release();
+  EXPECT_TRUE(eventually([&] { return backend->destroy_key(key).has_value(); }));
+  EXPECT_FALSE(backend->has_key(key).value());
+}
+
 TEST_F(FaultTest, ATokenThatAnswersNobodyIsNotReadyLongBeforeTheDeadline) {
   Config config = with_shim();
   config.deadline = std::chrono::minutes(1);
