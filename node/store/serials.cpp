@@ -2,14 +2,19 @@
 
 #include <algorithm>
 
+#include <boost/sort/spreadsort/integer_sort.hpp>
+
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "node/store/columns.h"
 #include "node/store/exactly.h"
 #include "node/store/read_rows.h"
+#include "node/store/serial_packs.h"
 
 namespace quorate::store {
 namespace {
+
+constexpr std::uint64_t leaves_between_packs = 4093;  // a prime, which no rhythm of records avoids
 
 std::size_t byte_of_serial(std::uint64_t serial, unsigned place) {
   return (serial >> (56 - 8 * place)) & 0xff;
@@ -70,25 +75,24 @@ Status Serials::load() {
   QUORATE_TRY(Query derived, database_.query("SELECT 1 FROM serial WHERE serial < 0 OR"
                                              " serial >= ?1 LIMIT 1"));
   QUORATE_TRY(has_derived_for_ever_, derived.bind(1, as_bits(first_derived)).step());
-  QUORATE_TRY(Query query, database_.query("SELECT root_id, serial FROM live"));
-  for (;;) {
-    QUORATE_TRY(const bool has_row, query.step());
-    if (!has_row) break;
-    QUORATE_TRY(const Id root_id, exactly<32>(query.view(0)));
-    const auto serial = static_cast<std::uint64_t>(query.integer(1));
-    Bucket& bucket = bucket_of(root_id, serial);
-    make_room_for_serial(bucket);
-    bucket.push_back(rest_of_serial(serial));
-    ++size_;
-  }
-  for (auto& [root_id, set] : live_) {
-    for (auto& buckets : set) {
-      if (!buckets) continue;
-      for (Bucket& bucket : *buckets) std::sort(bucket.begin(), bucket.end());
+  derived.reset();
+  QUORATE_TRY(serial_packs::Parts all, serial_packs::read(database_));
+  for (auto& [root_id, parts] : all) {
+    for (auto& part : parts) {
+      std::vector<std::uint64_t> sorted(part.begin(), part.end());
+      part.clear();
+      boost::sort::spreadsort::integer_sort(sorted.begin(), sorted.end());
+      size_ += sorted.size();
+      for (auto next = sorted.begin(); next != sorted.end();) {
+        const auto end = std::upper_bound(next, sorted.end(), *next | (first_derived - 1));
+        Bucket& bucket = bucket_of(root_id, *next);
+        for (bucket.reserve(static_cast<std::size_t>(end - next)); next != end; ++next)
+          bucket.push_back(rest_of_serial(*next));
+      }
     }
   }
   is_loaded_ = true;
-  return Done{};
+  return database_.is_in_transaction() ? serial_packs::update(database_, size_) : Done{};
 }
 
 Status Serials::settle() {
@@ -186,7 +190,7 @@ Status Serials::take(const Certificate& certificate, const Id& request_id, std::
   QUORATE_CHECK(put_live(row));
   unsure_.push_back(row);
   set_live(row, true);
-  return Done{};
+  return leaf % leaves_between_packs == 0 ? serial_packs::update(database_, size_) : Done{};
 }
 
 Status Serials::take_for_ever(const Id& root_id, std::uint64_t serial, const Id& request_id) {

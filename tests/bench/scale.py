@@ -3,8 +3,9 @@
 In each quorum two nodes hold the verdicts of the same requests, and only those two sign. The quorums take turns for three rounds, and
 the rate is the median. Memory is the most that a process had resident. One pull is killed halfway, and must go on.
 
-A node's start grows with the serials that it has not pruned, and not with its ledger. A first pull is limited by the node's processor
-if its database is in the system's cache. Without packed answers, as for texts in the archive, it takes up to twice as long.
+A node's start grows with the packs of serials that it has not pruned, and not with its ledger. A first pull is limited by the node's
+processor if its database is in the system's cache. Without packed answers, as for texts in the archive, it takes up to twice
+as long.
 """
 
 import contextlib
@@ -50,10 +51,24 @@ def compare(quorum: LoadedQuorum, words: str, times: int = 1, others: str = "") 
         print(f"    that is {seconds / other:.2f} of the other's time", flush=True)
 
 
-def start_alpha(quorum: LoadedQuorum) -> None:
+def start_alpha(quorum: LoadedQuorum, programs: pathlib.Path | None = None) -> float:
     began = time.monotonic()
-    quorum.start("alpha")
-    print(f"  a node's start: {time.monotonic() - began:.2f} s, {peak_mb(quorum.running['alpha'].pid)} MB", flush=True)
+    quorum.start("alpha", programs=programs)
+    seconds = time.monotonic() - began
+    print(f"  {'beside it' if programs else 'the start of a node'}: {seconds:.2f} s, {peak_mb(quorum.running['alpha'].pid)} MB", flush=True)
+    return seconds
+
+
+def compare_starts(quorum: LoadedQuorum) -> None:
+    """In turn on the same directory, each after `kill -9`."""
+    ratios = []
+    for _ in range(ROUNDS):
+        seconds = []
+        for programs in (None, OPTIONS.beside):
+            seconds.append(start_alpha(quorum, programs))
+            quorum.kill("alpha")
+        ratios.append(seconds[0] / seconds[1])
+    print(f"    that is {statistics.median(ratios):.2f} of the other's time", flush=True)
 
 
 def compare_rates(quorums: dict[int, LoadedQuorum]) -> None:
@@ -92,6 +107,8 @@ def shut_out(quorum: LoadedQuorum) -> None:
 
 def audit(size: int, quorum: LoadedQuorum) -> None:
     print(f"{size} verdicts at each of two nodes, whose database has {(quorum.node('alpha') / 'node.db').stat().st_size / 1e9:.2f} GB:")
+    if OPTIONS.beside:
+        compare_starts(quorum)
     start_alpha(quorum)
     quorum.start("bravo", "charlie")
     quorum.run("ssh-keygen -q -t ed25519 -N '' -f key && quorate ssh-cert --root ssh-users -I me -n deploy -V +1h key.pub")

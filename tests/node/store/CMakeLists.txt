@@ -2,7 +2,7 @@ set(on_both_drivers
   buckets_test.cpp store_test.cpp tables_test.cpp texts_test.cpp trust_rows_test.cpp verdicts_test.cpp)
 
 quorate_test(node_store_test
-  SOURCES ${on_both_drivers} failing_disk_test.cpp file_test.cpp on_sqlite.cpp
+  SOURCES ${on_both_drivers} failing_disk_test.cpp file_test.cpp on_sqlite.cpp serial_packs_test.cpp
   LINK quorate::node_store quorate::node_revocation quorate::platform_sql SQLite::SQLite3)
 
 # Together, so that one server does for all, and no suite has the name of one above.

@@ -1,0 +1,108 @@
+// A node with many serials starts from their packs, and must know the same serials as before.
+
+#include <random>
+
+#include "node/store/columns.h"
+#include "tests/node/store/test_database.h"
+
+namespace quorate::store {
+namespace {
+
+class SerialPacks : public WithStore {
+ protected:
+  static constexpr std::uint64_t noon = 1'800'000'000;
+  static constexpr std::size_t many = 70'000;
+
+  Serials& serials() { return store_->verdicts().serials(); }
+  // One a second, of two roots. Most last an hour, some a year, and a few for ever.
+  Serials::Certificate draw() {
+    const std::uint64_t life = random_() % 100, now = noon + all_.size();
+    const std::uint64_t end = life == 0 ? UINT64_MAX : now + (life < 10 ? 365 * 86'400 : 3600);
+    return all_.emplace_back(Serials::Certificate{
+        {static_cast<std::uint8_t>(random_() % 2)}, random_() | Serials::first_derived, end});
+  }
+  void issue(std::size_t count) {
+    commit([&]() -> Status {
+      for (std::size_t done = 0; done < count; ++done) {
+        const Serials::Certificate next = draw();
+        QUORATE_CHECK(serials().take(next, {1}, all_.size()));
+      }
+      return Done{};
+    });
+  }
+  void issue_as_older_release() {
+    commit([&]() -> Status {
+      const Serials::Certificate next = draw();
+      QUORATE_TRY(Query query, database().query("INSERT INTO live VALUES (?1, ?2, ?3, ?4)"));
+      query.bind(1, as_time(next.valid_before)).bind(2, as_bits(all_.size())).bind(3, next.root_id);
+      return query.bind(4, as_bits(next.serial)).run();
+    });
+  }
+  void prune_before(std::uint64_t end_s) {
+    commit([&]() -> Status {
+      QUORATE_CHECK(serials().prune(end_s + Serials::kept_s, all_.size()));
+      return Done{};
+    });
+    pruned_before_ = end_s;
+  }
+  void restart() {
+    reopen();
+    commit([&] { return serials().load(); });
+  }
+  std::ptrdiff_t wrong_answers() {
+    return std::ranges::count_if(all_, [&](const Serials::Certificate& one) {
+      return serials().holder(one.root_id, one.serial).value().has_value() !=
+             (one.valid_before >= pruned_before_);
+    });
+  }
+  std::int64_t packed() {
+    Query query = database().query("SELECT sum(length(entries)) / 12 FROM live_pack").value();
+    EXPECT_TRUE(query.step().value());
+    return query.integer(0);
+  }
+
+  std::mt19937_64 random_{47};  // NOLINT(cert-msc51-cpp): a test repeats
+  std::vector<Serials::Certificate> all_;
+  std::uint64_t pruned_before_ = 0;
+};
+
+TEST_F(SerialPacks, AStartKnowsWhatWasTakenAndForgetsWhatWasPruned) {
+  issue(many + 10'000);
+  EXPECT_LT(count("live_new"), 4093);
+  issue_as_older_release();
+  {
+    const Transaction lost = store_->begin().value();
+    ASSERT_TRUE(serials().take({{0}, UINT64_MAX, UINT64_MAX}, {1}, std::uint64_t{4093} * 1000));
+  }
+  prune_before(noon + 30'000);
+  restart();
+  EXPECT_EQ(wrong_answers(), 0);
+  EXPECT_FALSE(serials().holder({0}, UINT64_MAX).value().has_value());
+
+  // The long lives in each pack must not keep the rest of it.
+  prune_before(noon + all_.size());
+  issue(25'000);
+  EXPECT_LT(packed(), 2 * count("live"));
+  restart();
+  EXPECT_EQ(wrong_answers(), 0);
+}
+
+TEST_F(SerialPacks, AreMadeAnewIfAPartIsMissing) {
+  issue(many);
+  commit([&] { return database().run("DROP TRIGGER live_added"); });
+  issue_as_older_release();
+  restart();
+  EXPECT_EQ(packed(), count("live"));
+
+  // Only the packs can tell this start about the rows.
+  commit([&] { return database().run("UPDATE live SET serial = 0"); });
+  restart();
+  EXPECT_EQ(wrong_answers(), 0);
+
+  commit([&] { return database().run("UPDATE live_pack SET entries = substr(entries, 2)"); });
+  reopen();
+  EXPECT_FALSE(serials().load().has_value());
+}
+
+}  // namespace
+}  // namespace quorate::store
