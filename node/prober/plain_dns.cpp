@@ -48,7 +48,7 @@ std::optional<probe::Answer> answer_in(ns_msg& reply, const probe::Query& query)
     if (!is_as_asked(ns_s_an, place)) return std::nullopt;
     records.emplace_back(record.rdata, record.rdlength);
   }
-  // Only its zone's SOA tells an empty answer from a referral, which must not pass for "no CAA records".
+  // An empty answer without its zone's SOA may be a referral, and is left to libunbound.
   const bool is_denial = records.empty() && ns_parserr(&reply, ns_s_ns, 0, &record) == 0 &&
                          record.type == ns_t_soa && lies_in(query.name, in_lower_case(record.name));
   const int code = ns_msg_getflag(reply, ns_f_rcode);

@@ -222,7 +222,7 @@ def believes_only_a_plain_answer_to_its_own_question():
     for given, wanted in ((lambda asked: reply(asked, wrong), addresses("127.0.0.66")),
                           (lambda asked: reply(asked, authority=[rr("corp.test", 6, soa)]), addresses()),
                           (lambda asked: reply(asked, flags=0x8583, authority=[rr("test", 6, soa)]), addresses())):
-        with name_server(given) as (place, _):
+        with name_server(*[given] * 99) as (place, _):  # a late reply is asked for again
             expect(query("web.corp.test", resolvers=[place]), wanted)
     for given in (lambda asked: reply(bytes([asked[0] ^ 1]) + asked[1:], wrong),
                   lambda asked: reply(asked[:13] + b"x" + asked[14:], wrong),
@@ -262,14 +262,14 @@ def gets_over_a_lost_packet_and_a_dead_server():
 
 
 def asks_at_the_narrowest_zone():
-    with name_server(*[lambda asked: reply(asked, web(f"127.0.1.{asked[2]}"))] * 3) as (place, _):  # 1 if recursion is desired
+    with name_server(*[lambda asked: reply(asked, web(f"127.0.1.{asked[2]}"))] * 99) as (place, _):  # 1 if recursion is desired
         expect(query("web.corp.test", resolvers=[place]), addresses("127.0.1.1"))
         for zones in (["test", "corp.test"], ["corp.test", "test"]):
             expect(query("web.corp.test", zones=zones, servers={"corp.test": place}), addresses("127.0.1.0"))
 
 
 def remembers_nothing_between_queries():
-    with name_server(*(lambda asked, n=n: reply(asked, web(f"127.0.1.{n}")) for n in range(50))) as (place, heard):
+    with name_server(*[lambda asked: reply(asked, web(f"127.0.1.{number}"))] * 999) as (place, heard):
         for number in range(50):
             expect(query("web.corp.test", resolvers=[place]), addresses(f"127.0.1.{number}"))
     assert all(len(set(drawn)) > 40 for drawn in zip(*heard)), heard
