@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "crypto/base/printable.h"
 #include "platform/containers/sorter.h"
 #include "proto/encoding/reader.h"
 #include "proto/statement/statement.h"
@@ -195,9 +196,8 @@ Status Texts::release() {
 std::string name_behind(const Texts& texts, const Hash& veil) {
   const Bytes* const text = texts.find(veil);
   if (text == nullptr) return "erased";
-  std::string out;
-  for (const std::uint8_t byte : *text)
-    out += byte >= 0x20 && byte <= 0x7e ? static_cast<char>(byte) : '?';
+  std::string out(text->begin(), text->end());
+  for (char& c : out) c = is_printable(c) ? c : '?';
   return out;
 }
 

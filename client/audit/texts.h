@@ -15,7 +15,6 @@
 
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +42,7 @@ class Texts {
   // What was veiled to this hash, or has it itself. Nothing where it was erased. It is valid until
   // release().
   const Bytes* find(const Hash& veil) const;
+  const Bytes* operator()(const Hash& veil) const { return find(veil); }
 
   // Where the texts lie in the file that were found since release().
   struct Stretch {

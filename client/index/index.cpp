@@ -79,10 +79,6 @@ struct Rows {
   }
 };
 
-trust::FindText finder_of(const Texts& texts) {
-  return [&texts](const Hash& veil) { return texts.find(veil); };
-}
-
 }  // namespace
 
 // Makes the rows of one record after the other, from the end of a file on.
@@ -116,7 +112,7 @@ class Index::Builder {
     // No term needs it, but whoever shows the record does.
     const auto* verdict = std::get_if<record::Verdict>(&record.body);
     if (verdict != nullptr && verdict->reason != Hash{}) texts.find(verdict->reason);
-    trust::RecordTerms terms = finder.terms_of(record, finder_of(texts));
+    trust::RecordTerms terms = finder.terms_of(record, std::cref(texts));
     if (terms.all.size() > most_terms) return fail(Code::too_large, "a record has too many terms");
     // So that a search learns of a ledger that has nothing else for it.
     if (number == 0) terms.all.push_back({Field::background});
@@ -137,7 +133,7 @@ class Index::Builder {
   Status see_policies(const Index& index) {
     QUORATE_TRY(const Numbers numbers, index.find({{{Field::background}}}));
     return index.read(numbers, [this](std::uint64_t, const auto& record, const Texts& its) {
-      finder.terms_of(record, finder_of(its));
+      finder.terms_of(record, std::cref(its));
     });
   }
 

@@ -110,7 +110,7 @@ CommandResult<std::set<std::string>> find_who(const Client& client,
   for (const audit::Replica& replica : replicas) {
     trust::Ledger ledger{replica.node(), owner_of(replica, client.roster()).identity, false, {}};
     QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
-      ledger.text = [&](const record::Hash& veil) { return texts.find(veil); };
+      ledger.text = std::cref(texts);
       see_people(witnesses, ledger, read.record);
     }));
   }

@@ -348,8 +348,10 @@ class Pulling {
   void index(const audit::Replica& replica) const {
     const Result<audit::Index> opened = open_index(client_, replica);
     if (opened) return;
-    client_.observer().warn("searches will be slow, since the ledger of " + replica.node() +
-                            " has no index: " + opened.error().message);
+    client_.observer().warn(
+        "searches will be slow, since the ledger of " + replica.node() +
+        " has no index: " + opened.error().message +
+        ". Check that the disk has room, and that you can write to audit/index in the home");
   }
 
   // After the ledgers, so that every epoch which they name is known.

@@ -53,7 +53,7 @@ Status RecordReader::select(const audit::Replica& copy, const trust::Query& quer
     std::ranges::set_union(chosen.numbers, found, std::back_inserter(all));
     chosen.numbers = std::move(all);
     return chosen.index.read(found, [&](std::uint64_t, const auto& record, const auto& texts) {
-      if (see) see(record, [&](const record::Hash& veil) { return texts.find(veil); });
+      if (see) see(record, std::cref(texts));
     });
   };
   if (!chosen_.contains(&copy)) {

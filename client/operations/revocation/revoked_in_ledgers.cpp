@@ -97,7 +97,7 @@ trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled, const ChooseRe
       trust::Ledger ledger{copy.is_former ? name + " (former)" : name, copy.identity, is_fresh, {}};
       Status read = reader->read(copy.replica, [&](const ReadRecord& one, const auto& texts) {
         were_read->insert(&copy);
-        ledger.text = [&](const record::Hash& hash) { return texts.find(hash); };
+        ledger.text = std::cref(texts);
         see(ledger, one.record);
       });
       if (read) continue;
