@@ -7,7 +7,7 @@ loaded_quorum.py says how the quorum is loaded. step-ca has one Ed25519 key in a
 syncs. Its own package fills that with certificates and spent tokens. Its load signs a token for each request, and verifies nothing.
 It is measured once it has compacted its database, with 32, 120 and 240 connections, and the best rate counts.
 
-For latency, all are then offered a tenth and a half of that rate, in turn. A request is timed from when it was due, whether or not the
+For latency, all are then offered 10 % and 50 % of that rate, in turn. A request is timed from when it was due, whether or not the
 earlier ones have been answered. step-ca has 32 connections for that.
 """
 
