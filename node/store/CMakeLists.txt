@@ -4,5 +4,4 @@ quorate_module(node/store
   SOURCES buckets.cpp ceremonies.cpp consents.cpp handovers.cpp horizon.cpp letters.cpp marks.cpp newest_verdicts.cpp
           node_cards.cpp pages.cpp postgres_schema.cpp read_ahead.cpp releases.cpp retirements.cpp roots.cpp seen_clients.cpp
           serial_packs.cpp serials.cpp server_certificates.cpp store.cpp tables.cpp texts.cpp verdicts.cpp
-  PUBLIC quorate::crypto_base quorate::platform_sql quorate::proto_encoding quorate::proto_ledger
-  PRIVATE Boost::headers)
+  PUBLIC quorate::crypto_base quorate::platform_sql quorate::proto_encoding quorate::proto_ledger)

@@ -1,8 +1,7 @@
 #include "node/store/serial_packs.h"
 
 #include <algorithm>
-
-#include <boost/endian/conversion.hpp>
+#include <numeric>
 
 #include "node/store/exactly.h"
 #include "proto/encoding/writer.h"
@@ -24,12 +23,17 @@ constexpr std::array make_anew = {
     ("CREATE TRIGGER live_added AFTER INSERT ON live BEGIN"
      " INSERT INTO live_new VALUES (new.root_id, new.serial, new.valid_before); END")};
 
-namespace endian = boost::endian;
 using RootId = ByteArray<32>;
 using Entry = std::pair<std::uint32_t, std::uint64_t>;
 
 std::uint32_t as_end(std::int64_t time_s) {
   return static_cast<std::uint32_t>(std::min<std::int64_t>(time_s, UINT32_MAX));
+}
+
+// A layout::Reader takes several times as long.
+std::uint64_t number_in(ByteView bytes) {
+  return std::accumulate(bytes.begin(), bytes.end(), std::uint64_t{0},
+                         [](std::uint64_t high, std::uint8_t low) { return high << 8U | low; });
 }
 
 // Whether all parts of the packs are there, and the first end in `live`. What ends earlier is pruned.
@@ -52,7 +56,7 @@ Status scan(Query& query, std::uint32_t first, Take take) {
     if (!query.is_null(2)) entries.emplace_back(as_end(query.integer(2)), query.integer(1));
     ByteView rest = entries.empty() ? query.view(1) : ByteView();
     for (; rest.size() >= 12; rest = rest.subspan(12))
-      entries.emplace_back(endian::load_big_u32(&rest[0]), endian::load_big_u64(&rest[4]));
+      entries.emplace_back(number_in(rest.first(4)), number_in(rest.subspan(4, 8)));
     if (!rest.empty()) return fail(Code::io, "the database's table live_pack is damaged; drop it");
     std::erase_if(entries, [first](const Entry& entry) { return entry.first < first; });
     QUORATE_CHECK(take(root_id, entries));

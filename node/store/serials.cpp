@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include <boost/sort/spreadsort/integer_sort.hpp>
-
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "node/store/columns.h"
@@ -77,17 +75,20 @@ Status Serials::load() {
   QUORATE_TRY(has_derived_for_ever_, derived.bind(1, as_bits(first_derived)).step());
   derived.reset();
   QUORATE_TRY(serial_packs::Parts all, serial_packs::read(database_));
+  std::array<std::vector<std::uint64_t>, 256> groups;  // of one part, each for a bucket
   for (auto& [root_id, parts] : all) {
     for (auto& part : parts) {
-      std::vector<std::uint64_t> sorted(part.begin(), part.end());
-      part.clear();
-      boost::sort::spreadsort::integer_sort(sorted.begin(), sorted.end());
-      size_ += sorted.size();
-      for (auto next = sorted.begin(); next != sorted.end();) {
-        const auto end = std::upper_bound(next, sorted.end(), *next | (first_derived - 1));
-        Bucket& bucket = bucket_of(root_id, *next);
-        for (bucket.reserve(static_cast<std::size_t>(end - next)); next != end; ++next)
-          bucket.push_back(rest_of_serial(*next));
+      if (part.empty()) continue;
+      size_ += part.size();
+      for (const std::uint64_t serial : std::exchange(part, {}))
+        groups[byte_of_serial(serial, 1)].push_back(serial);
+      for (std::vector<std::uint64_t>& group : groups) {
+        if (group.empty()) continue;
+        std::sort(group.begin(), group.end());
+        Bucket& bucket = bucket_of(root_id, group.front());
+        bucket.resize(group.size());
+        std::ranges::transform(group, bucket.begin(), rest_of_serial);
+        group.clear();
       }
     }
   }

@@ -61,7 +61,8 @@ class SerialPacks : public WithStore {
     return query.integer(0);
   }
 
-  std::mt19937_64 random_{47};  // NOLINT(cert-msc51-cpp): a test repeats
+  std::uint64_t seed_ = 47;
+  std::mt19937_64 random_{seed_};
   std::vector<Serials::Certificate> all_;
   std::uint64_t pruned_before_ = 0;
 };
