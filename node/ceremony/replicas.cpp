@@ -64,7 +64,8 @@ void Ceremonies::note_key_at_replica(HeldRoot& root, bool is_there) {
 }
 
 void Ceremonies::catch_up_with_token() {
-  constexpr std::uint64_t every_ms = 1000;
+  // A token that fails slowly holds up all replicas meanwhile, and no signature waits for destroying.
+  const std::uint64_t every_ms = awaits_key() ? 1000 : 15'000;
   if ((awaits_key() || are_keys_left()) &&
       (now_ms_ < keys_sought_ms_ || now_ms_ - keys_sought_ms_ >= every_ms)) {
     keys_sought_ms_ = now_ms_;

@@ -100,10 +100,8 @@ class TokenBackend final : public Backend, private ResidentShares {
     std::copy(data_key.expose().begin(), data_key.expose().end(), secret->writable().begin());
     return run<Bytes>([this_engine = engine_.get(), key, iv = std::move(iv), secret,
                        aad = Bytes(aad.begin(), aad.end())](Session& session) -> Answer<Bytes> {
-      Connection& connection = this_engine->connection();
-      const Answer<ObjectHandle> handle = connection.handle(session, key);
-      if (!handle) return Unexpected(handle.error());
-      return session.wrap(*handle, iv, *secret, aad);
+      QUORATE_TRY(const ObjectHandle handle, this_engine->connection().handle(session, key));
+      return session.wrap(handle, iv, *secret, aad);
     });
   }
 
@@ -114,10 +112,8 @@ class TokenBackend final : public Backend, private ResidentShares {
     return run<DataKey>(
         [this_engine = engine_.get(), key, wrapped = Bytes(wrapped.begin(), wrapped.end()),
          aad = Bytes(aad.begin(), aad.end())](Session& session) -> Answer<DataKey> {
-          Connection& connection = this_engine->connection();
-          const Answer<ObjectHandle> handle = connection.handle(session, key);
-          if (!handle) return Unexpected(handle.error());
-          return session.unwrap(*handle, wrapped, aad);
+          QUORATE_TRY(const ObjectHandle handle, this_engine->connection().handle(session, key));
+          return session.unwrap(handle, wrapped, aad);
         },
         Code::blob_damaged);
   }
@@ -141,48 +137,31 @@ class TokenBackend final : public Backend, private ResidentShares {
   Status create_key(const KeyId& key, Entropy&) override {
     if (sealing().shares == Sealing::Shares::seal_key) return is_well();
     const bool is_pair = wrap_mode() == WrapMode::rsa_oaep;
-    QUORATE_CHECK(run<Done>(
-        [this_engine = engine_.get(), key,
-         one_at_a_time = creating_](Session& session) -> Answer<Done> {
-          const std::lock_guard lock(*one_at_a_time);
-          auto existing = find_surely(*this_engine, session, key);
-          // A replica that is frozen while it makes a key must not hold up the others.
-          if (existing && !existing->empty() && this_engine->connection().is_shared())
-            existing = session.find_usable(key);
-          if (!existing) return Unexpected(existing.error());
-          if (!existing->empty()) return Done{};
-          const auto made = session.generate(key);
-          if (!made) return Unexpected(made.error());
-          return Done{};
-        },
-        Code::token_suspect, is_pair ? pair_patience : std::chrono::milliseconds{}));
+    const auto create = [this_engine = engine_.get(), key,
+                         one_at_a_time = creating_](Session& session) -> Answer<Done> {
+      const std::lock_guard lock(*one_at_a_time);
+      auto existing = find_surely(*this_engine, session, key);
+      // A replica that is frozen while it makes a key must not hold up the others.
+      if (existing && !existing->empty() && this_engine->connection().is_shared())
+        existing = session.find_usable(key);
+      if (!existing) return Unexpected(existing.error());
+      if (existing->empty()) QUORATE_CHECK(session.generate(key));
+      return Done{};
+    };
+    const auto patience = is_pair ? pair_patience : std::chrono::milliseconds{};
+    QUORATE_CHECK(run<Done>(create, Code::token_suspect, patience));
     // What the node promises next rests on this key: it must outlast a power cut.
     return sync_token(engine_->connection().config().token_folder);
   }
 
   Status destroy_key(const KeyId& key) override {
     QUORATE_INVARIANT(key.kind != KeyKind::seal);
+    // A call that has missed its deadline goes on, and may still make this very key.
+    const bool was_call_late = engine_->has_late_call();
     if (key.kind == KeyKind::share) QUORATE_CHECK(destroy_resident(key));
-    if (sealing().shares == Sealing::Shares::seal_key) return is_well();
-    QUORATE_CHECK(run<Done>(
-        [this_engine = engine_.get(), key, creating = creating_](Session& session) -> Answer<Done> {
-          // A call that has missed its deadline goes on, and may make this very key.
-          const bool is_creating = !std::unique_lock(*creating, std::try_to_lock).owns_lock();
-          const auto found = find_surely(*this_engine, session, key);
-          if (!found) return Unexpected(found.error());
-          for (const ObjectHandle handle : *found) {
-            if (auto gone = session.destroy(handle); !gone) return gone;
-          }
-          this_engine->connection().forget_handles();
-          const auto left = session.find_all(key);
-          if (!left) return Unexpected(left.error());
-          if (!left->empty())
-            return problem(Remedy::report, "a destroyed key is still in the token");
-          if (is_creating) return problem(Remedy::report, "the token is still making a key");
-          return Done{};
-        }));
-    // Nobody asks for it again: a power cut must not bring it back.
-    return sync_token(engine_->connection().config().token_folder);
+    QUORATE_CHECK(sealing().shares == Sealing::Shares::seal_key ? is_well() : destroy_own(key));
+    if (was_call_late) return fail(Code::token_busy, "the token has not ended an earlier call");
+    return Done{};
   }
 
   Result<bool> has_key(const KeyId& key) override {
@@ -191,9 +170,8 @@ class TokenBackend final : public Backend, private ResidentShares {
       return true;
     }
     return run<bool>([this_engine = engine_.get(), key](Session& session) -> Answer<bool> {
-      const auto found = find_surely(*this_engine, session, key);
-      if (!found) return Unexpected(found.error());
-      return !found->empty();
+      QUORATE_TRY(const auto found, find_surely(*this_engine, session, key));
+      return !found.empty();
     });
   }
 
@@ -263,16 +241,29 @@ class TokenBackend final : public Backend, private ResidentShares {
     return !found.empty();
   }
 
+  Status destroy_own(const KeyId& key) {
+    const auto destroy = [this_engine = engine_.get(), key](Session& session) -> Answer<Done> {
+      QUORATE_TRY(const auto found, find_surely(*this_engine, session, key));
+      for (const ObjectHandle handle : found) QUORATE_CHECK(session.destroy(handle));
+      this_engine->connection().forget_handles();
+      QUORATE_TRY(const auto left, session.find_all(key));
+      if (!left.empty()) return problem(Remedy::report, "a destroyed key is still in the token");
+      return Done{};
+    };
+    QUORATE_CHECK(run<Done>(destroy));
+    // Nobody asks for it again: a power cut must not bring it back.
+    return sync_token(engine_->connection().config().token_folder);
+  }
+
   // Whatever the operator chooses today: the choice may have been another at the deal.
   Status destroy_resident(const KeyId& key) {
-    const Result<bool> was_there =
-        run<bool>([this_engine = engine_.get(), key](Session& session) -> Answer<bool> {
-          QUORATE_TRY(const bool is_removed, remove_resident(session, key));
-          if (!is_removed) QUORATE_CHECK(check_presence(*this_engine, session));
-          return is_removed;
-        });
-    if (!was_there) return Unexpected(was_there.error());
-    return *was_there ? sync_token(engine_->connection().config().token_folder) : Done{};
+    const auto remove = [this_engine = engine_.get(), key](Session& session) -> Answer<bool> {
+      QUORATE_TRY(const bool is_removed, remove_resident(session, key));
+      if (!is_removed) QUORATE_CHECK(check_presence(*this_engine, session));
+      return is_removed;
+    };
+    QUORATE_TRY(const bool was_there, run<bool>(remove));
+    return was_there ? sync_token(engine_->connection().config().token_folder) : Done{};
   }
 
   // What is left to ask where all is sealed under one key, which is there.

@@ -59,6 +59,11 @@ void Engine::stop() {
   if (all_ended) connection_.disconnect();
 }
 
+bool Engine::has_late_call() const {
+  const std::lock_guard lock(mutex_);
+  return lost_ > 0;
+}
+
 Health Engine::health() const {
   const std::lock_guard lock(mutex_);
   Health now = health_;

@@ -65,6 +65,7 @@ class Engine : public std::enable_shared_from_this<Engine> {
 
   [[nodiscard]] Status run(const std::shared_ptr<Job>& job);
   Health health() const;
+  bool has_late_call() const;  // one that was left behind, and has not returned
   void retry_now();
   Connection& connection() { return connection_; }
 

@@ -223,8 +223,11 @@ TEST_F(RootsOfReplicas, AKeyThatCouldNotBeDestroyedIsTriedAgainWithoutAnAsk) {
   mark(Mark::share_key_to_destroy, next_ceremony);
   connection_->fail_commit(TestConnection::Failed::stands);
   read_again();
-  ASSERT_TRUE(has(next_key));
+  connection_->fail_commit(TestConnection::Failed::stands);
   (void)root_after(1000);
+  (void)root_after(1000);
+  ASSERT_TRUE(has(next_key)) << "it rests after a second failure";
+  (void)root_after(15'000);
   EXPECT_FALSE(has(next_key));
   EXPECT_FALSE(ceremonies_.are_keys_left());
 }
