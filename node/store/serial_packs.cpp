@@ -1,7 +1,9 @@
 #include "node/store/serial_packs.h"
 
+#include <endian.h>
+
 #include <algorithm>
-#include <numeric>
+#include <cstring>
 
 #include "node/store/exactly.h"
 #include "proto/encoding/writer.h"
@@ -30,20 +32,13 @@ std::uint32_t as_end(std::int64_t time_s) {
   return static_cast<std::uint32_t>(std::min<std::int64_t>(time_s, UINT32_MAX));
 }
 
-// A layout::Reader takes several times as long.
-std::uint64_t number_in(ByteView bytes) {
-  return std::accumulate(bytes.begin(), bytes.end(), std::uint64_t{0},
-                         [](std::uint64_t high, std::uint8_t low) { return high << 8U | low; });
-}
-
-// Whether all parts of the packs are there, and the first end in `live`. What ends earlier is pruned.
-Result<std::pair<bool, std::uint32_t>> state_of(Database& database) {
-  QUORATE_TRY(
-      Query query,
-      database.query("SELECT count(*), (SELECT min(valid_before) FROM live) FROM sqlite_master"
-                     " WHERE name IN ('live_new', 'live_pack', 'live_added')"));
+// How many of the packs' three parts are there, and the first end in `live`. What ends earlier is pruned.
+Result<std::pair<std::int64_t, std::uint32_t>> state_of(Database& database) {
+  QUORATE_TRY(Query query, database.query("SELECT count(*), (SELECT min(valid_before) FROM live)"
+                                          " FROM sqlite_master WHERE name IN"
+                                          " ('live_new', 'live_pack', 'live_added')"));
   QUORATE_CHECK(query.step());
-  return std::pair(query.integer(0) == 3, as_end(query.is_null(1) ? INT64_MAX : query.integer(1)));
+  return std::pair(query.integer(0), as_end(query.is_null(1) ? INT64_MAX : query.integer(1)));
 }
 
 // A row has a root, and then either a serial and its end, or the entries of a pack and NULL.
@@ -55,9 +50,14 @@ Status scan(Query& query, std::uint32_t first, Take take) {
     QUORATE_TRY(const RootId root_id, exactly<32>(query.view(0)));
     if (!query.is_null(2)) entries.emplace_back(as_end(query.integer(2)), query.integer(1));
     ByteView rest = entries.empty() ? query.view(1) : ByteView();
-    for (; rest.size() >= 12; rest = rest.subspan(12))
-      entries.emplace_back(number_in(rest.first(4)), number_in(rest.subspan(4, 8)));
-    if (!rest.empty()) return fail(Code::io, "the database's table live_pack is damaged; drop it");
+    for (; rest.size() >= 12; rest = rest.subspan(12)) {
+      std::array<std::uint32_t, 3> words{};
+      std::memcpy(words.data(), rest.data(), sizeof words);
+      entries.emplace_back(be32toh(words[0]),
+                           std::uint64_t{be32toh(words[1])} << 32U | be32toh(words[2]));
+    }
+    if (!rest.empty())
+      return fail(Code::io, "a cache in the database is damaged: in sqlite3, DROP TABLE live_pack");
     std::erase_if(entries, [first](const Entry& entry) { return entry.first < first; });
     QUORATE_CHECK(take(root_id, entries));
   }
@@ -65,7 +65,7 @@ Status scan(Query& query, std::uint32_t first, Take take) {
 
 Status put(Database& database, const RootId& root_id, std::vector<Entry> entries) {
   if (entries.empty()) return Done{};
-  std::ranges::sort(entries);
+  std::ranges::nth_element(entries, entries.begin() + std::ssize(entries) / 2);
   layout::Writer out;
   for (const auto& [end, serial] : entries) out.u32(end).u64(serial);
   QUORATE_TRY(Query query, database.query("INSERT INTO live_pack VALUES (?1, ?2, ?3)"));
@@ -81,10 +81,9 @@ constexpr const char* all_packs =
 
 Result<Parts> read(Database& database) {
   QUORATE_TRY(const auto state, state_of(database));
-  const auto [has_packs, first] = state;
-  QUORATE_TRY(Query query, database.query(has_packs ? all_packs : all_rows));
+  QUORATE_TRY(Query query, database.query(state.first == 3 ? all_packs : all_rows));
   Parts all;
-  QUORATE_CHECK(scan(query, first, [&](const RootId& root_id, const std::vector<Entry>& entries) {
+  QUORATE_CHECK(scan(query, state.second, [&](const RootId& root_id, const auto& entries) {
     auto& parts = all[root_id];
     for (const auto& [end, serial] : entries) parts[serial >> 56U].push_back(serial);
     return Status(Done{});
@@ -94,14 +93,17 @@ Result<Parts> read(Database& database) {
 
 Status update(Database& database, std::size_t live_rows) {
   QUORATE_TRY(const auto state, state_of(database));
-  const auto [has_packs, first] = state;
+  const auto [parts, first] = state;
+  if (parts == 0 && live_rows < least_rows) return Done{};
+  const bool has_packs = parts == 3;
   if (!has_packs) {
-    if (live_rows < least_rows) return Done{};
     for (const char* sql : make_anew) QUORATE_CHECK(database.run(sql));
   }
-  // The packs that are written meanwhile are not due, so both statements mean the same ones.
+  // More than the busy roots add. Those that are written meanwhile are not due, so both statements mean
+  // the same ones.
   const std::string due =
-      " WHERE rowid IN (SELECT rowid FROM live_pack WHERE due < ?1 ORDER BY due LIMIT 4)";
+      " WHERE rowid IN (SELECT rowid FROM live_pack WHERE due < ?1 ORDER BY due"
+      " LIMIT (SELECT 3 + count(DISTINCT root_id) FROM live_new))";
   QUORATE_TRY(Query query, database.query(has_packs ? (all_packs + due).c_str() : all_rows));
   if (has_packs) query.bind(1, std::int64_t{first});
   std::map<RootId, std::vector<Entry>> packs;

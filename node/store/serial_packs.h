@@ -14,7 +14,7 @@
 
 namespace quorate::store::serial_packs {
 
-// By root and highest byte. Each part then fits the processor's cache, which makes sorting it quick.
+// By root and highest byte. One part fits the processor's cache, so it is quickly split into buckets.
 using Parts = std::map<ByteArray<32>, std::array<std::deque<std::uint64_t>, 256>>;
 
 // Every serial of `live`, and perhaps pruned ones that end no earlier than one that is there.

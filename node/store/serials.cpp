@@ -25,11 +25,6 @@ ByteArray<6> rest_of_serial(std::uint64_t serial) {
   return rest;
 }
 
-// A vector that doubles would waste up to half of the memory.
-void make_room_for_serial(std::vector<ByteArray<6>>& bucket) {
-  if (bucket.size() == bucket.capacity()) bucket.reserve(bucket.size() + bucket.size() / 16 + 4);
-}
-
 }  // namespace
 
 Serials::Bucket& Serials::bucket_of(const Id& root_id, std::uint64_t serial) {
@@ -44,21 +39,21 @@ bool Serials::is_live(const Id& root_id, std::uint64_t serial) const {
   const auto& buckets = set->second[byte_of_serial(serial, 0)];
   if (!buckets) return false;
   const Bucket& bucket = (*buckets)[byte_of_serial(serial, 1)];
-  return std::binary_search(bucket.begin(), bucket.end(), rest_of_serial(serial));
+  return std::ranges::find(bucket, rest_of_serial(serial)) != bucket.end();
 }
 
 void Serials::set_live(const Row& row, bool is_there) {
   Bucket& bucket = bucket_of(row.root_id, row.serial);
   const Rest rest = rest_of_serial(row.serial);
-  const auto place = std::lower_bound(bucket.begin(), bucket.end(), rest) - bucket.begin();
-  const bool was_there = place < std::ssize(bucket) && *(bucket.begin() + place) == rest;
-  if (was_there == is_there) return;
+  const auto place = std::ranges::find(bucket, rest);
+  if ((place != bucket.end()) == is_there) return;
   if (is_there) {
-    make_room_for_serial(bucket);
-    bucket.insert(bucket.begin() + place, rest);
+    // A vector that doubles would waste up to half of the memory.
+    if (bucket.size() == bucket.capacity()) bucket.reserve(bucket.size() + bucket.size() / 16 + 4);
+    bucket.push_back(rest);
     ++size_;
   } else {
-    bucket.erase(bucket.begin() + place);
+    bucket.erase(place);
     if (bucket.size() < bucket.capacity() / 4) bucket.shrink_to_fit();
     --size_;
   }
@@ -78,13 +73,11 @@ Status Serials::load() {
   std::array<std::vector<std::uint64_t>, 256> groups;  // of one part, each for a bucket
   for (auto& [root_id, parts] : all) {
     for (auto& part : parts) {
-      if (part.empty()) continue;
       size_ += part.size();
       for (const std::uint64_t serial : std::exchange(part, {}))
         groups[byte_of_serial(serial, 1)].push_back(serial);
       for (std::vector<std::uint64_t>& group : groups) {
         if (group.empty()) continue;
-        std::sort(group.begin(), group.end());
         Bucket& bucket = bucket_of(root_id, group.front());
         bucket.resize(group.size());
         std::ranges::transform(group, bucket.begin(), rest_of_serial);

@@ -45,7 +45,7 @@ class Serials {
   explicit Serials(Database& database, std::size_t most_in_memory = 10'500'000)
       : database_(database), most_in_memory_(most_in_memory) {}
 
-  // Reads `live`, which the first of the other calls would do otherwise. Not of a shared database.
+  // Fills the memory, as the first of the other calls would. In a transaction it also writes the packs.
   [[nodiscard]] Status load();
 
   struct Holder {
@@ -80,7 +80,7 @@ class Serials {
   [[nodiscard]] Status take_shared(const Certificate& certificate, const Id& request_id,
                                    std::uint64_t leaf);
 
-  // The two highest bytes of a serial choose a bucket, which holds the other six, sorted.
+  // The two highest bytes of a serial choose a bucket, which holds the other six, in any order.
   using Rest = ByteArray<6>;
   using Bucket = std::vector<Rest>;
   using Set = std::array<std::unique_ptr<std::array<Bucket, 256>>, 256>;

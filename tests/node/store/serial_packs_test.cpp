@@ -14,12 +14,12 @@ class SerialPacks : public WithStore {
   static constexpr std::size_t many = 70'000;
 
   Serials& serials() { return store_->verdicts().serials(); }
-  // One a second, of two roots. Most last an hour, some a year, and a few for ever.
+  // One a second. Most last an hour, some a year, and a few for ever.
   Serials::Certificate draw() {
     const std::uint64_t life = random_() % 100, now = noon + all_.size();
     const std::uint64_t end = life == 0 ? UINT64_MAX : now + (life < 10 ? 365 * 86'400 : 3600);
     return all_.emplace_back(Serials::Certificate{
-        {static_cast<std::uint8_t>(random_() % 2)}, random_() | Serials::first_derived, end});
+        {static_cast<std::uint8_t>(random_() % roots_)}, random_() | Serials::first_derived, end});
   }
   void issue(std::size_t count) {
     commit([&]() -> Status {
@@ -61,6 +61,7 @@ class SerialPacks : public WithStore {
     return query.integer(0);
   }
 
+  std::uint64_t roots_ = 2;
   std::uint64_t seed_ = 47;
   std::mt19937_64 random_{seed_};
   std::vector<Serials::Certificate> all_;
@@ -85,6 +86,25 @@ TEST_F(SerialPacks, AStartKnowsWhatWasTakenAndForgetsWhatWasPruned) {
   issue(25'000);
   EXPECT_LT(packed(), 2 * count("live"));
   restart();
+  EXPECT_EQ(wrong_answers(), 0);
+}
+
+TEST_F(SerialPacks, DoNotPileUpWithManyBusyRoots) {
+  roots_ = 20;
+  issue(many);
+  for (int round = 0; round < 20; ++round) {
+    prune_before(noon + all_.size());
+    issue(4093);
+  }
+  EXPECT_LT(packed(), 2 * count("live"));
+}
+
+TEST_F(SerialPacks, ATriggerWithoutItsTableDoesNotStopASmallNode) {
+  issue(many);
+  prune_before(noon + all_.size());
+  commit([&] { return database().run("DROP TABLE live_new"); });
+  restart();
+  issue(1);
   EXPECT_EQ(wrong_answers(), 0);
 }
 
