@@ -12,7 +12,7 @@ namespace {
 constexpr std::uint64_t ms_of_minute = 60'000;
 constexpr std::uint64_t ms_of_hour = 60 * ms_of_minute;
 constexpr std::uint64_t ms_of_day = 24 * ms_of_hour;
-// Each leaves up to four rows: about one slice.
+// Each leaves up to four rows.
 constexpr std::size_t asks_of_round = 200;
 // On a server a round costs a turn and its commit, even where it finds nothing to do.
 constexpr std::size_t asks_of_shared_round = 1000;
@@ -160,7 +160,9 @@ Result<bool> Upkeep::prune(const Time& time) {
   const std::uint64_t by_ms = QUORATE_PLANTED(prunes_by_clock) ? time.wall_ms : horizon_ms_;
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   const std::uint64_t changes = store_.database().total_changes();
-  QUORATE_TRY(const bool is_more, store_.verdicts().prune(by_ms / 1000, rows_of_slice));
+  // Asks that come one by one would notice a long slice. Large batches need one, to save syncs.
+  const std::size_t rows = is_shared() ? 1000 : std::clamp<std::size_t>(16 * batch_, 120, 1000);
+  QUORATE_TRY(const bool is_more, store_.verdicts().prune(by_ms / 1000, rows));
   const bool has_pruned = store_.database().total_changes() != changes;
   if (has_pruned) QUORATE_REACHED("upkeep: rows pruned");
   const bool is_stored = has_pruned || horizon_ms_ - stored_ms_ >= ms_of_hour;

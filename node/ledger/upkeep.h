@@ -58,7 +58,6 @@ class Upkeep {
     archive::State archive;
   };
 
-  static constexpr std::size_t rows_of_slice = 1000;
   static constexpr std::uint64_t large_database_bytes = 10'000'000'000;
   // How long replicas have to find that they can't read a new segment, before its rows are deleted.
   static constexpr std::int64_t wait_for_complaints_ms = 30'000;
@@ -78,7 +77,7 @@ class Upkeep {
   std::optional<std::string> warning_of_lowering() const;
 
   // A busy node does not wait for the next minute, so that its work is spread evenly.
-  void count_asks(std::size_t asks) { asks_ += asks; }
+  void count_asks(std::size_t asks) { asks_ += batch_ = asks; }
   // One slice of a few milliseconds, if any is due; not within a transaction. True: more is due.
   // What fails is among the faults(), and is tried again a minute later.
   bool work(const Time& time, const Ages& ages);
@@ -150,6 +149,7 @@ class Upkeep {
                               {Job::archiving, 60'000, true}}};
   std::size_t next_turn_ = 0;
   std::size_t asks_ = 0;     // since they last made jobs due
+  std::size_t batch_ = 64;   // asks in the last one
   std::uint64_t looks_ = 0;  // in the round that goes on
   bool has_erased_ = false;
   std::uint64_t database_bytes_ = 0;

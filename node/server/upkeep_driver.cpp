@@ -34,9 +34,10 @@ void UpkeepDriver::start(server::Worker& worker, Core& core, store::Database& da
 void UpkeepDriver::after_batch(const server::Worker::Served& served) {
   served_at_us_ = read_clock_us(CLOCK_MONOTONIC);
   work(1 + served.asks / asks_of_slice);
-  // Each emptying costs two syncs, so even a gap is not worth using for a few pages.
+  // Each emptying costs two syncs. But asks that come one by one would notice that of a long log.
   const int pages = store::Database::long_log_pages;
-  empty_log(served.do_others_wait ? pages : pages / 2);
+  recent_batch_ = std::max(served.asks, recent_batch_ * 7 / 8);
+  empty_log(served.do_others_wait ? pages : pages / (recent_batch_ < 4 ? 5 : 2));
   say_alarms_();
 }
 

@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t most_waiting = 512;  // as node/server has it
 constexpr std::size_t most_in_flight = 64;
 constexpr std::size_t batch_limit = 256;
-constexpr std::size_t asks_of_slice = 32;  // as node/server has it
+constexpr std::size_t asks_of_slice = 32;  // node/server has 64
 constexpr int usual_log_pages = 200;       // fewer than there, so that short runs come to it
 
 bool is_signing(const node::Ask& ask) {
