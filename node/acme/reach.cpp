@@ -73,14 +73,10 @@ std::vector<std::string> closed_networks(const probe::DnsSettings& dns) {
 }
 
 bool is_resolvable(const probe::DnsSettings& dns, std::string_view name) {
-  return !dns.resolvers.empty() || is_within(name, "localhost") ||
-         std::ranges::any_of(
-             dns.zones, [name](const probe::Zone& zone) { return is_within(name, zone.name); });
-}
-
-bool is_within(std::string_view name, std::string_view zone) {
-  return name.ends_with(zone) &&
-         (name.size() == zone.size() || name[name.size() - zone.size() - 1] == '.');
+  return !dns.resolvers.empty() || probe::is_within(name, "localhost") ||
+         std::ranges::any_of(dns.zones, [name](const probe::Zone& zone) {
+           return probe::is_within(name, zone.name);
+         });
 }
 
 }  // namespace quorate::validation

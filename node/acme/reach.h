@@ -28,7 +28,4 @@ std::vector<std::string> closed_networks(const probe::DnsSettings& dns);
 // Whether a resolver, a zone or the built-in `localhost` answers for the name.
 bool is_resolvable(const probe::DnsSettings& dns, std::string_view name);
 
-// Whether the name is the zone's own, or below it.
-bool is_within(std::string_view name, std::string_view zone);
-
 }  // namespace quorate::validation

@@ -19,11 +19,6 @@ constexpr std::uint16_t recursion_desired = 0x0100;
 // As long as libunbound waits for a server that it does not know. A slower one is then asked by libunbound.
 constexpr std::uint32_t reply_timeout_ms = 376;
 
-// The root is "".
-bool lies_in(const std::string& name, const std::string& zone) {
-  return zone.empty() || ("." + name).ends_with("." + zone);
-}
-
 // Without EDNS, so that no answer comes in fragments.
 Bytes packet_of(const probe::Query& query, std::uint16_t id, std::uint16_t flags) {
   layout::Writer out;
@@ -50,7 +45,8 @@ std::optional<probe::Answer> answer_in(ns_msg& reply, const probe::Query& query)
   }
   // An empty answer without its zone's SOA may be a referral, and is left to libunbound.
   const bool is_denial = records.empty() && ns_parserr(&reply, ns_s_ns, 0, &record) == 0 &&
-                         record.type == ns_t_soa && lies_in(query.name, in_lower_case(record.name));
+                         record.type == ns_t_soa &&
+                         probe::is_within(query.name, in_lower_case(record.name));
   const int code = ns_msg_getflag(reply, ns_f_rcode);
   const bool is_plain =
       code == ns_r_noerror ? is_denial || !records.empty() : code == ns_r_nxdomain && is_denial;
@@ -63,11 +59,12 @@ std::optional<probe::Answer> answer_in(ns_msg& reply, const probe::Query& query)
 std::optional<probe::Answer> ask_plainly(const probe::Query& query, const Deadline& deadline) {
   const probe::Zone* zone = nullptr;
   for (const probe::Zone& one : query.dns.zones) {
-    if (lies_in(query.name, one.name) && (zone == nullptr || lies_in(one.name, zone->name)))
+    if (probe::is_within(query.name, one.name) &&
+        (zone == nullptr || probe::is_within(one.name, zone->name)))
       zone = &one;
   }
   const auto& servers = zone != nullptr ? zone->servers : query.dns.resolvers;
-  if (servers.empty() || !query.dns.anchors.empty() || lies_in(query.name, "localhost"))
+  if (servers.empty() || !query.dns.anchors.empty() || probe::is_within(query.name, "localhost"))
     return std::nullopt;
   const auto& server = servers[randombytes_uniform(static_cast<std::uint32_t>(servers.size()))];
   const auto id = static_cast<std::uint16_t>(randombytes_random());

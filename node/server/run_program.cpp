@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -12,7 +11,7 @@
 #include <cerrno>
 #include <system_error>
 
-#include "platform/os/open_file.h"
+#include "platform/os/spawning.h"
 #include "platform/text/utf8.h"
 
 namespace quorate::notify {
@@ -21,43 +20,15 @@ namespace {
 constexpr std::size_t output_kept = 512;
 constexpr int between_looks_ms = 20;
 
-std::vector<char*> pointers_to(std::vector<std::string>& texts) {
-  std::vector<char*> out;
-  out.reserve(texts.size() + 1);
-  for (std::string& text : texts) out.push_back(text.data());
-  out.push_back(nullptr);
-  return out;
-}
-
 // 0, or why it did not start.
 int spawn(Program& program, const OpenFile& input, const OpenFile& output, pid_t& child) {
-  posix_spawn_file_actions_t actions;
-  posix_spawnattr_t attributes;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawnattr_init(&attributes);
-  sigset_t signals;
-  ::sigemptyset(&signals);
-  ::posix_spawnattr_setsigmask(&attributes, &signals);
-  ::sigfillset(&signals);
-  ::posix_spawnattr_setsigdefault(&attributes, &signals);
-  ::posix_spawnattr_setflags(&attributes,
-                             POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
-  // Sockets and a PKCS#11 module's files are not all closed on exec.
-  const bool is_prepared =
-      ::posix_spawn_file_actions_adddup2(&actions, input.number(), STDIN_FILENO) == 0 &&
-      ::posix_spawn_file_actions_adddup2(&actions, output.number(), STDOUT_FILENO) == 0 &&
-      ::posix_spawn_file_actions_adddup2(&actions, output.number(), STDERR_FILENO) == 0 &&
-      ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1) == 0 &&
-      ::posix_spawn_file_actions_addchdir_np(&actions, program.directory.c_str()) == 0;
+  process::Spawning spawning;
+  spawning.give(input, STDIN_FILENO);
+  spawning.give(output, STDOUT_FILENO);
+  spawning.give(output, STDERR_FILENO);
   program.variables.emplace_back("PATH=/usr/local/bin:/usr/bin:/bin");
   program.variables.emplace_back("LANG=C.UTF-8");
-  const int error = is_prepared ? ::posix_spawnp(&child, program.words.front().c_str(), &actions,
-                                                 &attributes, pointers_to(program.words).data(),
-                                                 pointers_to(program.variables).data())
-                                : ENOMEM;
-  ::posix_spawn_file_actions_destroy(&actions);
-  ::posix_spawnattr_destroy(&attributes);
-  return error;
+  return spawning.run_apart(program.words, program.variables, program.directory.c_str(), child);
 }
 
 // The rest is read too, and dropped, so that a program that prints much does not block.

@@ -58,6 +58,21 @@ int Spawning::run_shell(const std::string& command, std::vector<std::string> env
                        pointers_to(environment).data());
 }
 
+int Spawning::run_apart(std::vector<std::string> words, std::vector<std::string> environment,
+                        const char* folder, pid_t& child) {
+  sigset_t all;
+  ::sigfillset(&all);
+  ::posix_spawnattr_setsigdefault(&attributes_, &all);
+  ::posix_spawnattr_setflags(&attributes_,
+                             POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
+  // Sockets and a PKCS#11 module's files are not all closed on exec.
+  if (::posix_spawn_file_actions_addclosefrom_np(&actions_, STDERR_FILENO + 1) != 0 ||
+      ::posix_spawn_file_actions_addchdir_np(&actions_, folder) != 0)
+    return ENOMEM;
+  return ::posix_spawnp(&child, words.front().c_str(), &actions_, &attributes_,
+                        pointers_to(words).data(), pointers_to(environment).data());
+}
+
 std::optional<int> wait_for(pid_t child) {
   int status = 0;
   while (::waitpid(child, &status, 0) < 0) {

@@ -31,6 +31,9 @@ class Spawning {
   int run(std::vector<std::string> words, pid_t& child);
   // `sh -c command`, in this environment.
   int run_shell(const std::string& command, std::vector<std::string> environment, pid_t& child);
+  // As run(), in this environment and folder, in a session of its own, and with no other descriptors.
+  int run_apart(std::vector<std::string> words, std::vector<std::string> environment,
+                const char* folder, pid_t& child);
 
  private:
   posix_spawn_file_actions_t actions_{};

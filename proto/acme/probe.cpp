@@ -148,6 +148,10 @@ bool is_dns_name(std::string_view text) {
          });
 }
 
+bool is_within(std::string_view name, std::string_view zone) {
+  return zone.empty() || name == zone || name.ends_with("." + std::string(zone));
+}
+
 const Endpoint* destination(const Probe& probe) {
   if (const auto* get = std::get_if<Get>(&probe.what)) return &get->to;
   const auto* handshake = std::get_if<Handshake>(&probe.what);

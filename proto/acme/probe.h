@@ -42,6 +42,8 @@ std::string address_text(ByteView address);
 
 // At most 253 lower-case letters, digits, hyphens, underscores and dots, in labels of 1 to 63.
 bool is_dns_name(std::string_view text);
+// Whether the name is the zone's own, or below it. The root is "".
+bool is_within(std::string_view name, std::string_view zone);
 
 struct Zone {
   std::string name;
