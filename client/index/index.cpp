@@ -11,7 +11,6 @@
 #include <algorithm>
 #include <bit>
 #include <chrono>
-#include <cstring>
 #include <unordered_map>
 
 #include "proto/encoding/sha256.h"
@@ -42,12 +41,6 @@ std::uint32_t tag_of(const IndexKey& key, const trust::Term& term) {
 
 // The factor is odd, so no two records of a file have the same.
 std::uint32_t tag_of_record(std::uint32_t number) { return number * 0x9e3779b1U << 4U; }
-
-std::uint32_t first_bytes(const Hash& hash) {
-  std::uint32_t first = 0;
-  std::memcpy(&first, hash.data(), sizeof first);
-  return first;
-}
 
 std::uint64_t short_time(std::uint64_t time_s) {
   return std::min<std::uint64_t>(time_s, UINT32_MAX);
@@ -100,7 +93,8 @@ class Index::Builder {
     const Hash hash = record::leaf_hash(*leaf);
     frontier.add(hash);
     offset += sizeof(std::uint32_t);
-    rows.add({tag_of_record(number) | leaf_sort, first_bytes(hash), offset << 16U | leaf->size()});
+    rows.add({tag_of_record(number) | leaf_sort, stored_at<std::uint32_t>(hash, 0),
+              offset << 16U | leaf->size()});
     offset += leaf->size();
     const Result<record::Leaf> decoded = record::decode_leaf(*leaf);
     return decoded ? add_record(number, decoded->record, rows) : Done{};
@@ -283,8 +277,7 @@ Status Index::check(const Replica& replica) {
 Status Index::read_bucket(const IndexFile& file, std::uint32_t tag,
                           const IndexFile::TakeRow& take) const {
   constexpr std::uint64_t usual_rows = 64;
-  constexpr std::uint64_t rows_for_a_record =
-      500;  // take about as long as searching it without an index
+  constexpr std::uint64_t rows_for_a_record = 500;  // take as long as reading it without an index
   std::uint64_t rows = 0;
   QUORATE_CHECK(file.read_bucket(tag, [&](const IndexRow& row) {
     ++rows;
@@ -337,7 +330,7 @@ Result<Bytes> Index::read_leaf(std::uint32_t number, Texts& texts) const {
   for (const IndexRow& row : rows) {
     if (row.tag == (tag | leaf_sort)) {
       QUORATE_TRY(leaf, leaves_.read_at(row.value >> 16U, row.value & UINT16_MAX));
-      if (first_bytes(record::leaf_hash(*leaf)) != row.number) return changed();
+      if (stored_at<std::uint32_t>(record::leaf_hash(*leaf), 0) != row.number) return changed();
     } else {
       if (row.value > texts_size_ || row.number > texts_size_ - row.value) return changed();
       QUORATE_TRY(const Bytes stretch, texts_->read_at(row.value, row.number));

@@ -2,7 +2,6 @@
 
 #include <sodium.h>
 
-#include <cstring>
 #include <numeric>
 
 namespace quorate::audit {
@@ -16,13 +15,6 @@ template <typename T>
 ByteView as_stored(const T& value) {
   static_assert(std::has_unique_object_representations_v<T>);
   return {reinterpret_cast<const std::uint8_t*>(&value), sizeof(T)};
-}
-
-template <typename T>
-T stored_at(ByteView bytes, std::size_t offset) {
-  T value;
-  std::memcpy(&value, bytes.subspan(offset, sizeof(T)).data(), sizeof(T));
-  return value;
 }
 
 std::uint64_t count_buckets(const IndexHead& head) { return head.rows / 16 + 1; }

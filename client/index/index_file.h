@@ -8,6 +8,7 @@
 #pragma once
 
 #include <array>
+#include <cstring>
 #include <functional>
 #include <vector>
 
@@ -19,6 +20,13 @@ namespace quorate::audit {
 using IndexKey = ByteArray<16>;
 // SipHash.
 std::uint64_t keyed_hash(const IndexKey& key, ByteView bytes);
+
+template <typename T>
+T stored_at(ByteView bytes, std::size_t offset) {
+  T value;
+  std::memcpy(&value, bytes.subspan(offset, sizeof(T)).data(), sizeof(T));
+  return value;
+}
 
 struct IndexRow {
   std::uint32_t tag;  // all but its lowest four bits choose the bucket

@@ -351,7 +351,9 @@ class Pulling {
     client_.observer().warn(
         "searches will be slow, since the ledger of " + replica.node() +
         " has no index: " + opened.error().message +
-        ". Check that the disk has room, and that you can write to audit/index in the home");
+        (opened.error().code == Code::io
+             ? ". Check that the disk has room, and that you can write to audit/index in the home"
+             : ". `quorate audit verify` checks the copy"));
   }
 
   // After the ledgers, so that every epoch which they name is known.

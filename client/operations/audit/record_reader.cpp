@@ -5,13 +5,6 @@
 namespace quorate::operations {
 namespace {
 
-std::vector<const audit::Replica*> addresses_of(const std::vector<audit::Replica>& copies) {
-  std::vector<const audit::Replica*> all;
-  all.reserve(copies.size());
-  for (const audit::Replica& copy : copies) all.push_back(&copy);
-  return all;
-}
-
 void tell_progress(const Client& client, const char* verb, const audit::Replica& copy,
                    std::uint64_t done) {
   client.observer().progress(verb + copy.node() + ": " + std::to_string(done) + " of " +
@@ -29,17 +22,11 @@ ChooseRecords records_with(trust::Query query) {
   return [wanted = std::move(query)](const trust::Select& select) { return select(wanted, {}); };
 }
 
-RecordReader::RecordReader(const Client& client, const std::vector<audit::Replica>& copies,
-                           const ChooseRecords& choose)
-    : RecordReader(client, addresses_of(copies), choose) {}
-
-RecordReader::RecordReader(const Client& client, std::vector<const audit::Replica*> copies,
-                           const ChooseRecords& choose)
+RecordReader::RecordReader(const Client& client, const Copies& copies, const ChooseRecords& choose)
     : client_(client) {
-  std::erase_if(copies, [](const audit::Replica* copy) { return !copy->is_pulled(); });
   const auto select_in_all = [&](const trust::Query& query,
                                  const trust::SeeSelected& see) -> Status {
-    for (const audit::Replica* copy : copies) QUORATE_CHECK(select(*copy, query, see));
+    for (const audit::Replica& copy : copies) QUORATE_CHECK(select(copy, query, see));
     return Done{};
   };
   if (!choose(select_in_all)) chosen_.clear();
@@ -47,6 +34,7 @@ RecordReader::RecordReader(const Client& client, std::vector<const audit::Replic
 
 Status RecordReader::select(const audit::Replica& copy, const trust::Query& query,
                             const trust::SeeSelected& see) {
+  if (!copy.is_pulled()) return Done{};
   const auto add_found = [&](Chosen& chosen) -> Status {
     QUORATE_TRY(const audit::Numbers found, chosen.index.find(query));
     audit::Numbers all;

@@ -17,11 +17,12 @@ ChooseRecords records_with(trust::Query query);
 
 class RecordReader {
  public:
+  using Copies = std::vector<std::reference_wrapper<const audit::Replica>>;
   // Checks each record that is chosen, and makes a damaged index anew. The copies must outlive it.
-  RecordReader(const Client& client, std::vector<const audit::Replica*> copies,
-               const ChooseRecords& choose);
+  RecordReader(const Client& client, const Copies& copies, const ChooseRecords& choose);
   RecordReader(const Client& client, const std::vector<audit::Replica>& copies,
-               const ChooseRecords& choose);
+               const ChooseRecords& choose)
+      : RecordReader(client, Copies(copies.begin(), copies.end()), choose) {}
 
   // If not, nothing has checked the records against the copies' checkpoints.
   bool is_indexed() const { return !chosen_.empty(); }

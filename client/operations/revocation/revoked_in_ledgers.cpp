@@ -81,8 +81,8 @@ bool LedgerLookUp::are_short(const std::vector<driver::NodeDescription>& answers
 
 trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled, const ChooseRecords& choose) {
   const auto all = std::make_shared<LedgerCopies>(all_ledger_copies(client_));
-  std::vector<const audit::Replica*> replicas;
-  for (const LedgerCopy& copy : all->opened) replicas.push_back(&copy.replica);
+  RecordReader::Copies replicas;
+  for (const LedgerCopy& copy : all->opened) replicas.emplace_back(copy.replica);
   const auto reader = std::make_shared<RecordReader>(client_, replicas, choose);
   if (!reader->is_indexed()) check_all_records(*all);
   for (const std::string& line : all->damaged) warn_once(line);
