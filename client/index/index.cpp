@@ -21,7 +21,7 @@ namespace {
 
 using trust::Field;
 
-constexpr std::string_view index_version = "quorate audit index 1";
+constexpr std::string_view index_version = "quorate audit index 2";
 constexpr std::uint32_t sort_bits = 15;
 constexpr std::uint32_t leaf_sort = 14;
 constexpr std::uint32_t texts_sort = 15;
@@ -35,12 +35,14 @@ std::uint32_t short_hash(const IndexKey& key, std::string_view text) {
   return static_cast<std::uint32_t>(keyed_hash(key, bytes_of(text)));
 }
 
-std::uint32_t tag_of(const IndexKey& key, const trust::Term& term) {
-  return (short_hash(key, term.value) & ~sort_bits) | static_cast<std::uint32_t>(term.field);
-}
-
 // The factor is odd, so no two records of a file have the same.
 std::uint32_t tag_of_record(std::uint32_t number) { return number * 0x9e3779b1U << 4U; }
+
+// Terms of different fields may have the same value, and must not share a bucket for that.
+std::uint32_t tag_of(const IndexKey& key, const trust::Term& term) {
+  const auto field = static_cast<std::uint32_t>(term.field);
+  return ((short_hash(key, term.value) & ~sort_bits) + tag_of_record(field)) | field;
+}
 
 std::uint64_t short_time(std::uint64_t time_s) {
   return std::min<std::uint64_t>(time_s, UINT32_MAX);

@@ -139,6 +139,15 @@ TEST_F(IndexTest, GivesUpOnALedgerThatWouldTakeQuadraticTime) {
   EXPECT_EQ(index.read(all, [](const auto&...) {}).error().code, Code::too_large);
 }
 
+// Every record has a time, and every search looks for the background.
+TEST_F(IndexTest, ARareTermIsNotInTheBucketOfAFrequentOneWithTheSameValue) {
+  const record::Verdict verdict = testing::an_approval(testing::hash_of(1), testing::hash_of(3));
+  for (int i = 0; i < 3000; ++i) alpha.add(verdict, testing::noon_ms);
+  pull({});
+  const Index index = Index::open(copy()).value();
+  for (int i = 0; i < 3000; ++i) ASSERT_TRUE(index.find({{{Field::background}}}).has_value()) << i;
+}
+
 TEST_F(IndexTest, NoticesARecordThatHasChangedAndIsNotMadeOfSuchACopy) {
   pull({"alice"});
   ASSERT_THAT(records_of("alice"), ElementsAre(1));
