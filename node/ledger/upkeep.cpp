@@ -161,7 +161,7 @@ Result<bool> Upkeep::prune(const Time& time) {
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   const std::uint64_t changes = store_.database().total_changes();
   // Asks that come one by one would notice a long slice. Large batches need one, to save syncs.
-  const std::size_t rows = is_shared() ? 1000 : std::clamp<std::size_t>(16 * batch_, 120, 1000);
+  const std::size_t rows = is_shared() ? 1000 : std::clamp<std::size_t>(48 * batch_, 120, 1000);
   QUORATE_TRY(const bool is_more, store_.verdicts().prune(by_ms / 1000, rows));
   const bool has_pruned = store_.database().total_changes() != changes;
   if (has_pruned) QUORATE_REACHED("upkeep: rows pruned");
