@@ -38,21 +38,31 @@ Spawning::~Spawning() {
   ::posix_spawnattr_destroy(&attributes_);
 }
 
+void Spawning::keep_first(int error) {
+  if (error_ == 0) error_ = error;
+}
+
 void Spawning::give(const OpenFile& file, int as) {
-  ::posix_spawn_file_actions_adddup2(&actions_, file.number(), as);
+  keep_first(::posix_spawn_file_actions_adddup2(&actions_, file.number(), as));
 }
 
 void Spawning::give_no_input() {
-  ::posix_spawn_file_actions_addopen(&actions_, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  keep_first(::posix_spawn_file_actions_addopen(&actions_, STDIN_FILENO, "/dev/null", O_RDONLY, 0));
+}
+
+int Spawning::start(std::vector<std::string>& words, char* const* environment, pid_t& child) {
+  if (error_ != 0) return error_;
+  return ::posix_spawnp(&child, words.front().c_str(), &actions_, &attributes_,
+                        pointers_to(words).data(), environment);
 }
 
 int Spawning::run(std::vector<std::string> words, pid_t& child) {
-  return ::posix_spawnp(&child, words.front().c_str(), &actions_, &attributes_,
-                        pointers_to(words).data(), environ);
+  return start(words, environ, child);
 }
 
 int Spawning::run_shell(const std::string& command, std::vector<std::string> environment,
                         pid_t& child) {
+  if (error_ != 0) return error_;
   std::vector<std::string> words = {"sh", "-c", command};
   return ::posix_spawn(&child, "/bin/sh", &actions_, &attributes_, pointers_to(words).data(),
                        pointers_to(environment).data());
@@ -66,11 +76,9 @@ int Spawning::run_apart(std::vector<std::string> words, std::vector<std::string>
   ::posix_spawnattr_setflags(&attributes_,
                              POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
   // Sockets and a PKCS#11 module's files are not all closed on exec.
-  if (::posix_spawn_file_actions_addclosefrom_np(&actions_, STDERR_FILENO + 1) != 0 ||
-      ::posix_spawn_file_actions_addchdir_np(&actions_, folder) != 0)
-    return ENOMEM;
-  return ::posix_spawnp(&child, words.front().c_str(), &actions_, &attributes_,
-                        pointers_to(words).data(), pointers_to(environment).data());
+  keep_first(::posix_spawn_file_actions_addclosefrom_np(&actions_, STDERR_FILENO + 1));
+  keep_first(::posix_spawn_file_actions_addchdir_np(&actions_, folder));
+  return start(words, pointers_to(environment).data(), child);
 }
 
 std::optional<int> wait_for(pid_t child) {

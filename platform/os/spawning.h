@@ -24,6 +24,7 @@ class Spawning {
   Spawning& operator=(const Spawning&) = delete;
   ~Spawning();
 
+  // If one of these fails, no program starts.
   void give(const OpenFile& file, int as);
   void give_no_input();
 
@@ -36,8 +37,12 @@ class Spawning {
                 const char* folder, pid_t& child);
 
  private:
+  void keep_first(int error);
+  int start(std::vector<std::string>& words, char* const* environment, pid_t& child);
+
   posix_spawn_file_actions_t actions_{};
   posix_spawnattr_t attributes_{};
+  int error_ = 0;
 };
 
 // Until it has ended: its status as waitpid() has it, or none where that fails.

@@ -1,31 +1,22 @@
 #include "client/gateway/server/check_sshd.h"
 
-#include <spawn.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdio>
-#include <memory>
 #include <system_error>
 
 #include "client/gateway/server/doors.h"
-#include "platform/os/open_file.h"
+#include "platform/os/spawning.h"
 #include "platform/text/settings.h"
 
 namespace quorate::gateway {
 namespace {
 
-// Without a name, and gone with its last reader. Not a pipe: of two neither side can then fill one
-// while the other is waited for.
-using File = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
-
-File nameless_file() { return {std::tmpfile(), &std::fclose}; }
-
-Result<std::string> written_to(std::FILE* file) {
-  const OpenFile copy(::dup(::fileno(file)));
-  ::lseek(copy.number(), 0, SEEK_SET);
-  return read_all(copy, "what `sshd -T` says", 4 * settings::file_limit);
+Result<std::string> written_to(const OpenFile& file) {
+  ::lseek(file.number(), 0, SEEK_SET);
+  return read_all(file, "what `sshd -T` says", 4 * settings::file_limit);
 }
 
 std::string last_line(std::string text) {
@@ -38,36 +29,27 @@ struct Said {
   std::string err;
 };
 
-Result<Said> run_sshd(std::vector<std::string> words) {
-  const File out = nameless_file();
-  const File err = nameless_file();
-  if (!out || !err) {
+Result<Said> run_sshd(const std::vector<std::string>& words) {
+  // Not pipes: it could fill one while we wait for the other.
+  const OpenFile out(::memfd_create("out", MFD_CLOEXEC));
+  const OpenFile err(::memfd_create("err", MFD_CLOEXEC));
+  if (out.number() < 0 || err.number() < 0) {
     return fail(Code::io, "no temporary file: " + std::generic_category().message(errno));
   }
-  std::vector<char*> arguments;
-  arguments.reserve(words.size() + 1);
-  for (std::string& word : words) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", 0, 0);
-  ::posix_spawn_file_actions_adddup2(&actions, ::fileno(out.get()), STDOUT_FILENO);
-  ::posix_spawn_file_actions_adddup2(&actions, ::fileno(err.get()), STDERR_FILENO);
+  process::Spawning spawning;
+  spawning.give_no_input();
+  spawning.give(out, STDOUT_FILENO);
+  spawning.give(err, STDERR_FILENO);
   pid_t child = -1;
-  const int error =
-      ::posix_spawn(&child, arguments.front(), &actions, nullptr, arguments.data(), environ);
-  ::posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) {
+  if (const int error = spawning.run(words, child); error != 0) {
     return fail(Code::tool_failed,
                 "can't run " + words.front() + ": " + std::generic_category().message(error));
   }
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
+  const std::optional<int> status = process::wait_for(child);
   Said said;
-  QUORATE_TRY(said.out, written_to(out.get()));
-  QUORATE_TRY(said.err, written_to(err.get()));
-  if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return said;
+  QUORATE_TRY(said.out, written_to(out));
+  QUORATE_TRY(said.err, written_to(err));
+  if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return said;
   return fail(Code::tool_failed, "`sshd -T` says: " + last_line(said.err) +
                                      (::geteuid() == 0 ? "" : " (only root may ask it)"));
 }
@@ -110,7 +92,7 @@ Result<SshdChecked> check_sshd(const SshdAsked& asked) {
     words.insert(words.end(), {"-C", connection});
     about += (about.empty() ? " for " : ",") + connection;
   }
-  QUORATE_TRY(Said said, run_sshd(std::move(words)));
+  QUORATE_TRY(Said said, run_sshd(words));
   std::error_code unknown;
   const SshdCommand command{std::filesystem::read_symlink("/proc/self/exe", unknown), asked.socket};
   QUORATE_TRY(const SshdFindings found,
