@@ -112,6 +112,7 @@ class Core {
   // batches, and at least once a minute.
   bool tidy_up(const Now& now);
   Upkeep::Figures storage() { return upkeep_.figures(); }
+  std::size_t recent_batch() const { return upkeep_.recent_batch(); }
 
   // As handle(), for one Stamp or Look. It leaves out what time alone brings, which may write.
   std::optional<Answer> handle_acme(const Asked& asked, const Now& now);

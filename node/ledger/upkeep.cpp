@@ -16,6 +16,7 @@ constexpr std::uint64_t ms_of_day = 24 * ms_of_hour;
 constexpr std::size_t asks_of_round = 200;
 // On a server a round costs a turn and its commit, even where it finds nothing to do.
 constexpr std::size_t asks_of_shared_round = 1000;
+constexpr std::size_t rows_of_slice = 1000;
 constexpr std::int64_t rest_ms = 1000;
 constexpr std::uint64_t segments_of_round = 64;
 
@@ -77,6 +78,11 @@ Status Upkeep::read_again() {
   }
   stored_ms_ = *stored;
   return Done{};
+}
+
+void Upkeep::count_asks(std::size_t asks) {
+  asks_ += asks;
+  recent_batch_ = std::max(asks, recent_batch_ * 7 / 8);
 }
 
 void Upkeep::mark_due(const Time& time) {
@@ -161,7 +167,8 @@ Result<bool> Upkeep::prune(const Time& time) {
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   const std::uint64_t changes = store_.database().total_changes();
   // Asks that come one by one would notice a long slice. Large batches need one, to save syncs.
-  const std::size_t rows = is_shared() ? 1000 : std::clamp<std::size_t>(48 * batch_, 120, 1000);
+  const std::size_t rows =
+      is_shared() ? rows_of_slice : std::clamp<std::size_t>(48 * recent_batch_, 120, rows_of_slice);
   QUORATE_TRY(const bool is_more, store_.verdicts().prune(by_ms / 1000, rows));
   const bool has_pruned = store_.database().total_changes() != changes;
   if (has_pruned) QUORATE_REACHED("upkeep: rows pruned");

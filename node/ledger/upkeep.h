@@ -77,7 +77,9 @@ class Upkeep {
   std::optional<std::string> warning_of_lowering() const;
 
   // A busy node does not wait for the next minute, so that its work is spread evenly.
-  void count_asks(std::size_t asks) { asks_ += batch_ = asks; }
+  void count_asks(std::size_t asks);
+  // The asks of the largest recent batch. The figure fades with each smaller one.
+  std::size_t recent_batch() const { return recent_batch_; }
   // One slice of a few milliseconds, if any is due; not within a transaction. True: more is due.
   // What fails is among the faults(), and is tried again a minute later.
   bool work(const Time& time, const Ages& ages);
@@ -148,8 +150,8 @@ class Upkeep {
                               {Job::erasing, 60'000, true},
                               {Job::archiving, 60'000, true}}};
   std::size_t next_turn_ = 0;
+  std::size_t recent_batch_ = 64;
   std::size_t asks_ = 0;     // since they last made jobs due
-  std::size_t batch_ = 64;   // asks in the last one
   std::uint64_t looks_ = 0;  // in the round that goes on
   bool has_erased_ = false;
   std::uint64_t database_bytes_ = 0;

@@ -36,8 +36,7 @@ void UpkeepDriver::after_batch(const server::Worker::Served& served) {
   work(1 + served.asks / asks_of_slice);
   // Each emptying costs two syncs. But asks that come one by one would notice that of a long log.
   const int pages = store::Database::long_log_pages;
-  recent_batch_ = std::max(served.asks, recent_batch_ * 7 / 8);
-  empty_log(served.do_others_wait ? pages : pages / (recent_batch_ < 4 ? 5 : 2));
+  empty_log(served.do_others_wait ? pages : pages / (core_->recent_batch() < 4 ? 5 : 2));
   say_alarms_();
 }
 

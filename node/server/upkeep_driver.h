@@ -38,7 +38,6 @@ class UpkeepDriver {
   store::Database* database_ = nullptr;
   std::function<void()> say_alarms_;
   bool is_more_due_ = false;
-  std::size_t recent_batch_ = 0;   // the asks of the largest, fading
   std::int64_t served_at_us_ = 0;  // on the monotonic clock, as the next
   std::int64_t rests_until_us_ = 0;
 };

@@ -170,6 +170,29 @@ TEST_F(AgingTest, UpkeepLooksAtOneSegmentASliceAndAtAllInARound) {
   }
 }
 
+TEST_F(AgingTest, PruningKeepsUpWithLargeBatchesThatAlternateWithSingleAsks) {
+  store::Store& store = node_.store();
+  store::Transaction transaction = store.begin().value();
+  for (std::uint8_t high = 0; high < 20; ++high) {
+    for (std::uint8_t low = 0; low < 100; ++low)
+      ASSERT_TRUE(store.verdicts().spend(1, {high, low}));
+  }
+  ASSERT_TRUE(transaction.commit());
+  const auto rows_pruned_after = [&](const std::vector<std::size_t>& batches) {
+    const node::Upkeep::Time time{30 * a_day_ms, 0};
+    node::Upkeep upkeep(store, node_.ledger(), testing::segments_of_16);
+    EXPECT_TRUE(upkeep.load(time, node::Upkeep::Vouched::yes));
+    for (const std::size_t asks : batches) upkeep.count_asks(asks);
+    const std::uint64_t before = store.database().total_changes();
+    upkeep.work(time, {});
+    return store.database().total_changes() - before;
+  };
+  EXPECT_GT(rows_pruned_after({1, 63, 1}), 64U) << "each ask spends a nonce";
+  const std::uint64_t short_slice = rows_pruned_after(std::vector<std::size_t>(40, 1));
+  EXPECT_GT(short_slice, 4U);
+  EXPECT_LT(short_slice, 64U) << "single asks wait for short slices only";
+}
+
 TEST_F(AgingTest, ErasedTextsLeaveTheFilesAlsoOnceKeepTextsIsOff) {
   live_days(node_, 20);
   ASSERT_TRUE(archive_before(1000) && age_out_before(2));
