@@ -15,7 +15,7 @@ namespace quorate::trust {
 namespace {
 
 constexpr std::string_view erased_serial = "serial";
-constexpr std::size_t most_ids = 500'000;  // of selected requests, which a search holds in memory
+constexpr std::size_t most_requests = 500'000;  // a search holds their ids in memory
 
 std::string as_term(ByteView bytes) { return std::string(text_of(bytes)); }
 
@@ -89,10 +89,10 @@ class RequestSelector {
     Query requests;
     QUORATE_CHECK(select_(query, [&](const record::Record& record, const FindText&) {
       const auto* verdict = std::get_if<record::Verdict>(&record.body);
-      if (verdict != nullptr && ids_.size() < most_ids && ids_.insert(verdict->request_id).second)
+      if (verdict != nullptr && !is_full() && ids_.insert(verdict->request_id).second)
         requests.terms.insert({Field::request, request_term(verdict->request_id)});
     }));
-    if (ids_.size() >= most_ids) return fail(Code::too_large, "too many requests are selected");
+    if (is_full()) return fail(Code::too_large, "too many requests are selected");
     return select_(requests, [&](const record::Record& record, const FindText& text) {
       const auto* verdict = std::get_if<record::Verdict>(&record.body);
       if (see && verdict != nullptr && is_certificate(*verdict) &&
@@ -103,6 +103,8 @@ class RequestSelector {
   std::set<record::Hash> take_ids() { return std::move(ids_); }
 
  private:
+  bool is_full() const { return ids_.size() >= most_requests; }
+
   const Select& select_;
   std::set<record::Hash> ids_;
 };

@@ -42,16 +42,16 @@ Result<OpenFile> inherited_socket() {
 }
 
 bool connect_in_time(int socket, const probe::Endpoint& to, const Deadline& deadline) {
-  sockaddr_in6 v6{};
-  sockaddr_in v4{};
-  v6.sin6_family = AF_INET6;
-  v4.sin_family = AF_INET;
-  v6.sin6_port = v4.sin_port = htons(to.port);
-  const bool is_v6 = to.address.size() == 16;
-  std::memcpy(is_v6 ? static_cast<void*>(&v6.sin6_addr) : &v4.sin_addr, to.address.data(),
-              to.address.size());
-  const int begun = is_v6 ? connect(socket, reinterpret_cast<const sockaddr*>(&v6), sizeof v6)
-                          : connect(socket, reinterpret_cast<const sockaddr*>(&v4), sizeof v4);
+  int begun = 0;
+  if (to.address.size() == 16) {
+    sockaddr_in6 address{AF_INET6, htons(to.port), 0, {}, 0};
+    std::memcpy(&address.sin6_addr, to.address.data(), to.address.size());
+    begun = connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address);
+  } else {
+    sockaddr_in address{AF_INET, htons(to.port), {}, {}};
+    std::memcpy(&address.sin_addr, to.address.data(), to.address.size());
+    begun = connect(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address);
+  }
   if (begun != 0 && errno != EINPROGRESS) return false;
   int error = 0;
   socklen_t size = sizeof error;

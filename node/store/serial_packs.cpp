@@ -32,13 +32,19 @@ std::uint32_t as_end(std::int64_t time_s) {
   return static_cast<std::uint32_t>(std::min<std::int64_t>(time_s, UINT32_MAX));
 }
 
-// How many of the packs' three parts are there, and the first end in `live`. What ends earlier is pruned.
-Result<std::pair<std::int64_t, std::uint32_t>> state_of(Database& database) {
+struct State {
+  bool has_packs;           // both tables and the trigger
+  bool has_remains;         // any of the three
+  std::uint32_t first_end;  // in `live`; what ends earlier is pruned
+};
+
+Result<State> state_of(Database& database) {
   QUORATE_TRY(Query query, database.query("SELECT count(*), (SELECT min(valid_before) FROM live)"
                                           " FROM sqlite_master WHERE name IN"
                                           " ('live_new', 'live_pack', 'live_added')"));
   QUORATE_CHECK(query.step());
-  return std::pair(query.integer(0), as_end(query.is_null(1) ? INT64_MAX : query.integer(1)));
+  return State{query.integer(0) == 3, query.integer(0) > 0,
+               as_end(query.is_null(1) ? INT64_MAX : query.integer(1))};
 }
 
 // A row has a root, and then either a serial and its end, or the entries of a pack and NULL.
@@ -57,7 +63,7 @@ Status scan(Query& query, std::uint32_t first, Take take) {
                            std::uint64_t{be32toh(words[1])} << 32U | be32toh(words[2]));
     }
     if (!rest.empty())
-      return fail(Code::io, "a cache in the database is damaged: in sqlite3, DROP TABLE live_pack");
+      return fail(Code::io, "a cache is damaged; run: sqlite3 node.db 'DROP TABLE live_pack'");
     std::erase_if(entries, [first](const Entry& entry) { return entry.first < first; });
     QUORATE_CHECK(take(root_id, entries));
   }
@@ -80,10 +86,10 @@ constexpr const char* all_packs =
 }  // namespace
 
 Result<Parts> read(Database& database) {
-  QUORATE_TRY(const auto state, state_of(database));
-  QUORATE_TRY(Query query, database.query(state.first == 3 ? all_packs : all_rows));
+  QUORATE_TRY(const State state, state_of(database));
+  QUORATE_TRY(Query query, database.query(state.has_packs ? all_packs : all_rows));
   Parts all;
-  QUORATE_CHECK(scan(query, state.second, [&](const RootId& root_id, const auto& entries) {
+  QUORATE_CHECK(scan(query, state.first_end, [&](const RootId& root_id, const auto& entries) {
     auto& parts = all[root_id];
     for (const auto& [end, serial] : entries) parts[serial >> 56U].push_back(serial);
     return Status(Done{});
@@ -92,10 +98,9 @@ Result<Parts> read(Database& database) {
 }
 
 Status update(Database& database, std::size_t live_rows) {
-  QUORATE_TRY(const auto state, state_of(database));
-  const auto [parts, first] = state;
-  if (parts == 0 && live_rows < least_rows) return Done{};
-  const bool has_packs = parts == 3;
+  QUORATE_TRY(const State state, state_of(database));
+  const auto [has_packs, has_remains, first] = state;
+  if (!has_remains && live_rows < least_rows) return Done{};
   if (!has_packs) {
     for (const char* sql : make_anew) QUORATE_CHECK(database.run(sql));
   }
