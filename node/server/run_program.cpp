@@ -26,9 +26,12 @@ int spawn(Program& program, const OpenFile& input, const OpenFile& output, pid_t
   spawning.give(input, STDIN_FILENO);
   spawning.give(output, STDOUT_FILENO);
   spawning.give(output, STDERR_FILENO);
+  spawning.close_other_files();
+  spawning.start_in(program.directory.c_str());
+  spawning.start_own_session();
   program.variables.emplace_back("PATH=/usr/local/bin:/usr/bin:/bin");
   program.variables.emplace_back("LANG=C.UTF-8");
-  return spawning.run_apart(program.words, program.variables, program.directory.c_str(), child);
+  return spawning.run(program.words, program.variables, child);
 }
 
 // The rest is read too, and dropped, so that a program that prints much does not block.

@@ -50,6 +50,22 @@ void Spawning::give_no_input() {
   keep_first(::posix_spawn_file_actions_addopen(&actions_, STDIN_FILENO, "/dev/null", O_RDONLY, 0));
 }
 
+void Spawning::close_other_files() {
+  keep_first(::posix_spawn_file_actions_addclosefrom_np(&actions_, STDERR_FILENO + 1));
+}
+
+void Spawning::start_in(const char* folder) {
+  keep_first(::posix_spawn_file_actions_addchdir_np(&actions_, folder));
+}
+
+void Spawning::start_own_session() {
+  sigset_t all;
+  ::sigfillset(&all);
+  ::posix_spawnattr_setsigdefault(&attributes_, &all);
+  ::posix_spawnattr_setflags(&attributes_,
+                             POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
+}
+
 int Spawning::start(std::vector<std::string>& words, char* const* environment, pid_t& child) {
   if (error_ != 0) return error_;
   return ::posix_spawnp(&child, words.front().c_str(), &actions_, &attributes_,
@@ -68,16 +84,8 @@ int Spawning::run_shell(const std::string& command, std::vector<std::string> env
                        pointers_to(environment).data());
 }
 
-int Spawning::run_apart(std::vector<std::string> words, std::vector<std::string> environment,
-                        const char* folder, pid_t& child) {
-  sigset_t all;
-  ::sigfillset(&all);
-  ::posix_spawnattr_setsigdefault(&attributes_, &all);
-  ::posix_spawnattr_setflags(&attributes_,
-                             POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
-  // Sockets and a PKCS#11 module's files are not all closed on exec.
-  keep_first(::posix_spawn_file_actions_addclosefrom_np(&actions_, STDERR_FILENO + 1));
-  keep_first(::posix_spawn_file_actions_addchdir_np(&actions_, folder));
+int Spawning::run(std::vector<std::string> words, std::vector<std::string> environment,
+                  pid_t& child) {
   return start(words, pointers_to(environment).data(), child);
 }
 

@@ -27,14 +27,18 @@ class Spawning {
   // If one of these fails, no program starts.
   void give(const OpenFile& file, int as);
   void give_no_input();
+  // After give(). Sockets and a PKCS#11 module's files are not all closed on exec.
+  void close_other_files();
+  void start_in(const char* folder);
+  // It outlives our terminal, and ignores no signal.
+  void start_own_session();
 
   // The program of that name in PATH, in our environment. 0, or why it did not start.
   int run(std::vector<std::string> words, pid_t& child);
   // `sh -c command`, in this environment.
   int run_shell(const std::string& command, std::vector<std::string> environment, pid_t& child);
-  // As run(), in this environment and folder, in a session of its own, and with no other descriptors.
-  int run_apart(std::vector<std::string> words, std::vector<std::string> environment,
-                const char* folder, pid_t& child);
+  // As run(), in this environment.
+  int run(std::vector<std::string> words, std::vector<std::string> environment, pid_t& child);
 
  private:
   void keep_first(int error);

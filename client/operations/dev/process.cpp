@@ -1,10 +1,9 @@
 #include "client/operations/dev/process.h"
-#include "platform/os/open_file.h"
 #include "platform/os/pidfd.h"
+#include "platform/os/spawning.h"
 
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -26,57 +25,6 @@ namespace {
 
 std::string message_of(int error) { return std::system_category().message(error); }
 
-// What posix_spawn needs, with its ends tied up.
-class Spawn {
- public:
-  Spawn() {
-    posix_spawn_file_actions_init(&actions_);
-    posix_spawnattr_init(&attributes_);
-    posix_spawn_file_actions_addopen(&actions_, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    // We ignore broken pipes; others expect to end by them.
-    sigset_t broken_pipe;
-    sigemptyset(&broken_pipe);
-    sigaddset(&broken_pipe, SIGPIPE);
-    posix_spawnattr_setsigdefault(&attributes_, &broken_pipe);
-    posix_spawnattr_setflags(&attributes_, POSIX_SPAWN_SETSIGDEF);
-  }
-  Spawn(const Spawn&) = delete;
-  Spawn& operator=(const Spawn&) = delete;
-  ~Spawn() {
-    posix_spawn_file_actions_destroy(&actions_);
-    posix_spawnattr_destroy(&attributes_);
-  }
-
-  posix_spawn_file_actions_t& actions() { return actions_; }
-  void in_session_of_its_own() {
-    posix_spawnattr_setflags(&attributes_, POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
-  }
-
-  Result<pid_t> start(const Path& program, const std::vector<std::string>& arguments,
-                      const std::vector<std::string>& environment) {
-    posix_spawn_file_actions_addclosefrom_np(&actions_, STDERR_FILENO + 1);
-    std::vector<std::string> line = {program.string()};
-    line.insert(line.end(), arguments.begin(), arguments.end());
-    pid_t child = -1;
-    const int error = posix_spawnp(&child, program.c_str(), &actions_, &attributes_,
-                                   pointers(line).data(), pointers(environment).data());
-    if (error == 0) return child;
-    return fail(Code::tool_failed, "can't start " + program.string() + ": " + message_of(error));
-  }
-
- private:
-  static std::vector<char*> pointers(const std::vector<std::string>& texts) {
-    std::vector<char*> out;
-    out.reserve(texts.size() + 1);
-    for (const std::string& text : texts) out.push_back(const_cast<char*>(text.c_str()));
-    out.push_back(nullptr);
-    return out;
-  }
-
-  posix_spawn_file_actions_t actions_{};
-  posix_spawnattr_t attributes_{};
-};
-
 std::vector<std::string> environment_without(std::string_view name) {
   std::vector<std::string> out;
   for (char** entry = environ; *entry != nullptr; ++entry) {
@@ -85,6 +33,17 @@ std::vector<std::string> environment_without(std::string_view name) {
     if (!is_that) out.emplace_back(text);
   }
   return out;
+}
+
+Result<pid_t> start_with(process::Spawning& spawning, const Path& program,
+                         std::vector<std::string> words) {
+  words.insert(words.begin(), program.string());
+  spawning.give_no_input();
+  spawning.close_other_files();
+  pid_t child = -1;
+  const int error = spawning.run(std::move(words), environment_without("SOFTHSM2_CONF"), child);
+  if (error == 0) return child;
+  return fail(Code::tool_failed, "can't start " + program.string() + ": " + message_of(error));
 }
 
 // Reads both until both are closed: a program that writes much to one must not wait for ever.
@@ -167,19 +126,16 @@ Result<std::string> run(const Path& program, const std::vector<std::string>& arg
   const OpenFile complaints_reader(complaints[0]);
   OpenFile complaints_writer(complaints[1]);
 
-  Spawn spawn;
-  posix_spawn_file_actions_adddup2(&spawn.actions(), out[1], STDOUT_FILENO);
-  posix_spawn_file_actions_adddup2(&spawn.actions(), complaints[1], STDERR_FILENO);
-  QUORATE_TRY(const pid_t child,
-              spawn.start(program, arguments, environment_without("SOFTHSM2_CONF")));
+  process::Spawning spawning;
+  spawning.give(out_writer, STDOUT_FILENO);
+  spawning.give(complaints_writer, STDERR_FILENO);
+  QUORATE_TRY(const pid_t child, start_with(spawning, program, arguments));
   out_writer.close_now();
   complaints_writer.close_now();
   Written written = read_both(out_reader.number(), complaints_reader.number());
 
-  int status = 0;
-  while (waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
-  if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return std::move(written.out);
+  const std::optional<int> status = process::wait_for(child);
+  if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return std::move(written.out);
   const std::string said = without_line_feeds_at_end(std::move(written.complaints));
   return fail(Code::tool_failed, program.filename().string() + " " +
                                      (arguments.empty() ? "" : arguments.front()) +
@@ -188,12 +144,13 @@ Result<std::string> run(const Path& program, const std::vector<std::string>& arg
 
 Result<pid_t> start_in_background(const Path& program, const std::vector<std::string>& arguments,
                                   const Path& log) {
-  Spawn spawn;
-  spawn.in_session_of_its_own();
-  posix_spawn_file_actions_addopen(&spawn.actions(), STDOUT_FILENO, log.c_str(),
-                                   O_WRONLY | O_CREAT | O_APPEND, 0600);
-  posix_spawn_file_actions_adddup2(&spawn.actions(), STDOUT_FILENO, STDERR_FILENO);
-  return spawn.start(program, arguments, environment_without("SOFTHSM2_CONF"));
+  const OpenFile output(::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+  if (output.number() < 0) return cannot("write", log);
+  process::Spawning spawning;
+  spawning.start_own_session();
+  spawning.give(output, STDOUT_FILENO);
+  spawning.give(output, STDERR_FILENO);
+  return start_with(spawning, program, arguments);
 }
 
 Result<std::string> make_ssh_key(const Path& folder, const std::string& name) {

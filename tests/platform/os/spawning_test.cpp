@@ -16,7 +16,7 @@ TEST(Spawning, AProgramDoesNotStartWithoutAFileThatItWasToGet) {
   pid_t child = 0;
   EXPECT_EQ(spawning.run({"true"}, child), EBADF);
   EXPECT_EQ(spawning.run_shell("true", {}, child), EBADF);
-  EXPECT_EQ(spawning.run_apart({"true"}, {}, "/", child), EBADF);
+  EXPECT_EQ(spawning.run({"true"}, {}, child), EBADF);
   EXPECT_EQ(child, 0);
 }
 
