@@ -37,9 +37,9 @@ Result<Said> run_sshd(const std::vector<std::string>& words) {
     return fail(Code::io, "no temporary file: " + std::generic_category().message(errno));
   }
   process::Spawning spawning;
-  spawning.give_no_input();
   spawning.give(out, STDOUT_FILENO);
   spawning.give(err, STDERR_FILENO);
+  spawning.give_no_input();
   pid_t child = -1;
   if (const int error = spawning.run(words, child); error != 0) {
     return fail(Code::tool_failed,
