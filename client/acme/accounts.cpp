@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "client/acme/engine.h"
-#include "proto/oidc/strict_json.h"
+#include "proto/oidc/jws.h"
 
 namespace quorate::front_end {
 namespace {

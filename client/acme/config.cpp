@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "platform/text/calendar.h"
-#include "platform/text/lower_case.h"
+#include "platform/text/strings.h"
 #include "proto/acme/origin.h"
-#include "proto/encoding/reader.h"
-#include "proto/x509/name.h"
-#include "proto/x509/validity.h"
+#include "proto/encoding/layout.h"
+#include "proto/x509/fields.h"
+#include "proto/x509/name_constraints.h"
 
 namespace quorate::front_end {
 

@@ -22,16 +22,211 @@
 
 #pragma once
 
+#include <cstdint>
 #include <memory>
+#include <optional>
+#include <string>
+#include <variant>
 #include <vector>
 
 #include "client/acme/config.h"
-#include "client/acme/events.h"
-#include "client/acme/snapshot.h"
 #include "client/acme/store.h"
 #include "crypto/base/entropy.h"
+#include "platform/http/message.h"
+#include "proto/encoding/labelled.h"
+#include "proto/statement/revocation_entries.h"
+#include "proto/x509/fields.h"
 
 namespace quorate::front_end {
+
+// What goes into the front end's core, and what comes out.
+
+struct Time {
+  std::uint64_t unix_s = 0;
+  std::uint64_t steady_ms = 0;  // never goes back; WakeAt counts in it
+};
+
+using CallId = std::uint64_t;   // the driver's number for an HTTP request, each once
+using AskId = std::uint64_t;    // the core's number for something that it asked for, each once
+using NodeKey = ByteArray<32>;  // a node's identity key
+
+// The most that the driver reads of a request's body.
+inline constexpr std::size_t body_limit = std::size_t{64} * 1024;
+
+struct Member {
+  std::string name;  // in the roster
+  NodeKey key{};
+  // Whether it has the feature `acme` and would sign with this root now, as far as the driver
+  // knows. For the snapshot alone: orders ask every member.
+  bool answers = false;
+};
+
+// A root in its newest epoch.
+struct Root {
+  std::string name;  // of its [[root]], and at its nodes
+  ByteArray<32> id{};
+  x509::Issuer issuer;
+  std::uint16_t threshold = 0;
+  std::vector<Member> members;
+  // In DER, what follows a certificate in its chain. That is the root's own certificate; under a
+  // parent it is x509::intermediates() of its chain. While it is empty the root gets no orders.
+  std::vector<Bytes> chain;
+  std::uint64_t chain_ends_s = UINT64_MAX;  // the first end in it, or of the parent above it
+};
+
+// Events.
+
+// Gets exactly one Respond. `request.peer` is the caller's address. For HEAD the server drops the body.
+struct Requested {
+  CallId call;
+  http::Request request;
+};
+// For each root as soon as it is known, best before the first request; and whenever any of it changes.
+struct RootKnown {
+  Root root;
+};
+// Each ask gets one answer, at the latest Silent after its `timeout_ms`. The core has timers of
+// its own, and passes over an answer that it no longer waits for. It verifies every signature.
+struct Stamped {
+  AskId ask;
+  Bytes stamp;
+  std::uint32_t methods;
+  std::uint32_t views;
+};
+struct Sighted {
+  AskId ask;
+  layout::Signed sighting;
+};
+struct Refused {  // to AskStamp or AskLook
+  AskId ask;
+  std::uint32_t code;
+  std::string reason;  // as it came
+  std::uint32_t wait_s = 0;
+};
+// No connection, no feature `acme`, no answer in time, or one that does not decode. Say it at once
+// where the node is known to be down: then no order waits for it.
+struct Silent {
+  AskId ask;
+  std::string why;
+};
+struct SignatureMade {
+  AskId ask;
+  Bytes signature;  // coordinator::Finished::signature
+};
+// What one node said, where it did not do as it was asked.
+struct NodeSaid {
+  std::string node;        // its name
+  std::uint32_t code = 0;  // of its refusal; 0: it was silent, unreachable, or lied
+  std::string reason;
+  std::uint32_t wait_s = 0;
+};
+struct SigningFailed {
+  AskId ask;
+  std::vector<NodeSaid> nodes;  // leave out those that were not asked, or did nothing wrong
+};
+// All that the verified lists and batches in this root's home and at its nodes revoke. Where
+// fetching failed, send nothing.
+struct ListsFetched {
+  std::string root;
+  std::shared_ptr<const revocation::Entries> entries;
+};
+struct Tick {};  // the time of WakeAt has come
+
+using Event = std::variant<Requested, RootKnown, Stamped, Sighted, Refused, Silent, SignatureMade,
+                           SigningFailed, ListsFetched, Tick>;
+
+// Actions.
+
+struct Respond {
+  CallId call;
+  http::Answer answer;
+};
+struct AskStamp {
+  AskId ask;
+  std::string root;
+  NodeKey node;
+  Bytes terms;
+  std::uint64_t timeout_ms;
+};
+// A node takes up to 10 s over it, so it must not stand before a stamp or a signature on a
+// connection. At most `looks_per_node` are under way at one node.
+struct AskLook {
+  AskId ask;
+  std::string root;
+  NodeKey node;
+  Bytes order;
+  std::uint32_t place;
+  std::uint32_t method;
+  std::uint64_t timeout_ms;
+};
+inline constexpr std::size_t looks_per_node = 32;
+// For a coordinator::Task whose `names` are these witnesses alone. Gets SignatureMade or SigningFailed.
+struct AskSignature {
+  AskId ask;
+  std::string root;
+  std::vector<NodeKey> witnesses;
+  Bytes request;  // request::encode()
+  statement::RequestId request_id;
+  Bytes to_be_signed;
+  std::uint64_t timeout_ms;
+};
+struct FetchLists {  // at the start, and then every minute
+  std::string root;
+};
+struct WakeAt {  // in place of any earlier WakeAt
+  std::uint64_t steady_ms;
+};
+struct Log {
+  enum class Level { info, warning, error };
+  Level level;
+  std::string text;  // one line of printable ASCII
+};
+
+using Action = std::variant<Respond, AskStamp, AskLook, AskSignature, FetchLists, WakeAt, Log>;
+
+// The figures behind the front end's metrics and status page. Counters begin at the start, and
+// those that settings and members make possible are there from then on, at 0.
+
+struct RootFigures {
+  std::string name;
+  bool is_ready = false;  // an order would be signed now: enough members answer, and it has a chain
+  std::uint32_t needed = 0;  // members: its threshold, or more by their `views`; 0 while unknown
+  std::vector<Member> members = {};
+  std::optional<std::uint64_t> leave_by_s = {};
+  std::optional<std::uint64_t> oldest_revocation_s = {};  // when the oldest that waits was made
+  std::vector<std::string> stranded = {};  // its profiles of which all roots have `leave_by`
+};
+
+struct OrderCount {
+  std::string profile;
+  std::string root;     // empty for `unavailable`
+  std::string outcome;  // `issued`, `failed`; at its opening `refused`, `unavailable`
+  std::uint64_t count = 0;
+};
+
+// Some nodes saw a proof, and this one ended on `caa_forbids` or `proof_absent`.
+struct DifferingViews {
+  std::string node;
+  std::string method;  // `http-01`, ...
+  std::uint64_t count = 0;
+  bool is_recent = false;  // the last time was within a day
+};
+
+// Certificates in their last sixth, with no newer one for their names.
+struct Unrenewed {
+  std::string profile;
+  std::uint64_t count = 0;
+};
+
+struct Snapshot {
+  std::vector<RootFigures> roots;  // in the order of acme.toml
+  std::vector<OrderCount> orders;
+  std::vector<DifferingViews> views_differ;
+  std::vector<Unrenewed> unrenewed;
+  std::size_t validations = 0;  // under way
+  std::size_t signings = 0;
+  std::string store_problem;  // why no order can be stored now; else empty
+};
 
 class Engine;
 

@@ -2,15 +2,139 @@
 
 #pragma once
 
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
 #include <tuple>
+#include <utility>
 
-#include "client/acme/look_queue.h"
+#include "client/acme/challenges.h"
+#include "client/acme/config.h"
+#include "client/acme/core.h"
 #include "client/acme/nonces.h"
-#include "client/acme/snapshot.h"
-#include "client/acme/subscriber.h"
-#include "client/acme/work.h"
+#include "client/acme/order.h"
+#include "client/acme/rate_limits.h"
 
 namespace quorate::front_end {
+
+// The core's many deadlines, behind the driver's one timer.
+
+// What is to be looked at: one that has a number, or one of the last four.
+enum class Subject { ask, opening, validation, issuance, looks, resuming, sweep, minute };
+using TimerKey = std::pair<Subject, std::uint64_t>;
+
+class Timers {
+ public:
+  // In place of an earlier time for that key.
+  void set(TimerKey key, std::uint64_t at_ms) {
+    cancel(key);
+    times_.emplace(key, at_ms);
+    queue_.emplace(at_ms, key);
+  }
+
+  void cancel(TimerKey key) {
+    const auto found = times_.find(key);
+    if (found == times_.end()) return;
+    queue_.erase({found->second, key});
+    times_.erase(found);
+  }
+
+  std::optional<std::uint64_t> next_ms() const {
+    return queue_.empty() ? std::nullopt : std::optional(queue_.begin()->first);
+  }
+
+  std::optional<TimerKey> take_due(std::uint64_t now_ms) {
+    if (queue_.empty() || queue_.begin()->first > now_ms) return std::nullopt;
+    const TimerKey key = queue_.begin()->second;
+    cancel(key);
+    return key;
+  }
+
+ private:
+  std::map<TimerKey, std::uint64_t> times_;
+  std::set<std::pair<std::uint64_t, TimerKey>> queue_;
+};
+
+// What is under way with the nodes. It lives in memory alone: after a crash validations and
+// issuances begin again from the store, and the client of an opening orders again.
+
+// One member's part in an opening. While it has neither stamp nor refusal, it is waited for.
+struct Stamper {
+  Member member;
+  std::optional<ed25519::Signature> stamp = {};
+  acme::Methods methods = 0;
+  std::uint8_t views = 0;
+  std::optional<NodeSaid> said = {};
+};
+
+// A new order, while the nodes of one root after the other are asked to stamp it.
+struct Opening {
+  CallId call = 0;
+  const Profile* profile = nullptr;
+  OrderRow row;
+  acme::Terms terms;
+  std::uint64_t wanted_end_s = 0;  // the terms' end is sooner if the root's chain is
+  std::size_t next_source = 0;
+  std::size_t threshold = 0;
+  std::vector<Stamper> stampers;
+  std::uint64_t deadline_ms = 0;
+  bool is_settled = false;            // the rest can't change the outcome, and get a little longer
+  std::vector<NodeSaid> said_before;  // at the roots that were given up
+};
+
+// One witness's part in a validation.
+struct Looker {
+  enum class Step { queued, asked, resting, saw, gave_up };
+
+  NodeKey node;
+  std::string name;
+  std::uint8_t views;
+  Step step = Step::queued;
+  std::optional<std::uint64_t> first_asked_ms = {};
+  std::uint64_t again_ms = 0;  // while it rests
+  std::size_t misses = 0;      // how often it looked and found no proof
+  std::optional<NodeSaid> said = {};
+  acme::Sighting sighting = {};
+};
+
+// A challenge that was answered.
+struct Validation {
+  Id order;
+  std::uint8_t place;
+  acme::Method method;
+  std::string root;
+  std::size_t threshold;
+  std::string subscriber;
+  std::vector<Looker> lookers = {};
+  std::optional<CallId> call = {};  // waits for the outcome, until `answer_ms`
+  std::uint64_t answer_ms = 0;
+  std::optional<std::uint64_t> closes_ms = {};  // once enough have seen it
+};
+
+// How often each node, by its name, did not sign an order.
+using Failures = std::map<std::string, std::size_t>;
+
+// An order that is being signed.
+struct Issuance {
+  AskSignature ask;  // without its number and timeout
+  ssh::PublicKey root_key;
+  CertificateRow certificate;  // without `der`
+  std::optional<CallId> call = {};
+  std::uint64_t answer_ms = 0;
+  std::uint64_t deadline_ms = 0;
+  std::optional<std::uint64_t> ask_ms = {};  // none while an ask is out
+  std::vector<NodeSaid> said = {};
+  Failures failures = {};
+};
+
+// For whom an ask is out.
+struct Asker {
+  Subject subject;
+  std::uint64_t number;
+  NodeKey node = {};
+  std::string subscriber = {};  // of a look
+};
 
 // A POST whose signature, URL and nonce hold.
 struct Post {
@@ -64,7 +188,7 @@ class Engine {
   OrProblem<const Root*> root_of(const acme::Terms& terms) const;
   Documents documents() const { return {config_.url, config_.identity, now_.unix_s}; }
 
-  // requests.cpp: from a request to the function that serves it.
+  // routes.cpp: from a request to the function that serves it.
   Reply serve(CallId call, const http::Request& request);
   Reply serve_open(const PathParts& path, const std::string& subscriber);
   Reply serve_post(const Post& post, const PathParts& path, const Profile& profile);
@@ -88,7 +212,7 @@ class Engine {
   std::string account_url(const Id& account) const;
   http::Answer account_answer(unsigned status, const Account& account, Json body = {}) const;
 
-  // opening.cpp
+  // new_order.cpp
   Reply new_order(const Post& post, const Profile& usual);
   void ask_next_root(std::uint64_t number);
   void on_stamp(const Asker& asker, const Stamped& stamped);
@@ -97,14 +221,14 @@ class Engine {
   OrProblem<http::Answer> open_order(Opening& opening);
   void end_opening(std::uint64_t number, const OrProblem<http::Answer>& answer);
 
-  // authorizations.cpp
+  // challenges.cpp
   Reply serve_authorization(const Post& post, const PathParts& path);
   Reply answer_challenge(const Post& post, StoredOrder& order, std::size_t place,
                          acme::Method method);
   void deactivate(StoredOrder& order, std::size_t place);
   void fail_order(StoredOrder& order, const Problem& problem);
 
-  // validation.cpp
+  // challenges.cpp
   std::uint64_t begin_validation(const StoredOrder& order, std::size_t place, const Root& root);
   void send_looks();
   void on_look(const Asker& asker, const std::variant<layout::Signed, NodeSaid>& answer);

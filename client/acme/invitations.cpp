@@ -4,12 +4,11 @@
 
 #include <sodium/utils.h>
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/os/open_file.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::front_end {
 namespace {

@@ -5,7 +5,7 @@
 #include "proto/acme/finalize.h"
 #include "proto/encoding/sha256.h"
 #include "proto/statement/x509.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::front_end {
 namespace {

@@ -3,8 +3,7 @@
 #include <sodium/crypto_auth_hmacsha256.h>
 
 #include "crypto/base/base64url.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::front_end {
 namespace {

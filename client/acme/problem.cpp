@@ -4,7 +4,7 @@
 #include <array>
 
 #include "crypto/base/printable.h"
-#include "platform/text/joined.h"
+#include "platform/text/strings.h"
 
 namespace quorate::front_end {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "client/acme/events.h"
+#include "client/acme/core.h"
 
 namespace quorate::front_end {
 

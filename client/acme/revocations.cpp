@@ -4,10 +4,10 @@
 #include "crypto/base/base64url.h"
 #include "crypto/base/hex.h"
 #include "platform/text/calendar.h"
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 #include "proto/acme/revocation.h"
 #include "proto/encoding/sha256.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::front_end {
 namespace {

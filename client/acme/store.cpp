@@ -1,9 +1,83 @@
 #include "client/acme/store.h"
 
-#include "client/acme/sql.h"
+#include <algorithm>
+#include <type_traits>
+
 #include "platform/sql/sqlite.h"
+#include "proto/encoding/sha256.h"
 
 namespace quorate::front_end {
+
+// Statements with their parameters. Inside client/acme only.
+
+// Of each kind, in one step of sweep(). So no request waits long behind one.
+inline constexpr std::size_t rows_per_sweep = 64;
+// After its end.
+inline constexpr std::uint64_t certificate_kept_s = std::uint64_t{8} * 86'400;
+
+template <typename Value>
+void bind_value(store::Query& query, int parameter, const Value& value) {
+  if constexpr (std::is_integral_v<Value> || std::is_enum_v<Value>) {
+    query.bind(parameter, static_cast<std::int64_t>(value));
+  } else if constexpr (std::is_same_v<Value, std::optional<Id>>) {
+    value ? query.bind(parameter, ByteView(*value)) : query.bind_null(parameter);
+  } else {
+    query.bind(parameter, value);
+  }
+}
+
+template <typename Number = std::uint64_t>
+Number number_at(const store::Query& row, int column) {
+  return static_cast<Number>(row.integer(column));
+}
+
+inline Id id_at(const store::Query& row, int column) {
+  const Bytes bytes = row.blob(column);
+  Id id{};
+  std::copy_n(bytes.begin(), std::min(bytes.size(), id.size()), id.begin());
+  return id;
+}
+
+inline Id only_id(const store::Query& row) { return id_at(row, 0); }
+inline std::uint64_t only_number(const store::Query& row) { return number_at(row, 0); }
+
+template <typename Row>
+std::optional<Row> first_of(std::vector<Row> rows) {
+  if (rows.empty()) return std::nullopt;
+  return std::move(rows.front());
+}
+
+template <typename Each, typename... Values>
+void Store::select(const char* sql, const Each& each, const Values&... values) {
+  if (failure_) return;
+  holds([&]() -> Status {
+    QUORATE_TRY(store::Query query, database_->query(sql));
+    [[maybe_unused]] int parameter = 0;
+    (bind_value(query, ++parameter, values), ...);
+    for (;;) {
+      QUORATE_TRY(const bool has_row, query.step());
+      if (!has_row) return Done{};
+      each(query);
+    }
+  }());
+}
+
+template <typename Row, typename... Values>
+std::vector<Row> Store::rows(Row (*read)(const store::Query&), const char* sql,
+                             const Values&... values) {
+  std::vector<Row> found;
+  select(
+      sql, [&](const store::Query& row) { found.push_back(read(row)); }, values...);
+  return found;
+}
+
+template <typename... Values>
+void Store::write(const char* sql, const Values&... values) {
+  if (failure_ || (!database_->is_in_transaction() && !holds(database_->begin()))) return;
+  select(
+      sql, [](const store::Query&) {}, values...);
+}
+
 namespace {
 
 constexpr std::uint64_t schema_version = 1;
@@ -70,6 +144,70 @@ constexpr const char* later_tables[] = {
     " jws TEXT NOT NULL)",
 };
 
+Account account_row(const store::Query& row) {
+  return {id_at(row, 0), row.text(1), row.text(2), row.integer(3) != 0, row.text(4)};
+}
+
+acme::KeyChange key_change_row(const store::Query& row) { return {row.text(0), row.text(1)}; }
+
+constexpr std::uint64_t order_kept_s = 86'400;  // after its end
+
+OrderRow order_row(const store::Query& row) {
+  return {.id = id_at(row, 1),
+          .account = id_at(row, 2),
+          .order = row.blob(5),
+          .profile = row.text(6),
+          .identifiers = row.text(7),
+          .echo = row.text(8),
+          .subscriber = row.text(9),
+          .views = row.blob(10),
+          .methods = number_at<std::uint32_t>(row, 12),
+          .ends_s = number_at(row, 3),
+          .state = number_at<State>(row, 4),
+          .problem = row.text(13),
+          .jwk = row.text(11),
+          .jws = row.text(14),
+          .serial = row.blob(15)};
+}
+
+AuthorizationRow authorization_row(const store::Query& row) {
+  return {.order = id_at(row, 0),
+          .place = number_at<std::uint8_t>(row, 2),
+          .method = number_at<std::uint8_t>(row, 3),
+          .state = number_at<State>(row, 4),
+          .validated_s = number_at(row, 5),
+          .problem = row.text(6),
+          .sightings = row.blob(7)};
+}
+
+CertificateRow certificate_row(const store::Query& row) {
+  return {.root = id_at(row, 2),
+          .serial = row.blob(1),
+          .order = id_at(row, 3),
+          .account = id_at(row, 4),
+          .names = id_at(row, 5),
+          .profile = row.text(6),
+          .node_profile = row.text(7),
+          .valid_after_s = number_at(row, 8),
+          .valid_before_s = number_at(row, 9),
+          .der = row.blob(13),
+          .issuers = row.text(14)};
+}
+
+RevocationRow revocation_row(const store::Query& row) {
+  return {.root = id_at(row, 1),
+          .serial = row.blob(2),
+          .request = row.blob(8),
+          .asked_s = number_at(row, 3),
+          .valid_before_s = number_at(row, 4),
+          .lost_key = row.is_null(7) ? std::nullopt : std::optional(id_at(row, 7)),
+          .subscriber = row.text(9)};
+}
+
+LateCertificate late_certificate(const store::Query& row) {
+  return {number_at(row, 0), row.blob(1), number_at(row, 2)};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Store>> Store::open(const std::filesystem::path& folder,
@@ -119,6 +257,266 @@ bool Store::sweep(std::uint64_t now_s) {
   const bool had_certificates = sweep_certificates(now_s);
   const bool had_revocations = sweep_revocations(now_s);
   return had_orders || had_certificates || had_revocations;
+}
+
+std::optional<Account> Store::account(const Id& id) {
+  return first_of(rows(account_row, "SELECT * FROM accounts WHERE id = ?1", id));
+}
+
+std::optional<Account> Store::account_by_key(const Id& thumbprint) {
+  return first_of(rows(account_row,
+                       "SELECT * FROM accounts"
+                       " WHERE id = (SELECT account FROM account_keys WHERE thumbprint = ?1)",
+                       thumbprint));
+}
+
+void Store::put(const Account& account, const Id& key) {
+  write("INSERT OR REPLACE INTO accounts VALUES (?1, ?2, ?3, ?4, ?5)", account.id, account.jwk,
+        account.contacts, account.is_deactivated, account.invitation);
+  write("INSERT OR IGNORE INTO account_keys VALUES (?1, ?2)", key, account.id);
+}
+
+std::optional<acme::KeyChange> Store::change_to(const Id& key) {
+  return first_of(rows(key_change_row, "SELECT jwk, jws FROM key_changes WHERE new_key = ?1", key));
+}
+
+void Store::add(const acme::KeyChange& change, const Id& new_key) {
+  write("INSERT OR IGNORE INTO key_changes VALUES (?1, ?2, ?3)", new_key, change.jwk, change.jws);
+}
+
+bool Store::has_url(std::string_view url) {
+  return !rows(only_number, "SELECT 1 FROM urls WHERE url = ?1", url).empty();
+}
+
+void Store::add_url(std::string_view url) {
+  if (!has_url(url)) write("INSERT INTO urls VALUES (?1)", url);
+}
+
+std::uint64_t Store::uses_of(std::string_view invitation) {
+  return first_of(rows(only_number, "SELECT uses FROM invitation_uses WHERE id = ?1", invitation))
+      .value_or(0);
+}
+
+std::optional<Invitation> Store::invitation(std::string_view id, std::uint64_t now_s) {
+  std::optional<Invitation> found = find_invitation(folder_, id);
+  if (!found || now_s >= found->terms.until_s || uses_of(id) >= found->terms.uses) {
+    return std::nullopt;
+  }
+  return found;
+}
+
+void Store::use(const Invitation& invitation) {
+  write("INSERT INTO invitation_uses VALUES (?1, 1) ON CONFLICT (id) DO UPDATE SET uses = uses + 1",
+        invitation.id);
+  if (uses_of(invitation.id) >= invitation.terms.uses) used_up_.push_back(invitation.id);
+}
+
+void Store::erase_old_invitations(std::uint64_t now_s) {
+  for (const std::string& id : invitation_ids(folder_)) {
+    const std::optional<Invitation> found = find_invitation(folder_, id);
+    if (!found) continue;
+    if (now_s >= found->terms.until_s) {
+      erase_invitation(folder_, id);
+    } else if (uses_of(id) >= found->terms.uses) {
+      used_up_.push_back(id);
+    }
+  }
+}
+
+std::optional<OrderRow> Store::order(const Id& id) {
+  return first_of(rows(order_row, "SELECT * FROM orders WHERE id = ?1", id));
+}
+
+void Store::put(const OrderRow& order) {
+  write(
+      "INSERT INTO orders VALUES"
+      " (NULL, ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)"
+      " ON CONFLICT (id) DO UPDATE SET state = ?4, jwk = ?11, problem = ?13, jws = ?14, serial = "
+      "?15",
+      order.id, order.account, order.ends_s, order.state, order.order, order.profile,
+      order.identifiers, order.echo, order.subscriber, order.views, order.jwk, order.methods,
+      order.problem, order.jws, order.serial);
+}
+
+std::vector<Id> Store::orders_of(const Id& account, std::size_t most, std::uint64_t now_s) {
+  return rows(only_id,
+              "SELECT id FROM (SELECT number, id, state, ends FROM orders WHERE account = ?1"
+              " ORDER BY number DESC LIMIT ?2) WHERE state IN (1, 2) OR (state = 0 AND ends > ?3)"
+              " ORDER BY number DESC",
+              account, most, now_s);
+}
+
+void Store::end_orders_of(const Id& account, const std::string& problem) {
+  write(
+      "UPDATE orders INDEXED BY orders_pending SET state = 3, problem = ?2"
+      " WHERE account = ?1 AND state = 0",
+      account, problem);
+}
+
+std::vector<Id> Store::processing_orders() {
+  return rows(only_id,
+              "SELECT id FROM orders INDEXED BY orders_processing WHERE state = 1 ORDER BY number");
+}
+
+std::vector<AuthorizationRow> Store::authorizations(const Id& order) {
+  return rows(authorization_row,
+              "SELECT o.id, a.* FROM orders o JOIN authorizations a ON a.order_number = o.number"
+              " WHERE o.id = ?1 ORDER BY a.place",
+              order);
+}
+
+void Store::put(const AuthorizationRow& authorization) {
+  write(
+      "INSERT OR REPLACE INTO authorizations"
+      " SELECT number, ?2, ?3, ?4, ?5, ?6, ?7 FROM orders WHERE id = ?1",
+      authorization.order, authorization.place, authorization.method, authorization.state,
+      authorization.validated_s, authorization.problem, authorization.sightings);
+}
+
+std::vector<AuthorizationRow> Store::processing_authorizations() {
+  return rows(authorization_row,
+              "SELECT o.id, a.* FROM authorizations a INDEXED BY authorizations_processing"
+              " CROSS JOIN orders o ON a.order_number = o.number WHERE a.state = 1"
+              " ORDER BY a.order_number, a.place");
+}
+
+bool Store::sweep_orders(std::uint64_t now_s) {
+  const std::vector<std::uint64_t> over =
+      rows(only_number, "SELECT number FROM orders WHERE ends <= ?1 ORDER BY ends LIMIT ?2",
+           now_s - std::min(now_s, order_kept_s), rows_per_sweep);
+  for (const std::uint64_t number : over) {
+    write("DELETE FROM authorizations WHERE order_number = ?1", number);
+    write("DELETE FROM orders WHERE number = ?1", number);
+  }
+  return !over.empty();
+}
+
+std::optional<CertificateRow> Store::certificate(ByteView serial) {
+  return first_of(rows(certificate_row,
+                       "SELECT c.*, i.pem FROM certificates c JOIN issuers i ON i.hash = c.issuers"
+                       " WHERE c.serial = ?1",
+                       serial));
+}
+
+std::optional<CertificateRow> Store::certificate_of(const Id& order) {
+  return first_of(rows(certificate_row,
+                       "SELECT c.*, i.pem FROM certificates c JOIN issuers i ON i.hash = c.issuers"
+                       " WHERE c.order_id = ?1",
+                       order));
+}
+
+void Store::add(const CertificateRow& certificate) {
+  if (!rows(only_number, "SELECT number FROM certificates WHERE serial = ?1", certificate.serial)
+           .empty()) {
+    return;
+  }
+  const Id issuers = layout::sha256({bytes_of(certificate.issuers)});
+  write("INSERT OR IGNORE INTO issuers VALUES (?1, ?2)", issuers, certificate.issuers);
+  write("UPDATE certificates SET stage = 2, due = valid_before + ?2 WHERE names = ?1 AND stage < 2",
+        certificate.names, certificate_kept_s);
+  write(
+      "INSERT INTO certificates VALUES"
+      " (NULL, ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, 0, ?9 - (?9 - ?8) / 6, ?10, ?11)",
+      certificate.serial, certificate.root, certificate.order, certificate.account,
+      certificate.names, certificate.profile, certificate.node_profile, certificate.valid_after_s,
+      certificate.valid_before_s, issuers, certificate.der);
+}
+
+std::map<std::string, std::uint64_t> Store::unrenewed() {
+  std::map<std::string, std::uint64_t> counts;
+  select("SELECT * FROM unrenewed",
+         [&](const store::Query& row) { counts[row.text(0)] = number_at(row, 1); });
+  return counts;
+}
+
+std::vector<LateCertificate> Store::late_certificates(const Id& root, std::uint64_t after,
+                                                      std::size_t most) {
+  return rows(late_certificate,
+              "SELECT number, serial, valid_before FROM certificates INDEXED BY certificates_late"
+              " WHERE root = ?1 AND stage = 1 AND number > ?2 ORDER BY number LIMIT ?3",
+              root, after, most);
+}
+
+void Store::expect_no_renewal(const Id& root, ByteView serial) {
+  write(
+      "UPDATE certificates SET stage = 2, due = valid_before + ?3 WHERE serial = ?2 AND root = ?1",
+      root, serial, certificate_kept_s);
+}
+
+bool Store::sweep_certificates(std::uint64_t now_s) {
+  const std::vector<std::uint64_t> due =
+      rows(only_number, "SELECT number FROM certificates WHERE due <= ?1 ORDER BY due LIMIT ?2",
+           now_s, rows_per_sweep);
+  for (const std::uint64_t number : due) {
+    write("DELETE FROM certificates WHERE number = ?1 AND stage = 2", number);
+    write(
+        "UPDATE certificates SET stage = stage + 1, due = valid_before + stage * ?2"
+        " WHERE number = ?1",
+        number, certificate_kept_s);
+  }
+  return !due.empty();
+}
+
+bool Store::has_revocation(const Id& root, ByteView serial) {
+  return !rows(only_number, "SELECT number FROM revocations WHERE root = ?1 AND serial = ?2", root,
+               serial)
+              .empty();
+}
+
+bool Store::is_lost_key(const Id& key) {
+  return !rows(only_number, "SELECT number FROM revocations WHERE lost_key = ?1 LIMIT 1", key)
+              .empty();
+}
+
+// It gets the turn after its subscriber's last, or else the one that is being served.
+void Store::add(const RevocationRow& revocation) {
+  const auto after_own =
+      first_of(rows(only_number,
+                    "SELECT turn + 1 FROM revocations INDEXED BY revocations_by_subscriber"
+                    " WHERE root = ?1 AND subscriber = ?2 AND waits = 1 ORDER BY turn DESC LIMIT 1",
+                    revocation.root, revocation.subscriber));
+  const auto served = first_of(rows(only_number,
+                                    "SELECT turn FROM revocations INDEXED BY revocations_in_turn"
+                                    " WHERE root = ?1 AND waits = 1 ORDER BY turn LIMIT 1",
+                                    revocation.root));
+  write("INSERT OR IGNORE INTO revocations VALUES (NULL, ?1, ?2, ?3, ?4, 1, ?4, ?5, ?6, ?7, ?8)",
+        revocation.root, revocation.serial, revocation.asked_s, revocation.valid_before_s,
+        revocation.lost_key, revocation.request, revocation.subscriber,
+        after_own.value_or(served.value_or(0)));
+  expect_no_renewal(revocation.root, revocation.serial);
+}
+
+std::vector<RevocationRow> Store::waiting_revocations(const Id& root, std::size_t most) {
+  return rows(revocation_row,
+              "SELECT * FROM revocations INDEXED BY revocations_in_turn"
+              " WHERE root = ?1 AND waits = 1 ORDER BY turn, number LIMIT ?2",
+              root, most);
+}
+
+std::optional<std::uint64_t> Store::oldest_revocation_s(const Id& root) {
+  return first_of(rows(only_number,
+                       "SELECT asked FROM revocations INDEXED BY revocations_waiting"
+                       " WHERE root = ?1 AND waits = 1 ORDER BY number LIMIT 1",
+                       root));
+}
+
+void Store::stop_waiting(const Id& root, ByteView serial) {
+  write(
+      "UPDATE revocations SET waits = 0, due = valid_before + ?3, request = x''"
+      " WHERE root = ?1 AND serial = ?2",
+      root, serial, certificate_kept_s);
+}
+
+bool Store::sweep_revocations(std::uint64_t now_s) {
+  const std::vector<RevocationRow> due =
+      rows(revocation_row, "SELECT * FROM revocations WHERE due <= ?1 ORDER BY due LIMIT ?2", now_s,
+           rows_per_sweep);
+  for (const RevocationRow& one : due) {
+    write("DELETE FROM revocations WHERE root = ?1 AND serial = ?2 AND waits = 0", one.root,
+          one.serial);
+    stop_waiting(one.root, one.serial);
+  }
+  return !due.empty();
 }
 
 }  // namespace quorate::front_end

@@ -6,14 +6,145 @@
 #pragma once
 
 #include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
 
-#include "client/agent/action.h"
-#include "client/agent/hosts.h"
-#include "client/agent/login.h"
-#include "client/agent/message.h"
+#include "client/agent/protocol.h"
+#include "crypto/base/bytes.h"
 #include "crypto/ed25519/signing_key.h"
 
 namespace quorate::agent {
+
+// The actions that the agent's core asks for, and their results.
+//
+// A signature takes two jobs, each with its own time limit. The first makes the request, for which a
+// person may have to touch a key. The second sends it to the quorum, and can be repeated unattended.
+
+using ConnectionId = std::uint64_t;  // from 1, never used again
+// A connection has one job at most, under its own id. The certificate for logins is everybody's.
+using JobId = ConnectionId;
+inline constexpr JobId login_job = 0;
+
+inline constexpr std::uint64_t touch_wait_ms = 60'000;
+
+struct Time {
+  std::uint64_t monotonic_ms;
+  std::uint64_t wall_s;
+};
+
+struct MakeRequest {
+  std::string root;
+  Params params;
+};
+struct SendRequest {
+  Bytes request;
+};
+using Job = std::variant<MakeRequest, SendRequest>;
+
+enum class Ending : std::uint8_t { done, refused, unreachable, pending };
+struct JobEnd {
+  Ending ending;
+  std::string words = {};  // for a person
+  Bytes bytes = {};        // the request; or what the root signed
+  Bytes signature = {};    // a blob
+};
+
+struct Reply {
+  ConnectionId connection;
+  Bytes message;
+};
+// To the agent behind, on a connection that is this client's alone: bindings hold for one.
+struct PassOn {
+  ConnectionId connection;
+  Bytes message;
+};
+struct Start {
+  JobId id;
+  Job job;
+};
+struct Cancel {  // its end is not reported then
+  JobId id;
+};
+struct Log {
+  std::string words;
+};
+// The protocol's refusal has no reason: that goes to the client's terminal.
+struct Tell {
+  ConnectionId connection;
+  std::string words;
+};
+using Action = std::variant<Reply, PassOn, Start, Cancel, Log, Tell>;
+using Actions = std::vector<Action>;
+
+// Which hosts take the quorum's certificates. ssh tells an agent a host's key and not its name, so
+// they are known by their keys, or by the CA of their certificates. This decides who waits and is
+// offered a certificate; whether a host is who it says, ssh has judged before.
+
+enum class Destination { unknown, ours, elsewhere };
+
+class Hosts {
+ public:
+  Hosts() = default;  // nobody has said
+  static Hosts all();
+  // Lines of known_hosts or of .pub files. What holds no key, or is @revoked, is passed over.
+  static Hosts listed(std::string_view text);
+
+  // `host_key` is empty where the client did not say.
+  Destination destination(const Bytes& host_key) const;
+
+ private:
+  Destination of_others_ = Destination::unknown;
+  std::set<Bytes> keys_;
+};
+
+// The certificate that logins share: when it is asked for, and how long a login waits for it.
+
+class Login {
+ public:
+  Login(std::string root, std::uint64_t wait_ms) : root_(std::move(root)), wait_ms_(wait_ms) {}
+
+  // Empty where there is none that would last through a login.
+  Bytes certificate(Time now) const;
+  // Why there is none.
+  const std::string& problem() const { return problem_; }
+  bool is_worth_waiting(Destination destination, Time now) const;
+  std::optional<std::uint64_t> next_tick_ms(Time now) const;
+
+  // A login begins: asks for a certificate, unless one is fresh, on its way, or was just refused.
+  void need(Destination destination, Time now, Actions& out);
+  void ended(const JobEnd& end, Time now, Actions& out);
+  void tick(Time now, Actions& out);
+  void forget(Actions& out);
+
+ private:
+  // `resting`, `pending`: the request is kept, for nodes that are away or for approvals.
+  enum class Stage { idle, making, sending, resting, pending };
+
+  void send(Time now, Actions& out);
+  void take(const JobEnd& end, Time now, Actions& out);
+  void give_up(Time now);
+  void complain(std::string words, Actions& out);
+
+  std::string root_;
+  std::uint64_t wait_ms_;
+
+  Bytes certificate_;
+  std::uint64_t renew_s_ = 0;
+  std::uint64_t offered_until_s_ = 0;
+
+  Stage stage_ = Stage::idle;
+  std::uint64_t since_ms_ = 0;   // in this stage
+  std::uint64_t needed_ms_ = 0;  // when a login set it going
+  Bytes request_;
+  std::uint64_t request_until_s_ = 0;
+  unsigned sendings_ = 0;   // of this request
+  unsigned refusals_ = 0;   // in a row
+  bool is_silent_ = false;  // the quorum let its time pass, and has not been quicker since
+  std::string problem_;
+};
 
 inline constexpr std::size_t signatures_limit = 16;  // by roots, at one time
 inline constexpr std::uint16_t usual_wait_ms = 1500;

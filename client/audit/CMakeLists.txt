@@ -1,7 +1,6 @@
 # An auditor's view of the nodes' ledgers: what was pulled, whether it verifies, and what it says.
 quorate_module(client/audit
-  SOURCES approvals.cpp cosigning.cpp cross_check.cpp explanations.cpp finding.cpp frontier.cpp ledger_check.cpp pull.cpp
-          receipts.cpp replica.cpp texts.cpp
+  SOURCES cross_check.cpp erasable_texts.cpp finding.cpp ledger_check.cpp ledger_copy.cpp pull.cpp
   PUBLIC quorate::client_home quorate::crypto_base quorate::crypto_ed25519 quorate::platform_containers quorate::proto_ceremony
          quorate::proto_ledger quorate::proto_statement
   PRIVATE quorate::platform_text quorate::proto_encoding quorate::proto_ssh nlohmann_json::nlohmann_json)

@@ -1,5 +1,5 @@
 // Compares ledgers with each other: what was approved stands in the ledgers of a threshold of the
-// members of its epoch (approvals.h), as the same request for the same document; and clocks agree.
+// members of its epoch (cross_check.h), as the same request for the same document; and clocks agree.
 //
 // A request with too few approvals is *disputed* if, by their own word, so many members refused it that
 // the rest could not have signed. That is no proof, since a member can sign and record a refusal. So
@@ -11,12 +11,13 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "client/audit/ledger_check.h"
-#include "platform/containers/sorted.h"
+#include "platform/containers/external_sort.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::audit {
@@ -110,5 +111,32 @@ using IsUsable = std::function<bool(const Approved& approved, const Bytes* state
                                               const std::vector<ceremony::EpochRecord>& roots,
                                               const std::set<ed25519::Point>& retired = {},
                                               const IsUsable& is_usable = {});
+
+// Counts the approvals of one request by the members and the threshold of their epoch.
+//
+// A node writes an approval down once, and signs on it again for as long as the request lives, also
+// in later epochs. So an approval counts in the epoch that it names and in every later one that began
+// before the request ended, wherever its node is a member.
+
+struct Approval {
+  ed25519::Point node;
+  std::uint64_t epoch;
+  std::uint64_t not_after;  // the request's
+};
+
+struct EpochCount {
+  const ceremony::EpochRecord* record;
+  std::set<ed25519::Point> approved;  // of its members
+
+  bool is_enough() const { return approved.size() >= record->members.threshold; }
+};
+
+// The records of one root, by epoch.
+using Epochs = std::multimap<std::uint64_t, const ceremony::EpochRecord*>;
+
+// The count of the first epoch in which they are enough; else one for each epoch in which the request
+// may have been signed, the one that lacks least first. None where no approval names a known epoch.
+std::vector<EpochCount> count_approvals(const Epochs& epochs,
+                                        const std::vector<Approval>& approvals);
 
 }  // namespace quorate::audit

@@ -19,8 +19,7 @@
 #include <vector>
 
 #include "client/audit/finding.h"
-#include "client/audit/frontier.h"
-#include "client/audit/node.h"
+#include "client/audit/pull.h"
 #include "proto/ledger/checkpoint.h"
 #include "proto/ledger/record.h"
 #include "proto/statement/statement.h"

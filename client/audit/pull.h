@@ -22,16 +22,42 @@
 #include <deque>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "client/audit/finding.h"
-#include "client/audit/frontier.h"
-#include "client/audit/node.h"
 #include "crypto/base/result.h"
 #include "proto/ledger/checkpoint.h"
+#include "proto/ledger/merkle_tree.h"
 #include "proto/ledger/packed.h"
 
 namespace quorate::audit {
+
+// A ledger's tree without its leaves: the roots of the complete subtrees that it consists of, from
+// left to right. That is all it takes to add a leaf and to know the root, and never more than 64
+// hashes, however large the ledger.
+
+using record::Hash;
+
+class Frontier {
+ public:
+  Frontier() = default;
+  // `malformed` where a tree of that size has another number of complete subtrees.
+  [[nodiscard]] static Result<Frontier> make(std::uint64_t size, std::vector<Hash> subtrees);
+
+  void add(const Hash& leaf);
+
+  std::uint64_t size() const { return size_; }
+  Hash root() const;
+  record::Tree tree() const { return {size_, root()}; }
+  const std::vector<Hash>& subtrees() const { return subtrees_; }
+
+  friend bool operator==(const Frontier&, const Frontier&) = default;
+
+ private:
+  std::uint64_t size_ = 0;
+  std::vector<Hash> subtrees_;  // one for each bit of the size, the largest first
+};
 
 inline constexpr std::uint64_t leaves_per_ask = 500;
 // Asks in flight, and answers that wait for an earlier one.
@@ -120,5 +146,65 @@ class Pull {
   bool has_unproven_;
   std::optional<Finding> finding_;
 };
+
+// Carries one node's checkpoint to another, which vouches for having seen nothing else: then the
+// first can't show two histories without a witness. The node that cosigns asks for a proof from the
+// tree it cosigned before; whoever carries the checkpoint brings it.
+
+struct CosignAsk {
+  std::string checkpoint;
+  std::uint64_t from;  // 0: no proof
+  std::vector<Hash> consistency;
+};
+
+struct CosignAnswer {
+  std::uint64_t size;
+  std::string cosignature;
+  std::string contradicted;
+};
+
+struct CosignedNote {
+  std::string note;  // the checkpoint, with both signatures
+};
+// Ask the node whose ledger it is for its history from there, and come again with the page.
+struct NeedsProof {
+  std::uint64_t size;
+};
+using CosignOutcome = std::variant<CosignedNote, NeedsProof, Finding>;
+
+class Cosigning {
+ public:
+  // `of` signed the note; `by` is to cosign it.
+  Cosigning(Node of, Node by, std::string note);
+
+  CosignAsk ask() const { return ask_; }
+  // The page that `NeedsProof` asked for: it brings the newest checkpoint and the proof to it. A
+  // finding where that is smaller than a checkpoint that was cosigned before, and shown here.
+  // `malformed`, `signature_invalid`.
+  [[nodiscard]] Result<std::optional<Finding>> prove(const Page& page);
+  // Fails where the answer proves nothing: `malformed`, `signature_invalid`.
+  [[nodiscard]] Result<CosignOutcome> judge(const CosignAnswer& answer);
+
+ private:
+  struct Earlier {
+    std::uint64_t size;
+    std::string note;  // signed by `of_`
+  };
+  bool has_failed_to_prove(std::uint64_t size);
+
+  Node of_;
+  Node by_;
+  CosignAsk ask_;
+  std::optional<Earlier> earlier_;   // what `by_` holds against it
+  std::optional<CosignAsk> failed_;  // the last proof that did not hold
+};
+
+// Whether the note is a checkpoint of `of` that `by` cosigned, and when.
+struct OpenedCosigned {
+  record::Checkpoint checkpoint;
+  std::uint64_t time_s;
+};
+[[nodiscard]] Result<OpenedCosigned> open_cosigned(const std::string& note, const Node& of,
+                                                   const Node& by);
 
 }  // namespace quorate::audit

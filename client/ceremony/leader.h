@@ -30,11 +30,10 @@
 #include <variant>
 #include <vector>
 
-#include "client/ceremony/party.h"
+#include "client/ceremony/proposal.h"
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/ceremony/ask.h"
-#include "proto/ceremony/ceremony_blame.h"
+#include "proto/ceremony/blame.h"
 #include "proto/ceremony/certificate.h"
 #include "proto/ceremony/transcript.h"
 
@@ -201,7 +200,7 @@ class Leader {
   void on(const Tick& event);
   void on(const Deadline& event);
 
-  // answers.cpp: what a member said
+  // leader_answers.cpp: what a member said
   Member* find(Identifier who);
   Member* dealer(Identifier index);
   using Slot = std::optional<Signed> Member::*;
@@ -214,7 +213,7 @@ class Leader {
   void fail_in(Member& member, Step step, Conduct conduct, const Error& error,
                std::uint32_t code = 0);
 
-  // resuming.cpp: what members had
+  // leader_answers.cpp: what members had
   void take_known(Step step, const std::vector<Signed>& messages);
   void take_confirmed_deals(const Member& member, const Certificate& known);
   void settle_on(const Certificate& whole);
@@ -241,7 +240,7 @@ class Leader {
   void finish(Action last);
   void plan_wake();
 
-  // report.cpp
+  // leader_answers.cpp
   std::string missing() const;
   void say_progress();
   static MemberReport report_of(const Member& member);

@@ -2,30 +2,12 @@
 # ssh-keygen.
 quorate_module(client/cli
   # What prints whole ledgers.
-  SOURCES audit/audit.cpp audit/format_audit.cpp audit/format_reports.cpp
-          base/long_result.cpp
-          certs/certs.cpp certs/format_certs.cpp
-  COLD run.cpp base/arguments.cpp  # side by side, so that one unit parses CLI11
-       acme/acme.cpp
-       agent/agent.cpp
-       attest/attest.cpp attest/format_attest.cpp attest/policy_lint.cpp
-       base/console.cpp base/format_signed.cpp base/format_verdict.cpp base/signing.cpp
-       dev/dev.cpp dev/dev_acme.cpp
-       doctor/doctor.cpp
-       join/defaults.cpp join/join.cpp join/roster.cpp
-       login/login.cpp
-       request/format_waiting.cpp request/request.cpp
-       revoke/krl.cpp revoke/repeat.cpp revoke/revoke.cpp
-       root/accept.cpp root/certify.cpp root/chain.cpp root/create.cpp root/dealer.cpp root/format_root.cpp root/reshare.cpp
-       root/retire.cpp root/root.cpp
-       setup/setup.cpp setup/timer.cpp
-       sign/sign.cpp
-       ssh_cert/ssh_cert.cpp
-       status/blame.cpp status/format_status.cpp status/introduce.cpp status/status.cpp
-       trust/trust.cpp
-       x509_cert/x509_cert.cpp
-       wrapper/gpg.cpp wrapper/gpg_call.cpp wrapper/ssh_keygen.cpp wrapper/wrapper.cpp
-       agent/driver/peer.cpp agent/driver/process.cpp agent/driver/server.cpp agent/driver/socket.cpp agent/driver/stream.cpp
+  SOURCES audit.cpp format_audit.cpp long_result.cpp certs.cpp
+  COLD run.cpp arguments.cpp  # side by side, so that one unit parses CLI11
+       acme.cpp agent.cpp agent_server.cpp attest.cpp blame.cpp console.cpp dev.cpp doctor.cpp format_status.cpp
+       git_wrappers.cpp join.cpp krl.cpp login.cpp request.cpp revoke.cpp root.cpp root_accept.cpp root_certify.cpp
+       root_create.cpp root_refresh_and_reshare.cpp root_retire.cpp roster.cpp setup.cpp sign.cpp signing.cpp ssh_cert.cpp
+       status.cpp trust.cpp x509_cert.cpp
   PUBLIC quorate::client_agent quorate::client_home quorate::client_operations quorate::client_revocation quorate::client_rpc
          quorate::client_signing quorate::client_status quorate::crypto_base quorate::platform_os quorate::proto_attestation
          quorate::proto_x509 nlohmann_json::nlohmann_json
@@ -40,7 +22,7 @@ foreach(name gpg ssh-keygen)
   file(CREATE_LINK ../../bin/quorate ${PROJECT_BINARY_DIR}/lib/quorate/${name} SYMBOLIC)
 endforeach()
 quorate_program(quorate
-  SOURCES wrapper/program.cpp
+  SOURCES main.cpp
   FIRST ${QUORATE_SIGNING} platform/containers client/home client/audit client/revocation client/signing client/rpc
         client/operations client/cli
   LINK quorate::client_cli)

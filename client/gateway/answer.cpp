@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/printable.h"
-#include "platform/http/fields.h"
+#include "platform/http/message.h"
 
 namespace quorate::gateway {
 namespace {

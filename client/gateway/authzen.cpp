@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/gateway/answer.h"
-#include "client/gateway/program_question.h"
+#include "client/gateway/question.h"
 
 namespace quorate::gateway {
 namespace {

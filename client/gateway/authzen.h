@@ -11,7 +11,6 @@
 #include <string_view>
 #include <vector>
 
-#include "client/gateway/evaluation.h"
 #include "client/gateway/judge.h"
 #include "client/gateway/question.h"
 #include "platform/http/message.h"

@@ -3,11 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/gateway/text.h"
 #include "crypto/base/hex.h"
 #include "platform/http/message.h"
 #include "platform/text/address.h"
-#include "platform/text/lower_case.h"
+#include "platform/text/strings.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::gateway {

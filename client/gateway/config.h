@@ -17,7 +17,7 @@
 //   folder = "trust"                     or `url`, with `ca_file` for a private web server
 //   refresh = "1m"
 //
-//   [[route]]                            which request asks for what: route.h
+//   [[route]]                            which request asks for what: routes.h
 //
 //   [ssh]                                for sshd: see core/ssh_login.h
 //   roots = ["ssh-ed25519 AAAA…"]        whose certificates need an attestation beside them
@@ -37,7 +37,7 @@
 #include <string_view>
 #include <vector>
 
-#include "client/gateway/route.h"
+#include "client/gateway/routes.h"
 #include "crypto/base/result.h"
 #include "platform/text/settings.h"
 #include "proto/encoding/labelled.h"
@@ -92,5 +92,21 @@ struct Config {
 
 // `file` is what errors call it, and what paths are relative to.
 [[nodiscard]] Result<Config> parse(std::string_view text, const std::string& file);
+
+// Texts of gateway.toml. Inside client/gateway only.
+
+[[nodiscard]] inline Result<std::string> some_text(settings::Section& section,
+                                                   std::string_view key) {
+  constexpr std::size_t longest = 1024;
+  QUORATE_TRY(std::string text, section.text(key));
+  if (text.empty() || text.size() > longest) return section.expected(key, "1 to 1,024 characters");
+  return text;
+}
+
+// A complaint that stops nothing.
+inline std::string remark(const settings::Section& section, std::string_view key,
+                          std::string_view what) {
+  return section.expected(key, what).value().message;
+}
 
 }  // namespace quorate::gateway

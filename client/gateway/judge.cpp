@@ -1,14 +1,52 @@
 #include "client/gateway/judge.h"
 
-#include <set>
-#include <utility>
-
 #include <sodium.h>
 
-#include "client/gateway/ssh_login.h"
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string_view>
+#include <utility>
+
 #include "crypto/base/hex.h"
+#include "crypto/base/result.h"
+#include "platform/text/strings.h"
+#include "proto/attestation/verify.h"
+#include "proto/ssh/ssh_certificate.h"
 
 namespace quorate::gateway {
+
+// A login with an SSH certificate of a threshold root, which counts only with an attestation beside
+// it: the quorum that issued the certificate is one root, and the policy wants others too.
+//
+//   1. the person gets a certificate, and an attestation for the same key (`cnf.ssh`) and for the
+//      account: the resource is that of [ssh], a slash and the user's name
+//   2. POST /quorate/certificate     the certificate's line, and after it the envelope
+//   3. sshd asks `quorate-gateway sshd-principals`, which asks /v1/ssh/principals
+//
+// sshd itself proves that the person holds the key, and asks twice or more for one login; so a
+// statement that may be used once is used up by step 2.
+
+struct SshLogin {
+  std::string user;      // only in sshd's question
+  std::string envelope;  // only where it is deposited
+  std::string ca;        // fingerprint
+  std::uint64_t serial;
+  attestation::HeldKey key;
+  std::string revocable;  // as revocation lists name the certificate
+};
+
+// "certificate LF envelope". `malformed`; `unknown_root`: not of a root that [ssh] names;
+// `signature_invalid`: not signed by it.
+[[nodiscard]] Result<SshLogin> read_deposit(std::string_view body, const SshSettings& settings);
+
+// "user LF certificate LF", as the command writes it. The same errors.
+[[nodiscard]] Result<SshLogin> read_login(std::string_view body, const SshSettings& settings);
+
+// `revoked` where a list names this very certificate.
+[[nodiscard]] Status check_not_revoked(const SshLogin& login,
+                                       const attestation::Revocations* revocations,
+                                       std::uint64_t now_s);
 
 using attestation::Decision;
 using attestation::HeldKey;
@@ -70,6 +108,44 @@ Verdict refused(const Question& question, std::uint64_t now_s, Reason reason, st
   Verdict verdict{Verdict::Kind::refused, reason};
   verdict.record = record_of(question, now_s, std::move(decision));
   return verdict;
+}
+
+constexpr std::size_t longest_user = 64;
+
+std::string revocable_name(const ssh::ParsedCertificate& certificate) {
+  statement::TrustRoot root;
+  root.type = certificate.ca.kind() == ssh::KeyKind::rsa ? statement::TrustRoot::Type::rsa
+                                                         : statement::TrustRoot::Type::ed25519;
+  root.key = certificate.ca;
+  const auto id = root.root_id();
+  return id ? to_hex(*id) + ":" + std::to_string(certificate.serial) : std::string();
+}
+
+Result<SshLogin> read_certificate(std::string_view line, const SshSettings& settings) {
+  QUORATE_TRY(const ssh::ParsedCertificate certificate, ssh::ParsedCertificate::parse_line(line));
+  if (std::ranges::find(settings.roots, certificate.ca) == settings.roots.end()) {
+    return fail(Code::unknown_root, "the certificate is by " + certificate.ca.fingerprint() +
+                                        ", which [ssh] does not name");
+  }
+  if (!certificate.signature_valid) {
+    return fail(Code::signature_invalid, "the certificate's signature does not verify");
+  }
+  if (certificate.fields.type != ssh::CertificateType::user) {
+    return fail(Code::malformed, "this is a host's certificate");
+  }
+  for (const ssh::Option& option : certificate.fields.critical) {
+    if (!ssh::is_critical_option(option.name) || ssh::is_option_of_others(option.name)) {
+      return fail(Code::option_not_allowed,
+                  "the certificate has the critical option " + option.name + ", unknown here");
+    }
+  }
+  QUORATE_TRY(const ssh::PublicKey subject, ssh::PublicKey::parse(certificate.fields.subject));
+  return SshLogin{{},
+                  {},
+                  certificate.ca.fingerprint(),
+                  certificate.serial,
+                  {statement::AccessPayload::Confirmation::ssh, subject.fingerprint()},
+                  revocable_name(certificate)};
 }
 
 }  // namespace
@@ -271,6 +347,47 @@ Verdict Judge::log_in(const Question& asked, const Moment& moment) {
              moment);
   if (verdict.kind == Verdict::Kind::allowed) verdict.text = login->user;
   return verdict;
+}
+
+Result<SshLogin> read_deposit(std::string_view body, const SshSettings& settings) {
+  QUORATE_TRY(SshLogin login, read_certificate(take_until(body, '\n'), settings));
+  login.envelope = body;
+  return login;
+}
+
+Result<SshLogin> read_login(std::string_view body, const SshSettings& settings) {
+  const std::string_view user = take_until(body, '\n');
+  const bool is_user =
+      !user.empty() && user.size() <= longest_user && is_made_of(user, Letters::any_case, "._-@");
+  if (!is_user) return fail(Code::malformed, "this is not a user's name");
+  QUORATE_TRY(SshLogin login, read_certificate(take_until(body, '\n'), settings));
+  login.user = user;
+  return login;
+}
+
+Status check_not_revoked(const SshLogin& login, const attestation::Revocations* revocations,
+                         std::uint64_t now_s) {
+  if (revocations != nullptr &&
+      revocations->names(statement::RevocationType::serial, login.revocable, now_s)) {
+    return fail(Code::revoked, "the certificate " + login.revocable + " is revoked");
+  }
+  return Done{};
+}
+
+std::string to_json(const Record& record) {
+  attestation::LogLine line(record.decision);
+  line.add("time", record.time_s);
+  line.add("door", name(record.endpoint));
+  line.add("peer", record.peer);
+  const std::array<std::pair<const char*, const std::string&>, 4> asked = {
+      {{"host", record.host},
+       {"path", record.path},
+       {"resource", record.resource},
+       {"action", record.action}}};
+  for (const auto& [member, value] : asked) {
+    if (!value.empty()) line.add(member, value);
+  }
+  return std::move(line).json();
 }
 
 }  // namespace quorate::gateway

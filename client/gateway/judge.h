@@ -13,18 +13,32 @@
 #include <optional>
 #include <string>
 
-#include "client/gateway/challenges.h"
 #include "client/gateway/config.h"
-#include "client/gateway/decision_log.h"
 #include "client/gateway/memory.h"
 #include "client/gateway/proofs.h"
 #include "client/gateway/question.h"
-#include "client/gateway/tls_clients.h"
 #include "client/gateway/trust_state.h"
 #include "crypto/base/entropy.h"
-#include "proto/attestation/missing_lists.h"
+#include "proto/attestation/decision.h"
+#include "proto/attestation/revocations.h"
 
 namespace quorate::gateway {
+
+// What the gateway says of each decision: to its log as a line of JSON, and to its metrics and its
+// status page.
+
+struct Record {
+  std::uint64_t time_s = 0;
+  Endpoint endpoint = Endpoint::forward;
+  std::string peer;
+  std::string host;
+  std::string path;
+  std::string resource;
+  std::string action;
+  attestation::Decision decision;
+};
+// One JSON object without blanks.
+std::string to_json(const Record& record);
 
 struct Verdict {
   enum class Kind {

@@ -11,11 +11,11 @@
 //   /access/v1/evaluation     OpenID AuthZEN: subject, action, resource as JSON; many of them, and
 //                             what AuthZEN has besides: authzen.h
 //   /v1/decision              own programs: `resource` and `action` as JSON
-//   /v1/ssh/principals        sshd: whether a certificate may log in (ssh_login.h)
+//   /v1/ssh/principals        sshd: whether a certificate may log in (judge.cpp)
 // For people, whose requests the proxy passes on as they are, with everything else under /quorate/:
 //   /quorate/challenge        POST: a text to sign with an SSH key, or to put into `nonce`
 //   /quorate/attestation      POST an envelope once, and show the session's secret from then on
-//   /quorate/certificate      POST an SSH certificate's line and the envelope for it (ssh_login.h)
+//   /quorate/certificate      POST an SSH certificate's line and the envelope for it (judge.cpp)
 //
 // What the person shows comes in headers, which a proxy passes on; programs may put it into their
 // JSON, under the names in brackets:
@@ -30,6 +30,8 @@
 
 #pragma once
 
+#include <functional>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -114,5 +116,48 @@ struct Question {
 // `requester_not_allowed`: whoever asks is not at a trusted address.
 [[nodiscard]] Result<Question> read_question(const http::Request& request, Endpoint endpoint,
                                              const Config& config);
+
+// What an evaluation of OpenID AuthZEN asks, member by member: many may share some. Inside
+// client/gateway only.
+
+// None: the member is not there. An error is that of every question that rests on it.
+struct Evaluation {
+  struct Context {
+    std::optional<Shown> shown = {};  // its `quorate`
+    std::optional<OriginalRequest> original = {};
+  };
+  std::optional<Result<std::string>> subject = {};   // its `id`
+  std::optional<Result<std::string>> action = {};    // its `name`
+  std::optional<Result<std::string>> resource = {};  // TYPE/ID
+  std::optional<Result<Context>> context = {};
+};
+
+// With the members of `shared` where `own` has none. They replace them whole: half a resource of each
+// would be one that nobody named. `malformed`: one is wrong, or missing.
+[[nodiscard]] Status ask(const Evaluation& own, const Evaluation& shared, Question& question);
+
+// Questions in JSON, and what all questions begin with. Inside client/gateway only.
+
+// What a person shows under this name, be it a header or a member: `attestation`, `session`,
+// `dpop`, `challenge`, `signature`, `certificate`. Empty: nothing.
+using FindText = std::function<Result<std::string>(const std::string& name)>;
+// `malformed`, and the errors of `find`.
+[[nodiscard]] Status read_shown(const FindText& find, Shown& shown);
+
+// Who asks, and what the person shows in headers. The errors of read_question().
+[[nodiscard]] Result<Question> read_asker(const http::Request& request, Endpoint endpoint,
+                                          const Config& config);
+
+// The JSON object that was posted; for `authzen` not under another type's name.
+[[nodiscard]] Result<nlohmann::json> read_json(const http::Request& request, Endpoint endpoint);
+// `authzen`, below. All else in it is passed over.
+[[nodiscard]] Evaluation read_evaluation(const nlohmann::json& asked);
+
+// `authzen`:   {"subject": {"type", "id"}, "action": {"name"}, "resource": {"type", "id"},
+//               "context": {"quorate": {…}}}; the resource is TYPE/ID. What AuthZEN has besides is
+//               passed over.
+// `decision`:  {"resource", "action", "method"?, "url"?, …}, and nothing besides.
+// In `…` stands what the person shows. Method and URL are those of the person's request, for DPoP.
+[[nodiscard]] Status read_program_question(const http::Request& request, Question& question);
 
 }  // namespace quorate::gateway

@@ -17,13 +17,11 @@
 
 #include "client/gateway/config.h"
 #include "crypto/base/result.h"
-#include "proto/attestation/held_lists.h"
 #include "proto/attestation/policy.h"
-#include "proto/attestation/provider_keys.h"
 #include "proto/attestation/revocations.h"
 #include "proto/attestation/trust_chain.h"
 #include "proto/attestation/verify.h"
-#include "proto/statement/entries.h"
+#include "proto/statement/revocation_entries.h"
 
 namespace quorate::gateway {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <system_error>
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "crypto/base/hex.h"
 #include "proto/encoding/sha256.h"
 #include "proto/ssh/armour.h"

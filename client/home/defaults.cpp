@@ -4,13 +4,12 @@
 #include <array>
 #include <variant>
 
-#include "client/home/file.h"
-#include "platform/text/joined.h"
+#include "client/home/files.h"
 #include "platform/text/settings.h"
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 #include "platform/text/utf8.h"
-#include "proto/encoding/reader.h"
-#include "proto/wire/person_card.h"
+#include "proto/encoding/layout.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::home {
 namespace {

@@ -2,10 +2,10 @@
 // `~/.config/quorate`.
 //
 //   roster.toml                the nodes (roster.h)
-//   roster.learned             what the nodes' cards have added to it (learned.h)
+//   roster.learned             what the nodes' cards have added to it (roster_updates.h)
 //   defaults.toml              what commands take where no option says it (defaults.h)
 //   card                       what `quorate join` printed last
-//   identity.key               who we are to them (identity.h)
+//   identity.key               who we are to them (home.h)
 //   roots/NAME                 epoch records that we trust (known_roots.h)
 //   roots/NAME.certificate     of the ceremony that the record came from
 //   roots/NAME.public          of an imported key for releases: as its users have it
@@ -25,7 +25,10 @@
 #include <optional>
 #include <string>
 
+#include "client/home/files.h"
+#include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
+#include "crypto/ed25519/signing_key.h"
 
 namespace quorate::home {
 
@@ -73,5 +76,17 @@ class Home {
  private:
   Path folder_;
 };
+
+// identity.key: the key of a client's channels, 32-byte seed in hex and a line feed, mode 0600. It
+// is who the nodes' lists of clients know, and no authority to ask for anything.
+
+// Fails with `io`, and with `configuration` where others than its owner may read the file, or it
+// holds no seed.
+[[nodiscard]] Result<ed25519::SigningKey> load_identity(const Path& path);
+
+// As load_identity(), but makes a new key where there is no file. Two programs that do so at once
+// end with one key.
+[[nodiscard]] Result<ed25519::SigningKey> load_or_create_identity(const Path& path,
+                                                                  Entropy& entropy);
 
 }  // namespace quorate::home

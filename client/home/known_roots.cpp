@@ -6,10 +6,10 @@
 #include <sstream>
 #include <system_error>
 
-#include "client/home/folder_lock.h"
+#include "client/home/files.h"
 #include "crypto/base/hex.h"
 #include "platform/os/open_file.h"
-#include "proto/encoding/reader.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::home {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::home {

@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "crypto/base/result.h"
 #include "proto/statement/request.h"
 

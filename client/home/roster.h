@@ -20,7 +20,7 @@
 #include <string_view>
 #include <vector>
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "platform/text/address.h"
@@ -41,7 +41,7 @@ struct RosterNode {
   ed25519::Point identity;
   ed25519::Point cosigner;
 
-  // roster.toml has none of the following: learned.h adds them.
+  // roster.toml has none of the following: roster_updates.h adds them.
   std::optional<Address> moved_to{};  // by its newest card; tried where `address` fails
   bool is_learned = false;            // from its card; roster.toml does not have it
   // It was a member by a proven record, and is none of any root now. Its absence is no fault.
@@ -68,7 +68,7 @@ struct Roster {
 
 // `file` is what messages call it.
 [[nodiscard]] Result<Roster> parse_roster(std::string_view text, std::string_view file);
-// That file alone. A home's roster, with what was learned: load_roster(home) in learned.h.
+// That file alone. A home's roster, with what was learned: load_roster(home) in roster_updates.h.
 [[nodiscard]] Result<Roster> load_roster(const Path& path);
 // parse_roster(format(roster)) = roster.
 std::string format(const Roster& roster);

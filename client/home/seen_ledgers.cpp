@@ -3,8 +3,7 @@
 #include <optional>
 #include <system_error>
 
-#include "client/home/file.h"
-#include "client/home/folder_lock.h"
+#include "client/home/files.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 

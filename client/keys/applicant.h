@@ -4,8 +4,14 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <variant>
+#include <vector>
 
 #include "proto/x509/csr.h"
+#include "proto/x509/fields.h"
+#include "proto/x509/name_constraints.h"
+#include "proto/x509/subject.h"
 
 namespace quorate::x509 {
 
@@ -44,5 +50,43 @@ struct Wishes {
 // the root's `scope` is a client's.
 [[nodiscard]] Result<Leaf> make_leaf(Applicant& applicant, const Validity& validity,
                                      const Scope& scope = {});
+
+// Names as people type them. Errors quote what was typed.
+
+// A host, mailbox or address. Hosts may have capitals, a last dot, and any letters (IDNA 2008 with the
+// mapping of UTS 46, as browsers have it). Also `[::1]`, and OpenSSL's `DNS:`, `IP:` and `email:`.
+// `URI:` or `UPN:` stands in front of those names.
+[[nodiscard]] Result<Name> typed_name(std::string_view typed);
+// Each once, in the order in which they first stand.
+[[nodiscard]] Result<std::vector<Name>> typed_names(const std::vector<std::string>& typed);
+
+// Hosts, `@host` and networks; or the one word `any`, which gives none.
+[[nodiscard]] Result<Scope> typed_scope(const std::vector<std::string>& typed);
+
+// `O=Example, Inc., CN=Root` or `/O=Example/CN=Root`, as a DER Name in the order typed. A value may have
+// quotes around it, and the escapes of RFC 4514.
+[[nodiscard]] Result<Bytes> typed_subject(std::string_view typed);
+// The same for a holder's subject. `/` is the empty one.
+[[nodiscard]] Result<Attributes> typed_attributes(std::string_view typed);
+
+// What a renewed certificate says: all that peers may know the old one's holder by, or use it for.
+
+// Where the successor is asked to differ.
+struct Changes {
+  // Names, attributes and whatever `Successor::lost` can have, each in the words that it has there.
+  std::vector<std::string> dropped = {};
+  std::optional<Usages> usages = {};
+};
+
+struct Successor {
+  std::variant<Leaf, IssuingCa> body;  // check_form() may still refuse it
+  // All of these are printable.
+  std::vector<std::string> lost = {};      // it matters, `body` can't say it, and it is not dropped
+  std::vector<std::string> left_out = {};  // what is dropped, and extensions that are only hints
+};
+
+// Verifies nothing. Fails with `usage`.
+[[nodiscard]] Result<Successor> successor_of(ByteView certificate, const Validity& validity,
+                                             const Changes& changes);
 
 }  // namespace quorate::x509

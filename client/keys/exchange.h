@@ -6,7 +6,7 @@
 #pragma once
 
 #include "client/keys/key_file.h"
-#include "client/keys/wiped.h"
+#include "client/keys/passphrase.h"
 
 namespace quorate::key_file {
 

@@ -4,10 +4,10 @@
 #include <ctime>
 #include <set>
 
-#include "client/keys/chain_file.h"
+#include "client/keys/certificate_files.h"
 #include "client/keys/openssl_values.h"
-#include "proto/encoding/wrong_file.h"
-#include "proto/x509/read.h"
+#include "proto/encoding/file_type.h"
+#include "proto/x509/read_certificate_and_crl.h"
 #include "proto/x509/subject.h"
 
 namespace quorate::x509 {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "proto/x509/build.h"
 #include "proto/x509/chain.h"
+#include "proto/x509/encode_certificate_and_crl.h"
 
 namespace quorate::x509 {
 

@@ -7,8 +7,7 @@
 
 #include "client/keys/openssl_values.h"
 #include "crypto/base/printable.h"
-#include "platform/text/joined.h"
-#include "platform/text/lower_case.h"
+#include "platform/text/strings.h"
 #include "proto/x509/key.h"
 
 namespace quorate::x509 {

@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "client/keys/wiped.h"
+#include "client/keys/passphrase.h"
 #include "proto/ssh/ssh_key.h"
 
 namespace quorate::x509 {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/keys/typed.h"
+#include "client/keys/applicant.h"
 
 namespace quorate::x509 {
 

@@ -5,7 +5,7 @@
 #include <openssl/x509v3.h>
 
 #include "proto/x509/decoded.h"
-#include "proto/x509/name.h"
+#include "proto/x509/name_constraints.h"
 
 namespace quorate::x509 {
 

@@ -8,7 +8,7 @@
 
 #include "client/keys/exchange.h"
 #include "platform/os/open_file.h"
-#include "platform/text/saved.h"
+#include "platform/text/utf8.h"
 
 namespace quorate::key_file {
 namespace {

@@ -2,37 +2,23 @@
 # prints, or knows a flag.
 quorate_module(client/operations
   # What loops over ledgers.
-  SOURCES audit/explain.cpp audit/find_records.cpp audit/ledger_copies.cpp audit/ledgers.cpp audit/pull_ledgers.cpp
-          audit/read_artifact.cpp audit/record_reader.cpp audit/root_history.cpp audit/trace.cpp audit/verify_ledgers.cpp
-          audit/who.cpp revocation/list_certificates.cpp revocation/revoked_in_ledgers.cpp
+  SOURCES audit/verify_ledgers.cpp audit/find_records.cpp audit/ledgers.cpp audit/pull_ledgers.cpp audit/trace.cpp
+          revocation/list_certificates.cpp revocation/revoked_in_ledgers.cpp
   # These call nothing else in this module. quorate-acme links only them, and so needs no libcurl.
-  COLD base/client.cpp base/default_root.cpp base/error.cpp base/newcomer.cpp base/roster_changes.cpp base/successor.cpp
-       base/validity.cpp
-       certificates/certificate_options.cpp certificates/ssh_certificate.cpp certificates/usual_names.cpp
-       certificates/x509_certificate.cpp certificates/x509_chain.cpp certificates/x509_output.cpp certificates/x509_renewal.cpp
-       certificates/x509_root.cpp
-       join/join.cpp join/set_defaults.cpp join/ssh_key.cpp
-       releases/release_input.cpp releases/release_key.cpp releases/release_output.cpp releases/release_signatures.cpp
-       releases/sign_cache.cpp releases/sign_files.cpp
-       signing/artifact.cpp signing/blame.cpp signing/crl_files.cpp signing/default_root.cpp signing/failure.cpp
-       signing/file_digest.cpp signing/inboxes.cpp signing/job.cpp signing/krl_from_home.cpp signing/pending.cpp
-       signing/request_life.cpp signing/request_signature.cpp signing/saved_request.cpp signing/token.cpp
-       signing/token_command.cpp signing/visiting.cpp
-       trust/follow_trust.cpp trust/home_lists.cpp trust/propose_bundle.cpp trust/renew_bundle.cpp trust/trust_sync.cpp
-  COLD attest/access_policy.cpp attest/attest.cpp attest/outcomes.cpp attest/verify_attestations.cpp attest/voucher.cpp
-       dev/gateway_policy.cpp dev/local_quorum.cpp dev/make.cpp dev/make_acme.cpp dev/node_file.cpp dev/place.cpp dev/port.cpp
-       dev/process.cpp dev/services.cpp dev/start.cpp
-       doctor/examine.cpp doctor/trials.cpp
-       login/browser.cpp login/last_login.cpp login/login.cpp login/provider_trip.cpp
-       requests/approve.cpp requests/complete.cpp requests/waiting.cpp
-       revocation/carried_revocations.cpp revocation/krl.cpp revocation/list_keeper.cpp revocation/renew_crls.cpp
-       revocation/revocation_entries.cpp revocation/revocation_order.cpp revocation/revocation_root.cpp
-       revocation/revocation_targets.cpp revocation/revoke.cpp revocation/subscriber_requests.cpp
-       roots/accept.cpp roots/certify.cpp roots/create.cpp roots/dealer.cpp roots/dealing.cpp roots/hand_over.cpp
-       roots/import.cpp roots/lead_ceremony.cpp roots/open_ceremonies.cpp roots/refresh.cpp roots/replace_nodes.cpp
-       roots/reshare.cpp roots/retire.cpp roots/signers.cpp roots/status.cpp roots/succession.cpp roots/survey.cpp
-       roots/terms.cpp roots/trust_file.cpp
-       setup/alerts.cpp setup/renewal.cpp setup/usual_roots.cpp
+  COLD base/client.cpp base/error.cpp base/roster_changes.cpp base/successor.cpp base/validity.cpp
+       certificates/ssh_certificate.cpp certificates/usual_names.cpp certificates/x509_certificate.cpp
+       certificates/x509_chain.cpp certificates/x509_renewal.cpp certificates/x509_root.cpp join/join.cpp
+       releases/sign_files.cpp releases/release_key.cpp releases/release_output.cpp signing/job.cpp signing/failure.cpp
+       signing/crl_and_krl_files.cpp signing/default_root.cpp signing/file_digest.cpp signing/pending_request.cpp
+       signing/request_signature.cpp signing/id_token.cpp trust/follow_trust.cpp trust/home_lists.cpp
+       trust/propose_bundle.cpp
+  COLD attest/verify_attestations.cpp attest/attest.cpp dev/local_quorum.cpp dev/acme.cpp dev/folder.cpp dev/process.cpp
+       doctor/examine.cpp login/provider_login.cpp login/login.cpp requests/approve.cpp requests/complete.cpp
+       revocation/renew_crls.cpp revocation/krl.cpp revocation/revoke.cpp revocation/revocation_entries.cpp
+       revocation/revocation_root.cpp revocation/revocation_targets.cpp revocation/subscriber_requests.cpp roots/accept.cpp
+       roots/certify.cpp roots/create.cpp roots/dealing.cpp roots/reshare.cpp roots/import.cpp roots/lead_ceremony.cpp
+       roots/open_ceremonies.cpp roots/refresh.cpp roots/replace_nodes.cpp roots/retire.cpp roots/survey.cpp
+       roots/succession.cpp roots/trust_file.cpp setup/alerts.cpp setup/renewal.cpp setup/usual_roots.cpp
   PUBLIC quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_index quorate::client_keys
          quorate::client_revocation quorate::client_rpc quorate::client_signing quorate::client_status quorate::crypto_base quorate::crypto_ed25519
          quorate::platform_os quorate::platform_text quorate::proto_acme quorate::proto_attestation quorate::proto_ceremony

@@ -1,11 +1,9 @@
 # Revoking: which certificates exist by the ledgers, what belongs on the next list and the next trust bundle, and who
 # holds them.
 quorate_module(client/revocation
-  SOURCES holders.cpp known_lists.cpp list_exchange.cpp next_list.cpp revoking.cpp
-          certificate_selection.cpp certificates.cpp draft.cpp known_people.cpp ledger_coverage.cpp ledger_search.cpp
-          next_bundle.cpp ownership.cpp persons.cpp
-          revocable.cpp revocable_x509.cpp search_terms.cpp shown_serial.cpp subscribers.cpp typed_ids.cpp
-          certificate.cpp inventory.cpp metrics.cpp
+  SOURCES certificate.cpp certificate_selection.cpp certificates.cpp inventory.cpp known_people.cpp ledger_coverage.cpp
+          ledger_search.cpp list_exchange.cpp next_bundle.cpp next_list.cpp persons.cpp revocable.cpp revocable_x509.cpp
+          revoking.cpp search_terms.cpp subscribers.cpp
   PUBLIC quorate::client_home quorate::crypto_base quorate::crypto_ed25519 quorate::platform_containers
          quorate::proto_attestation quorate::proto_ceremony quorate::proto_ledger quorate::proto_statement quorate::proto_x509
   PRIVATE quorate::client_ceremony quorate::platform_text quorate::proto_acme quorate::proto_encoding quorate::proto_oidc

@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "crypto/base/hex.h"
-#include "platform/text/lower_case.h"
+#include "platform/text/strings.h"
 
 namespace quorate::certs {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "client/revocation/certificates.h"
 #include "crypto/base/hex.h"
-#include "platform/text/joined.h"
+#include "platform/text/strings.h"
 
 namespace quorate::trust {
 

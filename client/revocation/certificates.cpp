@@ -9,8 +9,8 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/joined.h"
 #include "platform/text/json_depth.h"
+#include "platform/text/strings.h"
 #include "proto/acme/evidence.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"

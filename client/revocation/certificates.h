@@ -27,9 +27,9 @@
 #include <string>
 #include <vector>
 
-#include "client/revocation/ownership.h"
+#include "client/revocation/persons.h"
 #include "client/revocation/revocable_x509.h"
-#include "platform/containers/sorted.h"
+#include "platform/containers/external_sort.h"
 
 namespace quorate::trust {
 

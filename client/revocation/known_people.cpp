@@ -8,11 +8,11 @@
 
 #include "crypto/base/printable.h"
 #include "platform/text/json_depth.h"
-#include "platform/text/lower_case.h"
+#include "platform/text/strings.h"
 #include "proto/acme/account.h"
-#include "proto/encoding/reader.h"
-#include "proto/oidc/token.h"
-#include "proto/statement/identity.h"
+#include "proto/encoding/layout.h"
+#include "proto/oidc/id_token.h"
+#include "proto/statement/evidence.h"
 
 namespace quorate::trust {
 namespace {

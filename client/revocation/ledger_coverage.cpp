@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/hex.h"
-#include "platform/text/joined.h"
+#include "platform/text/strings.h"
 #include "proto/statement/kinds.h"
 
 namespace quorate::trust {

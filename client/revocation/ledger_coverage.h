@@ -19,10 +19,10 @@
 #include <string>
 #include <vector>
 
-#include "client/revocation/found.h"
+#include "client/revocation/certificate.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ledger/record.h"
-#include "proto/x509/validity.h"
+#include "proto/x509/fields.h"
 
 namespace quorate::trust {
 

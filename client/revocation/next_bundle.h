@@ -13,7 +13,7 @@
 //   type, key, t, members               may be left out for a root that this client knows
 //   issuer, audience, jwks              of `oidc`, instead of `key`; `jwks` is a file, or its text
 //
-// Version, `prev` and the times are filled in. draft.h writes such a file to begin with.
+// Version, `prev` and the times are filled in. next_bundle.h writes such a file to begin with.
 
 #pragma once
 
@@ -46,5 +46,19 @@ struct BundleInputs {
 // `configuration`, with file and line, where the text is not as above or makes no bundle.
 [[nodiscard]] Result<Bytes> next_bundle(std::string_view text, const std::string& file,
                                         const BundleInputs& surroundings);
+
+// The file that next_bundle() reads, to begin with: what the newest bundle says, or, where there is
+// none, the roots that this client knows.
+
+// `operator_name` is written where nobody has said who runs a root. Known roots that the bundle
+// does not have stand there as comments; those that it has, with threshold and members as `known`
+// has them now.
+std::string draft(const attestation::TrustChain::Link* before,
+                  const std::vector<ceremony::EpochRecord>& known,
+                  const std::string& operator_name);
+
+// The same of a bundle that somebody else wrote, to be read before it is signed: printable ASCII in
+// lines, so that nothing in it moves the cursor or looks like something else.
+std::string on_screen(const attestation::TrustChain::Link& proposed);
 
 }  // namespace quorate::trust

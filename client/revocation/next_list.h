@@ -24,8 +24,8 @@
 #include <string>
 #include <vector>
 
-#include "client/revocation/known_lists.h"
-#include "proto/statement/limits.h"
+#include "client/revocation/list_exchange.h"
+#include "proto/statement/revocation_list.h"
 
 namespace quorate::revocation {
 

@@ -6,10 +6,9 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/lower_case.h"
-#include "platform/text/whole_number.h"
+#include "platform/text/strings.h"
 #include "proto/acme/account.h"
-#include "proto/encoding/reader.h"
+#include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::trust {

@@ -1,15 +1,17 @@
 // How people name an X.509 certificate that is to be revoked: by its file, or by root and serial.
 //
-//   tls:42A5CAAD…  tls:42:a5:ca:…  tls:0x42a5…    in any form of shown_serial.h
+//   tls:42A5CAAD…  tls:42:a5:ca:…  tls:0x42a5…    in any form of revocable_x509.h
 //   X509:<root id>:42a5caad…                      as a list has it
 
 #pragma once
 
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "client/revocation/revocable.h"
 #include "proto/statement/x509.h"
+#include "proto/x509/encode_certificate_and_crl.h"
 
 namespace quorate::trust {
 
@@ -51,5 +53,21 @@ std::optional<LooseSerial> read_loose_serial(std::string_view text, const X509Ro
 
 // `usage`: why a root's own certificate is not revoked.
 Unexpected<Error> refuse_roots_own();
+
+// An X.509 serial as programs show it:
+//
+//   42:A5:CA  42-a5-ca  42 a5 ca                  browsers, Vault, Windows
+//   serial=42A5CA  Serial Number: 42a5ca          OpenSSL, certutil, keytool
+//   4367818 (0x42a5ca)  0x42a5ca                  `openssl x509 -text`
+//   4367818                                       step, in decimal
+
+// Without leading zeros. Digits alone have both meanings. One that would not be a serial is empty.
+struct ShownSerial {
+  x509::Serial as_hex = {};
+  x509::Serial as_decimal = {};
+};
+
+// None if the text has no such form, or is too long for a serial in either meaning.
+std::optional<ShownSerial> read_shown_serial(std::string_view text);
 
 }  // namespace quorate::trust

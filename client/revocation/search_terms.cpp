@@ -4,7 +4,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/lower_case.h"
+#include "platform/text/strings.h"
 #include "proto/acme/evidence.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/statement/kinds.h"

@@ -14,9 +14,9 @@
 #include <string_view>
 #include <vector>
 
-#include "client/revocation/known_lists.h"
-#include "proto/statement/limits.h"
-#include "proto/x509/terms.h"
+#include "client/revocation/list_exchange.h"
+#include "proto/statement/revocation_list.h"
+#include "proto/x509/fields.h"
 
 namespace quorate::trust {
 

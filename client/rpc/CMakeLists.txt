@@ -1,11 +1,9 @@
 # The client's side of sockets and time: connections to nodes, on which it performs the cores' actions and gathers
 # attestations. Decides nothing.
 quorate_module(client/rpc
-  SOURCES access_terms.cpp acme_asks.cpp answer.cpp catching_up.cpp certificates.cpp connected_nodes.cpp connection.cpp
-          description.cpp holdings.cpp leading.cpp inbox_asks.cpp link.cpp node_connections.cpp roster_keeper.cpp round.cpp
-          showing.cpp signing.cpp timer.cpp updating_roots.cpp visit.cpp
-          attest/root_request.cpp attest/gather.cpp attest/discovery.cpp attest/payload.cpp attest/quorum_home.cpp
-          attest/tally.cpp attest/terms.cpp
+  SOURCES description.cpp acme_asks.cpp answer.cpp catching_up.cpp asks.cpp connected_nodes.cpp connection.cpp leading.cpp
+          node_connections.cpp roster_keeper.cpp round.cpp showing.cpp signing.cpp timer.cpp attest/gather.cpp
+          attest/discovery.cpp attest/payload.cpp
   PUBLIC quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_signing quorate::crypto_base
          quorate::crypto_ed25519 quorate::proto_attestation quorate::proto_ceremony quorate::proto_encoding quorate::proto_io
          quorate::proto_statement quorate::proto_wire Boost::headers Threads::Threads

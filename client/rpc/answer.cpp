@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "crypto/base/printable.h"
-#include "proto/wire/ceremony.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 #include "proto/wire/shape.h"

@@ -3,7 +3,6 @@
 
 #pragma once
 
-#include "client/audit/cosigning.h"
 #include "client/audit/pull.h"
 #include "client/ceremony/leader.h"
 #include "client/signing/coordinator.h"

@@ -4,8 +4,12 @@
 #pragma once
 
 #include <functional>
+#include <map>
+#include <optional>
+#include <string>
 #include <vector>
 
+#include "client/home/known_roots.h"
 #include "client/rpc/description.h"
 #include "client/rpc/node_connections.h"
 #include "client/rpc/timer.h"
@@ -60,5 +64,59 @@ class CatchingUp {
 // The descriptions as they are afterwards. Asks nothing where nobody is ahead of `known` or behind.
 std::vector<NodeDescription> catch_up(NodeConnections& quorum, const ceremony::EpochRecord& known,
                                       std::vector<NodeDescription> answers, Milliseconds timeout);
+
+// Brings the roots of a home up to date with what the nodes have described: one after the other is
+// learned if it is new, caught up with (catching_up.h), and pinned in its newest proven epoch.
+
+struct UpdatedRoot {
+  ceremony::EpochRecord record;  // also where the home is read-only, and keeps an older one
+  bool is_imported = false;
+  bool is_pinned = false;
+  // `not_pinned` where the nodes agree on another root of this name; or why a new one was not pinned.
+  std::optional<Error> problem{};
+  std::vector<ceremony::EpochRecord> candidates{};  // epochs::CatchUp::candidates()
+};
+
+struct UpdatedRoots {
+  std::map<std::string, UpdatedRoot> roots;  // without new ones that the nodes don't agree on
+  std::vector<NodeDescription> answers;      // as they are afterwards
+};
+
+enum class NewRoots { pin, leave_unpinned };
+
+class UpdatingRoots {
+ public:
+  struct Terms {
+    home::KnownRoots known;
+    home::Roster roster;
+    Milliseconds timeout;  // for all roots together
+    NewRoots new_roots;
+    std::function<bool(const ceremony::EpochRecord&)> is_wanted{};  // empty: all are
+  };
+  // `done` is called once, by the loop, unless this goes before that. A pin that can't be read is
+  // passed over, and not replaced.
+  UpdatingRoots(NodeConnections& quorum, Terms terms, std::vector<NodeDescription> answers,
+                std::function<void(UpdatedRoots)> done);
+
+ private:
+  void next();
+  bool begin(const std::string& name);
+  void keep(const std::string& name);
+
+  NodeConnections& quorum_;
+  Terms terms_;
+  std::function<void(UpdatedRoots)> done_;
+  std::uint64_t began_at_ = NodeConnections::now_ms();
+  std::set<std::string> names_;  // that are still to do
+  std::set<std::string> split_;  // new ones, whose nodes were found in different epochs
+  UpdatedRoots updated_;
+  std::optional<CatchingUp> catching_up_;
+  Timer turn_;
+};
+
+// On a quorum's own loop. Where the quorum has a keeper, the roster learns from the nodes' cards, new
+// members are asked too, and each node is brought the cards that it lacks.
+UpdatedRoots update_roots(NodeConnections& quorum, UpdatingRoots::Terms terms,
+                          std::vector<NodeDescription> answers);
 
 }  // namespace quorate::driver

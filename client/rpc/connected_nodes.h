@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "client/home/survey.h"
+#include "client/home/nodes.h"
 #include "client/rpc/description.h"
 
 namespace quorate::driver {

@@ -35,8 +35,8 @@
 #include "client/rpc/timer.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
-#include "proto/io/context.h"
-#include "proto/io/stream.h"
+#include "proto/io/tls_pinning.h"
+#include "proto/io/tls_stream.h"
 #include "proto/wire/quorate.pb.h"
 
 namespace quorate::driver {

@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "proto/wire/forward.h"
+
 namespace boost::asio {
 class io_context;
 }  // namespace boost::asio
@@ -16,21 +18,14 @@ namespace quorate::channel {
 class Context;
 }  // namespace quorate::channel
 
-namespace quorate::wire::v1 {
-class AccessTerms;
-class Answer;
-class Ask;
-class Description;
-}  // namespace quorate::wire::v1
-
 namespace quorate::driver {
 
 class Connection;       // connection.h
-class Link;             // link.h
+class Link;             // node_connections.h
 class NodeConnections;  // node_connections.h
 class RosterKeeper;     // roster_keeper.h
 struct Question;        // round.h
-struct UpdatedRoots;    // updating_roots.h
+struct UpdatedRoots;    // catching_up.h
 
 using Milliseconds = std::chrono::milliseconds;
 // What is going on, for a person: called about once a second while something is waited for.

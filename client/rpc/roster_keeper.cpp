@@ -4,10 +4,10 @@
 
 #include "client/rpc/round.h"
 #include "crypto/base/hex.h"
-#include "proto/encoding/reasons.h"
+#include "proto/encoding/protocol.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
-#include "proto/wire/wire_health.h"
+#include "proto/wire/health.h"
 
 namespace quorate::driver {
 namespace {

@@ -16,8 +16,7 @@
 #include <span>
 #include <utility>
 
-#include "client/home/follow.h"
-#include "client/home/learned.h"
+#include "client/home/roster_updates.h"
 #include "client/rpc/description.h"
 
 namespace quorate::driver {

@@ -4,8 +4,7 @@
 #include <map>
 
 #include "client/rpc/answer.h"
-#include "client/signing/own_name.h"
-#include "client/signing/reason.h"
+#include "client/signing/report.h"
 #include "proto/ledger/checkpoint.h"
 
 namespace quorate::driver {

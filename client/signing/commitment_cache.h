@@ -13,15 +13,39 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
 #include <set>
 #include <utility>
 #include <vector>
 
-#include "client/signing/pair.h"
+#include "crypto/base/bytes.h"
 #include "crypto/ed25519/point.h"
+#include "crypto/frost/encoded.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::coordinator {
+
+// The public halves of nonce pairs as a client holds them. Each serves one session.
+
+using Boot = ByteArray<16>;  // one run of a node: with it go all its nonces
+
+// A node's `Commitments` of the wire, of the root and epoch that were asked for. Whether the halves are
+// points, the coordinator finds out, and only of those that it uses.
+struct Fresh {
+  Boot boot{};
+  std::vector<frost::EncodedCommitment> pairs;
+};
+
+struct Pair {
+  frost::EncodedCommitment commitment;
+  Boot boot;
+  std::uint64_t received_ms;
+};
+
+struct Leftover {
+  frost::Identifier node;
+  Pair pair;
+};
 
 class CommitmentCache {
  public:
@@ -61,5 +85,18 @@ class CommitmentCache {
 
   std::map<Key, NodeCommitments> shelves_;
 };
+
+// What follows from the record of an Ed25519 root alone. It is computed once, and all requests in that
+// epoch share it: the verification shares cost as much as verifying a signature.
+
+struct KnownEpoch {
+  ceremony::EpochRecord record;
+  frost::Quorum quorum;
+  frost::VerificationShares shares;
+};
+
+// Fails as EpochRecord::verification_shares() does. Each thread remembers the last few dozen.
+[[nodiscard]] Result<std::shared_ptr<const KnownEpoch>> known_epoch(
+    const ceremony::EpochRecord& record);
 
 }  // namespace quorate::coordinator

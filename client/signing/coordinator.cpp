@@ -2,15 +2,13 @@
 
 #include <algorithm>
 
-#include "client/signing/reason.h"
+#include "client/signing/report.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
-#include "proto/ceremony/session.h"
-#include "proto/ceremony/signing_limits.h"
+#include "proto/ceremony/signing_session.h"
 
 namespace quorate::coordinator {
-
 namespace {
 
 bool is_code(std::uint32_t found, Code code) { return found == number(code); }
@@ -255,6 +253,302 @@ void Coordinator::plan_wake() {
   if (all_stalled > 0) times_ms.push_back(all_stalled);
   if (waits_for_the_unblamed()) times_ms.push_back(started_at_ + task_.hedge.least_ms);
   wake_at_soonest(std::move(times_ms));
+}
+
+// The sessions of one request, and what their answers lead to.
+
+// Opens a session where none is in hope of ending soon. Partials are verified one by one only when
+// their senders are needed again; before that a session that goes well verifies them all at once.
+void Coordinator::advance() {
+  while (!finished_ && !is_unstalled_session_open()) {
+    while (ready_and_unblamed() < threshold()) {
+      const std::optional<Identifier> next = any_answered();
+      if (!next) break;
+      verify_one(*next);
+      if (finished_) return;
+    }
+    if (ready().size() < threshold()) return;
+    if (waits_for_the_unblamed()) return;
+    open_session();
+  }
+}
+
+std::size_t Coordinator::ready_and_unblamed() const {
+  return static_cast<std::size_t>(std::ranges::count_if(nodes_, [this](const auto& entry) {
+    return entry.second.place == Place::ready && !entry.second.lost && !is_blamed(entry.first);
+  }));
+}
+
+// Some liar is ready before enough others are: give those a moment.
+bool Coordinator::waits_for_the_unblamed() const {
+  if (task_.blamed.empty() || now_ >= started_at_ + task_.hedge.least_ms) return false;
+  const std::size_t others = ready_and_unblamed();
+  if (others >= threshold() || others == ready().size()) return false;
+  return std::any_of(nodes_.begin(), nodes_.end(), [this](const auto& entry) {
+    return entry.second.place == Place::asking && !entry.second.lost && !is_blamed(entry.first);
+  });
+}
+
+// A member whose connection broke may never answer: nothing is gained by waiting for the hedge.
+bool Coordinator::is_unstalled(const Session& session) const {
+  if (!session.is_open || now_ >= session.stalls_at) return false;
+  const SessionIndex index = static_cast<SessionIndex>(&session - sessions_.data());
+  return std::none_of(nodes_.begin(), nodes_.end(), [&](const auto& entry) {
+    const Node& node = entry.second;
+    return node.place == Place::pending && node.session == index && node.lost;
+  });
+}
+
+bool Coordinator::is_unstalled_session_open() const {
+  return std::any_of(sessions_.begin(), sessions_.end(),
+                     [this](const Session& session) { return is_unstalled(session); });
+}
+
+std::optional<Identifier> Coordinator::any_answered() const {
+  for (const auto& [who, node] : nodes_) {
+    if (node.place == Place::answered) return who;
+  }
+  return std::nullopt;
+}
+
+bool Coordinator::was_used(const frost::EncodedCommitment& commitment) const {
+  const auto is_it = [&](const frost::EncodedCommitment& used) {
+    return used.signer == commitment.signer && used.hiding == commitment.hiding;
+  };
+  return std::ranges::any_of(sessions_, [&](const Session& session) {
+    return std::ranges::any_of(session.commitments, is_it);
+  });
+}
+
+bool Coordinator::may_be_brief(Identifier who) const {
+  return task_.wants_brief && task_.verdicts == record::Use::kept &&
+         !latencies_->is_doubted(nodes_.at(who).identity);
+}
+
+std::optional<frost::Package> Coordinator::package_of(
+    const std::vector<frost::EncodedCommitment>& commitments) {
+  if (Result<std::vector<frost::Commitment>> points = frost::decoded(commitments)) {
+    Result<frost::Package> package =
+        frost::Package::make(epoch_->quorum, task_.to_be_signed, *std::move(points));
+    QUORATE_INVARIANT(package.has_value());  // t members, ascending
+    return *std::move(package);
+  }
+  for (const frost::EncodedCommitment& commitment : commitments) {
+    const Result<frost::Commitment> alone = frost::decoded(commitment);
+    if (alone) continue;
+    if (!QUORATE_PLANTED(refuser_left_out))
+      latencies_->doubt(nodes_.at(commitment.signer).identity);
+    if (find(commitment.signer) != nullptr)
+      exclude(commitment.signer, Conduct::malformed,
+              "sent a bad commitment: " + alone.error().message);
+  }
+  return std::nullopt;
+}
+
+bool Coordinator::decode(Session& session) {
+  if (!session.package && !session.is_spoiled) {
+    session.package = package_of(session.commitments);
+    session.is_spoiled = !session.package;
+    if (session.is_spoiled) session.is_open = false;
+  }
+  return !session.is_spoiled;
+}
+
+// Or leaves out a member whose commitment is bad.
+void Coordinator::open_session() {
+  std::vector<Identifier> members = ranked();
+  QUORATE_INVARIANT(members.size() >= threshold());
+  members.erase(members.begin() + threshold(), members.end());
+  std::sort(members.begin(), members.end());
+  std::vector<frost::EncodedCommitment> commitments;
+  commitments.reserve(members.size());
+  for (const Identifier who : members) {
+    const std::vector<Pair>& pairs = nodes_.at(who).pairs;
+    QUORATE_INVARIANT(!pairs.empty() && !was_used(pairs.front().commitment));
+    commitments.push_back(pairs.front().commitment);
+  }
+  // A full answer names no R. So these points will be needed, and a bad one need cost no session.
+  std::optional<frost::Package> package;
+  if (!std::ranges::all_of(members, [this](Identifier who) { return may_be_brief(who); })) {
+    package = package_of(commitments);
+    if (!package) return;
+  }
+  ++opened_;
+  const layout::Hash id =
+      signing::session(task_.record.root_id(), epoch_->quorum.epoch, document_, commitments);
+  const std::uint64_t hedge = hedge_for(members);
+  sessions_.push_back(
+      Session{std::move(commitments), std::move(package), id, {}, now_, hedge, now_ + hedge});
+
+  // Each earlier session still holds a member down that sits in no other (it has not answered), or
+  // cost a member for good, or ended by a tolerated `nonce_unknown`.
+  std::size_t stale = 0;
+  for (const auto& [who, node] : nodes_) stale += node.stale_answers;
+  const std::size_t most = nodes_.size() - threshold() + 1 + stale;
+  if (!QUORATE_PLANTED(blame_nobody)) QUORATE_INVARIANT(sessions_.size() <= most);
+  if (sessions_.size() == most) QUORATE_REACHED("coordinator: last session opened");
+
+  if (std::any_of(sessions_.begin(), std::prev(sessions_.end()),
+                  [](const Session& session) { return session.is_open; })) {
+    QUORATE_REACHED("coordinator: second session beside an open one");
+  }
+  for (const Identifier who : members) {
+    Node& node = nodes_.at(who);
+    node.pairs.erase(node.pairs.begin());  // used from here on, whatever comes back
+    node.place = Place::pending;
+    node.session = sessions_.size() - 1;
+    node.asked_at = now_;
+    node.is_asked_briefly = may_be_brief(who);
+    ask_to_sign(who, sessions_.back());
+  }
+}
+
+void Coordinator::ask_to_sign(Identifier who, const Session& session) {
+  actions_.emplace_back(
+      AskToSign{who, session.commitments, false, nodes_.at(who).is_asked_briefly});
+}
+
+// All that must hold of an answer but the partial's equation and its signature, which wait until they
+// are needed. None of it convinces anybody else, so whoever fails here is left out and not accused.
+Result<Coordinator::Approval> Coordinator::check(Identifier who, const Node& node,
+                                                 const PartialArrived& event,
+                                                 const frost::Partial& partial) const {
+  if (partial.signer != who) {
+    return fail(Code::malformed, "sent a partial signature in another's name");
+  }
+  if (event.brief && !node.is_asked_briefly)
+    return fail(Code::malformed, "sent a brief answer, and was asked for a full one");
+  return check_approval(node, event.verdict);
+}
+
+void Coordinator::accept(Identifier who, Node& node, Answer answer) {
+  Session& session = sessions_[node.session];
+  if (!session.is_open) QUORATE_REACHED("coordinator: partial for a dead session");
+  node.place = Place::answered;
+  session.answers.emplace(who, std::move(answer));
+  // News, so wait a little longer; but not without end, or t - 1 liars answer one by one, each just
+  // in time.
+  session.stalls_at = std::min(now_ + session.hedge_ms, session.opened_at + 2 * session.hedge_ms);
+  if (session.is_open && session.answers.size() == threshold()) conclude(node.session, who);
+}
+
+void Coordinator::verify_one(Identifier who) {
+  Node& node = nodes_.at(who);
+  QUORATE_INVARIANT(node.place == Place::answered);
+  Session& session = sessions_[node.session];
+  QUORATE_REACHED("coordinator: partial verified by itself");
+  if (!decode(session)) {
+    leave_out_signer_of_spoiled(who);
+  } else if (QUORATE_PLANTED(blame_nobody) ||
+             frost::check(session.answers.at(who).partial, *session.package,
+                          epoch_->shares.at(who))) {
+    free(who, node);
+  } else {
+    convict(who, session);
+  }
+}
+
+// No honest node does that. Its partial can't be judged, so there is no evidence.
+void Coordinator::leave_out_signer_of_spoiled(Identifier who) {
+  if (find(who) != nullptr)
+    exclude(who, Conduct::malformed, "signed in a session with a bad commitment");
+}
+
+const ByteArray<32>* Coordinator::r_named_by_all(const Session& session) {
+  const ByteArray<32>* named = nullptr;
+  for (const auto& [who, answer] : session.answers) {
+    if (!answer.brief || (named != nullptr && *named != answer.brief->named_r)) return nullptr;
+    named = &answer.brief->named_r;
+  }
+  return named;
+}
+
+void Coordinator::doubt_who_named_another_r(const Session& session) {
+  const frost::Package& package = *session.package;
+  const Result<ed25519::Point> r =
+      frost::group_commitment(package, frost::binding_factors(package));
+  for (const auto& [who, answer] : session.answers) {
+    if (!answer.brief || (r && r->bytes() == answer.brief->named_r)) continue;
+    QUORATE_REACHED("coordinator: a wrong R was named");
+    latencies_->doubt(nodes_.at(who).identity);
+    if (QUORATE_PLANTED(blames_by_named_r)) convict(who, session);
+  }
+}
+
+void Coordinator::finish_with(const ed25519::Signature& signature, Session& session) {
+  Finished result{
+      Bytes(signature.begin(), signature.end()), {}, node_reports(Conduct::answered), true};
+  for (auto& [who, answer] : session.answers) {
+    result.verdicts.emplace(who, std::move(answer.verdict));
+    result.is_brief = result.is_brief && answer.brief.has_value();
+  }
+  finish(std::move(result));
+}
+
+void Coordinator::conclude(SessionIndex index, Identifier last) {
+  Session& session = sessions_[index];
+  std::vector<frost::Partial> partials;
+  partials.reserve(session.answers.size());
+  for (const auto& [who, answer] : session.answers) partials.push_back(answer.partial);
+  if (const ByteArray<32>* const named = r_named_by_all(session)) {
+    const auto made =
+        frost::aggregate_with(*named, partials, epoch_->quorum.group_key, task_.to_be_signed);
+    if (made) return finish_with(*made, session);
+  }
+  if (!decode(session)) {
+    for (const auto& [who, answer] : session.answers) leave_out_signer_of_spoiled(who);
+    return;
+  }
+  const auto signature = frost::aggregate(partials, *session.package, epoch_->shares);
+  // A signature begins with its R: who named that one costs no second computation.
+  const bool has_named_another = std::ranges::any_of(session.answers, [&](const auto& entry) {
+    const std::optional<signing::Brief>& brief = entry.second.brief;
+    return brief && !(signature &&
+                      std::equal(brief->named_r.begin(), brief->named_r.end(), signature->begin()));
+  });
+  if (has_named_another) doubt_who_named_another_r(session);
+  if (signature) return finish_with(*signature, session);
+  session.is_open = false;
+  std::vector<Identifier> guilty = signature.error().guilty;
+  if (QUORATE_PLANTED(blame_last)) guilty = {last};
+  if (QUORATE_PLANTED(blame_nobody)) guilty = {*Identifier::make(65535)};  // who is no member
+  for (const auto& [who, answer] : session.answers) {
+    if (finished_) return;
+    Node& node = nodes_.at(who);
+    if (guilty.empty()) {
+      QUORATE_REACHED("coordinator: commitments cancel each other");
+      // The commitments cancel. No honest node signs such a session.
+      exclude(who, Conduct::malformed, signature.error().error.message);
+    } else if (std::binary_search(guilty.begin(), guilty.end(), who)) {
+      convict(who, session);
+    } else if (node.place == Place::answered && node.session == index) {
+      free(who, node);  // one that was verified earlier may sit in another session, and stays there
+    }
+  }
+}
+
+bool Coordinator::is_evidence(Identifier who, const Answer& answer) const {
+  const ed25519::Point& identity = nodes_.at(who).identity;
+  if (QUORATE_PLANTED(convicts_unsigned)) return true;
+  if (!answer.brief) return signing::is_signed_by(identity, answer.message, std::nullopt);
+  if (QUORATE_PLANTED(unchecked_path))
+    return signing::is_slice_signed(identity, answer.brief->slice, answer.message.signature);
+  return signing::is_signed_by(identity, answer.message, answer.brief->slice);
+}
+
+void Coordinator::convict(Identifier who, const Session& session) {
+  const Answer& answer = session.answers.at(who);
+  if (!is_evidence(who, answer)) {
+    QUORATE_REACHED("coordinator: wrong partial is no evidence");
+    exclude(who, Conduct::malformed, "sent a wrong partial signature, and did not sign it");
+    return;
+  }
+  QUORATE_REACHED("coordinator: member convicted");
+  WrongPartial evidence{task_.record, task_.to_be_signed, session.package->commitments(),
+                        answer.message};
+  if (answer.brief) evidence.slice = answer.brief->slice;
+  evidence_.insert_or_assign(who, std::move(evidence));
+  exclude(who, Conduct::lied, "sent a wrong partial signature");
 }
 
 }  // namespace quorate::coordinator

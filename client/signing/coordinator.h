@@ -36,8 +36,8 @@
 #include <utility>
 #include <vector>
 
-#include "client/signing/known_epoch.h"
-#include "client/signing/panel.h"
+#include "client/signing/commitment_cache.h"
+#include "client/signing/signer_pool.h"
 #include "crypto/frost/aggregator.h"
 
 namespace quorate::coordinator {
@@ -97,7 +97,7 @@ class Coordinator : public Panel {
   void exclude(Identifier who, Conduct conduct, std::string reason, std::uint32_t code = 0);
   void plan_wake();
 
-  // session.cpp: sessions
+  // coordinator.cpp: sessions
   void advance();
   bool is_unstalled(const Session& session) const;
   bool is_unstalled_session_open() const;

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -10,11 +11,11 @@
 #include <variant>
 #include <vector>
 
-#include "client/signing/pair.h"
+#include "client/signing/commitment_cache.h"
 #include "client/signing/report.h"
-#include "proto/ceremony/brief.h"
 #include "proto/ceremony/epoch_record.h"
-#include "proto/ledger/signed_verdict.h"
+#include "proto/ceremony/signing_session.h"
+#include "proto/ledger/receipt.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::coordinator {
@@ -119,5 +120,22 @@ struct Failed {
   Report report;
 };
 using Action = std::variant<AskCommitments, AskToSign, WakeAt, Finished, Failed>;
+
+// How long a client leaves a busy node alone, whatever it asks of it (docs/protocol/signing.md).
+
+inline constexpr std::uint64_t shortest_wait_ms = 1000;
+
+// As long as the node named, in seconds.
+constexpr std::uint64_t named_wait_ms(std::uint32_t wait_s) {
+  return std::max(wait_s * std::uint64_t{1000}, shortest_wait_ms);
+}
+
+inline constexpr std::uint64_t longest_wait_ms = 60'000;  // unless the node names a longer one
+
+// Twice as long after each busy answer of the same node.
+constexpr std::uint64_t growing_wait_ms(std::uint32_t wait_s, unsigned busy_answers) {
+  const std::uint64_t named = named_wait_ms(wait_s);
+  return std::max(named, std::min(named << std::min(busy_answers, 6U), longest_wait_ms));
+}
 
 }  // namespace quorate::coordinator

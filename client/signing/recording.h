@@ -16,7 +16,7 @@
 
 #include "client/signing/coordinator.h"
 #include "crypto/base/result.h"
-#include "proto/encoding/recording_writer.h"
+#include "proto/encoding/recording.h"
 
 namespace quorate::recording {
 

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
-#include "client/signing/reason.h"
+#include "client/signing/recording.h"
+#include "crypto/base/code.h"
+#include "crypto/base/printable.h"
+#include "proto/ledger/salted_hash.h"
 
 namespace quorate::coordinator {
 
@@ -37,6 +40,148 @@ std::string Report::summary() const {
         nodes, [&](const NodeReport& node) { return node.conduct == conduct; });
     if (count > 0) out += ", " + std::to_string(count) + ' ' + std::string(name(conduct));
   }
+  return out;
+}
+
+}  // namespace quorate::coordinator
+
+namespace quorate::recording {
+namespace {
+
+std::string who(const coordinator::Task& task, frost::Identifier node) {
+  const auto found = task.names.find(node);
+  if (found != task.names.end()) return coordinator::fit_to_show(found->second);
+  return "participant " + std::to_string(node.number());
+}
+
+std::string pairs(std::size_t count) {
+  return std::to_string(count) + (count == 1 ? " commitment" : " commitments");
+}
+
+std::string said(const coordinator::Task& /*task*/, const coordinator::Start& event) {
+  return "start, with " + pairs(event.cached.size()) + " in hand";
+}
+std::string said(const coordinator::Task& task, const coordinator::CommitmentsArrived& event) {
+  return who(task, event.node) + " sent " + pairs(event.fresh.pairs.size());
+}
+std::string said(const coordinator::Task& task, const coordinator::PartialArrived& event) {
+  return who(task, event.node) + " sent a partial signature" +
+         (event.proof ? " and its proof" : "");
+}
+std::string said(const coordinator::Task& task, const coordinator::Refused& event) {
+  std::string text = who(task, event.node) + " refused: " + coordinator::code_name(event.code) +
+                     " (" + coordinator::fit_to_show(event.reason) + ")";
+  if (event.wait_s > 0) text += ", to be asked again in " + std::to_string(event.wait_s) + " s";
+  return text;
+}
+std::string said(const coordinator::Task& task, const coordinator::MalformedAnswer& event) {
+  return who(task, event.node) +
+         " sent what does not decode: " + coordinator::fit_to_show(event.why);
+}
+std::string said(const coordinator::Task& task, const coordinator::Lost& event) {
+  return who(task, event.node) + " is lost: " + coordinator::fit_to_show(event.why);
+}
+std::string said(const coordinator::Task& task, const coordinator::Reconnected& event) {
+  return who(task, event.node) + " is back";
+}
+std::string said(const coordinator::Task& /*task*/, const coordinator::Tick& /*event*/) {
+  return "the time has come";
+}
+std::string said(const coordinator::Task& /*task*/, const coordinator::Deadline& /*event*/) {
+  return "the caller's patience is over";
+}
+
+std::string done(const coordinator::Task& task, const coordinator::AskCommitments& action) {
+  return "asks " + who(task, action.node) + " for commitments";
+}
+std::string done(const coordinator::Task& task, const coordinator::AskToSign& action) {
+  if (!task.record.signs_in_sessions())
+    return "asks " + who(task, action.node) + (action.wants_proof ? " for its proof" : " to sign");
+  std::string text = "asks " + who(task, action.node) + " to sign in the session of";
+  for (const frost::EncodedCommitment& member : action.commitments) {
+    text += " " + who(task, member.signer);
+  }
+  return text;
+}
+std::string done(const coordinator::Task& /*task*/, const coordinator::WakeAt& action) {
+  return "wants to be woken at " + std::to_string(action.time_ms) + " ms";
+}
+std::string done(const coordinator::Task& /*task*/, const coordinator::Finished& action) {
+  return "has a signature, of " + std::to_string(action.verdicts.size());
+}
+std::string done(const coordinator::Task& /*task*/, const coordinator::Failed& action) {
+  return "gives up: " + action.report.summary();
+}
+
+}  // namespace
+
+std::string formatted(const coordinator::Task& task, const coordinator::Event& event) {
+  return std::visit([&task](const auto& what) { return said(task, what); }, event);
+}
+
+std::string formatted(const coordinator::Task& task, const coordinator::Action& action) {
+  return std::visit([&task](const auto& what) { return done(task, what); }, action);
+}
+
+}  // namespace quorate::recording
+
+namespace quorate::coordinator {
+
+std::string fit_to_show(std::string_view said) {
+  return printable(said).substr(0, record::reason_limit);
+}
+
+std::string code_name(std::uint32_t code) {
+  const std::optional<Code> known = code_of_number(code);
+  return known ? std::string(name(*known)) : std::to_string(code);
+}
+
+namespace {
+
+bool is_recorded(std::uint32_t code) { return code >= 100 && code < 400; }
+
+// What a refusal says in clear must be what stands behind the veil of its verdict.
+std::string difference(const record::Verdict& decided, const SaidRefusal& said) {
+  if (is_recorded(said.code) && decided.code != said.code) {
+    return "it said " + code_name(said.code) + " and wrote down " + code_name(decided.code);
+  }
+  const bool has_reason = decided.decision != record::Decision::approve;
+  if (has_reason && decided.reason != record::veil(said.salt, bytes_of(said.reason))) {
+    return "the reason that it gave is not the one that it wrote down";
+  }
+  return {};
+}
+
+}  // namespace
+
+ReportedVerdict report_of(const record::SignedVerdict& verdict) {
+  ReportedVerdict out{record::encode(verdict), {}, {}, {}};
+  if (Result<record::Record> record = record::decode(verdict.record))
+    out.record = *std::move(record);
+  if (const auto receipt = record::decode_receipt(verdict.receipt))
+    out.in_ledger = LedgerPlace{receipt->index, receipt->size};
+  return out;
+}
+
+ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& asked,
+                             record::Receipts receipts) {
+  const Result<record::SignedVerdict> decoded = record::decode_signed_verdict(signed_verdict);
+  if (!decoded)
+    return {Bytes(signed_verdict.begin(), signed_verdict.end()),
+            {},
+            {},
+            fit_to_show(decoded.error().message)};
+  ReportedVerdict out = report_of(*decoded);
+  const Result<record::Verdict> holds = record::check(*decoded, asked, receipts);
+  if (!holds) out.problem = fit_to_show(holds.error().message);
+  return out;
+}
+
+ReportedVerdict read_verdict(ByteView signed_verdict, const record::Asked& asked,
+                             const SaidRefusal& said) {
+  ReportedVerdict out = read_verdict(signed_verdict, asked, approval_receipts);
+  const record::Verdict* decided = out.decided();
+  if (out.problem.empty() && decided != nullptr) out.problem = difference(*decided, said);
   return out;
 }
 

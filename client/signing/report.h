@@ -10,8 +10,10 @@
 #include <vector>
 
 #include "crypto/base/bytes.h"
+#include "crypto/base/hex.h"
+#include "crypto/ed25519/point.h"
 #include "proto/ceremony/blame.h"
-#include "proto/ledger/signed_verdict.h"
+#include "proto/ledger/receipt.h"
 
 namespace quorate::coordinator {
 
@@ -100,5 +102,26 @@ struct Report {
 
 // As read_verdict(), of one that the caller has checked.
 ReportedVerdict report_of(const record::SignedVerdict& verdict);
+
+// What a node gave as its reason, fit for a terminal and a log: printable, and cut where a node
+// says more than the 500 bytes it may. A node could else write anything on its client's screen.
+std::string fit_to_show(std::string_view said);
+
+// `nonce_unknown`, or the number where a newer node has codes that we don't know.
+std::string code_name(std::uint32_t code);
+
+// Where two nodes call themselves alike, a roster tells them apart: `charlie-3f2a91c0`, with the
+// beginning of the identity. Verdicts and checkpoints have the name that the node gives itself.
+
+// For record::origin_of(): the roster's name without what home::told_apart() has added.
+inline std::string_view own_name(std::string_view in_roster, const ed25519::Point& identity) {
+  constexpr std::size_t fewest_digits = 8;
+  const std::size_t dash = in_roster.rfind('-');
+  if (dash == std::string_view::npos) return in_roster;
+  const std::string_view digits = in_roster.substr(dash + 1);
+  const bool is_added =
+      digits.size() >= fewest_digits && to_hex(identity.bytes()).starts_with(digits);
+  return is_added ? in_roster.substr(0, dash) : in_roster;
+}
 
 }  // namespace quorate::coordinator

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/signing/reason.h"
+#include "client/signing/report.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
 #include "crypto/rsa/partial.h"

@@ -8,7 +8,7 @@
 
 #pragma once
 
-#include "client/signing/panel.h"
+#include "client/signing/signer_pool.h"
 
 namespace quorate::coordinator {
 

@@ -1,8 +1,7 @@
 # What the nodes' answers add up to: which roots can sign, how many more failures each survives, what is wrong, and who
 # should type what.
 quorate_module(client/status
-  COLD differences.cpp report.cpp shown.cpp
-          check_home.cpp check_nodes.cpp check_roots.cpp diagnosis.cpp
+  COLD checks.cpp diagnosis.cpp policy_differences.cpp report.cpp
   PUBLIC quorate::client_home quorate::client_rpc quorate::proto_ceremony quorate::proto_ledger quorate::proto_status
          quorate::proto_wire
   PRIVATE quorate::client_audit quorate::client_signing quorate::crypto_base quorate::platform_text quorate::proto_encoding)

@@ -3,8 +3,7 @@
 #include <algorithm>
 
 #include "client/status/checks.h"
-#include "platform/text/characters.h"
-#include "platform/text/joined.h"
+#include "platform/text/strings.h"
 
 namespace quorate::doctor {
 

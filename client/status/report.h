@@ -12,7 +12,7 @@
 #include "client/home/roster.h"
 #include "client/home/seen_ledgers.h"
 #include "client/rpc/description.h"
-#include "client/status/differences.h"
+#include "client/status/policy_differences.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ledger/checkpoint.h"
 #include "proto/status/overview.h"
@@ -140,5 +140,18 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
 // The median of the nodes' clocks and ours.
 std::uint64_t time_of_most(const std::vector<driver::NodeDescription>& answers,
                            std::uint64_t own_s);
+
+// A quorum on a status page: what report.h found, and who cosigned each ledger, as the last
+// `quorate audit pull` of this home left it.
+
+// Adds the report's roots and nodes, in its order.
+void show(const StatusReport& report, const home::Home& home, const home::Roster& roster,
+          status::Overview& overview);
+
+// The lines that the page has of the nodes' faults, the worst first.
+std::vector<Problem> faults_of_nodes(const StatusReport& report);
+
+// The files of home::Blames, by the names of those who lied.
+[[nodiscard]] Result<BlameFiles> blames_of(const home::Home& home, const home::Roster& roster);
 
 }  // namespace quorate::status

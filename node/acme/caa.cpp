@@ -2,10 +2,7 @@
 
 #include <algorithm>
 
-#include "platform/text/characters.h"
-#include "platform/text/lower_case.h"
-#include "platform/text/split.h"
-#include "platform/text/whole_number.h"
+#include "platform/text/strings.h"
 
 namespace quorate::validation {
 namespace {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "node/acme/look.h"
-#include "proto/acme/answer.h"
+#include "node/acme/challenge_validation.h"
+#include "proto/acme/probe.h"
 
 namespace quorate::validation {
 

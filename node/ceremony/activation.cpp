@@ -8,8 +8,8 @@
 #include "crypto/base/probe.h"
 #include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
-#include "proto/ceremony/limits.h"
-#include "proto/encoding/writer.h"
+#include "proto/ceremony/proposal.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::node {
 

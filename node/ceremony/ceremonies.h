@@ -26,12 +26,12 @@
 #include <vector>
 
 #include "crypto/ed25519/signing_key.h"
-#include "node/ceremony/arithmetic.h"
-#include "node/ceremony/consent.h"
+#include "node/ceremony/admission.h"
 #include "node/ceremony/held_root.h"
+#include "node/ceremony/shares.h"
 #include "node/ceremony/token_keys.h"
 #include "node/ledger/journal.h"
-#include "proto/ceremony/ask.h"
+#include "proto/ceremony/certificate.h"
 #include "proto/wire/refusal.h"
 
 namespace quorate::node {
@@ -72,7 +72,7 @@ class Ceremonies {
   // nothing, and may come before start(). Fails with `io`.
   [[nodiscard]] Status read_again(std::uint64_t now_ms);
 
-  // One step: proto/ceremony/ask.h says what each is answered with. With `errand`, which is empty, a step
+  // One step: proto/ceremony/certificate.h says what each is answered with. With `errand`, which is empty, a step
   // may put one there. Its answer then means nothing: ask again after the errand.
   [[nodiscard]] Answered<CeremonyAnswer> answer(const ceremony::Ask& ask, std::uint64_t now_ms,
                                                 std::optional<Errand>* errand = nullptr);
@@ -130,7 +130,7 @@ class Ceremonies {
   Status write_event(const ceremony::Id& id, record::CeremonyEvent event, std::uint64_t epoch,
                      ByteView body);
 
-  // replicas.cpp
+  // ceremonies.cpp
   bool is_replica() const { return store_.database().server() != nullptr; }
   // `next` is what the store now holds in the place of the root of that name; null: nothing.
   void follow_root(const std::string& root, HeldRoot* next);
@@ -163,7 +163,7 @@ class Ceremonies {
   Reply confirm(Row row, const Record& record, store::SealedShare share);
   Reply complain(Row row, const Received& received, const custody::Accusation& accusation);
 
-  // rsa_receiving.cpp
+  // dealing.cpp
   Reply open_random(Row row, const Proposal& proposal, const std::vector<Signed>& hellos);
   Reply receive_rsa(Row row, const Proposal& proposal, const std::vector<Signed>& deals);
   Reply refuse_deal(Row row, const Error& why);
@@ -183,14 +183,14 @@ class Ceremonies {
   Status write_end_of_forgotten(const std::string& root, const Record* kept);
   Status write_share_given_up(Row& row);
 
-  // waiting.cpp
+  // handovers.cpp
   // With each new epoch, while roots() still has the one before.
   Status write_handover(const Proposal& proposal, const Record& record);
   // Whether the node went past this reshare without its certificate, and could give a note for it.
   Result<bool> has_skipped_handover(const Proposal& proposal, const Record& claimed);
   Status write_skipped_handover(const Proposal& proposal, const Record& record);
 
-  // ending.cpp
+  // ceremonies.cpp
   Reply on(const ceremony::ask::Reject& ask);
   Reply on(const ceremony::ask::Evidence& ask);
   Unexpected<Refusal> ended(const Row& row) const;

@@ -81,7 +81,7 @@ class HandOvers {
     std::size_t bytes = 0;
   };
 
-  // giving.cpp
+  // handovers.cpp
   Result<std::optional<Row>> find_row(const ByteArray<32>& root_id, const layout::Hash& transcript);
   const HeldRoot* find_root(const ByteArray<32>& root_id) const;
   // Whether its own hand-over of that reshare is done.
@@ -89,7 +89,7 @@ class HandOvers {
   Result<std::vector<Bytes>> own_parts(const ByteArray<32>& root_id);
   Result<handover::Note> own_note(const Give& ask, std::uint64_t now_s);
 
-  // taking.cpp
+  // handovers.cpp
   Result<handover::Known> known_here(const ByteArray<32>& root_id);
   Answered<Collection> choose_notes(const Row& row, const std::vector<Signed>& notes,
                                     std::uint64_t now_s);

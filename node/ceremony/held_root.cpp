@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "proto/ceremony/limits.h"
+#include "proto/ceremony/proposal.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::node {

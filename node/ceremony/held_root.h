@@ -7,7 +7,7 @@
 #include "node/custody/custody.h"
 #include "node/store/store.h"
 #include "proto/ceremony/epoch_record.h"
-#include "proto/ceremony/root_life.h"
+#include "proto/ceremony/retirement.h"
 
 namespace quorate::node {
 

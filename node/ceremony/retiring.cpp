@@ -4,7 +4,7 @@
 
 #include "crypto/base/probe.h"
 #include "node/ceremony/ceremonies.h"
-#include "proto/ceremony/limits.h"
+#include "proto/ceremony/proposal.h"
 
 namespace quorate::node {
 

@@ -2,6 +2,8 @@
 
 #include "node/custody/rsa.h"
 #include "proto/ceremony/rsa_dealing.h"
+#include "proto/encoding/layout.h"
+#include "proto/encoding/sha256.h"
 
 namespace quorate::node {
 
@@ -138,6 +140,24 @@ Combined combine_shares(custody::Custody& custody, Arithmetic& arithmetic,
     case Algorithm::rsa: return combine_rsa(custody, arithmetic, received);
   }
   QUORATE_INVARIANT(false);
+}
+
+// A result serves one answer: it may say that the token was away.
+void Arithmetic::end_step() {
+  if (errand_ != nullptr && !errand_->has_value()) {
+    for (const Errands::Key& key : used_) errands_.forget(key);
+  }
+  used_.clear();
+  errand_ = nullptr;
+}
+
+Errands::Key Arithmetic::key_of(const ceremony::Proposal& proposal, const Inputs& inputs) {
+  layout::Writer all;
+  all.str(inputs.what).raw(ceremony::id(proposal)).u64(inputs.messages.size());
+  for (const layout::Signed& message : inputs.messages)
+    all.blob(message.body).raw(message.signature);
+  for (const ByteView other : inputs.others) all.blob(other);
+  return layout::sha256({all.bytes()});
 }
 
 }  // namespace quorate::node

@@ -1,7 +1,7 @@
 #include "node/ceremony/token_keys.h"
 
 #include "crypto/base/plant.h"
-#include "platform/sql/server.h"
+#include "platform/sql/database.h"
 
 namespace quorate::node {
 

@@ -1,7 +1,7 @@
 # The command line of quorate-node, and what its commands other than `run` do.
 quorate_module(node/cli
-  COLD accept.cpp change.cpp check.cpp custody.cpp database.cpp hand_out.cpp inputs.cpp ledger.cpp
-       node_process.cpp owner.cpp people.cpp policy.cpp settings.cpp stored.cpp trust.cpp
+  COLD accept.cpp change.cpp check.cpp commands.cpp custody.cpp database.cpp hand_out.cpp ledger.cpp node_process.cpp
+       owner.cpp people.cpp policy.cpp settings.cpp trust.cpp
   PUBLIC quorate::crypto_base quorate::node_server quorate::node_setup quorate::node_store quorate::platform_os
          quorate::proto_wire
   PRIVATE quorate::node_core quorate::node_custody quorate::node_custody_pkcs11 quorate::node_ledger quorate::node_policy

@@ -4,14 +4,14 @@
 #include <thread>
 
 #include "crypto/base/hex.h"
+#include "node/cli/change.h"
 #include "node/cli/commands.h"
-#include "node/cli/inputs.h"
 #include "node/cli/node_process.h"
 #include "node/cli/owner.h"
-#include "node/server/system.h"
+#include "node/server/directory.h"
 #include "node/server/waiting_folder.h"
 #include "node/setup/ceremony_screen.h"
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 #include "proto/io/ssh_keygen.h"
 
 namespace quorate::node {

@@ -6,20 +6,19 @@
 
 #include "crypto/base/hex.h"
 #include "node/cli/change.h"
-#include "node/cli/inputs.h"
 #include "node/cli/json_line.h"
 #include "node/cli/node_process.h"
 #include "node/custody/pin.h"
-#include "node/custody/pkcs11/uri.h"
+#include "node/custody/pkcs11/config.h"
 #include "node/policy/profile.h"
 #include "node/server/database.h"
-#include "node/server/system.h"
-#include "node/setup/people_words.h"
-#include "node/setup/reload_report.h"
-#include "platform/net/place.h"
-#include "platform/text/joined.h"
+#include "node/server/directory.h"
+#include "node/setup/folder.h"
+#include "node/setup/people.h"
+#include "platform/net/listen.h"
+#include "platform/text/strings.h"
 #include "platform/text/utf8.h"
-#include "proto/oidc/providers.h"
+#include "proto/oidc/provider_keys.h"
 
 namespace quorate::node {
 

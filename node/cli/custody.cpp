@@ -9,8 +9,7 @@
 #include "node/cli/json_line.h"
 #include "node/custody/guarded.h"
 #include "node/custody/pkcs11/softhsm.h"
-#include "node/server/keys.h"
-#include "node/server/system.h"
+#include "node/server/directory.h"
 
 namespace quorate::node {
 namespace {

@@ -8,9 +8,8 @@
 #include "node/cli/owner.h"
 #include "node/core/cards.h"
 #include "node/custody/pkcs11/softhsm.h"
-#include "node/server/card_file.h"
 #include "node/server/clocks.h"
-#include "node/server/system.h"
+#include "node/server/directory.h"
 #include "node/setup/export_file.h"
 
 namespace quorate::node {

@@ -6,14 +6,14 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
+#include "node/cli/change.h"
 #include "node/cli/commands.h"
-#include "node/cli/inputs.h"
 #include "node/cli/json_line.h"
 #include "node/cli/owner.h"
-#include "node/server/addresses.h"
-#include "node/server/system.h"
-#include "node/setup/people_words.h"
-#include "platform/net/place.h"
+#include "node/server/directory.h"
+#include "node/server/init.h"
+#include "node/setup/people.h"
+#include "platform/net/listen.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::node {

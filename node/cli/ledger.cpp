@@ -7,18 +7,16 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
+#include "node/cli/change.h"
 #include "node/cli/commands.h"
-#include "node/cli/inputs.h"
 #include "node/cli/json_line.h"
-#include "node/cli/stored.h"
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/ledger/erasure.h"
 #include "node/ledger/ledger.h"
 #include "node/ledger/migration.h"
 #include "node/server/clocks.h"
-#include "node/server/keys.h"
-#include "node/server/system.h"
-#include "platform/sql/server.h"
+#include "node/server/directory.h"
+#include "platform/sql/database.h"
 
 namespace quorate::node {
 

@@ -23,7 +23,7 @@
 #include "node/server/run.h"
 #include "platform/cli/command.h"
 #include "platform/cli/parse.h"
-#include "platform/text/printable_lines.h"
+#include "platform/text/strings.h"
 #include "version.h"
 
 namespace {

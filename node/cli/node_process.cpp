@@ -9,9 +9,9 @@
 #include <thread>
 
 #include "node/server/database.h"
-#include "node/server/system.h"
-#include "platform/os/pidfd.h"
-#include "platform/sql/generations.h"
+#include "node/server/directory.h"
+#include "platform/os/process.h"
+#include "platform/sql/files.h"
 
 namespace quorate::node {
 

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "node/custody/memory.h"
-#include "node/server/system.h"
-#include "platform/os/spawning.h"
+#include "node/server/directory.h"
+#include "platform/os/process.h"
 
 namespace quorate::node {
 

@@ -7,18 +7,15 @@
 
 #include "crypto/base/printable.h"
 #include "node/cli/change.h"
-#include "node/cli/inputs.h"
 #include "node/cli/json_line.h"
 #include "node/cli/owner.h"
 #include "node/policy/format.h"
 #include "node/policy/profile.h"
-#include "node/server/card_file.h"
-#include "node/server/system.h"
-#include "node/setup/people_changes.h"
-#include "node/setup/people_words.h"
-#include "platform/text/joined.h"
-#include "proto/encoding/reader.h"
-#include "proto/wire/person_card.h"
+#include "node/server/directory.h"
+#include "node/setup/people.h"
+#include "platform/text/strings.h"
+#include "proto/encoding/layout.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::node {
 

@@ -10,9 +10,9 @@
 #include "node/policy/explain.h"
 #include "node/policy/format.h"
 #include "node/server/clocks.h"
-#include "node/server/system.h"
+#include "node/server/directory.h"
 #include "node/setup/folder.h"
-#include "proto/oidc/providers.h"
+#include "proto/oidc/provider_keys.h"
 
 namespace quorate::node {
 

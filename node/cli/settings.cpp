@@ -5,15 +5,14 @@
 
 #include "crypto/base/printable.h"
 #include "node/cli/change.h"
-#include "node/cli/inputs.h"
 #include "node/cli/owner.h"
 #include "node/policy/profile.h"
-#include "node/server/addresses.h"
 #include "node/server/clocks.h"
-#include "node/server/system.h"
-#include "node/setup/edit_settings.h"
+#include "node/server/directory.h"
+#include "node/server/init.h"
+#include "node/setup/drop_ins.h"
 #include "platform/text/calendar.h"
-#include "platform/text/joined.h"
+#include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 
 namespace quorate::node {

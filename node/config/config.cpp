@@ -1,19 +1,37 @@
 #include "node/config/config.h"
 
 #include <algorithm>
+#include <array>
+#include <utility>
 
 #include "crypto/base/hex.h"
-#include "node/config/drop_ins.h"
-#include "node/config/scale.h"
-#include "node/config/validation.h"
-#include "platform/text/address.h"
-#include "platform/text/settings.h"
-#include "platform/text/whole_number.h"
-#include "proto/encoding/reader.h"
+#include "platform/text/strings.h"
+#include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"
-#include "proto/wire/person_card.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::config {
+
+// The readers of what only a large node sets: the keys of its database, and `[limits]`. Inside
+// node/config only.
+
+[[nodiscard]] Status read_database(settings::Section& top, NodeConfig& config);
+[[nodiscard]] Status read_limits(settings::Section& top, const std::string& file,
+                                 NodeConfig& config);
+
+// Takes into `running` what a reload can change, and returns the other keys that differ:
+// "limits.queue".
+std::vector<std::string> apply_limits(Limits& running, const Limits& wanted);
+
+// The reader of `[validation]`. Inside node/config only.
+
+// After the node's name was read.
+[[nodiscard]] Status read_validation(settings::Section& file, NodeConfig& config);
+
+// What people.d adds to node.toml. Inside node/config only.
+
+// Adds their clients and roles. Fails if a name, key or client identity is somebody else's.
+[[nodiscard]] Status add_people(std::span<const PersonFile> people, NodeConfig& config);
 
 using ed25519::Point;
 using settings::Section;
@@ -207,6 +225,151 @@ Status read_each(Section& top, const std::string& file, std::string_view key, Re
   return Done{};
 }
 
+bool has_same_validation(const NodeConfig& one, const NodeConfig& other) {
+  const auto& a = one.validation_as_read;
+  const auto& b = other.validation_as_read;
+  if (!a || !b) return !a && !b;
+  const auto text = [](const ssh::Network& network) { return network.text(); };
+  return a->dns == b->dns && std::ranges::equal(a->reach, b->reach, {}, text, text) &&
+         a->prober == b->prober && a->http_port == b->http_port && a->tls_port == b->tls_port &&
+         a->redirect_ports == b->redirect_ports && one.anchors_file == other.anchors_file;
+}
+
+enum class Takes { reload, restart };
+
+struct LimitKey {
+  const char* key;
+  std::size_t Limits::*member;
+  std::int64_t least;
+  std::int64_t most;
+  Takes takes;
+  std::size_t Limits::*of_all = nullptr;  // where this is one client's part of it
+};
+
+// The upper bounds keep the counters within some hundred MB, and connections and looks together within
+// the node's 16,384 file descriptors. Below the lower ones a single ask might never pass.
+constexpr std::array<LimitKey, 17> limit_keys = {{
+    {"commits_a_second", &Limits::commits_a_second, 1, 100'000, Takes::reload},
+    {"pairs_a_second", &Limits::pairs_a_second, 1024, 1'000'000, Takes::reload},
+    {"stamps_a_minute", &Limits::stamps_a_minute, 1, 1'000'000, Takes::reload},
+    {"looks_a_minute", &Limits::looks_a_minute, 1, 1'000'000, Takes::reload},
+    {"sightings_a_minute", &Limits::sightings_a_minute, 1000, 10'000'000, Takes::reload},
+    {"approvals_a_minute", &Limits::approvals_a_minute, 1, 1'000'000, Takes::reload},
+    {"looks", &Limits::looks, 1, 2048, Takes::reload},
+    {"looks_of_a_client", &Limits::looks_of_a_client, 1, 2048, Takes::reload, &Limits::looks},
+    {"probes_of_an_address_a_minute", &Limits::probes_of_an_address_a_minute, 1, 1'000'000,
+     Takes::reload},
+    {"connections", &Limits::connections, 1, 4096, Takes::restart},
+    {"connections_of_a_client", &Limits::connections_of_a_client, 1, 4096, Takes::restart,
+     &Limits::connections},
+    {"asks_of_a_connection", &Limits::asks_of_a_connection, 1, 4096, Takes::restart},
+    {"queue", &Limits::queue, 1, 16'384, Takes::restart},
+    {"queue_of_a_client", &Limits::queue_of_a_client, 1, 16'384, Takes::restart, &Limits::queue},
+    {"rsa_queue", &Limits::rsa_queue, 1, 4096, Takes::restart},
+    {"rsa_queue_of_a_client", &Limits::rsa_queue_of_a_client, 1, 4096, Takes::restart,
+     &Limits::rsa_queue},
+    {"token_sessions", &Limits::token_sessions, 2, 64, Takes::restart},
+}};
+static_assert(sizeof(Limits) == limit_keys.size() * sizeof(std::size_t), "each limit has a key");
+
+bool has_control_character(std::string_view text) {
+  return std::ranges::any_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
+}
+
+constexpr std::size_t networks_limit = 1024;
+
+template <typename T>
+Result<std::vector<T>> read_parsed(settings::Section& section, std::string_view key,
+                                   std::string_view what, std::size_t most,
+                                   Result<T> (*parse_one)(std::string_view)) {
+  QUORATE_TRY(const std::vector<settings::Item> items, section.items(key));
+  if (items.size() > most)
+    return section.expected(key, "at most " + std::to_string(most) + " entries");
+  std::vector<T> out;
+  for (const settings::Item& item : items) {
+    Result<T> one = parse_one(item.text);
+    if (!one)
+      return section.expected(key, item, std::string(what) + " (" + one.error().message + ")");
+    out.push_back(*std::move(one));
+  }
+  return out;
+}
+
+Result<std::vector<probe::Zone>> read_zones(settings::Section& parent) {
+  std::vector<probe::Zone> zones;
+  if (!parent.has("zones")) return zones;
+  QUORATE_TRY(settings::Section section, parent.section("zones"));
+  const std::vector<std::string> keys = section.keys();
+  if (keys.size() > probe::zones_limit)
+    return parent.expected("zones", "at most " + std::to_string(probe::zones_limit) + " zones");
+  for (const std::string& key : keys) {
+    Result<std::string> zone = validation::parse_zone(key);
+    if (!zone) return section.expected(key, "a zone (" + zone.error().message + ")");
+    if (std::ranges::count(zones, *zone, &probe::Zone::name) > 0)
+      return section.expected(key, "each zone once");
+    QUORATE_TRY(
+        std::vector<probe::Endpoint> servers,
+        read_parsed(section, key, "addresses", probe::servers_limit, validation::parse_server));
+    if (servers.empty()) return section.expected(key, "the address of at least one server");
+    zones.push_back({*std::move(zone), std::move(servers)});
+  }
+  return zones;
+}
+
+Result<std::uint16_t> read_port(settings::Section& section, std::string_view key,
+                                std::uint16_t otherwise) {
+  if (!section.has(key)) return otherwise;
+  QUORATE_TRY(const std::int64_t port, section.integer(key, 1, UINT16_MAX));
+  return static_cast<std::uint16_t>(port);
+}
+
+// An empty `anchors` would turn DNSSEC off without a word.
+Result<std::string> read_path_or(settings::Section& section, std::string_view key,
+                                 std::string_view otherwise) {
+  QUORATE_TRY(std::string path, section.text_or(key, otherwise));
+  if ((path.empty() && section.has(key)) || path.find('\0') != std::string::npos)
+    return section.expected(key, "a path");
+  return path;
+}
+
+struct KeyOwner {
+  std::string person;
+  std::string place;
+};
+
+Status add_keys(const PersonFile& person, std::map<ssh::PublicKey, KeyOwner>& owners,
+                People& people) {
+  for (const PersonFile::Key& key : person.keys) {
+    const auto [owner, is_new] =
+        owners.emplace(key.key, KeyOwner{person.name, person.place(key.line)});
+    // `people` has only those with a role.
+    if (is_new && (person.roles.empty() || people.add(person.name, key.key))) continue;
+    return fail(Code::configuration,
+                person.place(key.line) +
+                    ": `keys`: expected keys that nobody else has: " + key.key.fingerprint() +
+                    " belongs to " + owner->second.person + " in " + owner->second.place);
+  }
+  // Without a key nobody can act in a role, and must not count as an administrator.
+  if (person.keys.empty()) return Done{};
+  for (const PersonRole role : person.roles) people.add_role(person.name, role);
+  return Done{};
+}
+
+Status add_clients(const PersonFile& person, NodeConfig& config) {
+  for (const PersonFile::Client& client : person.clients) {
+    if (const Client* other = config.find_client(client.identity)) {
+      return fail(Code::configuration,
+                  person.place(client.line) +
+                      ": `identity`: expected a key that no other client has: it belongs to " +
+                      other->name + " in " + other->place);
+    }
+    config.client_places.emplace(client.identity, config.clients.size());
+    config.clients.push_back({client.name.empty() ? person.name : client.name, client.identity,
+                              client.roles, person.name, person.place(client.line)});
+  }
+  return Done{};
+}
+
 }  // namespace
 
 const Client* NodeConfig::find_client(const Point& identity) const {
@@ -310,6 +473,151 @@ Result<std::string> read_person_name(Section& section) {
   QUORATE_TRY(std::string name, section.text("name"));
   if (!card::is_person_name(name)) return section.expected("name", card::person_name_rule);
   return name;
+}
+
+// Which keys of node.toml a running node can take.
+
+Applied apply_changes(const NodeConfig& running, NodeConfig wanted) {
+  std::vector<std::string> needs_restart;
+  const auto note = [&](const char* key, bool is_same) {
+    if (!is_same) needs_restart.emplace_back(key);
+  };
+  note("name", running.name == wanted.name);
+  note("quorum", running.quorum == wanted.quorum);
+  note("operator", running.operator_name == wanted.operator_name);
+  note("listen",
+       running.listen_host == wanted.listen_host && running.listen_port == wanted.listen_port);
+  note("threads", running.threads == wanted.threads);
+  note("custody", running.custody == wanted.custody);
+  note("memory", running.requires_memory_lock == wanted.requires_memory_lock);
+  note("validation", has_same_validation(running, wanted));
+  note("web", running.web == wanted.web);
+  const DatabaseSettings database = running.database.value_or(DatabaseSettings());
+  const DatabaseSettings wanted_database = wanted.database.value_or(DatabaseSettings());
+  note("database", database.url == wanted_database.url);
+  note("database_password_file", database.password_file == wanted_database.password_file);
+  note("replica", database.replica == wanted_database.replica);
+
+  // From the running one, so that a key which is added later stays as it is until it is named here.
+  NodeConfig next = running;
+  for (std::string& key : apply_limits(next.limits, wanted.limits))
+    needs_restart.push_back(std::move(key));
+  next.address = std::move(wanted.address);
+  next.on_waiting = std::move(wanted.on_waiting);
+  next.administrators_needed = wanted.administrators_needed;
+  next.refresh_every_s = wanted.refresh_every_s;
+  next.retire_wait_s = wanted.retire_wait_s;
+  next.keep_texts_s = wanted.keep_texts_s;
+  next.archive_after_s = wanted.archive_after_s;
+  next.clients = std::move(wanted.clients);
+  next.client_places = std::move(wanted.client_places);
+  next.people = std::move(wanted.people);
+  next.person_places = std::move(wanted.person_places);
+  next.warnings = std::move(wanted.warnings);
+  return {std::move(next), std::move(needs_restart)};
+}
+
+// libpq judges the rest of the URL when the database is opened. No message quotes it, since somebody
+// may have put a password there.
+Status read_database(settings::Section& top, NodeConfig& config) {
+  constexpr std::string_view password_key = "database_password_file";
+  QUORATE_TRY(std::optional<std::string> url, top.text_if_present("database"));
+  QUORATE_TRY(const std::optional<std::string> password_file, top.text_if_present(password_key));
+  QUORATE_TRY(const std::optional<std::string> replica, top.text_if_present("replica"));
+  if (!url) {
+    if (!password_file && !replica) return Done{};
+    return top.expected(replica ? "replica" : password_key,
+                        "no such key without `database`, which `quorate-node database move` sets");
+  }
+  const bool has_scheme = url->starts_with("postgresql://") || url->starts_with("postgres://");
+  if (!has_scheme || has_control_character(*url)) {
+    return top.expected("database",
+                        "a URL of PostgreSQL, as in \"postgresql://alpha@127.0.0.1/alpha\"; leave "
+                        "the key out for SQLite");
+  }
+  if (password_file && (password_file->empty() || has_control_character(*password_file)))
+    return top.expected(password_key, "a path");
+  // It becomes a part of a file's name.
+  if (replica && !layout::is_name(*replica))
+    return top.expected("replica", "1 to 63 of a-z, 0-9 and -, not beginning with -");
+  config.database =
+      DatabaseSettings{*std::move(url), password_file.value_or(""), replica.value_or("")};
+  return Done{};
+}
+
+Status read_limits(settings::Section& top, const std::string& file, NodeConfig& config) {
+  if (!top.has("limits")) return Done{};
+  QUORATE_TRY(settings::Section section, top.section("limits"));
+  Limits& limits = config.limits;
+  for (const LimitKey& one : limit_keys) {
+    if (!section.has(one.key)) continue;
+    QUORATE_TRY(const std::int64_t value, section.integer(one.key, one.least, one.most));
+    limits.*one.member = static_cast<std::size_t>(value);
+  }
+  for (const LimitKey& one : limit_keys) {
+    if (one.of_all == nullptr || !section.has(one.key) || limits.*one.member <= limits.*one.of_all)
+      continue;
+    const char* const of_all = std::ranges::find(limit_keys, one.of_all, &LimitKey::member)->key;
+    config.warnings.push_back(file + ":" + std::to_string(section.line_of(one.key)) + ": `" +
+                              one.key + "` is above `" + of_all + "`, so one client can take all " +
+                              std::to_string(limits.*one.of_all) + " and no more: raise that too");
+  }
+  return section.finish();
+}
+
+std::vector<std::string> apply_limits(Limits& running, const Limits& wanted) {
+  std::vector<std::string> needs_restart;
+  for (const LimitKey& one : limit_keys) {
+    if (one.takes == Takes::reload) running.*one.member = wanted.*one.member;
+    if (running.*one.member != wanted.*one.member)
+      needs_restart.push_back(std::string("limits.") + one.key);
+  }
+  return needs_restart;
+}
+
+Status read_validation(settings::Section& file, NodeConfig& config) {
+  if (!file.has("validation")) return Done{};
+  QUORATE_TRY(settings::Section section, file.section("validation"));
+  validation::Settings read;
+  QUORATE_TRY(read.dns.resolvers, read_parsed(section, "resolvers", "addresses",
+                                              probe::servers_limit, validation::parse_server));
+  QUORATE_TRY(read.dns.zones, read_zones(section));
+  QUORATE_TRY(config.anchors_file, read_path_or(section, "anchors", ""));
+  QUORATE_TRY(read.dns.unsigned_zones, read_parsed(section, "unsigned", "zones",
+                                                   probe::unsigned_limit, validation::parse_zone));
+  QUORATE_TRY(read.reach,
+              read_parsed(section, "reach", "networks", networks_limit, validation::parse_network));
+  QUORATE_TRY(read.prober,
+              read_path_or(section, "prober", validation::default_prober(config.name)));
+  QUORATE_TRY(read.http_port, read_port(section, "http_port", read.http_port));
+  QUORATE_TRY(read.tls_port, read_port(section, "tls_port", read.tls_port));
+  QUORATE_TRY(const auto ports, section.integers("redirect_ports", 1, UINT16_MAX));
+  for (const std::int64_t port : ports)
+    read.redirect_ports.push_back(static_cast<std::uint16_t>(port));
+  QUORATE_CHECK(section.finish());
+  if (const Status usable = validation::check(read); !usable)
+    return section.wrong(usable.error().message);
+  config.validation_as_read = read;
+  config.validation = std::move(read);
+  return Done{};
+}
+
+Status add_people(std::span<const PersonFile> people, NodeConfig& config) {
+  std::map<ssh::PublicKey, KeyOwner> owners;
+  for (const auto& [key, person] : config.people.keys())
+    owners.emplace(key, KeyOwner{person, config.person_places.at(person)});
+  for (const PersonFile& person : people) {
+    const auto other = config.person_places.find(person.name);
+    if (other != config.person_places.end()) {
+      return fail(Code::configuration,
+                  person.place(person.line) +
+                      ": `name`: expected a name that no other person has: " + person.name +
+                      " is in " + other->second + " too; keep the person in one of the two files");
+    }
+    QUORATE_CHECK(add_keys(person, owners, config.people));
+    QUORATE_CHECK(add_clients(person, config));
+  }
+  return Done{};
 }
 
 }  // namespace quorate::config

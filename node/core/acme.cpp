@@ -3,13 +3,13 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "node/acme/control.h"
+#include "node/acme/domain_control.h"
 #include "node/core/judge.h"
 #include "node/core/limits.h"
 #include "node/core/sharing.h"
 #include "node/policy/profile.h"
 #include "proto/acme/finalize.h"
-#include "proto/x509/terms.h"
+#include "proto/x509/fields.h"
 
 namespace quorate::node {
 

@@ -1,7 +1,7 @@
 // What auditors and other nodes get to see of the ledger.
 
 #include "node/core/core.h"
-#include "proto/encoding/reader.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::node {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "node/store/node_cards.h"
+#include "node/store/roots.h"
 
 namespace quorate::node {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "node/config/config.h"
 #include "node/store/store.h"
-#include "proto/wire/node_card.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::node {
 

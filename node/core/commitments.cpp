@@ -3,7 +3,7 @@
 #include "crypto/base/probe.h"
 #include "node/core/limits.h"
 #include "node/core/planted.h"
-#include "proto/ceremony/signing_limits.h"
+#include "proto/ceremony/signing_session.h"
 
 namespace quorate::node {
 

@@ -28,7 +28,7 @@
 #include "crypto/base/entropy.h"
 #include "crypto/base/plant.h"
 #include "crypto/ed25519/signing_key.h"
-#include "node/acme/looks.h"
+#include "node/acme/challenge_validation.h"
 #include "node/ceremony/ceremonies.h"
 #include "node/config/config.h"
 #include "node/core/admission.h"
@@ -42,19 +42,19 @@
 #include "node/ledger/cosigner.h"
 #include "node/ledger/journal.h"
 #include "node/ledger/ledger.h"
+#include "node/ledger/maintenance.h"
 #include "node/ledger/stored_verdicts.h"
-#include "node/ledger/upkeep.h"
 #include "node/policy/policy.h"
 #include "node/revocation/held_trust.h"
-#include "node/store/seen_clients.h"
+#include "node/store/roots.h"
 #include "node/store/store.h"
-#include "platform/containers/attempts.h"
-#include "platform/containers/errands.h"
+#include "platform/containers/background_jobs.h"
+#include "platform/containers/rate_limiter.h"
 #include "proto/encoding/protocol.h"
-#include "proto/oidc/providers.h"
-#include "proto/oidc/verifier.h"
+#include "proto/oidc/id_token_verifier.h"
+#include "proto/oidc/provider_keys.h"
 #include "proto/statement/request.h"
-#include "proto/wire/node_card.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::node {
 
@@ -101,7 +101,7 @@ class Core {
   //
   // With `deferred`, RSA partials are left to the caller, and a PartialAnswer with the verdict alone
   // stands in the place of each. With `put_off`, long arithmetic of ceremonies is, too: nothing
-  // stands in the place of such a step; ask again after its errand (platform/containers/errands.h).
+  // stands in the place of such a step; ask again after its errand (platform/containers/background_jobs.h).
   std::vector<std::optional<Answer>> handle(std::span<const Asked> asks, const Now& now,
                                             std::vector<RsaWork>* deferred = nullptr,
                                             std::vector<PutOff>* put_off = nullptr);
@@ -116,7 +116,7 @@ class Core {
 
   // As handle(), for one Stamp or Look. It leaves out what time alone brings, which may write.
   std::optional<Answer> handle_acme(const Asked& asked, const Now& now);
-  // What looks need done, after any Look and after each probed(): node/acme/looks.h.
+  // What looks need done, after any Look and after each probed(): node/acme/challenge_validation.h.
   LookActions take_look_actions() { return looks_.take_actions(); }
   void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Now& now);
   // Whether the prober's socket takes connections. Until it is told otherwise, the core assumes so.

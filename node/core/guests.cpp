@@ -6,9 +6,9 @@
 
 #include "node/core/judge.h"
 #include "node/core/limits.h"
-#include "proto/encoding/reasons.h"
+#include "proto/encoding/protocol.h"
 #include "proto/encoding/sha256.h"
-#include "proto/statement/guest_nonce.h"
+#include "proto/statement/request.h"
 
 namespace quorate::node {
 

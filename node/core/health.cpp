@@ -7,7 +7,7 @@
 #include "node/core/limits.h"
 #include "node/core/sharing.h"
 #include "node/policy/profile.h"
-#include "proto/encoding/reader.h"
+#include "proto/encoding/layout.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::node {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "node/store/letters.h"
+#include "node/store/pending_requests.h"
 
 namespace quorate::node {
 

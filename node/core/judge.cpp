@@ -10,7 +10,7 @@
 #include "proto/statement/build_krl.h"
 #include "proto/statement/release.h"
 
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::node {

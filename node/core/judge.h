@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "node/core/core.h"
-#include "proto/ledger/signed_verdict.h"
-#include "proto/statement/judgement.h"
+#include "proto/ledger/receipt.h"
+#include "proto/statement/evidence.h"
 #include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 

@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
-#include "proto/statement/describe.h"
+#include "proto/encoding/layout.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::node {
 namespace {

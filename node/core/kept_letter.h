@@ -9,7 +9,7 @@
 #include "crypto/base/result.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/statement/statement.h"
-#include "proto/wire/letter.h"
+#include "proto/wire/pending_request.h"
 
 namespace quorate::node {
 

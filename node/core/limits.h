@@ -1,6 +1,6 @@
 // How often one client, one person or one request may come to this node, and how many seconds it
 // tells whoever comes more often to wait (docs/protocol/signing.md). attempts.h counts.
-// Those that an operator may set are in node/config/limits.h. Each replica counts for itself.
+// Those that an operator may set are in node/config/config.h. Each replica counts for itself.
 
 #pragma once
 

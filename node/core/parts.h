@@ -16,9 +16,9 @@
 #include "node/policy/policy.h"
 #include "node/replication/replica.h"
 #include "node/store/store.h"
-#include "proto/oidc/issuer.h"
-#include "proto/statement/limits.h"
-#include "proto/wire/node_card.h"
+#include "proto/oidc/discovery.h"
+#include "proto/statement/revocation_list.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::node {
 

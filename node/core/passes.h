@@ -12,7 +12,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/ed25519/point.h"
-#include "platform/containers/attempts.h"
+#include "platform/containers/rate_limiter.h"
 
 namespace quorate::node {
 

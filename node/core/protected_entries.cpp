@@ -6,7 +6,7 @@
 #include "crypto/base/plant.h"
 #include "node/core/judge.h"
 #include "proto/statement/x509.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::node {
 

@@ -2,9 +2,9 @@
 
 #include "node/core/core.h"
 #include "node/core/limits.h"
-#include "proto/statement/dsse.h"
+#include "proto/statement/access_payload.h"
 #include "proto/statement/release.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::node {
 

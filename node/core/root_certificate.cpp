@@ -2,11 +2,11 @@
 
 #include "node/core/judge.h"
 #include "platform/text/utf8.h"
-#include "proto/encoding/reader.h"
+#include "proto/encoding/layout.h"
 #include "proto/ssh/der.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::node {
 

@@ -5,7 +5,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "proto/encoding/labelled.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::node {
 

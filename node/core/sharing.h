@@ -10,7 +10,7 @@
 
 #include "node/core/core.h"
 #include "node/replication/replica.h"
-#include "platform/sql/server.h"
+#include "platform/sql/database.h"
 
 namespace quorate::node {
 

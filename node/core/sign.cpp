@@ -9,7 +9,7 @@
 #include "crypto/base/probe.h"
 #include "node/core/limits.h"
 #include "node/core/planted.h"
-#include "proto/ceremony/session.h"
+#include "proto/ceremony/signing_session.h"
 
 namespace quorate::node {
 

@@ -8,7 +8,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/entropy.h"
 #include "node/store/verdicts.h"
-#include "proto/ledger/veil.h"
+#include "proto/ledger/salted_hash.h"
 
 namespace quorate::node {
 

@@ -4,9 +4,9 @@
 
 #include "crypto/base/printable.h"
 #include "node/core/judge.h"
-#include "node/store/server_certificates.h"
+#include "node/store/roots.h"
 #include "proto/statement/x509.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::node {
 

@@ -6,8 +6,7 @@
 #include "crypto/base/plant.h"
 #include "crypto/frost/receiver.h"
 #include "node/custody/custody.h"
-#include "node/custody/places.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::custody {
 

@@ -4,8 +4,6 @@
 
 #include "crypto/base/probe.h"
 
-#include "node/custody/places.h"
-
 namespace quorate::custody {
 
 using frost::Commitment;

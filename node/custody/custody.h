@@ -1,5 +1,5 @@
 // Operations on a node's secrets: the rest of the node asks for these and never holds a share. What
-// it stores for custody are sealed blobs (blob.h) and the ids of the keys under which they were
+// it stores for custody are sealed blobs (sealed_blob.h) and the ids of the keys under which they were
 // sealed; a key destroyed makes every copy of its blobs noise.
 //
 // A ceremony, in this order (docs/protocol/ceremonies.md):
@@ -24,6 +24,8 @@
 
 #pragma once
 
+#include <cstddef>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -42,14 +44,27 @@
 #include "crypto/frost/signer.h"
 #include "crypto/rsa/sharing.h"
 #include "node/custody/backend.h"
-#include "node/custody/blob.h"
 #include "node/custody/nonce_pool.h"
-#include "node/custody/open_shares.h"
-#include "node/custody/spread.h"
+#include "node/custody/sealed_blob.h"
+#include "node/custody/signing.h"
+
+namespace quorate::custody {
+
+// How a core has a batch computed on several processors without knowing of threads.
+
+using Slice = std::function<void(std::size_t begin, std::size_t end)>;
+// Has the slices of [0, count) done, maybe at the same time, and returns when all are.
+using Spread = std::function<void(std::size_t count, const Slice& work)>;
+
+inline void in_one_piece(std::size_t count, const Slice& work) { work(0, count); }
+
+}  // namespace quorate::custody
 
 namespace quorate::rsa {
+
 struct Share;
-}
+
+}  // namespace quorate::rsa
 
 namespace quorate::custody {
 
@@ -365,5 +380,15 @@ class Custody {
   std::map<KeyId, std::string> problems_;  // of shares that did not open
   std::set<KeyId> resident_;  // shares that gave their known answer; under the same mutex
 };
+
+// Where each kind of blob belongs: key, purpose and context (CUSTODY section 4). Used by custody's
+// own sources.
+
+// `purpose` is identity or cosigner.
+Place seed_place(const Backend& backend, Purpose purpose);
+// Root, epoch, holder and verification share: a share copied between rows, roots or epochs does not
+// open.
+Place share_place(const ShareRef& share);
+Place receive_keys_place(const CeremonyId& ceremony);
 
 }  // namespace quorate::custody

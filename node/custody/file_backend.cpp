@@ -7,10 +7,9 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
-#include "node/custody/blob.h"
 #include "node/custody/disk.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "node/custody/sealed_blob.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::custody::file {
 namespace {

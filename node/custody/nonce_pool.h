@@ -26,7 +26,7 @@
 #include "crypto/frost/package.h"
 #include "crypto/frost/signer.h"
 #include "node/custody/guarded.h"
-#include "proto/ceremony/signing_limits.h"
+#include "proto/ceremony/signing_session.h"
 
 namespace quorate::custody {
 

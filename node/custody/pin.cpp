@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "platform/os/open_file.h"
-#include "platform/text/saved.h"
+#include "platform/text/utf8.h"
 
 namespace quorate::custody {
 namespace {

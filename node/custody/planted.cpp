@@ -6,9 +6,8 @@
 
 #include <sodium.h>
 
-#include "node/custody/places.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "node/custody/custody.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::custody {
 

@@ -8,7 +8,7 @@
 #include "crypto/base/probe.h"
 #include "crypto/rsa/envelope.h"
 #include "crypto/rsa/partial.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::custody {
 

@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "node/ledger/ledger.h"
-#include "node/ledger/writers.h"
+#include "node/ledger/segment_file.h"
 #include "node/store/store.h"
 
 namespace quorate::ledger {

@@ -5,8 +5,13 @@
 #include <algorithm>
 #include <charconv>
 
+#include "crypto/base/invariant.h"
+#include "crypto/base/probe.h"
 #include "node/store/columns.h"
+#include "node/store/exactly.h"
 #include "node/store/read_rows.h"
+#include "proto/encoding/layout.h"
+#include "proto/ledger/merkle_tree.h"
 
 namespace quorate::archive {
 namespace {
@@ -16,6 +21,78 @@ constexpr std::int64_t most_segments = std::int64_t{1} << 40;
 Unexpected<Error> table_changed() {
   return fail(Code::ledger_rewritten,
               "this node's ledger was rewritten: its list of archived segments was changed");
+}
+
+// Rows of `fact`, each a u64.
+constexpr std::string_view fact_of_claim = "archive-claim";
+constexpr std::string_view fact_of_complaints = "archive-complaints";
+
+// A name with a higher number is none of ours, and must not make the count run over.
+constexpr std::uint64_t most_claims = std::uint64_t{1} << 62;
+
+Result<std::uint64_t> read_count(store::Database& database, std::string_view fact) {
+  QUORATE_TRY(store::Query query, database.query("SELECT value FROM fact WHERE name = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, fact).step());
+  if (!has_row) return std::uint64_t{0};
+  QUORATE_TRY(const ByteArray<8> stored, store::exactly<8>(query.blob(0)));
+  return layout::Reader(stored).u64("count");
+}
+
+Status put_count(store::Database& database, std::string_view fact, std::uint64_t count) {
+  layout::Writer value;
+  value.u64(count);
+  QUORATE_TRY(store::Query query, database.query("INSERT INTO fact (name, value) VALUES (?1, ?2)"
+                                                 " ON CONFLICT (name) DO UPDATE SET value = ?2"));
+  return query.bind(1, fact).bind(2, ByteView(value.bytes())).run();
+}
+
+Status commit_count(store::Database& database, std::string_view fact, std::uint64_t count) {
+  QUORATE_CHECK(database.begin());
+  Status put = put_count(database, fact, count);
+  if (put) return database.commit();
+  database.roll_back();
+  return put;
+}
+
+std::optional<std::uint64_t> number_at_front(std::string_view text) {
+  std::uint64_t number = 0;
+  if (std::from_chars(text.data(), text.data() + text.size(), number).ec != std::errc()) {
+    return std::nullopt;
+  }
+  return number;
+}
+
+// None, unless that is an unfinished file of this segment. 0 for one from before the move to a server.
+std::optional<std::uint64_t> claim_in(std::string_view name, std::uint64_t segment) {
+  if (!name.ends_with(unfinished)) return std::nullopt;
+  const std::string_view stem = name.substr(0, name.size() - unfinished.size());
+  const std::uint64_t claim = number_at_front(stem.substr(stem.rfind('.') + 1)).value_or(0);
+  const bool is_ours = name == unfinished_name_of(segment, Holds::leaves, claim) ||
+                       name == unfinished_name_of(segment, Holds::texts, claim);
+  if (!is_ours || claim >= most_claims) return std::nullopt;
+  return claim;
+}
+
+constexpr std::uint64_t looks_between_retries = 64;
+constexpr std::uint64_t files_of_a_retry = 64;
+constexpr std::uint64_t files_named = 3;
+
+Error changed() { return {Code::io, "it is not what was written"}; }
+
+Result<std::vector<Hash>> hashes_in(const Folder& folder, const Segment& segment) {
+  QUORATE_TRY(PartReader file, PartReader::open(folder, segment, Holds::leaves));
+  return file.hashes();
+}
+
+Result<PartReader::Part> part_in(const Folder& folder, const Segment& segment, Holds holds,
+                                 std::size_t part) {
+  QUORATE_TRY(PartReader file, PartReader::open(folder, segment, holds));
+  return file.read(part);
+}
+
+Status check_frame_of(const Folder& folder, const Segment& segment, Holds holds) {
+  QUORATE_TRY(PartReader file, PartReader::open(folder, segment, holds));
+  return file.check_frame();
 }
 
 }  // namespace
@@ -144,6 +221,295 @@ Status Archive::sweep() {
   }
   std::ranges::sort(left_over);
   return remove_for_good(left_over);
+}
+
+// A folder that replicas share. archive.h has the rules.
+
+Result<std::uint64_t> Archive::newest_claim() { return read_count(database_, fact_of_claim); }
+
+Status Archive::check_claim() {
+  if (database_.server() == nullptr) return Done{};
+  QUORATE_TRY(const std::uint64_t newest, newest_claim());
+  if (newest == folder_.claim) return Done{};
+  return fail(Code::io, "another process has begun to write in the archive meanwhile");
+}
+
+Result<std::uint64_t> Archive::complaints() { return read_count(database_, fact_of_complaints); }
+
+Status Archive::complain() {
+  QUORATE_TRY(const std::uint64_t before, complaints());
+  return commit_count(database_, fact_of_complaints, before + 1);
+}
+
+Result<Archive::LeftOver> Archive::find_left_over() {
+  LeftOver found;
+  std::vector<std::string> names = folder_.files->names_in(folder_.path);
+  if (names.empty()) return found;
+  std::ranges::sort(names);
+  QUORATE_TRY(const Extent all, extent());
+  QUORATE_TRY(const std::vector<std::uint64_t> with_texts, segments_with_texts());
+  for (const std::string& name : names) {
+    const std::optional<std::uint64_t> number = number_at_front(name);
+    if (!number) continue;
+    if (const std::optional<std::uint64_t> its_claim = claim_in(name, *number)) {
+      found.highest_claim = std::max(found.highest_claim, *its_claim);
+      found.names.push_back(name);
+    }
+    if (*number > all.segments || name != name_of(*number, Holds::texts)) continue;
+    if (*number == all.segments) {
+      const auto file = folder_.files->open(folder_.path / name, store::Files::Access::read);
+      if (!file || (*file)->size() > 0) found.unnoted = number;
+    } else if (!std::ranges::binary_search(with_texts, *number, std::greater())) {
+      found.names.push_back(name);
+    }
+  }
+  return found;
+}
+
+// The commit shows that this process had the lock when it listed the folder. So none of those files is
+// a later claim's.
+Status Archive::claim_and_sweep(const LeftOver& left_over) {
+  QUORATE_TRY(const std::uint64_t newest, newest_claim());
+  // A failover may have lost claims whose files are there.
+  const std::uint64_t next = std::max({newest, folder_.claim, left_over.highest_claim}) + 1;
+  QUORATE_CHECK(commit_count(database_, fact_of_claim, next));
+  folder_.claim = next;
+  QUORATE_CHECK(remove_for_good(left_over.names));
+  // Until those were removed, a process that woke could still rename one. So this looks again.
+  QUORATE_TRY(const LeftOver rest,
+              left_over.names.empty() ? Result<LeftOver>(left_over) : find_left_over());
+  if (rest.unnoted) return empty_texts(*rest.unnoted);
+  return Done{};
+}
+
+Status Archive::claim() {
+  if (database_.server() == nullptr) return Done{};
+  QUORATE_TRY(const LeftOver left_over, find_left_over());
+  QUORATE_CHECK(claim_and_sweep(left_over));
+  forget_read();
+  return Done{};
+}
+
+Status Archive::sweep_shared() {
+  QUORATE_TRY(const LeftOver left_over, find_left_over());
+  if (left_over.names.empty() && !left_over.unnoted) return Done{};
+  return claim_and_sweep(left_over);
+}
+
+Status Archive::empty_texts(std::uint64_t segment) {
+  const std::filesystem::path empty =
+      folder_.path / unfinished_name_of(segment, Holds::texts, folder_.claim);
+  QUORATE_CHECK(folder_.files->create_private(empty));
+  Status done = check_claim();
+  if (done)
+    done = folder_.files->name_durably(empty, folder_.path / name_of(segment, Holds::texts));
+  if (!done) folder_.files->remove(empty);
+  return done;
+}
+
+// Reading the segments that are noted, and remembering which could not be read.
+
+Unexpected<Error> Archive::bad(const Segment& segment, Holds holds, std::size_t part,
+                               const Error& why) {
+  QUORATE_REACHED("archive: a file is missing or damaged");
+  const std::string name = name_of(segment.number, holds);
+  // Clients are told of it, and the path is none of their business.
+  const std::string path = (folder_.path / name).string() + ": ";
+  const std::string reason = why.message.substr(why.message.starts_with(path) ? path.size() : 0);
+  const std::string what = "archive/" + name + " is missing or damaged (" + reason + ")";
+  bad_.insert_or_assign({segment.number, holds}, Bad{part, what});
+  return fail(Code::io, what);
+}
+
+Status Archive::read_head(const Segment& segment) {
+  if (head_is_of_ == segment.number) return Done{};
+  Result<std::vector<Hash>> hashes = hashes_in(folder_, segment);
+  if (!hashes) return bad(segment, Holds::leaves, 0, hashes.error());
+  if (record::tree_root(*hashes) != segment.root) return bad(segment, Holds::leaves, 0, changed());
+  head_ = *std::move(hashes);
+  head_is_of_ = segment.number;
+  return Done{};
+}
+
+Status Archive::read_leaves(std::uint64_t index) {
+  if (leaves_.has(index)) return Done{};
+  QUORATE_TRY(const Extent all, extent());
+  QUORATE_TRY(const Segment segment, noted(index >> all.level));
+  QUORATE_CHECK(read_head(segment));
+  const std::size_t part = (index - segment.first()) >> segment.block_level();
+  const auto read = part_in(folder_, segment, Holds::leaves, part);
+  if (!read) return bad(segment, Holds::leaves, part, read.error());
+  auto leaves = items_of(read->content, segment.block_size());
+  if (!leaves) return bad(segment, Holds::leaves, part, leaves.error());
+  Block block{index - index % segment.block_size(), *std::move(leaves), {}};
+  block.hashes.reserve(block.items.size());
+  for (const Bytes& leaf : block.items) block.hashes.push_back(record::leaf_hash(leaf));
+  if (record::tree_root(block.hashes) != head_[part]) {
+    return bad(segment, Holds::leaves, part, changed());
+  }
+  QUORATE_REACHED("archive: leaves read");
+  leaves_ = std::move(block);
+  return Done{};
+}
+
+Result<ByteView> Archive::leaf(std::uint64_t index) {
+  QUORATE_CHECK(read_leaves(index));
+  return ByteView(leaves_.items[index - leaves_.first]);
+}
+
+Result<Hash> Archive::subtree(unsigned level, std::uint64_t number) {
+  QUORATE_TRY(const Extent all, extent());
+  QUORATE_INVARIANT(level < all.level);
+  const std::uint64_t first = number << level;
+  QUORATE_TRY(const Segment segment, noted(first >> all.level));
+  if (level < segment.block_level()) {
+    QUORATE_CHECK(read_leaves(first));
+    return record::tree_root(
+        std::span(leaves_.hashes).subspan(first - leaves_.first, std::size_t{1} << level));
+  }
+  QUORATE_CHECK(read_head(segment));
+  const std::size_t block = (first - segment.first()) >> segment.block_level();
+  const std::size_t blocks = std::size_t{1} << (level - segment.block_level());
+  return record::tree_root(std::span(head_).subspan(block, blocks));
+}
+
+Result<Bytes> Archive::part_of_texts(const Segment& segment, std::size_t part) {
+  auto read = part_in(folder_, segment, Holds::texts, part);
+  if (!read) return bad(segment, Holds::texts, part, read.error());
+  if (read->hash != checksum(segment, part, read->content)) {
+    return bad(segment, Holds::texts, part, changed());
+  }
+  return std::move(read->content);
+}
+
+Status Archive::read_texts(std::uint64_t index) {
+  if (texts_.has(index)) return Done{};
+  QUORATE_TRY(const Extent all, extent());
+  QUORATE_TRY(const Segment segment, noted(index >> all.level));
+  QUORATE_TRY(const std::uint64_t gone, erased(segment.number));
+  Block block{index - index % segment.block_size(), std::vector<Bytes>(segment.block_size()), {}};
+  if (gone < segment.size()) {
+    const std::size_t part = (index - segment.first()) >> segment.block_level();
+    QUORATE_TRY(const Bytes content, part_of_texts(segment, part));
+    auto rows = items_of(content, segment.block_size());
+    if (!rows) return bad(segment, Holds::texts, part, rows.error());
+    block.items = *std::move(rows);
+  }
+  texts_ = std::move(block);
+  return Done{};
+}
+
+Result<std::vector<store::Text>> Archive::texts(std::uint64_t index) {
+  QUORATE_CHECK(read_texts(index));
+  auto texts = store::decode_texts(texts_.items[index - texts_.first]);
+  if (!texts) return wrong_text(index);
+  return texts;
+}
+
+Unexpected<Error> Archive::wrong_text(std::uint64_t index) {
+  const Segment segment{extent_.level, index >> extent_.level, {}};
+  texts_ = {};
+  return bad(segment, Holds::texts, (index - segment.first()) >> segment.block_level(),
+             {Code::io, "a text of leaf " + std::to_string(index) + " is not what was veiled"});
+}
+
+Result<std::vector<std::uint64_t>> Archive::places_of(const Hash& request_id,
+                                                      std::uint64_t number) {
+  QUORATE_TRY(const Segment segment, noted(number));
+  const std::size_t part = segment.part_of_places(request_id);
+  QUORATE_TRY(const Bytes content, part_of_texts(segment, part));
+  const auto wanted = static_cast<std::uint64_t>(store::short_id(request_id));
+  std::vector<std::uint64_t> places;
+  for (layout::Reader in(content); in.left() > 0;) {
+    const auto id = in.u64("id");
+    const auto place = in.u32("place");
+    if (!id || !place || *place >= segment.size()) {
+      return bad(segment, Holds::texts, part, changed());
+    }
+    if (*id == wanted) places.push_back(segment.first() + *place);
+  }
+  return places;
+}
+
+Status Archive::check_places(std::uint64_t number) {
+  QUORATE_TRY(const Segment segment, noted(number));
+  QUORATE_TRY(const std::uint64_t gone, erased(number));
+  if (gone >= segment.size()) return Done{};
+  for (std::size_t part = segment.blocks(); part < segment.parts(Holds::texts); ++part) {
+    QUORATE_CHECK(part_of_texts(segment, part));
+  }
+  return Done{};
+}
+
+Status Archive::check_presence(const Segment& segment, Holds holds) {
+  if (holds == Holds::texts) {
+    QUORATE_TRY(const std::uint64_t gone, erased(segment.number));
+    if (gone >= segment.size()) return Done{};
+  }
+  const Status framed = check_frame_of(folder_, segment, holds);
+  if (!framed) return bad(segment, holds, 0, framed.error());
+  return Done{};
+}
+
+Status Archive::check_presence(std::uint64_t number) {
+  QUORATE_TRY(const Segment segment, noted(number));
+  // Both, so that state() names both.
+  const Status leaves = check_presence(segment, Holds::leaves);
+  const Status texts = check_presence(segment, Holds::texts);
+  return leaves ? texts : leaves;
+}
+
+void Archive::forget_read() {
+  head_is_of_.reset();
+  leaves_ = {};
+  texts_ = {};
+}
+
+Status Archive::read_again(std::uint64_t number, Holds holds, std::size_t part) {
+  QUORATE_TRY(const Segment segment, noted(number));
+  QUORATE_CHECK(check_presence(segment, holds));
+  forget_read();
+  if (holds == Holds::leaves) return read_leaves(segment.first() + part * segment.block_size());
+  QUORATE_TRY(const std::uint64_t gone, erased(number));
+  if (gone < segment.size()) QUORATE_CHECK(part_of_texts(segment, part));
+  return Done{};
+}
+
+void Archive::look() {
+  const Result<Extent> all = extent();
+  if (!all || all->segments == 0) return;
+  if (next_look_ >= all->segments) next_look_ = 0;
+  // Bad files are not read at every look. Those that are well again make room for the next.
+  auto one = next_look_ % looks_between_retries == 0 ? bad_.begin() : bad_.end();
+  for (std::uint64_t failed = 0, seen = 0;
+       one != bad_.end() && failed < files_named && seen < files_of_a_retry; ++seen) {
+    const auto [number, holds] = one->first;
+    if (read_again(number, holds, one->second.part)) {
+      one = bad_.erase(one);
+    } else {
+      ++failed;
+      ++one;
+    }
+  }
+  (void)check_presence(next_look_++);  // state() has what came of it
+}
+
+State Archive::state() {
+  (void)extent();
+  return last_state();
+}
+
+State Archive::last_state() const {
+  State state{extent_.segments, extent_.leaves(), bad_.size(), {}};
+  std::uint64_t named = 0;
+  for (const auto& [file, trouble] : bad_) {
+    if (named == files_named) {
+      state.problem += "; and " + std::to_string(bad_.size() - named) + " more";
+      break;
+    }
+    state.problem += (named++ > 0 ? "; " : "") + trouble.what;
+  }
+  return state;
 }
 
 }  // namespace quorate::archive

@@ -7,7 +7,7 @@
 // reads that need it, with `io`, and state() names it.
 //
 // A segment comes into being in this order, of which a crash may leave any beginning:
-//   1. its files are written under other names, synced and renamed (writers.h)
+//   1. its files are written under other names, synced and renamed (segment_file.h)
 //   2. note(), in a transaction: from its commit on, the files are what is read
 //   3. its rows are deleted from the database
 // Files that are not noted are removed by sweep().
@@ -33,7 +33,7 @@
 
 #include "crypto/base/result.h"
 #include "node/ledger/segment_file.h"
-#include "node/store/texts.h"
+#include "node/store/erasable_texts.h"
 #include "platform/sql/database.h"
 
 namespace quorate::archive {

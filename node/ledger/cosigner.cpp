@@ -3,8 +3,9 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
-#include "node/ledger/rows.h"
-#include "proto/encoding/reader.h"
+#include "node/ledger/merkle_proofs.h"
+#include "node/store/read_rows.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::ledger {
 namespace {
@@ -105,6 +106,15 @@ Status Cosigner::remember(const ed25519::Point& identity, const std::string& ori
     QUORATE_CHECK(put.bind(1, identity.bytes()).bind(2, origin).bind(3, note).run());
   }
   return transaction.commit();
+}
+
+Result<std::vector<std::pair<Bytes, std::string>>> cosigned_origins(store::Store& store) {
+  using Named = std::pair<Bytes, std::string>;
+  QUORATE_TRY(store::Query query,
+              store.database().query("SELECT identity, origin FROM cosigned ORDER BY identity"));
+  return store::read_rows<Named>(query, [](const store::Query& row) -> Result<Named> {
+    return Named(row.blob(0), row.text(1));
+  });
 }
 
 }  // namespace quorate::ledger

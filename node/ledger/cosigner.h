@@ -13,13 +13,14 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
 #include "node/store/store.h"
 #include "proto/ledger/checkpoint.h"
-#include "proto/ledger/merkle.h"
+#include "proto/ledger/merkle_tree.h"
 
 namespace quorate::ledger {
 
@@ -64,5 +65,11 @@ class Cosigner {
   store::Store& store_;
   std::string origin_;
 };
+
+// What other nodes call themselves in the checkpoints that this one has cosigned.
+
+// Identity key and origin: `acme/bravo`.
+[[nodiscard]] Result<std::vector<std::pair<Bytes, std::string>>> cosigned_origins(
+    store::Store& store);
 
 }  // namespace quorate::ledger

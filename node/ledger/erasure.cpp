@@ -2,9 +2,10 @@
 
 #include <algorithm>
 
-#include "node/ledger/row_eraser.h"
-#include "node/ledger/writers.h"
-#include "node/store/letters.h"
+#include "node/ledger/merkle_proofs.h"
+#include "node/ledger/segment_file.h"
+#include "node/store/pending_requests.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::ledger {
 namespace {
@@ -169,6 +170,8 @@ class Eraser {
   Erased erased_;
 };
 
+constexpr int hashes_of_delete = 128;
+
 }  // namespace
 
 Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_ms,
@@ -185,6 +188,117 @@ Status rewrite_file(store::Database& database) {
   for (const char* sql : {place.c_str(), "PRAGMA temp_store=FILE", "VACUUM"})
     QUORATE_CHECK(database.run(sql));
   return database.empty_log(0);
+}
+
+Status RowEraser::erase_beside(std::uint64_t index, const record::Record& record,
+                               bool may_be_veiled) {
+  if (may_be_veiled) {
+    for (const Hash& veil : veils(record)) QUORATE_CHECK(erase_veiled(veil));
+  }
+  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
+    // It is kept for an approval, which may be younger than the request's other verdicts.
+    if (verdict->decision == record::Decision::approve) {
+      QUORATE_CHECK(erase_statement(verdict->request_id));
+    }
+    QUORATE_TRY(const std::size_t rows, store_.verdicts().erase_of_leaf(index));
+    erased_.verdicts += rows;
+  }
+  ++erased_.records;
+  return Done{};
+}
+
+Status RowEraser::erase_statement(const Hash& request_id) {
+  if (gathers_) {
+    statements_.insert(request_id);
+    return Done{};
+  }
+  QUORATE_TRY(const bool was_there, store_.releases().erase_statement(request_id));
+  if (was_there) ++erased_.texts;
+  return Done{};
+}
+
+Status RowEraser::erase_veiled(const Hash& veil) {
+  if (gathers_) {
+    veils_.insert(veil);
+    return Done{};
+  }
+  QUORATE_TRY(const bool was_there, store_.texts().erase_veiled(veil));
+  if (was_there) ++erased_.texts;
+  return Done{};
+}
+
+Status RowEraser::erase_texts(std::uint64_t index, Counted counted) {
+  if (!gathers_) return erase_stretch({index, index + 1, counted});
+  if (stretches_.empty() || stretches_.back().to != index || stretches_.back().counted != counted) {
+    stretches_.push_back({index, index, counted});
+  }
+  ++stretches_.back().to;
+  return Done{};
+}
+
+Status RowEraser::finish() {
+  if (!gathers_) return Done{};
+  const std::string list = list_of_parameters(1, hashes_of_delete);
+  QUORATE_CHECK(erase_by_hashes("DELETE FROM veiled WHERE veil IN " + list, veils_));
+  QUORATE_CHECK(
+      erase_by_hashes("DELETE FROM kept_statement WHERE request_id IN " + list, statements_));
+  for (const Stretch& stretch : stretches_) QUORATE_CHECK(erase_stretch(stretch));
+  return Done{};
+}
+
+Status RowEraser::erase_stretch(const Stretch& stretch) {
+  QUORATE_TRY(const std::uint64_t texts, store_.texts().erase(stretch.from, stretch.to));
+  if (stretch.counted == Counted::yes) erased_.texts += texts;
+  return Done{};
+}
+
+Status RowEraser::erase_by_hashes(const std::string& sql, const std::set<Hash>& hashes) {
+  for (auto next = hashes.begin(); next != hashes.end();) {
+    QUORATE_TRY(store::Query query, store_.database().query(sql.c_str()));
+    // Parameters that are left over repeat the last hash.
+    for (int parameter = 1; parameter <= hashes_of_delete; ++parameter) {
+      query.bind(parameter, next != hashes.end() ? *next++ : *hashes.rbegin());
+    }
+    QUORATE_TRY(const std::uint64_t rows, query.run_and_count());
+    erased_.texts += rows;
+  }
+  return Done{};
+}
+
+std::vector<record::Hash> veils(const record::Record& record) {
+  std::vector<record::Hash> found;
+  const auto add = [&](const record::Hash& veil) {
+    const bool is_none = veil == record::Hash{};
+    if (!is_none && std::find(found.begin(), found.end(), veil) == found.end()) {
+      found.push_back(veil);
+    }
+  };
+  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
+    add(verdict->reason);
+    for (const record::SeenEvidence& seen : verdict->evidence) {
+      add(seen.data);
+      add(seen.person);
+    }
+    // Last: what stands behind veils is what everybody looks for.
+    if (verdict->decision == record::Decision::approve) add(verdict->request_id);
+  } else if (const auto* people = std::get_if<record::People>(&record.body)) {
+    add(people->before);
+    add(people->now);
+  }
+  return found;
+}
+
+record::Hash veil_of(const store::Text& text) {
+  if (text.salt == record::Salt{}) return statement::request_id(text.text);
+  return record::veil(text.salt, text.text);
+}
+
+std::size_t drop_strange_texts(const record::Record& record, std::vector<store::Text>& texts) {
+  if (texts.empty()) return 0;
+  const std::vector<record::Hash> known = veils(record);
+  return std::erase_if(texts, [&](const store::Text& text) {
+    return std::ranges::find(known, veil_of(text)) == known.end();
+  });
 }
 
 }  // namespace quorate::ledger

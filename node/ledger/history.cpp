@@ -5,9 +5,9 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
+#include "node/ledger/erasure.h"
 #include "node/ledger/ledger.h"
-#include "node/ledger/rows.h"
-#include "node/ledger/veils.h"
+#include "node/ledger/merkle_proofs.h"
 #include "node/store/pages.h"
 
 namespace quorate::ledger {

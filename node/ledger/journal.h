@@ -13,14 +13,56 @@
 
 #include <algorithm>
 
+#include "crypto/base/bytes.h"
 #include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
 #include "node/ledger/ledger.h"
-#include "node/ledger/salts.h"
+#include "proto/ledger/receipt.h"
 #include "proto/ledger/record.h"
-#include "proto/ledger/signed_verdict.h"
 #include "proto/statement/statement.h"
+
+namespace quorate::ledger {
+
+// The salts of one transaction's leaves and veils, drawn with one call of the operating system's
+// instead of three for each verdict. Never for keys or nonces: what is drawn waits in plain memory.
+
+class Salts final : public Entropy {
+ public:
+  // `source` outlives the salts.
+  explicit Salts(Entropy& source) : source_(source) {}
+
+  void fill(std::span<std::uint8_t> out) override {
+    if (drawn_.size() < out.size()) {
+      // Batches that follow each other are alike, and one that is larger doubles its draws.
+      drawn_.resize(
+          std::max(out.size(), std::clamp(2 * std::max(used_, used_before_), least, most)));
+      source_.fill(drawn_);
+    }
+    const std::size_t left = drawn_.size() - out.size();
+    std::ranges::copy(ByteView(drawn_).subspan(left), out.begin());
+    drawn_.resize(left);
+    used_ += out.size();
+  }
+
+  // At the end of a transaction, so that two runs from one image of memory share no salts.
+  void forget() {
+    drawn_.clear();
+    if (used_ > 0) used_before_ = used_;
+    used_ = 0;
+  }
+
+ private:
+  static constexpr std::size_t least = 128;
+  static constexpr std::size_t most = 4096;
+
+  Entropy& source_;
+  Bytes drawn_;
+  std::size_t used_ = 0;
+  std::size_t used_before_ = 0;
+};
+
+}  // namespace quorate::ledger
 
 namespace quorate::node {
 
@@ -35,7 +77,7 @@ class Journal {
           std::uint64_t latest_ms)
       : ledger_(ledger), identity_(identity), salts_(entropy), latest_ms_(latest_ms) {}
 
-  // Requests that had ended a day before this time may be forgotten (node/ledger/upkeep.h). A clock
+  // Requests that had ended a day before this time may be forgotten (node/ledger/maintenance.h). A clock
   // that is further behind would bring them to life.
   void set_horizon_ms(std::uint64_t horizon_ms) { horizon_ms_ = horizon_ms; }
 

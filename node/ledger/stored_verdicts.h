@@ -12,15 +12,87 @@
 
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
+#include "crypto/base/secret_bytes.h"
+#include "crypto/ed25519/signing_key.h"
 #include "node/ledger/journal.h"
 #include "node/ledger/ledger.h"
-#include "node/ledger/stored_verdict.h"
+#include "node/store/erasable_texts.h"
 #include "node/store/store.h"
-#include "node/store/texts.h"
+#include "node/store/verdicts.h"
+#include "proto/ledger/record.h"
 
 namespace quorate::node {
+
+// A verdict as the node remembers it, and the node's own word for that. Whoever has the database, and
+// not the identity key, can make no approval that is used again, no token that is not judged for its
+// time again, and no record that the node would sign.
+//
+// The word is a MAC over the row of `answer`, the leaf's number and its record. A row that was copied
+// from an older layout keeps the signatures that it had there: a MAC would bless a forged one.
+
+// A piece of evidence that a pending or approving verdict lists.
+struct ListedEvidence {
+  layout::Hash id{};      // evidence_id()
+  bool is_token = false;  // which is not judged for its time again
+
+  friend bool operator==(const ListedEvidence&, const ListedEvidence&) = default;
+};
+layout::Hash evidence_id(const layout::Hash& request_id, ByteView data);
+
+struct StoredVerdict {
+  std::uint64_t leaf = 0;
+  record::Salt salt{};  // of the leaf; only where it was read from there
+  Bytes record;
+  record::Verdict verdict{};  // the record's body
+
+  // As in store::AnswerRow.
+  std::string person;
+  layout::Hash policy_file{};
+  layout::Hash lists{};
+  std::uint64_t stands_until = 0;
+  record::Salt reason_salt{};
+  std::vector<ListedEvidence> listed;
+
+  bool is_approval() const { return verdict.decision == record::Decision::approve; }
+};
+
+// What layouts 2 and 3 have in the place of the MAC.
+struct RowSignatures {
+  struct Listed {
+    layout::Hash id{};
+    ed25519::Signature vouched{};  // of a token; else zeros
+  };
+  ed25519::Signature verdict{};
+  ed25519::Signature vouched{};  // of an approval; else zeros
+  std::vector<Listed> listed;
+};
+// Into `listed` and `proof`, unchecked; and out of them. None: the row has a MAC, or is damaged.
+void put_signatures(store::AnswerRow& row, const RowSignatures& signatures);
+std::optional<RowSignatures> signatures_in(const store::AnswerRow& row);
+
+class VerdictKey {
+ public:
+  // The identity outlives this.
+  explicit VerdictKey(const ed25519::SigningKey& identity);
+
+  store::AnswerRow row_of(const StoredVerdict& stored) const;
+  // `stands` is what the ledger has at `leaf`. Fails with `ledger_rewritten` unless this node wrote the
+  // row for it.
+  [[nodiscard]] Result<StoredVerdict> open(std::uint64_t leaf, record::Leaf stands,
+                                           store::AnswerRow row) const;
+  // For the way back to an older layout, of what open() has returned.
+  RowSignatures sign(const StoredVerdict& stored) const;
+
+ private:
+  layout::Hash mac_of(const StoredVerdict& stored, ByteView listed) const;
+  bool take_signed(StoredVerdict& stored, const RowSignatures& signatures) const;
+
+  const ed25519::SigningKey& identity_;
+  SecretBytes<32> key_;
+};
 
 class StoredVerdicts {
  public:

@@ -1,12 +1,9 @@
 # What a node agrees to sign: its own judgement of a statement that is well formed and whose requester is known; and
 # what it tells people of that.
 quorate_module(node/policy
-  SOURCES access_rules.cpp acme_rules.cpp approvals.cpp certificate_rules.cpp digests.cpp file_rules.cpp load_drop_ins.cpp
-          load_people.cpp load_profile.cpp logins.cpp policy.cpp profile.cpp release_rules.cpp revocation_rules.cpp rules.cpp
-          selection.cpp soundness.cpp ssh_rules.cpp successors.cpp x509_checks.cpp x509_rules.cpp
-          hours.cpp
-          assignment.cpp pattern.cpp
-          differences.cpp explain.cpp format.cpp initial_text.cpp rights.cpp warnings.cpp
+  SOURCES access_rules.cpp acme_rules.cpp approvals.cpp explain.cpp file_rules.cpp format.cpp hours.cpp load_people.cpp
+          load_profile.cpp pattern.cpp policy.cpp profile.cpp release_rules.cpp revocation_rules.cpp rules.cpp selection.cpp
+          ssh_rules.cpp warnings.cpp x509_rules.cpp
   PUBLIC quorate::crypto_base quorate::node_config quorate::node_store quorate::platform_text quorate::proto_acme
          quorate::proto_ledger quorate::proto_oidc quorate::proto_ssh quorate::proto_statement quorate::proto_wire
   PRIVATE quorate::proto_encoding quorate::proto_release nlohmann_json::nlohmann_json sodium date::date-tz)

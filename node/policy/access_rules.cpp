@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
-#include "node/policy/sections.h"
-#include "platform/text/characters.h"
+#include "node/policy/rules.h"
+#include "platform/text/strings.h"
 #include "proto/statement/access_payload.h"
 
 namespace quorate::policy {

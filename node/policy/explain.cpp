@@ -2,8 +2,8 @@
 
 #include "crypto/base/hex.h"
 #include "proto/acme/finalize.h"
-#include "proto/oidc/token.h"
-#include "proto/oidc/verifier.h"
+#include "proto/oidc/id_token.h"
+#include "proto/oidc/id_token_verifier.h"
 #include "proto/statement/release.h"
 #include "proto/statement/x509.h"
 

@@ -4,8 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/policy/sections.h"
-#include "proto/statement/form.h"
+#include "node/policy/rules.h"
+#include "proto/statement/kinds.h"
 
 namespace quorate::policy {
 

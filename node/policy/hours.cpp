@@ -6,7 +6,7 @@
 
 #include <date/tz.h>
 
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 
 namespace quorate::policy {
 namespace {

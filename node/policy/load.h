@@ -17,7 +17,7 @@ using settings::Section;
 [[nodiscard]] Status read_person(Section& section, const std::string& file, Contents& contents);
 [[nodiscard]] Status read_group(Section& section, const std::string& file, Contents& contents);
 
-// load_drop_ins.cpp. Each claim_...() notes that something stands at `place`, and gives it to the
+// load_people.cpp. Each claim_...() notes that something stands at `place`, and gives it to the
 // person. If it is taken or malformed, it returns what was expected instead.
 [[nodiscard]] std::optional<std::string> claim_name(const std::string& what,
                                                     const std::string& name, const Place& place,
@@ -35,14 +35,14 @@ using settings::Section;
 record::Hash hash_of_files(std::string_view text, const DropIns& drop_ins,
                            const Contents& contents);
 
-// logins.cpp and successors.cpp: settle_...() once all profiles are read.
+// load_people.cpp and load_profile.cpp: settle_...() once all profiles are read.
 [[nodiscard]] Status read_login(Section& section, const std::string& file,
                                 const oidc::Issuer& issuer, Contents& contents);
 [[nodiscard]] Status settle_logins(Contents& contents);
 [[nodiscard]] Status read_successor(Section& section, const std::string& file, Contents& contents);
 [[nodiscard]] Status settle_successors(Contents& contents);
 
-// digests.cpp
+// format.cpp
 void compute_digests(Contents& contents);
 
 // load_profile.cpp
@@ -55,7 +55,7 @@ void compute_digests(Contents& contents);
 void note_lines(const Section& section, const std::string& prefix, const settings::Words& keys,
                 Profile& profile);
 
-// soundness.cpp: the profile's templates and counts can be met by somebody. What depends on who is
+// warnings.cpp: the profile's templates and counts can be met by somebody. What depends on who is
 // there at present is only a warning: a policy that failed to load would keep a dismissed person in.
 [[nodiscard]] Status check_sound(const Section& section, const Profile& profile,
                                  Contents& contents);

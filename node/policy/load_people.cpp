@@ -1,17 +1,20 @@
 #include <algorithm>
 #include <array>
+#include <nlohmann/json.hpp>
 #include <set>
 
 #include "node/config/config.h"
 #include "node/policy/load.h"
-#include "platform/text/lower_case.h"
-#include "proto/encoding/reader.h"
+#include "node/policy/rules.h"
+#include "platform/text/strings.h"
+#include "proto/acme/account.h"
+#include "proto/encoding/labelled.h"
+#include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"
-#include "proto/statement/to_be_signed.h"
-#include "proto/wire/person_card.h"
+#include "proto/statement/statement.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::policy {
-
 namespace {
 
 constexpr std::string_view name_rule = "1 to 63 of a-z, 0-9 and -, not beginning with -";
@@ -311,6 +314,239 @@ Status read_group(Section& section, const std::string& file, Contents& contents)
   QUORATE_CHECK(section.finish());
   contents.group_places.emplace(group.name, contents.groups.size());
   contents.groups.push_back(std::move(group));
+  return Done{};
+}
+
+// The persons of people.d, and the rule that holds across all files: one owner for each name, key,
+// subject and account.
+
+using config::PersonFile;
+
+namespace {
+
+Unexpected<Error> expected_at(const PersonFile& file, std::size_t line, const std::string& key,
+                              const std::string& what) {
+  return fail(Code::configuration, file.place(line) + ": `" + key + "`: expected " + what);
+}
+
+Status add_identifiers(const PersonFile& file, Person& person, Contents& contents) {
+  for (const PersonFile::Key& key : file.keys) {
+    if (const auto taken = claim_key(key.key, {file.file, key.line}, person, contents))
+      return expected_at(file, key.line, "keys", *taken);
+  }
+  for (const PersonFile::Subject& one : file.subjects) {
+    if (contents.issuer(one.issuer) == nullptr) {
+      return expected_at(file, one.line, "issuer",
+                         "the name of an [[issuer]], not `" + printable(one.issuer) + "`");
+    }
+    if (const auto taken =
+            claim_subject({one.issuer, one.subject}, {file.file, one.line}, person, contents))
+      return expected_at(file, one.line, "subject", *taken);
+  }
+  for (const PersonFile::Word& thumb : file.accounts) {
+    if (const auto taken = claim_account(thumb.text, {file.file, thumb.line}, person, contents))
+      return expected_at(file, thumb.line, "acme", *taken);
+  }
+  return Done{};
+}
+
+// Null if `what` is new; it is then noted as standing at `place`.
+const Place* earlier_place(const std::string& what, const Place& place, Contents& contents) {
+  const auto [found, is_new] = contents.places.emplace(what, place);
+  return is_new ? nullptr : &found->second;
+}
+
+std::string taken_by(const std::string& what, const std::string& which, const std::string& owner,
+                     const Place& first, const Place& second) {
+  if (first.file == second.file)
+    return "each " + what + " only once in this file: " + which + " belongs to " + owner +
+           " already";
+  return "each " + what + " only once: " + which + " belongs to " + owner + " in " + first.text();
+}
+
+constexpr std::size_t most_scopes = 16;
+constexpr std::size_t scope_limit = 255;
+
+// RFC 6749 section 3.3.
+bool is_scope(const std::string& text) {
+  return !text.empty() && text.size() <= scope_limit && is_printable(text) &&
+         text.find_first_of(" \"\\") == std::string::npos;
+}
+
+Status read_scopes(Section& section, LoginRule& login) {
+  QUORATE_TRY(const std::vector<Item> items, section.items("scopes"));
+  for (const Item& item : items) {
+    if (!is_scope(item.text))
+      return section.expected("scopes", item,
+                              "one scope in each item, as in [\"email\", \"groups\"]");
+    if (item.text != "openid") login.scopes.insert(item.text);
+  }
+  if (login.scopes.size() > most_scopes)
+    return section.expected("scopes", "at most " + std::to_string(most_scopes) + " scopes");
+  return Done{};
+}
+
+bool takes_tokens_of(const Profile& profile, const std::string& issuer, const Contents& contents) {
+  const auto is_known = [&](const std::string& member) {
+    return contents.person(member)->is_known_to(issuer);
+  };
+  return std::ranges::any_of(profile.groups, [&](const std::string& name) {
+    const Group& group = *contents.group(name);
+    return std::ranges::count(group.claims, issuer, &ClaimRule::issuer) > 0 ||
+           std::ranges::any_of(group.members, is_known);
+  });
+}
+
+details::Login offer_of(const LoginRule& login, const oidc::Issuer& issuer,
+                        const Profile& profile) {
+  const nlohmann::json ssh = profile.rules->to_json();
+  details::Login offer{issuer.identifier,
+                       issuer.audience,
+                       {login.scopes.begin(), login.scopes.end()},
+                       profile.root,
+                       profile.name,
+                       ssh.at("principals").at(0).get<std::string>(),
+                       ssh.at("key_id").is_null() ? "" : ssh.at("key_id").get<std::string>(),
+                       ssh.at("max_validity").get<std::uint64_t>(),
+                       ssh.at("extensions").get<std::vector<std::string>>(),
+                       issuer.trusted_email_claim,
+                       issuer.account_claim};
+  // These allow any value, and so name none that a login could ask for.
+  std::erase_if(offer.extensions, [](const std::string& one) { return one.ends_with("=*"); });
+  std::ranges::sort(offer.extensions);
+  return offer;
+}
+
+}  // namespace
+
+std::optional<std::string> claim_name(const std::string& what, const std::string& name,
+                                      const Place& place, Contents& contents) {
+  const Place* first = earlier_place(what + " " + name, place, contents);
+  if (first == nullptr) return std::nullopt;
+  return "a name that no other " + what + " has" +
+         (first->file == place.file ? "" : ": " + name + " is in " + first->text() + " too");
+}
+
+std::optional<std::string> claim_key(const ssh::PublicKey& key, const Place& place, Person& person,
+                                     Contents& contents) {
+  const std::string fingerprint = key.fingerprint();
+  if (const Place* first = earlier_place("key " + fingerprint, place, contents))
+    return taken_by("key", fingerprint, contents.keys.at(key), *first, place);
+  contents.keys.emplace(key, person.name);
+  person.keys.push_back(key);
+  return std::nullopt;
+}
+
+std::optional<std::string> claim_subject(const Subject& subject, const Place& place, Person& person,
+                                         Contents& contents) {
+  const std::string what = "subject " + subject.issuer + ":" + subject.subject;
+  if (const Place* first = earlier_place(what, place, contents))
+    return taken_by("subject", "this one", contents.subjects.at(subject), *first, place);
+  contents.subjects.emplace(subject, person.name);
+  person.subjects.push_back(subject);
+  return std::nullopt;
+}
+
+std::optional<std::string> claim_account(const std::string& thumb, const Place& place,
+                                         Person& person, Contents& contents) {
+  if (!acme::account_of_thumb(thumb))
+    return "thumbprints of account keys, as `quorate acme account` prints them";
+  if (const Place* first = earlier_place("account " + thumb, place, contents))
+    return taken_by("account", "this one", contents.accounts.at(thumb), *first, place);
+  contents.accounts.emplace(thumb, person.name);
+  person.accounts.push_back(thumb);
+  return std::nullopt;
+}
+
+Status add_person(const PersonFile& file, Contents& contents) {
+  if (const auto taken = claim_name("person", file.name, {file.file, file.line}, contents))
+    return expected_at(file, file.line, "name",
+                       *taken + "; keep the person in one of the two files");
+  Person person{file.name, {}, {}};
+  QUORATE_CHECK(add_identifiers(file, person, contents));
+  contents.person_places.emplace(person.name, contents.persons.size());
+  contents.persons.push_back(std::move(person));
+  return Done{};
+}
+
+Status join_groups(const PersonFile& file, Contents& contents) {
+  for (const PersonFile::Word& name : file.groups) {
+    const auto found = contents.group_places.find(name.text);
+    if (found == contents.group_places.end()) {
+      settings::Words known;
+      for (const Group& group : contents.groups) known.emplace_back(group.name);
+      return expected_at(file, name.line, "groups",
+                         "names of [[group]] sections, not `" + printable(name.text) + "`" +
+                             settings::did_you_mean(name.text, known));
+    }
+    Group& group = contents.groups[found->second];
+    if (group.member_set.insert(file.name).second) group.members.push_back(file.name);
+  }
+  return Done{};
+}
+
+record::Hash hash_of_files(std::string_view text, const DropIns& drop_ins,
+                           const Contents& contents) {
+  layout::Writer out;
+  out.blob(bytes_of(text)).u32(static_cast<std::uint32_t>(drop_ins.policies.size()));
+  for (const Source& source : drop_ins.policies) out.blob(bytes_of(source.text));
+  // All that people.d adds to a policy is in there.
+  out.blob(bytes_of(contents.people_json));
+  return layout::hash("policy-files", out.bytes());
+}
+
+// `login` and `guests` of an [[issuer]]: what `quorate login` may ask for.
+
+Status read_login(Section& section, const std::string& file, const oidc::Issuer& issuer,
+                  Contents& contents) {
+  QUORATE_TRY(const std::optional<bool> guests, section.truth_if_present("guests"));
+  LoginRule login;
+  login.admits_guests = guests.value_or(false);
+  if (!section.has("login")) {
+    if (!login.admits_guests) return Done{};
+    return section.expected(
+        "guests", "`login = { profile = \"...\" }` beside it: guests come only to log in");
+  }
+  if (issuer.binding != oidc::Binding::nonce) {
+    return section.expected("login",
+                            "no such key beside `binding = \"audience\"`: people log in with the "
+                            "binding \"nonce\"");
+  }
+  if (contents.login_rules.size() == details::most_logins) {
+    return section.expected(
+        "login", "at most " + std::to_string(details::most_logins) + " issuers with a login");
+  }
+  QUORATE_TRY(Section inner, section.section("login"));
+  QUORATE_TRY(login.profile, read_name(inner, "profile"));
+  login.place = {file, inner.line_of("profile")};
+  QUORATE_CHECK(read_scopes(inner, login));
+  QUORATE_CHECK(inner.finish());
+  contents.login_rules.emplace(issuer.name, std::move(login));
+  return Done{};
+}
+
+Status settle_logins(Contents& contents) {
+  for (const auto& [issuer, login] : contents.login_rules) {
+    const auto profile = std::ranges::find(contents.profiles, login.profile, &Profile::name);
+    const std::string expected = login.place.text() + ": `profile`: expected ";
+    if (profile == contents.profiles.end()) {
+      return fail(Code::configuration,
+                  expected + "the name of a [[profile]], not `" + login.profile + "`");
+    }
+    if (profile->kind != statement::Kind::ssh_user || profile->evidence != Evidence::oidc) {
+      return fail(Code::configuration,
+                  expected + "a profile of the statement `ssh-user` with the evidence `oidc`; " +
+                      profile->name + " has `" + std::string(word(profile->kind)) + "` and `" +
+                      std::string(name(profile->evidence)) + "`");
+    }
+    if (!takes_tokens_of(*profile, issuer, contents)) {
+      contents.warnings.push_back("nobody can log in with " + issuer +
+                                  " yet: no group of profile " + profile->name +
+                                  " has a claim or a subject of that issuer");
+    }
+    contents.logins.push_back(offer_of(login, *contents.issuer(issuer), *profile));
+  }
+  std::ranges::sort(contents.logins, {}, &details::Login::issuer);
   return Done{};
 }
 

@@ -6,7 +6,7 @@
 #include "node/policy/load.h"
 #include "node/policy/rules.h"
 #include "node/policy/selection.h"
-#include "platform/text/lower_case.h"
+#include "platform/text/strings.h"
 #include "proto/acme/account.h"
 #include "proto/encoding/sha256.h"
 #include "proto/statement/kinds.h"

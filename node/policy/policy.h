@@ -20,13 +20,13 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "node/config/person_file.h"
-#include "node/policy/acme.h"
-#include "node/policy/limits.h"
+#include "node/config/people.h"
+#include "node/policy/profile.h"
+#include "node/policy/rate_limits.h"
 #include "node/store/releases.h"
-#include "proto/ledger/veil.h"
-#include "proto/oidc/issuer.h"
-#include "proto/statement/judgement.h"
+#include "proto/ledger/salted_hash.h"
+#include "proto/oidc/discovery.h"
+#include "proto/statement/evidence.h"
 #include "proto/statement/statement.h"
 #include "proto/wire/details.h"
 

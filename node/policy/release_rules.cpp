@@ -3,14 +3,14 @@
 #include <nlohmann/json.hpp>
 
 #include "node/policy/pattern.h"
-#include "node/policy/sections.h"
+#include "node/policy/rules.h"
 #include "platform/text/utf8.h"
 #include "proto/release/apt.h"
 #include "proto/release/git_tag.h"
 #include "proto/release/rpm.h"
 #include "proto/release/sums.h"
-#include "proto/statement/describe.h"
 #include "proto/statement/release.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::policy {
 

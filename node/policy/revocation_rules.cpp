@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/plant.h"
-#include "node/policy/sections.h"
+#include "node/policy/rules.h"
 
 namespace quorate::policy {
 namespace {

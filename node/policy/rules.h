@@ -2,12 +2,12 @@
 
 #pragma once
 
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include <nlohmann/json_fwd.hpp>
-
+#include "node/policy/load.h"
 #include "node/policy/policy.h"
 #include "node/policy/profile.h"
 
@@ -31,7 +31,7 @@ struct Breach {
 };
 using Check = std::optional<Breach>;
 
-// What a profile says in the section of its kind, such as [profile.ssh]. sections.h lists them.
+// What a profile says in the section of its kind, such as [profile.ssh]. rules.h lists them.
 class Rules {
  public:
   virtual ~Rules() = default;
@@ -104,5 +104,73 @@ struct Approvals {
   Check lacking;
 };
 Approvals check_approvals(const Case& asked);
+
+// The section that a profile has for its kind of statement, such as [profile.ssh]. A kind with rules
+// of its own needs a row here, and a file that implements its Rules. Inside node/policy only.
+
+using RulesPointer = std::shared_ptr<const Rules>;
+
+// Each is in NAME_rules.cpp, and gets a profile whose kind and evidence are known.
+[[nodiscard]] Result<RulesPointer> read_ssh(Section& section, const Profile& profile);
+[[nodiscard]] Result<RulesPointer> read_x509(Section& section, const Profile& profile);
+[[nodiscard]] Result<RulesPointer> read_file(Section& section, const Profile& profile);
+[[nodiscard]] Result<RulesPointer> read_access(Section& section, const Profile& profile);
+[[nodiscard]] Result<RulesPointer> read_release(Section& section, const Profile& profile);
+[[nodiscard]] Result<RulesPointer> read_revocation(Section& section, const Profile& profile);
+
+struct RuleSection {
+  std::string_view name;
+  std::set<statement::Kind> kinds;
+  Result<RulesPointer> (*read)(Section&, const Profile&);
+  settings::Words keys;  // those whose line a refusal names
+  bool is_optional = false;
+};
+
+inline const std::vector<RuleSection>& rule_sections() {
+  using statement::Kind;
+  static const std::vector<RuleSection> sections = {
+      {"ssh",
+       {Kind::ssh_user, Kind::ssh_host},
+       read_ssh,
+       {"principals", "max_validity", "subject_keys", "key_id", "extensions", "source_address",
+        "force_command", "chosen_serials"}},
+      {"x509",
+       {Kind::x509, Kind::issuing_ca},
+       read_x509,
+       {"usages", "dns", "wildcards", "ip", "email", "common_name", "organizations", "max_validity",
+        "subject_keys", "underscores", "uri", "upn", "common_names", "subject",
+        "free_placeholders"}},
+      {"file", {Kind::file}, read_file, {"namespaces", "max_size"}},
+      {"access",
+       {Kind::access},
+       read_access,
+       {"audiences", "resources", "actions", "subject", "max_life"}},
+      {"revocation", {Kind::revocation}, read_revocation, {"adds"}, true},
+      {"apt", {Kind::apt}, read_release, {"suites", "origins", "max_age", "max_validity"}},
+      {"git", {Kind::git}, read_release, {"tags", "final_after"}},
+      {"sums", {Kind::sums}, read_release, {"files", "final_after"}},
+      {"rpm", {Kind::rpm}, read_release, {"packages", "architectures", "final_after"}},
+      {"minisign", {Kind::minisign}, read_release, {"comments", "max_size"}},
+      {"nix", {Kind::nix}, read_release, {"paths", "final_after"}}};
+  return sections;
+}
+
+// The rules that SSH and X.509 certificates share. Inside node/policy only.
+
+inline constexpr Longest longest_validity{x509::longest_validity_s, "366d"};
+
+struct SubjectKey {
+  ssh::KeyKind kind;
+  std::uint32_t least_bits = 0;  // RSA
+
+  // `ed25519`, `sk-ed25519`, `sk-ecdsa`, `ecdsa-p256`, `ecdsa-p384`, `ecdsa-p521`, `rsa-N`.
+  std::string text() const;
+};
+[[nodiscard]] Result<std::vector<SubjectKey>> read_subject_keys(Section& section,
+                                                                std::vector<SubjectKey> usual);
+
+Check check_max_validity(const Case& asked, std::uint64_t end, std::uint64_t longest);  // 303
+Check check_subject_key(const Case& asked, ByteView blob,
+                        const std::vector<SubjectKey>& kinds);  // 304
 
 }  // namespace quorate::policy

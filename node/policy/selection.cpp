@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "node/policy/rules.h"
-#include "proto/encoding/reasons.h"
+#include "proto/encoding/protocol.h"
 
 namespace quorate::policy {
 

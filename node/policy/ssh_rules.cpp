@@ -5,10 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/policy/certificate_rules.h"
-#include "node/policy/sections.h"
-#include "platform/text/characters.h"
-#include "platform/text/lower_case.h"
+#include "node/policy/rules.h"
+#include "platform/text/strings.h"
 #include "proto/ssh/network.h"
 
 namespace quorate::policy {

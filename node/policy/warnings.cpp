@@ -3,13 +3,17 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <nlohmann/json.hpp>
+#include <set>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
+#include "node/policy/approvals.h"
 #include "node/policy/format.h"
+#include "node/policy/load.h"
+#include "node/policy/rules.h"
 #include "node/policy/selection.h"
 #include "node/policy/x509_rules.h"
+#include "proto/statement/request.h"
 
 namespace quorate::policy {
 namespace {
@@ -146,6 +150,156 @@ std::vector<std::string> login_warnings(const Contents& contents) {
   return out;
 }
 
+using IsOut = Policy::IsOut;
+
+bool nobody_is_out(const std::string& /*person*/, const std::optional<ssh::PublicKey>& /*key*/) {
+  return false;
+}
+
+bool can_sign(const Person& person, Evidence evidence, const IsOut& is_out) {
+  const bool takes_any = evidence == Evidence::key || evidence == Evidence::key_and_oidc;
+  return std::ranges::any_of(person.keys, [&](const ssh::PublicKey& key) {
+    return (takes_any || is_fido(key.kind())) && !is_out(person.name, key);
+  });
+}
+
+bool can_give(const Person& person, Evidence evidence, const IsOut& is_out) {
+  if (takes_token(evidence) && person.subjects.empty()) return false;
+  return takes_key(evidence) ? can_sign(person, evidence, is_out)
+                             : !is_out(person.name, std::nullopt);
+}
+
+std::string what_it_takes(Evidence evidence) {
+  switch (evidence) {
+    case Evidence::key: return "a key";
+    case Evidence::key_touch:
+    case Evidence::key_verified: return "a FIDO key (sk-…)";
+    case Evidence::oidc: return "an `oidc` entry";
+    case Evidence::key_and_oidc: return "a key and an `oidc` entry";
+  }
+  return {};
+}
+
+// Who might ask under a profile.
+struct Requesters {
+  std::vector<const Person*> persons;
+  std::set<std::string> open_issuers;  // whose tokens may name somebody who is not in the file
+  std::set<std::string> issuers;       // whose tokens count at all
+};
+
+Requesters requesters_of(const Profile& profile, const Contents& contents, const IsOut& is_out,
+                         std::size_t enough) {
+  Requesters out;
+  std::set<std::string> claim_issuers;
+  for (const std::string& name : profile.groups) {
+    const Group& group = *contents.group(name);
+    for (const ClaimRule& rule : group.claims) claim_issuers.insert(rule.issuer);
+  }
+  for (const Person& person : contents.persons) {
+    if (out.persons.size() == enough) break;
+    const bool may_be_in =
+        is_member(person.name, profile.groups, contents) ||
+        std::any_of(person.subjects.begin(), person.subjects.end(),
+                    [&](const Subject& one) { return claim_issuers.contains(one.issuer); });
+    if (!may_be_in || !can_give(person, profile.evidence, is_out)) continue;
+    out.persons.push_back(&person);
+    if (!takes_token(profile.evidence)) continue;
+    for (const Subject& subject : person.subjects) out.issuers.insert(subject.issuer);
+  }
+  if (profile.evidence == Evidence::oidc) {
+    out.open_issuers = claim_issuers;
+    out.issuers.merge(std::set<std::string>(claim_issuers));
+  }
+  return out;
+}
+
+// Who could serve which rule, of those persons for whom `counts` holds.
+template <typename Counts>
+bool can_be_met(const Profile& profile, const Contents& contents, const IsOut& is_out,
+                Counts counts) {
+  std::vector<std::vector<std::size_t>> fits;
+  for (const Person& person : contents.persons) {
+    if (!counts(person)) continue;
+    std::vector<std::size_t> rules;
+    for (std::size_t rule = 0; rule < profile.approvals.size(); ++rule) {
+      const ApprovalRule& approval = profile.approvals[rule];
+      if (is_member(person.name, approval.groups, contents) &&
+          can_sign(person, approval.evidence, is_out))
+        rules.push_back(rule);
+    }
+    if (!rules.empty()) fits.push_back(std::move(rules));
+  }
+  std::vector<std::uint64_t> needed;
+  for (const ApprovalRule& rule : profile.approvals) needed.push_back(rule.count);
+  return assign(fits, needed).is_complete();
+}
+
+bool somebody_can_be_approved(const Profile& profile, const Contents& contents,
+                              const Requesters& requesters, const IsOut& is_out) {
+  // If all together are enough, only the 15 or fewer who are needed can fail as requesters. So the
+  // search below ends early, however many people there are.
+  if (!can_be_met(profile, contents, is_out, [](const Person& /*anybody*/) { return true; }))
+    return false;
+  const auto without = [&](const Person* requester) {
+    return can_be_met(profile, contents, is_out,
+                      [&](const Person& one) { return &one != requester; });
+  };
+  const auto told_apart = [&](const std::string& issuer) {
+    return can_be_met(profile, contents, is_out, [&](const Person& one) {
+      return !contents.names_people(issuer) || one.is_known_to(issuer);
+    });
+  };
+  return std::ranges::any_of(requesters.persons, without) ||
+         std::ranges::any_of(requesters.open_issuers, told_apart);
+}
+
+// Why nobody can get anything under the profile at present; empty if somebody can.
+std::string what_is_lacking(const Profile& profile, const Contents& contents,
+                            const Requesters& requesters, const IsOut& is_out) {
+  if (requesters.persons.empty() && requesters.open_issuers.empty())
+    return "nobody in " + listed(profile.groups) + " has " + what_it_takes(profile.evidence);
+  for (const ApprovalRule& rule : profile.approvals) {
+    const auto people = static_cast<std::uint64_t>(
+        std::ranges::count_if(contents.persons, [&](const Person& person) {
+          return is_member(person.name, rule.groups, contents) &&
+                 can_sign(person, rule.evidence, is_out);
+        }));
+    if (people >= rule.count) continue;
+    return "it needs " + std::to_string(rule.count) +
+           (rule.count == 1 ? " approval, and " : " approvals, and ") +
+           (people == 0 ? "nobody" : "only " + std::to_string(people)) + " in " +
+           listed(rule.groups) + (people > 1 ? " have " : " has ") + what_it_takes(rule.evidence);
+  }
+  if (profile.approvals.empty() || somebody_can_be_approved(profile, contents, requesters, is_out))
+    return {};
+  return "its approvals can't be met, since nobody can approve their own request or count for two "
+         "rules. If the requester is known only by an ID token, approvers need an `oidc` entry for "
+         "the same issuer";
+}
+
+std::string what_is_lacking(const Profile& profile, const Contents& contents, const IsOut& is_out) {
+  // Of more requesters than a request has approvals, one is not needed as an approver.
+  if (!profile.acme)
+    return what_is_lacking(profile, contents,
+                           requesters_of(profile, contents, is_out, request::evidence_limit),
+                           is_out);
+  const auto can_order = [&](const auto& account) {
+    return is_member(account.second, profile.groups, contents) &&
+           !is_out(account.second, std::nullopt);
+  };
+  if (profile.groups.empty() || std::ranges::any_of(contents.accounts, can_order)) return {};
+  return "nobody in " + listed(profile.groups) + " has an `acme` account";
+}
+
+Status check_total(const Section& section, const Profile& profile) {
+  std::uint64_t total = 0;
+  for (const ApprovalRule& rule : profile.approvals) total += rule.count;
+  if (total < request::evidence_limit) return Done{};
+  return section.expected("count", Item{"", profile.approvals.front().line},
+                          "at most " + std::to_string(request::evidence_limit - 1) +
+                              " approvals in total: a request can't hold more");
+}
+
 }  // namespace
 
 std::vector<std::string> erasure_warnings(const Policy& policy, std::uint64_t keep_texts_s) {
@@ -175,6 +329,92 @@ std::vector<std::string> warnings(const Policy& policy) {
     if (auto warning = profile.rules->warning(profile)) out.push_back(std::move(*warning));
   }
   return out;
+}
+
+// Whether what a profile asks for can be given: by whom, with what, often enough.
+
+Status TemplateCheck::operator()(const Template& text, const std::string& key) const {
+  const Item place{text.text(), profile.line_of(key)};
+  const std::string name = key.substr(key.find('.') + 1);
+  if (profile.acme &&
+      (text.needs_token() || (profile.groups.empty() && text.has(Template::Place::person)))) {
+    return section.expected(
+        name, place,
+        "no such placeholder in `" + text.text() +
+            "`: ACME fills only {person}, and only with `accounts = \"listed\"`");
+  }
+  if (text.needs_token() && !takes_token(profile.evidence)) {
+    return section.expected(name, place,
+                            "no ID token placeholder in `" + text.text() + "`: the evidence `" +
+                                std::string(policy::name(profile.evidence)) +
+                                "` includes no ID token");
+  }
+  if (text.has(Template::Place::email_local) && !has_email_domains) {
+    return section.expected(
+        name, place,
+        "an issuer with `email_domains` for `" + text.text() +
+            "`: otherwise anyone who can choose their email address could choose this value");
+  }
+  return Done{};
+}
+
+Status check_sound(const Section& section, const Profile& profile, Contents& contents) {
+  const std::string allows_nothing = "profile " + profile.name + " allows nothing yet: ";
+  if (profile.acme) {
+    if (const std::string lacking = what_is_lacking(profile, contents, nobody_is_out);
+        !lacking.empty())
+      contents.warnings.push_back(allows_nothing + lacking);
+    return profile.rules->check_templates({section, profile, false});
+  }
+  QUORATE_CHECK(check_total(section, profile));
+  const auto has_domains = [](const oidc::Issuer& issuer) { return !issuer.email_domains.empty(); };
+  if (profile.rules) {
+    QUORATE_CHECK(profile.rules->check_templates(
+        {section, profile, std::ranges::any_of(contents.issuers, has_domains)}));
+  }
+  const Requesters requesters = requesters_of(profile, contents, nobody_is_out, SIZE_MAX);
+  if (const std::string lacking = what_is_lacking(profile, contents, requesters, nobody_is_out);
+      !lacking.empty()) {
+    contents.warnings.push_back(allows_nothing + lacking);
+    return Done{};
+  }
+  const bool can_fill = std::ranges::any_of(requesters.issuers, [&](const std::string& issuer) {
+    return has_domains(*contents.issuer(issuer));
+  });
+  if (profile.rules && !can_fill && !profile.rules->check_templates({section, profile, false})) {
+    contents.warnings.push_back("profile " + profile.name +
+                                " can't fill {oidc.email.local}: no issuer of its requesters has "
+                                "`email_domains`");
+  }
+  return Done{};
+}
+
+Status Policy::check_somebody_can(std::string_view root, std::optional<statement::Kind> kind,
+                                  const IsOut& is_out) const {
+  Error why{Code::requester_not_allowed, "its policy has no profile for that"};
+  for (const Profile& profile : contents_->profiles) {
+    // A root that signs only CRLs signs for nobody. A profile for lists has rules only to add less.
+    if (!profile.judges_for(root) ||
+        (kind ? profile.kind != *kind : profile.kind == statement::Kind::crl) ||
+        (kind == statement::Kind::revocation && profile.rules))
+      continue;
+    const std::string lacking = what_is_lacking(profile, *contents_, is_out);
+    if (lacking.empty()) return Done{};
+    if (what_is_lacking(profile, *contents_, nobody_is_out).empty()) {
+      why = {Code::revoked, "profile " + profile.name + ": without the revoked, " + lacking};
+    } else if (why.code != Code::revoked) {
+      why.message = "profile " + profile.name + ": " + lacking;
+    }
+  }
+  return Unexpected(std::move(why));
+}
+
+bool Policy::has_profile_for(const std::string& person, std::string_view root,
+                             statement::Kind kind) const {
+  return std::ranges::any_of(contents_->profiles, [&](const Profile& profile) {
+    return profile.judges_for(root) && profile.kind == kind &&
+           could_take(profile, person, *contents_);
+  });
 }
 
 }  // namespace quorate::policy

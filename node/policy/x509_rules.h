@@ -1,9 +1,9 @@
 // [profile.x509]: the rules for X.509 certificates and issuing CAs. x509_rules.cpp reads and describes
-// them, x509_checks.cpp judges by them. Inside node/policy only.
+// them, x509_rules.cpp judges by them. Inside node/policy only.
 
 #pragma once
 
-#include "node/policy/certificate_rules.h"
+#include "node/policy/rules.h"
 
 namespace quorate::policy {
 

@@ -14,7 +14,7 @@
 #include "platform/cli/parse.h"
 #include "platform/net/systemd.h"
 #include "platform/net/unix_socket.h"
-#include "platform/text/whole_number.h"
+#include "platform/text/strings.h"
 #include "version.h"
 
 namespace {

@@ -5,8 +5,7 @@
 #pragma once
 
 #include "crypto/base/result.h"
-#include "node/prober/deadline.h"
-#include "proto/acme/answer.h"
+#include "node/prober/socket.h"
 #include "proto/acme/probe.h"
 
 namespace quorate::prober {

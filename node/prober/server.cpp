@@ -18,8 +18,7 @@
 #include "node/prober/probes.h"
 #include "platform/os/heap.h"
 #include "platform/os/open_file.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::prober {
 namespace {

@@ -3,10 +3,10 @@
 #include <set>
 
 #include "crypto/base/printable.h"
-#include "node/replication/proof_file.h"
+#include "node/replication/proof.h"
 #include "node/replication/rows.h"
 #include "node/replication/states.h"
-#include "platform/text/joined.h"
+#include "platform/text/strings.h"
 
 namespace quorate::replicas {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "node/replication/replica.h"
-#include "platform/sql/server.h"
+#include "platform/sql/database.h"
 
 namespace quorate::replicas {
 

@@ -4,7 +4,7 @@
 #include <tuple>
 
 #include "crypto/base/printable.h"
-#include "proto/encoding/reader.h"
+#include "proto/encoding/layout.h"
 #include "proto/wire/health.h"
 
 namespace quorate::replicas {

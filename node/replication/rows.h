@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "crypto/base/entropy.h"
-#include "node/replication/topics.h"
+#include "node/replication/replica.h"
 #include "platform/sql/database.h"
 #include "proto/encoding/labelled.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/plant.h"
-#include "platform/text/joined.h"
+#include "platform/text/strings.h"
 
 namespace quorate::replicas {
 namespace {

@@ -1,5 +1,5 @@
-// What is behind a Replica. turns.cpp begins and ends a turn, admission.cpp decides whether the replica
-// may serve in it, and commits.cpp takes part in its transactions.
+// What is behind a Replica. turns.cpp begins and ends a turn, turns.cpp decides whether the replica
+// may serve in it, and turns.cpp takes part in its transactions.
 //
 // The proof file and the database can't be written at once. Each order is chosen so that a crash in
 // between makes a replica wait or prove again, and never lets it serve:
@@ -13,11 +13,11 @@
 #include <string>
 #include <vector>
 
-#include "node/replication/proof_file.h"
+#include "node/replication/proof.h"
 #include "node/replication/replica.h"
 #include "node/replication/rows.h"
 #include "node/replication/states.h"
-#include "platform/sql/server.h"
+#include "platform/sql/database.h"
 
 namespace quorate::replicas {
 
@@ -86,7 +86,7 @@ class Replica::Turns final : private store::CommitWatch {
   Unexpected<Error> fail_turn(Refusal refusal);
   static Refusal unavailable(const Error& cause);
 
-  // --- admission.cpp
+  // --- turns.cpp
   Position position() const;
   [[nodiscard]] Status prove();
   [[nodiscard]] Status find_place(Proof& next, Due& due);
@@ -97,7 +97,7 @@ class Replica::Turns final : private store::CommitWatch {
   std::optional<Refusal> reason_not_to_serve() const;
   [[nodiscard]] Status find_stale();
 
-  // --- commits.cpp
+  // --- turns.cpp
   [[nodiscard]] Status save(const Proof& proof);
   [[nodiscard]] Status commit_own(const Due& due);
   [[nodiscard]] Status write_due(const Due& due);

@@ -9,10 +9,9 @@
 #include "node/revocation/list_index.h"
 #include "node/revocation/verify.h"
 #include "proto/encoding/labelled.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/statement/access_payload.h"
-#include "proto/statement/dsse.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
 

@@ -31,15 +31,13 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "node/revocation/offered_batches.h"
-#include "platform/containers/errands.h"
+#include "node/revocation/list_index.h"
+#include "platform/containers/background_jobs.h"
 #include "platform/sql/database.h"
-#include "proto/statement/bundle.h"
-#include "proto/statement/entries.h"
-#include "proto/statement/limits.h"
-#include "proto/statement/list_signature.h"
+#include "proto/statement/revocation_entries.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
+#include "proto/statement/trust_bundle.h"
 
 namespace quorate::node::trust {
 

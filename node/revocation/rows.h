@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "platform/sql/database.h"
-#include "proto/statement/bundle.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
+#include "proto/statement/trust_bundle.h"
 
 namespace quorate::node::trust {
 
@@ -57,7 +57,7 @@ class Rows {
 
   [[nodiscard]] Status create_tables();
 
-  // --- lists: list_rows.cpp
+  // --- lists: rows.cpp
 
   // Of which there are lists or entries.
   [[nodiscard]] Result<std::vector<RootId>> list_roots();

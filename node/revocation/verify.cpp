@@ -4,9 +4,9 @@
 #include <map>
 
 #include "crypto/base/hex.h"
-#include "proto/statement/batch.h"
-#include "proto/statement/dsse.h"
-#include "proto/statement/list_signature.h"
+#include "proto/statement/access_payload.h"
+#include "proto/statement/revocation_entries.h"
+#include "proto/statement/revocation_list.h"
 #include "proto/statement/root_id.h"
 
 namespace quorate::node::trust {

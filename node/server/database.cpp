@@ -11,10 +11,10 @@
 
 #include "crypto/base/printable.h"
 #include "node/replication/administer.h"
-#include "node/replication/proof_file.h"
-#include "platform/sql/generations.h"
-#include "platform/sql/server.h"
-#include "proto/encoding/reader.h"
+#include "node/replication/proof.h"
+#include "platform/sql/database.h"
+#include "platform/sql/files.h"
+#include "proto/encoding/layout.h"
 #include "proto/ledger/checkpoint.h"
 #include "version.h"
 

@@ -7,8 +7,9 @@
 #include <string>
 
 #include "crypto/base/result.h"
-#include "node/server/keys.h"
+#include "node/server/directory.h"
 #include "node/setup/first_files.h"
+#include "platform/text/address.h"
 
 namespace quorate::node {
 
@@ -44,5 +45,16 @@ struct Initialized {
 
 // Leaves nothing behind when it fails, neither in the directory nor in the token.
 [[nodiscard]] Result<Initialized> init(const InitOptions& options);
+
+// Where a new node listens, and where its clients reach it: what its operator typed, in the one form
+// that node.toml and every roster.toml take.
+
+// Fails with `configuration` and the option's name. Afterwards `address` is empty only where the node
+// listens on every address of its machine and nobody said how that is called.
+[[nodiscard]] Status settle_addresses(InitOptions& options);
+
+// Fail in the same way. Nobody can be reached at 0.0.0.0 or ::.
+[[nodiscard]] Result<settings::Address> address_in(const char* option, const std::string& text);
+[[nodiscard]] Result<settings::Address> reachable_address(const std::string& text);  // --address
 
 }  // namespace quorate::node

@@ -13,6 +13,7 @@
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
+#include <cstdint>
 #include <deque>
 #include <filesystem>
 #include <functional>
@@ -21,10 +22,57 @@
 #include <thread>
 #include <vector>
 
-#include "node/server/event.h"
-#include "node/server/run_program.h"
-
 namespace quorate::notify {
+
+// What the operator's program is told: docs/reference/files.md.
+//
+// Requesters choose some of these texts. So each is cut at `longest_text` bytes, and control
+// characters, invisible ones and bytes that are not UTF-8 are written as \x1b. What is left may still
+// be markup to a chat or syntax to a shell: the program must treat it as data.
+
+inline constexpr std::size_t longest_text = 512;
+inline constexpr std::size_t most_approvers = 32;  // that are named
+
+struct Event {
+  enum class Kind {
+    approval,  // a request waits for approvers
+    ceremony   // a ceremony or a retirement waits for this node's operator
+  };
+  Kind kind = Kind::approval;
+  std::string quorum{};
+  std::string node{};
+  std::string id{};
+  std::string requester{};  // empty for a ceremony
+  std::string what{};
+  std::string root{};
+  std::vector<std::string> may_approve{};
+  std::uint64_t until_s = 0;  // unix time
+  std::string command{};      // for one of `may_approve` to type
+};
+
+// One object on one line, with its line feed.
+std::string json_of(const Event& event);
+// The same facts as `QUORATE_WHAT=...`.
+std::vector<std::string> variables_of(const Event& event);
+
+// Runs one program of the operator's and waits for it. No shell reads its arguments. It has a session
+// of its own, the usual signals, and nothing of the node's environment or descriptors.
+
+struct Program {
+  std::vector<std::string> words;  // a first word without a slash is looked for in the node's PATH
+  std::filesystem::path directory;
+  std::vector<std::string> variables;  // beside PATH and LANG
+  std::string input;
+  std::chrono::milliseconds time_limit;
+};
+
+struct Outcome {
+  std::string failure;   // "ended with status 1"; empty: it ended with 0
+  std::string output{};  // the beginning of what it printed, as one printable line
+};
+
+// When the time is over, or `is_stopping` becomes true, it is killed with all that it started.
+Outcome run_program(Program program, const std::atomic<bool>& is_stopping);
 
 class Notifier {
  public:

@@ -10,7 +10,7 @@
 #include "node/core/recording.h"
 #include "node/server/worker.h"
 #include "node/setup/folder.h"
-#include "proto/encoding/recording_writer.h"
+#include "proto/encoding/recording.h"
 
 namespace quorate::node {
 

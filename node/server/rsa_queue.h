@@ -9,12 +9,17 @@
 
 #pragma once
 
+#include <algorithm>
 #include <boost/asio/thread_pool.hpp>
+#include <deque>
 #include <mutex>
 #include <optional>
 #include <set>
+#include <vector>
 
+#include "node/core/core.h"
 #include "node/server/service.h"
+#include "node/server/worker.h"
 
 namespace quorate::server {
 
@@ -67,4 +72,88 @@ class RsaQueue : public Service {
   std::optional<boost::asio::thread_pool> errands_;
 };
 
+// Work that waits for a few threads, and is cheaper in company. A thread takes the oldest piece and others
+// that go with it, but leaves their share to threads that are idle. Nothing waits for company to come.
+//
+//   backlog.add(pieces);                    from any thread
+//   backlog.work_off(do_together);          on one of the threads, once for each piece added
+
+// `Piece` has `bool goes_with(const Piece&) const`.
+template <typename Piece>
+class Backlog {
+ public:
+  struct Limits {
+    std::size_t threads;
+    std::size_t together;
+  };
+  explicit Backlog(Limits limits) : limits_(limits) {}
+
+  void add(std::vector<Piece> pieces) {
+    const std::lock_guard lock(mutex_);
+    for (Piece& piece : pieces) waiting_.push_back(std::move(piece));
+  }
+
+  // Does nothing where earlier calls have taken all.
+  template <typename Do>
+  void work_off(const Do& do_together) {
+    std::unique_lock lock(mutex_);
+    if (waiting_.empty()) return;
+    const std::vector<Piece> taken = take();
+    ++busy_;
+    lock.unlock();
+    do_together(taken);
+    lock.lock();
+    --busy_;
+  }
+
+ private:
+  std::vector<Piece> take() {
+    const std::size_t idle = limits_.threads > busy_ ? limits_.threads - busy_ : 1;
+    const std::size_t most = std::min((waiting_.size() + idle - 1) / idle, limits_.together);
+    std::vector<Piece> taken;
+    std::deque<Piece> left;
+    for (Piece& piece : waiting_) {
+      if (taken.empty() || (taken.size() < most && taken.front().goes_with(piece))) {
+        taken.push_back(std::move(piece));
+      } else {
+        left.push_back(std::move(piece));
+      }
+    }
+    waiting_ = std::move(left);
+    return taken;
+  }
+
+  const Limits limits_;
+  std::mutex mutex_;  // guards what follows
+  std::deque<Piece> waiting_;
+  std::size_t busy_ = 0;
+};
+
 }  // namespace quorate::server
+
+namespace quorate::node {
+
+// What the program does for RSA roots and long lists beside the core's thread.
+
+// On as many threads as the node has, but so that one session with the token stays free for others.
+server::RsaQueue::Limits rsa_limits(const config::NodeConfig& config, std::size_t threads);
+
+// At the start: each share must give its known answer. The log and `status` name one that does not.
+void check_rsa_shares(server::RsaQueue& queue, const Core& core, custody::Custody& custody);
+
+struct OwedPartial {
+  RsaWork work;
+  server::Service::Reply reply;
+
+  bool goes_with(const OwedPartial& other) const { return work.goes_with(other.work); }
+};
+using OwedPartials = server::Backlog<OwedPartial>;
+
+// `backlog` outlives the queue's threads.
+void answer_later(server::RsaQueue& queue, OwedPartials& backlog, std::vector<OwedPartial> owed);
+
+// Runs the errand, and then hands the ask to the worker anew.
+void ask_again_after(server::RsaQueue& queue, server::Worker& worker, Errand errand,
+                     const server::Worker::Asked& asked, server::Service::Reply reply);
+
+}  // namespace quorate::node

@@ -1,6 +1,6 @@
 // What a rude node does with the next ask: the faults of the simulator within the rules, for those
 // who write clients and want to meet such days early (`quorate dev up --rude`). A pure function of
-// seed, seat, time and count; rude_service.h acts on it.
+// seed, seat, time and count; test_modes.h acts on it.
 //
 // Rudeness refuses, delays or stays away. It has no say in what is signed, and skips no check.
 //

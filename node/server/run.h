@@ -9,7 +9,7 @@
 #include "crypto/base/plant.h"
 #include "crypto/base/result.h"
 #include "node/server/rudeness.h"
-#include "proto/encoding/recording_writer.h"
+#include "proto/encoding/recording.h"
 
 namespace quorate::node {
 

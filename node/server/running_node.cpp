@@ -2,13 +2,21 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <cctype>
+
 #include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
 #include "node/core/codec.h"
 #include "node/server/clocks.h"
-#include "node/server/refusal.h"
-#include "node/server/rsa_signer.h"
-#include "node/server/storage.h"
+#include "node/server/service.h"
+#include "node/server/waiting_folder.h"
+#include "platform/text/strings.h"
 #include "platform/text/utf8.h"
+#include "proto/ceremony/format.h"
+#include "proto/encoding/sha256.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::node {
 
@@ -41,6 +49,33 @@ std::optional<wire::v1::Answer> refusal_of_guest(Core& core, const server::Worke
   Answered<Done> allowed = core.may_ask({asked.client, ask, asked.protocol}, read_clocks());
   if (allowed) return std::nullopt;
   return encode(Answer(Refused{std::move(allowed).error()}));
+}
+
+// For a command that somebody copies into a shell.
+std::string as_shell_word(const std::string& text) {
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '/' || c == '.' || c == '-' || c == '_';
+  };
+  if (std::ranges::all_of(text, is_plain)) return text;
+  std::string quoted = "'";
+  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
+}
+
+Status keep_card_file(const std::filesystem::path& file, const layout::Signed& own) {
+  QUORATE_TRY(const std::string text, card::format(own));
+  if (const Result<std::string> before = read_text(file); before && *before == text) return Done{};
+  return write_replacing(file, text, 0644);
+}
+
+void log_what_was_read(const folder::Folder& read) {
+  for (const oidc::Issuer& issuer : read.policy.issuers) {
+    const auto keys = read.policy.pinned_keys.find(issuer.name);
+    if (keys == read.policy.pinned_keys.end()) continue;
+    spdlog::info("provider {}: keys pinned in {}, SHA-256 {}", issuer.name, issuer.keys_file,
+                 to_hex(layout::sha256({bytes_of(keys->second)})));
+  }
+  for (const std::string& warning : read.warnings) spdlog::warn("{}", printable(warning));
 }
 
 }  // namespace
@@ -206,6 +241,195 @@ void RunningNode::log_stranger(const ed25519::Point& key, const boost::asio::ip:
           : "turned away " + who + "; if it is a newcomer, `quorate-node admit` takes their card",
       ticks(read_clocks()));
   if (line) spdlog::log(is_guest ? spdlog::level::info : spdlog::level::warn, "{}", *line);
+}
+
+void RunningNode::log_notification(const notify::Event& event, const notify::Outcome& outcome) {
+  if (outcome.failure.empty()) {
+    spdlog::info("on_waiting ran for {}", event.id);
+  } else {
+    spdlog::warn("on_waiting for {} {}{}{}", event.id, outcome.failure,
+                 outcome.output.empty() ? "" : "; it printed: ", outcome.output);
+  }
+}
+
+void RunningNode::take_words() {
+  const Status taken = WaitingFolder(options_.directory).take_words([this](ceremony::Ask step) {
+    return ask_self(std::move(step), read_clocks());
+  });
+  if (!taken) spdlog::warn("{}", taken.error().message);
+  show_waiting();
+  say_alarms();
+}
+
+void RunningNode::show_waiting(Notify of_new) {
+  if (replica_ && !is_serving_) return;  // follow_database() makes up for it
+  const WaitingFolder waiting(options_.directory);
+  const Status shown = waiting.show(*store_, keys_->identity.public_key(), config_.name);
+  if (!shown)
+    spdlog::warn("can't update the list of ceremonies that wait for the operator: {}",
+                 shown.error().message);
+  const std::vector<ceremony::Id> ids = waiting.ids();
+  if (of_new == Notify::no) notified_.insert(ids.begin(), ids.end());
+  notify_of_ceremonies(ids);
+}
+
+// A replica that refuses reads nothing beside its turns: its database is away, or not to be believed.
+// That also holds back what a node on SQLite does at its start, so that no word is spent on a refusal.
+void RunningNode::follow_database(bool serves) {
+  if (!replica_) return;
+  say_alarms();
+  const bool has_returned = !std::exchange(is_serving_, serves) && serves;
+  if (!has_returned) return follow_replicas();
+  (void)core_->take_news_of_roots();
+  note_roots(read_clocks());
+  if (std::exchange(has_served_, true)) return show_waiting();
+  check_rsa_shares(*rsa_, *core_, *custody_);
+  take_words();
+}
+
+// The replica that took a proposal has told the operator of it.
+void RunningNode::follow_replicas() {
+  if (!is_serving_ || !core_->take_news_of_roots()) return;
+  note_roots(read_clocks());
+  show_waiting(Notify::no);
+}
+
+void RunningNode::notify_of_letters() {
+  for (const inbox::Letter& letter : core_->take_new_letters()) {
+    const status::Waiting shown = waiting_of(letter, ShowNames::yes);
+    notifier_.send({.kind = notify::Event::Kind::approval,
+                    .quorum = config_.quorum,
+                    .node = config_.name,
+                    .id = shown.request,
+                    .requester = letter.requester,
+                    .what = letter.what,
+                    .root = letter.root,
+                    .may_approve = letter.may_approve,
+                    .until_s = letter.not_after,
+                    .command = shown.command()});
+  }
+}
+
+// By the folder, because `quorate-node accept` finds a ceremony only there.
+void RunningNode::notify_of_ceremonies(const std::vector<ceremony::Id>& ids) {
+  const std::set<ceremony::Id> before = std::exchange(notified_, {ids.begin(), ids.end()});
+  if (core_->config().on_waiting.empty() || std::ranges::includes(before, notified_)) return;
+  const Answer self = ask_self(Describe{}, read_clocks());
+  const auto* const description = std::get_if<Description>(&self);
+  if (description == nullptr) return;
+  std::error_code ignored;  // the path as it was typed is the next best
+  const std::filesystem::path whole = std::filesystem::canonical(options_.directory, ignored);
+  const std::string directory = as_shell_word(whole.empty() ? options_.directory : whole);
+  for (const ceremony::Waiting& one : description->waiting) {
+    if (before.contains(one.id) || !notified_.contains(one.id)) continue;
+    const std::string id = ceremony::short_id(one.id);
+    notifier_.send({.kind = notify::Event::Kind::ceremony,
+                    .quorum = config_.quorum,
+                    .node = config_.name,
+                    .id = id,
+                    .what = one.what,
+                    .root = one.root,
+                    .may_approve = {config_.operator_name},
+                    .until_s = one.not_after,
+                    .command = "quorate-node accept " + directory + " " + id + " --key KEY"});
+  }
+}
+
+// Each thread takes its step in turn, and each keeps the order, so reloads never overtake each other.
+// The log and the report come last: whoever reads either finds the change in force at the sockets too.
+void RunningNode::reload() {
+  const auto finish = [this](const Loaded& loaded) {
+    publish(loaded);
+    for (const std::string& line : loaded.changes) spdlog::info("{}", line);
+    if (!loaded.report.needs_restart.empty()) {
+      spdlog::warn("these keys of node.toml keep their old values until a restart: {}",
+                   joined(loaded.report.needs_restart));
+    }
+    if (loaded.report.error.empty()) {
+      spdlog::info("policy.toml is in force, with node.toml and {} files of people.d and policy.d",
+                   loaded.drop_ins);
+    } else {
+      spdlog::error(
+          "policy.toml is not loaded, nor is any other file, so the previous policy stays in "
+          "force: {}",
+          loaded.report.error);
+    }
+  };
+  const auto at_sockets = [this, finish](const Loaded& loaded) {
+    admit(loaded.admission);
+    boost::asio::post(files_, std::bind_front(finish, loaded));
+  };
+  boost::asio::post(files_, [this, at_sockets] {
+    Result<folder::Folder> read = folder::load(options_.directory);
+    recording::PolicyTexts texts;
+    if (options_.record) texts = texts_of(options_.directory, read);
+    worker_->post([this, at_sockets, read = std::move(read), texts = std::move(texts)]() mutable {
+      // `accept` sends SIGHUP too. A reload makes this replica's files the node's, and they may be
+      // older than those of the others.
+      if (replica_ && read && read->digest == report_.digest &&
+          WaitingFolder(options_.directory).has_words()) {
+        return take_words();
+      }
+      boost::asio::post(io_, std::bind_front(at_sockets, hand_to_core(std::move(read), texts)));
+      worker_->retry_parked();
+      take_words();
+    });
+  });
+}
+
+RunningNode::Loaded RunningNode::hand_to_core(Result<folder::Folder> read,
+                                              const recording::PolicyTexts& texts) {
+  const Now now = read_clocks();
+  if (recorder_.is_on()) recorder_.reload({now, texts});
+  Result<std::vector<std::string>> needs_restart =
+      core_->reload_all(read ? Result<NodeFiles>(NodeFiles{std::move(read->config), read->policy})
+                             : Unexpected(read.error()),
+                        now);
+  if (read && needs_restart) return note_loaded(*read, *std::move(needs_restart), now);
+  ++report_.count;
+  report_.at_ms = now.wall_ms;
+  report_.error = (read ? needs_restart.error() : read.error()).message;
+  notifier_.use(core_->config().on_waiting);
+  return {report_, core_->admission(), core_->own_card()};
+}
+
+// Once the core has taken the files, at the start too.
+RunningNode::Loaded RunningNode::note_loaded(const folder::Folder& read,
+                                             std::vector<std::string> needs_restart,
+                                             const Now& now) {
+  log_what_was_read(read);
+  health_.note_restart(needs_restart);
+  notifier_.use(core_->config().on_waiting);
+  report_ = {folder::this_process(),  report_.count + 1, now.wall_ms, read.digest, "",
+             std::move(needs_restart)};
+  Loaded loaded{report_, core_->admission(), core_->own_card()};
+  for (const auto& [path, text] : read.texts) {
+    if (path.find('/') != std::string::npos && path != folder::people_folder) ++loaded.drop_ins;
+  }
+  const Inventory before =
+      std::exchange(inventory_, inventory_of(core_->config(), read.policy.policy));
+  loaded.changes = format_changes(before, inventory_);
+  return loaded;
+}
+
+void RunningNode::admit(Admission admission) {
+  admission_ = std::move(admission);
+  if (!server_) return;
+  server_->admit_guests(admission_.admits_guests ? server::AdmitGuests::yes
+                                                 : server::AdmitGuests::no);
+  server_->recheck_clients();
+}
+
+// A node whose folder takes no writes still runs, and says so in its health.
+void RunningNode::publish(const Loaded& loaded) const {
+  if (loaded.card) {
+    if (const Status kept = keep_card_file(options_.directory / "card", *loaded.card); !kept)
+      spdlog::warn("can't update the node's card: {}", kept.error().message);
+  }
+  if (const Status written = folder::write_reload_report(options_.directory, loaded.report);
+      !written) {
+    spdlog::warn("can't write the report of this load: {}", written.error().message);
+  }
 }
 
 }  // namespace quorate::node

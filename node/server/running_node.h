@@ -16,27 +16,23 @@
 #include "node/core/core.h"
 #include "node/server/acme_driver.h"
 #include "node/server/batch_threads.h"
-#include "node/server/changes.h"
 #include "node/server/database.h"
+#include "node/server/directory.h"
 #include "node/server/health_watch.h"
-#include "node/server/keys.h"
 #include "node/server/log.h"
+#include "node/server/log_messages.h"
+#include "node/server/maintenance_driver.h"
 #include "node/server/notifier.h"
 #include "node/server/page_server.h"
 #include "node/server/recorder.h"
 #include "node/server/rsa_queue.h"
-#include "node/server/rsa_signer.h"
-#include "node/server/rude_service.h"
 #include "node/server/run.h"
 #include "node/server/server.h"
-#include "node/server/stand_in.h"
 #include "node/server/status_page.h"
-#include "node/server/stranger_log.h"
-#include "node/server/upkeep_driver.h"
+#include "node/server/test_modes.h"
 #include "node/server/worker.h"
 #include "node/setup/folder.h"
-#include "node/setup/reload_report.h"
-#include "proto/io/fetcher.h"
+#include "proto/io/provider_requests.h"
 
 namespace quorate::node {
 
@@ -87,7 +83,7 @@ class RunningNode {
   void open_status_page();
   std::string obstacle() const;
 
-  // reloading.cpp, in the order of a reload.
+  // running_node.cpp, in the order of a reload.
   void reload();
   Loaded hand_to_core(Result<folder::Folder> read, const recording::PolicyTexts& texts);
   Loaded note_loaded(const folder::Folder& read, std::vector<std::string> needs_restart,
@@ -95,7 +91,7 @@ class RunningNode {
   void admit(Admission admission);
   void publish(const Loaded& loaded) const;
 
-  // notifying.cpp: what waits for people.
+  // running_node.cpp: what waits for people.
   static void log_notification(const notify::Event& event, const notify::Outcome& outcome);
   void take_words();
   enum class Notify { no, yes };

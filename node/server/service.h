@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "proto/encoding/protocol.h"
 #include "proto/wire/quorate.pb.h"
@@ -29,5 +30,15 @@ class Service {
   // sets the answer's id.
   virtual void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) = 0;
 };
+
+// What the server itself refuses, before or instead of the core.
+
+// The code travels (100 and up).
+inline wire::v1::Answer refusal(const Error& error) {
+  wire::v1::Answer answer;
+  answer.mutable_refused()->set_code(number(error.code));
+  answer.mutable_refused()->set_reason(error.message);
+  return answer;
+}
 
 }  // namespace quorate::server

@@ -10,10 +10,11 @@
 #include <string>
 
 #include "node/core/message.h"
-#include "proto/acme/method.h"
+#include "node/ledger/maintenance.h"
+#include "proto/acme/order.h"
 #include "proto/ledger/record.h"
 #include "proto/status/overview.h"
-#include "proto/wire/letter.h"
+#include "proto/wire/pending_request.h"
 
 namespace quorate::node {
 
@@ -42,5 +43,9 @@ class StatusPage {
   status::LookCounts looks_;
   std::map<record::Hash, std::string> roots_;
 };
+
+// What the status page and the metrics say of a node's database and archive.
+
+status::Extras extras_of_storage(const Upkeep::Figures& figures, std::uint64_t now_ms);
 
 }  // namespace quorate::node

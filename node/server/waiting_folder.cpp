@@ -6,8 +6,8 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "node/core/cards.h"
-#include "node/ledger/origins.h"
-#include "node/server/system.h"
+#include "node/ledger/cosigner.h"
+#include "node/server/directory.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::node {

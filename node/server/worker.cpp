@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "node/server/refusal.h"
+#include "node/server/service.h"
 #include "proto/statement/release.h"
 
 namespace quorate::server {

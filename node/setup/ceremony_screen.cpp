@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 
 namespace quorate::setup {
 

@@ -48,4 +48,16 @@ std::string successor_text(const std::string& root, const std::string& by,
 // `now`, `+14d`, `+36h`, `2027-01-31` or `2027-01-31T12:00:00Z`. Fails with `usage`.
 [[nodiscard]] Result<std::uint64_t> time_as_typed(const std::string& typed, std::uint64_t now_s);
 
+// Changes one key of a TOML file that people edit too. The other lines stay as they are.
+
+// `["a", "b"]`
+std::string toml_list(const std::vector<std::string>& texts);
+
+// `text` with `key = value` at its top level, or without the key if there is no value. `value` is
+// TOML. A new key follows `listen`, or else `version`. Fails with `configuration`, naming `file`,
+// where the text is not TOML.
+[[nodiscard]] Result<std::string> with_top_key(std::string_view text, const std::string& file,
+                                               std::string_view key,
+                                               const std::optional<std::string>& value);
+
 }  // namespace quorate::setup

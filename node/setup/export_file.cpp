@@ -6,12 +6,11 @@
 #include "crypto/base/printable.h"
 #include "node/policy/format.h"
 #include "node/setup/drop_ins.h"
-#include "node/setup/edit_settings.h"
-#include "node/setup/people_words.h"
-#include "platform/text/saved.h"
+#include "node/setup/people.h"
 #include "platform/text/settings.h"
-#include "platform/text/split.h"
-#include "proto/encoding/reader.h"
+#include "platform/text/strings.h"
+#include "platform/text/utf8.h"
+#include "proto/encoding/layout.h"
 #include "proto/encoding/sha256.h"
 
 namespace quorate::setup {

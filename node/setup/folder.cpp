@@ -1,17 +1,47 @@
 #include "node/setup/folder.h"
 
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <limits>
+#include <nlohmann/json.hpp>
+#include <set>
 #include <utility>
 
+#include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "node/setup/files.h"
 #include "platform/os/open_file.h"
+#include "platform/text/json_depth.h"
 #include "platform/text/settings.h"
+#include "platform/text/strings.h"
 #include "proto/encoding/labelled.h"
-#include "proto/encoding/writer.h"
-#include "proto/oidc/key_set.h"
+#include "proto/encoding/layout.h"
+#include "proto/oidc/provider_keys.h"
 
 namespace quorate::folder {
+
+// Which files of a node's directory are read. Inside node/setup only.
+
+inline constexpr const char* config_file = "node.toml";
+inline constexpr const char* policy_file = "policy.toml";
+inline constexpr const char* policy_folder = "policy.d/";
+
+// Whether the path is FOLDER/NAME.toml, where NAME is not hidden. `folder` ends with a slash.
+bool is_drop_in(std::string_view path, std::string_view folder);
+
+// Fails with `configuration`, also for a pipe and above the limit.
+[[nodiscard]] Result<std::string> read_limited(const std::filesystem::path& file,
+                                               std::size_t limit);
+
+// policy.toml and the drop-ins, as far as they exist. Files that `trial` names are not read.
+[[nodiscard]] Result<Texts> read_policy_texts(const std::filesystem::path& directory,
+                                              const Changes& trial,
+                                              std::vector<std::string>& warnings);
 
 namespace fs = std::filesystem;
 
@@ -147,6 +177,18 @@ Result<Texts> read_all_texts(const fs::path& directory, const Changes& trial,
   return texts;
 }
 
+// Beside the drop-ins, a folder may hold this many other files.
+constexpr std::size_t most_other_files = 100'000;
+
+// Of editors, patch, and package managers.
+bool is_leftover(std::string_view name) {
+  constexpr std::array<std::string_view, 12> endings = {
+      "~",    "#",    ".bak",      ".old",      ".orig",      ".rej",
+      ".swp", ".tmp", ".dpkg-old", ".dpkg-new", ".dpkg-dist", ".save"};
+  return name.starts_with('.') || name.starts_with('#') ||
+         std::ranges::any_of(endings, [&](std::string_view end) { return name.ends_with(end); });
+}
+
 }  // namespace
 
 const PersonFile* Folder::person(std::string_view name) const {
@@ -189,6 +231,234 @@ Result<node::PolicyFiles> parse_policy(const Texts& texts, const PinnedKeys& pin
   QUORATE_TRY(node::PolicyFiles files, policy_in(texts, people, {}));
   files.pinned_keys = pinned_keys;
   return files;
+}
+
+namespace fs = std::filesystem;
+
+namespace {
+
+// Only "no such file": whatever else hides a file must not read as its absence.
+bool is_absent(const fs::path& path) {
+  struct stat status {};
+  return ::lstat(path.c_str(), &status) != 0 && errno == ENOENT;
+}
+
+Result<std::set<std::string>> names_in(const fs::path& folder) {
+  std::set<std::string> names;
+  std::error_code failed;
+  for (fs::directory_iterator entry(folder, failed), end; !failed && entry != end;
+       entry.increment(failed)) {
+    names.insert(entry->path().filename().string());
+    if (names.size() > most_people + most_other_files)
+      return fail(Code::configuration, folder.string() + " has too many files");
+  }
+  if (failed)
+    return fail(Code::configuration, "can't read " + folder.string() + ": " + failed.message());
+  return names;
+}
+
+struct Reading {
+  const fs::path& directory;
+  const Changes& trial;
+  std::vector<std::string>& warnings;
+  Texts texts{};
+  std::size_t size = 0;  // of the drop-ins
+};
+
+// False if the folder does not exist.
+Result<bool> read_drop_ins(const std::string& folder, std::size_t limit, Reading& reading) {
+  const fs::path place = reading.directory / folder.substr(0, folder.size() - 1);
+  if (is_absent(place)) return false;
+  QUORATE_TRY(const std::set<std::string> names, names_in(place));
+  for (const std::string& name : names) {
+    const std::string path = folder + name;
+    if (is_leftover(name) || reading.trial.contains(path)) continue;
+    if (!is_drop_in(path, folder)) {
+      reading.warnings.push_back((place / printable(name)).string() +
+                                 " is not read: its name does not end in .toml");
+      continue;
+    }
+    Result<std::string> text = read_limited(place / name, limit);
+    if (!text && is_absent(place / name)) continue;  // removed since the folder was listed
+    if (!text) return Unexpected(std::move(text).error());
+    reading.size += text->size();
+    if (reading.size > drop_ins_size_limit) {
+      return fail(Code::configuration, place.string() +
+                                           ": people.d and policy.d together have more than " +
+                                           std::to_string(drop_ins_size_limit >> 20) + " MiB");
+    }
+    reading.texts.emplace(path, *std::move(text));
+  }
+  return true;
+}
+
+bool stays_inside(const fs::path& path) {
+  return path.is_relative() && path.has_filename() &&
+         std::none_of(path.begin(), path.end(), [](const fs::path& part) { return part == ".."; });
+}
+
+Status sync_folder(const fs::path& folder) {
+  const OpenFile open(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (open.number() < 0 || ::fsync(open.number()) != 0) return cannot("sync", folder.string());
+  return Done{};
+}
+
+Status replace_file(const fs::path& file, const std::string& text) {
+  const fs::path hidden = file.parent_path() / ("." + file.filename().string() + "." +
+                                                std::to_string(::getpid()) + ".tmp");
+  struct stat before {};
+  const mode_t mode = ::stat(file.c_str(), &before) == 0 ? before.st_mode & 0777 : 0644;
+  (void)::unlink(hidden.c_str());  // of a killed process that had this id
+  const OpenFile out(::open(hidden.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  if (out.number() >= 0 && write_all(out.number(), bytes_of(text)) &&
+      ::fchmod(out.number(), mode) == 0 && ::fsync(out.number()) == 0 &&
+      std::rename(hidden.c_str(), file.c_str()) == 0) {
+    return Done{};
+  }
+  const Status failed = cannot("write", file.string());
+  (void)::unlink(hidden.c_str());
+  return failed;
+}
+
+}  // namespace
+
+bool is_drop_in(std::string_view path, std::string_view folder) {
+  if (!path.starts_with(folder) || !path.ends_with(".toml")) return false;
+  const std::string_view name = path.substr(folder.size());
+  return name.find('/') == std::string_view::npos && !is_leftover(name);
+}
+
+Result<std::string> read_limited(const fs::path& file, std::size_t limit) {
+  Result<std::string> text = read_path(file, limit, Pipes::refused);
+  if (text) return text;
+  const bool lacks_node = text.error().code == Code::io && file.filename() == config_file;
+  return fail(
+      Code::configuration,
+      text.error().message + (lacks_node ? "; `quorate-node init` makes a node's directory" : ""));
+}
+
+Result<Texts> read_policy_texts(const fs::path& directory, const Changes& trial,
+                                std::vector<std::string>& warnings) {
+  Reading reading{directory, trial, warnings};
+  std::error_code failed;
+  if (!trial.contains(policy_file) && (fs::exists(directory / policy_file, failed) || failed)) {
+    QUORATE_TRY(reading.texts[policy_file],
+                read_limited(directory / policy_file, settings::file_limit));
+  }
+  QUORATE_CHECK(read_drop_ins(policy_folder, settings::file_limit, reading));
+  QUORATE_TRY(bool has_people, read_drop_ins(people_folder, person_file_limit, reading));
+  for (const auto& [path, text] : trial) {
+    if (!text) continue;
+    const bool is_person = is_drop_in(path, people_folder);
+    has_people = has_people || is_person;
+    if (is_person || path == policy_file || is_drop_in(path, policy_folder))
+      reading.texts[path] = *text;
+  }
+  if (has_people) reading.texts[people_folder] = "";
+  return std::move(reading.texts);
+}
+
+Status write(const fs::path& directory, const Changes& changes) {
+  for (const auto& [path, text] : changes) {
+    if (!stays_inside(path) || path.find('\0') != std::string::npos)
+      return fail(Code::io, "`" + printable(path) + "` is not a file in " + directory.string());
+  }
+  std::set<fs::path> touched;
+  for (const auto& [path, text] : changes) {
+    const fs::path file = directory / path;
+    const fs::path folder = file.parent_path();
+    if (!text) {
+      if (::unlink(file.c_str()) == 0) {
+        touched.insert(folder);
+      } else if (errno != ENOENT) {
+        return cannot("remove", file.string());
+      }
+      continue;
+    }
+    if (folder != directory && ::mkdir(folder.c_str(), 0755) == 0) touched.insert(directory);
+    QUORATE_CHECK(replace_file(file, *text));
+    touched.insert(folder);
+  }
+  for (const fs::path& folder : touched) QUORATE_CHECK(sync_folder(folder));
+  return Done{};
+}
+
+using nlohmann::json;
+
+namespace {
+
+constexpr std::size_t report_limit = std::size_t{64} * 1024;
+constexpr std::size_t error_limit = 4096;
+
+// proc(5). The second field is the program's name in parentheses, which may hold blanks.
+std::optional<std::uint64_t> start_of(const std::string& process) {
+  constexpr std::size_t start_field = 19;  // counted from the state, which follows the name
+  const Result<std::string> text = read_path("/proc/" + process + "/stat", 4096, Pipes::refused);
+  const std::size_t name_end = text ? text->rfind(") ") : std::string::npos;
+  if (name_end == std::string::npos) return std::nullopt;
+  const auto fields = split(std::string_view(*text).substr(name_end + 2), ' ');
+  if (fields.size() <= start_field || fields[0] == "Z" || fields[0] == "X") return std::nullopt;
+  return whole_number(fields[start_field]);
+}
+
+}  // namespace
+
+Process this_process() { return {::getpid(), start_of("self").value_or(0)}; }
+
+bool is_running(const Process& process) {
+  return process.id > 0 && start_of(std::to_string(process.id)) == process.start_ticks;
+}
+
+std::string format(const ReloadReport& report) {
+  const json out = {{"pid", report.process.id},
+                    {"start_ticks", report.process.start_ticks},
+                    {"count", report.count},
+                    {"at_ms", report.at_ms},
+                    {"digest", to_hex(report.digest)},
+                    {"error", report.error.substr(0, error_limit)},
+                    {"needs_restart", report.needs_restart}};
+  // An error may quote a file that is not UTF-8.
+  return out.dump(-1, ' ', false, json::error_handler_t::replace) + "\n";
+}
+
+Result<ReloadReport> parse_reload_report(std::string_view text) {
+  const json in = json::parse(unless_too_deep(text), nullptr, false);
+  const auto wrong = [] { return fail(Code::malformed, "not a node's report of a reload"); };
+  if (!in.is_object()) return wrong();
+  const auto field = [&](const char* key) { return in.value(key, json()); };
+  for (const char* key : {"pid", "start_ticks", "count", "at_ms"}) {
+    if (!field(key).is_number_unsigned()) return wrong();
+  }
+  if (!field("digest").is_string() || !field("error").is_string() ||
+      !field("needs_restart").is_array() ||
+      field("pid").get<std::uint64_t>() > std::uint64_t{std::numeric_limits<pid_t>::max()}) {
+    return wrong();
+  }
+  ReloadReport report;
+  report.process = {field("pid").get<std::int64_t>(), field("start_ticks").get<std::uint64_t>()};
+  report.count = field("count").get<std::uint64_t>();
+  report.at_ms = field("at_ms").get<std::uint64_t>();
+  QUORATE_TRY(report.digest, from_hex_exactly<32>(field("digest").get<std::string>()));
+  report.error = field("error").get<std::string>();
+  for (const json& key : in.at("needs_restart")) {
+    if (!key.is_string()) return wrong();
+    report.needs_restart.push_back(key.get<std::string>());
+  }
+  return report;
+}
+
+Status write_reload_report(const std::filesystem::path& directory, const ReloadReport& report) {
+  return write(directory, {{reload_report_file, format(report)}});
+}
+
+Result<std::optional<ReloadReport>> read_reload_report(const std::filesystem::path& directory) {
+  const std::filesystem::path file = directory / reload_report_file;
+  std::error_code failed;
+  if (!std::filesystem::exists(file, failed) && !failed) return {};
+  QUORATE_TRY(const std::string text, read_path(file, report_limit, Pipes::refused));
+  Result<ReloadReport> report = parse_reload_report(text);
+  if (!report) return fail(Code::malformed, file.string() + ": " + report.error().message);
+  return std::optional(*std::move(report));
 }
 
 }  // namespace quorate::folder

@@ -5,12 +5,12 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/joined.h"
 #include "platform/text/settings.h"
+#include "platform/text/strings.h"
 #include "platform/text/utf8.h"
-#include "proto/encoding/reader.h"
+#include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"
-#include "proto/wire/person_card.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::folder {
 

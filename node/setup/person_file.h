@@ -17,7 +17,7 @@
 #include <string_view>
 
 #include "crypto/base/result.h"
-#include "node/config/person_file.h"
+#include "node/config/people.h"
 
 namespace quorate::folder {
 

@@ -3,8 +3,7 @@
 #include "crypto/base/invariant.h"
 #include "node/store/exactly.h"
 #include "node/store/read_rows.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::store {
 namespace {
@@ -191,6 +190,157 @@ Status Ceremonies::put(const CeremonyRow& row) {
     query.bind_null(13).bind_null(14);
   }
   return query.run();
+}
+
+Result<std::vector<MarkRow>> Marks::all(Mark mark) {
+  QUORATE_TRY(
+      Query query,
+      database_.query("SELECT ceremony, root, number FROM mark WHERE mark = ?1 ORDER BY ceremony"));
+  query.bind(1, static_cast<std::int64_t>(mark));
+  return read_rows<MarkRow>(query, [&](const Query& row) -> Result<MarkRow> {
+    QUORATE_TRY(const layout::Hash ceremony, exactly<32>(row.blob(0)));
+    return MarkRow{mark, ceremony, row.text(1), static_cast<std::uint64_t>(row.integer(2))};
+  });
+}
+
+Result<std::vector<MarkRow>> Marks::of_root(Mark mark, const std::string& root) {
+  QUORATE_TRY(std::vector<MarkRow> rows, all(mark));
+  std::erase_if(rows, [&](const MarkRow& row) { return row.root != root; });
+  return rows;
+}
+
+Result<bool> Marks::has(Mark mark, const layout::Hash& ceremony) {
+  QUORATE_TRY(Query query, database_.query("SELECT 1 FROM mark WHERE mark = ?1 AND ceremony = ?2"));
+  return query.bind(1, static_cast<std::int64_t>(mark)).bind(2, ceremony).step();
+}
+
+Status Marks::put(const MarkRow& row) {
+  QUORATE_TRY(Query query, database_.query("INSERT INTO mark (mark, ceremony, root, number)"
+                                           " VALUES (?1, ?2, ?3, ?4) ON CONFLICT (mark, ceremony)"
+                                           " DO UPDATE SET root = ?3, number = ?4"));
+  query.bind(1, static_cast<std::int64_t>(row.mark)).bind(2, row.ceremony).bind(3, row.root);
+  return query.bind(4, static_cast<std::int64_t>(row.number)).run();
+}
+
+Status Marks::remove(Mark mark, const layout::Hash& ceremony) {
+  QUORATE_TRY(Query query, database_.query("DELETE FROM mark WHERE mark = ?1 AND ceremony = ?2"));
+  return query.bind(1, static_cast<std::int64_t>(mark)).bind(2, ceremony).run();
+}
+
+Status Consents::put(const layout::Hash& id, const std::vector<Consent>& consents) {
+  QUORATE_TRY(Query before, database_.query("DELETE FROM consent WHERE id = ?1"));
+  QUORATE_CHECK(before.bind(1, id).run());
+  std::int64_t place = 0;
+  for (const Consent& consent : consents) {
+    QUORATE_TRY(Query query,
+                database_.query("INSERT INTO consent (id, place, role, person, signature)"
+                                " VALUES (?1, ?2, ?3, ?4, ?5)"));
+    query.bind(1, id).bind(2, place++).bind(3, static_cast<std::int64_t>(consent.role));
+    QUORATE_CHECK(query.bind(4, consent.person).bind(5, consent.signature).run());
+  }
+  return Done{};
+}
+
+Result<std::vector<Bytes>> Consents::administrators(const layout::Hash& id) {
+  QUORATE_TRY(
+      Query query,
+      database_.query("SELECT signature FROM consent WHERE id = ?1 AND role = 1 ORDER BY place"));
+  return read_rows<Bytes>(query.bind(1, id),
+                          [](const Query& row) -> Result<Bytes> { return row.blob(0); });
+}
+
+Result<std::vector<WaitingRow>> Consents::waiting() {
+  QUORATE_TRY(Query query, database_.query("SELECT id, what, root, body, not_after, rejected"
+                                           " FROM waiting ORDER BY not_after, id"));
+  return read_rows<WaitingRow>(query, [](const Query& row) -> Result<WaitingRow> {
+    QUORATE_TRY(const layout::Hash id, exactly<32>(row.blob(0)));
+    return WaitingRow{id,
+                      row.text(1),
+                      row.text(2),
+                      row.blob(3),
+                      static_cast<std::uint64_t>(row.integer(4)),
+                      row.integer(5) != 0};
+  });
+}
+
+Result<std::optional<WaitingRow>> Consents::waiting(const layout::Hash& id) {
+  QUORATE_TRY(std::vector<WaitingRow> rows, waiting());
+  for (WaitingRow& row : rows) {
+    if (row.id == id) return std::optional(std::move(row));
+  }
+  return std::optional<WaitingRow>();
+}
+
+Status Consents::put(const WaitingRow& row) {
+  QUORATE_TRY(Query query,
+              database_.query(
+                  "INSERT INTO waiting (id, what, root, body, not_after, rejected)"
+                  " VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON CONFLICT (id)"
+                  " DO UPDATE SET what = ?2, root = ?3, body = ?4, not_after = ?5, rejected = ?6"));
+  query.bind(1, row.id).bind(2, row.what).bind(3, row.root).bind(4, row.body);
+  query.bind(5, static_cast<std::int64_t>(row.not_after));
+  return query.bind(6, static_cast<std::int64_t>(row.is_rejected)).run();
+}
+
+Status Consents::forget_waiting(const layout::Hash& id) {
+  QUORATE_TRY(Query query, database_.query("DELETE FROM waiting WHERE id = ?1"));
+  QUORATE_CHECK(query.bind(1, id).run());
+  return put(id, {});
+}
+
+Result<std::vector<HandOverRow>> HandOvers::of_root(const ByteArray<32>& root_id) {
+  QUORATE_TRY(Query query,
+              database_.query("SELECT transcript, epoch, proposal, since, state FROM handover"
+                              " WHERE root_id = ?1 ORDER BY epoch DESC, transcript"));
+  return read_rows<HandOverRow>(
+      query.bind(1, root_id), [&](const Query& row) -> Result<HandOverRow> {
+        QUORATE_TRY(const ByteArray<32> transcript, exactly<32>(row.blob(0)));
+        if (row.integer(4) < 0 || row.integer(4) > static_cast<int>(HandOverRow::State::done))
+          return fail(Code::io, "a stored hand-over is damaged");
+        return HandOverRow{root_id,
+                           transcript,
+                           static_cast<std::uint64_t>(row.integer(1)),
+                           row.blob(2),
+                           static_cast<std::uint64_t>(row.integer(3)),
+                           static_cast<HandOverRow::State>(row.integer(4))};
+      });
+}
+
+Status HandOvers::put(const HandOverRow& row) {
+  QUORATE_TRY(
+      Query query,
+      database_.query("INSERT INTO handover (root_id, transcript, epoch, proposal, since, state)"
+                      " VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON CONFLICT DO NOTHING"));
+  query.bind(1, row.root_id).bind(2, row.transcript).bind(3, static_cast<std::int64_t>(row.epoch));
+  query.bind(4, row.proposal).bind(5, static_cast<std::int64_t>(row.since_s));
+  return query.bind(6, static_cast<std::int64_t>(row.state)).run();
+}
+
+Status HandOvers::end_waiting(const ByteArray<32>& root_id, std::uint64_t epoch,
+                              HandOverRow::State state) {
+  QUORATE_TRY(Query query, database_.query("UPDATE handover SET state = ?3"
+                                           " WHERE root_id = ?1 AND epoch <= ?2 AND state = 1"));
+  query.bind(1, root_id).bind(2, static_cast<std::int64_t>(epoch));
+  return query.bind(3, static_cast<std::int64_t>(state)).run();
+}
+
+Result<std::vector<RetirementRow>> Retirements::of_root(const ByteArray<32>& root_id) {
+  QUORATE_TRY(
+      Query query,
+      database_.query("SELECT body, ends, done FROM retirement WHERE root_id = ?1 ORDER BY body"));
+  return read_rows<RetirementRow>(
+      query.bind(1, root_id), [&](const Query& row) -> Result<RetirementRow> {
+        return RetirementRow{root_id, row.blob(0), static_cast<std::uint64_t>(row.integer(1)),
+                             row.integer(2) != 0};
+      });
+}
+
+Status Retirements::put(const RetirementRow& row) {
+  QUORATE_TRY(Query query, database_.query("INSERT INTO retirement (root_id, body, ends, done)"
+                                           " VALUES (?1, ?2, ?3, ?4) ON CONFLICT (root_id, body)"
+                                           " DO UPDATE SET ends = ?3, done = ?4"));
+  query.bind(1, row.root_id).bind(2, row.body).bind(3, static_cast<std::int64_t>(row.ends));
+  return query.bind(4, static_cast<std::int64_t>(row.is_done)).run();
 }
 
 }  // namespace quorate::store

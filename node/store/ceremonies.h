@@ -79,4 +79,133 @@ class Ceremonies {
   Database& database_;
 };
 
+// What a node notes of a ceremony beside its state. A table of its own: that of ceremonies keeps the
+// text that older releases compare. What writes does so inside a transaction of the caller's.
+
+// Numbers stand in the database.
+enum class Mark : std::uint8_t {
+  receive_key_to_destroy = 1,
+  share_key_to_destroy = 2,
+  // The token may hold a share key of it that this database knows nothing of. `number`: the epoch.
+  share_key_unknown = 3,
+  forgotten = 4,  // certified with a confirm that is not remembered. `number`: the epoch
+  spoiled = 5,    // confirmed here, and then shown why nobody honest completes it
+  timed = 6,      // a refresh without administrators. `number`: its not_after
+  // The node had its share of an epoch until it left that. `ceremony`: the epoch's transcript.
+  held_to_the_end = 7,
+};
+
+struct MarkRow {
+  Mark mark;
+  layout::Hash ceremony;
+  std::string root;
+  std::uint64_t number = 0;
+};
+
+class Marks {
+ public:
+  explicit Marks(Database& database) : database_(database) {}
+
+  [[nodiscard]] Result<std::vector<MarkRow>> all(Mark mark);
+  [[nodiscard]] Result<std::vector<MarkRow>> of_root(Mark mark, const std::string& root);
+  [[nodiscard]] Result<bool> has(Mark mark, const layout::Hash& ceremony);
+  [[nodiscard]] Status put(const MarkRow& row);
+  [[nodiscard]] Status remove(Mark mark, const layout::Hash& ceremony);
+
+ private:
+  Database& database_;
+};
+
+// Who agreed to a proposal or a retirement, and what still waits for the node's operator. What
+// writes does so inside a transaction of the caller's.
+
+struct Consent {
+  enum class Role : std::uint8_t { administrator = 1, operator_ = 2 };  // as in the database
+  Role role;
+  std::string person;  // empty: an administrator of other nodes
+  Bytes signature;     // SSHSIG blob
+};
+
+struct WaitingRow {
+  layout::Hash id{};
+  std::string what;  // reshare, import, retire, drill
+  std::string root;
+  Bytes body;  // the proposal, or the retirement
+  std::uint64_t not_after = 0;
+  bool is_rejected = false;
+};
+
+class Consents {
+ public:
+  explicit Consents(Database& database) : database_(database) {}
+
+  // In the place of those before.
+  [[nodiscard]] Status put(const layout::Hash& id, const std::vector<Consent>& consents);
+  [[nodiscard]] Result<std::vector<Bytes>> administrators(const layout::Hash& id);
+
+  [[nodiscard]] Result<std::vector<WaitingRow>> waiting();  // the rejected ones too
+  [[nodiscard]] Result<std::optional<WaitingRow>> waiting(const layout::Hash& id);
+  [[nodiscard]] Status put(const WaitingRow& row);
+  // With its consents.
+  [[nodiscard]] Status forget_waiting(const layout::Hash& id);
+
+ private:
+  Database& database_;
+};
+
+// The reshares with a hand-over that this node has seen certified, and whether it waits for one.
+
+struct HandOverRow {
+  // Numbers stand in the database.
+  enum class State : std::uint8_t {
+    none = 0,  // the node is no member of that epoch, or a reshare without hand-over has followed
+    waiting = 1,
+    done = 2,
+  };
+  ByteArray<32> root_id{};
+  ByteArray<32> transcript{};
+  std::uint64_t epoch = 0;  // that the reshare began
+  Bytes proposal;
+  std::uint64_t since_s = 0;
+  State state = State::none;
+};
+
+class HandOvers {
+ public:
+  explicit HandOvers(Database& database) : database_(database) {}
+
+  // Newest first.
+  [[nodiscard]] Result<std::vector<HandOverRow>> of_root(const ByteArray<32>& root_id);
+  // These two inside a transaction of the caller's. A row that is there stays as it is.
+  [[nodiscard]] Status put(const HandOverRow& row);
+  // Gives all that wait, up to this epoch, another state.
+  [[nodiscard]] Status end_waiting(const ByteArray<32>& root_id, std::uint64_t epoch,
+                                   HandOverRow::State state);
+
+ private:
+  Database& database_;
+};
+
+// The retirements, drills and take-backs that a node has taken. None is ever forgotten: shown again,
+// it must end nothing.
+
+struct RetirementRow {
+  ByteArray<32> root_id{};
+  Bytes body;
+  std::uint64_t ends = 0;  // unix seconds
+  bool is_done = false;    // the root is retired by it
+};
+
+class Retirements {
+ public:
+  explicit Retirements(Database& database) : database_(database) {}
+
+  [[nodiscard]] Result<std::vector<RetirementRow>> of_root(const ByteArray<32>& root_id);
+  // Inserts, or writes over the row of the same body. Inside a transaction of the caller's.
+  [[nodiscard]] Status put(const RetirementRow& row);
+
+ private:
+  Database& database_;
+};
+
 }  // namespace quorate::store

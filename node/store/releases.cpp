@@ -1,7 +1,7 @@
 #include "node/store/releases.h"
 
+#include "node/store/erasable_texts.h"
 #include "node/store/pages.h"
-#include "node/store/texts.h"
 #include "proto/encoding/labelled.h"
 
 namespace quorate::store {

@@ -4,11 +4,11 @@
 #include <array>
 
 #include "crypto/base/invariant.h"
-#include "node/store/postgres_schema.h"
+#include "node/store/exactly.h"
 #include "node/store/tables.h"
-#include "platform/sql/generations.h"
-#include "platform/sql/server.h"
+#include "platform/sql/files.h"
 #include "platform/sql/sqlite.h"
+#include "proto/ledger/record.h"
 
 namespace quorate::store {
 namespace {
@@ -438,6 +438,57 @@ Status Store::put_fact(std::string_view name, ByteView value) {
   QUORATE_TRY(Query query, database_->query("INSERT INTO fact (name, value) VALUES (?1, ?2)"
                                             " ON CONFLICT (name) DO UPDATE SET value = ?2"));
   return query.bind(1, name).bind(2, value).run();
+}
+
+Result<std::optional<std::uint64_t>> Horizon::time_ms() {
+  QUORATE_TRY(Query query, database_.query("SELECT value FROM fact WHERE name = 'horizon'"));
+  QUORATE_TRY(const bool has_row, query.step());
+  if (!has_row) return std::optional<std::uint64_t>();
+  QUORATE_TRY(const ByteArray<8> big_endian, exactly<8>(query.blob(0)));
+  std::uint64_t time = 0;
+  for (const std::uint8_t byte : big_endian) time = time << 8 | byte;
+  return std::optional(time);
+}
+
+Status Horizon::begin_at(std::uint64_t at_ms) {
+  QUORATE_TRY(const std::optional<std::uint64_t> before, time_ms());
+  // An empty ledger has no last record, and its node has forgotten nothing.
+  if (at_ms <= before.value_or(0)) return Done{};
+  return put(at_ms);
+}
+
+Status Horizon::put(std::uint64_t at_ms) {
+  ByteArray<8> big_endian{};
+  for (std::size_t i = big_endian.size(); i-- > 0; at_ms >>= 8)
+    big_endian[i] = static_cast<std::uint8_t>(at_ms);
+  QUORATE_TRY(Query query, database_.query("INSERT INTO fact (name, value) VALUES ('horizon', ?1)"
+                                           " ON CONFLICT (name) DO UPDATE SET value = ?1"));
+  return query.bind(1, big_endian).run();
+}
+
+// From the leaves, since stored answers are pruned. The newest of them are never in the archive.
+Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t most) {
+  constexpr int most_leaves = 8192;
+  constexpr int leaves_of_page = 256;
+  QUORATE_TRY(Query query, store.database().query("SELECT number, data FROM leaf WHERE number < ?1"
+                                                  " ORDER BY number DESC LIMIT ?2"));
+  query.bind(2, std::int64_t{leaves_of_page});
+  std::vector<Bytes> records;
+  std::int64_t below = INT64_MAX;
+  for (int read = 0; read < most_leaves && records.size() < most; ++read) {
+    if (read % leaves_of_page == 0) {
+      query.reset();
+      query.bind(1, below);
+    }
+    QUORATE_TRY(const bool has_row, query.step());
+    if (!has_row) break;
+    below = query.integer(0);
+    auto leaf = record::decode_leaf(query.view(1));
+    if (leaf && std::holds_alternative<record::Verdict>(leaf->record.body))
+      records.push_back(std::move(leaf->record_bytes));
+  }
+  std::ranges::reverse(records);
+  return records;
 }
 
 }  // namespace quorate::store

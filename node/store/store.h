@@ -9,22 +9,21 @@
 
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <vector>
 
+#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "node/store/buckets.h"
 #include "node/store/ceremonies.h"
-#include "node/store/consents.h"
-#include "node/store/handovers.h"
-#include "node/store/marks.h"
+#include "node/store/erasable_texts.h"
+#include "node/store/rate_limit_buckets.h"
 #include "node/store/releases.h"
-#include "node/store/retirements.h"
 #include "node/store/roots.h"
-#include "node/store/texts.h"
 #include "node/store/verdicts.h"
 #include "platform/sql/database.h"
 
@@ -132,5 +131,31 @@ class Store {
   Verdicts verdicts_;
   Buckets buckets_;
 };
+
+// The time by which the node prunes, erases and archives (node/ledger/maintenance.h says how it moves).
+// It is stored in the transaction that deletes by it, so a node always knows up to when it may have
+// forgotten requests.
+//
+// It is a row of `fact`, which older releases ignore. A downgrade leaves it there: what was pruned
+// is still gone after the next upgrade. What writes does so inside a transaction of the caller's.
+
+class Horizon {
+ public:
+  explicit Horizon(Database& database) : database_(database) {}
+
+  // Unix time. None before the first start.
+  [[nodiscard]] Result<std::optional<std::uint64_t>> time_ms();
+  // For the migration, with the time by which it left rows behind. Never lowers the horizon.
+  [[nodiscard]] Status begin_at(std::uint64_t at_ms);
+  [[nodiscard]] Status put(std::uint64_t at_ms);
+
+ private:
+  Database& database_;
+};
+
+// The last things that a node decided, for its status page.
+
+// The records of the newest verdicts, the oldest of them first. `io`.
+[[nodiscard]] Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t most);
 
 }  // namespace quorate::store

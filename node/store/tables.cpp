@@ -1,5 +1,9 @@
 #include "node/store/tables.h"
 
+#include <map>
+
+#include "crypto/base/printable.h"
+
 namespace quorate::store {
 namespace {
 
@@ -124,6 +128,189 @@ std::vector<Table> tables_of_the_roots() {
 }
 // clang-format on
 
+// The same tables as in a file. Texts are bytea, so that they sort by their bytes whatever the server's
+// locale, and may have any. There is no sequence: a row's number is one above the highest.
+//
+// An entry of an index has at most 2,700 bytes. The longest keys are released names (about 1,000) and
+// the names of buckets (a profile's name, and a person's or a host's).
+constexpr const char* schema_on_postgres =
+    R"(
+CREATE TABLE layout (number bigint PRIMARY KEY);
+CREATE TABLE fact (name bytea PRIMARY KEY, value bytea NOT NULL);
+
+CREATE TABLE leaf (number bigint PRIMARY KEY, data bytea NOT NULL);
+CREATE TABLE subtree (number bigint PRIMARY KEY, hash bytea NOT NULL);
+CREATE TABLE checkpoint (number bigint PRIMARY KEY CHECK (number = 1), note bytea NOT NULL);
+CREATE TABLE cosigned (identity bytea PRIMARY KEY, origin bytea NOT NULL, note bytea NOT NULL);
+CREATE TABLE segment (number bigint PRIMARY KEY, level bigint NOT NULL, erased bigint NOT NULL);
+
+CREATE TABLE asked (
+  not_after bigint, request bigint, leaf bigint, PRIMARY KEY (not_after, request, leaf));
+CREATE TABLE answer (
+  leaf bigint PRIMARY KEY, stands_until bigint NOT NULL, person bytea NOT NULL,
+  policy_file bytea NOT NULL, lists bytea NOT NULL, reason_salt bytea NOT NULL,
+  listed bytea NOT NULL, proof bytea NOT NULL);
+CREATE TABLE spent_nonce (made bigint, hiding bytea, PRIMARY KEY (made, hiding));
+CREATE TABLE pruned (number bigint PRIMARY KEY CHECK (number = 1), leaf bigint NOT NULL);
+CREATE TABLE serial (
+  root_id bytea, serial bigint, request_id bytea NOT NULL, PRIMARY KEY (root_id, serial));
+CREATE TABLE live (
+  valid_before bigint, leaf bigint, serial bigint NOT NULL, root_id bytea NOT NULL,
+  PRIMARY KEY (valid_before, leaf));
+CREATE INDEX live_by_serial ON live (root_id, serial);
+CREATE TABLE bucket (
+  name bytea PRIMARY KEY, owed bigint NOT NULL, seconds bigint NOT NULL,
+  updated_ms bigint NOT NULL, full_ms bigint NOT NULL);
+CREATE INDEX bucket_by_full ON bucket (full_ms);
+
+CREATE TABLE text (leaf bigint PRIMARY KEY, request_id bytea NOT NULL, texts bytea NOT NULL);
+CREATE TABLE shared_text (
+  number bigint PRIMARY KEY, hash bytea NOT NULL UNIQUE, since bigint NOT NULL, until bigint,
+  salt bytea NOT NULL, text bytea NOT NULL);
+CREATE TABLE found (run bigint, id bigint, leaf bigint, PRIMARY KEY (run, id, leaf));
+CREATE TABLE text_mark (mark bigint PRIMARY KEY, leaf bigint NOT NULL);
+
+CREATE TABLE verdict (
+  number bigint PRIMARY KEY, request_id bytea NOT NULL, person bytea NOT NULL,
+  decision bigint NOT NULL, code bigint NOT NULL, profile bytea NOT NULL,
+  revocation bigint NOT NULL, policy_file bytea NOT NULL, record bytea NOT NULL,
+  signature bytea NOT NULL, reason_salt bytea NOT NULL, leaf bigint NOT NULL UNIQUE,
+  lists bytea NOT NULL, stands_until bigint NOT NULL, vouched bytea NOT NULL);
+CREATE TABLE listed (
+  request_id bytea, evidence bytea, vouched bytea NOT NULL, PRIMARY KEY (request_id, evidence));
+CREATE TABLE veiled (veil bytea PRIMARY KEY, salt bytea NOT NULL, text bytea NOT NULL);
+CREATE TABLE spent (hiding bytea PRIMARY KEY);
+
+CREATE TABLE ceremony (
+  number bigint PRIMARY KEY, id bytea NOT NULL UNIQUE, proposal bytea NOT NULL,
+  root bytea NOT NULL, not_after bigint NOT NULL, state bigint NOT NULL, hello bytea NOT NULL,
+  receive_keys bytea NOT NULL, hellos bytea NOT NULL, deal bytea NOT NULL, deals bytea NOT NULL,
+  answer bytea NOT NULL, record bytea NOT NULL, candidate_key bytea, candidate bytea,
+  confirms bytea NOT NULL);
+CREATE INDEX ceremony_by_state ON ceremony (state, root);
+CREATE INDEX ceremony_by_transcript ON ceremony (substr(record, length(record) - 31));
+CREATE TABLE root (
+  name bytea PRIMARY KEY, root_id bytea NOT NULL UNIQUE, ceremony bytea NOT NULL,
+  record bytea NOT NULL, share_key bytea, share bytea);
+CREATE TABLE consent (
+  id bytea, place bigint, role bigint NOT NULL, person bytea NOT NULL, signature bytea NOT NULL,
+  PRIMARY KEY (id, place));
+CREATE TABLE waiting (
+  id bytea PRIMARY KEY, what bytea NOT NULL, root bytea NOT NULL, body bytea NOT NULL,
+  not_after bigint NOT NULL, rejected bigint NOT NULL);
+CREATE TABLE mark (
+  mark bigint, ceremony bytea, root bytea NOT NULL, number bigint NOT NULL,
+  PRIMARY KEY (mark, ceremony));
+CREATE TABLE retirement (
+  root_id bytea, body bytea, ends bigint NOT NULL, done bigint NOT NULL,
+  PRIMARY KEY (root_id, body));
+CREATE TABLE seen_client (
+  root_id bytea, why bigint, identity bytea, period bigint NOT NULL, time bigint NOT NULL,
+  PRIMARY KEY (root_id, why, identity));
+CREATE TABLE handover (
+  root_id bytea, transcript bytea, epoch bigint NOT NULL, proposal bytea NOT NULL,
+  since bigint NOT NULL, state bigint NOT NULL, PRIMARY KEY (root_id, transcript));
+
+CREATE TABLE released (
+  root_id bytea, name bytea, content bytea NOT NULL, since bigint NOT NULL,
+  PRIMARY KEY (root_id, name));
+CREATE TABLE kept_statement (
+  request_id bytea PRIMARY KEY, first bytea NOT NULL, statement bytea NOT NULL);
+CREATE TABLE root_certificate (root_id bytea PRIMARY KEY, certificate bytea NOT NULL);
+CREATE TABLE server_certificate (
+  root_id bytea, name bytea, request_id bytea NOT NULL, valid_after bigint NOT NULL,
+  valid_before bigint NOT NULL, PRIMARY KEY (root_id, name));
+CREATE INDEX server_certificate_by_end ON server_certificate (root_id, valid_before);
+CREATE TABLE letter (
+  rowid bigint PRIMARY KEY, id bytea NOT NULL UNIQUE, not_after bigint NOT NULL,
+  notes bytea NOT NULL, request bytea NOT NULL);
+CREATE TABLE node_card (rowid bigint PRIMARY KEY, body bytea NOT NULL, signature bytea NOT NULL);
+
+CREATE TABLE holding_list (
+  root_id bytea, number bigint, document bytea, list bytea NOT NULL, issued bigint NOT NULL,
+  next_update bigint NOT NULL, payload bytea NOT NULL, signature bytea NOT NULL,
+  PRIMARY KEY (root_id, number, document));
+CREATE TABLE holding_list_kept (
+  root_id bytea, number bigint NOT NULL, document bytea, list bytea NOT NULL,
+  issued bigint NOT NULL, next_update bigint NOT NULL, payload bytea NOT NULL,
+  signature bytea NOT NULL, PRIMARY KEY (root_id, document));
+CREATE TABLE holding_list_name (root_id bytea PRIMARY KEY, list bytea NOT NULL);
+CREATE TABLE holding_list_approved (
+  root_id bytea, number bigint, document bytea NOT NULL, issued bigint NOT NULL,
+  PRIMARY KEY (root_id, number));
+CREATE TABLE holding_list_freed (root_id bytea PRIMARY KEY, number bigint NOT NULL);
+CREATE TABLE holding_entry (
+  root_id bytea, type bigint, value bytea, until bigint NOT NULL, listed bigint NOT NULL,
+  PRIMARY KEY (root_id, type, value));
+CREATE TABLE holding_batch (hash bytea PRIMARY KEY, batch bytea NOT NULL);
+CREATE TABLE holding_heeded (
+  root_id bytea PRIMARY KEY, key bytea NOT NULL, forgotten bigint NOT NULL);
+CREATE TABLE holding_bundle (
+  version bigint PRIMARY KEY, hash bytea NOT NULL, expires bigint NOT NULL, list bytea NOT NULL,
+  list_root bytea NOT NULL, payload bytea NOT NULL, signatures bytea NOT NULL);
+CREATE TABLE holding_bundle_approved (version bigint PRIMARY KEY, hash bytea NOT NULL);
+CREATE TABLE holding_bundle_split (
+  version bigint PRIMARY KEY, hash bytea NOT NULL, payload bytea NOT NULL,
+  signatures bytea NOT NULL);
+CREATE TABLE holding_bundle_trusted (one bigint PRIMARY KEY CHECK (one = 1), hash bytea NOT NULL);
+)"
+    // Hashes, signatures and sealed keys don't shrink, so the server need not try. And a verdict's texts
+    // stay in their row while that fits a page: a second table would double their writes.
+    R"(
+ALTER TABLE leaf ALTER data SET STORAGE EXTERNAL;
+ALTER TABLE answer ALTER listed SET STORAGE EXTERNAL, ALTER proof SET STORAGE EXTERNAL;
+ALTER TABLE text ALTER texts SET STORAGE EXTERNAL, SET (toast_tuple_target = 8160);
+ALTER TABLE root ALTER record SET STORAGE EXTERNAL, ALTER share SET STORAGE EXTERNAL;
+ALTER TABLE ceremony
+  ALTER hello SET STORAGE EXTERNAL, ALTER receive_keys SET STORAGE EXTERNAL,
+  ALTER hellos SET STORAGE EXTERNAL, ALTER deal SET STORAGE EXTERNAL,
+  ALTER deals SET STORAGE EXTERNAL, ALTER answer SET STORAGE EXTERNAL,
+  ALTER record SET STORAGE EXTERNAL, ALTER candidate SET STORAGE EXTERNAL,
+  ALTER confirms SET STORAGE EXTERNAL;
+)"
+    // ANALYZE keeps samples of a column in pg_statistic, where they would outlast their erasure.
+    R"(
+ALTER TABLE text ALTER texts SET STATISTICS 0;
+ALTER TABLE shared_text ALTER salt SET STATISTICS 0, ALTER text SET STATISTICS 0;
+ALTER TABLE veiled ALTER salt SET STATISTICS 0, ALTER text SET STATISTICS 0;
+ALTER TABLE answer ALTER person SET STATISTICS 0, ALTER reason_salt SET STATISTICS 0;
+ALTER TABLE verdict ALTER person SET STATISTICS 0, ALTER reason_salt SET STATISTICS 0;
+ALTER TABLE kept_statement ALTER statement SET STATISTICS 0;
+ALTER TABLE bucket ALTER name SET STATISTICS 0;
+ALTER TABLE letter ALTER notes SET STATISTICS 0, ALTER request SET STATISTICS 0;
+ALTER TABLE root ALTER share SET STATISTICS 0;
+ALTER TABLE ceremony ALTER receive_keys SET STATISTICS 0, ALTER candidate SET STATISTICS 0;
+)";
+
+struct TableOnServer {
+  bool is_logged = false;
+  std::map<std::string, std::string, std::less<>> types;  // by column
+};
+using TablesOnServer = std::map<std::string, TableOnServer, std::less<>>;
+
+Result<TablesOnServer> read_catalog(Database& database) {
+  QUORATE_TRY(Query query,
+              database.query("SELECT convert_to(relname, 'UTF8'), convert_to(attname, 'UTF8'),"
+                             " convert_to(format_type(atttypid, NULL), 'UTF8'),"
+                             " CASE relpersistence WHEN 'p' THEN 1 ELSE 0 END"
+                             " FROM pg_class JOIN pg_attribute ON attrelid = pg_class.oid"
+                             " WHERE relkind = 'r' AND attnum > 0 AND NOT attisdropped"
+                             " AND relnamespace <> CAST('pg_catalog' AS regnamespace)"
+                             " AND pg_table_is_visible(pg_class.oid)"));
+  TablesOnServer found;
+  for (;;) {
+    QUORATE_TRY(const bool has_row, query.step());
+    if (!has_row) return found;
+    TableOnServer& table = found[query.text(0)];
+    table.types[query.text(1)] = query.text(2);
+    table.is_logged = query.integer(3) == 1;
+  }
+}
+
+Unexpected<Error> changed_on_server(const Table& table, const std::string& how) {
+  return fail(Code::io, "the table " + std::string(table.name) + " of the database " + how);
+}
+
 }  // namespace
 
 std::span<const Table> all_tables() {
@@ -157,6 +344,43 @@ Result<std::set<std::string>> tables_in(Database& database) {
 Status add_tables_of_trust(Database& database) {
   if (database.dialect() == Dialect::postgres) return Done{};
   for (const char* table : tables_of_trust) QUORATE_CHECK(database.run(table));
+  return Done{};
+}
+
+const char* postgres_schema() { return schema_on_postgres; }
+
+Status check_right_to_make_tables(Database& database) {
+  QUORATE_TRY(
+      Query query,
+      database.query("SELECT convert_to(format('%I TO %I', coalesce(current_schema(), 'public'),"
+                     " current_user), 'UTF8')"
+                     " WHERE has_schema_privilege(current_schema(), 'CREATE') IS NOT TRUE"));
+  QUORATE_TRY(const bool lacks_right, query.step());
+  if (!lacks_right) return Done{};
+  return fail(Code::configuration,
+              "the node's role may not make tables in this database; as the schema's owner, run "
+              "there: GRANT USAGE, CREATE ON SCHEMA " +
+                  printable(query.text(0)));
+}
+
+Status check_postgres_tables(Database& database) {
+  QUORATE_TRY(const TablesOnServer found, read_catalog(database));
+  for (const Table& table : all_tables()) {
+    const auto there = found.find(table.name);
+    if (there == found.end())
+      return changed_on_server(table, "is missing; bring back the whole database");
+    if (!there->second.is_logged) {
+      return changed_on_server(table, "is unlogged, so a crash would empty it; run ALTER TABLE " +
+                                          std::string(table.name) + " SET LOGGED");
+    }
+    for (const Column& column : table.columns) {
+      const std::string type = column.type == Column::Type::integer ? "bigint" : "bytea";
+      const auto has = there->second.types.find(column.name);
+      if (has != there->second.types.end() && has->second == type) continue;
+      return changed_on_server(table, "was changed; it needs its column " +
+                                          std::string(column.name) + " " + type + " back");
+    }
+  }
   return Done{};
 }
 

@@ -130,7 +130,7 @@ class Verdicts {
   };
   [[nodiscard]] Result<bool> is_unanswered(std::int64_t leaf);
   [[nodiscard]] Result<std::vector<std::uint64_t>> query_leaves(const Asked& key);
-  // read_ahead.cpp. Both fill in the values of the keys that they are given.
+  // verdicts.cpp. Both fill in the values of the keys that they are given.
   [[nodiscard]] Status read_at_once(Known& known, Serials::Known& serials);
   [[nodiscard]] Status read_one_by_one(Known& known, Serials::Known& serials);
   // That each of these requests leads to the leaf at its place.

@@ -7,7 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "platform/text/joined.h"
+#include "platform/text/strings.h"
 
 namespace quorate::command_line {
 namespace {

@@ -1,10 +1,13 @@
 #include "platform/cli/help.h"
 
 #include <algorithm>
+#include <cctype>
+#include <nlohmann/json.hpp>
 #include <sstream>
+#include <string_view>
 #include <utility>
 
-#include <nlohmann/json.hpp>
+#include "platform/text/strings.h"
 
 namespace quorate::command_line {
 namespace {
@@ -98,6 +101,188 @@ nlohmann::json json_of(const Command& command) {
   return out;
 }
 
+// Text as it is: what roff takes for a sign of its own, or prints as a typographic one, by name.
+std::string plain(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    switch (c) {
+      case '\\': out += "\\e"; break;
+      case '-': out += "\\-"; break;
+      case '\'': out += "\\(aq"; break;
+      case '`': out += "\\(ga"; break;
+      case '^': out += "\\(ha"; break;
+      case '~': out += "\\(ti"; break;
+      default: out += c;
+    }
+  }
+  return out;
+}
+
+// A line of its own, which may begin with a dot: roff must not take it for a request.
+std::string line(std::string_view text) {
+  return (text.starts_with('.') ? "\\&" : "") + plain(text) + "\n";
+}
+
+std::string bold(std::string_view text) { return "\\fB" + plain(text) + "\\fR"; }
+std::string italic(std::string_view text) { return "\\fI" + plain(text) + "\\fR"; }
+
+std::string upper(std::string text) {
+  for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return text;
+}
+
+std::string sentence(std::string text) {
+  if (!text.empty() && std::string_view(".!?:").find(text.back()) == std::string_view::npos) {
+    text += '.';
+  }
+  return text;
+}
+
+// Lines that begin with blanks are examples, and stay as they are; all others are text that flows.
+std::string notes(const std::string& text) {
+  std::string out;
+  std::istringstream lines(text);
+  bool is_example = false;
+  bool is_new_paragraph = true;
+  for (std::string next; std::getline(lines, next);) {
+    const bool was_example = is_example;
+    is_example = next.starts_with("  ");
+    if (was_example && !is_example) out += ".EE\n";
+    if (next.empty()) {
+      is_new_paragraph = true;
+      continue;
+    }
+    if (is_example) {
+      if (!was_example) out += is_new_paragraph ? ".PP\n.EX\n" : ".EX\n";
+    } else if (is_new_paragraph || was_example || next == "Example:") {
+      out += ".PP\n";
+    }
+    is_new_paragraph = false;
+    out += line(next);
+  }
+  return out + (is_example ? ".EE\n" : "");
+}
+
+std::string entry(const Option& option) {
+  std::string out = ".TP\n";
+  std::string names;
+  const bool is_place = !option.names.front().starts_with('-');
+  for (const std::string& name : option.names) {
+    names += (names.empty() ? "" : ", ") + (is_place ? italic(name) : bold(name));
+  }
+  out += names;
+  if (!option.value.empty() && !is_place) out += " " + italic(option.value);
+  std::string what = sentence(option.what);
+  if (!option.choices.empty()) what += " One of: " + joined(option.choices) + ".";
+  if (!option.range.empty()) what += " Range: " + option.range + ".";
+  if (!option.usual.empty()) what += " Default: " + option.usual + ".";
+  if (option.is_required && !is_place) what += " Required.";
+  return out + "\n" + line(what);
+}
+
+std::string synopsis(const Command& command) {
+  std::string out;
+  for (const Option& option : command.options) {
+    if (option.is_required) out += " " + bold(option.names.back()) + " " + italic(option.value);
+  }
+  out += " [" + italic("OPTION") + "...]";
+  for (const Option& place : command.places) {
+    const std::string name = italic(place.names.front()) + (place.words > 1 ? "..." : "");
+    out += place.is_required ? " " + name : " [" + name + "]";
+  }
+  if (!command.commands.empty()) out += " " + italic("COMMAND");
+  return out;
+}
+
+std::string entries(const Command& command, std::string_view left_out = "") {
+  std::string out;
+  for (const Option& place : command.places) out += entry(place);
+  for (const Option& each : command.options) {
+    if (each.names.back() != left_out) out += entry(each);
+  }
+  return out;
+}
+
+std::string sections(const Command& parent, const std::string& path) {
+  std::string out;
+  for (const Command& command : parent.commands) {
+    const std::string name = path + " " + command.name;
+    if (command.commands.empty()) {
+      out += ".SS " + plain(name) + "\n" + bold(name) + synopsis(command) + "\n.PP\n" +
+             line(sentence(command.what)) + entries(command, "--help") + notes(command.notes);
+    }
+    out += sections(command, name);
+  }
+  return out;
+}
+
+// Text that flows, in lines that are short in the source too, as roff's own checkers want it.
+// Examples stay as they are.
+std::string folded(const std::string& page) {
+  constexpr std::size_t widest = 80;
+  std::string out;
+  std::istringstream lines(page);
+  bool is_example = false;
+  for (std::string rest; std::getline(lines, rest);) {
+    if (rest == ".EX" || rest == ".EE") is_example = rest == ".EX";
+    while (!is_example && !rest.starts_with('.') && rest.size() > widest) {
+      const std::size_t blank = rest.rfind(' ', widest);
+      if (blank == std::string::npos || blank == 0) break;
+      out += rest.substr(0, blank) + "\n";
+      rest.erase(0, blank + 1);
+      if (rest.starts_with('.') || rest.starts_with(' ')) rest.insert(0, "\\&");
+    }
+    out += rest + "\n";
+  }
+  return out;
+}
+
+// Where on the line the last word stands.
+struct Position {
+  const Command* command;
+  const Option* option = nullptr;  // whose value it is
+  std::size_t values = 0;          // that this option still takes
+  std::size_t place = 0;           // else: behind so many words that are no options
+};
+
+void step_over(Position& position, const std::string& word) {
+  if (word == "=") return;  // bash splits there
+  if (position.values > 0 && !word.starts_with("--")) {
+    --position.values;
+    return;
+  }
+  position.values = 0;
+  if (word.starts_with('-')) {
+    position.option = find_option(*position.command, word);
+    position.values = position.option == nullptr ? 0 : position.option->words;
+  } else if (const Command* below = find_command(*position.command, word)) {
+    position = {below};
+  } else {
+    ++position.place;
+  }
+}
+
+void add(std::vector<Candidate>& candidates, std::string_view begun, std::string text,
+         const std::string& what) {
+  if (text.starts_with(begun)) candidates.push_back({std::move(text), what});
+}
+
+std::optional<std::vector<Candidate>> values_of(const Option& option, std::string_view begun,
+                                                const std::string& before) {
+  if (option.choices.empty()) return std::nullopt;
+  std::vector<Candidate> out;
+  for (const std::string& choice : option.choices) add(out, begun, before + choice, "");
+  return out;
+}
+
+std::vector<Candidate> options_of(const Command& command, std::string_view begun) {
+  std::vector<Candidate> out;
+  for (const Option& option : command.options) {
+    for (const std::string& name : option.names) add(out, begun, name, option.what);
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string help_text(const Command& command, const std::string& name, Shown shown) {
@@ -114,5 +299,44 @@ std::string help_text(const Command& command, const std::string& name, Shown sho
 }
 
 std::string help_json(const Command& program) { return json_of(program).dump() + "\n"; }
+
+std::string man_page(const Command& program, const Edition& edition) {
+  std::string what = program.what.substr(0, program.what.find('\n'));
+  if (what.ends_with('.')) what.pop_back();
+  std::string out = ".TH " + plain(upper(program.name)) + " 1 " + edition.date + " \"" +
+                    plain("Quorate " + edition.version) + "\" \"User Commands\"\n";
+  out += ".SH NAME\n" + plain(program.name) + " \\- " + plain(what) + "\n";
+  out += ".SH SYNOPSIS\n" + bold(program.name) + synopsis(program) + "\n";
+  out += ".SH OPTIONS\n" + entries(program);
+  if (!program.commands.empty()) out += ".SH COMMANDS\n" + sections(program, program.name);
+  // A section's first paragraph needs no sign that it begins.
+  constexpr std::string_view paragraph = ".PP\n";
+  if (!program.notes.empty()) out += ".SH NOTES\n" + notes(program.notes).substr(paragraph.size());
+  return folded(out);
+}
+
+std::optional<std::vector<Candidate>> complete(const Command& program,
+                                               const std::vector<std::string>& words) {
+  Position position{&program};
+  for (std::size_t i = 0; i + 1 < words.size(); ++i) step_over(position, words[i]);
+  const std::string begun = words.empty() || words.back() == "=" ? "" : words.back();
+  const Command& command = *position.command;
+
+  if (begun.starts_with('-')) {
+    const std::size_t equals = begun.find('=');
+    if (equals == std::string::npos) return options_of(command, begun);
+    const Option* const option = find_option(command, begun.substr(0, equals));
+    return option == nullptr ? std::nullopt
+                             : values_of(*option, begun, begun.substr(0, equals + 1));
+  }
+  if (position.values > 0) return values_of(*position.option, begun, "");
+  if (!command.commands.empty()) {
+    std::vector<Candidate> out;
+    for (const Command& below : command.commands) add(out, begun, below.name, below.what);
+    return out;
+  }
+  if (command.places.empty()) return options_of(command, begun);
+  return values_of(command.places[std::min(position.place, command.places.size() - 1)], begun, "");
+}
 
 }  // namespace quorate::command_line

@@ -10,10 +10,8 @@
 #include <CLI/CLI.hpp>
 
 #include "platform/cli/command.h"
-#include "platform/cli/completion.h"
 #include "platform/cli/help.h"
-#include "platform/cli/man_page.h"
-#include "platform/text/nearest.h"
+#include "platform/text/strings.h"
 
 namespace quorate::command_line {
 namespace {

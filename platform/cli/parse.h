@@ -11,8 +11,8 @@
 // further words are for other programs, and not in --help:
 //
 //   quorate --help-json               its help as data (help.h)
-//   quorate --man-page 2026-01-31     its man page, of that date (man_page.h)
-//   quorate --complete WORD...        what may stand in the last word's place (completion.h), one a
+//   quorate --man-page 2026-01-31     its man page, of that date (help.h)
+//   quorate --complete WORD...        what may stand in the last word's place (help.h), one a
 //                                     line, with a tabulator and what it is; exit code 1: a file
 
 #pragma once

@@ -1,5 +1,5 @@
 # HTTP messages without a socket: what a request says, read in one way only.
 quorate_module(platform/http
-  SOURCES fields.cpp message.cpp target.cpp text.cpp
+  SOURCES message.cpp
   PUBLIC quorate::crypto_base
   PRIVATE quorate::platform_text)

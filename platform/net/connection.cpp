@@ -16,9 +16,8 @@
 #include <string>
 #include <utility>
 
-#include "platform/http/target.h"
-#include "platform/text/characters.h"
-#include "platform/text/lower_case.h"
+#include "platform/http/message.h"
+#include "platform/text/strings.h"
 
 namespace quorate::web {
 

@@ -8,7 +8,7 @@
 // Without Settings::tls it speaks plain HTTP, for a proxy or a browser on the same machine.
 //
 // What a client meets before the Service hears of it, each as an answer that closes the connection:
-//   400  no HTTP; a path with two readings (platform/http/target.h); not exactly one Host;
+//   400  no HTTP; a path with two readings (platform/http/message.h); not exactly one Host;
 //        plain HTTP where TLS is spoken
 //   413  a body over the limit: before it is read, where its length was said
 //   431  a header over the limit

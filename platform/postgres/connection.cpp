@@ -1,12 +1,19 @@
 #include "platform/postgres/connection.h"
 
+#include <netdb.h>
 #include <poll.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <climits>
+#include <cstring>
+#include <future>
+#include <system_error>
+#include <thread>
 
 #include "crypto/base/printable.h"
+#include "platform/text/strings.h"
 
 namespace quorate::store::postgres {
 namespace {
@@ -47,6 +54,268 @@ const char* way_out_of(std::string_view state) {
 // A prepared statement is gone or no longer fits its table, or another host may take writes now.
 bool needs_new_connection(std::string_view state) {
   return state == "26000" || state == "0A000" || state == "25006";
+}
+
+using Addresses = std::vector<std::string>;
+
+Unexpected<Error> out_of_reach(const Host& host, const std::string& why) {
+  return fail(Code::io, "can't reach PostgreSQL at " + host.shown() + " (" + why +
+                            "): check that it runs, and the URL");
+}
+
+Result<Addresses> look_up(const Host& host) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* first = nullptr;
+  const int code = ::getaddrinfo(host.name.c_str(), nullptr, &hints, &first);
+  if (code != 0) return out_of_reach(host, ::gai_strerror(code));
+  const Owned<addrinfo, ::freeaddrinfo> found(first);
+  Addresses addresses;
+  for (const addrinfo* one = first; one != nullptr; one = one->ai_next) {
+    std::array<char, NI_MAXHOST> text{};
+    const int failure = ::getnameinfo(one->ai_addr, one->ai_addrlen, text.data(), text.size(),
+                                      nullptr, 0, NI_NUMERICHOST);
+    if (failure == 0) addresses.emplace_back(text.data());
+  }
+  return addresses;
+}
+
+// libpq would look the name up itself, for as long as the resolver likes, and would not leave an
+// address that is silent for the next one.
+Result<Addresses> addresses_of(const Host& host) {
+  if (host.is_socket() || !host.address.empty()) return Addresses{host.address};
+  if (host.is_local()) {
+    const bool is_name = host.name.find_first_of(".:") == std::string::npos;
+    return is_name ? Addresses{"127.0.0.1", "::1"} : Addresses{host.name};
+  }
+  std::packaged_task<Result<Addresses>()> task([host] { return look_up(host); });
+  std::future<Result<Addresses>> answer = task.get_future();
+  try {
+    std::thread(std::move(task)).detach();
+  } catch (const std::system_error& error) {
+    return out_of_reach(host, error.what());
+  }
+  if (answer.wait_for(std::chrono::milliseconds(prompt_ms)) == std::future_status::ready)
+    return answer.get();
+  return out_of_reach(host, "looking up its name takes too long");
+}
+
+// Of libpq's report, which has a line for each try, with hints below. It also says where it connected.
+std::string last_reason(std::string_view report) {
+  std::string_view reason = report.substr(0, report.find('\n'));
+  for (const std::string_view line : split(report, '\n')) {
+    const std::size_t at = line.find(" failed: ");
+    if (line.starts_with("connection to server") && at != std::string_view::npos)
+      reason = line.substr(at + std::strlen(" failed: "));
+  }
+  constexpr std::string_view severity = "FATAL:  ";
+  constexpr std::size_t state_and_colon = 7;
+  if (reason.starts_with(severity) && reason.size() > severity.size() + state_and_colon)
+    reason.remove_prefix(severity.size() + state_and_colon);
+  return printable(reason);
+}
+
+// Before it is logged in, libpq tells the server's SQLSTATE only as a part of its report.
+Unexpected<Error> why_not_connected(const PGconn* handle, const Host& host) {
+  const std::string_view report = PQerrorMessage(handle);
+  const auto says = [&](std::string_view words) {
+    return report.find(words) != std::string_view::npos;
+  };
+  const auto refused = [&](const char* way_out) {
+    return fail(Code::configuration, "can't log in to PostgreSQL at " + host.shown() + " (" +
+                                         last_reason(report) + "): " + way_out);
+  };
+  if (PQconnectionNeedsPassword(handle) != 0) {
+    return refused(
+        "put the password into a file, and name that in `database_password_file` (for `database "
+        "move`: --password-file)");
+  }
+  if (says(" 28P01: ")) return refused("correct the password in its file, or the user in the URL");
+  if (says(" 28000: ")) return refused("correct the user in the URL, or the server's pg_hba.conf");
+  if (says(" 3D000: ")) return refused("create the database, or correct its name in the URL");
+  if (says(" 42501: ")) return refused("make the user the owner of the database");
+  if (says(" 42704: ") || says(" 42601: ") || says(" 22023: "))
+    return refused("correct the parameters in the URL");
+
+  // The rest goes by libpq's own words, not by names of hosts or databases, which may hold any.
+  const std::string reason = last_reason(report);
+  if (says("FATAL:  ")) return out_of_reach(host, reason);
+  const auto is_about = [&](std::string_view words) {
+    return reason.find(words) != std::string::npos;
+  };
+  if (reason.starts_with("invalid ")) return refused("correct the parameters in the URL");
+  if (is_about("does not support SSL")) return refused("set `ssl = on` at the server, for TLS");
+  if (is_about("certificate") || is_about("private key") || is_about("channel binding")) {
+    return refused(
+        "for TLS, `sslrootcert` must name the certificate of the server's CA, and the host must "
+        "be a name in the server's own");
+  }
+  return out_of_reach(host, reason);
+}
+
+Result<Handle> log_in(const std::string& options, const Host& host, const Password& password) {
+  using std::chrono::steady_clock;
+  const auto deadline = steady_clock::now() + std::chrono::milliseconds(prompt_ms);
+  // Apart from the other options, of which libpq makes more copies.
+  const std::array<const char*, 3> names{"dbname", "password", nullptr};
+  const std::array<const char*, 3> values{options.c_str(), text_of(password.expose()).data(),
+                                          nullptr};
+  Handle handle(PQconnectStartParams(names.data(), values.data(), 1));
+  if (!handle) return out_of_reach(host, "out of memory");
+  PQsetErrorVerbosity(handle.get(), PQERRORS_VERBOSE);
+  PQsetNoticeReceiver(
+      handle.get(), [](void*, const PGresult*) {}, nullptr);
+
+  PostgresPollingStatusType state = PGRES_POLLING_WRITING;
+  while (state != PGRES_POLLING_OK) {
+    if (state == PGRES_POLLING_FAILED || PQstatus(handle.get()) == CONNECTION_BAD)
+      return why_not_connected(handle.get(), host);
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
+    pollfd socket{PQsocket(handle.get()), POLLOUT, 0};
+    if (state == PGRES_POLLING_READING) socket.events = POLLIN;
+    const int ready = left.count() > 0 ? ::poll(&socket, 1, static_cast<int>(left.count())) : 0;
+    if (ready < 0 && errno == EINTR) continue;
+    if (ready <= 0)
+      return out_of_reach(host, "no answer in " + std::to_string(prompt_ms / 1000) + " s");
+    state = PQconnectPoll(handle.get());
+  }
+  // libpq keeps it only for PQreset(), which we never call.
+  char* const kept = PQpass(handle.get());
+  if (kept != nullptr && *kept != '\0') sodium_memzero(kept, std::strlen(kept));
+  return handle;
+}
+
+constexpr int oldest_release = 14;  // the first with idle_session_timeout
+
+// Whatever the server, the database or the role has as defaults. Those that a release lacks are left out.
+constexpr const char* set_up_session =
+    "SELECT set_config(name, value, false) FROM (VALUES"
+    // Otherwise the warning of a commit could be kept from us.
+    " ('client_min_messages', 'warning'),"
+    // Each statement must see what the last holder of the lock wrote.
+    " ('default_transaction_isolation', 'read committed'),"
+    " ('standard_conforming_strings', 'on'), ('exit_on_error', 'off'),"
+    // The driver has its own deadlines, and the server ends work for a client that has left.
+    " ('statement_timeout', '0'), ('lock_timeout', '0'), ('transaction_timeout', '0'),"
+    " ('idle_session_timeout', '0'), ('idle_in_transaction_session_timeout', '0'),"
+    " ('client_connection_check_interval', '1000'), ('tcp_keepalives_idle', '30'),"
+    " ('tcp_keepalives_interval', '10'), ('tcp_keepalives_count', '3'),"
+    // A plan is made once, perhaps while the table is empty, and must be good when that is large. A
+    // bitmap scan would read a whole range for one page of it. And a scan that can't be avoided looks
+    // so costly that the server would compile it, or start workers.
+    " ('plan_cache_mode', 'force_generic_plan'), ('enable_seqscan', 'off'),"
+    " ('enable_bitmapscan', 'off'), ('jit', 'off'), ('max_parallel_workers_per_gather', '0')"
+    ") AS wanted (name, value) WHERE current_setting(name, true) IS NOT NULL"
+    // A server on Windows has that setting, and refuses every value but 0.
+    " AND (name <> 'client_connection_check_interval' OR version() LIKE '%linux%')";
+
+// Any role may read these. The name of the current log file begins with the timeline. Opening pg_class
+// also makes the server take note of tables that were made while it waited for the lock.
+constexpr const char* read_facts =
+    "SELECT current_setting('fsync'), current_setting('full_page_writes'),"
+    " current_setting('synchronous_commit'), pg_is_in_recovery(),"
+    " current_setting('transaction_read_only'), pg_backend_pid(),"
+    " (extract(epoch FROM clock_timestamp()) * 1000)::bigint,"
+    " timestamptz_send(pg_postmaster_start_time())"
+    " || CASE WHEN pg_is_in_recovery() THEN ''::bytea"
+    " ELSE decode(substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8), 'hex') END"
+    " || (SELECT oidsend(oid) FROM pg_catalog.pg_database WHERE datname = current_database())"
+    // A restore of the data alone keeps the table, but TRUNCATE has given it a new file.
+    " || coalesce((SELECT oidsend(oid) || oidsend(pg_relation_filenode(oid))"
+    " FROM pg_catalog.pg_class WHERE oid = to_regclass('head')), '')";
+enum FactColumn {
+  fact_fsync,
+  fact_full_page_writes,
+  fact_synchronous_commit,
+  fact_is_standby,
+  fact_read_only,
+  fact_process,
+  fact_time_ms,
+  fact_run
+};
+
+// The lock's key is "quor" and 1, within the database. All releases must agree on it.
+constexpr const char* set_idle_time =
+    "SELECT set_config('idle_session_timeout', $1::text, false),"
+    " set_config('idle_in_transaction_session_timeout', $1::text, false)";
+constexpr const char* wait_for_lock =
+    "SELECT pg_advisory_lock(1903521650, 1)"
+    " WHERE set_config('lock_timeout', $1::text, true) IS NOT NULL";
+constexpr const char* release_lock =
+    "SELECT pg_advisory_unlock_all(), set_config('idle_session_timeout', '0', false),"
+    " set_config('idle_in_transaction_session_timeout', '0', false)";
+
+// No timeout of the server runs while it waits for the rest of a pipeline, or for its client to take an
+// answer. A process that froze there would keep the lock for good, so those who wait end its session, as
+// a role may with its own. It is safe at any time: the holder's next statement or commit fails.
+constexpr const char* end_frozen_holder =
+    "SELECT pg_terminate_backend(pid) FROM pg_catalog.pg_locks"
+    " JOIN pg_catalog.pg_stat_activity USING (pid)"
+    " WHERE locktype = 'advisory' AND classid = 1903521650 AND objid = 1 AND objsubid = 2"
+    " AND granted AND datname = current_database() AND usename = session_user"
+    " AND state = 'active' AND wait_event IN ('ClientRead', 'ClientWrite')"
+    " AND state_change < clock_timestamp() - $1 * interval '1 millisecond'";
+
+// For the server 0 means no limit, and a limit has 31 bits.
+Command with_milliseconds(const char* sql, std::uint64_t ms) {
+  const ByteArray<8> bytes =
+      as_bigint(static_cast<std::int64_t>(std::clamp<std::uint64_t>(ms, 1, INT_MAX)));
+  return Command(sql, std::array{Parameter{Type::bigint, false, bytes}});
+}
+
+Status check_facts(const Rows& facts, const Connection& connection) {
+  const auto text = [&](FactColumn column) { return printable(text_of(facts.view(0, column))); };
+  const std::string server = "PostgreSQL at " + connection.place();
+  if (facts.integer(0, fact_is_standby) != 0) {
+    return fail(Code::io,
+                server + " is read-only, since it is a standby: promote it, or name the primary");
+  }
+  if (text(fact_read_only) != "off") {
+    return fail(Code::io, server + " is read-only: set default_transaction_read_only = off");
+  }
+  for (const auto& [column, name] :
+       {std::pair(fact_fsync, "fsync"), std::pair(fact_full_page_writes, "full_page_writes"),
+        std::pair(fact_synchronous_commit, "synchronous_commit")}) {
+    if (text(column) == "on" || text(column) == "remote_apply") continue;
+    return fail(Code::configuration, server + " has " + name + " = " + text(column) +
+                                         ", so it can lose commits: set " + name +
+                                         " = on, and reload the server");
+  }
+  // A pooler makes up the process id that it gives its clients.
+  if (facts.integer(0, fact_process) != connection.server_process()) {
+    return fail(Code::configuration,
+                server +
+                    " is behind a connection pooler, which could give the node's lock to another "
+                    "client: connect directly, or through a TCP proxy");
+  }
+  return Done{};
+}
+
+Result<std::unique_ptr<Connection>> start_session_at(const Url& url, const Host& host,
+                                                     const Settings& settings,
+                                                     const Password& password) {
+  QUORATE_TRY(Handle handle, dial(url, host, settings, password));
+  if (PQserverVersion(handle.get()) < oldest_release * 10'000) {
+    return fail(Code::configuration, "PostgreSQL at " + host.shown() +
+                                         " is too old: upgrade it to release " +
+                                         std::to_string(oldest_release) + " or later");
+  }
+  auto connection = std::make_unique<Connection>(std::move(handle), host.shown());
+  QUORATE_TRY(const std::vector<Rows> answers,
+              connection->exchange({Command(set_up_session), Command(read_facts)}, prompt_ms));
+  QUORATE_CHECK(check_facts(answers.back(), *connection));
+  return connection;
+}
+
+Result<Server::Locked> give_up_waiting(Connection& connection, const Server::Patience& patience) {
+  // The lock may have come just as the time ran out.
+  give_lock_back(connection);
+  // Where the role may not do that, the answer is the same.
+  (void)connection.exchange({with_milliseconds(end_frozen_holder, patience.idle_ms)}, prompt_ms);
+  return fail(Code::busy, "another process has kept the lock of the node's database for " +
+                              std::to_string(patience.wait_ms) +
+                              " ms: try again. If that lasts, look for a command or replica that "
+                              "hangs, or a commit that waits for a standby");
 }
 
 }  // namespace
@@ -215,5 +484,57 @@ Unexpected<Error> Connection::lose(std::string why) {
   loss_.message = "the connection to PostgreSQL at " + place_ + " was lost (" + why + ")";
   return Unexpected(loss_);
 }
+
+Result<Handle> dial(const Url& url, const Host& host, const Settings& settings,
+                    const Password& password) {
+  QUORATE_TRY(const Addresses addresses, addresses_of(host));
+  std::optional<Error> first_failure;
+  for (const std::string& address : addresses) {
+    const Host there{host.name, address, host.port};
+    Result<Handle> handle =
+        log_in(url.for_libpq(there, settings.folder, settings.application), host, password);
+    if (handle || handle.error().code == Code::configuration) return handle;
+    if (!first_failure) first_failure = handle.error();
+  }
+  if (first_failure) return Unexpected(*first_failure);
+  return out_of_reach(host, "its name has no address");
+}
+
+Result<std::unique_ptr<Connection>> start_session(const Url& url, const Settings& settings) {
+  QUORATE_TRY(const Password password, read_password(settings.password_file));
+  Error all{Code::io, {}};
+  for (const Host& host : url.hosts) {
+    Result<std::unique_ptr<Connection>> session = start_session_at(url, host, settings, password);
+    if (session) return session;
+    if (session.error().code == Code::configuration) all.code = Code::configuration;
+    all.message += (all.message.empty() ? "" : "; ") + session.error().message;
+  }
+  return Unexpected(std::move(all));
+}
+
+Result<Server::Locked> take_lock(Connection& connection, const Server::Patience& patience,
+                                 std::uint64_t silence_ms) {
+  // The idle time is committed first. An error after the lock has come would undo it, but not the lock.
+  const Result<std::vector<Rows>> answers = connection.exchange(
+      {Command("BEGIN"), with_milliseconds(set_idle_time, patience.idle_ms), Command("COMMIT"),
+       with_milliseconds(wait_for_lock, patience.wait_ms), Command(read_facts)},
+      patience.wait_ms + std::min(silence_ms, prompt_ms));
+  if (!answers && connection.is_open() && connection.failed_state() == "55P03")
+    return give_up_waiting(connection, patience);
+  if (!answers) return Unexpected(answers.error());
+  const Rows& facts = answers->back();
+  QUORATE_CHECK(check_facts(facts, connection));
+  const ByteView run = facts.view(0, fact_run);
+  return Server::Locked{.run = Bytes(run.begin(), run.end()),
+                        .time_ms = static_cast<std::uint64_t>(facts.integer(0, fact_time_ms))};
+}
+
+Status check_session(Connection& connection, std::uint64_t silence_ms) {
+  QUORATE_TRY(const std::vector<Rows> answers,
+              connection.exchange({Command(read_facts)}, silence_ms));
+  return check_facts(answers.back(), connection);
+}
+
+void give_lock_back(Connection& connection) { connection.post(Command(release_lock)); }
 
 }  // namespace quorate::store::postgres

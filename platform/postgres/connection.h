@@ -3,19 +3,37 @@
 
 #pragma once
 
+#include <libpq-fe.h>
+
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
+#include "crypto/base/owned.h"
 #include "crypto/base/result.h"
-#include "platform/postgres/dial.h"
+#include "platform/postgres/postgres.h"
 #include "platform/postgres/rows.h"
+#include "platform/postgres/url.h"
+#include "platform/sql/database.h"
 
 namespace quorate::store::postgres {
+
+// Makes a connection to one host, within a fixed time.
+
+using Handle = Owned<PGconn, PQfinish>;
+
+// For looking up a name, for each of its addresses, and for what a server answers without any work.
+inline constexpr std::uint64_t prompt_ms = 3000;
+
+// Logged in, and without a copy of the password. Fails with `configuration` where waiting will not
+// help, else with `io`.
+[[nodiscard]] Result<Handle> dial(const Url& url, const Host& host, const Settings& settings,
+                                  const Password& password);
 
 // A statement with its own copy of its parameters.
 struct Command {
@@ -80,5 +98,21 @@ class Connection {
   std::string warning_;
   std::string farewell_;  // why the server ended the connection
 };
+
+// What the driver itself asks of the server: a session's settings, whether commits last, and the lock.
+
+// To the first of the URL's hosts that takes writes and keeps its commits. Fails as Server::connect().
+[[nodiscard]] Result<std::unique_ptr<Connection>> start_session(const Url& url,
+                                                                const Settings& settings);
+
+// One round trip. Fails as Server::lock(); after any failure but `busy` the connection must be closed.
+// Leaves `connection` of the answer to the caller.
+[[nodiscard]] Result<Server::Locked> take_lock(Connection& connection,
+                                               const Server::Patience& patience,
+                                               std::uint64_t silence_ms);
+// Whether the server still takes writes and keeps its commits. Not within a transaction.
+[[nodiscard]] Status check_session(Connection& connection, std::uint64_t silence_ms);
+// Does not wait.
+void give_lock_back(Connection& connection);
 
 }  // namespace quorate::store::postgres

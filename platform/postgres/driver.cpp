@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "platform/postgres/session.h"
+#include "platform/postgres/connection.h"
 
 namespace quorate::store::postgres {
 namespace {

@@ -11,11 +11,10 @@
 #include <string>
 
 #include "platform/postgres/connection.h"
-#include "platform/postgres/pending.h"
 #include "platform/postgres/postgres.h"
 #include "platform/postgres/statement.h"
 #include "platform/postgres/url.h"
-#include "platform/sql/server.h"
+#include "platform/sql/database.h"
 
 namespace quorate::store::postgres {
 

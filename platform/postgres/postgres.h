@@ -1,4 +1,4 @@
-// PostgreSQL through libpq, as a Database that several processes share (platform/sql/server.h).
+// PostgreSQL through libpq, as a Database that several processes share (platform/sql/database.h).
 //
 // A commit counts only where the server says nothing but yes. When its wait for a standby is
 // cancelled, COMMIT succeeds with a warning and a failover can lose it: so a warning is a failure.

@@ -3,7 +3,7 @@
 #include <optional>
 
 #include "crypto/base/printable.h"
-#include "platform/text/whole_number.h"
+#include "platform/text/strings.h"
 
 namespace quorate::store::postgres {
 namespace {

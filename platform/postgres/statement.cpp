@@ -3,9 +3,10 @@
 #include <sodium/utils.h>
 
 #include <algorithm>
-#include <optional>
+#include <utility>
 
 #include "platform/postgres/driver.h"
+#include "platform/text/strings.h"
 
 namespace quorate::store::postgres {
 
@@ -123,6 +124,259 @@ Query KnownText::use() {
   statements_.push_back(std::make_unique<Bound>(driver_, text_));
   statements_.back()->take();
   return Query(*statements_.back());
+}
+
+namespace {
+
+void append_int32(Bytes& out, std::int64_t number) {
+  const ByteArray<8> bytes = as_bigint(number);
+  out.insert(out.end(), bytes.begin() + 4, bytes.end());
+}
+
+struct Token {
+  std::string text;  // a word in lower case, a mark, "?" for a parameter, or "'" for a literal
+  std::size_t begin = 0;
+  std::size_t end = 0;
+  std::size_t place = 0;  // of a parameter, in SqlText::parameters
+};
+
+bool is_in_word(char c) { return is_made_of({&c, 1}, Letters::any_case, "_"); }
+
+std::size_t end_of_run(std::string_view sql, std::size_t at, bool (*belongs)(char)) {
+  while (at < sql.size() && belongs(sql[at])) ++at;
+  return at;
+}
+
+std::size_t end_of_next(std::string_view sql, std::size_t at, std::string_view mark) {
+  const std::size_t found = sql.find(mark, at);
+  return found == std::string_view::npos ? sql.size() : found + mark.size();
+}
+
+// Without a text for blanks and comments.
+Token token_at(std::string_view sql, std::size_t at) {
+  const std::string_view rest = sql.substr(at);
+  if (rest.starts_with("--")) return {"", at, end_of_next(sql, at, "\n")};
+  if (rest.starts_with("/*")) return {"", at, end_of_next(sql, at + 2, "*/")};
+  if (rest[0] == '\'') return {"'", at, end_of_next(sql, at + 1, "'")};
+  if (rest[0] == '?') return {"?", at, end_of_run(sql, at + 1, is_digit)};
+  if (rest[0] == '"') {
+    const std::size_t end = end_of_next(sql, at + 1, "\"");
+    return {std::string(rest.substr(1, end - at - 2)), at, end};
+  }
+  if (static_cast<unsigned char>(rest[0]) <= ' ') return {"", at, at + 1};
+  const std::size_t end = std::max(at + 1, end_of_run(sql, at, is_in_word));
+  return {in_lower_case(rest.substr(0, end - at)), at, end};
+}
+
+class Tokens {
+ public:
+  // Fills in the translation, the parameters and the words.
+  Tokens(std::string_view sql, SqlText& text) {
+    int highest = 0;
+    for (std::size_t at = 0; at < sql.size();) {
+      Token token = token_at(sql, at);
+      const std::string_view written = sql.substr(at, token.end - at);
+      at = token.end;
+      if (written.starts_with('?')) {
+        const int number = whole_number<int>(written.substr(1)).value_or(highest + 1);
+        highest = std::max(highest, number);
+        const auto known = std::ranges::find(text.parameters, number);
+        token.place = static_cast<std::size_t>(known - text.parameters.begin());
+        if (known == text.parameters.end()) text.parameters.push_back(number);
+        text.translated += "$" + std::to_string(token.place + 1);
+      } else {
+        text.translated += written;
+      }
+      if (token.text.empty()) continue;
+      text.words.insert(token.text);
+      all_.push_back(std::move(token));
+    }
+  }
+
+  std::size_t size() const { return all_.size(); }
+  const Token& operator[](std::size_t i) const { return i < all_.size() ? all_[i] : none_; }
+  bool has(std::size_t i, std::initializer_list<std::string_view> texts) const {
+    return std::ranges::all_of(texts,
+                               [&](std::string_view one) { return (*this)[i++].text == one; });
+  }
+  // What follows a list in brackets that has no brackets inside; `i` itself where none begins there.
+  std::size_t after_list(std::size_t i) const {
+    if (!has(i, {"("})) return i;
+    while (i < size() && !has(i, {")"})) ++i;
+    return i + 1;
+  }
+
+ private:
+  std::vector<Token> all_;
+  Token none_;
+};
+
+std::vector<std::string> targets_in(const Tokens& tokens) {
+  std::vector<std::string> targets;
+  for (std::size_t i = 0; i < tokens.size(); ++i) {
+    if (tokens.has(i, {"insert", "into"}) || tokens.has(i, {"delete", "from"}) ||
+        tokens.has(i, {"merge", "into"}) || tokens.has(i, {"truncate", "table"})) {
+      targets.push_back(tokens[i + 2].text);
+    } else if (tokens.has(i, {"truncate"}) ||
+               (tokens.has(i, {"update"}) &&
+                (i == 0 || tokens.has(i - 1, {"("}) || tokens.has(i - 1, {")"})))) {
+      targets.push_back(tokens[i + 1].text);
+    }
+  }
+  return targets;
+}
+
+// Where the word VALUES stands in INSERT INTO t (a, b) VALUES (…).
+std::optional<std::size_t> values_of_insert(const Tokens& tokens) {
+  if (!tokens.has(0, {"insert", "into"})) return std::nullopt;
+  const std::size_t values = tokens.after_list(3);
+  return tokens.has(values, {"values", "("}) ? std::optional(values) : std::nullopt;
+}
+
+std::optional<PlainInsert> plain_insert_in(std::string_view sql, const Tokens& tokens) {
+  const std::optional<std::size_t> values = values_of_insert(tokens);
+  if (!values) return std::nullopt;
+  PlainInsert plain;
+  std::size_t i = *values + 2;
+  for (; tokens.has(i, {"?", ","}); i += 2) plain.places.push_back(tokens[i].place);
+  if (!tokens.has(i, {"?", ")"})) return std::nullopt;
+  plain.places.push_back(tokens[i].place);
+  plain.before_values = sql.substr(0, tokens[*values].begin);
+  plain.after_values = sql.substr(tokens[i + 1].end);
+  i += 2;
+  if (tokens.has(i, {"on", "conflict"})) {
+    i = tokens.after_list(i + 2);
+    if (!tokens.has(i, {"do", "nothing"})) return std::nullopt;
+    i += 2;
+  }
+  return i == tokens.size() ? std::optional(std::move(plain)) : std::nullopt;
+}
+
+}  // namespace
+
+bool Pending::Held::takes(const SqlText& other, std::span<const Parameter> parameters) const {
+  if (&other != text) return false;
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    const Parameter& value = parameters[text->plain->places[i]];
+    const Type so_far = columns[i].type;
+    if (!value.is_null && so_far != Type::unknown && so_far != value.type) return false;
+  }
+  return true;
+}
+
+// INSERT INTO t (a, b) SELECT unnest($1), unnest($2), which goes through the arrays side by side.
+Command Pending::Held::command() const {
+  Command insert(text->plain->before_values + "SELECT");
+  const char* separator = " ";
+  for (const Column& column : columns) {
+    insert.sql += std::exchange(separator, ", ");
+    if (column.type == Type::unknown) {
+      insert.sql += "NULL";
+      continue;
+    }
+    Bytes array;
+    append_int32(array, 1);  // dimensions
+    append_int32(array, column.has_null ? 1 : 0);
+    append_int32(array, static_cast<Oid>(column.type));
+    append_int32(array, static_cast<std::int64_t>(rows));
+    append_int32(array, 1);  // the first index
+    append(array, column.elements);
+    insert.values.emplace_back(std::move(array));
+    insert.types.push_back(
+        static_cast<Oid>(column.type == Type::bigint ? Type::bigints : Type::byteas));
+    insert.sql += "unnest($" + std::to_string(insert.values.size()) + ")";
+  }
+  insert.sql += text->plain->after_values;
+  return insert;
+}
+
+void Pending::add(const SqlText& text, std::span<const Parameter> parameters) {
+  for (auto held = held_.begin(); held != held_.end();) {
+    const bool is_concerned = text.is_definition || text.words.contains(held->first);
+    held = is_concerned ? release(held) : std::next(held);
+  }
+  enqueue(Command(text.translated, parameters), &text);
+}
+
+void Pending::add_or_hold(const SqlText& text, std::span<const Parameter> parameters) {
+  // Rows of nothing but NULLs would have no array to be counted by.
+  if (!text.plain || std::ranges::all_of(parameters, &Parameter::is_null)) {
+    add(text, parameters);
+    return;
+  }
+  const std::string& table = text.targets.front();
+  const auto earlier = held_.find(table);
+  if (earlier != held_.end() && !earlier->second.takes(text, parameters)) release(earlier);
+
+  Held& held = held_[table];
+  held.text = &text;
+  held.columns.resize(text.plain->places.size());
+  ++held.rows;
+  for (std::size_t i = 0; i < held.columns.size(); ++i) {
+    const Parameter& value = parameters[text.plain->places[i]];
+    Column& column = held.columns[i];
+    if (value.is_null) {
+      column.has_null = true;
+      append_int32(column.elements, -1);
+    } else {
+      column.type = value.type;
+      append_int32(column.elements, std::ssize(value.bytes));
+      append(column.elements, value.bytes);
+    }
+    held.bytes += 4 + value.bytes.size();
+    held_bytes_ += 4 + value.bytes.size();
+  }
+}
+
+void Pending::add_last(Command command) {
+  release_all();
+  enqueue(std::move(command), nullptr);
+}
+
+void Pending::release_all() {
+  while (!held_.empty()) release(held_.begin());
+}
+
+std::vector<Command> Pending::take() {
+  queued_bytes_ = 0;
+  return std::exchange(queue_, {});
+}
+
+std::set<std::string> Pending::perhaps_changed() const {
+  std::set<std::string> tables;
+  for (const Command& command : queue_) {
+    if (!command.target.empty()) tables.insert(command.target);
+  }
+  for (const auto& [table, held] : held_) tables.insert(table);
+  return tables;
+}
+
+void Pending::enqueue(Command command, const SqlText* text) {
+  if (text != nullptr && !text->targets.empty()) command.target = text->targets.front();
+  // A statement costs more than its bytes: its answer is kept until all have come.
+  queued_bytes_ += 1024 + command.sql.size();
+  for (const std::optional<Bytes>& value : command.values)
+    queued_bytes_ += value ? value->size() : 0;
+  queue_.push_back(std::move(command));
+}
+
+Pending::ByTable::iterator Pending::release(ByTable::iterator held) {
+  enqueue(held->second.command(), held->second.text);
+  held_bytes_ -= held->second.bytes;
+  return held_.erase(held);
+}
+
+SqlText SqlText::read(std::string_view sql) {
+  SqlText text;
+  const Tokens tokens(sql, text);
+  const std::string& verb = tokens[0].text;
+  const bool is_counted = verb == "insert" || verb == "update" || verb == "delete";
+  text.is_definition = !is_counted && verb != "select" && verb != "with";
+  text.targets = targets_in(tokens);
+  const bool has_condition = text.words.contains("where") || text.words.contains("nothing");
+  text.always_changes = !is_counted || (values_of_insert(tokens) && !has_condition);
+  text.plain = plain_insert_in(sql, tokens);
+  return text;
 }
 
 }  // namespace quorate::store::postgres

@@ -1,5 +1,5 @@
 // A SQL database with errors as Results, behind one of two drivers: platform/sql, a file of this
-// process alone, and platform/postgres, a server that several processes share (server.h).
+// process alone, and platform/postgres, a server that several processes share (database.h).
 //
 // A statement is written once for both, with parameters ?1, ?2. What differs silently stays out of
 // it: rowids, substr() from the end, booleans as numbers, INSERT OR. PostgreSQL's tables hold
@@ -22,7 +22,7 @@
 
 namespace quorate::store {
 
-class Server;  // server.h
+class Server;  // database.h
 
 // A driver's side of a Query, which describes these calls.
 class Statement {
@@ -204,6 +204,52 @@ class Database {
   bool is_open_ = false;
   std::uint64_t begun_ = 0;
   std::uint64_t rolled_back_ = 0;
+};
+
+// What a database has beside SQL where several processes share it: a connection that can be lost, and
+// one lock. PostgreSQL is such a server, and the simulator plays one.
+//
+// The lock belongs to the connection, and outlasts commits. Only connect() and lock() make a
+// connection. So once it is lost every statement fails until one of those is called, and nothing is
+// ever written on a new connection in the belief that the lock is still held.
+
+class Server {
+ public:
+  // Does nothing where there is a connection. Fails with the cause and the way out:
+  //   configuration   a wrong password, no such database, TLS that is not verified, settings that lose
+  //                   commits
+  //   io              the server can't be reached, or is read-only
+  // For a second after a failure it fails at once, in the same way.
+  [[nodiscard]] virtual Status connect() = 0;
+
+  struct Patience {
+    std::uint64_t wait_ms;  // for the lock
+    std::uint64_t idle_ms;  // the server ends a connection that is silent so long with the lock
+  };
+  struct Locked {
+    std::uint64_t connection = 0;  // higher for each new one
+    // Differs after a start of the server, on a standby that was promoted, and in a restored copy.
+    Bytes run;
+    std::uint64_t time_ms = 0;  // the server's clock
+  };
+  // Connects if need be, also where the old connection turns out to be dead. Checks the server's
+  // settings each time. Fails as connect() does, and with `busy` where another process kept the lock.
+  // Neither within a transaction nor with the lock held.
+  [[nodiscard]] virtual Result<Locked> lock(const Patience& patience) = 0;
+  // Does nothing where it is not held. Not within a transaction.
+  virtual void unlock() = 0;
+  // Asks the server whether this process still has the lock. Fails with `io` where not.
+  [[nodiscard]] virtual Status check_lock() = 0;
+
+  // Those in which the open transaction has inserted, changed or deleted a row.
+  [[nodiscard]] virtual Result<std::set<std::string>> changed_tables() = 0;
+
+  // Until the connection ends, all queries see the database as it is now, and nothing can be written.
+  // For a command that reads for long while replicas go on. Not with the lock held.
+  [[nodiscard]] virtual Status read_snapshot() = 0;
+
+ protected:
+  virtual ~Server() = default;
 };
 
 }  // namespace quorate::store

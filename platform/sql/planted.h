@@ -5,7 +5,7 @@
 #include <sqlite3.h>
 
 #include "planting.h"
-#include "platform/sql/generations.h"
+#include "platform/sql/files.h"
 #include "platform/sql/sqlite.h"
 
 #if QUORATE_PLANT

@@ -4,7 +4,7 @@
 // After a sync that failed nobody knows what the disk holds: Linux reports it once, and then shows
 // pages that it never wrote. Going on with the file loses what was committed; so does opening it
 // anew. What this process still sees is all there is, and it writes that to a new file, with a new
-// name (generations.h), before anything else is done. Until that has worked every call fails.
+// name (files.h), before anything else is done. Until that has worked every call fails.
 //
 // That holds for every sync, also for those that no statement of ours asks for: the log is emptied
 // into the database after some commits, and SQLite by default drops what fails there.

@@ -2,8 +2,7 @@
 
 #include <arpa/inet.h>
 
-#include "platform/text/characters.h"
-#include "platform/text/whole_number.h"
+#include "platform/text/strings.h"
 
 namespace quorate::settings {
 namespace {

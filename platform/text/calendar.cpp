@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "platform/text/lower_case.h"
-#include "platform/text/whole_number.h"
+#include "platform/text/strings.h"
 
 namespace quorate::calendar {
 

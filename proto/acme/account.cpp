@@ -7,7 +7,7 @@
 #include "crypto/base/base64url.h"
 #include "crypto/base/invariant.h"
 #include "proto/encoding/sha256.h"
-#include "proto/oidc/strict_json.h"
+#include "proto/oidc/jws.h"
 
 namespace quorate::acme {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "proto/oidc/public_key.h"
+#include "proto/oidc/jwk.h"
 
 namespace quorate::acme {
 

@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/plant.h"
-#include "platform/text/lower_case.h"
-#include "proto/oidc/strict_json.h"
+#include "platform/text/strings.h"
+#include "proto/oidc/jws.h"
 #include "proto/x509/csr.h"
 
 namespace quorate::acme {

@@ -1,14 +1,56 @@
 #include "proto/acme/order.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "crypto/base/base64url.h"
+#include "crypto/base/invariant.h"
+#include "crypto/base/printable.h"
+#include "platform/text/strings.h"
 #include "proto/encoding/sha256.h"
 
 namespace quorate::acme {
 namespace {
 
 constexpr std::string_view stamp_label = "acme-stamp";
+
+using x509::Name;
+using x509::NameType;
+
+constexpr std::size_t common_name_limit = 64;
+constexpr std::size_t longest_identifier = 253;
+
+bool stands_before(const Name& a, const Name& b) {
+  return std::tuple(a.type, text_of(a.value)) < std::tuple(b.type, text_of(b.value));
+}
+
+// What an order asks of a well-formed name. Returns the rule that is broken, or nothing.
+std::string_view broken_rule_of_orders(const Name& name) {
+  if (name.type == NameType::address) return "";
+  if (name.type != NameType::host) return "an order has only hosts and addresses";
+  const std::string_view host = text_of(name.value);
+  const auto dots = static_cast<std::size_t>(std::ranges::count(host, '.'));
+  return dots < labels_limit ? "" : "a host has at most 10 labels";
+}
+
+// Mistakes that the general rule for hosts would not make clear.
+std::string_view usual_mistake(std::string_view value) {
+  if (!is_printable(value))
+    return "an identifier is printable ASCII: an international name is written with `xn--`";
+  return value.ends_with('.') ? "an identifier has no dot at its end" : "";
+}
+
+std::string common_name_for(const Terms& terms, const std::string& of_csr) {
+  // To whoever lets a client in, the common name says who it is, and no proof was about that.
+  if (!terms.has_common_name && terms.usages != x509::Usages::server) return {};
+  std::string first;
+  for (const Name& one : terms.names) {
+    if (one.type != NameType::host || one.value.size() > common_name_limit) continue;
+    if (text_of(one.value) == of_csr) return of_csr;
+    if (first.empty() && terms.has_common_name) first = text_of(one.value);
+  }
+  return first;
+}
 
 }  // namespace
 
@@ -74,5 +116,152 @@ std::string proof(const OrderId& id, std::size_t place, const Account& account) 
 }
 
 ByteArray<32> proof_digest(std::string_view proof) { return layout::sha256({bytes_of(proof)}); }
+
+Result<Name> name_of_identifier(std::string_view type, std::string_view value) {
+  if (type != "dns" && type != "ip")
+    return fail(Code::unknown_kind, "an identifier has the type `dns` or `ip`");
+  if (value.size() > longest_identifier)
+    return fail(Code::name_not_allowed, "an identifier has at most 253 characters");
+  const auto breaks = [&](std::string_view rule) {
+    return fail(Code::name_not_allowed, "`" + printable(value) + "`: " + std::string(rule));
+  };
+  if (const std::string_view rule = usual_mistake(value); !rule.empty()) return breaks(rule);
+  Result<Name> read = x509::parse_name(in_lower_case(value));
+  const bool is_address = read && read->type == NameType::address;
+  if (type == "ip" && !is_address)
+    return breaks(
+        "an identifier of the type `ip` is one IPv4 or IPv6 address, not one within the other");
+  if (type == "dns" && is_address) return breaks("an address takes an identifier of the type `ip`");
+  if (!read) return fail(Code::name_not_allowed, read.error().message);
+  if (const std::string_view rule = broken_rule_of_orders(*read); !rule.empty())
+    return breaks(rule);
+  return read;
+}
+
+std::vector<Name> in_order(std::vector<Name> names) {
+  std::sort(names.begin(), names.end(), stands_before);
+  names.erase(std::unique(names.begin(), names.end()), names.end());
+  return names;
+}
+
+Status check_names(const std::vector<Name>& names) {
+  if (names.empty()) return fail(Code::malformed, "an order has at least one name");
+  QUORATE_CHECK(x509::check_form(names));
+  std::size_t size = 0;
+  for (const Name& one : names) {
+    if (const std::string_view rule = broken_rule_of_orders(one); !rule.empty())
+      return fail(Code::malformed, "`" + x509::text(one) + "`: " + std::string(rule));
+    size += one.value.size();
+  }
+  if (size > names_size_limit)
+    return fail(Code::too_large, "the names of an order have at most 12,000 bytes together");
+  if (!std::is_sorted(names.begin(), names.end(), stands_before))
+    return fail(Code::malformed, "the names of an order ascend by tag and bytes");
+  return Done{};
+}
+
+Status check_form(const Terms& terms) {
+  if (!layout::is_name(terms.root) || !layout::is_name(terms.profile))
+    return fail(Code::malformed, "an order names a root and a profile");
+  if (terms.opened < backdating_s || terms.opened > statement::last_second ||
+      terms.valid_before > statement::last_second)
+    return fail(Code::malformed, "the times of an order lie within the years 1970 to 9999");
+  if (terms.valid_before < terms.opened + shortest_validity_s)
+    return fail(Code::malformed, "the certificate of an order lasts for at least 600 seconds");
+  if (terms.usages != x509::Usages::server && terms.usages != x509::Usages::both)
+    return fail(Code::malformed, "an order is for a server, or for a server and a client");
+  return check_names(terms.names);
+}
+
+Result<Terms> decode_terms(ByteView bytes) {
+  if (bytes.size() > terms_limit) return fail(Code::too_large, "the terms have more than 13 KiB");
+  layout::Reader in(bytes);
+  QUORATE_TRY(const std::uint8_t version, in.u8("the version of the terms"));
+  if (version != 1 && version != 2)
+    return fail(Code::malformed, "there are no terms of version " + std::to_string(version));
+  Terms out;
+  out.has_common_name = version == 2;
+  QUORATE_TRY(out.root_id, in.array<32>("the root id"));
+  QUORATE_TRY(out.root, in.name("the root's name"));
+  QUORATE_TRY(out.profile, in.name("the profile"));
+  QUORATE_TRY(out.account, in.array<32>("the account"));
+  QUORATE_TRY(out.random, in.array<16>("the random bytes"));
+  QUORATE_TRY(out.opened, in.u64("opened"));
+  QUORATE_TRY(out.valid_before, in.u64("valid_before"));
+  QUORATE_TRY(const std::uint8_t usages, in.u8("the usages"));
+  out.usages = x509::Usages{usages};
+  QUORATE_TRY(out.names, x509::read_names(in));
+  QUORATE_CHECK(in.finish("the terms"));
+  QUORATE_CHECK(check_form(out));
+  return out;
+}
+
+Bytes encode(const Terms& terms) {
+  layout::Writer out;
+  out.u8(terms.has_common_name ? 2 : 1).raw(terms.root_id).str(terms.root).str(terms.profile);
+  out.raw(terms.account).raw(terms.random).u64(terms.opened).u64(terms.valid_before);
+  out.u8(static_cast<std::uint8_t>(terms.usages));
+  x509::write(out, terms.names);
+  return std::move(out).bytes();
+}
+
+std::uint64_t end_of(const Terms& terms) {
+  return terms.opened + std::min(longest_order_s, (terms.valid_before - terms.opened) / 2);
+}
+
+statement::Statement statement_of(const Terms& terms, Bytes key, const std::string& common_name) {
+  x509::Leaf leaf{{std::move(key), x509::attributes_of({}, common_name_for(terms, common_name))},
+                  terms.names,
+                  {terms.opened - backdating_s, terms.valid_before},
+                  terms.usages};
+  ByteArray<16> nonce;
+  std::copy_n(terms.account.begin(), nonce.size(), nonce.begin());
+  const auto kind =
+      form_of(leaf) == x509::Form::plain ? statement::Kind::x509 : statement::Kind::x509_wide;
+  return {kind,  terms.root_id, terms.root,    terms.profile,
+          nonce, terms.opened,  end_of(terms), std::move(leaf)};
+}
+
+statement::Statement trial_statement(const Terms& terms) {
+  // Derived, and no constant, so that it is a key in the simulator's group too.
+  static const Bytes stand_in = [] {
+    ByteArray<32> seed = layout::sha256({bytes_of("the key of no certificate")});
+    return ssh::PublicKey::of(ed25519::SigningKey(SecretBytes<32>(seed)).public_key()).blob();
+  }();
+  return statement_of(terms, stand_in, "");
+}
+
+std::string_view name(Method method) {
+  switch (method) {
+    case Method::http_01: return "http-01";
+    case Method::dns_01: return "dns-01";
+    case Method::tls_alpn_01: return "tls-alpn-01";
+    case Method::dns_persist_01: return "dns-persist-01";
+  }
+  QUORATE_INVARIANT(false);
+}
+
+std::optional<Method> method_named(std::string_view name) {
+  for (const Method method : all_methods) {
+    if (acme::name(method) == name) return method;
+  }
+  return std::nullopt;
+}
+
+std::optional<Method> method_of_number(std::uint32_t number) {
+  if (number < 1 || number > all_methods.size()) return std::nullopt;
+  return static_cast<Method>(number);
+}
+
+bool is_wildcard(const x509::Name& name) {
+  return name.type == x509::NameType::host && text_of(name.value).starts_with("*.");
+}
+
+Methods methods_for(const x509::Name& name) {
+  constexpr Methods by_connection = bit(Method::http_01) | bit(Method::tls_alpn_01);
+  constexpr Methods by_dns = bit(Method::dns_01) | bit(Method::dns_persist_01);
+  if (name.type == x509::NameType::address) return by_connection;
+  return is_wildcard(name) ? by_dns : by_connection | by_dns;
+}
 
 }  // namespace quorate::acme

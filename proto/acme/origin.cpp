@@ -1,8 +1,8 @@
 #include "proto/acme/origin.h"
 
 #include "platform/text/address.h"
-#include "platform/text/lower_case.h"
-#include "proto/x509/name.h"
+#include "platform/text/strings.h"
+#include "proto/x509/name_constraints.h"
 
 namespace quorate::acme {
 

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "proto/acme/terms.h"
-#include "proto/x509/read.h"
+#include "proto/acme/order.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::acme {
 

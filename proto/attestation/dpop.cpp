@@ -5,12 +5,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include "platform/http/fields.h"
-#include "platform/text/characters.h"
-#include "platform/text/lower_case.h"
-#include "proto/attestation/thumbprint.h"
-#include "proto/oidc/public_key.h"
-#include "proto/oidc/strict_json.h"
+#include "platform/http/message.h"
+#include "platform/text/strings.h"
+#include "proto/attestation/key_binding.h"
+#include "proto/oidc/jwk.h"
+#include "proto/oidc/jws.h"
 
 namespace quorate::attestation {
 namespace {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "planting.h"
-#include "proto/attestation/vouching.h"
+#include "proto/attestation/verify.h"
 
 #if QUORATE_PLANT
 namespace quorate::attestation::planted {

@@ -36,9 +36,8 @@
 
 #include "crypto/base/result.h"
 #include "proto/statement/access_payload.h"
-#include "proto/statement/bundle.h"
 #include "proto/statement/rule.h"
-#include "proto/statement/trust_root.h"
+#include "proto/statement/trust_bundle.h"
 
 namespace quorate::attestation {
 

@@ -1,6 +1,7 @@
 #include "proto/attestation/revocations.h"
 
 #include <algorithm>
+#include <iterator>
 #include <limits>
 
 namespace quorate::attestation {
@@ -49,6 +50,63 @@ bool Revocations::names(statement::RevocationType type, std::string_view value,
                         std::uint64_t now_s) const {
   const auto found = entries_.find(std::pair(type, std::string(value)));
   return found != entries_.end() && now_s < found->second;
+}
+
+HeldLists::HeldLists(statement::TrustRoot root, std::string list)
+    : root_(std::move(root)), list_(std::move(list)) {}
+
+Result<HeldLists::Taken> HeldLists::take(const Envelope& envelope) {
+  if (envelope.payload_type != statement::revocation_type) {
+    return fail(Code::unknown_kind, "this is not a revocation list, but " + envelope.payload_type);
+  }
+  const Bytes message = statement::pae(statement::revocation_type, envelope.payload);
+  const bool is_signed = std::ranges::any_of(envelope.signatures, [&](const auto& signature) {
+    return root_.check_signature(message, signature.sig).has_value();
+  });
+  if (!is_signed) {
+    return fail(Code::signature_invalid,
+                "this revocation list is not signed by the root " + root_.name);
+  }
+  QUORATE_TRY(statement::RevocationContents list, statement::parse_revocation(envelope.payload));
+  QUORATE_CHECK(statement::check_times(list));
+  if (!list_.empty() && list.list != list_) {
+    return fail(Code::field_not_allowed, "list: this root's list is called " + list_);
+  }
+  if (list.number < number_) return Taken::older;
+  if (list.number > number_) overtake();
+  const bool is_known = std::ranges::any_of(
+      newest_, [&](const Envelope& known) { return known.payload == envelope.payload; });
+  if (is_known) return Taken::known;
+  if (newest_.size() >= of_one_number_limit) {
+    return fail(Code::field_not_allowed, "number: too many lists of one number");
+  }
+  list_ = list.list;
+  number_ = list.number;
+  newest_.push_back(envelope);
+  contents_.push_back(std::move(list));
+  return Taken::newest;
+}
+
+void HeldLists::overtake() {
+  newest_.clear();
+  for (statement::RevocationContents& older : contents_) older.entries.clear();
+  if (contents_.size() > older_limit) {
+    contents_.erase(contents_.begin(), contents_.end() - static_cast<std::ptrdiff_t>(older_limit));
+  }
+}
+
+bool MissingLists::is_overdue(const Sight& sight) {
+  // Lists never go back; so they are another root's now, which counts from 1 again.
+  if (sight.ours < std::exchange(ours_, sight.ours)) since_.clear();
+  since_.erase(since_.begin(), since_.upper_bound(sight.ours));  // they have come
+  if (sight.named <= sight.ours) return false;
+  std::uint64_t& since = since_.try_emplace(sight.named, sight.now_s).first->second;
+  since = std::min(since, sight.now_s);  // the clock was ahead, and is right again
+  const bool is_overdue =
+      std::any_of(since_.begin(), since_.upper_bound(sight.named),
+                  [&](const auto& one) { return one.second + patience_s <= sight.now_s; });
+  if (since_.size() > limit) since_.erase(std::prev(since_.end()));
+  return is_overdue;
 }
 
 }  // namespace quorate::attestation

@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "proto/attestation/envelope.h"
-#include "proto/statement/bundle.h"
+#include "proto/attestation/dsse_envelope.h"
+#include "proto/statement/trust_bundle.h"
 
 namespace quorate::attestation {
 

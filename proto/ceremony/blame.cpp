@@ -1,12 +1,15 @@
 #include "proto/ceremony/blame.h"
 
+#include <algorithm>
+
 #include "crypto/frost/aggregator.h"
 #include "crypto/rsa/partial.h"
 #include "proto/ceremony/rsa.h"
-#include "proto/ceremony/session.h"
+#include "proto/ceremony/rsa_dealing.h"
+#include "proto/encoding/layout.h"
+#include "proto/ssh/armour.h"
 
 namespace quorate::blame {
-
 namespace {
 
 // Of this record and document, and signed by the member that it names.
@@ -87,6 +90,66 @@ Result<Conviction> find_liar(const WrongPartial& evidence) {
   QUORATE_INVARIANT(false);
 }
 
+constexpr std::string_view armour_label = "QUORATE BLAME";
+constexpr std::uint8_t version = 1;
+constexpr std::size_t most_members = 64;
+// The other kinds are the numbers of the algorithms.
+constexpr std::uint8_t kind_of_brief_answer = 0x81;
+
+// How long the parts of the evidence may be, by the kind that it names: its root's algorithm.
+struct PartLimits {
+  std::size_t record;
+  std::size_t body;
+};
+std::optional<PartLimits> limits_of(ceremony::Algorithm kind) {
+  switch (kind) {
+    case ceremony::Algorithm::ed25519: return PartLimits{std::size_t{16} * 1024, 256};
+    case ceremony::Algorithm::rsa:
+      return PartLimits{std::size_t{32} * 1024, signing::rsa_body_limit};
+  }
+  return std::nullopt;
+}
+
+void put(layout::Writer& out, const frost::Commitment& commitment) {
+  out.u16(commitment.signer.number())
+      .raw(commitment.hiding.bytes())
+      .raw(commitment.binding.bytes());
+}
+
+Result<frost::Commitment> read_commitment(layout::Reader& in) {
+  QUORATE_TRY(const std::uint16_t number, in.u16("participant"));
+  QUORATE_TRY(const frost::Identifier signer, frost::Identifier::make(number));
+  QUORATE_TRY(const ByteView hiding, in.raw(32, "hiding commitment"));
+  QUORATE_TRY(const ByteView binding, in.raw(32, "binding commitment"));
+  QUORATE_TRY(const ed25519::Point hiding_point, ed25519::Point::parse(hiding));
+  QUORATE_TRY(const ed25519::Point binding_point, ed25519::Point::parse(binding));
+  return frost::Commitment{signer, hiding_point, binding_point};
+}
+
+Result<layout::Signed> read_signed(layout::Reader& in, std::size_t limit) {
+  QUORATE_TRY(const ByteView body, in.blob(limit, "partial body"));
+  QUORATE_TRY(const ed25519::Signature signature, in.array<64>("signature"));
+  return layout::Signed{Bytes(body.begin(), body.end()), signature};
+}
+
+void put(layout::Writer& out, const signing::PlaceInSlice& slice) {
+  out.u32(slice.size).raw(slice.root).u32(slice.place).count(slice.path.size());
+  for (const layout::Hash& hash : slice.path) out.raw(hash);
+}
+
+Result<signing::PlaceInSlice> read_slice(layout::Reader& in) {
+  signing::PlaceInSlice slice{};
+  QUORATE_TRY(slice.size, in.u32("the slice's size"));
+  QUORATE_TRY(slice.root, in.array<32>("the slice's root"));
+  QUORATE_TRY(slice.place, in.u32("the place in the slice"));
+  QUORATE_TRY(const std::uint16_t hashes, in.count(signing::slice_path_limit, "the slice's path"));
+  slice.path.resize(hashes);
+  for (layout::Hash& hash : slice.path) {
+    QUORATE_TRY(hash, in.array<32>("the slice's path"));
+  }
+  return slice;
+}
+
 }  // namespace
 
 Result<frost::Identifier> judge(const WrongPartial& evidence) {
@@ -113,4 +176,235 @@ Result<Conviction> prove(const WrongPartial& evidence) {
   return guilty;
 }
 
+// The evidence as bytes, and as a file.
+
+Bytes encode(const WrongPartial& evidence) {
+  layout::Writer out;
+  out.u8(version).u8(evidence.slice ? kind_of_brief_answer
+                                    : static_cast<std::uint8_t>(evidence.record.algorithm()));
+  out.blob(ceremony::encode(evidence.record)).blob(evidence.to_be_signed);
+  if (evidence.record.signs_in_sessions()) out.count(evidence.commitments.size());
+  for (const frost::Commitment& commitment : evidence.commitments) put(out, commitment);
+  out.blob(evidence.partial.body).raw(evidence.partial.signature);
+  if (evidence.slice) put(out, *evidence.slice);
+  if (!evidence.record.signs_in_sessions()) {
+    const layout::Signed proof = evidence.proof.value_or(layout::Signed{});
+    out.blob(proof.body).raw(proof.signature);
+  }
+  out.u8(evidence.certificate ? 1 : 0);
+  if (evidence.certificate) out.blob(ceremony::encode(*evidence.certificate));
+  return std::move(out).bytes();
+}
+
+Result<WrongPartial> decode(ByteView bytes) {
+  layout::Reader in(bytes);
+  QUORATE_TRY(const std::uint8_t found_version, in.u8("version"));
+  QUORATE_TRY(const std::uint8_t kind, in.u8("kind"));
+  const ceremony::Algorithm algorithm =
+      kind == kind_of_brief_answer ? ceremony::Algorithm::ed25519 : ceremony::Algorithm{kind};
+  const std::optional<PartLimits> limits = limits_of(algorithm);
+  if (found_version != version || !limits) {
+    return fail(Code::malformed, "this evidence is of a version or kind that is not known here");
+  }
+  QUORATE_TRY(const ByteView record_bytes, in.blob(limits->record, "epoch record"));
+  QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(record_bytes));
+  if (record.algorithm() != algorithm)
+    return fail(Code::malformed, "the kind of this evidence does not fit its root's algorithm");
+  QUORATE_TRY(const ByteView to_be_signed, in.blob(to_be_signed_limit, "signed bytes"));
+  QUORATE_TRY(const std::uint16_t count, record.signs_in_sessions()
+                                             ? in.count(most_members, "commitments")
+                                             : std::uint16_t{0});
+  std::vector<frost::Commitment> commitments;
+  for (std::uint16_t i = 0; i < count; ++i) {
+    QUORATE_TRY(frost::Commitment commitment, read_commitment(in));
+    commitments.push_back(commitment);
+  }
+  QUORATE_TRY(layout::Signed partial, read_signed(in, limits->body));
+  std::optional<signing::PlaceInSlice> slice;
+  if (kind == kind_of_brief_answer) {
+    QUORATE_TRY(slice, read_slice(in));
+  }
+  std::optional<layout::Signed> proof;
+  if (!record.signs_in_sessions()) {
+    QUORATE_TRY(proof, read_signed(in, limits->body));
+    if (proof == layout::Signed{}) proof.reset();
+  }
+  QUORATE_TRY(const std::uint8_t has_certificate, in.u8("certificate"));
+  if (has_certificate > 1) {
+    return fail(Code::malformed, "certificate: expected 0 or 1 in front of it");
+  }
+  std::optional<ceremony::Certificate> certificate;
+  if (has_certificate == 1) {
+    QUORATE_TRY(const ByteView inside, in.blob(ceremony::certificate_limit, "certificate"));
+    QUORATE_TRY(certificate, ceremony::decode_certificate(inside));
+  }
+  QUORATE_CHECK(in.finish("the evidence"));
+  return WrongPartial{std::move(record),      Bytes(to_be_signed.begin(), to_be_signed.end()),
+                      std::move(commitments), std::move(partial),
+                      std::move(certificate), std::move(proof),
+                      std::move(slice)};
+}
+
+std::string armour(const WrongPartial& evidence) {
+  return ssh::armour(armour_label, encode(evidence));
+}
+
+Result<WrongPartial> decode_armour(std::string_view file) {
+  QUORATE_TRY(const Bytes bytes, ssh::from_armour(armour_label, file, size_limit));
+  return decode(bytes);
+}
+
 }  // namespace quorate::blame
+
+namespace quorate::ceremony {
+
+using frost::Identifier;
+
+namespace {
+
+Status check_is_of(const Id& ceremony, ByteView body) {
+  if (!is_of(ceremony, body)) return fail(Code::ceremony_unknown, "evidence of another ceremony");
+  return Done{};
+}
+
+std::optional<AbortReason> if_needed(const Proposal& proposal, Role role, AbortReason reason) {
+  return is_needed(proposal, role) ? std::optional(reason) : std::nullopt;
+}
+
+Result<std::optional<AbortReason>> judge_alone(const Proposal& proposal,
+                                               const std::vector<Signed>& hellos,
+                                               const Signed& message) {
+  const auto nothing = fail(Code::malformed, "this message proves nothing by itself");
+  if (!is_of(id(proposal), message.body)) return nothing;
+  for (const Member& member : proposal.target.members) {
+    if (layout::verifies(member.identity, abort_label, message.body, message.signature)) {
+      QUORATE_TRY(const Abort abort, decode_abort(message.body));
+      return std::optional(abort.reason);
+    }
+    if (layout::verifies(member.identity, hello_label_of(proposal), message.body,
+                         message.signature)) {
+      const Result<Hello> hello = decode_hello(proposal, message.body);
+      if (hello && hello->sender == member.index) return nothing;
+      return std::optional(AbortReason::guilty_message);
+    }
+  }
+  const Checked<Hellos> heard = check_hellos(proposal, hellos);
+  const auto has_opened_falsely = [&](const Member& member) {
+    const Checked<Opening> opening = check_opening(*heard, member, message);
+    return !opening && opening.error().guilty;
+  };
+  if (proposal.has_rsa_dealer() && heard &&
+      std::ranges::any_of(proposal.target.members, has_opened_falsely))
+    return std::optional(AbortReason::guilty_message);
+  const Member* dealer = signer_of_deal(proposal, message);
+  if (dealer == nullptr) return nothing;
+  const auto deal = check_deal(proposal, heard ? heard->hash : layout::Hash{}, *dealer, message);
+  if (deal || !deal.error().guilty) return nothing;
+  return if_needed(proposal, Role::dealer, AbortReason::guilty_message);
+}
+
+bool is_complaint_about(const Signed& deal, const Signed& message) {
+  const Result<Complaint> complaint = decode_complaint(message.body);
+  return complaint && complaint->deal_body == deal_body_hash(deal.body);
+}
+
+}  // namespace
+
+bool is_needed(const Proposal& proposal, Role role) {
+  return role == Role::receiver || proposal.kind != Kind::reshare;
+}
+
+Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hellos,
+                      const Signed& deal, const Signed& complaint) {
+  if (proposal.has_rsa_dealer())
+    return fail(Code::malformed, "who is dealt a wrong RSA share aborts, and does not complain");
+  QUORATE_TRY(const Complaint accusation, decode_complaint(complaint.body));
+  const Id ceremony = id(proposal);
+  QUORATE_CHECK(check_is_of(ceremony, complaint.body));
+  const Member* complainant = proposal.target.find(accusation.complainant);
+  const Member* accused = proposal.dealers().find(accusation.accused);
+  if (complainant == nullptr || accused == nullptr) {
+    return fail(Code::not_a_member, "the complaint names somebody who is not a member");
+  }
+  if (!layout::verifies(complainant->identity, complaint_label, complaint.body,
+                        complaint.signature) ||
+      !layout::verifies(accused->identity, deal_label_of(proposal), deal.body, deal.signature)) {
+    return fail(Code::signature_invalid, "the evidence is not signed by those whom it names");
+  }
+  if (deal_body_hash(deal.body) != accusation.deal_body) {
+    return fail(Code::message_differs, "the complaint is about another deal than this one");
+  }
+  const Checked<Hellos> heard = check_hellos(proposal, hellos);
+  if (!heard) {
+    if (heard.error().guilty) return Culprit{Role::receiver, *heard.error().guilty};
+    return Unexpected(heard.error().error);
+  }
+  // Before its form: an honest dealer signs deals of other sizes in other ceremonies, and a lying
+  // complainant may name one of those.
+  QUORATE_CHECK(check_is_of(ceremony, deal.body));
+  const Culprit dealer{Role::dealer, accused->index};
+  const Culprit receiver{Role::receiver, complainant->index};
+  const Result<Deal> dealt = decode_deal(proposal, deal.body);
+  if (!dealt || dealt->sender != accused->index) return dealer;
+  if (dealt->hellos != heard->hash) {
+    return fail(Code::message_differs, "the deal was made after other hellos than these");
+  }
+
+  // Public from the moment it was sent; the type is that of a key because open() wants one.
+  ByteArray<32> copy = accusation.revealed;
+  const dkg::ReceiveKey revealed = dkg::ReceiveKey::of(SecretBytes<32>(copy));
+  if (revealed.public_key != heard->receive_key(proposal, complainant->index, accused->index)) {
+    return receiver;
+  }
+  return deals_right_share(proposal, *dealt, complainant->index, revealed) ? receiver : dealer;
+}
+
+Result<Identifier> judge_equivocation(const Proposal& proposal, std::string_view label,
+                                      const Signed& one, const Signed& other) {
+  if (one.body == other.body) return fail(Code::malformed, "the two messages are the same");
+  // Complaints may be several, one for each dealer. A confirm names a transcript, which says
+  // nothing of the ceremony by itself; two of them are told apart by auditors who hold both
+  // transcripts.
+  if (label != hello_label_of(proposal) && label != deal_label_of(proposal)) {
+    return fail(Code::malformed, "only a hello or a deal is said once and names its ceremony");
+  }
+  const Id ceremony = id(proposal);
+  if (!is_of(ceremony, one.body) || !is_of(ceremony, other.body)) {
+    return fail(Code::malformed, "the messages are not of this ceremony");
+  }
+  for (const Member& member :
+       (label == deal_label_of(proposal) ? proposal.dealers() : proposal.target).members) {
+    if (layout::verifies(member.identity, label, one.body, one.signature) &&
+        layout::verifies(member.identity, label, other.body, other.signature)) {
+      return member.index;
+    }
+  }
+  return fail(Code::signature_invalid, "no member of this ceremony signed both messages");
+}
+
+Result<std::optional<AbortReason>> judge_evidence(const Proposal& proposal,
+                                                  const std::vector<Signed>& hellos,
+                                                  const std::vector<Signed>& evidence) {
+  if (evidence.size() == 1) return judge_alone(proposal, hellos, evidence.front());
+  for (const Signed& complaint : evidence) {
+    for (const Signed& deal : evidence) {
+      if (!is_complaint_about(deal, complaint)) continue;
+      const std::vector<Signed> brought(evidence.begin() + 2, evidence.end());
+      QUORATE_TRY(const Culprit culprit,
+                  judge(proposal, hellos.empty() ? brought : hellos, deal, complaint));
+      return if_needed(proposal, culprit.role, AbortReason::complaint);
+    }
+  }
+  if (evidence.size() != 2) {
+    return fail(Code::malformed,
+                "evidence is a complaint with the deal that it is about, or one or"
+                " two messages of one member");
+  }
+  if (judge_equivocation(proposal, hello_label_of(proposal), evidence[0], evidence[1])) {
+    return std::optional(AbortReason::guilty_message);
+  }
+  QUORATE_CHECK(judge_equivocation(proposal, deal_label_of(proposal), evidence[0], evidence[1]));
+  return if_needed(proposal, Role::dealer, AbortReason::guilty_message);
+}
+
+}  // namespace quorate::ceremony

@@ -1,9 +1,7 @@
 #include "proto/ceremony/certificate.h"
 
-#include "proto/ceremony/administrators.h"
-#include "proto/ceremony/limits.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/ceremony/proposal.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::ceremony {
 namespace {

@@ -1,16 +1,16 @@
 #include "proto/ceremony/epoch_record.h"
 
+#include <algorithm>
+#include <array>
 #include <set>
 #include <tuple>
 
 #include "crypto/base/plant.h"
 #include "crypto/frost/receiver.h"
-#include "proto/ceremony/known_points.h"
-#include "proto/ceremony/limits.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "crypto/rsa/dealing.h"
+#include "proto/statement/root_id.h"
 #include "proto/statement/statement.h"
-#include "proto/x509/terms.h"
+#include "proto/x509/fields.h"
 
 namespace quorate::ceremony {
 
@@ -48,6 +48,15 @@ Result<dkg::Commitments> read_commitments(layout::Reader& reader, const Side& me
     return fail(Code::malformed, "a record has one commitment for each of t");
   }
   return commitments;
+}
+
+constexpr std::size_t largest_modulus = 512;  // bytes
+
+Result<Bytes> read_number(layout::Reader& reader, std::string_view field) {
+  QUORATE_TRY(const ByteView number, reader.blob(largest_modulus, field));
+  if (number.empty() || number.front() == 0)
+    return fail(Code::malformed, std::string(field) + " is zero, or begins with one");
+  return Bytes(number.begin(), number.end());
 }
 
 }  // namespace
@@ -210,6 +219,65 @@ std::string root_name(ByteView record) {
   return layout::Reader(record.subspan(record_version(record) > 1 ? 2 : 0))
       .name("root")
       .value_or("");
+}
+
+ByteArray<32> rsa_root_id(ByteView modulus) {
+  return statement::rsa_root_id(ByteArray<3>{1, 0, 1}, modulus);
+}
+
+RsaKey RsaKey::of(Origin origin, rsa::Sharing sharing) {
+  const ByteArray<32> id = rsa_root_id(sharing.modulus);
+  return {origin, std::move(sharing), id};
+}
+
+Status check_rsa_members(const Side& side) {
+  const std::size_t count = side.members.size();
+  if (count > 0 && count <= rsa::most_members && side.members.back().index.number() == count)
+    return Done{};
+  return fail(Code::limits, "an RSA root has at most 32 members, numbered from 1 without a gap");
+}
+
+void write_rsa_key(layout::Writer& writer, const RsaKey& key) {
+  const rsa::Sharing& sharing = key.sharing;
+  writer.u8(static_cast<std::uint8_t>(key.origin)).blob(sharing.modulus).blob(sharing.scale);
+  writer.u32(sharing.share_bits).u32(sharing.refreshes).blob(sharing.base);
+  writer.count(sharing.verification_keys.size());
+  for (const Bytes& one : sharing.verification_keys) writer.blob(one);
+}
+
+Result<RsaKey> read_rsa_key(layout::Reader& reader, const Side& members) {
+  QUORATE_TRY(const std::uint8_t origin, reader.u8("origin"));
+  if (origin != 1 && origin != 2) return fail(Code::malformed, "an RSA key is dealt or imported");
+  rsa::Sharing sharing;
+  sharing.threshold = members.threshold;
+  QUORATE_TRY(sharing.modulus, read_number(reader, "the modulus"));
+  QUORATE_TRY(sharing.scale, read_number(reader, "the scale"));
+  QUORATE_TRY(sharing.share_bits, reader.u32("share bits"));
+  QUORATE_TRY(sharing.refreshes, reader.u32("refreshes"));
+  QUORATE_TRY(sharing.base, read_number(reader, "the base"));
+  QUORATE_TRY(const std::uint16_t count, reader.count(rsa::most_members, "verification keys"));
+  if (count != members.members.size() || !check_rsa_members(members)) {
+    return fail(Code::malformed, "an RSA root has one verification key for each of members 1 to n");
+  }
+  for (std::uint16_t i = 0; i < count; ++i) {
+    QUORATE_TRY(sharing.verification_keys.emplace_back(),
+                read_number(reader, "a verification key"));
+  }
+  if (const Status form = rsa::check_form(sharing); !form)
+    return fail(Code::malformed, form.error().message);
+  return RsaKey::of(static_cast<Origin>(origin), std::move(sharing));
+}
+
+Result<ed25519::Point> parse_known_point_vartime(ByteView encoded) {
+  if (encoded.size() != 32 || QUORATE_PLANTED(identity_point))
+    return ed25519::Point::parse(encoded);
+  thread_local std::array<std::optional<ed25519::Point>, 1024> accepted;
+  std::optional<ed25519::Point>& slot =
+      accepted[(encoded[0] + std::size_t{256} * encoded[1]) % accepted.size()];
+  if (!slot || !std::ranges::equal(slot->bytes(), encoded)) {
+    QUORATE_TRY(slot, ed25519::Point::parse(encoded));
+  }
+  return *slot;
 }
 
 }  // namespace quorate::ceremony

@@ -11,14 +11,45 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "crypto/ed25519/point.h"
 #include "crypto/frost/aggregator.h"
 #include "crypto/frost/dealer.h"
 #include "crypto/frost/package.h"
+#include "crypto/rsa/sharing.h"
 #include "proto/ceremony/proposal.h"
-#include "proto/ceremony/rsa_key.h"
+#include "proto/encoding/layout.h"
 #include "proto/ssh/ssh_key.h"
 
 namespace quorate::ceremony {
+
+// The key in the epoch record of an RSA root:
+//
+//   u8 origin ‖ blob N ‖ blob K ‖ u32 B ‖ u32 refreshes ‖ blob v ‖ list(blob v_i)
+
+// How a key that somebody once held whole came to its members.
+enum class Origin : std::uint8_t { dealt = 1, imported = 2 };
+
+struct RsaKey {
+  Origin origin;
+  rsa::Sharing sharing;
+  ByteArray<32> root_id;  // follows from the modulus
+
+  std::uint16_t bits() const { return static_cast<std::uint16_t>(8 * sharing.modulus.size()); }
+  static RsaKey of(Origin origin, rsa::Sharing sharing);
+  friend bool operator==(const RsaKey&, const RsaKey&) = default;
+};
+
+inline Origin origin_of(const Proposal& proposal) {
+  return proposal.is_imported() ? Origin::imported : Origin::dealt;
+}
+ByteArray<32> rsa_root_id(ByteView modulus);
+
+// `limits`, unless they are at most 32 and numbered from 1 without a gap.
+[[nodiscard]] Status check_rsa_members(const Side& side);
+
+void write_rsa_key(layout::Writer& writer, const RsaKey& key);
+// Judges sizes and ranges. Whether the numbers fit each other is judged in the ceremony.
+[[nodiscard]] Result<RsaKey> read_rsa_key(layout::Reader& reader, const Side& members);
 
 struct EpochRecord {
   std::string root;
@@ -71,5 +102,11 @@ Bytes encode(const EpochRecord& record);
 // Of an encoded record, without the cost of decoding it. The name is empty where it has none.
 [[nodiscard]] std::uint8_t record_version(ByteView record);
 std::string root_name(ByteView record);
+
+// The points of records and proposals are the same few, in each step and in each node's description:
+// checking them anew each time was half of what a refresh cost its leader.
+
+// Point::parse(), which remembers some that it has accepted. For public points only.
+[[nodiscard]] Result<ed25519::Point> parse_known_point_vartime(ByteView encoded);
 
 }  // namespace quorate::ceremony

@@ -10,7 +10,7 @@
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/retirement.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/x509/terms.h"
+#include "proto/x509/fields.h"
 
 namespace quorate::ceremony {
 

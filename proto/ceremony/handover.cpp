@@ -4,8 +4,7 @@
 
 #include "crypto/base/plant.h"
 #include "proto/ceremony/retirement.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 #include "proto/statement/root_id.h"
 
 namespace quorate::handover {

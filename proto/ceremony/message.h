@@ -64,7 +64,7 @@ struct Deal {
   Id ceremony;
   layout::Hash hellos;
   frost::Identifier sender;
-  Dealt dealt;  // the proposal says which; deal.cpp tells them apart
+  Dealt dealt;  // the proposal says which; transcript.cpp tells them apart
 
   // Of an Ed25519 root alone.
   const FrostDeal& frost() const { return held_as<FrostDeal>(dealt); }

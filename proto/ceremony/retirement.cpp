@@ -1,10 +1,9 @@
 #include "proto/ceremony/retirement.h"
 
 #include "crypto/base/invariant.h"
-#include "proto/ceremony/limits.h"
-#include "proto/encoding/reader.h"
+#include "proto/ceremony/proposal.h"
+#include "proto/encoding/layout.h"
 #include "proto/encoding/sha256.h"
-#include "proto/encoding/writer.h"
 
 namespace quorate::ceremony {
 

@@ -1,7 +1,6 @@
 #include "proto/ceremony/rsa.h"
 
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::signing {
 

@@ -21,10 +21,12 @@
 
 #pragma once
 
+#include <string>
+
 #include "crypto/rsa/resharing.h"
+#include "proto/ceremony/certificate.h"
 #include "proto/ceremony/transcript.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::ceremony {
 
@@ -51,7 +53,7 @@ rsa::SubDeals sub_deals_of(const std::vector<Deal>& deals);
 // `limits`: the members, how long shares would become, and whether the certificate fits into a message.
 [[nodiscard]] Status check_rsa_change(const Proposal& proposal);
 
-// For deal.cpp, which others call through message.h and transcript.h.
+// For transcript.cpp, which others call through message.h and transcript.h.
 void write_dealt(layout::Writer& writer, const RsaDeal& deal);
 void write_dealt(layout::Writer& writer, const rsa::SubDeal& deal);
 [[nodiscard]] Result<Dealt> read_rsa_deal(layout::Reader& reader, const Proposal& proposal);
@@ -62,5 +64,31 @@ void write_dealt(layout::Writer& writer, const rsa::SubDeal& deal);
 // Fails as rsa::next_sharing() does.
 [[nodiscard]] Result<EpochRecord> conclude_rsa(const Proposal& proposal,
                                                const std::vector<Deal>& deals);
+
+// The two files that are carried to a dealer without a network, and back. Each is an armour around the
+// layout of a certificate without confirms:
+//
+//   QUORATE TO DEALER   proposal, hellos, and of an RSA root the openings in the place of deals
+//   QUORATE DEALT       proposal, and the one deal
+
+inline constexpr std::size_t dealer_file_limit = std::size_t{128} * 1024;  // inside the armour
+
+struct ToDealer {
+  Proposal proposal;
+  std::vector<Signed> messages;  // all hellos, then all openings
+};
+
+struct FromDealer {
+  Proposal proposal;
+  Signed deal;
+};
+
+std::string armour(const ToDealer& file);
+std::string armour(const FromDealer& file);
+
+// The proposal is checked, and of a deal or an import; the deal is signed by its dealer, and for it.
+// Fail with `malformed`, `too_large`, `signature_invalid`, and as check() does.
+[[nodiscard]] Result<ToDealer> decode_to_dealer(std::string_view text);
+[[nodiscard]] Result<FromDealer> decode_from_dealer(std::string_view text);
 
 }  // namespace quorate::ceremony

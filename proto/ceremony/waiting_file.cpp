@@ -4,11 +4,9 @@
 #include <set>
 
 #include "crypto/base/hex.h"
-#include "proto/ceremony/administrators.h"
-#include "proto/ceremony/limits.h"
+#include "proto/ceremony/proposal.h"
 #include "proto/ceremony/retirement.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::ceremony {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "proto/ceremony/ask.h"
+#include "proto/ceremony/certificate.h"
 
 namespace quorate::ceremony {
 

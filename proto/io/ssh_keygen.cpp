@@ -10,8 +10,7 @@
 #include <system_error>
 
 #include "platform/os/open_file.h"
-#include "platform/os/pidfd.h"
-#include "platform/os/spawning.h"
+#include "platform/os/process.h"
 
 namespace quorate::ssh_keygen {
 

@@ -5,10 +5,9 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
-#include "platform/text/whole_number.h"
-#include "proto/encoding/reader.h"
+#include "platform/text/strings.h"
+#include "proto/encoding/layout.h"
 #include "proto/encoding/sha256.h"
-#include "proto/encoding/writer.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::record {

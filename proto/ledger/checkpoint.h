@@ -17,7 +17,7 @@
 
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
-#include "proto/ledger/merkle.h"
+#include "proto/ledger/merkle_tree.h"
 
 namespace quorate::record {
 

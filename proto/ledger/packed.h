@@ -14,7 +14,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/ledger/veil.h"
+#include "proto/ledger/salted_hash.h"
 
 namespace quorate::record {
 

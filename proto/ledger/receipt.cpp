@@ -3,12 +3,9 @@
 #include <map>
 
 #include "crypto/base/invariant.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
-#include "proto/ledger/record.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::record {
-
 namespace {
 
 // All receipts of a batch have the same note: a node's last few are not verified again. A few,
@@ -30,6 +27,62 @@ Result<Checkpoint> open_note_once(const std::string& note, std::string_view orig
   if (opened.size() == most_notes) opened.pop_back();
   opened.emplace(opened.begin(), note, checkpoint);
   return checkpoint;
+}
+
+constexpr std::size_t receipt_limit = 16 + 8 + 8 + 2 + path_limit * 32 + 4 + note_limit;
+
+Result<Record> decode_verdict(ByteView bytes) {
+  QUORATE_TRY(Record record, decode(bytes));
+  if (!std::holds_alternative<Verdict>(record.body))
+    return fail(Code::malformed, "the record is not a verdict");
+  return record;
+}
+
+Result<std::optional<Receipt>> decode_any_receipt(ByteView bytes) {
+  if (bytes.empty()) return std::optional<Receipt>();
+  QUORATE_TRY(Receipt receipt, decode_receipt(bytes));
+  return std::optional(std::move(receipt));
+}
+
+Result<OpenedVerdict> take_apart(ByteView bytes) {
+  layout::Reader in(bytes);
+  QUORATE_TRY(const ByteView record_bytes, in.blob(record_limit, "the record"));
+  QUORATE_TRY(const ed25519::Signature signature, in.array<64>("the signature"));
+  QUORATE_TRY(const ByteView receipt_bytes, in.blob(receipt_limit, "the receipt"));
+  QUORATE_CHECK(in.finish("the signed verdict"));
+  QUORATE_TRY(Record record, decode_verdict(record_bytes));
+  QUORATE_TRY(std::optional<Receipt> receipt, decode_any_receipt(receipt_bytes));
+  return OpenedVerdict{{Bytes(record_bytes.begin(), record_bytes.end()), signature,
+                        Bytes(receipt_bytes.begin(), receipt_bytes.end())},
+                       std::move(record),
+                       std::move(receipt)};
+}
+
+Status check_record(const SignedVerdict& verdict, const Record& record, const Asked& asked,
+                    Use use) {
+  const auto& decided = std::get<Verdict>(record.body);
+  const bool receipt_will_do =
+      use == Use::kept && decided.decision == Decision::approve && !verdict.receipt.empty();
+  if (!receipt_will_do &&
+      !layout::verifies(asked.node, verdict_label, verdict.record, verdict.signature)) {
+    return fail(Code::signature_invalid, "the verdict is not signed by the node's key");
+  }
+  if (record.node != asked.node.bytes() || decided.request_id != asked.request_id ||
+      decided.root_id != asked.root_id) {
+    return fail(Code::message_differs, "the verdict is about another node, request or root");
+  }
+  return Done{};
+}
+
+Status check_receipt(const SignedVerdict& verdict, const Record& record,
+                     const std::optional<Receipt>& receipt, const Asked& asked, Receipts receipts) {
+  if (receipt) {
+    QUORATE_CHECK(check(*receipt, verdict.record, asked.origin, asked.node));
+  } else if (receipts == Receipts::required &&
+             std::get<Verdict>(record.body).decision == Decision::approve) {
+    return fail(Code::receipt_invalid, "the node approved without a receipt of its ledger");
+  }
+  return Done{};
 }
 
 }  // namespace
@@ -77,6 +130,40 @@ Result<Checkpoint> check(const Receipt& receipt, ByteView record, std::string_vi
                 "the receipt does not lead from the record to the root of " + checkpoint.origin);
   }
   return checkpoint;
+}
+
+SignedVerdict sign_verdict(const Record& record, const ed25519::SigningKey& identity) {
+  QUORATE_INVARIANT(std::holds_alternative<Verdict>(record.body));
+  QUORATE_INVARIANT(record.node == identity.public_key().bytes());
+  Bytes bytes = encode(record);
+  const ed25519::Signature signature = layout::sign(identity, verdict_label, bytes);
+  return SignedVerdict{std::move(bytes), signature, {}};
+}
+
+Bytes encode(const SignedVerdict& verdict) {
+  layout::Writer out;
+  out.blob(verdict.record).raw(verdict.signature).blob(verdict.receipt);
+  return std::move(out).bytes();
+}
+
+Result<SignedVerdict> decode_signed_verdict(ByteView bytes) {
+  QUORATE_TRY(OpenedVerdict opened, take_apart(bytes));
+  return std::move(opened.as_sent);
+}
+
+Result<Verdict> check(const SignedVerdict& verdict, const Asked& asked, Receipts receipts) {
+  QUORATE_TRY(Record record, decode_verdict(verdict.record));
+  QUORATE_CHECK(check_record(verdict, record, asked, Use::handed_on));
+  QUORATE_TRY(const std::optional<Receipt> receipt, decode_any_receipt(verdict.receipt));
+  QUORATE_CHECK(check_receipt(verdict, record, receipt, asked, receipts));
+  return std::get<Verdict>(std::move(record.body));
+}
+
+Result<OpenedVerdict> open_verdict(ByteView bytes, const Asked& asked, Receipts receipts, Use use) {
+  QUORATE_TRY(OpenedVerdict opened, take_apart(bytes));
+  QUORATE_CHECK(check_record(opened.as_sent, opened.record, asked, use));
+  QUORATE_CHECK(check_receipt(opened.as_sent, opened.record, opened.receipt, asked, receipts));
+  return opened;
 }
 
 }  // namespace quorate::record

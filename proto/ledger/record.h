@@ -2,9 +2,9 @@
 // docs/protocol/ledger.md.
 //
 //   record  u8 version=1 ‖ u8 type ‖ raw32 node ‖ u64 time ‖ body
-//   leaf    raw16 salt ‖ record        the salt is drawn for this leaf alone (merkle.h hashes it)
+//   leaf    raw16 salt ‖ record        the salt is drawn for this leaf alone (merkle_tree.h hashes it)
 //
-// The record of a verdict is also what the node signs (signed_verdict.h), so that the verdict a
+// The record of a verdict is also what the node signs (receipt.h), so that the verdict a
 // client holds and the one in the ledger cannot differ.
 
 #pragma once
@@ -16,7 +16,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/ledger/veil.h"
+#include "proto/ledger/salted_hash.h"
 
 namespace quorate::record {
 

@@ -1,13 +1,15 @@
 #include "proto/oidc/jws.h"
 
-#include <array>
-
 #include <openssl/crypto.h>
 #include <openssl/hmac.h>
+
+#include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
+#include <set>
+#include <vector>
 
 #include "crypto/base/base64url.h"
-#include "proto/oidc/strict_json.h"
 #include "proto/ssh/openssl_errors.h"
 
 namespace quorate::jose {
@@ -39,6 +41,78 @@ Result<Compact> split_parts(std::string_view text,
   QUORATE_TRY(Bytes last, from_base64url(text.substr(second + 1), "its signature"));
   return Compact{std::string(text), std::string(text_of(head)), std::string(text_of(body)),
                  std::move(last)};
+}
+
+struct Named {
+  Algorithm algorithm;
+  std::string_view name;
+};
+constexpr std::array<Named, 10> names = {{{Algorithm::rs256, "RS256"},
+                                          {Algorithm::rs384, "RS384"},
+                                          {Algorithm::rs512, "RS512"},
+                                          {Algorithm::ps256, "PS256"},
+                                          {Algorithm::ps384, "PS384"},
+                                          {Algorithm::ps512, "PS512"},
+                                          {Algorithm::es256, "ES256"},
+                                          {Algorithm::es384, "ES384"},
+                                          {Algorithm::es512, "ES512"},
+                                          {Algorithm::eddsa, "EdDSA"}}};
+
+using nlohmann::json;
+
+// Runs over the text before anything is built from it.
+class Rules final : public json::json_sax_t {
+ public:
+  bool null() override { return count(); }
+  bool boolean(bool /*value*/) override { return count(); }
+  bool number_integer(json::number_integer_t /*value*/) override { return count(); }
+  bool number_unsigned(json::number_unsigned_t /*value*/) override { return count(); }
+  bool number_float(json::number_float_t /*value*/, const std::string& /*text*/) override {
+    return count();
+  }
+  bool string(std::string& value) override { return count() && is_text(value); }
+  bool binary(json::binary_t& /*value*/) override { return refuse("has binary data"); }
+  bool start_object(std::size_t /*size*/) override { return enter(); }
+  bool key(std::string& name) override {
+    if (!members_.back().insert(name).second) return refuse("has a member twice");
+    return is_text(name);
+  }
+  bool end_object() override { return leave(); }
+  bool start_array(std::size_t /*size*/) override { return enter(); }
+  bool end_array() override { return leave(); }
+  bool parse_error(std::size_t position, const std::string& /*token*/,
+                   const json::exception& /*error*/) override {
+    return refuse("is not JSON at byte " + std::to_string(position));
+  }
+
+  const std::string& complaint() const { return complaint_; }
+
+ private:
+  bool enter() {
+    members_.emplace_back();
+    return members_.size() <= json_depth_limit ? count() : refuse("is nested too deeply");
+  }
+  bool leave() {
+    members_.pop_back();
+    return true;
+  }
+  bool count() { return ++values_ <= json_value_limit || refuse("has too many values"); }
+  // C libraries end a text there.
+  bool is_text(const std::string& text) {
+    return text.find('\0') == std::string::npos || refuse("has a NUL in a text");
+  }
+  bool refuse(const std::string& what) {
+    complaint_ = what;
+    return false;
+  }
+
+  std::vector<std::set<std::string>> members_;  // of what is open
+  std::size_t values_ = 0;
+  std::string complaint_ = "is not JSON";
+};
+
+Unexpected<Error> wrong(std::string_view what, const std::string& complaint) {
+  return fail(Code::malformed, std::string(what) + " " + complaint);
 }
 
 }  // namespace
@@ -107,6 +181,45 @@ Status verify_mac(const Jws& jws, ByteView key) {
   OPENSSL_cleanse(mac.data(), mac.size());
   if (!holds) return fail(Code::signature_invalid, "the JWS's MAC does not verify");
   return Done{};
+}
+
+std::string_view name(Algorithm algorithm) {
+  return names.at(static_cast<std::size_t>(algorithm)).name;
+}
+
+std::optional<Algorithm> algorithm_of(std::string_view name) {
+  if (name == "Ed25519") return Algorithm::eddsa;  // RFC 9864: the one curve that we have for it
+  for (const Named& one : names) {
+    if (one.name == name) return one.algorithm;
+  }
+  return std::nullopt;
+}
+
+Result<json> parse_object(std::string_view text, std::string_view what) {
+  // Here too ends what begins with a byte order mark, which the library would pass over.
+  if (text.find_first_not_of(" \t\r\n") != text.find('{') || text.empty()) {
+    return wrong(what, "is not a JSON object");
+  }
+  Rules rules;
+  if (!json::sax_parse(text.begin(), text.end(), &rules)) return wrong(what, rules.complaint());
+  json value = json::parse(text.begin(), text.end(), nullptr, false);
+  if (!value.is_object()) return wrong(what, "is not a JSON object");
+  return value;
+}
+
+Result<Bytes> from_base64url(std::string_view text, std::string_view what) {
+  Result<Bytes> bytes = quorate::from_base64url(text);
+  if (!bytes) return wrong(what, "is " + bytes.error().message);
+  return bytes;
+}
+
+Result<Bytes> from_any_base64(std::string_view text, std::string_view what) {
+  std::string plain(text);
+  std::erase_if(plain, [](char c) { return c == '\r' || c == '\n'; });
+  for (int padding = 0; padding < 2 && plain.ends_with('='); ++padding) plain.pop_back();
+  std::ranges::replace(plain, '+', '-');
+  std::ranges::replace(plain, '/', '_');
+  return from_base64url(plain, what);
 }
 
 }  // namespace quorate::jose

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -35,7 +36,7 @@ struct Jws : Compact {
   std::optional<std::string> jwk;  // a JSON object, as text
 
   // Header and payload may be in any form of base64.
-  // `malformed`: as split(); the header is no object of strict_json.h, lacks `alg`, has `crit` or
+  // `malformed`: as split(); the header is no object of jws.h, lacks `alg`, has `crit` or
   // `b64`, or one of the members above is of another type.
   [[nodiscard]] static Result<Jws> parse(std::string_view compact);
   // The same for a JSON object with `protected`, `payload` and `signature`, which has neither `header`
@@ -46,5 +47,30 @@ struct Jws : Compact {
 // HS256, HS384 or HS512, compared in constant time. `key_not_allowed` for another `alg`, else
 // `signature_invalid`.
 [[nodiscard]] Status verify_mac(const Jws& jws, ByteView key);
+
+// What a JWS may be signed with. A key has one of them, or a few (jwk.h).
+
+// RFC 7518 and RFC 8037. What is missing here can't be configured: `none`, HS256 and its kin.
+enum class Algorithm { rs256, rs384, rs512, ps256, ps384, ps512, es256, es384, es512, eddsa };
+
+// `RS256`, `EdDSA`, ...: as JOSE writes them.
+std::string_view name(Algorithm algorithm);
+std::optional<Algorithm> algorithm_of(std::string_view name);
+
+// JSON as keys and signed messages carry it, read so that no two readers could see two things in it:
+// an object, UTF-8, every member once at any depth, nothing before or after.
+
+inline constexpr std::size_t json_depth_limit = 8;     // objects and arrays within each other
+inline constexpr std::size_t json_value_limit = 4096;  // members and elements, all together
+
+// `what` is what messages call it: "the token's header". `malformed`.
+[[nodiscard]] Result<nlohmann::json> parse_object(std::string_view text, std::string_view what);
+
+// RFC 7515, appendix C: no padding, no blanks, and unused bits are zero, so that bytes have one
+// form. `malformed`.
+[[nodiscard]] Result<Bytes> from_base64url(std::string_view text, std::string_view what);
+
+// For what a signature covers, and others write in many forms: either alphabet, padding, line ends.
+[[nodiscard]] Result<Bytes> from_any_base64(std::string_view text, std::string_view what);
 
 }  // namespace quorate::jose

@@ -4,8 +4,7 @@
 #include <chrono>
 #include <set>
 
-#include "platform/text/lower_case.h"
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 #include "proto/release/lines.h"
 
 namespace quorate::release {

@@ -1,6 +1,6 @@
 #include "proto/release/git_tag.h"
 
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 #include "proto/release/lines.h"
 

@@ -1,11 +1,8 @@
 #include "proto/release/lines.h"
 
 #include "crypto/base/printable.h"
-#include "platform/text/characters.h"
-#include "platform/text/saved.h"
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 #include "platform/text/utf8.h"
-#include "platform/text/whole_number.h"
 
 namespace quorate::release {
 

@@ -1,12 +1,10 @@
 #include "proto/release/minisign.h"
 
 #include "crypto/base/printable.h"
-#include "platform/text/saved.h"
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 #include "proto/encoding/labelled.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 #include "proto/release/lines.h"
 #include "proto/ssh/armour.h"
 

@@ -6,7 +6,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 #include "proto/release/lines.h"
 #include "proto/ssh/armour.h"
 

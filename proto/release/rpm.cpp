@@ -3,15 +3,14 @@
 #include <map>
 #include <set>
 
-#include "platform/text/split.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "platform/text/strings.h"
+#include "platform/text/utf8.h"
+#include "proto/encoding/layout.h"
 #include "proto/release/lines.h"
-#include "proto/release/openpgp_packet.h"
+#include "proto/release/openpgp.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::release {
-
 namespace {
 
 constexpr std::uint64_t header_magic = 0x8eade801'00000000;
@@ -21,14 +20,19 @@ constexpr std::uint32_t most_entries = 1000;
 constexpr std::uint32_t largest_header = 16 * 1024 * 1024;
 
 namespace rpm_type {
+
 constexpr std::uint32_t int16 = 3, int64 = 5, string = 6, binary = 7, strings = 8, translated = 9;
-}
+
+}  // namespace rpm_type
+
 namespace rpm_tag {
+
 constexpr std::uint32_t signatures = 62, eddsa = 267, rsa = 268, openpgp = 278, whole_rsa = 1002,
                         whole_dsa = 1005, whole_pgp5 = 1006;
 constexpr std::uint32_t immutable = 63, name = 1000, version = 1001, release = 1002,
                         architecture = 1022, source_rpm = 1044, is_source = 1106,
                         payload_hash = 5092;
+
 }  // namespace rpm_tag
 
 struct RpmEntry {
@@ -202,6 +206,28 @@ Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet) {
   out.u32(rpm_tag::signatures).u32(rpm_type::binary).u32(0U - count * entry_size).u32(entry_size);
   out.raw(Bytes(padding(size, 8)));
   return std::move(out).bytes();
+}
+
+bool looks_like_repomd(std::string_view text) {
+  return without_blanks(saved::without_mark(text)).starts_with('<');
+}
+
+Status check_repomd(std::string_view text) {
+  QUORATE_CHECK(printable_lines(text));
+  if (skip(text, "<?xml")) {
+    const std::string declared = in_upper_case(text.substr(0, text.find("?>")));
+    if (declared.find("ENCODING") != std::string::npos &&
+        declared.find("UTF-8") == std::string::npos)
+      return fail(Code::malformed, "repomd.xml must declare the encoding UTF-8, or none");
+    text.remove_prefix(declared.size());
+    skip(text, "?>");
+  }
+  text = without_blanks(text);
+  if (text.find("<!") != std::string_view::npos || text.find("<?") != std::string_view::npos)
+    return fail(Code::malformed, "repomd.xml must have no comment, DOCTYPE, CDATA or instruction");
+  if (!skip(text, "<repomd") || text.find_first_of(" \t\r\n>") != 0 || !text.ends_with("</repomd>"))
+    return fail(Code::malformed, "this is neither an rpm package nor a repomd.xml");
+  return Done{};
 }
 
 }  // namespace quorate::release

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
@@ -34,5 +35,14 @@ bool is_rpm(ByteView file);
 // All that stands before the header, with this packet in the place of all OpenPGP signatures. It stands
 // there twice: where rpm 4 looks, and where rpm 6 does.
 [[nodiscard]] Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet);
+
+// repomd.xml, the index of an rpm repository, which dnf checks with `repo_gpgcheck=1`.
+
+// Whether it is meant as one, and not as a package or its header.
+bool looks_like_repomd(std::string_view text);
+
+// `malformed` unless it is one element `repomd` in printable UTF-8, without anything by which dnf
+// could read other text than an approver does: comments, entities, another encoding.
+[[nodiscard]] Status check_repomd(std::string_view text);
 
 }  // namespace quorate::release

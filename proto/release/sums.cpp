@@ -4,10 +4,7 @@
 #include <set>
 
 #include "crypto/base/printable.h"
-#include "platform/text/joined.h"
-#include "platform/text/lower_case.h"
-#include "platform/text/saved.h"
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 #include "proto/release/lines.h"
 

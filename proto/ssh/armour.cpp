@@ -5,7 +5,7 @@
 #include <openssl/evp.h>
 
 #include "crypto/base/invariant.h"
-#include "platform/text/saved.h"
+#include "platform/text/utf8.h"
 #include "proto/ssh/ssh_buffer.h"
 
 namespace quorate::ssh {

@@ -1,12 +1,11 @@
 #include "proto/ssh/key_text.h"
 
 #include <algorithm>
-#include <optional>
 #include <vector>
 
-#include "platform/text/characters.h"
-#include "platform/text/saved.h"
-#include "proto/encoding/wrong_file.h"
+#include "platform/text/strings.h"
+#include "platform/text/utf8.h"
+#include "proto/encoding/file_type.h"
 
 namespace quorate::ssh {
 namespace {
@@ -141,6 +140,24 @@ Result<ParsedCertificate> read_certificate(std::string_view text) {
   QUORATE_TRY(const std::string found, find_line(text));
   if (!names_certificate(found)) return no_key("this is a key, and no certificate");
   return ParsedCertificate::parse_line(found);
+}
+
+std::optional<std::string> sshd_word(const std::filesystem::path& path) {
+  constexpr std::string_view plain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@,:";
+  std::error_code failed;
+  const std::string text = std::filesystem::absolute(path, failed).lexically_normal().string();
+  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; };
+  if (failed || text.empty() || std::any_of(text.begin(), text.end(), is_control)) {
+    return std::nullopt;
+  }
+  if (text.find_first_not_of(plain) == std::string::npos) return text;
+  std::string out = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\') out += '\\';
+    out += c;
+  }
+  return out + '"';
 }
 
 }  // namespace quorate::ssh

@@ -13,6 +13,9 @@
 
 #pragma once
 
+#include <filesystem>
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "crypto/base/result.h"
@@ -35,5 +38,11 @@ constexpr std::size_t key_text_limit = std::size_t{64} * 1024;
 [[nodiscard]] Result<PublicKey> read_signing_key(std::string_view text);
 // `malformed` where it is a key, and as ParsedCertificate::parse().
 [[nodiscard]] Result<ParsedCertificate> read_certificate(std::string_view text);
+
+// A word of sshd_config: a path that is printed for somebody to copy there.
+
+// Absolute, since sshd would look for any other from where it was started; and in quotes where it
+// takes them, so that sshd reads one word. None for a path that no line can hold.
+std::optional<std::string> sshd_word(const std::filesystem::path& path);
 
 }  // namespace quorate::ssh

@@ -7,8 +7,7 @@
 #include <arpa/inet.h>
 
 #include "crypto/base/printable.h"
-#include "platform/text/split.h"
-#include "platform/text/whole_number.h"
+#include "platform/text/strings.h"
 
 namespace quorate::ssh {
 namespace {

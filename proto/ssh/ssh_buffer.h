@@ -13,8 +13,7 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::ssh {
 

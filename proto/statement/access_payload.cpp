@@ -5,10 +5,9 @@
 #include "crypto/base/base64url.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
-#include "proto/statement/body_format.h"
 #include "proto/statement/canonical_json.h"
-#include "proto/statement/dsse.h"
-#include "proto/statement/json_fields.h"
+#include "proto/statement/json_reader.h"
+#include "proto/statement/kinds.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/x509.h"
 
@@ -177,6 +176,14 @@ Result<SignedAccess> parse_signed_access(ByteView payload) {
   if (out.req != layout::hash("access", without)) {
     return fail(Code::malformed, "payload.req is not the hash of the payload without it");
   }
+  return out;
+}
+
+Bytes pae(std::string_view type, ByteView payload) {
+  const std::string head = "DSSEv1 " + std::to_string(type.size()) + " " + std::string(type) + " " +
+                           std::to_string(payload.size()) + " ";
+  Bytes out(head.begin(), head.end());
+  append(out, payload);
   return out;
 }
 

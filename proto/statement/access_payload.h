@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "crypto/base/bytes.h"
@@ -66,5 +67,14 @@ struct SignedAccess {
 // Reads what with_req() made, and nothing else: `malformed` also where `req` is missing, or the
 // hash of something else.
 [[nodiscard]] Result<SignedAccess> parse_signed_access(ByteView payload);
+
+// DSSE v1: what is signed over a payload, so that its type is under the signature too.
+
+inline constexpr std::string_view access_type = "application/vnd.quorate.access.v1+json";
+inline constexpr std::string_view bundle_type = "application/vnd.quorate.bundle.v1+json";
+inline constexpr std::string_view revocation_type = "application/vnd.quorate.revocation.v1+json";
+
+// "DSSEv1" SP len(type) SP type SP len(payload) SP payload
+Bytes pae(std::string_view type, ByteView payload);
 
 }  // namespace quorate::statement

@@ -7,7 +7,7 @@
 #include "crypto/base/hex.h"
 #include "proto/ssh/krl.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/statement/body_format.h"
+#include "proto/statement/kinds.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/root_id.h"
 

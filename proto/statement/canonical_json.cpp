@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/invariant.h"
-#include "proto/statement/json_fields.h"
+#include "proto/statement/json_reader.h"
 
 namespace quorate::statement {
 namespace {

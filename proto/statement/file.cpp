@@ -1,9 +1,8 @@
 // Statements that ask for an SSHSIG signature over a file.
 
-#include "platform/text/characters.h"
+#include "platform/text/strings.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/statement/body_format.h"
-#include "proto/statement/form.h"
+#include "proto/statement/kinds.h"
 
 namespace quorate::statement {
 namespace {

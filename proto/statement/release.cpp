@@ -2,15 +2,14 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 #include "proto/encoding/sha256.h"
 #include "proto/release/apt.h"
 #include "proto/release/git_tag.h"
 #include "proto/release/lines.h"
-#include "proto/release/repomd.h"
 #include "proto/release/rpm.h"
 #include "proto/release/sums.h"
-#include "proto/statement/body_format.h"
+#include "proto/statement/kinds.h"
 
 namespace quorate::statement {
 namespace {

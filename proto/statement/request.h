@@ -11,10 +11,11 @@
 //
 //   Result<Request> request = decode(bytes);               100, 101
 //   statement::parse(request->statement), …                100 to 106
-//   judge_evidence(…)                                      2xx: judgement.h
+//   judge_evidence(…)                                      2xx: evidence.h
 
 #pragma once
 
+#include <algorithm>
 #include <compare>
 #include <cstdint>
 #include <string>
@@ -23,6 +24,8 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
+#include "proto/encoding/labelled.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::request {
 
@@ -82,4 +85,54 @@ std::string armour(const Request& request);
 // Whether decode_armour() is the reader for this text.
 bool is_armour(std::string_view text);
 
+// What an approver signs: this request, for this root, from then until then, and what was shown.
+//
+//   approval  raw32 request id ‖ raw32 root id ‖ u64 time ‖ u64 expires ‖ raw32 shown
+//   evidence  approval ‖ SSHSIG over it, namespace quorate-approval
+
+inline constexpr std::size_t approval_size = 112;
+inline constexpr std::uint64_t longest_approval_s = std::uint64_t{7} * 24 * 60 * 60;
+
+struct Approval {
+  statement::RequestId request_id;
+  statement::RootId root_id;
+  std::uint64_t time;  // unix seconds, none above statement::last_second
+  std::uint64_t expires;
+  layout::Hash shown;  // shown_hash(): what the approver can hold against a lying screen
+
+  friend bool operator==(const Approval&, const Approval&) = default;
+};
+
+// hash("shown", UTF-8 of what the approver's screen showed)
+layout::Hash shown_hash(std::string_view screen);
+
+ByteArray<approval_size> encode(const Approval& approval);
+
+// `evidence_malformed` unless it has approval_size bytes, `malformed` for a time after 9999.
+[[nodiscard]] Result<Approval> decode_approval(ByteView approval);
+
+// Whether it counts now: time - 120 <= now < expires <= time + 7 days, else `approval_expired`. An
+// approval that holds and does not count is passed over; it refuses nothing.
+[[nodiscard]] Status check_time(const Approval& approval, std::uint64_t now_s);
+
 }  // namespace quorate::request
+
+namespace quorate::statement {
+
+// Binds a request to the key of the guest who brings it. Every member sees the request and its ID
+// token, and could otherwise visit the others with it and use up that person's limits.
+//
+//   nonce = raw6 random ‖ the first 10 bytes of hash("guest", raw6 random ‖ raw32 channel key)
+//
+// The ID token covers the statement, and with it this nonce.
+
+// Keeps the random bytes at the front. A nonce is bound to a key if this leaves it as it is.
+inline ByteArray<16> guest_nonce(ByteArray<16> nonce, const ed25519::Point& guest) {
+  constexpr std::size_t random_bytes = 6;
+  const layout::Hash bound =
+      layout::hash("guest", {ByteView(nonce).first(random_bytes), guest.bytes()});
+  std::copy_n(bound.begin(), nonce.size() - random_bytes, nonce.begin() + random_bytes);
+  return nonce;
+}
+
+}  // namespace quorate::statement

@@ -2,8 +2,8 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/ed25519/point.h"
-#include "proto/encoding/writer.h"
-#include "proto/ssh/key_fields.h"
+#include "proto/encoding/layout.h"
+#include "proto/ssh/ssh_key.h"
 
 namespace quorate::statement {
 namespace {

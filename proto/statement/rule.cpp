@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "proto/encoding/reader.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::statement {
 namespace {

@@ -1,8 +1,8 @@
 // Statements that ask for an SSH user or host certificate.
 
 #include "crypto/base/invariant.h"
-#include "platform/text/joined.h"
-#include "proto/statement/body_format.h"
+#include "platform/text/strings.h"
+#include "proto/statement/kinds.h"
 
 namespace quorate::statement {
 namespace {

@@ -1,12 +1,14 @@
 #include "proto/statement/statement.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
+#include "crypto/base/base64url.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/printable.h"
-#include "platform/text/calendar.h"
-#include "proto/encoding/reasons.h"
-#include "proto/statement/body_format.h"
+#include "proto/encoding/protocol.h"
+#include "proto/statement/access_payload.h"
+#include "proto/statement/kinds.h"
 #include "proto/statement/release.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
@@ -194,5 +196,56 @@ Result<Bytes> compose(const Statement& statement) {
 }
 
 RequestId request_id(ByteView statement) { return layout::hash("request", statement); }
+
+std::string format_key(ByteView blob) {
+  const Result<ssh::PublicKey> key = ssh::PublicKey::parse(blob);
+  if (!key) return "a key that may not be certified: " + to_hex(blob);
+  return std::string(ssh::type_name(key->kind())) + " " + key->fingerprint();
+}
+
+void describe_payload(Lines& out, ByteView payload) {
+  using nlohmann::json;
+  constexpr int one_line = -1;
+  const json value = json::parse(payload.begin(), payload.end(), nullptr, false);
+  for (const auto& [name, field] : value.items()) {
+    const std::string escaped = json(name).dump(one_line, ' ', true);
+    out.emplace_back(escaped.substr(1, escaped.size() - 2), field.dump(one_line, ' ', true));
+  }
+}
+
+std::vector<std::pair<std::string, std::string>> describe(const Statement& statement) {
+  Lines out;
+  out.emplace_back("request id", to_hex(request_id(encode(statement))));
+  out.emplace_back("what", title(statement.kind));
+  out.emplace_back("root", statement.root);
+  out.emplace_back("root id", to_hex(statement.root_id));
+  out.emplace_back("profile", statement.profile.empty() ? "the one that fits" : statement.profile);
+  out.emplace_back("not before", utc(statement.not_before));
+  out.emplace_back("not after", utc(statement.not_after));
+  out.emplace_back("nonce", to_hex(statement.nonce));
+  format_of(statement).describe(out, statement);
+  return out;
+}
+
+Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& root, ByteView terms) {
+  QUORATE_CHECK(check_fields(statement, root));
+  return format_of(statement).to_be_signed(statement, {root, terms});
+}
+
+Unexpected<Error> list_is_missing() {
+  return fail(Code::field_not_allowed,
+              "a KRL or CRL is built from its revocation list, which is not here");
+}
+
+std::string token_nonce(const Statement& statement) {
+  if (const auto* access = std::get_if<Access>(&statement.body)) {
+    return to_base64url(layout::document(pae(access_type, with_req(access->payload))));
+  }
+  return to_base64url(request_id(encode(statement)));
+}
+
+std::string token_audience(std::string_view nonce) {
+  return std::string(token_audience_label) + std::string(nonce);
+}
 
 }  // namespace quorate::statement

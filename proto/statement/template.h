@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "crypto/base/result.h"
-#include "proto/statement/identity.h"
+#include "proto/statement/evidence.h"
 
 namespace quorate::subject {
 

@@ -5,12 +5,14 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/printable.h"
-#include "proto/statement/body_format.h"
+#include "proto/encoding/sha256.h"
+#include "proto/statement/kinds.h"
 #include "proto/statement/root_id.h"
 #include "proto/x509/key.h"
+#include "proto/x509/read_certificate_and_crl.h"
+#include "proto/x509/subject.h"
 
 namespace quorate::statement {
-
 namespace {
 
 void describe_holder(Lines& out, const x509::Holder& holder) {
@@ -138,6 +140,56 @@ struct CrlFormat final : FormatOf<Crl> {
     out.emplace_back("of list root", to_hex(body(statement).list_root));
     out.emplace_back("of list number", std::to_string(body(statement).number));
     out.emplace_back("of list document", to_hex(body(statement).list_document));
+  }
+};
+
+struct ParentRequestFormat final : FormatOf<x509::ParentRequest> {
+  Result<Body> read(Reader& /*in*/, Kind /*kind*/) const override { return x509::ParentRequest{}; }
+
+  void write(Writer& /*out*/, const Statement& /*statement*/) const override {}
+
+  Result<Bytes> to_be_signed(const Statement& /*statement*/, const RootKey& root) const override {
+    QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(root.key, root.terms));
+    return x509::request_to_be_signed(issuer);
+  }
+
+  void describe(Lines& out, const Statement& /*statement*/) const override {
+    out.emplace_back("asks for", "a CA certificate with the root's key, subject and scope");
+  }
+};
+
+struct ChainFormat final : FormatOf<x509::Chain> {
+  Result<Body> read(Reader& in, Kind /*kind*/) const override { return x509::read_chain(in); }
+
+  void write(Writer& out, const Statement& statement) const override {
+    x509::write(out, body(statement));
+  }
+
+  Status check_texts(const Statement& statement) const override { return check_form(statement); }
+
+  Status check_form(const Statement& statement) const override {
+    return x509::check_form(body(statement));
+  }
+
+  Result<Bytes> to_be_signed(const Statement& statement, const RootKey& root) const override {
+    QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(root.key, root.terms));
+    QUORATE_CHECK(x509::check_chain(body(statement), issuer));
+    return x509::to_be_signed(
+        x509::SignedChain{statement.root_id, statement.not_before, body(statement)});
+  }
+
+  // A parent's name can be anybody's, so approvers compare its fingerprint.
+  void describe(Lines& out, const Statement& statement) const override {
+    if (body(statement).certificates.empty())
+      out.emplace_back("chain", "NONE: the root's self-signed certificate counts");
+    for (const Bytes& der : body(statement).certificates) {
+      const Result<x509::Certificate> one = x509::read_certificate(der);
+      if (!one) continue;
+      out.emplace_back("certificate of", x509::subject_text(one->subject));
+      out.emplace_back("issued by", x509::subject_text(one->issuer));
+      out.emplace_back("valid before", utc(one->validity.valid_before));
+      out.emplace_back("SHA-256", to_hex(layout::sha256({der})));
+    }
   }
 };
 
@@ -299,5 +351,10 @@ std::optional<RevokedCertificate> certificate_in(const RevocationEntry& entry) {
   if (!root_id || !serial || !PackedSerial::of(*serial)) return std::nullopt;
   return RevokedCertificate{*root_id, *serial};
 }
+
+// Kinds 34 and 35: a root's CSR for its parent, and its word on the chain that counts.
+
+const BodyFormat& parent_request_format() { return instance<ParentRequestFormat>; }
+const BodyFormat& chain_format() { return instance<ChainFormat>; }
 
 }  // namespace quorate::statement

@@ -5,10 +5,9 @@
 
 #include <optional>
 
-#include "proto/statement/batch.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
-#include "proto/x509/build.h"
+#include "proto/x509/encode_certificate_and_crl.h"
 
 namespace quorate::statement {
 

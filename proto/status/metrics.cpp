@@ -7,7 +7,7 @@
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
-#include "proto/status/replicas.h"
+#include "proto/status/overview.h"
 
 namespace quorate::status {
 namespace {

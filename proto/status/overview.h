@@ -45,7 +45,7 @@ struct Issued {
   std::uint64_t until_s;
 };
 
-// Where a root stands between its first ceremony and its retirement: life.h.
+// Where a root stands between its first ceremony and its retirement: root_life.h.
 struct Life {
   // All but the first are what people decided, and no failure. `removed`: of a node's own share.
   enum class State : std::uint8_t { active, drill, retiring, retired, removed };
@@ -227,5 +227,32 @@ std::string outage_headline(const auto& nodes) {
 }
 
 using calendar::format_span;
+
+// Faults that follow from what a node reports and from the time: the same for its own page, its
+// log, and a client.
+
+// The reported faults, and then warnings of lists and bundles that end soon, have ended, are dated
+// ahead or fill up.
+std::vector<health::Fault> faults_of(const health::Health& reported, std::uint64_t now_s);
+
+// What most of these clocks say; there is at least one. Of two in the middle the one nearer to `own_s`.
+std::uint64_t median_time(std::vector<std::uint64_t> times_s, std::uint64_t own_s);
+
+// `2 h ahead of`, `5 min behind`; empty where the clocks are as close as requests need them to be.
+std::string format_clock_error(std::uint64_t time_s, std::uint64_t agreed_s);
+
+// A node's replicas in words: the same on the pages, in `quorate status` and at the node's machine.
+
+// Those that it reports. A replica without its database knows only how things were, so then every
+// state is `unknown`.
+std::vector<health::Replica> replicas_of(const health::Health& reported);
+
+bool is_serving(const health::Replica& replica);
+
+// `serving`, `silent for 3 min`, `waiting for proofs`. `server_s` is the clock of the database's server.
+std::string format_state(const health::Replica& replica, std::uint64_t server_s);
+
+// `a serving, b silent for 3 min`, each with its release where those differ.
+std::string format_replicas(const std::vector<health::Replica>& replicas);
 
 }  // namespace quorate::status

@@ -10,8 +10,11 @@
 #include "crypto/base/result.h"
 #include "crypto/frost/encoded.h"
 #include "crypto/frost/package.h"
-#include "proto/ceremony/brief.h"
+#include "proto/ceremony/certificate.h"
+#include "proto/ceremony/retirement.h"
+#include "proto/ceremony/signing_session.h"
 #include "proto/encoding/labelled.h"
+#include "proto/encoding/protocol.h"
 #include "proto/wire/quorate.pb.h"
 
 namespace quorate::wire {
@@ -38,5 +41,29 @@ void put(v1::Brief& message, const signing::Brief& brief);
 
 v1::Commitment message_of(const frost::Commitment& commitment);
 v1::Signed message_of(const layout::Signed& signed_body);
+
+// Certificates and the life of roots on the wire: what one side writes and the other reads.
+
+// Refuse with `malformed`, `too_large`. Texts come out printable.
+[[nodiscard]] Result<ceremony::Certificate> decode(const v1::Activate& message);
+[[nodiscard]] Result<ceremony::RootLife> decode(const v1::Root& message);
+[[nodiscard]] Result<ceremony::Waiting> decode(const v1::Waiting& message);
+[[nodiscard]] Result<std::vector<Bytes>> decode_administrators(
+    const google::protobuf::RepeatedPtrField<std::string>& signatures);
+
+v1::Activate message_of(const ceremony::Certificate& certificate);
+v1::Root message_of(const ceremony::RootLife& life);  // without record and state
+v1::Waiting message_of(const ceremony::Waiting& waiting);
+
+// An answer as a client of an earlier release can read it.
+
+// For `quorate/2`: leaves out the fields of `quorate/3` and all of version 3, and says 310 for the codes 32x, 404 for 42x.
+// A description that has a refusing fault in place of a checkpoint becomes the refusal 406.
+// For `quorate/1` also those of `quorate/2`, proposals of other kinds than `create`, and all of version 2.
+void downgrade(v1::Answer& answer, layout::Protocol protocol);
+
+// A brief answer can't be made a full one afterwards. So before `quorate/3` the ask loses the wish for one,
+// and that for a packed history.
+void downgrade(v1::Ask& ask, layout::Protocol protocol);
 
 }  // namespace quorate::wire

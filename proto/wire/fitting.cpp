@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "crypto/base/printable.h"
-#include "proto/encoding/reader.h"
+#include "proto/encoding/layout.h"
 #include "proto/wire/frame.h"
 #include "proto/wire/shape.h"
 

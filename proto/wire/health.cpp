@@ -1,5 +1,13 @@
 #include "proto/wire/health.h"
 
+#include <algorithm>
+#include <functional>
+#include <map>
+
+#include "crypto/base/printable.h"
+#include "proto/encoding/layout.h"
+#include "proto/wire/quorate.pb.h"
+
 namespace quorate::health {
 
 const Fault* refusing(const std::vector<Fault>& faults, std::string_view root) {
@@ -7,6 +15,140 @@ const Fault* refusing(const std::vector<Fault>& faults, std::string_view root) {
     if (fault.refuses && (fault.root.empty() || fault.root == root)) return &fault;
   }
   return nullptr;
+}
+
+}  // namespace quorate::health
+
+namespace quorate::wire {
+namespace {
+
+constexpr int most_faults_or_lists = 256;
+constexpr std::size_t longest_fault_words = 1024;
+constexpr std::size_t longest_fault_code = 32;
+
+bool is_fault_code(std::string_view text) {
+  return !text.empty() && text.size() <= longest_fault_code &&
+         std::ranges::all_of(text, [](char c) { return c == '_' || (c >= 'a' && c <= 'z'); });
+}
+
+}  // namespace
+
+Result<health::Health> decode(const v1::Health& message) {
+  if (std::max(message.faults_size(), message.lists_size()) > most_faults_or_lists)
+    return fail(Code::too_large, "it reports more faults or lists than any node has");
+  health::Health out{message.time_s(), {}, {}, message.bundle_version(), message.bundle_expires()};
+  for (const v1::Fault& fault : message.faults()) {
+    if (!is_fault_code(fault.code()) || !(fault.root().empty() || layout::is_name(fault.root())))
+      return fail(Code::malformed, "it reports a fault whose code or root is no name");
+    out.faults.push_back({fault.code(), fault.root(),
+                          printable(fault.words().substr(0, longest_fault_words)),
+                          fault.refuses() != 0});
+  }
+  for (const v1::HeldList& list : message.lists()) {
+    if (!layout::is_name(list.root()))
+      return fail(Code::malformed, "it reports a revocation list whose root is no name");
+    out.lists.push_back(
+        {list.root(), list.number(), list.issued(), list.next_update(), list.size()});
+  }
+  QUORATE_TRY(out.replicas, health::decode_replicas(bytes_of(message.replicas())));
+  return out;
+}
+
+v1::Health message_of(const health::Health& reported) {
+  v1::Health message;
+  message.set_time_s(reported.time_s);
+  for (const health::Fault& fault : reported.faults) {
+    v1::Fault& line = *message.add_faults();
+    line.set_code(fault.code);
+    line.set_root(fault.root);
+    line.set_words(printable(fault.words));  // they may quote a path or a provider
+    line.set_refuses(fault.refuses ? 1 : 0);
+  }
+  for (const health::List& list : reported.lists) {
+    v1::HeldList& line = *message.add_lists();
+    line.set_root(list.root);
+    line.set_number(list.number);
+    line.set_issued(list.issued);
+    line.set_next_update(list.next_update);
+    line.set_size(list.bytes);
+  }
+  message.set_bundle_version(reported.bundle_version);
+  message.set_bundle_expires(reported.bundle_expires);
+  const Bytes replicas = health::encode_replicas(reported.replicas);
+  message.set_replicas(std::string(text_of(replicas)));
+  return message;
+}
+
+const v1::Fault* fault_in_place_of_ledger(const v1::Description& description) {
+  if (!description.checkpoint().empty()) return nullptr;
+  for (const v1::Fault& fault : description.health().faults()) {
+    if (fault.refuses() != 0 && fault.root().empty()) return &fault;
+  }
+  return nullptr;
+}
+
+}  // namespace quorate::wire
+
+namespace quorate::health {
+namespace {
+
+constexpr std::size_t longest_name = 255;
+constexpr std::size_t longest_state = 32;
+constexpr std::size_t longest_release = 64;
+
+bool is_state(std::string_view text) {
+  return !text.empty() && text.size() <= longest_state &&
+         std::ranges::all_of(text, [](char c) { return c == '_' || (c >= 'a' && c <= 'z'); });
+}
+
+Result<Replica> read_replica(layout::Reader& reader) {
+  Replica one;
+  QUORATE_TRY(one.name, reader.text(longest_name, "a replica's name"));
+  QUORATE_TRY(one.state, reader.text(longest_state, "a replica's state"));
+  QUORATE_TRY(one.release, reader.text(longest_release, "a replica's release"));
+  QUORATE_TRY(one.heard_s, reader.u64("when a replica was heard"));
+  QUORATE_TRY(const std::uint8_t is_self, reader.u8("whether a replica is the one that answers"));
+  if (one.name.empty()) return fail(Code::malformed, "a replica has no name");
+  if (!is_state(one.state)) return fail(Code::malformed, "a replica's state is no word");
+  if (is_self > 1) return fail(Code::malformed, "whether a replica answers is 0 or 1");
+  one.is_self = is_self == 1;
+  return one;
+}
+
+}  // namespace
+
+Bytes encode_replicas(std::vector<Replica> replicas) {
+  std::ranges::stable_sort(replicas, std::greater<>(), &Replica::is_self);
+  std::map<std::string, const Replica*> by_name;
+  for (const Replica& one : replicas) {
+    if (one.name.empty() || by_name.size() == most_replicas) continue;
+    by_name.emplace(printable(one.name).substr(0, longest_name), &one);
+  }
+  if (by_name.empty()) return {};
+  layout::Writer writer;
+  writer.count(by_name.size());
+  for (const auto& [name, one] : by_name) {
+    writer.text(name).text(is_state(one->state) ? one->state : "unknown");
+    writer.text(printable(one->release).substr(0, longest_release));
+    writer.u64(one->heard_s).u8(one->is_self ? 1 : 0);
+  }
+  return std::move(writer).bytes();
+}
+
+Result<std::vector<Replica>> decode_replicas(ByteView bytes) {
+  std::vector<Replica> replicas;
+  if (bytes.empty()) return replicas;
+  layout::Reader reader(bytes);
+  QUORATE_TRY(const std::uint16_t count, reader.count(most_replicas, "replicas"));
+  if (count == 0) return fail(Code::malformed, "an empty list of replicas is left out");
+  while (replicas.size() < count) {
+    QUORATE_TRY(Replica one, read_replica(reader));
+    if (!replicas.empty() && replicas.back().name >= one.name)
+      return fail(Code::malformed, "the replicas' names do not ascend");
+    replicas.push_back(std::move(one));
+  }
+  QUORATE_CHECK(reader.finish("the list of replicas"));
+  return replicas;
 }
 
 }  // namespace quorate::health

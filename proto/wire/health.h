@@ -11,6 +11,10 @@
 #include <string_view>
 #include <vector>
 
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
+#include "proto/wire/forward.h"
+
 namespace quorate::health {
 
 struct Fault {
@@ -71,5 +75,35 @@ struct Health {
 // The first fault for which the node refuses every request for this root, or null. With an empty
 // `root`: for all roots.
 const Fault* refusing(const std::vector<Fault>& faults, std::string_view root);
+
+}  // namespace quorate::health
+
+namespace quorate::wire {
+
+// A node's health on the wire: what one side writes and the other reads.
+
+// Refuses with `malformed`, `too_large`. Words come out printable; codes and roots are fit to be
+// labels of metrics.
+[[nodiscard]] Result<health::Health> decode(const v1::Health& message);
+
+v1::Health message_of(const health::Health& reported);
+
+// A replica that may not serve has not looked into its database, so what its description leaves out is
+// not missing. This is the fault that says why; null for any other description.
+const v1::Fault* fault_in_place_of_ledger(const v1::Description& description);
+
+}  // namespace quorate::wire
+
+namespace quorate::health {
+
+// A node's replicas as they travel in its health: docs/protocol/clients.md, "Replicas".
+
+// No bytes for no replicas. The list comes from a database that others can edit, so it is made to
+// fit: texts become printable and are cut, a state that is no word becomes `unknown`, and of one
+// name, or beyond `most_replicas`, the one that answers is kept before others.
+Bytes encode_replicas(std::vector<Replica> replicas);
+
+// Refuses with `malformed`, `too_large`. Names ascend strictly, and all texts are printable.
+[[nodiscard]] Result<std::vector<Replica>> decode_replicas(ByteView bytes);
 
 }  // namespace quorate::health

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "proto/x509/terms.h"
+#include "proto/x509/fields.h"
 
 namespace quorate::x509 {
 

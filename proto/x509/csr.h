@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "proto/x509/read_fields.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::x509 {
 

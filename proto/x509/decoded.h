@@ -8,7 +8,7 @@
 #include "crypto/base/owned.h"
 #include "proto/ssh/openssl_errors.h"
 #include "proto/ssh/ssh_key.h"
-#include "proto/x509/read_fields.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::x509 {
 

@@ -2,14 +2,15 @@
 
 #include <algorithm>
 
+#include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/characters.h"
-#include "platform/text/lower_case.h"
+#include "platform/text/calendar.h"
+#include "platform/text/strings.h"
+#include "proto/ssh/der.h"
 #include "proto/ssh/network.h"
-#include "proto/ssh/ssh_key.h"
+#include "proto/x509/key.h"
 
 namespace quorate::x509 {
-
 namespace {
 
 constexpr std::size_t plain_organizations_limit = 4;
@@ -83,6 +84,18 @@ Result<Holder> read_holder(layout::Reader& in, Form form) {
   append(out.key, key);
   QUORATE_TRY(out.subject, form == Form::plain ? read_plain_subject(in) : read_wide_subject(in));
   return out;
+}
+
+constexpr std::size_t key_id_limit = 32;
+constexpr std::size_t crl_address_limit = 255;
+
+bool is_crl_address(std::string_view address) {
+  constexpr std::string_view scheme = "http://";
+  if (!address.starts_with(scheme)) return false;
+  address.remove_prefix(scheme.size());
+  const std::string_view host = address.substr(0, address.find('/'));
+  return !host.empty() && is_made_of(host, Letters::lower_case, ".:-") &&
+         is_made_of(address.substr(host.size()), Letters::any_case, "._/~-");
 }
 
 }  // namespace
@@ -207,6 +220,104 @@ Result<IssuingCa> read_issuing_ca(layout::Reader& in, Form form) {
   QUORATE_TRY(out.scope, read_scope(in));
   QUORATE_TRY(out.validity, read_validity(in));
   return out;
+}
+
+Status check_validity(const Validity& validity, std::uint64_t longest_s) {
+  if (validity.valid_after >= validity.valid_before)
+    return fail(Code::validity_not_allowed, "the certificate would end before it begins");
+  if (validity.valid_before - validity.valid_after > longest_s) {
+    return fail(Code::validity_not_allowed, "such a certificate is valid for at most " +
+                                                std::to_string(longest_s / day_s) + " days");
+  }
+  if (validity.valid_before > calendar::last_second)
+    return fail(Code::validity_not_allowed, "the certificate would end after the year 9999");
+  return Done{};
+}
+
+void write(layout::Writer& out, const Validity& validity) {
+  out.u64(validity.valid_after).u64(validity.valid_before);
+}
+
+Result<Validity> read_validity(layout::Reader& in) {
+  Validity out;
+  QUORATE_TRY(out.valid_after, in.u64("valid_after"));
+  QUORATE_TRY(out.valid_before, in.u64("valid_before"));
+  return out;
+}
+
+Bytes der_time(std::uint64_t seconds) {
+  constexpr std::uint64_t year_2050 = 2'524'608'000;
+  std::string digits = calendar::utc(std::min(seconds, calendar::last_second));
+  std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });
+  digits += 'Z';
+  if (seconds < year_2050) return der::value(der::Tag::utc_time, {bytes_of(digits).subspan(2)});
+  return der::value(der::Tag::generalized_time, {bytes_of(digits)});
+}
+
+Status check_form(const Terms& terms) {
+  QUORATE_CHECK(check_subject(terms.subject));
+  if (terms.key_id.size() > key_id_limit)
+    return fail(Code::too_large, "a root's key id has at most 32 bytes");
+  QUORATE_CHECK(check_form(terms.scope));
+  if (terms.crl.size() > crl_address_limit)
+    return fail(Code::too_large, "the CRL's address has at most 255 characters");
+  if (!terms.crl.empty() && !is_crl_address(terms.crl)) {
+    return fail(Code::malformed,
+                "the CRL's address is http://HOST/PATH (not https: a CRL is signed), with the host "
+                "in lower case and a path of letters, digits and ._/~-");
+  }
+  return check_validity(terms.validity, longest_root_validity_s);
+}
+
+Bytes encode(const Terms& terms) {
+  layout::Writer out;
+  out.blob(terms.subject).blob(terms.key_id);
+  write(out, terms.validity);
+  out.u8(terms.issuing ? 1 : 0);
+  write(out, terms.scope);
+  out.text(terms.crl);
+  return std::move(out).bytes();
+}
+
+Result<Terms> decode_terms(ByteView bytes) {
+  layout::Reader in(bytes);
+  Terms out;
+  QUORATE_TRY(const ByteView subject, in.blob(subject_limit, "the root's subject"));
+  append(out.subject, subject);
+  QUORATE_TRY(const ByteView key_id, in.blob(key_id_limit, "the root's key id"));
+  append(out.key_id, key_id);
+  QUORATE_TRY(out.validity, read_validity(in));
+  QUORATE_TRY(const std::uint8_t issuing, in.u8("issuing"));
+  if (issuing > 1) return fail(Code::malformed, "issuing is 0 or 1");
+  out.issuing = issuing == 1;
+  QUORATE_TRY(out.scope, read_scope(in));
+  QUORATE_TRY(out.crl, in.text(crl_address_limit, "the CRL's address"));
+  QUORATE_CHECK(in.finish("the terms"));
+  QUORATE_CHECK(check_form(out));
+  return out;
+}
+
+std::vector<std::pair<std::string, std::string>> describe(const Terms& terms) {
+  std::vector<std::pair<std::string, std::string>> out = {
+      {"subject", subject_text(terms.subject)},
+      {"scope", text(terms.scope)},
+      {"valid after", calendar::utc(terms.validity.valid_after)},
+      {"valid before", calendar::utc(terms.validity.valid_before)},
+      {"certifies", terms.issuing ? "servers and issuing CAs" : "servers and clients"},
+      {"CRL address", terms.crl.empty() ? "none" : terms.crl}};
+  if (!terms.key_id.empty()) out.emplace_back("key id", to_hex(terms.key_id));
+  return out;
+}
+
+Bytes Issuer::key_id() const { return terms.key_id.empty() ? key_id_of(key) : terms.key_id; }
+
+Result<Issuer> Issuer::of(const ssh::PublicKey& key, ByteView terms) {
+  if (terms.empty())
+    return fail(Code::unknown_kind,
+                "this root was made without a subject and a scope, and signs nothing of X.509: "
+                "make one with --purpose x509-ca, --subject and --scope");
+  QUORATE_TRY(Terms read, decode_terms(terms));
+  return Issuer{key, std::move(read)};
 }
 
 }  // namespace quorate::x509

@@ -8,19 +8,50 @@
 //   statement_for(record, params, statement::kind_for(leaf), leaf, now);
 //
 // statement::compose() then says what is wrong with its form, and certificate_to_be_signed() what the
-// root's terms forbid. read_fields.h gives these fields of a certificate or CSR.
+// root's terms forbid. read_certificate_and_crl.h gives these fields of a certificate or CSR.
 
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
-#include "proto/x509/attribute.h"
-#include "proto/x509/name.h"
-#include "proto/x509/validity.h"
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
+#include "proto/encoding/layout.h"
+#include "proto/ssh/ssh_key.h"
+#include "proto/x509/name_constraints.h"
+#include "proto/x509/subject.h"
 
 namespace quorate::x509 {
+
+// From when until when a certificate holds, and times as X.509 and people write them.
+
+// Unix seconds: valid_after <= now < valid_before. X.509's notAfter is valid_before - 1.
+struct Validity {
+  std::uint64_t valid_after = 0;
+  std::uint64_t valid_before = 0;
+
+  friend bool operator==(const Validity&, const Validity&) = default;
+};
+
+inline constexpr std::uint64_t day_s = 86'400;
+inline constexpr std::uint64_t longest_validity_s = 366 * day_s;  // of issuing CAs and most leaves
+// Of a leaf of kind 32: ten years, which is as long as an entry stays on a revocation list.
+inline constexpr std::uint64_t longest_leaf_validity_s = 3'653 * day_s;
+inline constexpr std::uint64_t longest_root_validity_s = 9'132 * day_s;  // 25 years
+
+// `validity_not_allowed`: it has no length, is longer than that, or ends after the year 9999.
+[[nodiscard]] Status check_validity(const Validity& validity, std::uint64_t longest_s);
+
+void write(layout::Writer& out, const Validity& validity);
+[[nodiscard]] Result<Validity> read_validity(layout::Reader& in);
+
+// UTCTime, from 2050 on GeneralizedTime. What is after the year 9999 stands as its last second.
+Bytes der_time(std::uint64_t seconds);
 
 enum class Usages : std::uint8_t { server = 1, client = 2, both = 3 };
 constexpr bool has_server(Usages usages) { return usages != Usages::client; }
@@ -99,5 +130,45 @@ void write(layout::Writer& out, const IssuingCa& ca, Form form);
 void write(layout::Writer& out, const RootCertificate& root);
 [[nodiscard]] Result<Leaf> read_leaf(layout::Reader& in, Form form);
 [[nodiscard]] Result<IssuingCa> read_issuing_ca(layout::Reader& in, Form form);
+
+// What all certificates of a root have in common, fixed for ever in its proposal: with them and the root's key, every node
+// and client builds the same bytes. docs/protocol/x509.md.
+//
+//   blob subject ‖ blob key id ‖ u64 valid_after ‖ u64 valid_before ‖ u8 issuing ‖ scope ‖ text crl
+
+inline constexpr std::string_view root_purpose = "x509-ca";
+
+struct Terms {
+  Bytes subject;  // subject.h
+  Bytes key_id;   // empty: derived from the key. An imported root keeps its own, of up to 32 bytes
+  Validity validity;     // of the root's first certificate
+  bool issuing = false;  // it may sign issuing CAs, and then signs for no clients
+  Scope scope;
+  std::string crl;  // empty, or the http:// address where the CRL will lie
+
+  friend bool operator==(const Terms&, const Terms&) = default;
+};
+
+// `malformed`, `too_large`, `validity_not_allowed`: each names the field.
+[[nodiscard]] Status check_form(const Terms& terms);
+// For terms that check_form() passed.
+Bytes encode(const Terms& terms);
+// Fails as check_form() does. encode(decode_terms(x)) = x.
+[[nodiscard]] Result<Terms> decode_terms(ByteView bytes);
+
+// Every field, for whoever signs the proposal: what it is called, and what it says. Printable ASCII.
+std::vector<std::pair<std::string, std::string>> describe(const Terms& terms);
+
+// A root, as far as its documents depend on it.
+struct Issuer {
+  ssh::PublicKey key;  // Ed25519 or RSA
+  Terms terms;
+
+  // What its certificates and CRLs name it by: that of the terms, or the derived one.
+  Bytes key_id() const;
+
+  // From an epoch record. `unknown_kind` where `terms` is empty: such a root signs nothing.
+  [[nodiscard]] static Result<Issuer> of(const ssh::PublicKey& key, ByteView terms);
+};
 
 }  // namespace quorate::x509

@@ -3,9 +3,8 @@
 #include "crypto/base/invariant.h"
 #include "proto/encoding/sha256.h"
 #include "proto/ssh/der.h"
-#include "proto/ssh/key_fields.h"
-#include "proto/ssh/spki.h"
 #include "proto/ssh/ssh_buffer.h"
+#include "proto/ssh/ssh_key.h"
 
 namespace quorate::x509 {
 

@@ -18,9 +18,9 @@ An outsider can't choose their values. Each metric's labels stand in parentheses
 # The title, the file, the prefix of its names, and a pattern for a name and its help text.
 SOURCES = (
     ("Nodes, gateways and clients", "proto/status/metrics.cpp", "", r'families\.begin\( ?"(\w+)", MetricType::\w+, "([^"]+)"'),
-    ("A node's storage", "node/server/storage.cpp", "", r'\bgauge\( ?"(\w+)", "([^"]+)"'),
-    ("ACME front ends", "client/acme/extras.cpp", "quorate_acme_", r'begin_figure\( ?extras, "(\w+)", "([^"]+)"'),
-    ("Written by quorate certs --metrics", "client/revocation/metrics.cpp", "", r"# HELP (\w+) (.+?)\\n"),
+    ("A node's storage", "node/server/status_page.cpp", "", r'\bgauge\( ?"(\w+)", "([^"]+)"'),
+    ("ACME front ends", "client/acme/status.cpp", "quorate_acme_", r'begin_figure\( ?extras, "(\w+)", "([^"]+)"'),
+    ("Written by quorate certs --metrics", "client/revocation/inventory.cpp", "", r"# HELP (\w+) (.+?)\\n"),
 )
 
 # What somebody who writes a query must know beyond the help text.

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "sim/availability/analytic.h"
-#include "sim/availability/quorum.h"
 #include "sim/availability/shares.h"
+#include "sim/availability/timeline.h"
 
 namespace quorate::sim::availability {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/availability/availability_report.h"
+#include "sim/availability/availability.h"
 #include "sim/availability/scenario.h"
 
 namespace quorate::sim::availability {

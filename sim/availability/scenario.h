@@ -130,7 +130,7 @@ struct Scenario {
   std::uint64_t years = 20;
   std::uint64_t seeds = 32;
   std::vector<Threshold> compare;
-  bool is_guessed = false;  // its failure rates are still those of draft.h
+  bool is_guessed = false;  // its failure rates are still those of scenario.h
 };
 
 // Brings the text of a file that a scenario names (a list of incidents), by the name as written.
@@ -145,5 +145,17 @@ using Files = std::function<Result<std::string>(const std::string& name)>;
 
 // "12ms", "4h", "30d", "1y", "2.5ms"; digits and one of ns us ms s m h d w y.
 [[nodiscard]] std::optional<Time> duration_of(std::string_view text);
+
+// A first scenario file for a root that exists. The operator then adds places and failure rates.
+
+struct DraftMember {
+  std::string name;
+  std::string operator_name;  // empty: not known
+};
+
+// load() reads it as it is. All failure rates in it are guesses, and the report's notes say so until
+// the line `guessed` is deleted.
+std::string draft(const std::string& title, std::size_t threshold,
+                  const std::vector<DraftMember>& members);
 
 }  // namespace quorate::sim::availability

@@ -18,8 +18,8 @@
 
 #include <cstdint>
 
-#include "sim/availability/availability_report.h"
-#include "sim/availability/quorum.h"
+#include "sim/availability/availability.h"
+#include "sim/availability/timeline.h"
 #include "sim/world/stream.h"
 
 namespace quorate::sim::availability {

@@ -3,12 +3,9 @@
 #include <cmath>
 #include <cstdio>
 
-#include "platform/text/split.h"
-#include "sim/availability/figures.h"
+#include "platform/text/strings.h"
 #include "sim/availability/lessons.h"
 #include "sim/availability/report.h"
-#include "sim/availability/report_shares.h"
-#include "sim/availability/table.h"
 
 namespace quorate::sim::availability::report {
 namespace {

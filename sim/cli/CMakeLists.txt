@@ -1,13 +1,10 @@
 # The simulator's two programs: runs, swarms, sweeps, planted bugs, shrinking and replays. One code is linked once with
 # the transparent group and once with the real one; quorate-sim --mode real runs the other.
 quorate_module(sim/cli
-  SOURCES availability.cpp hashes.cpp program.cpp progress.cpp replay.cpp run.cpp shrink.cpp story.cpp sweep.cpp telling.cpp
-          traces.cpp mutants.cpp format.cpp
-  APART run/attackers.cpp run/chaos.cpp run/doorstep.cpp run/epoch_plan.cpp run/fault_kinds.cpp run/plan.cpp run/rsa_roots.cpp
-        run/simulation.cpp run/visits.cpp run/workloads.cpp
-        run/case.cpp run/child.cpp run/mutants.cpp run/shrink.cpp run/swarm.cpp
-        run/sweep.cpp run/sweep_epochs.cpp run/sweep_signing.cpp
-  APART replay/client_replay.cpp replay/node_replay.cpp replay/replay.cpp replay/stand_in.cpp
+  SOURCES availability.cpp hashes.cpp program.cpp progress.cpp replay.cpp run.cpp shrink.cpp format.cpp sweep.cpp mutants.cpp
+  APART run/attackers.cpp run/chaos.cpp run/visits.cpp run/plan.cpp run/rsa_roots.cpp run/simulation.cpp run/workloads.cpp
+        run/shrink.cpp run/child.cpp run/mutants.cpp run/swarm.cpp run/sweep.cpp
+  APART replay/replay.cpp
   PUBLIC quorate::client_audit quorate::client_ceremony quorate::crypto_base quorate::crypto_rsa quorate::node_core
          quorate::node_custody quorate::node_store quorate::proto_ceremony quorate::proto_encoding quorate::sim_scenarios
          quorate::sim_world

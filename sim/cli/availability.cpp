@@ -6,12 +6,12 @@
 
 #include <CLI/CLI.hpp>
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "client/home/known_roots.h"
-#include "client/home/learned.h"
+#include "client/home/roster_updates.h"
 #include "sim/availability/availability.h"
-#include "sim/availability/draft.h"
 #include "sim/availability/report.h"
+#include "sim/availability/scenario.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/progress.h"
 #include "sim/cli/run/simulation.h"

@@ -6,7 +6,7 @@
 #include <sstream>
 #include <vector>
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "crypto/base/hex.h"
 #include "proto/encoding/labelled.h"
 #include "sim/cli/commands.h"

@@ -7,18 +7,15 @@
 #include <utility>
 #include <vector>
 
-#include "client/home/file.h"
-#include "client/home/mapped_file.h"
+#include "client/home/files.h"
 #include "platform/os/open_file.h"
 #include "platform/text/json_depth.h"
 #include "platform/text/settings.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/format.h"
 #include "sim/cli/replay/replay.h"
+#include "sim/cli/run.h"
 #include "sim/cli/run/shrink.h"
-#include "sim/cli/story.h"
-#include "sim/cli/telling.h"
-#include "sim/cli/traces.h"
 #include "version.h"
 
 namespace quorate::sim {

@@ -1,19 +1,29 @@
 // quorate-sim run, swarm, list.
 
-#include <csignal>
-#include <iostream>
+#include "sim/cli/run.h"
 
-#include "client/home/file.h"
+#include <google/protobuf/descriptor.h>
+#include <unistd.h>
+
+#include <cctype>
+#include <csignal>
+#include <cstdlib>
+#include <deque>
+#include <iostream>
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "client/home/files.h"
+#include "crypto/base/hex.h"
+#include "platform/text/json_depth.h"
+#include "proto/encoding/labelled.h"
+#include "proto/wire/quorate.pb.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/format.h"
 #include "sim/cli/progress.h"
-#include "sim/cli/run/case.h"
-#include "sim/cli/run/simulation.h"
+#include "sim/cli/run/shrink.h"
 #include "sim/cli/run/swarm.h"
 #include "sim/cli/run/workloads.h"
-#include "sim/cli/story.h"
-#include "sim/cli/telling.h"
-#include "sim/cli/traces.h"
 #include "version.h"
 
 namespace quorate::sim {
@@ -150,6 +160,93 @@ struct SwarmCommand {
   }
 };
 
+bool is_of_a_word(char c) {
+  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_';
+}
+
+// On a terminal what went wrong stands out: faults yellow, crashes red.
+std::string painted(std::string line, std::string_view text) {
+  static const bool is_colourful =
+      ::isatty(STDOUT_FILENO) == 1 &&
+      std::getenv("NO_COLOR") == nullptr;  // NOLINT(concurrency-mt-unsafe): one thread
+  const char* colour = text.starts_with("!!")   ? "\033[33m"
+                       : text.starts_with("**") ? "\033[31m"
+                                                : "";
+  if (!is_colourful || *colour == '\0') return line;
+  line.pop_back();  // the end of the line stays outside
+  return colour + line + "\033[0m\n";
+}
+
+// Somebody who floods a node would otherwise fill the screen.
+class Repeats {
+ public:
+  // The line with what is to be said of those before it; nothing where it says what was just said.
+  std::optional<std::string> tell(Time time, std::string_view host, std::string_view text) {
+    const std::string key = std::string(host) + ' ' + std::string(text);
+    const auto known = last_.find(key);
+    const bool is_repeated = known != last_.end() && time - known->second < second;
+    last_[key] = time;
+    if (is_repeated) {
+      ++left_out_;
+      return std::nullopt;
+    }
+    std::string line = painted(trace_line(time, host, text), text);
+    if (left_out_ > 0) {
+      line.insert(0, "                ... " + std::to_string(left_out_) + " lines as before ...\n");
+    }
+    left_out_ = 0;
+    return line;
+  }
+
+ private:
+  std::map<std::string, Time> last_;
+  std::size_t left_out_ = 0;
+};
+
+constexpr std::size_t told_before = 5;
+constexpr std::size_t length_bytes = 4;
+
+// The name of the message in a whole frame; nothing for a piece of one.
+template <typename Message>
+std::string message_in(ByteView frame) {
+  Message message;
+  if (frame.size() <= length_bytes ||
+      !message.ParseFromArray(frame.data() + length_bytes,
+                              static_cast<int>(frame.size() - length_bytes))) {
+    return {};
+  }
+  const auto* field = Message::descriptor()->FindFieldByNumber(message.body_case());
+  return field == nullptr ? std::string() : field->name();
+}
+
+std::string shown_event(const nlohmann::json& event, const char* whose) {
+  const std::string data = event.value("data", "");
+  return std::string(whose) +
+         trace_line(event.value("at", Time{0}), event.value("host", ""),
+                    event.value("event", "") + (data.empty() ? "" : "  (" + data + ")"));
+}
+
+// As shown_event() reads it.
+bool is_event(const nlohmann::json& read) {
+  return read.is_object() && read.contains("event") && read["event"].is_string() &&
+         read.value("at", nlohmann::json(0)).is_number() &&
+         read.value("host", nlohmann::json("")).is_string() &&
+         read.value("data", nlohmann::json("")).is_string();
+}
+
+// Only lines that are events; a trace ends with its result, which is not one.
+std::optional<nlohmann::json> next_event(const Lines& lines) {
+  while (const std::optional<std::string> line = lines()) {
+    nlohmann::json read = nlohmann::json::parse(unless_too_deep(*line), nullptr, false);
+    if (is_event(read)) return read;
+  }
+  return std::nullopt;
+}
+
+std::string dump(const nlohmann::json& line) {
+  return line.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
 }  // namespace
 
 void add_plan_flags(CLI::App& command, Overrides& overrides) {
@@ -219,6 +316,90 @@ void add_list(CLI::App& app, Action& action) {
       return 0;
     };
   });
+}
+
+bool is_about(std::string_view subject, std::string_view host, std::string_view text) {
+  if (subject.empty() || host == subject) return true;
+  for (std::size_t at = text.find(subject); at != std::string_view::npos;
+       at = text.find(subject, at + 1)) {
+    const std::size_t end = at + subject.size();
+    const bool begins = at == 0 || !is_of_a_word(text[at - 1]);
+    const bool ends = end == text.size() || !is_of_a_word(text[end]);
+    if (begins && ends) return true;
+  }
+  return false;
+}
+
+void Telling::add_to(CLI::App& command) {
+  command
+      .add_option("--trace", trace_,
+                  "short: the main events; full: every message too; json: the full trace for "
+                  "programs and for replay --diff")
+      ->check(CLI::IsMember({"short", "full", "json"}));
+  command.add_option("--follow", follow_,
+                     "only lines about this request (#17), host (node2) or root (files)");
+}
+
+RunOptions Telling::options() const {
+  RunOptions options;
+  if (trace_.empty()) return options;
+  options.reader = [this, repeats = Repeats()](Time time, std::string_view host,
+                                               std::string_view text) mutable {
+    if (!is_about(follow_, host, text)) return;
+    if (is_json()) {
+      std::cout << remark_json(time, host, text) << std::endl;
+    } else if (const auto line = repeats.tell(time, host, text)) {
+      std::cout << *line << std::flush;
+    }
+  };
+  if (trace_ == "short") return options;
+  options.watcher = [this](Time time, std::string_view host, std::string_view what, ByteView data) {
+    if (!is_about(follow_, host, what)) return;
+    std::cout << (is_json() ? event_json(time, host, what, data) + "\n"
+                            : trace_line(time, host, "  " + event_text(what, data)))
+              << std::flush;
+  };
+  return options;
+}
+
+std::string event_text(std::string_view what, ByteView data) {
+  std::string text(what);
+  if (what != "asked" && what != "told") return text;
+  const std::string message =
+      what == "asked" ? message_in<wire::v1::Ask>(data) : message_in<wire::v1::Answer>(data);
+  return text + ": " + (message.empty() ? "a piece" : message) + ", " +
+         std::to_string(data.size()) + " bytes";
+}
+
+std::string event_json(Time time, std::string_view host, std::string_view what, ByteView data) {
+  nlohmann::json line = {{"at", time}, {"host", host}, {"event", event_text(what, data)}};
+  if (!data.empty()) {
+    const layout::Hash hash = layout::hash("traces", {data});
+    line["data"] = to_hex(ByteView(hash).first(8));
+  }
+  return dump(line);
+}
+
+std::string remark_json(Time time, std::string_view host, std::string_view text) {
+  return dump({{"at", time}, {"host", host}, {"remark", text}});
+}
+
+std::optional<std::string> first_difference(const Lines& a, const Lines& b) {
+  std::deque<nlohmann::json> before;
+  for (std::size_t number = 1;; ++number) {
+    const std::optional<nlohmann::json> one = next_event(a);
+    const std::optional<nlohmann::json> other = next_event(b);
+    if (!one && !other) return std::nullopt;
+    if (one == other) {
+      before.push_back(*one);
+      if (before.size() > told_before) before.pop_front();
+      continue;
+    }
+    std::string out = "event " + std::to_string(number) + " is the first that differs\n";
+    for (const nlohmann::json& event : before) out += shown_event(event, "both ");
+    out += one ? shown_event(*one, "A    ") : "A    ends here\n";
+    return out + (other ? shown_event(*other, "B    ") : "B    ends here\n");
+  }
 }
 
 }  // namespace quorate::sim

@@ -4,8 +4,8 @@
 #include <iostream>
 #include <sstream>
 
-#include "client/home/file.h"
-#include "platform/text/joined.h"
+#include "client/home/files.h"
+#include "platform/text/strings.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/format.h"
 #include "sim/cli/progress.h"

@@ -13,7 +13,7 @@ quorate_module(sim/crypto
 # stop at the doubles.
 foreach(group quorate_sim_group quorate_sim_group_released)  # with the planted bugs, and without
   add_library(${group} OBJECT EXCLUDE_FROM_ALL)
-  quorate_sources(${group} envelope.cpp foreign_key.cpp point.cpp public_arithmetic.cpp scalar.cpp signing_key.cpp)
+  quorate_sources(${group} transparent_group.cpp)
   target_compile_options(${group} PRIVATE ${QUORATE_CORE_OPTIONS})
   target_link_libraries(${group}
     PUBLIC quorate::crypto_frost quorate::crypto_ed25519 quorate::sim_crypto

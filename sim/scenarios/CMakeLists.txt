@@ -1,23 +1,17 @@
 # What is played in that world: the cluster, adversaries, operators, and each feature's workload, with the oracles that judge them.
 quorate_module(sim/scenarios
-  SOURCES adversary/adversary.cpp adversary/ceremony.cpp adversary/epoch_attacks.cpp adversary/epoch_lies.cpp
-          adversary/leader_attacks.cpp adversary/liar.cpp adversary/member.cpp adversary/mutator.cpp adversary/pairs.cpp
-          adversary/records.cpp adversary/request_attacks.cpp adversary/rogue_client.cpp adversary/rsa_attacks.cpp
-          adversary/rsa_lies.cpp adversary/signing.cpp adversary/signing_attacks.cpp
-          oracle/blame.cpp oracle/bounds.cpp oracle/collusion.cpp oracle/decision.cpp oracle/epoch_promises.cpp
-          oracle/expiry.cpp oracle/patience.cpp oracle/promises.cpp oracle/secrecy.cpp oracle/ros.cpp oracle/secrets.cpp
-          oracle/span.cpp oracle/theatre.cpp oracle/format.cpp
-          operators/leading.cpp operators/operators.cpp operators/settling.cpp
-  APART cluster.cpp swept.cpp wishes.cpp commands/command.cpp commands/roots.cpp
-        revocation/keeper.cpp revocation/oracle.cpp revocation/probe.cpp revocation/scenes.cpp revocation/settling.cpp
-        revocation/stage.cpp revocation/swept.cpp
-  APART acme/applicant.cpp acme/front_end_host.cpp acme/internet.cpp acme/looks.cpp acme/oracle.cpp acme/play.cpp
-        acme/shape.cpp acme/thief.cpp
-        people/clients.cpp people/forger.cpp people/oracle.cpp people/play.cpp people/staff.cpp
-  APART replicas/clients.cpp replicas/connection.cpp replicas/faults.cpp replicas/instance.cpp replicas/oracle.cpp
-        replicas/play.cpp replicas/site.cpp
-        years/life.cpp years/oracle.cpp years/play.cpp
-  APART gateway/callers.cpp gateway/gateway.cpp gateway/slow_gateway.cpp gateway/tricks.cpp
+  SOURCES adversary/adversary.cpp adversary/ceremony_lies.cpp adversary/epoch_attacks.cpp adversary/leader_attacks.cpp
+          adversary/liar.cpp adversary/mutator.cpp adversary/signing_lies.cpp adversary/request_attacks.cpp
+          adversary/rogue_client.cpp adversary/signing_attacks.cpp oracle/blame.cpp oracle/limits.cpp oracle/collusion.cpp
+          oracle/decision.cpp oracle/epoch_promises.cpp oracle/promises.cpp oracle/secrecy.cpp oracle/theatre.cpp
+          operators/operators.cpp
+  APART cluster.cpp swept.cpp sample_requests.cpp commands/command.cpp commands/roots.cpp revocation/keeper.cpp
+        revocation/oracle.cpp revocation/scenes.cpp revocation/stage.cpp
+  APART acme/applicant.cpp acme/front_end_host.cpp acme/internet.cpp acme/oracle.cpp acme/play.cpp acme/shape.cpp
+        acme/thief.cpp people/clients.cpp people/play.cpp people/oracle.cpp people/staff.cpp
+  APART replicas/clients.cpp replicas/connection.cpp replicas/faults.cpp replicas/oracle.cpp replicas/play.cpp
+        replicas/site.cpp years/play.cpp
+  APART gateway/gateway.cpp gateway/slow_gateway.cpp gateway/tricks.cpp
   PUBLIC quorate::client_acme quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_revocation
          quorate::client_rpc quorate::client_signing quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost
          quorate::node_core quorate::node_ledger quorate::node_store quorate::platform_sql quorate::proto_acme

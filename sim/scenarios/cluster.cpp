@@ -4,8 +4,8 @@
 
 #include "node/setup/folder.h"
 #include "proto/statement/request.h"
-#include "sim/world/events.h"
-#include "sim/world/files.h"
+#include "sim/world/client_host.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim {
 namespace {

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "client/rpc/answer.h"
 #include "crypto/base/invariant.h"
+#include "node/core/codec.h"
 #include "proto/wire/decode.h"
-#include "sim/world/person.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim {
 namespace {
@@ -192,6 +194,15 @@ void ClientHost::pin_if_newer(const ceremony::EpochRecord& record) {
 
 const ceremony::EpochRecord& ClientHost::pinned(const ceremony::EpochRecord& root) {
   return pinned_.try_emplace(root.root_id(), root).first->second;
+}
+
+coordinator::Event signing_event(const ceremony::EpochRecord& record, frost::Identifier node,
+                                 const node::Answer& answer) {
+  return driver::signing_event(record, node, node::encode(answer));
+}
+
+ceremony_leader::Event ceremony_event(frost::Identifier member, const node::Answer& answer) {
+  return driver::ceremony_event(member, node::encode(answer));
 }
 
 }  // namespace quorate::sim

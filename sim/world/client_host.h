@@ -14,6 +14,8 @@
 #include "client/ceremony/leader.h"
 #include "client/signing/catch_up.h"
 #include "client/signing/commitment_cache.h"
+#include "client/signing/coordinator.h"
+#include "node/core/message.h"
 #include "proto/wire/frame.h"
 #include "proto/wire/quorate.pb.h"
 #include "sim/world/world.h"
@@ -145,5 +147,12 @@ class ClientHost final : public End {
   coordinator::CommitmentCache cache_;
   std::map<ByteArray<32>, ceremony::EpochRecord> pinned_;
 };
+
+// What a node's core answered, as the event that the client's core takes: written to the wire's
+// message and read again, by the codecs that both programs use.
+
+coordinator::Event signing_event(const ceremony::EpochRecord& record, frost::Identifier node,
+                                 const node::Answer& answer);
+ceremony_leader::Event ceremony_event(frost::Identifier member, const node::Answer& answer);
 
 }  // namespace quorate::sim

@@ -1,9 +1,10 @@
 #include "sim/world/disk.h"
 
 #include <algorithm>
+#include <array>
+#include <cstring>
 
 #include "crypto/base/invariant.h"
-#include "sim/world/state.h"
 
 namespace quorate::sim {
 namespace {
@@ -14,6 +15,48 @@ constexpr std::size_t drive_cache = std::size_t{1} << 20;
 Unexpected<Error> failed(const std::string& file) {
   return fail(Code::io, file + ": the simulated disk failed");
 }
+
+constexpr std::size_t piece_size = 512;
+
+constexpr std::array<std::string_view, 5> cut_names = {"drop", "keep", "subset", "torn", "sector"};
+
+Bytes garbage(std::size_t size, Stream& stream) {
+  Bytes bytes(size);
+  std::uint64_t word = 0;
+  for (std::size_t i = 0; i < size; ++i) {
+    if (i % 8 == 0) word = stream.next();
+    bytes[i] = static_cast<std::uint8_t>(word >> (8 * (i % 8)));
+  }
+  return bytes;
+}
+
+enum class Fate { kept, lost, garbled };
+
+Fate draw(Cut cut, Stream& stream) {
+  const std::uint64_t drawn = stream.below(4);
+  if (drawn < 2) return Fate::kept;
+  const bool garbles = cut == Cut::torn || cut == Cut::sector;
+  return drawn == 3 && garbles ? Fate::garbled : Fate::lost;
+}
+
+// One piece of what was being written.
+void settle_piece(Content& durable, std::uint64_t offset, ByteView data, Cut cut, Stream& stream) {
+  switch (draw(cut, stream)) {
+    case Fate::kept: durable.write(offset, data); return;
+    case Fate::lost: return;
+    case Fate::garbled: break;
+  }
+  if (cut == Cut::torn) {
+    durable.write(offset, garbage(data.size(), stream));
+    return;
+  }
+  const std::uint64_t begin = offset / sector_size * sector_size;
+  const std::uint64_t end =
+      std::min(begin + sector_size, std::max(durable.size(), offset + data.size()));
+  durable.write(begin, garbage(static_cast<std::size_t>(end - begin), stream));
+}
+
+constexpr ByteArray<Content::page_size> page_of_zeros{};
 
 }  // namespace
 
@@ -329,5 +372,142 @@ Result<std::unique_ptr<store::File>> Disk::open(const std::filesystem::path& fil
 }
 
 Status Disk::settle_folder(const std::filesystem::path& /*folder*/) { return sync_folder(); }
+
+// What a power cut leaves.
+
+std::string_view name(Cut cut) { return cut_names[static_cast<std::size_t>(cut)]; }
+
+std::optional<Cut> cut_named(std::string_view name) {
+  const auto* found = std::find(cut_names.begin(), cut_names.end(), name);
+  if (found == cut_names.end()) return std::nullopt;
+  return static_cast<Cut>(found - cut_names.begin());
+}
+
+void Disk::State::File::settle_some(Cut cut, Stream& stream) {
+  for (const Operation& operation : unsynced) {
+    if (operation.kind == Operation::Kind::truncate) {
+      if (draw(Cut::subset, stream) == Fate::kept) durable.resize(operation.offset);
+      continue;
+    }
+    ByteView rest = data_of(operation);
+    std::uint64_t offset = operation.offset;
+    while (!rest.empty()) {
+      const std::size_t to_boundary = piece_size - static_cast<std::size_t>(offset % piece_size);
+      const std::size_t length = std::min(rest.size(), to_boundary);
+      settle_piece(durable, offset, rest.first(length), cut, stream);
+      offset += length;
+      rest = rest.subspan(length);
+    }
+  }
+}
+
+void Disk::State::make_durable(const Naming& naming) {
+  if (!naming.from.empty()) durable_names.erase(naming.from);
+  if (!naming.to.empty()) durable_names[naming.to] = naming.inode;
+}
+
+void Disk::State::lose(Cut cut, Stream& stream) {
+  std::size_t kept = 0;
+  if (cut == Cut::keep) {
+    kept = unsynced.size();
+  } else if (cut != Cut::drop) {
+    kept = static_cast<std::size_t>(stream.below(unsynced.size() + 1));
+  }
+  for (std::size_t i = 0; i < kept; ++i) make_durable(unsynced[i]);
+  for (auto& [inode, file] : files) {
+    if (cut == Cut::keep) {
+      file.durable = file.visible;
+    } else if (cut != Cut::drop) {
+      file.settle_some(cut, stream);
+    }
+  }
+  *this = after_cut();
+}
+
+Disk::State Disk::State::after_cut() const {
+  State after;
+  after.last = last;
+  after.names = durable_names;
+  after.durable_names = durable_names;
+  for (const auto& [name, inode] : durable_names) {
+    const Content& content = files.at(inode).durable;
+    after.files[inode] = File{content, content, {}, {}, false};
+  }
+  return after;
+}
+
+// Not memcpy(): g++ knows that a length is at most a page, and then puts in its
+// place an instruction that is slower for the log's unaligned frames.
+std::size_t Content::read(std::uint64_t offset, std::span<std::uint8_t> out) const {
+  const std::size_t there =
+      offset >= size_
+          ? 0
+          : static_cast<std::size_t>(std::min<std::uint64_t>(out.size(), size_ - offset));
+  std::size_t done = 0;
+  while (done < there) {
+    const std::size_t index = static_cast<std::size_t>((offset + done) / page_size);
+    const std::size_t within = static_cast<std::size_t>((offset + done) % page_size);
+    const std::size_t length = std::min(there - done, page_size - within);
+    const Page& page = pages_[index] == nullptr ? page_of_zeros : *pages_[index];
+    std::memmove(out.data() + done, page.data() + within, length);
+    done += length;
+  }
+  std::fill(out.begin() + static_cast<std::ptrdiff_t>(there), out.end(), std::uint8_t{0});
+  return there;
+}
+
+Content::Page& Content::writable(std::size_t index) {
+  std::shared_ptr<Page>& page = pages_[index];
+  if (page == nullptr) {
+    page = std::make_shared<Page>();
+  } else if (page.use_count() > 1) {
+    page = std::make_shared<Page>(*page);
+  }
+  return *page;
+}
+
+void Content::write(std::uint64_t offset, ByteView data) {
+  if (offset + data.size() > size_) resize(offset + data.size());
+  while (!data.empty()) {
+    const std::size_t index = static_cast<std::size_t>(offset / page_size);
+    const std::size_t within = static_cast<std::size_t>(offset % page_size);
+    const std::size_t length = std::min(data.size(), page_size - within);
+    if (length == page_size && pages_[index].use_count() > 1) pages_[index] = nullptr;
+    std::memmove(writable(index).data() + within, data.data(), length);
+    offset += length;
+    data = data.subspan(length);
+  }
+}
+
+void Content::resize(std::uint64_t size) {
+  const std::size_t within = static_cast<std::size_t>(size % page_size);
+  pages_.resize(static_cast<std::size_t>((size + page_size - 1) / page_size));
+  if (size < size_ && within > 0 && pages_.back() != nullptr) {
+    Page& last = writable(pages_.size() - 1);
+    std::fill(last.begin() + static_cast<std::ptrdiff_t>(within), last.end(), std::uint8_t{0});
+  }
+  size_ = size;
+}
+
+void Content::share_page(std::size_t index, const Content& other) {
+  if (index < pages_.size() && index < other.pages_.size()) pages_[index] = other.pages_[index];
+}
+
+Bytes Content::all() const {
+  Bytes bytes(static_cast<std::size_t>(size_));
+  read(0, bytes);
+  return bytes;
+}
+
+bool operator==(const Content& a, const Content& b) {
+  if (a.size_ != b.size_) return false;
+  for (std::size_t i = 0; i < a.pages_.size(); ++i) {
+    if (a.pages_[i] == b.pages_[i]) continue;
+    const Content::Page& left = a.pages_[i] == nullptr ? page_of_zeros : *a.pages_[i];
+    const Content::Page& right = b.pages_[i] == nullptr ? page_of_zeros : *b.pages_[i];
+    if (left != right) return false;
+  }
+  return true;
+}
 
 }  // namespace quorate::sim

@@ -27,17 +27,43 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "crypto/base/bytes.h"
 #include "platform/sql/files.h"
-#include "sim/world/content.h"
 #include "sim/world/queue.h"
 #include "sim/world/stream.h"
 
 namespace quorate::sim {
+
+// The bytes of a file, in pages that are shared until one of their owners writes. So a copy of a
+// disk costs a pointer for each page, and a crash point can start from a saved world.
+
+class Content {
+ public:
+  static constexpr std::size_t page_size = 4096;
+
+  std::uint64_t size() const { return size_; }
+  // How many bytes there were; the rest of `out` is zero.
+  std::size_t read(std::uint64_t offset, std::span<std::uint8_t> out) const;
+  void write(std::uint64_t offset, ByteView data);  // what lies between is zero
+  void resize(std::uint64_t size);
+  // This page is the other's page from now on, as far as it lies within this size.
+  void share_page(std::size_t index, const Content& other);
+  Bytes all() const;
+
+  friend bool operator==(const Content& a, const Content& b);
+
+ private:
+  using Page = ByteArray<page_size>;
+  Page& writable(std::size_t index);
+
+  std::vector<std::shared_ptr<Page>> pages_;  // none: zeros; behind the size: zeros
+  std::uint64_t size_ = 0;
+};
 
 // Makes SQLite start as in a new process: its random numbers, which are the process's and not a
 // connection's, come from this seed. The default file system holds no file from then on: what a
@@ -195,6 +221,58 @@ class Disk final : public store::Files {
   Time sync_time_ = 0;
   Time latency_ = 0;
   std::map<std::string, Witness> witnesses_;
+};
+
+// What a disk holds: a value, of which a copy shares all pages.
+
+inline constexpr int sector_size = 4096;  // what a power cut takes or leaves as one
+
+struct Disk::State {
+  // What was done to a file since it was last synced.
+  struct Operation {
+    enum class Kind { write, truncate };
+    Kind kind;
+    std::uint64_t offset;  // the new size, of a truncation
+    std::size_t begin;     // in `data`
+    std::size_t length;
+  };
+  struct File {
+    Content visible;
+    Content durable;
+    std::vector<Operation> unsynced;
+    Bytes data;
+    // A sync failed: more is shown than `unsynced` explains.
+    bool shows_lost = false;
+
+    ByteView data_of(const Operation& operation) const {
+      return ByteView(data).subspan(operation.begin, operation.length);
+    }
+    void forget_unsynced() {
+      unsynced.clear();
+      data.clear();
+    }
+    // What this kind of cut lets through of the unsynced operations.
+    void settle_some(Cut cut, Stream& stream);
+  };
+  // What was done to the folder since it was last synced. A creation has no `from`, and a deletion
+  // no `to`.
+  struct Naming {
+    std::string from;
+    std::string to;
+    Inode inode;
+  };
+
+  std::map<std::string, Inode> names;
+  std::map<std::string, Inode> durable_names;
+  std::vector<Naming> unsynced;
+  std::map<Inode, File> files;
+  Inode last = 0;
+
+  void make_durable(const Naming& naming);
+  // What a power cut leaves of it. For `drop` and `keep`, nothing is drawn.
+  void lose(Cut cut, Stream& stream);
+  // What is durable, as of a machine that has just started.
+  State after_cut() const;
 };
 
 }  // namespace quorate::sim

@@ -24,7 +24,6 @@
 #include "crypto/ed25519/point.h"
 #include "sim/world/queue.h"
 #include "sim/world/stream.h"
-#include "sim/world/trace.h"
 
 namespace quorate::sim {
 

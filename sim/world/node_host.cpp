@@ -6,7 +6,7 @@
 #include "crypto/base/probe.h"
 #include "node/core/codec.h"
 #include "proto/wire/decode.h"
-#include "sim/world/person.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim {
 namespace {

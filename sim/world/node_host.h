@@ -13,7 +13,6 @@
 #include "node/core/core.h"
 #include "proto/wire/frame.h"
 #include "proto/wire/quorate.pb.h"
-#include "sim/world/clock.h"
 #include "sim/world/disk.h"
 #include "sim/world/process.h"
 #include "sim/world/token.h"

@@ -1,15 +1,16 @@
 #include "sim/world/setting.h"
 
+#include <sodium.h>
+
 #include <algorithm>
 #include <array>
 
 #include "client/ceremony/proposal.h"
+#include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "proto/ssh/ssh_key.h"
-#include "proto/statement/approval.h"
+#include "proto/ssh/sshsig.h"
 #include "proto/statement/request.h"
-#include "proto/statement/to_be_signed.h"
-#include "sim/world/files.h"
 
 namespace quorate::sim {
 namespace {
@@ -23,6 +24,12 @@ node::PolicyFiles loaded(const std::string& toml) {
   Result<node::PolicyFiles> files = read_policy(toml);
   QUORATE_INVARIANT(files.has_value());
   return *std::move(files);
+}
+
+std::string quoted(const std::vector<std::string>& items) {
+  std::string list;
+  for (const std::string& item : items) list += (list.empty() ? "\"" : ", \"") + item + "\"";
+  return "[" + list + "]";
 }
 
 }  // namespace
@@ -161,5 +168,104 @@ Request Setting::with_approvals_of(std::uint64_t number, const ceremony::EpochRe
   made.bytes = request::encode(*own);
   return made;
 }
+
+std::string person_table(const Listed& who) {
+  return "[[person]]\nname = \"" + who.name + "\"\nkeys = " + quoted(who.keys) + "\n";
+}
+
+std::string group_table(const std::string& name, const std::vector<std::string>& members) {
+  return "[[group]]\nname = \"" + name + "\"\nmembers = " + quoted(members) + "\n";
+}
+
+std::string client_table(const std::string& name, const ed25519::Point& identity,
+                         const std::vector<std::string>& roles) {
+  return "[[client]]\nname = \"" + name + "\"\nidentity = \"" + to_hex(identity.bytes()) +
+         "\"\nroles = " + quoted(roles) + "\n";
+}
+
+std::string text(const NodeToml& file) {
+  std::string toml = "version = 1\nname = \"" + file.name + "\"\nquorum = \"" + file.quorum +
+                     "\"\noperator = \"ops-" + file.name +
+                     "\"\nlisten = \"127.0.0.1:1\"\nadministrators_needed = 1\n"
+                     "[custody]\nkind = \"file\"\n";
+  for (const auto& [name, identity] : file.clients) toml += client_table(name, identity);
+  return toml + person_table(file.administrator) + "roles = [\"administrator\", \"operator\"]\n";
+}
+
+std::string text(const PolicyToml& file) {
+  std::string toml = "version = 1\n";
+  for (const Listed& who : file.people) toml += person_table(who);
+  for (const std::string& root : file.plain_roots) {
+    toml += "[[profile]]\nname = \"plain-" + root + "\"\nroot = \"" + root + R"("
+statement = "file"
+life = "24h"
+requester = { groups = ["users"], evidence = "key" }
+[profile.file]
+namespaces = ["file", "git"]
+max_size = "4GiB"
+)";
+  }
+  return toml + R"(
+[[group]]
+name = "users"
+members = )" +
+         quoted(file.users) + R"(
+[[group]]
+name = "approvers"
+members = ["carol", "dave", "requester"]
+
+[[profile]]
+name = "certificates"
+root = "ssh-users"
+statement = "ssh-user"
+life = "24h"
+requester = { groups = ["users"], evidence = "key" }
+[profile.ssh]
+principals = ["alice"]
+max_validity = "24h"
+subject_keys = ["ed25519"]
+extensions = ["permit-pty"]
+force_command = "forbidden"
+
+[[profile]]
+name = "releases"
+root = "releases"
+statement = "file"
+life = "24h"
+requester = { groups = ["users"], evidence = "key" }
+[profile.file]
+namespaces = ["file"]
+max_size = "4GiB"
+[[profile.approval]]
+count = )" +
+         std::to_string(file.approvals_of_releases) + R"(
+groups = ["approvers"]
+within = "12h"
+evidence = "key"
+)";
+}
+
+Result<node::PolicyFiles> read_policy(const std::string& text,
+                                      std::map<std::string, std::string> pinned_keys) {
+  node::PolicyFiles files;
+  QUORATE_TRY(files.policy, policy::Policy::load(text, "policy.toml"));
+  files.issuers = files.policy.issuers();
+  files.pinned_keys = std::move(pinned_keys);
+  return files;
+}
+
+ed25519::SigningKey key_of(Seed seed, const std::string& label) {
+  StreamEntropy entropy(seed, label);
+  return ed25519::SigningKey::draw(entropy);
+}
+
+Bytes Person::sshsig(std::string_view name_space, ByteView message) const {
+  ByteArray<64> digest;
+  crypto_hash_sha512(digest.data(), message.data(), message.size());
+  const Bytes signed_bytes = ssh::signed_data(name_space, digest);
+  return ssh::file_signature(name_space, key.public_key(), key.sign(signed_bytes)).blob();
+}
+
+std::string Person::line() const { return ssh::PublicKey::of(key.public_key()).line(name); }
 
 }  // namespace quorate::sim

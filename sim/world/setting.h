@@ -3,18 +3,38 @@
 
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "client/ceremony/leader.h"
+#include "crypto/ed25519/signing_key.h"
 #include "node/core/core.h"
 #include "proto/statement/statement.h"
-#include "sim/world/person.h"
 #include "sim/world/stream.h"
-#include "sim/world/witness.h"
+#include "sim/world/world.h"
 
 namespace quorate::sim {
+
+// A person with an SSH key, as requesters, approvers and administrators have one.
+
+// The key that is drawn first from the stream of this label.
+ed25519::SigningKey key_of(Seed seed, const std::string& label);
+// The identity key of the host of this name: known before the host exists.
+inline ed25519::SigningKey identity_of(Seed seed, const std::string& host) {
+  return key_of(seed, host + "/identity");
+}
+
+struct Person {
+  std::string name;
+  ed25519::SigningKey key;
+
+  Bytes sshsig(std::string_view name_space, ByteView message) const;
+  // As in authorized_keys.
+  std::string line() const;
+};
 
 class Setting {
  public:
@@ -70,5 +90,40 @@ class Setting {
   node::PolicyFiles policy_;
   std::optional<node::PolicyFiles> reworded_;
 };
+
+// What the nodes of a simulated quorum are told: node.toml and policy.toml as texts.
+
+// Somebody whom a node knows, with lines as in authorized_keys.
+struct Listed {
+  std::string name;
+  std::vector<std::string> keys;
+};
+
+struct NodeToml {
+  std::string name;
+  std::string quorum;
+  std::vector<std::pair<std::string, ed25519::Point>> clients;  // each is operator and auditor
+  Listed administrator;
+};
+std::string text(const NodeToml& file);
+// Tables, for the end of such a file and of a policy.
+std::string client_table(const std::string& name, const ed25519::Point& identity,
+                         const std::vector<std::string>& roles = {"operator", "auditor"});
+std::string person_table(const Listed& who);
+std::string group_table(const std::string& name, const std::vector<std::string>& members);
+
+// `users` may have certificates for `alice` from the root ssh-users, files from the plain roots, and
+// files from `releases` where others approve: carol, dave and `requester` may.
+struct PolicyToml {
+  std::vector<Listed> people;
+  std::vector<std::string> users;
+  std::vector<std::string> plain_roots;
+  int approvals_of_releases;
+};
+std::string text(const PolicyToml& file);
+
+// As node/server reads it. Fails as Policy::load() does.
+[[nodiscard]] Result<node::PolicyFiles> read_policy(
+    const std::string& text, std::map<std::string, std::string> pinned_keys = {});
 
 }  // namespace quorate::sim

@@ -7,7 +7,7 @@
 #include <sqlite3.h>
 
 #include "crypto/base/invariant.h"
-#include "sim/world/state.h"
+#include "sim/world/disk.h"
 
 namespace quorate::sim {
 namespace {

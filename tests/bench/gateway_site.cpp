@@ -9,7 +9,7 @@
 #include <string>
 
 #include "crypto/base/hex.h"
-#include "proto/attestation/envelope.h"
+#include "proto/attestation/dsse_envelope.h"
 #include "tests/client/gateway/alices_certificate.h"
 #include "tests/support/gateway_fixture.h"
 

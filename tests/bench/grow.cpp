@@ -9,9 +9,9 @@
 #include "node/ledger/journal.h"
 #include "node/ledger/stored_verdicts.h"
 #include "node/revocation/held_trust.h"
-#include "node/store/horizon.h"
+#include "node/store/store.h"
 #include "proto/ledger/checkpoint.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "tests/bench/stopped_node.h"
 #include "tests/lifecycle/load_requests.h"
 

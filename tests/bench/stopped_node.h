@@ -8,8 +8,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/system_entropy.h"
 #include "node/custody/pkcs11/softhsm.h"
-#include "node/server/keys.h"
-#include "node/server/system.h"
+#include "node/server/directory.h"
 #include "node/setup/folder.h"
 
 namespace quorate::bench {

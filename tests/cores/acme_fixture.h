@@ -5,8 +5,8 @@
 
 #include <functional>
 
-#include "proto/acme/answer.h"
 #include "proto/acme/finalize.h"
+#include "proto/acme/probe.h"
 #include "proto/x509/subject.h"
 #include "tests/cores/quorum_fixture.h"
 #include "tests/support/acme_subscriber.h"

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 
 #include "crypto/base/hex.h"
-#include "proto/ledger/signed_verdict.h"
-#include "proto/statement/dsse.h"
+#include "proto/ledger/receipt.h"
+#include "proto/statement/access_payload.h"
 #include "tests/cores/acme_fixture.h"
 #include "tests/cores/gather.h"
 #include "tests/support/planted.h"

@@ -3,9 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include "proto/ledger/receipt.h"
 #include "proto/ledger/record.h"
-#include "proto/ledger/signed_verdict.h"
-#include "proto/statement/approval.h"
+#include "proto/statement/request.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

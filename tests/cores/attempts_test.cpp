@@ -1,4 +1,4 @@
-#include "platform/containers/attempts.h"
+#include "platform/containers/rate_limiter.h"
 
 #include <gtest/gtest.h>
 

@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "crypto/frost/aggregator.h"
-#include "proto/ceremony/session.h"
-#include "proto/ledger/signed_verdict.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/ceremony/signing_session.h"
+#include "proto/ledger/receipt.h"
+#include "proto/statement/statement.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

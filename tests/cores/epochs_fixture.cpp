@@ -2,9 +2,9 @@
 
 #include <deque>
 
-#include "proto/ceremony/session.h"
-#include "proto/statement/to_be_signed.h"
-#include "sim/world/events.h"
+#include "proto/ceremony/signing_session.h"
+#include "proto/statement/statement.h"
+#include "sim/world/client_host.h"
 
 namespace quorate::testing {
 

@@ -6,7 +6,7 @@
 #include <functional>
 #include <set>
 
-#include "client/ceremony/holder.h"
+#include "client/ceremony/dealer.h"
 #include "client/ceremony/proposal.h"
 #include "tests/cores/quorum_fixture.h"
 

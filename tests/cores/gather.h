@@ -4,10 +4,10 @@
 
 #include <vector>
 
-#include "client/signing/any_coordinator.h"
+#include "client/signing/follower.h"
 #include "proto/statement/root_id.h"
-#include "proto/statement/to_be_signed.h"
-#include "sim/world/events.h"
+#include "proto/statement/statement.h"
+#include "sim/world/client_host.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

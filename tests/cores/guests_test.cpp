@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "proto/statement/guest_nonce.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/request.h"
+#include "proto/statement/statement.h"
 #include "tests/cores/quorum_fixture.h"
 #include "tests/support/provider_key.h"
 

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "proto/statement/approval.h"
+#include "proto/statement/request.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

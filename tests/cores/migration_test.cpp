@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "node/ledger/migration.h"
-#include "proto/ledger/signed_verdict.h"
+#include "proto/ledger/receipt.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

@@ -9,9 +9,9 @@
 
 #include "crypto/base/probe.h"
 #include "crypto/frost/aggregator.h"
-#include "proto/ceremony/session.h"
+#include "proto/ceremony/signing_session.h"
 #include "proto/statement/root_id.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "tests/cores/confirmed_ceremony.h"
 #include "tests/cores/quorum_fixture.h"
 #include "tests/support/planted.h"

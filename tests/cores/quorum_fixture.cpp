@@ -3,7 +3,7 @@
 #include "client/ceremony/proposal.h"
 #include "crypto/base/hex.h"
 #include "proto/statement/request.h"
-#include "sim/world/events.h"
+#include "sim/world/client_host.h"
 
 namespace quorate::testing {
 

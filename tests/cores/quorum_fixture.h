@@ -12,8 +12,8 @@
 
 #include "node/core/core.h"
 #include "proto/statement/statement.h"
-#include "sim/world/files.h"
 #include "sim/world/process.h"
+#include "sim/world/setting.h"
 #include "tests/node/custody/memory_backend.h"
 #include "tests/support/person.h"
 #include "tests/support/seeded_entropy.h"

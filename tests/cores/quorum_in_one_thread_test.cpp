@@ -3,12 +3,12 @@
 
 #include <gtest/gtest.h>
 
-#include "proto/encoding/reader.h"
-#include "proto/ledger/signed_verdict.h"
+#include "proto/encoding/layout.h"
+#include "proto/ledger/receipt.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/root_id.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "tests/cores/gather.h"
 
 namespace quorate::testing {

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "proto/ledger/receipt.h"
 #include "proto/ledger/record.h"
-#include "proto/ledger/signed_verdict.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

@@ -1,10 +1,10 @@
 // Releases at the nodes: what takes a clock, or a client that keeps no rule.
 
 #include "node/ledger/erasure.h"
-#include "proto/ledger/signed_verdict.h"
-#include "proto/statement/approval.h"
-#include "proto/statement/describe.h"
+#include "proto/ledger/receipt.h"
 #include "proto/statement/release.h"
+#include "proto/statement/request.h"
+#include "proto/statement/statement.h"
 #include "tests/cores/gather.h"
 #include "tests/support/saved_as.h"
 

@@ -2,9 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "proto/ledger/signed_verdict.h"
-#include "proto/statement/approval.h"
-#include "proto/statement/dsse.h"
+#include "proto/ledger/receipt.h"
+#include "proto/statement/access_payload.h"
 #include "proto/statement/request.h"
 #include "tests/cores/gather.h"
 

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "client/ceremony/dealer.h"
 #include "client/ceremony/proposal.h"
-#include "client/ceremony/rsa_dealer.h"
 #include "crypto/rsa/envelope.h"
 #include "proto/ceremony/rsa_dealing.h"
 #include "tests/cores/quorum_fixture.h"

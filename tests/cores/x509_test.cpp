@@ -1,7 +1,7 @@
 // X.509 at the nodes: what takes a clock, or a client that checks nothing itself.
 
 #include "proto/statement/x509.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 #include "proto/x509/subject.h"
 #include "tests/cores/gather.h"
 #include "tests/support/saved_as.h"

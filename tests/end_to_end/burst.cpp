@@ -6,9 +6,8 @@
 #include <stdexcept>
 
 #include "client/home/home.h"
-#include "client/home/identity.h"
 #include "client/rpc/answer.h"
-#include "proto/ceremony/session.h"
+#include "proto/ceremony/signing_session.h"
 #include "proto/ledger/checkpoint.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"

@@ -18,7 +18,7 @@
 #include "client/home/roster.h"
 #include "client/rpc/connection.h"
 #include "crypto/frost/aggregator.h"
-#include "proto/io/context.h"
+#include "proto/io/tls_pinning.h"
 #include "proto/statement/statement.h"
 #include "tests/end_to_end/raw_client.h"
 

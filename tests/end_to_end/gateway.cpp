@@ -3,7 +3,7 @@
 #include <ctime>
 #include <stdexcept>
 
-#include "proto/attestation/envelope.h"
+#include "proto/attestation/dsse_envelope.h"
 #include "proto/ssh/ssh_key.h"
 #include "tests/end_to_end/port.h"
 #include "tests/support/places.h"

@@ -7,8 +7,8 @@
 #include <ctime>
 #include <future>
 
-#include "proto/io/fetcher.h"
-#include "proto/oidc/verifier.h"
+#include "proto/io/provider_requests.h"
+#include "proto/oidc/id_token_verifier.h"
 
 namespace quorate::oidc {
 namespace {

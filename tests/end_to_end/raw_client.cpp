@@ -4,14 +4,14 @@
 #include <chrono>
 #include <stdexcept>
 
-#include "client/home/identity.h"
+#include "client/home/home.h"
 #include "client/home/known_roots.h"
 #include "client/rpc/answer.h"
 #include "client/rpc/round.h"
-#include "proto/ceremony/session.h"
-#include "proto/statement/approval.h"
+#include "proto/ceremony/signing_session.h"
+#include "proto/statement/request.h"
 #include "proto/statement/root_id.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "proto/wire/convert.h"
 #include "tests/end_to_end/or_throw.h"
 

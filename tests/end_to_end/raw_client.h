@@ -15,7 +15,7 @@
 #include "crypto/base/code.h"
 #include "crypto/ed25519/signing_key.h"
 #include "proto/ceremony/epoch_record.h"
-#include "proto/ledger/signed_verdict.h"
+#include "proto/ledger/receipt.h"
 #include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 #include "tests/support/person.h"

@@ -6,8 +6,7 @@
 #include <iterator>
 
 #include "node/core/recording.h"
-#include "proto/encoding/recording_reader.h"
-#include "proto/encoding/recording_writer.h"
+#include "proto/encoding/recording.h"
 #include "sim/cli/replay/replay.h"
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/support/temporary_folder.h"

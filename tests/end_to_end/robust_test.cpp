@@ -18,11 +18,11 @@
 #include <set>
 
 #include "client/home/blames.h"
-#include "client/home/identity.h"
+#include "client/home/home.h"
 #include "client/home/known_roots.h"
 #include "client/rpc/answer.h"
 #include "client/rpc/signing.h"
-#include "proto/ceremony/session.h"
+#include "proto/ceremony/signing_session.h"
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/end_to_end/policy_text.h"
 #include "tests/end_to_end/raw_client.h"

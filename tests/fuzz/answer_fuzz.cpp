@@ -2,8 +2,8 @@
 
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
-#include "proto/wire/letters.h"
-#include "proto/wire/wire_details.h"
+#include "proto/wire/details.h"
+#include "proto/wire/pending_request.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

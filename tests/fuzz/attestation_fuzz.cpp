@@ -14,7 +14,7 @@
 
 #include "crypto/base/hex.h"
 #include "proto/encoding/labelled.h"
-#include "proto/statement/dsse.h"
+#include "proto/statement/access_payload.h"
 #include "tests/fuzz/promise.h"
 #include "tests/support/slow_gateway_fixture.h"
 

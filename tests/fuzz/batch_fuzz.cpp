@@ -1,7 +1,7 @@
 // Batches have one form, and so have their names and the entries of their certificates.
 
 #include "crypto/base/hex.h"
-#include "proto/statement/batch.h"
+#include "proto/statement/revocation_list.h"
 #include "proto/statement/x509.h"
 #include "tests/fuzz/promise.h"
 

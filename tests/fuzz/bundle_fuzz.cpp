@@ -4,8 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "proto/statement/bundle.h"
 #include "proto/statement/canonical_json.h"
+#include "proto/statement/trust_bundle.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -1,8 +1,7 @@
 // The cards of people and nodes: one that is read, written and read again is the same card.
 
 #include "proto/ssh/armour.h"
-#include "proto/wire/node_card.h"
-#include "proto/wire/person_card.h"
+#include "proto/wire/cards.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

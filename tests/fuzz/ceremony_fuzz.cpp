@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
-#include "proto/ceremony/dealer_file.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/format.h"
 #include "proto/ceremony/message.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/ceremony/retirement.h"
+#include "proto/ceremony/rsa_dealing.h"
 #include "proto/ceremony/waiting_file.h"
 #include "proto/ssh/armour.h"
 #include "tests/fuzz/promise.h"

@@ -1,7 +1,6 @@
 // CSRs and typed names: what is read is read the same from its own text, and what is refused is `usage`.
 
 #include "client/keys/applicant.h"
-#include "client/keys/typed.h"
 #include "crypto/base/printable.h"
 #include "proto/x509/subject.h"
 #include "tests/fuzz/promise.h"

@@ -1,7 +1,7 @@
 // Signed messages and account keys: what is read is read the same from its own text.
 
 #include "proto/acme/account.h"
-#include "proto/oidc/key_file.h"
+#include "proto/oidc/jwk.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -3,7 +3,7 @@
 
 #include "node/policy/format.h"
 #include "node/setup/folder.h"
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -1,7 +1,7 @@
 // A provider's JWK set, and a token behind the first line feed that may be signed with one of its
 // keys.
 
-#include "proto/oidc/key_set.h"
+#include "proto/oidc/provider_keys.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -1,8 +1,7 @@
 // What a provider says of itself, and for how long: its discovery document, and Cache-Control.
 
-#include "proto/oidc/cache_control.h"
 #include "proto/oidc/discovery.h"
-#include "proto/oidc/url.h"
+#include "proto/oidc/provider_keys.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -1,7 +1,7 @@
 // ID tokens by their form: nothing in one is trusted, and nothing in one is ambiguous.
 
-#include "proto/oidc/strict_json.h"
-#include "proto/oidc/token.h"
+#include "proto/oidc/id_token.h"
+#include "proto/oidc/jws.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

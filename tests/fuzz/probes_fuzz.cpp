@@ -1,8 +1,8 @@
 // Probes, their answers, and DNS records: what is accepted has one form. And whatever a prober
 // answers, a look gives a reason that can be printed, and makes only probes within the rules.
 
-#include "node/acme/look.h"
-#include "proto/acme/answer.h"
+#include "node/acme/challenge_validation.h"
+#include "proto/acme/probe.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -3,7 +3,6 @@
 #include "proto/ledger/packed.h"
 #include "proto/ledger/receipt.h"
 #include "proto/ledger/record.h"
-#include "proto/ledger/signed_verdict.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -3,7 +3,7 @@
 
 #include "client/signing/recording.h"
 #include "node/core/recording.h"
-#include "proto/encoding/recording_reader.h"
+#include "proto/encoding/recording.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

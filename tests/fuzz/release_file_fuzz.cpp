@@ -2,8 +2,8 @@
 
 #include "proto/release/minisign.h"
 #include "proto/release/nix.h"
-#include "proto/release/openpgp_armour.h"
-#include "proto/release/openpgp_keyring.h"
+#include "proto/release/openpgp.h"
+#include "proto/release/openpgp_certificate.h"
 #include "proto/release/rpm.h"
 #include "proto/release/sums.h"
 #include "tests/fuzz/promise.h"

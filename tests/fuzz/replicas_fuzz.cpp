@@ -1,6 +1,6 @@
 // The list of a node's replicas: it has one form, and none of its texts can drive a terminal.
 
-#include "proto/wire/replicas.h"
+#include "proto/wire/health.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -4,8 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "proto/statement/approval.h"
-#include "proto/statement/judgement.h"
+#include "proto/statement/evidence.h"
 #include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 #include "tests/fuzz/promise.h"

@@ -1,7 +1,7 @@
 // SubjectPublicKeyInfo and ECDSA signatures in DER: what comes out is a key and a signature that
 // the one verifier takes.
 
-#include "proto/ssh/spki.h"
+#include "proto/ssh/der.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

@@ -1,9 +1,7 @@
 // Statements: whatever is accepted has one form, and neither the rules beyond the form nor the
 // words for people stumble over it.
 
-#include "proto/statement/describe.h"
 #include "proto/statement/statement.h"
-#include "proto/statement/to_be_signed.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

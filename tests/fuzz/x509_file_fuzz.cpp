@@ -1,7 +1,7 @@
 // Certificates as people and clients bring them: what is read can be shown.
 
 #include "proto/x509/key.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 #include "proto/x509/subject.h"
 #include "tests/fuzz/promise.h"
 

@@ -1,7 +1,7 @@
 // A root's terms: what is accepted has one form, and gives a certificate that OpenSSL reads with the same fields.
 
 #include "crypto/ed25519/signing_key.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 #include "tests/fuzz/promise.h"
 #include "tests/support/seeded_entropy.h"
 

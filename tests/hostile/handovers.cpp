@@ -2,8 +2,8 @@
 
 #include "proto/ceremony/handover.h"
 #include "proto/ceremony/retirement.h"
-#include "proto/encoding/writer.h"
-#include "proto/statement/batch.h"
+#include "proto/encoding/layout.h"
+#include "proto/statement/revocation_list.h"
 #include "tests/hostile/table.h"
 #include "tests/support/seeded_entropy.h"
 

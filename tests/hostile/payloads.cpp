@@ -3,9 +3,9 @@
 #include <nlohmann/json.hpp>
 
 #include "proto/statement/access_payload.h"
-#include "proto/statement/bundle.h"
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/revocation_list.h"
+#include "proto/statement/trust_bundle.h"
 #include "tests/hostile/keys.h"
 #include "tests/hostile/table.h"
 

@@ -1,8 +1,7 @@
 // What a node sends to its prober, and what a prober that was taken over might answer.
 
-#include "proto/acme/answer.h"
 #include "proto/acme/probe.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 #include "tests/hostile/table.h"
 
 namespace quorate::hostile {

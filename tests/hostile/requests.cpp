@@ -2,8 +2,7 @@
 
 #include "proto/statement/request.h"
 
-#include "proto/encoding/writer.h"
-#include "proto/statement/approval.h"
+#include "proto/encoding/layout.h"
 #include "proto/statement/statement.h"
 #include "tests/hostile/keys.h"
 #include "tests/hostile/table.h"

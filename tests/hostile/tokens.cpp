@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/base64url.h"
-#include "proto/oidc/key_set.h"
-#include "proto/oidc/token.h"
+#include "proto/oidc/id_token.h"
+#include "proto/oidc/provider_keys.h"
 #include "tests/hostile/keys.h"
 #include "tests/hostile/table.h"
 

@@ -27,13 +27,13 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 
-#include "client/home/identity.h"
+#include "client/home/home.h"
 #include "client/home/known_roots.h"
 #include "client/rpc/answer.h"
 #include "client/rpc/signing.h"
 #include "crypto/base/hex.h"
-#include "platform/text/split.h"
-#include "proto/statement/to_be_signed.h"
+#include "platform/text/strings.h"
+#include "proto/statement/statement.h"
 #include "tests/lifecycle/load_requests.h"
 
 namespace quorate::testing {

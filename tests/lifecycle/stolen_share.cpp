@@ -7,10 +7,9 @@
 
 #include "crypto/base/hex.h"
 #include "node/ceremony/held_root.h"
+#include "node/custody/custody.h"
 #include "node/custody/pkcs11/softhsm.h"
-#include "node/custody/places.h"
-#include "node/server/keys.h"
-#include "node/server/system.h"
+#include "node/server/directory.h"
 
 namespace quorate::node {
 namespace {

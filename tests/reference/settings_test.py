@@ -19,10 +19,10 @@ EXAMPLES = TREE / "deploy/settings"
 
 READERS = {
     "node.toml": ["node/config/*.cpp"],
-    "policy.toml": ["node/policy/*.cpp", "node/policy/sections.h"],
+    "policy.toml": ["node/policy/*.cpp", "node/policy/rules.h"],
     "people.d/bob.toml": ["node/setup/person_file.cpp"],
     "gateway.toml": ["client/gateway/*.cpp", "client/gateway/login/settings.cpp", "client/gateway/server/status_page.cpp"],
-    "gateway-policy.toml": ["proto/attestation/policy_reader.cpp"],
+    "gateway-policy.toml": ["proto/attestation/policy.cpp"],
     "acme.toml": ["client/acme/config.cpp"],
     "defaults.toml": ["client/home/defaults.cpp"],
     "roster.toml": ["client/home/roster.cpp"],

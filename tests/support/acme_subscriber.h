@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "sim/scenarios/acme/subscriber.h"
+#include "sim/scenarios/acme/internet.h"
 
 namespace quorate::testing {
 

@@ -5,9 +5,9 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
-#include "proto/ledger/signed_verdict.h"
-#include "proto/statement/dsse.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/ledger/receipt.h"
+#include "proto/statement/access_payload.h"
+#include "proto/statement/statement.h"
 #include "tests/support/receipt.h"
 #include "tests/support/seeded_entropy.h"
 

@@ -15,7 +15,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "proto/attestation/provider_keys.h"
 #include "proto/attestation/verify.h"
 #include "proto/ledger/record.h"
 #include "tests/support/person.h"

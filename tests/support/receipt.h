@@ -6,7 +6,6 @@
 
 #include "proto/ledger/receipt.h"
 #include "proto/ledger/record.h"
-#include "proto/ledger/signed_verdict.h"
 
 namespace quorate::testing {
 

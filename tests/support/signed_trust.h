@@ -10,9 +10,9 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/ed25519/signing_key.h"
-#include "proto/attestation/envelope.h"
-#include "proto/statement/bundle.h"
+#include "proto/attestation/dsse_envelope.h"
 #include "proto/statement/canonical_json.h"
+#include "proto/statement/trust_bundle.h"
 
 namespace quorate::testing {
 

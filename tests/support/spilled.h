@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "platform/containers/sorted.h"
+#include "platform/containers/external_sort.h"
 
 namespace quorate::testing {
 

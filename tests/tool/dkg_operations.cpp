@@ -6,7 +6,7 @@
 #include "crypto/frost/sharing.h"
 #include "crypto/frost/signer.h"
 #include "proto/encoding/labelled.h"
-#include "proto/encoding/reader.h"
+#include "proto/encoding/layout.h"
 #include "tests/tool/fields.h"
 #include "tests/tool/operation.h"
 

@@ -6,7 +6,7 @@
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/root_id.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "tests/tool/fields.h"
 #include "tests/tool/operation.h"
 

@@ -12,7 +12,7 @@
 #include "crypto/vartime/curve.h"
 #include "node/core/codec.h"
 #include "node/server/clocks.h"
-#include "node/store/horizon.h"
+#include "node/store/store.h"
 #include "tests/bench/stopped_node.h"
 #include "tests/lifecycle/load_requests.h"
 
@@ -81,7 +81,7 @@ class Batches {
       QUORATE_INVARIANT(message.partial().has_brief());
       keep(message.partial().fresh());
     }
-    // As node/server/upkeep_driver.cpp does while asks wait.
+    // As node/server/maintenance_driver.cpp does while asks wait.
     (void)core_->tidy_up(now_);
     needed(node_.store->database().empty_log(store::Database::long_log_pages));
   }

@@ -3,19 +3,62 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <chrono>
+#include <condition_variable>
+#include <mutex>
 #include <nlohmann/json.hpp>
+#include <thread>
+#include <utility>
+#include <vector>
 
-#include "client/acme/extras.h"
-#include "client/acme/server/core_thread.h"
 #include "client/acme/server/quorum_links.h"
+#include "client/acme/status.h"
+#include "client/operations/base/client.h"
+#include "client/rpc/node_connections.h"
 #include "crypto/base/printable.h"
-#include "platform/net/place.h"
+#include "crypto/base/system_entropy.h"
+#include "platform/net/listen.h"
 #include "platform/net/server.h"
-#include "proto/io/endpoint.h"
-#include "proto/statement/describe.h"
+#include "proto/io/status_endpoint.h"
+#include "proto/statement/statement.h"
 #include "version.h"
 
 namespace quorate::front_end {
+
+// The core on a thread of its own, so that no socket waits for the disk. Whatever comes while it
+// syncs goes in as one batch, and shares the next sync.
+
+class CoreThread {
+ public:
+  // Both are called on this thread. WakeAt is performed here, and not passed on.
+  using Perform = std::function<void(std::vector<Action>)>;
+  using Look = std::function<void(Snapshot)>;
+
+  CoreThread(Config config, std::unique_ptr<Store> store, Perform perform);
+  ~CoreThread();  // what still waits is dropped
+  CoreThread(const CoreThread&) = delete;
+  CoreThread& operator=(const CoreThread&) = delete;
+
+  // Until then events wait: the first batch takes up old work, and should find the roots known.
+  void start();
+  // From any thread. The queue is bounded by the connections, and by what the core has asked for.
+  void tell(Event event);
+  void look(Look look);
+
+ private:
+  void run();
+
+  const std::unique_ptr<Store> store_;
+  SystemEntropy entropy_;
+  Core core_;
+  const Perform perform_;
+  std::mutex mutex_;  // guards what follows
+  std::condition_variable changed_;
+  std::vector<Event> events_;
+  std::vector<Look> looks_;
+  bool is_stopping_ = false;
+  std::thread thread_;
+};
+
 namespace {
 
 namespace asio = boost::asio;
@@ -351,5 +394,72 @@ FrontEnd::~FrontEnd() = default;
 
 void FrontEnd::refresh() { parts_->refresh(); }
 void FrontEnd::stop(std::function<void()> stopped) { parts_->stop(std::move(stopped)); }
+
+CoreThread::CoreThread(Config config, std::unique_ptr<Store> store, Perform perform)
+    : store_(std::move(store)),
+      core_(std::move(config), *store_, entropy_),
+      perform_(std::move(perform)) {}
+
+CoreThread::~CoreThread() {
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopping_ = true;
+  }
+  changed_.notify_one();
+  if (thread_.joinable()) thread_.join();
+}
+
+void CoreThread::start() {
+  thread_ = std::thread([this] { run(); });
+}
+
+void CoreThread::tell(Event event) {
+  {
+    const std::lock_guard lock(mutex_);
+    events_.push_back(std::move(event));
+  }
+  changed_.notify_one();
+}
+
+void CoreThread::look(Look look) {
+  {
+    const std::lock_guard lock(mutex_);
+    looks_.push_back(std::move(look));
+  }
+  changed_.notify_one();
+}
+
+void CoreThread::run() {
+  constexpr std::uint64_t never = UINT64_MAX;
+  constexpr std::uint64_t longest_sleep_ms = 60'000;
+  std::uint64_t wake_ms = 0;
+  for (;;) {
+    std::unique_lock lock(mutex_);
+    const std::uint64_t before_ms = driver::NodeConnections::now_ms();
+    const std::uint64_t sleep_ms =
+        std::min(wake_ms - std::min(wake_ms, before_ms), longest_sleep_ms);
+    changed_.wait_for(lock, std::chrono::milliseconds(sleep_ms),
+                      [this] { return is_stopping_ || !events_.empty() || !looks_.empty(); });
+    if (is_stopping_) return;
+    std::vector<Event> events = std::exchange(events_, {});
+    const std::vector<Look> looks = std::exchange(looks_, {});
+    lock.unlock();
+
+    const Time now{operations::now_s(), driver::NodeConnections::now_ms()};
+    if (now.steady_ms >= wake_ms) {
+      wake_ms = never;
+      events.emplace_back(Tick{});
+    }
+    if (!events.empty()) {
+      std::vector<Action> actions = core_.handle(now, std::move(events));
+      for (const Action& action : actions) {
+        if (const auto* wake = std::get_if<WakeAt>(&action)) wake_ms = wake->steady_ms;
+      }
+      std::erase_if(actions, [](const Action& one) { return std::holds_alternative<WakeAt>(one); });
+      if (!actions.empty()) perform_(std::move(actions));
+    }
+    for (const Look& one : looks) one(core_.snapshot());
+  }
+}
 
 }  // namespace quorate::front_end

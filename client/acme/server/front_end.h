@@ -21,7 +21,7 @@
 #include <memory>
 
 #include "client/acme/config.h"
-#include "client/acme/events.h"
+#include "client/acme/core.h"
 
 namespace quorate::front_end {
 

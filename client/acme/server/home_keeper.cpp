@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/ceremony/carry.h"
+#include "client/ceremony/handover.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
-#include "client/operations/signing/blame.h"
+#include "client/operations/signing/failure.h"
 #include "client/operations/trust/home_lists.h"
-#include "client/rpc/updating_roots.h"
-#include "client/status/shown.h"
+#include "client/rpc/catching_up.h"
+#include "client/status/report.h"
 #include "crypto/base/printable.h"
 
 namespace quorate::front_end {

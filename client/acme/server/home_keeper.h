@@ -12,9 +12,9 @@
 #include <set>
 #include <thread>
 
-#include "client/acme/events.h"
+#include "client/acme/core.h"
+#include "client/acme/server/check.h"
 #include "client/acme/server/own_certificate.h"
-#include "client/acme/server/trial.h"
 #include "client/status/report.h"
 
 namespace quorate::front_end {

@@ -2,17 +2,16 @@
 
 #include "client/acme/server/commands.h"
 #include "client/home/home.h"
-#include "client/home/identity.h"
 #include "client/home/roster.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
-#include "platform/os/spawning.h"
-#include "platform/text/joined.h"
+#include "platform/os/process.h"
+#include "platform/text/strings.h"
 #include "proto/acme/origin.h"
-#include "proto/encoding/reader.h"
+#include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"
-#include "proto/x509/name.h"
+#include "proto/x509/name_constraints.h"
 
 namespace quorate::acme_program {
 namespace {

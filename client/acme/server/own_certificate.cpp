@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "client/keys/applicant.h"
 #include "client/keys/new_key.h"
-#include "client/keys/typed.h"
 #include "client/operations/certificates/x509_certificate.h"
 #include "platform/os/open_file.h"
 

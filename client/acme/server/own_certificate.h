@@ -5,10 +5,10 @@
 #include <filesystem>
 
 #include "client/acme/config.h"
-#include "client/keys/wiped.h"
+#include "client/keys/passphrase.h"
 #include "client/operations/base/client.h"
 #include "platform/net/tls.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::front_end {
 

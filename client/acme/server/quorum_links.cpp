@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "client/home/identity.h"
-#include "client/home/learned.h"
+#include "client/home/home.h"
+#include "client/home/roster_updates.h"
 #include "crypto/base/system_entropy.h"
 
 namespace quorate::front_end {

@@ -2,9 +2,8 @@
 
 #include <charconv>
 
-#include "client/gateway/login/session_key.h"
-#include "platform/http/fields.h"
-#include "platform/http/target.h"
+#include "client/gateway/login/sessions.h"
+#include "platform/http/message.h"
 
 namespace quorate::login {
 namespace {

@@ -25,11 +25,10 @@
 #include <variant>
 #include <vector>
 
-#include "client/gateway/login/provider.h"
 #include "client/gateway/login/sessions.h"
 #include "client/gateway/login/settings.h"
-#include "proto/oidc/code_flow.h"
-#include "proto/statement/identity.h"
+#include "proto/oidc/login_flows.h"
+#include "proto/statement/evidence.h"
 
 namespace quorate::login {
 

@@ -20,11 +20,15 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
+#include "crypto/base/secret_bytes.h"
+#include "platform/http/message.h"
 
 namespace quorate::login {
 
@@ -89,5 +93,43 @@ class Sessions {
   std::size_t bytes_ = 0;
   std::uint64_t latest_s_ = 0;  // time that was seen, since it last went back
 };
+
+// Cookies that hold 256 random bits and nothing else.
+//
+//   __Host-quorate-browser   which browser began a login: who brings back a code must be the same
+//   __Host-quorate-session   the session
+//
+// `__Host-` has browsers take them only from https, for this host alone and every path of it, so
+// that neither a neighbour under the same domain nor a page without TLS can plant one. Without TLS,
+// on loopback, they have the plain names, and no such promise: other ports share them.
+
+enum class Transport { tls, plain };
+enum class Cookie { browser, session };
+
+using CookieSecret = SecretBytes<32>;
+
+CookieSecret draw_cookie(Entropy& entropy);
+
+std::string cookie_name(Cookie cookie, Transport transport);
+
+// None where it is not there, is there twice, or has another form than ours.
+std::optional<CookieSecret> read_cookie(const http::Request& request, Cookie cookie,
+                                        Transport transport);
+
+// The value of a header `Set-Cookie`: not for scripts, not for requests that other sites cause
+// (other than following a link), and gone with the browser's session.
+std::string set_cookie(Cookie cookie, Transport transport, const CookieSecret& secret);
+std::string clear_cookie(Cookie cookie, Transport transport);
+
+// What ties a session to its attestation. The 32 bytes in the session's cookie are the seed of an
+// Ed25519 key, and the roots sign the thumbprint of that very key into `cnf`. So an attestation
+// alone, copied from memory, a log or a backup, lets nobody in: what it takes is in one browser.
+//
+// The cookie itself is shown with each request, as any cookie. Whoever steals it from the browser
+// is its user until the attestation ends, which is minutes.
+
+// RFC 7638 of the public key, as `cnf.jkt` has it. It is also the name under which the session is
+// kept, so that nothing that is kept opens it.
+std::string thumbprint_of(const CookieSecret& secret);
 
 }  // namespace quorate::login

@@ -2,9 +2,9 @@
 
 #include <boost/asio/post.hpp>
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "platform/os/open_file.h"
-#include "platform/text/saved.h"
+#include "platform/text/utf8.h"
 
 namespace quorate::login {
 namespace {

@@ -23,8 +23,7 @@
 #include "client/gateway/login/login_handler.h"
 #include "client/gateway/server/gateway.h"
 #include "client/gateway/server/roots.h"
-#include "proto/io/code_exchange.h"
-#include "proto/io/fetcher.h"
+#include "proto/io/provider_requests.h"
 
 namespace quorate::login {
 

@@ -11,9 +11,8 @@
 #include <sodium.h>
 #include <CLI/CLI.hpp>
 
-#include "client/gateway/server/check_sshd.h"
-#include "client/gateway/server/principals.h"
 #include "client/gateway/server/run.h"
+#include "client/gateway/server/sshd.h"
 #include "platform/cli/parse.h"
 #include "version.h"
 

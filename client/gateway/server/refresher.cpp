@@ -8,10 +8,10 @@
 
 #include "crypto/base/hex.h"
 #include "platform/os/open_file.h"
-#include "proto/attestation/envelope.h"
-#include "proto/attestation/lint.h"
-#include "proto/io/page.h"
-#include "proto/statement/bundle.h"
+#include "proto/attestation/dsse_envelope.h"
+#include "proto/attestation/policy_lint.h"
+#include "proto/io/https_client.h"
+#include "proto/statement/trust_bundle.h"
 
 namespace quorate::gateway {
 namespace {

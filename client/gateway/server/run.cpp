@@ -1,37 +1,52 @@
 #include "client/gateway/server/run.h"
 
-#include <algorithm>
-#include <cerrno>
-#include <csignal>
-#include <cstdio>
-#include <ctime>
-#include <memory>
-#include <sstream>
-#include <system_error>
-
 #include <spdlog/sinks/ostream_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
+
+#include <algorithm>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <cerrno>
+#include <csignal>
+#include <cstdint>
+#include <cstdio>
+#include <ctime>
+#include <limits>
+#include <memory>
+#include <sstream>
+#include <string>
+#include <system_error>
 
+#include "client/gateway/config.h"
 #include "client/gateway/judge.h"
-#include "client/gateway/server/format.h"
 #include "client/gateway/server/gateway.h"
 #include "client/gateway/server/login_pages.h"
 #include "client/gateway/server/refresher.h"
 #include "client/gateway/server/status_page.h"
+#include "client/gateway/trust_state.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/system_entropy.h"
-#include "platform/net/place.h"
+#include "platform/net/listen.h"
 #include "platform/net/server.h"
 #include "platform/net/systemd.h"
 #include "platform/os/heap.h"
 #include "platform/os/open_file.h"
 #include "platform/text/settings.h"
-#include "proto/attestation/lint.h"
+#include "platform/text/strings.h"
+#include "proto/attestation/policy_lint.h"
 
 namespace quorate::gateway {
+
+// A gateway's configuration in words, for whoever is about to rely on it.
+
+// Where it is asked, as proxies and sshd must be told. `folder`: of gateway.toml.
+std::filesystem::path absolute_socket(const Config& config, const std::filesystem::path& folder);
+
+// Lines that end with a line feed.
+std::string formatted(const Config& config, const TrustState& trust_state,
+                      const std::filesystem::path& folder, std::uint64_t now_s);
+
 namespace {
 
 namespace asio = boost::asio;
@@ -233,6 +248,20 @@ Status Process::run(const RunOptions& options) {
   return Done{};
 }
 
+std::string line_of(const Route& route) {
+  const std::string methods = joined(route.methods, ",");
+  return "  " + (methods.empty() ? "any method" : methods) + " " + route.pattern() + "   takes " +
+         route.action + " on " + route.resource + "\n";
+}
+
+std::string places(const Config& config, const std::filesystem::path& folder) {
+  const std::string socket =
+      config.socket_file.empty() ? "" : absolute_socket(config, folder).string();
+  if (config.listen_port == 0) return socket;
+  return socket + (socket.empty() ? "" : " and ") + config.listen_host + ":" +
+         std::to_string(config.listen_port);
+}
+
 }  // namespace
 
 Status run(const RunOptions& options) {
@@ -281,6 +310,38 @@ Result<std::string> check(const fs::path& file) {
 Result<fs::path> socket_of(const fs::path& file) {
   QUORATE_TRY(const Config config, read_config(file));
   return config.socket_file.empty() ? fs::path() : absolute_socket(config, file.parent_path());
+}
+
+std::filesystem::path absolute_socket(const Config& config, const std::filesystem::path& folder) {
+  std::error_code unknown;
+  return std::filesystem::absolute(folder / config.socket_file, unknown).lexically_normal();
+}
+
+std::string formatted(const Config& config, const TrustState& trust_state,
+                      const std::filesystem::path& folder, std::uint64_t now_s) {
+  std::string out = config.name + ", asked at " + places(config, folder) + "\n\n";
+  for (const Route& route : config.routes) out += line_of(route);
+  out += "  anything else   nobody\n";
+  if (config.ssh) {
+    out += "  ssh   takes " + config.ssh->action + " on " + config.ssh->resource +
+           " beside the certificate\n";
+    if (config.socket_file.empty()) out += "  but sshd can't ask: that takes a `socket`\n";
+  }
+  for (const ssh::PublicKey& root : config.tls_roots)
+    out += "  tls   takes the person's own client certificate by " + root.fingerprint() + "\n";
+  for (const std::string& note : config.notes) out += "warning: " + note + "\n";
+  out += "\n" + attestation::formatted(attestation::lint(trust_state.policy), trust_state.policy) +
+         "\n";
+  if (!config.needs_bundle) out += "Trust bundles are not checked.\n";
+  if (!config.needs_revocation) out += "Nobody can be revoked: there is no revocation list.\n";
+  const std::uint64_t until = trust_state.open_until_s();
+  if (until <= now_s) {
+    out += "Nobody is let in: the trust bundle or the revocation list is missing, or too old.\n";
+  } else if (until != std::numeric_limits<std::uint64_t>::max()) {
+    out += "In " + std::to_string((until - now_s) / 60) +
+           " minutes nobody is let in any more, unless a newer bundle or list comes.\n";
+  }
+  return out;
 }
 
 }  // namespace quorate::gateway

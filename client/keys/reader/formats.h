@@ -9,7 +9,7 @@
 
 #include "client/keys/exchange.h"
 #include "client/keys/key_file.h"
-#include "client/keys/wiped.h"
+#include "client/keys/passphrase.h"
 
 namespace quorate::key_file {
 

@@ -11,7 +11,7 @@
 #include "client/keys/exchange.h"
 #include "client/keys/reader/formats.h"
 #include "crypto/base/owned.h"
-#include "proto/encoding/wrong_file.h"
+#include "proto/encoding/file_type.h"
 #include "proto/x509/decoded.h"
 
 namespace quorate::key_file {

@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "crypto/base/printable.h"
-#include "platform/text/saved.h"
-#include "proto/encoding/wrong_file.h"
+#include "platform/text/utf8.h"
+#include "proto/encoding/file_type.h"
 #include "proto/release/nix.h"
 
 namespace quorate::key_file {

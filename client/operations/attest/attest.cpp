@@ -1,19 +1,42 @@
 #include "client/operations/attest/attest.h"
 
+#include <algorithm>
 #include <boost/asio/io_context.hpp>
+#include <cstdlib>
+#include <vector>
 
-#include "client/home/file.h"
-#include "client/operations/attest/outcomes.h"
-#include "client/operations/attest/voucher.h"
+#include "client/home/files.h"
+#include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
+#include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
-#include "proto/attestation/provider_keys.h"
+#include "platform/text/strings.h"
+#include "proto/attestation/policy.h"
+#include "proto/attestation/verify.h"
 #include "proto/io/ssh_keygen.h"
 #include "proto/ssh/key_text.h"
+#include "proto/ssh/sshsig.h"
 #include "proto/statement/access_payload.h"
-#include "proto/statement/dsse.h"
+#include "proto/statement/trust_bundle.h"
 
 namespace quorate::operations {
+
+// Signs an attestation with a person's SSH key, for a policy in which that person is a root.
+
+class Voucher {
+ public:
+  // Private keys with their public halves beside them, or public ones whose other half an agent
+  // holds.
+  explicit Voucher(std::vector<Path> keys) : keys_(std::move(keys)) {}
+
+  // An SSHSIG blob over the PAE, by the key of this root: one of ours, else whatever the agent has.
+  // The person may be asked for a passphrase or a touch. `key_unknown`: that key is not here.
+  [[nodiscard]] Result<Bytes> vouch(const attestation::Root& root, ByteView pae) const;
+
+ private:
+  std::vector<Path> keys_;
+};
+
 namespace {
 
 using attest::Found;
@@ -258,6 +281,86 @@ CommandResult<Prepared> prepare(const ClientOptions& options, const attestation:
   return Prepared{std::move(home), std::move(found), std::move(begun)};
 }
 
+constexpr std::size_t digits_of_names = 16;
+
+Path request_file(const home::Home& home, ByteView statement) {
+  const std::string id = to_hex(statement::request_id(statement));
+  return home.requests() / (id.substr(0, digits_of_names) + ".request");
+}
+
+Path attestation_file(const home::Home& home, const attestation::Envelope& envelope) {
+  const Bytes pae = statement::pae(envelope.payload_type, envelope.payload);
+  const std::string document = to_hex(layout::document(pae));
+  return home.requests() / (document.substr(0, digits_of_names) + ".json");
+}
+
+std::string advice(const attest::Gathered& gathered) {
+  const auto has = [&](std::string_view code) {
+    return std::ranges::any_of(gathered.roots,
+                               [&](const attest::RootOutcome& root) { return root.code == code; });
+  };
+  if (gathered.lacks_only_reach) {
+    return "start the nodes that are missing, or ask their operators; `quorate status` shows them";
+  }
+  if (has(name(Code::unknown_root))) {
+    return "--quorum names the client home of a quorum that has the missing root";
+  }
+  if (has(name(Code::field_not_allowed))) {
+    return "the reason says what the nodes expect; correct --sub, --profile, --aud, --res or --act";
+  }
+  if (has(name(Code::key_unknown))) {
+    return "--vouch names the key of a person who vouches; it may also be in an ssh-agent";
+  }
+  return "ask for something that the roots allow, or ask their operators to change the profile in "
+         "policy.toml";
+}
+
+CommandError rule_unmet(const attest::Gathered& gathered) {
+  const std::string vouched = format_vouchers(gathered);
+  CommandError out{
+      gathered.lacks_only_reach ? Exit::too_few : Exit::refused,
+      gathered.lacks_only_reach ? std::string(name(Code::too_few_nodes)) : "rule_unmet",
+      "the policy's rule is not met: vouched for by " +
+          (vouched.empty() ? std::string("none of the roots") : vouched + " alone"),
+      advice(gathered)};
+  for (const attest::RootOutcome& root : gathered.roots) {
+    const std::string code = root.code.empty() ? std::string(attest::name(root.kind)) : root.code;
+    out.nodes.push_back({root.root, code, root.reason});
+  }
+  return out;
+}
+
+Result<Bytes> sign_with_key(const Path& key, ByteView pae) {
+  QUORATE_TRY(const ssh::Sshsig sshsig, ssh_keygen::sign({std::string(statement::attest_namespace),
+                                                          key, Bytes(pae.begin(), pae.end())}));
+  return sshsig.blob();
+}
+
+// ssh-keygen finds the other half of a public key in the agent. A folder of its own, gone with it.
+class PublicKeyFile {
+ public:
+  explicit PublicKeyFile(const ssh::PublicKey& key) {
+    std::string folder = (std::filesystem::temp_directory_path() / "quorate-XXXXXX").string();
+    if (mkdtemp(folder.data()) == nullptr) return;
+    folder_ = folder;
+    is_written_ =
+        home::write_file(file(), key.line("") + "\n", 0600, home::Existing::refuse).has_value();
+  }
+  ~PublicKeyFile() {
+    std::error_code ignored;
+    if (!folder_.empty()) std::filesystem::remove_all(folder_, ignored);
+  }
+  PublicKeyFile(const PublicKeyFile&) = delete;
+  PublicKeyFile& operator=(const PublicKeyFile&) = delete;
+
+  Path file() const { return folder_ / "key.pub"; }
+  bool is_written() const { return is_written_; }
+
+ private:
+  Path folder_;
+  bool is_written_ = false;
+};
+
 }  // namespace
 
 CommandResult<AttestationDraft> draft_attestation(const ClientOptions& options,
@@ -288,6 +391,84 @@ CommandResult<Gathered> gather_attestation(const ClientOptions& options, const O
   if (gathered.is_enough) return gathered;
   QUORATE_TRY(CommandError why, shortfall_of(home, gathered, params.policy.file));
   return Unexpected(std::move(why));
+}
+
+std::string format_outcome(const attest::RootOutcome& root) {
+  std::string out(attest::name(root.kind));
+  if (root.kind != attest::RootOutcome::Kind::vouched) {
+    if (!root.code.empty()) out += ": " + root.code;
+    return root.reason.empty() ? out : out + ": " + root.reason;
+  }
+  std::vector<std::string> signers;
+  for (const coordinator::NodeReport& node : root.nodes) {
+    const bool has_approved = node.verdict && node.verdict->decided() != nullptr &&
+                              node.verdict->decided()->decision == record::Decision::approve;
+    if (has_approved) signers.push_back(node.name);
+  }
+  return signers.empty() ? out : out + " (" + joined(signers) + ")";
+}
+
+std::string format_vouchers(const attest::Gathered& gathered) {
+  std::vector<std::string> names;
+  for (const attest::RootOutcome& root : gathered.roots) {
+    if (root.kind == attest::RootOutcome::Kind::vouched) names.push_back(root.root);
+  }
+  return joined(names);
+}
+
+CommandResult<CommandError> shortfall_of(const home::Home& home, const attest::Gathered& gathered,
+                                         const Path& policy_file) {
+  CommandError problem = rule_unmet(gathered);
+  std::string approvals;
+  for (const attest::RootOutcome& root : gathered.roots) {
+    if (root.request.empty()) continue;
+    QUORATE_TRY(const request::Request request, request::decode(root.request));
+    const Path file = request_file(home, request.statement);
+    QUORATE_CHECK(home::write_request(file, request, home::Existing::replace));
+    approvals +=
+        (approvals.empty() ? "`quorate approve " : "` and `quorate approve ") + file.string();
+  }
+  if (approvals.empty()) return problem;
+  const Path begun = attestation_file(home, gathered.envelope);
+  QUORATE_CHECK(home::write_file(begun, attestation::write(gathered.envelope) + "\n", 0600,
+                                 home::Existing::replace));
+  problem.exit = Exit::refused;
+  problem.code = "pending";
+  problem.next = "the approvers that the nodes name run " + approvals +
+                 "`, then `quorate attest --policy " + policy_file.string() + " --from " +
+                 begun.string() + " -o OUT`";
+  problem.file = begun.string();
+  return problem;
+}
+
+Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,
+                                                      const Bytes& statement) {
+  std::vector<request::Evidence> approvals;
+  const Path file = request_file(home, statement);
+  std::error_code ignored;
+  if (!std::filesystem::exists(file, ignored)) return approvals;
+  QUORATE_TRY(const request::Request kept, home::read_request(file));
+  for (const request::Evidence& one : kept.evidence) {
+    if (one.type == request::approval) approvals.push_back(one);
+  }
+  return approvals;
+}
+
+Result<Bytes> Voucher::vouch(const attestation::Root& root, ByteView pae) const {
+  for (const Path& key : keys_) {
+    if (public_half(key) == root.trust.key) return sign_with_key(key, pae);
+  }
+  // One thread, and nobody here changes the environment.
+  const char* const agent = std::getenv("SSH_AUTH_SOCK");  // NOLINT(concurrency-mt-unsafe)
+  if (agent != nullptr && *agent != '\0') {
+    const PublicKeyFile file(*root.trust.key);
+    if (file.is_written()) {
+      Result<Bytes> signature = sign_with_key(file.file(), pae);
+      if (signature) return signature;
+    }
+  }
+  return fail(Code::key_unknown,
+              "its key " + root.trust.key->fingerprint() + " is not here, nor in an agent");
 }
 
 }  // namespace quorate::operations

@@ -4,11 +4,12 @@
 
 #include <set>
 
+#include "client/audit/erasable_texts.h"
 #include "client/audit/finding.h"
-#include "client/audit/node.h"
-#include "client/audit/replica.h"
-#include "client/audit/texts.h"
-#include "client/operations/audit/root_history.h"
+#include "client/audit/ledger_copy.h"
+#include "client/home/seen_ledgers.h"
+#include "client/index/index.h"
+#include "client/operations/audit/verify_ledgers.h"
 #include "client/operations/base/client.h"
 #include "proto/ledger/record.h"
 
@@ -82,5 +83,80 @@ struct Persons {
 Persons persons_of(const record::Verdict& verdict, const audit::Texts& texts);
 // Empty if the verdict has none.
 std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts);
+
+// Every copy of a ledger that the home has, also those of nodes that have left the roster.
+//
+//   HOME/audit/NODE.*                   as client/audit/ledger_copy.h says
+//   HOME/audit/former/IDENTITY/NODE.*   of a node whose name another one has taken
+
+// The identity key that signed the copy's checkpoint. None if it is empty or damaged.
+std::optional<ed25519::Point> signer_of(const audit::Replica& replica, const home::Roster& roster);
+
+// Moves each copy that the roster's node of that name did not sign to `former/`, and says so.
+[[nodiscard]] CommandResult<Done> set_former_copies_aside(const Client& client);
+
+// Shows a pulled checkpoint to home::SeenLedgers::see(), since `quorate status` of this client may
+// have seen more than was ever pulled. A finding where the ledger has shrunk.
+std::optional<audit::Finding> compare_with_seen(const Client& client, const audit::Node& node,
+                                                const std::string& note,
+                                                const home::SeenNotes& before_asking);
+
+struct LedgerCopy {
+  audit::Replica replica;
+  ed25519::Point identity;
+  bool is_former;  // the roster has no node of this name and identity
+};
+struct LedgerCopies {
+  std::vector<LedgerCopy> opened = {};    // their nodes have signed their checkpoints
+  std::vector<std::string> damaged = {};  // a line for each of the others
+};
+// Whatever --nodes says. Those of former nodes come first.
+LedgerCopies all_ledger_copies(const Client& client);
+// Reads all records, and takes the copies for damaged in which they are not those that the node signed.
+void check_all_records(LedgerCopies& copies);
+
+// open_replicas(), and without --nodes also the copies of nodes that are not in the roster any more.
+[[nodiscard]] CommandResult<std::vector<audit::Replica>> open_with_former(const Client& client);
+// Whose ledger one of those is.
+audit::Node owner_of(const audit::Replica& replica, const home::Roster& roster);
+
+// Reads from the copies of the ledgers the records that a search needs, by their indexes. If one copy can
+// have no index, as in a read-only home, it reads all records of all copies, with the same result.
+
+// Brings the copy's index up to date, and reports its progress. Fails as audit::Index::open() does.
+[[nodiscard]] Result<audit::Index> open_index(const Client& client, const audit::Replica& replica);
+
+// Says which records are needed. If it fails, all are.
+using ChooseRecords = std::function<Status(const trust::Select& select)>;
+ChooseRecords records_with(trust::Query query);
+
+class RecordReader {
+ public:
+  using Copies = std::vector<std::reference_wrapper<const audit::Replica>>;
+  // Checks each record that is chosen, and makes a damaged index anew. The copies must outlive it.
+  RecordReader(const Client& client, const Copies& copies, const ChooseRecords& choose);
+  RecordReader(const Client& client, const std::vector<audit::Replica>& copies,
+               const ChooseRecords& choose)
+      : RecordReader(client, Copies(copies.begin(), copies.end()), choose) {}
+
+  // If not, nothing has checked the records against the copies' checkpoints.
+  bool is_indexed() const { return !chosen_.empty(); }
+
+  // Calls `take` for the chosen records of one of the copies, in order, and perhaps for more. It skips a
+  // leaf that does not decode, which verifying reports. Fails with `io` and `malformed`.
+  using Take = std::function<void(const ReadRecord&, const audit::Texts&)>;
+  [[nodiscard]] Status read(const audit::Replica& copy, const Take& take) const;
+
+ private:
+  struct Chosen {
+    audit::Index index;
+    audit::Numbers numbers = {};
+  };
+  [[nodiscard]] Status select(const audit::Replica& copy, const trust::Query& query,
+                              const trust::SeeSelected& see);
+
+  const Client& client_;
+  std::map<const audit::Replica*, Chosen> chosen_;
+};
 
 }  // namespace quorate::operations

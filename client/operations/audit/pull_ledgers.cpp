@@ -10,13 +10,10 @@
 #include <map>
 #include <thread>
 
-#include "client/audit/cosigning.h"
 #include "client/audit/pull.h"
 #include "client/home/seen_ledgers.h"
-#include "client/operations/audit/ledger_copies.h"
 #include "client/operations/audit/ledgers.h"
-#include "client/operations/audit/record_reader.h"
-#include "client/operations/audit/root_history.h"
+#include "client/operations/audit/verify_ledgers.h"
 #include "client/rpc/answer.h"
 #include "client/rpc/round.h"
 #include "client/rpc/timer.h"

@@ -1,21 +1,25 @@
 #include "client/operations/audit/verify_ledgers.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
-#include "client/audit/cosigning.h"
-#include "client/audit/receipts.h"
+#include "client/audit/ledger_copy.h"
+#include "client/audit/pull.h"
 #include "client/home/seen_ledgers.h"
 #include "client/home/trust_folder.h"
 #include "client/index/index.h"
-#include "client/operations/audit/ledger_copies.h"
 #include "client/operations/audit/ledgers.h"
-#include "client/operations/audit/root_history.h"
 #include "client/revocation/ledger_coverage.h"
 #include "client/revocation/revocable.h"
+#include "client/rpc/catching_up.h"
+#include "client/rpc/round.h"
 #include "crypto/base/hex.h"
-#include "proto/statement/entries.h"
+#include "crypto/base/printable.h"
+#include "platform/text/strings.h"
+#include "platform/text/utf8.h"
 #include "proto/statement/kinds.h"
+#include "proto/statement/revocation_entries.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::operations {
@@ -279,8 +283,170 @@ class Verifying {
   std::optional<Error> failed_texts_;
 };
 
+constexpr const char* where_ids_are = "`quorate audit verify` shows the findings and their ids";
+
+CommandResult<std::string> read_finding_id(const std::string& typed) {
+  const bool is_hex = std::ranges::all_of(typed, [](char c) { return hex_value(c) >= 0; });
+  if (is_hex && typed.size() >= audit::finding_id_digits) return in_lower_case(typed);
+  return usage("\"" + printable(typed) + "\" is not the id of a finding, which has " +
+                   std::to_string(audit::finding_id_digits) + " hex digits",
+               where_ids_are);
+}
+
+CommandResult<Done> check_one_line(const std::string& option, const std::string& text) {
+  const bool is_blank = text.find_first_not_of(' ') == std::string::npos;
+  if (!is_blank && text.size() <= audit::explanation_text_limit && utf8::is_printable(text))
+    return Done{};
+  return usage(option + " takes one line of printable text, of at most " +
+               std::to_string(audit::explanation_text_limit) + " bytes");
+}
+
+using FindingsByDigest = std::map<std::string, audit::Finding>;
+
+CommandResult<std::string> digest_named(const FindingsByDigest& all, const std::string& id) {
+  std::vector<std::string> digests;
+  for (auto one = all.lower_bound(id); one != all.end() && one->first.starts_with(id); ++one)
+    digests.push_back(one->first);
+  if (digests.empty()) return usage("no finding has the id " + id, where_ids_are);
+  if (digests.size() > 1)
+    return usage("several findings have the id " + id, "name one in full: " + joined(digests));
+  if (!audit::can_be_explained(all.at(digests.front()).kind)) {
+    return usage("the finding " + id + " is a damaged copy, which the audit has to leave out",
+                 "move that node's files away, and run `quorate audit pull`");
+  }
+  return digests.front();
+}
+
+// The others have just failed, and are not waited for a second time.
+std::vector<driver::NodeDescription> describe_only(driver::NodeConnections& quorum,
+                                                   const std::vector<driver::Link*>& nodes,
+                                                   driver::Milliseconds timeout) {
+  const auto is_asked = [&](const driver::Link* link) {
+    return std::ranges::count(nodes, link) > 0;
+  };
+  std::vector<driver::Question> questions = driver::describe_questions(quorum);
+  std::erase_if(questions, [&](const driver::Question& one) { return !is_asked(one.link); });
+  const driver::Answers said =
+      driver::ask_all(quorum, std::move(questions), timeout, driver::Patience::first_failure);
+  driver::Answers all(quorum.links().size(), fail(Code::unreachable, "it did not answer before"));
+  auto next = said.begin();
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (is_asked(quorum.links()[i].get())) all[i] = *next++;
+  }
+  return driver::descriptions(quorum, all);
+}
+
+Status extend_history(const Client& client, driver::NodeConnections& quorum,
+                      const ceremony::EpochRecord& root,
+                      const std::vector<driver::NodeDescription>& answers,
+                      TracedFrom& traced_from) {
+  home::RootHistory history = client.known_roots().history(root);
+  const auto has = [&](const auto& record) {
+    return std::ranges::count(history.records, record) > 0;
+  };
+  if (is_traced_back(root, history)) return Done{};
+  // A certificate has the record of its base, so that of a creation is never needed.
+  std::uint64_t from = 2;
+  for (const ceremony::EpochRecord& record : history.records) {
+    if (history.is_whole && is_newer(root, record)) from = std::max(from, record.members.epoch);
+  }
+  driver::CatchingUp fetching(quorum, root, answers,
+                              {client.options().timeout(), client.roster().written(), from});
+  fetching.run();
+  const epochs::Chain chain = fetching.found().certificates().chain(root, from);
+  for (const epochs::Certified* link : chain.links) {
+    if (!has(link->record)) history.records.push_back(link->record);
+    if (link->base && !has(*link->base)) history.records.push_back(*link->base);
+  }
+  if (chain.missing != nullptr) traced_from[root.root_id()] = chain.missing->members.epoch;
+  history.is_whole =
+      chain.missing == nullptr || (history.is_whole && chain.missing->members.epoch == from);
+  return client.known_roots().keep_history(history);
+}
+
 }  // namespace
 
 CommandResult<Verification> verify_ledgers(const Client& client) { return Verifying(client).run(); }
+
+CommandResult<std::vector<ExplainedFinding>> explain_findings(const Client& client,
+                                                              const ExplainParams& params) {
+  QUORATE_CHECK(check_one_line("--reason", params.reason));
+  QUORATE_CHECK(check_one_line("--by", params.who));
+  QUORATE_TRY(const Verification verification, verify_ledgers(client));
+  FindingsByDigest all;
+  std::vector<std::string> ids;
+  std::set<std::string> beginnings;
+  for (const std::string& typed : params.ids) {
+    QUORATE_TRY(const std::string id, read_finding_id(typed));
+    beginnings.insert(ids.emplace_back(id).substr(0, audit::finding_id_digits));
+  }
+  const auto keep_if_named = [&](const audit::Finding& finding) {
+    if (beginnings.contains(id_of(finding))) all.emplace(to_hex(digest_of(finding)), finding);
+  };
+  QUORATE_CHECK(verification.findings.each(keep_if_named));
+  for (const ExplainedFinding& one : verification.explained) keep_if_named(one.finding);
+  std::set<std::string> digests;
+  for (const std::string& id : ids) {
+    QUORATE_TRY(std::string digest, digest_named(all, id));
+    digests.insert(std::move(digest));
+  }
+  const audit::Explanations explanations(client.home().audit());
+  const audit::Explanation explanation{params.who, now_s(), params.reason};
+  std::vector<ExplainedFinding> explained;
+  for (const std::string& digest : digests) {
+    QUORATE_CHECK(explanations.keep(all.at(digest), explanation));
+    explained.push_back({all.at(digest), explanation});
+  }
+  return explained;
+}
+
+CommandResult<std::vector<std::string>> undo_explanations(const Client& client,
+                                                          const std::vector<std::string>& ids) {
+  const audit::Explanations explanations(client.home().audit());
+  std::set<std::string> digests;
+  for (const std::string& typed : ids) {
+    QUORATE_TRY(const std::string id, read_finding_id(typed));
+    const std::vector<std::string> found = explanations.beginning_with(id);
+    if (found.empty())
+      return usage("no finding with the id " + id + " is explained", where_ids_are);
+    digests.insert(found.begin(), found.end());
+  }
+  std::vector<std::string> undone;
+  for (const std::string& digest : digests) {
+    QUORATE_CHECK(explanations.remove(digest));
+    undone.push_back(digest.substr(0, audit::finding_id_digits));
+  }
+  return undone;
+}
+
+bool is_traced_back(const ceremony::EpochRecord& root, const home::RootHistory& history) {
+  return root.members.epoch == 1 ||
+         (history.is_whole && std::ranges::count(history.records, root) > 0);
+}
+
+CommandResult<Done> fetch_root_histories(Client& client, const std::vector<driver::Link*>& nodes,
+                                         TracedFrom& traced_from) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  const auto answers = describe_only(*quorum, nodes, client.options().timeout());
+  CommandResult<Done> learned =
+      client.learn_roots(answers);  // a failure must not stop the other roots
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
+  for (const ceremony::EpochRecord& root : roots) {
+    QUORATE_CHECK(extend_history(client, *quorum, root, answers, traced_from));
+  }
+  return learned;
+}
+
+CommandResult<std::vector<ceremony::EpochRecord>> known_epochs(const Client& client) {
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
+  std::vector<ceremony::EpochRecord> all = roots;
+  for (const ceremony::EpochRecord& root : roots) {
+    home::RootHistory history = client.known_roots().history(root);
+    for (ceremony::EpochRecord& record : history.records) {
+      if (record != root) all.push_back(std::move(record));
+    }
+  }
+  return all;
+}
 
 }  // namespace quorate::operations

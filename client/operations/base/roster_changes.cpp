@@ -2,14 +2,13 @@
 
 #include <algorithm>
 
-#include "client/home/follow.h"
-#include "client/home/learned.h"
+#include "client/home/roster_updates.h"
 #include "client/rpc/node_connections.h"
 #include "client/rpc/roster_keeper.h"
-#include "platform/text/joined.h"
+#include "platform/text/strings.h"
 #include "platform/text/utf8.h"
-#include "proto/encoding/reader.h"
-#include "proto/wire/node_card.h"
+#include "proto/encoding/layout.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::operations {
 namespace {

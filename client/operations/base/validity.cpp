@@ -7,7 +7,7 @@
 #include <string>
 
 #include "crypto/base/printable.h"
-#include "platform/text/whole_number.h"
+#include "platform/text/strings.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::operations {

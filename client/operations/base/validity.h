@@ -14,7 +14,7 @@
 #include <string_view>
 
 #include "crypto/base/result.h"
-#include "proto/x509/validity.h"
+#include "proto/x509/fields.h"
 
 namespace quorate::operations {
 

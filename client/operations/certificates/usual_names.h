@@ -3,7 +3,7 @@
 #pragma once
 
 #include "client/operations/base/client.h"
-#include "proto/x509/name.h"
+#include "proto/x509/name_constraints.h"
 
 namespace quorate::operations {
 

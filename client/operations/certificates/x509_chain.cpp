@@ -2,19 +2,17 @@
 
 #include <algorithm>
 
-#include "client/keys/chain_file.h"
+#include "client/keys/certificate_files.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/rpc/connected_nodes.h"
 #include "client/rpc/node_connections.h"
 #include "platform/os/open_file.h"
-#include "platform/text/joined.h"
-#include "platform/text/split.h"
-#include "platform/text/whole_number.h"
-#include "proto/encoding/wrong_file.h"
-#include "proto/statement/describe.h"
+#include "platform/text/strings.h"
+#include "proto/encoding/file_type.h"
+#include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
-#include "proto/x509/build.h"
-#include "proto/x509/read.h"
+#include "proto/x509/encode_certificate_and_crl.h"
+#include "proto/x509/read_certificate_and_crl.h"
 #include "proto/x509/subject.h"
 
 namespace quorate::operations {

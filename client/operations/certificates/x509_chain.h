@@ -6,7 +6,7 @@
 
 #pragma once
 
-#include "client/operations/signing/artifact.h"
+#include "client/operations/signing/job.h"
 #include "proto/x509/chain.h"
 
 namespace quorate::operations {

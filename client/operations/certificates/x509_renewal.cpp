@@ -8,8 +8,7 @@
 #include <algorithm>
 
 #include "client/home/trust_folder.h"
-#include "client/keys/chain_file.h"
-#include "client/keys/installed.h"
+#include "client/keys/certificate_files.h"
 #include "client/operations/base/successor.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_chain.h"
@@ -18,11 +17,11 @@
 #include "client/revocation/list_exchange.h"
 #include "crypto/base/printable.h"
 #include "platform/os/open_file.h"
-#include "platform/os/spawning.h"
-#include "platform/text/joined.h"
-#include "proto/statement/describe.h"
+#include "platform/os/process.h"
+#include "platform/text/strings.h"
+#include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 #include "proto/x509/subject.h"
 
 namespace quorate::operations {

@@ -12,7 +12,7 @@
 
 #pragma once
 
-#include "client/keys/successor.h"
+#include "client/keys/applicant.h"
 #include "client/operations/certificates/x509_certificate.h"
 
 namespace quorate::operations {

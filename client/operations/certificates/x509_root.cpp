@@ -4,10 +4,10 @@
 
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_chain.h"
-#include "client/rpc/holdings.h"
+#include "client/rpc/asks.h"
 #include "client/rpc/node_connections.h"
-#include "proto/statement/describe.h"
-#include "proto/x509/read.h"
+#include "proto/statement/statement.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::operations {
 

@@ -2,8 +2,8 @@
 
 #pragma once
 
-#include "client/operations/signing/artifact.h"
-#include "client/operations/signing/saved_request.h"
+#include "client/operations/signing/job.h"
+#include "client/operations/signing/pending_request.h"
 #include "proto/x509/chain.h"
 
 namespace quorate::operations {

@@ -3,10 +3,21 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <unistd.h>
+
 #include <cerrno>
+#include <nlohmann/json.hpp>
 #include <utility>
 
+#include "client/home/defaults.h"
+#include "client/home/files.h"
+#include "client/home/home.h"
+#include "client/operations/dev/acme.h"
 #include "client/operations/dev/process.h"
+#include "client/rpc/description.h"
+#include "client/rpc/node_connections.h"
+#include "crypto/base/hex.h"
+#include "platform/text/json_depth.h"
+#include "platform/text/settings.h"
 
 namespace quorate::dev {
 namespace {
@@ -15,6 +26,180 @@ constexpr std::chrono::seconds patience_to_end(10);
 
 StoppedNode::How how_of(Stopped stopped) {
   return stopped == Stopped::by_force ? StoppedNode::How::by_force : StoppedNode::How::on_request;
+}
+
+constexpr std::size_t key_file_limit = std::size_t{64} * 1024;
+constexpr mode_t owner_only = 0600;
+constexpr std::string_view first_lines =
+    "retire_wait = \"1s\"  # by `quorate dev up`; else 7 days\n\n";
+
+std::string word(Custody custody) { return custody == Custody::pkcs11 ? "pkcs11" : "file"; }
+
+Result<ed25519::Point> point_of(const nlohmann::json& answer, const char* field) {
+  const auto found = answer.find(field);
+  if (found == answer.end() || !found->is_string()) {
+    return fail(Code::tool_failed, "quorate-node init did not say its " + std::string(field));
+  }
+  QUORATE_TRY(const auto bytes, from_hex_exactly<32>(found->get<std::string>()));
+  return ed25519::Point::parse(bytes);
+}
+
+Result<home::RosterNode> make_node(const Place& place, const std::string& name, std::uint16_t port,
+                                   Custody custody, const People& people) {
+  const Path dir = place.node(name);
+  const home::Address address{"127.0.0.1", port};
+  const std::string operator_name = "ops-" + name;
+  QUORATE_TRY(const std::string said, run(program_beside_us("quorate-node"),
+                                          {"init", dir.string(), "--name", name, "--quorum", "dev",
+                                           "--operator", operator_name, "--listen", address.text(),
+                                           "--custody", word(custody), "--json"}));
+  const nlohmann::json answer = nlohmann::json::parse(unless_too_deep(said), nullptr, false);
+  if (!answer.is_object()) {
+    return fail(Code::tool_failed, "quorate-node init did not answer with a JSON object");
+  }
+  QUORATE_TRY(const ed25519::Point identity, point_of(answer, "identity"));
+  QUORATE_TRY(const ed25519::Point cosigner, point_of(answer, "cosigner"));
+
+  const Path file = dir / "node.toml";
+  QUORATE_TRY(const std::string text, home::read_file(file, key_file_limit));
+  QUORATE_CHECK(home::write_file(file, std::string(first_lines) + text + sections(people),
+                                 owner_only, home::Existing::replace));
+  QUORATE_CHECK(
+      home::write_file(dir / "policy.toml", policy(people), owner_only, home::Existing::replace));
+  return home::RosterNode{name, operator_name, address, identity, cosigner};
+}
+
+Status refuse_leftovers(const Place& place, const Params& params) {
+  std::vector<Path> folders{place.nodes(), place.client()};
+  if (params.acme)
+    folders.insert(folders.end(),
+                   {place.prober(), place.front_end(), place.renewer(), place.trust()});
+  std::error_code failed;
+  for (const Path& folder : folders) {
+    if (std::filesystem::exists(folder, failed)) {
+      return fail(Code::usage,
+                  folder.string() +
+                      " already exists, and no finished `dev up` made it; choose another --dir");
+    }
+  }
+  return Done{};
+}
+
+constexpr std::chrono::seconds patience_to_start(60);
+constexpr std::chrono::milliseconds one_look(500);
+constexpr std::chrono::milliseconds between_looks(20);
+constexpr std::chrono::seconds patience_to_stop(10);
+constexpr std::size_t small_file = std::size_t{64} * 1024;
+
+// What start() started, stopped again unless it is kept.
+class Started {
+ public:
+  Started() = default;
+  Started(const Started&) = delete;
+  Started& operator=(const Started&) = delete;
+  ~Started() {
+    for (const LocalNode& node : nodes_) {
+      if (node.was_running) continue;
+      Result<Stopping> stopping = Stopping::of(node.process);
+      if (!stopping || !stopping->ask()) continue;
+      if (!stopping->wait(patience_to_stop)) continue;  // nothing better is left to do
+    }
+  }
+
+  void add(LocalNode node) { nodes_.push_back(std::move(node)); }
+  const std::vector<LocalNode>& nodes() const { return nodes_; }
+  std::vector<LocalNode> keep() { return std::exchange(nodes_, {}); }
+
+ private:
+  std::vector<LocalNode> nodes_;
+};
+
+Status move_to_another_port(const Place& place, home::Roster& roster, home::RosterNode& node) {
+  QUORATE_TRY(const std::vector<std::uint16_t> ports, free_ports(1));
+  node.address.port = ports.front();
+  const Path file = place.node(node.name) / "node.toml";
+  QUORATE_TRY(const std::string text, home::read_file(file, small_file));
+  QUORATE_TRY(const std::string changed, with_listen(text, node.address.text()));
+  QUORATE_CHECK(home::write_file(file, changed, 0600, home::Existing::replace));
+  return home::write_file(home::Home(place.client()).roster(), home::format(roster), 0644,
+                          home::Existing::replace);
+}
+
+// `quorate-node move` changes node.toml alone. If that file is damaged, the node says so.
+Status follow_move(const Place& place, home::Roster& roster, home::RosterNode& node) {
+  const std::string text =
+      home::read_file(place.node(node.name) / "node.toml", small_file).value_or("");
+  Result<settings::Section> file = settings::Section::parse(text, "node.toml");
+  Result<home::Address> listens =
+      home::parse_address(file ? file->text("listen").value_or("") : "");
+  if (listens && listens->is_every_address()) listens->host = node.address.host;
+  if (!listens || *listens == node.address) return Done{};
+  node.address = *listens;
+  return home::write_file(home::Home(place.client()).roster(), home::format(roster), 0644,
+                          home::Existing::replace);
+}
+
+Error ended(const Place& place, const LocalNode& node) {
+  const Path log = place.node(node.name) / "log";
+  return {Code::tool_failed, "node " + node.name + " exited before it answered; the end of " +
+                                 log.string() + ":\n" + tail(log, 10)};
+}
+
+Error not_answering(const Place& place, const driver::NodeDescription& answer,
+                    const std::string& why) {
+  const Path log = place.node(answer.node.name) / "log";
+  return {Code::timed_out, "node " + answer.node.name + " is not ready: " + why + "; the end of " +
+                               log.string() + ":\n" + tail(log, 10)};
+}
+
+// Why the node can't sign yet.
+std::optional<std::string> problem_of(const driver::NodeDescription& answer) {
+  if (!answer.description) return answer.description.error().message;
+  if (answer.description->custody_state != "ready") return answer.description->custody_state;
+  return std::nullopt;
+}
+
+Status wait_until_ready(const Place& place, const home::Roster& roster, const Started& started) {
+  QUORATE_TRY(const ed25519::SigningKey identity,
+              home::load_identity(home::Home(place.client()).identity()));
+  QUORATE_TRY(const auto quorum, driver::NodeConnections::make(identity, roster.nodes));
+  const std::uint64_t until =
+      driver::NodeConnections::now_ms() + driver::Milliseconds(patience_to_start).count();
+  while (true) {
+    std::optional<Error> waiting;
+    for (const driver::NodeDescription& answer :
+         driver::describe(*quorum, one_look, driver::Patience::until_timeout)) {
+      const std::optional<std::string> why = problem_of(answer);
+      if (why) waiting = not_answering(place, answer, *why);
+    }
+    if (!waiting) return Done{};
+    for (const LocalNode& node : started.nodes()) {
+      if (!node.was_running && has_ended(node.process)) return Unexpected(ended(place, node));
+    }
+    if (driver::NodeConnections::now_ms() >= until) return Unexpected(*std::move(waiting));
+    quorum->run_for(between_looks);
+  }
+}
+
+// A node is rude from its start or not at all.
+Status refuse_running(const Place& place, const home::Roster& roster) {
+  for (const home::RosterNode& node : roster.nodes) {
+    if (!running_node(place.node(node.name))) continue;
+    return fail(Code::usage, "node " + node.name +
+                                 " runs already, and politely; `quorate dev down" + " --dir " +
+                                 place.folder().string() + "` stops it");
+  }
+  return Done{};
+}
+
+std::vector<std::string> arguments_of(const Path& dir, const std::optional<Rude>& rude,
+                                      std::size_t seat, const home::Roster& roster) {
+  std::vector<std::string> arguments{"run", dir.string()};
+  if (!rude) return arguments;
+  arguments.insert(arguments.end(),
+                   {"--rude", std::to_string(rude->seed), std::to_string(seat),
+                    std::to_string(roster.nodes.size()), std::to_string(rude->unwell)});
+  return arguments;
 }
 
 }  // namespace
@@ -57,6 +242,116 @@ Result<std::vector<StoppedNode>> stop(const Place& place) {
     out[index].how = how_of(stopped);
   }
   return out;
+}
+
+// What `dev up` does once.
+
+Status make(const Place& place, const Params& params, Entropy& entropy, const Progress& progress) {
+  QUORATE_CHECK(refuse_leftovers(place, params));
+  if (params.acme) QUORATE_CHECK(check_acme(place, *params.acme));
+  std::error_code failed;
+  std::filesystem::create_directories(place.nodes(), failed);
+  if (!failed) std::filesystem::create_directories(place.client(), failed);
+  if (failed) {
+    return fail(Code::io, "can't write to " + place.folder().string() + ": " + failed.message());
+  }
+  for (const Path& folder : {place.nodes(), place.client()}) {
+    std::filesystem::permissions(folder, std::filesystem::perms::owner_all, failed);
+  }
+
+  const home::Home client(place.client());
+  progress("making the client's home: " + client.folder().string());
+  QUORATE_TRY(const ed25519::SigningKey identity,
+              home::load_or_create_identity(client.identity(), entropy));
+  QUORATE_TRY(std::string administrator, make_ssh_key(client.folder(), "admin"));
+  QUORATE_TRY(std::string requester, make_ssh_key(client.folder(), "requester"));
+  QUORATE_TRY(std::string approver, make_ssh_key(client.folder(), "approver"));
+  const People people{identity.public_key(), std::move(administrator), std::move(requester),
+                      std::move(approver)};
+  // What the policy of folder.cpp allows.
+  const std::vector<home::DefaultChange> defaults = {
+      {"name", "requester"},        {"ssh_user_root", "ssh-users"}, {"principals", "alice"},
+      {"ssh_user_validity", "+8h"}, {"sign_root", "files"},         {"namespace", "file"}};
+  QUORATE_CHECK(home::change_defaults(client, defaults));
+
+  // The last one is for an ACME front end.
+  QUORATE_TRY(const std::vector<std::uint16_t> ports, free_ports(params.nodes + 1));
+  home::Roster roster{"dev", {}};
+  for (std::size_t i = 0; i < params.nodes; ++i) {
+    const std::string name = node_name(i);
+    progress("making node " + name + ": its token, its PIN, its keys");
+    QUORATE_TRY(home::RosterNode node, make_node(place, name, ports[i], params.custody, people));
+    roster.nodes.push_back(std::move(node));
+  }
+  if (params.acme) {
+    progress("making the ACME front end");
+    QUORATE_CHECK(make_acme(place, {*params.acme, ports.back()}, roster, entropy));
+  }
+  return home::write_file(client.roster(), home::format(roster), 0644, home::Existing::refuse);
+}
+
+// What `dev up` does each time.
+
+Result<std::vector<LocalNode>> start(const Place& place, const std::optional<Rude>& rude,
+                                     const Progress& progress) {
+  QUORATE_TRY(home::Roster roster, home::load_roster(home::Home(place.client()).roster()));
+  const Path program = program_beside_us("quorate-node");
+  if (rude) QUORATE_CHECK(refuse_running(place, roster));
+  Started started;
+  for (home::RosterNode& node : roster.nodes) {
+    const Path dir = place.node(node.name);
+    QUORATE_CHECK(follow_move(place, roster, node));
+    if (const std::optional<pid_t> process = running_node(dir)) {
+      started.add({node.name, node.address, *process, true});
+      continue;
+    }
+    if (!is_free(node.address.port)) {
+      QUORATE_CHECK(move_to_another_port(place, roster, node));
+    }
+    progress("starting node " + node.name + " on " + node.address.text());
+    QUORATE_TRY(const pid_t process,
+                start_in_background(
+                    program, arguments_of(dir, rude, started.nodes().size(), roster), dir / "log"));
+    started.add({node.name, node.address, process, false});
+  }
+  QUORATE_CHECK(wait_until_ready(place, roster, started));
+  return started.keep();
+}
+
+Path gateway_policy_file(const Place& place) { return place.client() / "gateway-policy.toml"; }
+
+Status write_gateway_policy(const Place& place, const ceremony::EpochRecord& record) {
+  const Path file = gateway_policy_file(place);
+  std::error_code ignored;
+  if (std::filesystem::exists(file, ignored)) return Done{};
+  QUORATE_TRY(std::string approver,
+              home::read_file(place.client() / "approver.pub", std::size_t{16} * 1024));
+  while (!approver.empty() && approver.back() == '\n') approver.pop_back();
+  const std::string text =
+      "# Made by `quorate dev up`: who can let somebody in at a gateway. "
+      "docs/reference/settings/gateway.md has "
+      "every "
+      "key.\n"
+      "[[root]]\n"
+      "name = \"quorum\"\n"
+      "type = \"ed25519\"\n"
+      "key = \"" +
+      to_hex(record.root_id()) +
+      "\"\n"
+      "operator = \"dev\"\n"
+      "\n"
+      "[[root]]\n"
+      "name = \"approver\"\n"
+      "type = \"ssh\"\n"
+      "key = \"" +
+      approver +
+      "\"\n"
+      "person = \"approver\"\n"
+      "operator = \"second-person\"\n"
+      "\n"
+      "[require]\n"
+      "rule = \"2 of (quorum, approver)\"\n";
+  return home::write_file(file, text, 0644, home::Existing::refuse);
 }
 
 }  // namespace quorate::dev

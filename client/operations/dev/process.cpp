@@ -1,15 +1,18 @@
 #include "client/operations/dev/process.h"
-#include "platform/os/pidfd.h"
-#include "platform/os/spawning.h"
 
+#include <arpa/inet.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/local/stream_protocol.hpp>
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
@@ -18,7 +21,8 @@
 #include <string_view>
 #include <utility>
 
-#include "platform/text/joined.h"
+#include "platform/os/process.h"
+#include "platform/text/strings.h"
 
 namespace quorate::dev {
 namespace {
@@ -104,6 +108,27 @@ bool has_written(pid_t process, const Path& file) {
   const std::int64_t age_s = booted_for.tv_sec - started_ticks / sysconf(_SC_CLK_TCK);
   const std::int64_t file_age_s = std::time(nullptr) - written.st_mtim.tv_sec;
   return file_age_s <= age_s + 1;  // whole seconds on both sides
+}
+
+using boost::asio::ip::tcp;
+
+// As the node itself will bind: a port whose last connections are still fading away is free.
+boost::system::error_code bind(tcp::acceptor& acceptor, std::uint16_t port) {
+  boost::system::error_code failed;
+  acceptor.open(tcp::v4(), failed);
+  if (!failed) acceptor.set_option(tcp::acceptor::reuse_address(true), failed);
+  if (!failed) acceptor.bind({boost::asio::ip::address_v4::loopback(), port}, failed);
+  if (!failed) acceptor.listen(1, failed);
+  return failed;
+}
+
+template <typename Endpoint>
+bool connects_to(const Endpoint& endpoint) {
+  boost::asio::io_context loop;
+  typename Endpoint::protocol_type::socket connection(loop);
+  boost::system::error_code failed;
+  connection.connect(endpoint, failed);
+  return !failed;
 }
 
 }  // namespace
@@ -239,6 +264,41 @@ Result<Stopped> Stopping::wait(std::chrono::milliseconds patience) {
   while (poll(&ended, 1, -1) < 0 && errno == EINTR) {
   }
   return Stopped::by_force;
+}
+
+Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {
+  boost::asio::io_context loop;
+  std::vector<tcp::acceptor> held;  // until all are found, so that they differ
+  std::vector<std::uint16_t> ports;
+  for (std::size_t i = 0; i < count; ++i) {
+    held.emplace_back(loop);
+    boost::system::error_code failed = bind(held.back(), 0);
+    const std::uint16_t port = failed ? 0 : held.back().local_endpoint(failed).port();
+    if (failed) return fail(Code::io, "no free port on 127.0.0.1: " + failed.message());
+    ports.push_back(port);
+  }
+  return ports;
+}
+
+bool is_free(std::uint16_t port) {
+  boost::asio::io_context loop;
+  tcp::acceptor acceptor(loop);
+  return !bind(acceptor, port);
+}
+
+bool is_listening(std::uint16_t port) {
+  return connects_to(tcp::endpoint(boost::asio::ip::address_v4::loopback(), port));
+}
+
+bool is_listening(const std::filesystem::path& socket) {
+  return socket.native().size() < sizeof(sockaddr_un::sun_path) &&  // else Asio throws
+         connects_to(boost::asio::local::stream_protocol::endpoint(socket.native()));
+}
+
+bool is_ip_address(const std::string& text) {
+  in6_addr address{};
+  return inet_pton(AF_INET, text.c_str(), &address) == 1 ||
+         inet_pton(AF_INET6, text.c_str(), &address) == 1;
 }
 
 }  // namespace quorate::dev

@@ -2,15 +2,22 @@
 
 #include <algorithm>
 
-#include "client/home/identity.h"
-#include "client/home/learned.h"
+#include "client/home/files.h"
+#include "client/home/home.h"
+#include "client/home/roster_updates.h"
 #include "client/operations/dev/process.h"
 #include "client/operations/join/join.h"
-#include "client/operations/login/last_login.h"
-#include "client/operations/roots/status.h"
-#include "platform/text/split.h"
+#include "client/operations/login/login.h"
+#include "client/operations/revocation/renew_crls.h"
+#include "client/operations/revocation/revoke.h"
+#include "client/operations/roots/survey.h"
+#include "client/revocation/revocable.h"
+#include "client/rpc/connected_nodes.h"
+#include "crypto/base/printable.h"
+#include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 #include "proto/ssh/key_text.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::operations {
 namespace {
@@ -134,6 +141,301 @@ CommandResult<Done> ask_nodes(const ClientOptions& options, const Observer& obse
   return Done{};
 }
 
+class Trials {
+ public:
+  Trials(Client& client, driver::NodeConnections& quorum,
+         const std::vector<driver::NodeDescription>& answers, status::StatusReport& report)
+      : client_(client),
+        nodes_(quorum, client.options().timeout()),
+        answers_(answers),
+        report_(report),
+        folder_(client.home().trust()) {
+    const Result<Path> file = client.home().requester_key({});
+    if (const auto key = file ? public_half(*file) : std::nullopt) append(key_, key->blob());
+  }
+
+  void run() {
+    std::vector<Root*> list_roots;
+    for (Root& root : report_.roots) {
+      if (!can_sign(root)) continue;
+      try_for_somebody(root);
+      check_members_have_lists(root);
+      if (fits_purpose(Kind::revocation, root.record.purpose)) list_roots.push_back(&root);
+    }
+    if (list_roots.empty()) return;
+    try_for_keepers(list_roots);
+    if (!is_home_of_keeper(list_roots)) return;
+    // A list that somebody signs meanwhile makes the first try fail.
+    const std::vector<Root> before = report_.roots;
+    if (try_renewal(*list_roots.front())) return;
+    std::ranges::copy(before, report_.roots.begin());
+    (void)try_renewal(*list_roots.front());
+  }
+
+ private:
+  using Root = status::RootStatus;
+  using Kind = statement::Kind;
+  using Weight = status::Weight;
+
+  // Of any other root the report has said why not.
+  static bool can_sign(const Root& root) { return root.life.is_in_use() && root.survives() >= 0; }
+
+  static void note(Root& root, Weight weight, std::string_view code, std::string words) {
+    root.life.notices.push_back(
+        {weight, std::string(status::trial_prefix).append(code), "", std::move(words)});
+  }
+
+  const driver::Description* description_of(const ed25519::Point& node) const {
+    for (const driver::NodeDescription& one : answers_) {
+      if (one.node.identity == node && one.description) return &*one.description;
+    }
+    return nullptr;
+  }
+
+  std::vector<nodes::Node> triers_of(const Root& root) const {
+    std::vector<nodes::Node> asked;
+    for (std::size_t i = 0; i < root.members.size(); ++i) {
+      const ed25519::Point& node = root.record.members.members[i].identity;
+      const driver::Description* said = description_of(node);
+      if (root.members[i].is_usable && said != nullptr &&
+          said->features.contains(layout::trials_feature) && said->details &&
+          !said->details->caller.is_guest())
+        asked.push_back({root.members[i].name, node});
+    }
+    return asked;
+  }
+
+  // Fails with the most common refusal, if so many members refuse that the others are too few.
+  Status attempt(Root& root, Kind kind, const Bytes& key = {}, const Bytes& request = {}) {
+    // A real request would bring what these miss.
+    constexpr auto passing =
+        std::to_array({Code::approval_missing, Code::evidence_missing, Code::touch_required});
+    const std::vector<nodes::Node> asked = triers_of(root);
+    const auto said = nodes_.try_out(
+        asked, {root.record.root_id(), static_cast<std::uint8_t>(kind), key, request});
+    std::map<Code, std::vector<std::size_t>> refusing;
+    long spare = root.survives();
+    for (std::size_t i = 0; i < said.size(); ++i) {
+      if (said[i] || std::ranges::count(passing, said[i].error().code) > 0) continue;
+      refusing[said[i].error().code].push_back(i);
+      --spare;
+    }
+    if (spare >= 0 || refusing.empty()) return Done{};
+    const auto& [code, places] =
+        *std::ranges::max_element(refusing, {}, [](const auto& one) { return one.second.size(); });
+    std::vector<std::string> names;
+    for (const std::size_t place : places) names.push_back(asked[place].name);
+    return fail(code, joined(names) + ": " + printable(said[places.front()].error().message));
+  }
+
+  void try_for_somebody(Root& root) {
+    if (triers_of(root).size() < root.record.members.threshold &&
+        !std::exchange(has_skipped_, true))
+      note(root, Weight::note, "skipped",
+           "signing was not tried: too many members run an old version, or don't know this "
+           "computer");
+    const Status tried = attempt(root, Kind{});
+    if (tried) return;
+    const auto& [code, why] = tried.error();
+    if (code == Code::administrators_missing) {
+      if (!std::exchange(lacks_administrators_, true))
+        note(root, Weight::broken, "administrators",
+             "nobody can repair or change this root or others; " + why);
+    } else if (code == Code::requester_not_allowed) {
+      note(root, Weight::note, "signing", "it signs for nobody yet; " + why);
+    } else {
+      note(root, Weight::broken, "signing", "it would refuse; " + why);
+    }
+  }
+
+  void check_members_have_lists(Root& root) {
+    const auto has_list = [](const status::NodeStatus& node) { return !node.health.lists.empty(); };
+    if (std::ranges::count_if(report_.nodes, has_list) < 2) return;  // one could make it up
+    std::vector<std::string> lacking;
+    for (const ceremony::Member& member : root.record.members.members) {
+      const driver::Description* said = description_of(member.identity);
+      if (said != nullptr && said->health.time_s != 0 && !said->checkpoint.empty() &&
+          said->health.lists.empty())
+        lacking.push_back(node_name(client_.roster(), member.identity));
+    }
+    if (lacking.empty()) return;
+    const bool are_enough = lacking.size() >= root.record.members.threshold;
+    note(root, are_enough ? Weight::broken : Weight::note, "holders",
+         "these members hold no revocation list" +
+             std::string(are_enough ? ", and would sign for the revoked: " : ": ") +
+             joined(lacking));
+  }
+
+  bool has_root_for(Kind kind) const {
+    return std::ranges::any_of(report_.roots, [&](const Root& root) {
+      return root.life.is_in_use() && fits_purpose(kind, root.record.purpose);
+    });
+  }
+  bool needs_krl() const { return has_root_for(Kind::ssh_user) || has_root_for(Kind::ssh_host); }
+
+  void try_for_keepers(const std::vector<Root*>& list_roots) {
+    const auto at_any = [&](const std::vector<Root*>& roots, Kind kind, const std::string& what) {
+      Status tried = Done{};
+      for (Root* root : roots) {
+        tried = attempt(*root, kind);
+        if (tried) return;
+      }
+      note(*roots.back(), Weight::broken, "revoking",
+           "nobody can " + what + "; " + tried.error().message);
+    };
+    at_any(list_roots, Kind::revocation, "revoke");
+    if (needs_krl()) at_any(list_roots, Kind::krl, "get the KRL, so no revocation reaches sshd");
+    for (Root& root : report_.roots) {
+      if (can_sign(root) && !root.record.terms.empty()) at_any({&root}, Kind::crl, "get its CRL");
+    }
+  }
+
+  // Its key may ask for lists, or it has made a KRL before.
+  bool is_home_of_keeper(const std::vector<Root*>& list_roots) {
+    if (key_.empty()) return false;
+    bool is_keeper = home::is_there(folder_.krl());
+    for (Root* root : list_roots) {
+      const Status may = attempt(*root, Kind::revocation, key_);
+      if (!may && may.error().code == Code::revoked)
+        note(*root, Weight::broken, "own_key",
+             "no root signs for this home; " + may.error().message);
+      if (!may && may.error().code != Code::requester_not_allowed) return false;
+      is_keeper = is_keeper || (may && std::ssize(triers_of(*root)) > root->survives());
+    }
+    return is_keeper;
+  }
+
+  // Returns whether all would work. What concerns no single root is noted at `first`.
+  bool try_renewal(Root& first) {
+    works_ = true;
+    const CommandResult<Done> tried = try_list_krl_and_crls(first);
+    if (!tried) note_failure(first, "renewal", tried.error());
+    return works_;
+  }
+
+  void note_failure(Root& root, std::string_view code, const CommandError& why) {
+    works_ = false;
+    note(root, Weight::broken, code,
+         "`quorate revoke` would fail here: " + why.what +
+             (why.next.empty() ? "" : "; " + why.next));
+  }
+
+  CommandResult<Done> try_list_krl_and_crls(Root& first) {
+    QUORATE_TRY(const ListRoot lists, fetch_lists(client_, ""));
+    QUORATE_TRY(const auto pinned, client_.roots());
+    const attestation::HeldLists& held = *lists.held->lists();
+    revocation::Goal goal{lists.record.root_id()};
+    if (!held.name().empty()) goal.list_name = held.name();
+    const auto make_plan = [&] {
+      return revocation::plan_revocation(
+          lists.lists->nodes(), *lists.lists, lists.lists->exchange(),
+          [&]() -> Result<nodes::Survey> { return driver::survey_of(pinned, lists.answers); },
+          goal);
+    };
+    QUORATE_TRY(const revocation::Plan plan, make_plan());
+    goal.entries = {{statement::RevocationType::serial, now_s() + usual_life_s,
+                     trust::serial_value(goal.root_id, UINT64_MAX)}};
+    QUORATE_TRY(const revocation::Plan with_more, make_plan());
+    QUORATE_CHECK(try_to_add(lists.record, with_more.next));
+    if (const auto why = explain_shortfall(plan.outcome, lists.record.root))
+      note_failure(first, "holders", *why);
+    for (const revocation::UnpinnedRoot& one : unpinned_roots(client_, lists)) {
+      if (!one.is_certain) continue;
+      note(first, Weight::broken, "holders",
+           "`quorate revoke` would fail here: too few nodes vouch for the root " + one.name +
+               "; start its members");
+    }
+    if (plan.next.copied > 0 || (held.envelopes().empty() && lists.lists->lists().count() > 0)) {
+      note(first, Weight::broken, "renewal",
+           lists.record.root +
+               " has not taken over what other revocation roots have listed: "
+               "run `quorate revoke --renew`, and upgrade the timer's machine");
+    }
+    const bool has_krl = home::is_there(folder_.krl());
+    QUORATE_TRY(const statement::Statement list, statement_for(lists.record, plan.next));
+    try_statement(list, has_krl,
+                  plan.next.batches.empty() ? std::nullopt : std::optional(Code::batch_missing));
+    if (held.envelopes().empty()) return Done{};
+    // They would be made of the next list, which the nodes don't hold yet.
+    const bool is_outdated = plan.next.is_needed || !check_fresh(held.contents().back(), now_s());
+    const auto excused = is_outdated ? std::optional(Code::field_not_allowed) : std::nullopt;
+    QUORATE_TRY(const statement::Statement krl,
+                new_statement(
+                    lists.record,
+                    {Kind::krl, "", usual_life_s,
+                     statement::Krl{held.number(),
+                                    statement::list_document(held.envelopes().front().payload)}}));
+    if (needs_krl()) try_statement(krl, has_krl, excused);
+    for (const ceremony::EpochRecord& root : plan.outcome.x509_roots) {
+      QUORATE_TRY(const statement::Statement crl, crl_statement(lists, root, ""));
+      try_statement(crl, folder_.has_crl(root.root), excused);
+    }
+    return Done{};
+  }
+
+  Root* find_root(const statement::RootId& id) {
+    const auto found =
+        std::ranges::find(report_.roots, id, [](const Root& one) { return one.record.root_id(); });
+    return found == report_.roots.end() ? nullptr : &*found;
+  }
+
+  static CommandResult<statement::Statement> statement_for(const ceremony::EpochRecord& root,
+                                                           const revocation::NextList& next) {
+    return new_statement(root, {Kind::revocation, "", usual_life_s,
+                                statement::RevocationList{next.payload}, next.issued});
+  }
+
+  // `next` has one more certificate. Whoever may add that must also be able to find certificates.
+  CommandResult<Done> try_to_add(const ceremony::EpochRecord& record,
+                                 const revocation::NextList& next) {
+    Root* const root = find_root(record.root_id());
+    if (root == nullptr) return Done{};
+    if (!next.without_room.empty()) {
+      note(*root, Weight::broken, "revoking", "its list has no room for another SSH certificate");
+      return Done{};
+    }
+    const auto is_closed = [&](const nodes::Node& node) {
+      return std::ranges::count(description_of(node.identity)->details->caller.roles, "auditor") ==
+             0;
+    };
+    if (std::ranges::count_if(triers_of(*root), is_closed) < record.members.threshold)
+      return Done{};
+    QUORATE_TRY(const statement::Statement list, statement_for(record, next));
+    if (attempt(*root, Kind{}, key_, request::encode({statement::encode(list), {}})))
+      note(*root, Weight::broken, "revoking",
+           "this home may revoke, but would not find a person's certificates: its client lacks the "
+           "role auditor");
+    return Done{};
+  }
+
+  // Duties may be divided, so a home need not be allowed what it never had. And an option can name a profile.
+  void try_statement(const statement::Statement& asked, bool had_one, std::optional<Code> excused) {
+    Root* const root = find_root(asked.root_id);
+    if (root == nullptr) return;
+    Status tried = attempt(*root, Kind{}, key_, request::encode({statement::encode(asked), {}}));
+    if (!root->life.is_in_use() && !is_crl(asked.kind))
+      tried = fail(Code::root_retired, "its root is turned off");
+    if (tried || tried.error().code == excused) return;
+    const Code code = tried.error().code;
+    const bool is_harmless =
+        code == Code::profile_unknown || (code == Code::requester_not_allowed && !had_one);
+    works_ = works_ && is_harmless;
+    note(*root, is_harmless ? Weight::note : Weight::broken, "renewal",
+         "this home would get no " + std::string(statement::title(asked.kind)) + "; " +
+             tried.error().message);
+  }
+
+  Client& client_;
+  driver::ConnectedNodes nodes_;
+  const std::vector<driver::NodeDescription>& answers_;
+  status::StatusReport& report_;
+  home::TrustFolder folder_;
+  Bytes key_;  // the home's; empty if it has none, or no .pub file
+  bool has_skipped_ = false;
+  bool lacks_administrators_ = false;
+  bool works_ = true;
+};
+
 }  // namespace
 
 doctor::Facts examine(const ClientOptions& options, const Observer& observer) {
@@ -162,6 +464,13 @@ doctor::Facts examine(const ClientOptions& options, const Observer& observer) {
   if (const CommandResult<Done> asked = ask_nodes(options, observer, facts); !asked)
     facts.failure = utf8::printable(asked.error().what);
   return facts;
+}
+
+CommandResult<Done> add_trials(Client& client, const std::vector<driver::NodeDescription>& answers,
+                               status::StatusReport& report) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  Trials(client, *quorum, answers, report).run();
+  return Done{};
 }
 
 }  // namespace quorate::operations

@@ -1,12 +1,17 @@
 #include "client/operations/join/join.h"
 
-#include "client/home/identity.h"
+#include <sys/wait.h>
+
+#include <system_error>
+
+#include "client/home/home.h"
 #include "client/operations/base/roster_changes.h"
-#include "client/operations/join/set_defaults.h"
+#include "client/operations/base/validity.h"
 #include "crypto/base/system_entropy.h"
-#include "proto/encoding/reader.h"
+#include "platform/os/process.h"
+#include "platform/text/utf8.h"
+#include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"
-#include "proto/wire/person_card.h"
 
 namespace quorate::operations {
 namespace {
@@ -57,6 +62,32 @@ CommandResult<ssh::PublicKey> public_half_of(const Path& key) {
   if (read) return *std::move(read);
   return usage(file + " holds no SSH public key that can be used: " + read.error().message,
                "name another key with --key");
+}
+
+CommandResult<std::string> key_file_to_store(const home::Home& home, const std::string& typed) {
+  // Not every shell expands the ~ of key=~/.ssh/id_ed25519, and the file may have it.
+  const std::optional<std::string> user = home::Environment::of_process().home;
+  const bool is_users = user && typed.starts_with("~/");
+  const Path file = is_users ? Path(*user) / typed.substr(2) : Path(typed);
+  if (!home::is_there(file)) {
+    return usage("there is no key file " + utf8::printable(typed),
+                 "name a private key, or the .pub file of one that an agent holds");
+  }
+  if (is_users) return typed;
+  std::error_code failed;
+  const Path whole = std::filesystem::absolute(file, failed);
+  if (failed) return command_error(Error{Code::io, "can't tell the working directory"});
+  const bool is_in_home = std::filesystem::equivalent(whole.parent_path(), home.folder(), failed);
+  return (is_in_home ? whole.filename() : whole).string();
+}
+
+Status check_default_validity(const home::DefaultChange& change) {
+  if (change.key == "x509_validity") {
+    QUORATE_CHECK(x509_validity(change.value, now_s()));
+  } else if (change.key == "ssh_user_validity" || change.key == "ssh_host_validity") {
+    QUORATE_CHECK(parse_certificate_validity(change.value, now_s()));
+  }
+  return Done{};
 }
 
 }  // namespace
@@ -129,6 +160,60 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
         home::write_file(home.card(), card::format(made_card), 0644, home::Existing::replace));
   }
   return Joined{std::move(made), stored.key.value_or(named), is_key_new, std::move(made_card)};
+}
+
+// usual_ssh_key() and make_missing_key().
+
+CommandResult<Path> usual_ssh_key() {
+  const std::optional<std::string> user = home::Environment::of_process().home;
+  if (!user) return usage("$HOME is not set, so there is no ~/.ssh", "name a key with --key");
+  return Path(*user) / ".ssh" / "id_ed25519";
+}
+
+CommandResult<bool> make_missing_key(const Path& key, const std::string& comment,
+                                     bool may_ask_passphrase) {
+  const std::string file = key.string();
+  if (home::is_there(file + ".pub")) return false;
+  std::error_code ignored;
+  if (std::filesystem::exists(std::filesystem::symlink_status(key, ignored))) {
+    return usage(file + " has no public key beside it, in " + file + ".pub",
+                 "if it is an SSH key, `ssh-keygen -y -f KEY >KEY.pub` writes that file");
+  }
+  QUORATE_CHECK(home::make_folder(key.parent_path()));
+
+  std::vector<std::string> words = {"ssh-keygen", "-q", "-t", "ed25519", "-C", comment, "-f", file};
+  process::Spawning spawning;
+  if (!may_ask_passphrase) {
+    words.insert(words.end(), {"-N", ""});
+    spawning.give_no_input();
+  }
+  pid_t child = 0;
+  if (const int error = spawning.run(std::move(words), child); error != 0) {
+    return command_error(Error{Code::tool_failed,
+                               "can't start ssh-keygen: " + std::generic_category().message(error)},
+                         "install OpenSSH's client");
+  }
+  const std::optional<int> status = process::wait_for(child);
+  if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return true;
+  return command_error(Error{Code::tool_failed, "ssh-keygen did not make the key " + file},
+                       "name another file with --key");
+}
+
+CommandResult<home::Defaults> set_defaults(const home::Home& home,
+                                           std::vector<home::DefaultChange> changes) {
+  for (home::DefaultChange& change : changes) {
+    if (change.value.empty()) continue;
+    QUORATE_CHECK(check_default_validity(change));
+    if (change.key == "key" || change.key == "admin_key" || change.key == "approver_key") {
+      QUORATE_TRY(change.value, key_file_to_store(home, change.value));
+    }
+  }
+  if (!changes.empty()) {
+    if (Status changed = home::change_defaults(home, changes); !changed)
+      return command_error(std::move(changed).error(), "`quorate defaults` lists the defaults");
+  }
+  QUORATE_TRY(home::Defaults now, home::load_defaults(home));
+  return now;
 }
 
 }  // namespace quorate::operations

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/operations/base/client.h"
-#include "proto/wire/person_card.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::operations {
 
@@ -58,5 +58,13 @@ struct Joined {
 
 // Fails with `usage` if the home belongs to another name.
 [[nodiscard]] CommandResult<Joined> join(const JoinParams& params, const Observer& observer);
+
+// Changes a home's defaults to values that a person typed.
+
+// A key's file is named from the working directory, and must exist. One in the home is stored by its
+// name there, so that the home can be moved. Writes all changes or none, and returns the defaults as
+// they are then. Fails with `usage` for an unknown key or a wrong value.
+[[nodiscard]] CommandResult<home::Defaults> set_defaults(const home::Home& home,
+                                                         std::vector<home::DefaultChange> changes);
 
 }  // namespace quorate::operations

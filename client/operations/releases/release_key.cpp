@@ -1,11 +1,11 @@
 #include "client/operations/releases/release_key.h"
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "client/keys/key_file.h"
-#include "client/rpc/holdings.h"
-#include "platform/text/saved.h"
-#include "proto/statement/describe.h"
+#include "client/rpc/asks.h"
+#include "platform/text/utf8.h"
 #include "proto/statement/release.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::operations {
 

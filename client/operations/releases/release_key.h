@@ -6,7 +6,7 @@
 
 #include "client/operations/base/client.h"
 #include "proto/release/minisign.h"
-#include "proto/release/openpgp_keyring.h"
+#include "proto/release/openpgp_certificate.h"
 
 namespace quorate::operations {
 

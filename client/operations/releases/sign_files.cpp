@@ -1,14 +1,21 @@
 #include "client/operations/releases/sign_files.h"
 
-#include "client/operations/releases/release_key.h"
-
 #include <algorithm>
+#include <atomic>
+#include <future>
+#include <set>
 
+#include "client/home/files.h"
+#include "client/operations/releases/release_key.h"
 #include "client/operations/signing/file_digest.h"
+#include "client/rpc/node_connections.h"
+#include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/strings.h"
+#include "platform/text/utf8.h"
 #include "proto/release/apt.h"
-#include "proto/release/repomd.h"
-#include "proto/statement/form.h"
+#include "proto/release/rpm.h"
+#include "proto/statement/kinds.h"
 #include "proto/statement/release.h"
 
 namespace quorate::operations {
@@ -90,6 +97,195 @@ CommandResult<Done> set_comment(const Client& client, const SignParams& params,
 // InRelease and Release.gpg share one signature. A saved request may become both.
 bool may_become_inline(const SignParams& params, const Path& file) {
   return file != "-" && (!params.written.output || params.written.inline_output);
+}
+
+// One run of ssh-keygen signs so many requests; no more are held in memory.
+constexpr std::size_t paths_together = 500;
+// Half of the connections that a node allows one client.
+constexpr std::size_t most_lanes = 4;
+// A node gives one person 6,000 signatures in any minute.
+constexpr std::size_t groups_a_minute = 11;
+
+CommandResult<std::vector<Path>> find_narinfos(const std::vector<std::string>& places) {
+  std::vector<Path> files;
+  for (const std::string& place : places) {
+    const Path path = place.starts_with("file://") ? place.substr(7) : place;
+    if (home::is_there(path)) {
+      files.push_back(path);
+      continue;
+    }
+    if (!home::is_there(path / "nix-cache-info")) {
+      return usage(place + " is neither a .narinfo nor a folder with nix-cache-info",
+                   "`nix copy --to file:///FOLDER` makes a cache");
+    }
+    std::error_code failed;
+    for (std::filesystem::directory_iterator at(path, failed), end; at != end;
+         at.increment(failed)) {
+      if (at->path().extension() == ".narinfo") files.push_back(at->path());
+    }
+    if (failed) return command_error({Code::io, "can't list " + place + ": " + failed.message()});
+  }
+  std::ranges::sort(files);
+  files.erase(std::unique(files.begin(), files.end()), files.end());
+  return files;
+}
+
+bool has_signature(const Path& file, const std::string& key_name, const ed25519::Point& key) {
+  const auto narinfo =
+      nix::parse_narinfo(home::read_file(file, statement::largest_statement).value_or(""));
+  return narinfo && std::ranges::any_of(narinfo->signatures, [&](const nix::Named& one) {
+           return one.name == key_name &&
+                  ed25519::verifies(key, bytes_of(fingerprint(narinfo->info)), one.bytes);
+         });
+}
+
+class CacheSigner {
+ public:
+  CacheSigner(Client& client, const ceremony::EpochRecord& record, const SignParams& params)
+      : client_(client), record_(record), params_(params) {}
+
+  CommandResult<Done> sign_all(std::span<const Path> files) {
+    QUORATE_TRY(driver::NodeConnections* const quorum, client_.quorum());
+    while (lanes_.size() + 1 < std::min(most_lanes, files.size())) {
+      QUORATE_TRY(Client lane, Client::open(client_.options(), client_.observer()));
+      QUORATE_TRY(driver::NodeConnections* const its_own, lane.quorum());
+      its_own->expect_several_signings();
+      quorum->expect_several_signings();
+      lanes_.push_back(std::move(lane));
+    }
+    std::vector<std::uint64_t> ended_ms;
+    while (!files.empty() && !is_hopeless_) {
+      client_.observer().progress(std::to_string(files.size()) + " store paths left");
+      if (ended_ms.size() >= groups_a_minute) {
+        const std::uint64_t ago_ms =
+            driver::NodeConnections::now_ms() - ended_ms[ended_ms.size() - groups_a_minute];
+        if (ago_ms < 60'000) quorum->run_for(driver::Milliseconds(60'000 - ago_ms));
+      }
+      const auto group = files.first(std::min(files.size(), paths_together));
+      QUORATE_CHECK(sign_group(group));
+      files = files.subspan(group.size());
+      ended_ms.push_back(driver::NodeConnections::now_ms());
+    }
+    return Done{};
+  }
+
+  const SignedCache& result() const { return result_; }
+
+ private:
+  void note_failure(const Path& file, CommandError what) {
+    what = about_file(file, std::move(what));
+    client_.observer().explain(what);
+    result_.failed.push_back({file, Unexpected(std::move(what))});
+  }
+
+  CommandResult<Done> add(const Path& file) {
+    QUORATE_TRY(ReleaseInput input, read_release(statement::Kind::nix, file));
+    QUORATE_TRY(SigningJob job, release_job(client_, record_, params_, std::move(input)));
+    QUORATE_TRY(request::Request request,
+                make_request(client_, job.statement, {.is_left_out = true}));
+    jobs_.push_back(std::move(job));
+    requests_.push_back(std::move(request));
+    return Done{};
+  }
+
+  // Whether every other path would fail in the same way.
+  static bool concerns_all(const CommandError& what) {
+    return what.code != "pending" &&
+           std::ranges::count(what.nodes, name(Code::field_not_allowed), &NodeOutcome::code) == 0;
+  }
+
+  CommandResult<Done> sign_group(std::span<const Path> files) {
+    jobs_.clear();
+    requests_.clear();
+    for (const Path& file : files) {
+      if (CommandResult<Done> added = add(file); !added)
+        note_failure(file, std::move(added).error());
+    }
+    QUORATE_CHECK(add_key_evidence(client_, params_.request.credentials, requests_));
+    std::vector<std::optional<CommandResult<Signed>>> outcomes(jobs_.size());
+    std::atomic<std::size_t> next = 0;
+    const auto work = [&](Client& lane) {
+      for (std::size_t i = next++; i < jobs_.size() && !is_hopeless_; i = next++) {
+        const auto& outcome = outcomes[i].emplace(sign_prepared(
+            lane, record_, params_.request.credentials.token, jobs_[i], requests_[i]));
+        if (!outcome && concerns_all(outcome.error())) is_hopeless_ = true;
+      }
+    };
+    std::vector<std::future<void>> others;
+    others.reserve(lanes_.size());
+    for (Client& lane : lanes_)
+      others.push_back(std::async(std::launch::async, work, std::ref(lane)));
+    work(client_);
+    for (std::future<void>& other : others) other.get();
+    for (std::size_t i = 0; i < outcomes.size(); ++i) {
+      if (!outcomes[i]) continue;
+      if (*outcomes[i]) {
+        ++result_.signed_now;
+      } else {
+        note_failure(jobs_[i].target, outcomes[i]->error());
+      }
+    }
+    return Done{};
+  }
+
+  Client& client_;
+  const ceremony::EpochRecord& record_;
+  const SignParams& params_;
+  std::vector<Client> lanes_;     // beside client_: each has connections and a thread of its own
+  std::vector<SigningJob> jobs_;  // of the group under way
+  std::vector<request::Request> requests_;
+  std::atomic<bool> is_hopeless_ = false;
+  SignedCache result_;
+};
+
+template <typename T>
+CommandResult<T> in_file(const Path& file, Result<T> result) {
+  if (result) return *std::move(result);
+  const std::string name = file == "-" ? "standard input" : printable(file.string());
+  return Unexpected(CommandError{Exit::usage, std::string(quorate::name(result.error().code)),
+                                 name + ": " + result.error().message, ""});
+}
+
+CommandResult<ReleaseInput> text_input(statement::Kind kind, const Path& file, ByteView text) {
+  QUORATE_CHECK(in_file(file, check_release_text(kind, text)));
+  return ReleaseInput{statement::ReleaseText{Bytes(text.begin(), text.end())}, file};
+}
+
+CommandResult<std::string> hash_in_hex(const Path& file, HashFunction function) {
+  const bool is_short = function == HashFunction::sha256;
+  QUORATE_TRY(const FileDigest digest,
+              digest_file(file, {}, is_short ? Hashed::sha256 : Hashed::sha512));
+  return to_hex(ByteView(digest.hash).first(is_short ? 32 : 64));
+}
+
+// Of a statement of the kind `sums`.
+std::vector<release::ListedFile> listed_in(const statement::Statement& statement) {
+  return release::parse_sums(release_text(statement))->files;
+}
+
+// Whether `is_so` holds for the first bytes of the file.
+bool begins_so(const Path& file, bool (*is_so)(std::string_view)) {
+  const auto mapped = home::MappedFile::open(file);
+  return mapped && is_so(quorate::text_of(mapped->bytes()).substr(0, 8192));
+}
+
+bool is_own_list(const std::string& name) {
+  return std::ranges::count(split("SHA256SUMS SHA256SUMS.asc SHA512SUMS SHA512SUMS.asc", ' '),
+                            std::string_view(name)) > 0;
+}
+
+CommandResult<ReleaseInput> minisign_input(const Path& file) {
+  QUORATE_TRY(const FileDigest digest, digest_file(file, {}, Hashed::blake2b));
+  return ReleaseInput{
+      minisign::File{digest.hash, digest.size, "file:" + utf8::printable(file.filename().string())},
+      file};
+}
+
+CommandResult<Done> other_content(const Path& file) {
+  return Unexpected(CommandError{Exit::refused, "content_differs",
+                                 file.string() + " is not what the request names",
+                                 "`quorate request show` shows what the request names; find "
+                                 "out why they differ before you approve or sign"});
 }
 
 }  // namespace
@@ -191,6 +387,136 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
   QUORATE_TRY(auto one, sign_or_save(client, record, params.request, job));
   if (!params.request.save) warn_of_ended_key(client, record);
   return one;
+}
+
+// Signs a Nix binary cache, with one request for each store path. Each .narinfo is replaced
+// atomically, so the next run continues one that was interrupted.
+
+CommandResult<SignedCache> sign_cache(Client& client, const ceremony::EpochRecord& record,
+                                      const SignParams& params) {
+  if (params.request.credentials.is_left_out) return usage("--unsigned works only with --save");
+  QUORATE_TRY(const std::string key_name, nix_key_name(client, record, params.written.key_name));
+  QUORATE_TRY(std::vector<Path> files, find_narinfos(params.files));
+  const std::size_t before = std::erase_if(
+      files, [&](const Path& file) { return has_signature(file, key_name, record.group_key()); });
+  CacheSigner signer(client, record, params);
+  if (!files.empty()) QUORATE_CHECK(signer.sign_all(files));
+  SignedCache out = signer.result();
+  out.signed_before = before;
+  out.not_signed = files.size() - out.signed_now;
+  return out;
+}
+
+std::string sums_name(HashFunction function) {
+  return function == HashFunction::sha256 ? "SHA256SUMS" : "SHA512SUMS";
+}
+
+std::string sums_name(const statement::Statement& statement) {
+  return sums_name(listed_in(statement).front().function);
+}
+
+bool is_meant_as_list(const Path& file) {
+  const std::string name = in_upper_case(file.filename().string());
+  for (const std::string_view ending :
+       split("SUMS SUMS.TXT .MD5 .SHA1 .SHA256 .SHA384 .SHA512 .SHA256SUM .SHA512SUM", ' ')) {
+    if (name.ends_with(ending)) return true;
+  }
+  return name == "-" || begins_so(file, release::looks_like_sums);
+}
+
+CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file,
+                                         HashFunction function) {
+  using statement::Kind;
+  if (kind == Kind::minisign) return minisign_input(file);
+  if (kind == Kind::sums && !is_meant_as_list(file)) return list_hashes({file}, function);
+  if (kind == Kind::rpm && begins_so(file, release::looks_like_repomd)) kind = Kind::repomd;
+  if (kind == Kind::rpm) {
+    QUORATE_TRY(const home::MappedFile mapped, home::MappedFile::open(file));
+    QUORATE_TRY(const release::RpmPackage package,
+                in_file(file, release::split_rpm(mapped.bytes())));
+    if (package.header.size() > statement::largest_statement) {
+      return usage(file.string() + " has a header of more than 768 KiB, which is some 5,700 files",
+                   "split the package");
+    }
+    return text_input(kind, file, package.header);
+  }
+  QUORATE_TRY(const std::string text, home::read_file(file, statement::largest_statement));
+  if (kind == Kind::git && text.ends_with(" SIGNATURE-----\n"))
+    return usage(file.string() + " is a tag that is signed already",
+                 "`git tag -a` makes one that is not");
+  if (kind != Kind::nix) return text_input(kind, file, bytes_of(text));
+  QUORATE_TRY(nix::NarInfo narinfo, in_file(file, nix::parse_narinfo(text)));
+  return ReleaseInput{std::move(narinfo.info), file};
+}
+
+CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
+                                        HashFunction function) {
+  const Path here = std::filesystem::current_path();
+  const auto whole = [&](const std::string& file) { return (here / file).lexically_normal(); };
+  Path folder = whole(files.front()).parent_path();
+  for (const std::string& file : files) {
+    if (!home::is_there(file))
+      return usage(printable(file) + " is no file", "name the files to list, not their folders");
+    while (*whole(file).lexically_relative(folder).begin() == "..") folder = folder.parent_path();
+  }
+  std::set<std::string> names;
+  for (const std::string& file : files) {
+    const std::string name = whole(file).lexically_relative(folder);
+    if (is_own_list(name)) continue;
+    QUORATE_CHECK(in_file(file, release::listed_name(name)));
+    names.insert(name);
+  }
+  if (names.empty() || names.size() > release::most_sums) {
+    return usage("a list of hashes has 1 to 1,000 files, and these are " +
+                 std::to_string(names.size()));
+  }
+  std::vector<release::ListedFile> sums;
+  for (const std::string& name : names) {
+    QUORATE_TRY(std::string hash, hash_in_hex(folder / name, function));
+    sums.push_back({name, function, std::move(hash)});
+  }
+  const Path list = folder / sums_name(function);
+  return text_input(statement::Kind::sums,
+                    Path(files.front()).is_absolute() ? list : list.lexically_relative(here),
+                    bytes_of(release::sums_text(sums)));
+}
+
+CommandResult<Done> check_unchanged(const statement::Statement& statement, const Path& file) {
+  // A list of hashes may be one that is still to be written.
+  if (statement.kind == statement::Kind::sums || file == "-" || !home::is_there(file))
+    return Done{};
+  return check_same_content(statement, file);
+}
+
+CommandResult<Done> check_same_content(const statement::Statement& statement, const Path& file) {
+  using statement::Kind;
+  if (const auto* named = std::get_if<statement::File>(&statement.body)) {
+    QUORATE_TRY(const FileDigest own, digest_file(file, {}));
+    return own.hash == named->sha512 && own.size == named->size ? Done{} : other_content(file);
+  }
+  if (!is_release(statement.kind) || statement.kind == Kind::openpgp_certificate) {
+    return usage("--file is for requests that name a file, and this one is for: " +
+                 std::string(title(statement.kind)));
+  }
+  std::error_code ignored;
+  if (statement.kind == Kind::sums && std::filesystem::is_directory(file, ignored)) {
+    for (const auto& [name, function, hash] : listed_in(statement)) {
+      if (!home::is_there(file / name)) return other_content(file / name);
+      QUORATE_TRY(const std::string own, hash_in_hex(file / name, function));
+      if (own != hash) return other_content(file / name);
+    }
+    return Done{};
+  }
+  const HashFunction function =
+      statement.kind == Kind::sums ? listed_in(statement).front().function : HashFunction::sha256;
+  QUORATE_TRY(ReleaseInput own, read_release(statement.kind, file, function));
+  if (statement.kind == Kind::apt &&
+      release::without_trailing_blanks(quorate::text_of(
+          std::get<statement::ReleaseText>(own.body).text)) == release_text(statement))
+    return Done{};
+  if (auto* hashed = std::get_if<minisign::File>(&own.body))
+    hashed->comment = std::get<minisign::File>(statement.body).comment;
+  return own.body == statement.body ? Done{} : other_content(file);
 }
 
 }  // namespace quorate::operations

@@ -1,13 +1,17 @@
 #include "client/operations/requests/approve.h"
 
 #include <algorithm>
+#include <array>
 
+#include "client/home/files.h"
 #include "client/operations/base/validity.h"
-#include "client/operations/releases/release_input.h"
-#include "client/operations/signing/saved_request.h"
+#include "client/operations/releases/sign_files.h"
+#include "client/rpc/node_connections.h"
+#include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/strings.h"
 #include "proto/io/ssh_keygen.h"
-#include "proto/statement/describe.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::operations {
 namespace {
@@ -94,6 +98,108 @@ CommandResult<WaitingRequest> find_unsigned(Client& client, const std::string& d
                    "`quorate request show " + digits + "` says who approved it");
 }
 
+// A node can invent any number of letters, and each costs questions to all.
+constexpr std::size_t most_doubtful_requests = 4;
+constexpr driver::Milliseconds reconnection_wait(2'000);
+
+struct Listing {
+  Inboxes inboxes;
+  std::vector<NodeOutcome> failures;
+  std::vector<std::pair<ceremony::EpochRecord, letters::Summary>> requests;  // the oldest first
+};
+
+Unexpected<CommandError> no_listing(const InboxAnswers& answers) {
+  const auto says = [&](Code code) {
+    return std::ranges::any_of(answers, [&](const driver::NodeLetters& one) {
+      return !one.letters && one.letters.error().code == code;
+    });
+  };
+  CommandError error{Exit::too_few, std::string(name(Code::too_few_nodes)),
+                     "too few nodes say which requests wait", "`quorate doctor` says why"};
+  if (says(Code::unknown_kind) && !says(Code::unreachable) && !says(Code::timed_out)) {
+    error = {Exit::refused, "no_inbox", "the nodes run an older release and pass no requests on",
+             "have the requester send the request's file, and give that in the place of an ID"};
+  }
+  error.nodes = failures_in(answers);
+  return Unexpected(std::move(error));
+}
+
+CommandResult<Listing> take_listing(Client& client) {
+  QUORATE_TRY(const Inboxes inboxes, Inboxes::open(client));
+  QUORATE_CHECK(client.learn_roots(inboxes.described()));
+  QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
+  const InboxAnswers answers = inboxes.ask({});
+  Listing out{inboxes, failures_in(answers), {}};
+  bool has_enough = out.failures.empty();
+  for (const ceremony::EpochRecord& root : roots) {
+    std::vector<letters::Held> held;
+    std::size_t answered = 0;
+    for (const driver::NodeLetters& answer : answers) {
+      if (!answer.letters || !is_member(root, answer.node)) continue;
+      ++answered;
+      for (const inbox::Letter& letter : *answer.letters) {
+        if (letter.root == root.root) held.push_back({answer.node.name, letter});
+      }
+    }
+    has_enough = has_enough || answered >= root.members.threshold;
+    for (letters::Summary& one : letters::summarize_each(held, root.members.threshold))
+      out.requests.emplace_back(root, std::move(one));
+  }
+  if (!has_enough) return no_listing(answers);
+  std::ranges::stable_sort(out.requests, {}, [](const auto& one) { return one.second.since; });
+  return out;
+}
+
+// None unless a threshold of members hold it. Else `failures` gets their reasons.
+std::optional<WaitingRequest> fetch_waiting(const Inboxes& inboxes,
+                                            const ceremony::EpochRecord& root,
+                                            const letters::Id& id,
+                                            std::vector<NodeOutcome>& failures) {
+  const std::size_t threshold = root.members.threshold;
+  auto held = held_by_members(inboxes.ask_members(root, ask_about(id)), root, id);
+  std::optional<request::Request> request = letters::request_of(held);
+  if (!request) return std::nullopt;
+  Result<statement::Statement> asked = statement::decode(request->statement);
+  if (!asked || asked->root_id != root.root_id()) return std::nullopt;
+  if (held.size() < threshold) {
+    const InboxAnswers answers = inboxes.bring(root, *request);
+    held = held_by_members(answers, root, id);
+    request = letters::request_of(held);
+    if (!request || held.size() < threshold) {
+      failures = failures_in(answers);
+      return std::nullopt;
+    }
+  }
+  return WaitingRequest{
+      inboxes, root, {*std::move(request), *std::move(asked)}, letters::summarize(held, threshold)};
+}
+
+CommandResult<Delivered> check_delivered(
+    const WaitingRequest& waiting, const InboxAnswers& answers, const std::string& what,
+    const std::function<bool(const inbox::Letter&)>& shows_it) {
+  const ceremony::EpochRecord& root = waiting.root;
+  std::vector<letters::Held> held = held_by_members(answers, root, waiting.summary.id);
+  std::erase_if(held, [&](const letters::Held& one) { return !shows_it(one.letter); });
+  std::vector<NodeOutcome> others = failures_in(answers);
+  std::size_t against = 0;
+  for (const driver::NodeLetters& answer : answers) {
+    if (std::ranges::count(held, answer.node.name, &letters::Held::node) > 0) continue;
+    if (answer.letters) others.push_back({answer.node.name, "not_kept", "it did not keep " + what});
+    if (answer.letters || !is_unanswered(answer.letters.error())) ++against;
+  }
+  if (held.size() >= root.members.threshold)
+    return Delivered{letters::summarize(held, root.members.threshold), std::move(others)};
+  if (against + root.members.threshold > root.members.members.size())
+    return Unexpected(CommandError{Exit::refused, "refused", "the nodes do not take " + what,
+                                   "`quorate request show " +
+                                       letters::short_id(waiting.summary.id) +
+                                       "` says who may approve; --key names another key of yours",
+                                   std::move(others)});
+  return Unexpected(CommandError{
+      Exit::too_few, std::string(name(Code::too_few_nodes)), "too few nodes have taken " + what,
+      "give the same command again when `quorate status` shows them", std::move(others)});
+}
+
 }  // namespace
 
 CommandResult<Approved> approve_request(const ClientOptions& options, const Observer& observer,
@@ -147,6 +253,75 @@ CommandResult<DeclinedAtNodes> decline_waiting(Client& client, const DeclinePara
               deliver(client, waiting, ask, "your decline",
                       [](const inbox::Letter& letter) { return !letter.declined.empty(); }));
   return DeclinedAtNodes{std::move(delivered), sshsig.key.fingerprint()};
+}
+
+std::optional<std::string> typed_request_id(const Path& argument) {
+  return home::is_there(argument) ? std::nullopt : letters::parse_id(argument.string());
+}
+
+CommandResult<std::vector<letters::Summary>> list_waiting(Client& client) {
+  QUORATE_TRY(const Listing listing, take_listing(client));
+  for (const NodeOutcome& node : listing.failures)
+    client.observer().warn("warning: not in this list: " + node.node + " " + formatted(node));
+  std::vector<letters::Summary> all;
+  all.reserve(listing.requests.size());
+  for (const auto& one : listing.requests) all.push_back(one.second);
+  return all;
+}
+
+CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& digits) {
+  QUORATE_TRY(Listing listing, take_listing(client));
+  std::vector<WaitingRequest> found;
+  std::size_t doubtful = 0;
+  for (const auto& [root, summary] : listing.requests) {
+    if (!to_hex(summary.id).starts_with(digits)) continue;
+    if (summary.nodes.size() < root.members.threshold && ++doubtful > most_doubtful_requests)
+      continue;
+    if (auto one = fetch_waiting(listing.inboxes, root, summary.id, listing.failures))
+      found.push_back(*std::move(one));
+  }
+  if (found.size() == 1) return std::move(found.front());
+  if (!found.empty()) {
+    std::vector<std::string> ids;
+    ids.reserve(found.size());
+    for (const WaitingRequest& one : found) ids.push_back(to_hex(one.summary.id));
+    return usage("the ids of several requests begin with " + digits,
+                 "give more digits of " + enumerated(ids, " or "));
+  }
+  return Unexpected(CommandError{
+      Exit::refused, "unknown_request",
+      (doubtful == 0 ? "the nodes show you no request " : "too few nodes hold the request ") +
+          digits,
+      "`quorate request list` shows what waits for you; if the nodes have dropped it, its "
+      "requester brings it back with `quorate request sign " +
+          digits + "`",
+      std::move(listing.failures)});
+}
+
+Fields names_of(const letters::Summary& summary) {
+  Fields fields{{"requester", summary.requester.value_or("NOT KNOWN: the nodes do not agree")},
+                {"state", std::string(inbox::name(summary.state))}};
+  if (!summary.approved_by.empty())
+    fields.emplace_back("has approved", joined(summary.approved_by));
+  for (const auto& [person, reason] : summary.declined)
+    fields.emplace_back("has declined",
+                        reason.empty() ? person : joined(std::array{person, reason}, ": "));
+  if (!summary.may_approve.empty()) fields.emplace_back("may approve", joined(summary.may_approve));
+  return fields;
+}
+
+CommandResult<Delivered> deliver(Client& client, const WaitingRequest& waiting,
+                                 const driver::InboxAsk& ask, const std::string& what,
+                                 const std::function<bool(const inbox::Letter&)>& shows_it) {
+  const auto attempt = [&] {
+    return check_delivered(waiting, waiting.inboxes.ask_members(waiting.root, ask), what, shows_it);
+  };
+  CommandResult<Delivered> first = attempt();
+  if (first || first.error().exit != Exit::too_few) return first;
+  // Nodes close connections that were idle while the approver read; they open again by themselves.
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  quorum->run_for(reconnection_wait);
+  return attempt();
 }
 
 }  // namespace quorate::operations

@@ -5,10 +5,10 @@
 #include "client/operations/base/validity.h"
 #include "client/operations/dev/process.h"
 #include "client/operations/revocation/revocation_root.h"
-#include "client/operations/trust/trust_sync.h"
+#include "client/operations/trust/follow_trust.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/statement/describe.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::operations {
 namespace {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "client/operations/audit/who.h"
+#include "client/operations/audit/find_records.h"
 #include "client/operations/revocation/revoked_in_ledgers.h"
 #include "client/operations/trust/home_lists.h"
 #include "crypto/base/printable.h"
-#include "platform/text/joined.h"
+#include "platform/text/strings.h"
 #include "proto/statement/kinds.h"
 
 namespace quorate::operations {

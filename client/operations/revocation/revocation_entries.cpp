@@ -9,13 +9,13 @@
 #include "client/operations/revocation/renew_crls.h"
 #include "client/operations/revocation/revocation_targets.h"
 #include "client/operations/revocation/revoked_in_ledgers.h"
-#include "client/revocation/typed_ids.h"
+#include "client/revocation/ledger_search.h"
 #include "crypto/base/printable.h"
-#include "proto/statement/describe.h"
-#include "proto/statement/entries.h"
+#include "proto/statement/revocation_entries.h"
 #include "proto/statement/root_id.h"
+#include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::operations {
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "client/home/held_trust.h"
+#include "client/home/trust_folder.h"
 #include "client/operations/base/client.h"
-#include "client/revocation/found.h"
+#include "client/revocation/certificate.h"
 #include "proto/statement/revocation_list.h"
 
 namespace quorate::operations {

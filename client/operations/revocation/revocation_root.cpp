@@ -4,13 +4,12 @@
 #include <map>
 #include <set>
 
-#include "client/operations/base/newcomer.h"
-#include "client/operations/signing/crl_files.h"
-#include "client/operations/signing/krl_from_home.h"
-#include "client/operations/trust/renew_bundle.h"
-#include "client/operations/trust/trust_sync.h"
+#include "client/operations/base/error.h"
+#include "client/operations/signing/crl_and_krl_files.h"
+#include "client/operations/trust/follow_trust.h"
+#include "client/operations/trust/propose_bundle.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/x509/build.h"
+#include "proto/x509/encode_certificate_and_crl.h"
 
 namespace quorate::operations {
 namespace {

@@ -2,10 +2,10 @@
 
 #pragma once
 
-#include "client/home/held_trust.h"
+#include "client/home/trust_folder.h"
 #include "client/operations/signing/request_signature.h"
 #include "client/operations/trust/home_lists.h"
-#include "client/revocation/holders.h"
+#include "client/revocation/revoking.h"
 
 namespace quorate::operations {
 

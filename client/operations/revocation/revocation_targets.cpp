@@ -3,17 +3,15 @@
 #include <algorithm>
 #include <array>
 
-#include "client/home/file.h"
-#include "client/operations/audit/who.h"
-#include "client/operations/signing/artifact.h"
+#include "client/home/files.h"
+#include "client/operations/audit/find_records.h"
+#include "client/operations/signing/job.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
-#include "platform/text/joined.h"
-#include "platform/text/lower_case.h"
-#include "platform/text/nearest.h"
-#include "proto/encoding/wrong_file.h"
+#include "platform/text/strings.h"
+#include "proto/encoding/file_type.h"
 #include "proto/statement/request.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::operations {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "client/operations/audit/ledger_copies.h"
+#include "client/operations/audit/ledgers.h"
 
 namespace quorate::operations {
 namespace {

@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "client/operations/audit/record_reader.h"
+#include "client/operations/audit/ledgers.h"
 #include "client/revocation/ledger_search.h"
 
 namespace quorate::operations {

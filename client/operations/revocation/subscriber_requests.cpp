@@ -4,8 +4,8 @@
 #include "client/operations/revocation/renew_crls.h"
 #include "client/revocation/subscribers.h"
 #include "crypto/base/printable.h"
-#include "proto/io/page.h"
-#include "proto/x509/read.h"
+#include "proto/io/https_client.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::operations {
 namespace {

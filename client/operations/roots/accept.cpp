@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "client/ceremony/trial.h"
+#include "client/ceremony/handover.h"
 #include "client/home/proposals.h"
 #include "client/operations/roots/lead_ceremony.h"
 #include "crypto/base/hex.h"

@@ -4,8 +4,8 @@
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/releases/release_key.h"
 #include "platform/text/utf8.h"
-#include "proto/statement/describe.h"
-#include "proto/x509/read.h"
+#include "proto/statement/statement.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::operations {
 

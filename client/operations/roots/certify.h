@@ -3,7 +3,7 @@
 #pragma once
 
 #include "client/operations/certificates/x509_root.h"
-#include "client/operations/roots/signers.h"
+#include "client/operations/roots/lead_ceremony.h"
 #include "client/operations/roots/survey.h"
 
 namespace quorate::operations {

@@ -1,5 +1,9 @@
 #include "client/operations/roots/create.h"
 
+#include <algorithm>
+
+#include "client/keys/applicant.h"
+#include "client/operations/base/validity.h"
 #include "client/operations/roots/certify.h"
 #include "crypto/base/system_entropy.h"
 #include "proto/statement/release.h"
@@ -57,6 +61,82 @@ CommandResult<EpochRecord> lead_creation(Client& client, const RootParams& param
   QUORATE_TRY(const ceremony::Proposal proposal, propose_creation(client, params, terms));
   QUORATE_TRY(const Survey survey, take_survey(client));
   return lead_ceremony(client, survey, {proposal, params.signers});
+}
+
+namespace {
+
+CommandResult<Bytes> finished_terms(x509::Terms terms, const TermsParams& params) {
+  terms.issuing = params.is_issuing;
+  terms.crl = params.crl;
+  if (const Status form = x509::check_form(terms); !form) return usage(form.error().message);
+  return x509::encode(terms);
+}
+
+}  // namespace
+
+CommandResult<Bytes> terms_of(const TermsParams& params, std::string_view purpose) {
+  if (purpose != x509::root_purpose) {
+    if (params == TermsParams()) return Bytes();
+    return usage("--subject, --scope, -V, --crl and --issuing are for --purpose x509-ca");
+  }
+  if (params.subject.empty())
+    return usage("an X.509 root needs a name",
+                 "add --subject \"O=Example, CN=Example TLS Root 1\"");
+  if (params.scope.empty())
+    return usage(
+        "an X.509 root needs a scope, which can never be changed",
+        "--scope corp.example,10.0.0.0/8 limits what it may certify; --scope any sets no limit");
+  x509::Terms terms;
+  QUORATE_TRY(terms.subject, x509::typed_subject(params.subject));
+  QUORATE_TRY(terms.scope, x509::typed_scope(params.scope));
+  QUORATE_TRY(terms.validity,
+              x509_validity(params.validity.empty() ? "+10y" : params.validity, now_s()));
+  if (terms.validity.valid_after > now_s())
+    return usage("a root is valid from the moment it is made", "give only the end with -V");
+  return finished_terms(std::move(terms), params);
+}
+
+CommandResult<Bytes> terms_of(const TermsParams& params, const x509::ExistingCa& ca) {
+  if (!params.subject.empty() || !params.validity.empty())
+    return usage("an imported CA keeps the subject and the times of its certificate",
+                 "leave --subject and -V out");
+  if (params.is_issuing && !ca.allows_issuing)
+    return usage("the certificate has path length 0, so no client would accept a CA below it",
+                 "leave --issuing out");
+  x509::Terms terms = ca.issuer.terms;
+  if (params.scope.empty()) {
+    terms.scope = ca.inherited;
+    return finished_terms(std::move(terms), params);
+  }
+  QUORATE_TRY(x509::Scope scope, x509::typed_scope(params.scope));
+  const auto is_inside = [&](const x509::Base& base) { return x509::covers(terms.scope, base); };
+  if (!terms.scope.empty() && (scope.empty() || !std::ranges::all_of(scope, is_inside)))
+    return usage("--scope is wider than the certificate's name constraints: " +
+                 x509::text(terms.scope));
+  terms.scope = std::move(scope);
+  return finished_terms(std::move(terms), params);
+}
+
+void announce_terms(const Observer& observer, ByteView terms) {
+  const Result<x509::Terms> read = x509::decode_terms(terms);
+  if (!read) return;
+  for (const auto& [field, value] : x509::describe(*read))
+    observer.note("  " + field + std::string(13 - std::min<std::size_t>(field.size(), 12), ' ') +
+                  value);
+  observer.warn(
+      read->scope.empty()
+          ? "without a scope, whoever trusts this root trusts it for every site, for ever"
+          : "the scope can never be changed: another domain or network needs another root");
+  if (!read->crl.empty())
+    observer.warn(read->crl +
+                  " must serve the CRL in DER: that is the file NAME.crl.der of the trust folder, "
+                  "not NAME.crl");
+  observer.warn(
+      "a CRL is valid for at most seven days: run `quorate revoke --renew` from a timer, or "
+      "servers that check the CRL will refuse everybody");
+  observer.warn(
+      "slapd and other GnuTLS servers accept a server's certificate as a client's: if they "
+      "authenticate clients, use a separate root for client certificates");
 }
 
 }  // namespace quorate::operations

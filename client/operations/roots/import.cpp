@@ -2,19 +2,19 @@
 
 #include <algorithm>
 
-#include "client/ceremony/holder.h"
+#include "client/ceremony/dealer.h"
 #include "client/home/proposals.h"
-#include "client/keys/destroy.h"
+#include "client/keys/key_file.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/releases/release_key.h"
-#include "client/operations/revocation/carried_revocations.h"
+#include "client/operations/revocation/renew_crls.h"
 #include "client/operations/roots/certify.h"
 #include "client/operations/roots/refresh.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
 #include "crypto/rsa/primes.h"
-#include "proto/ssh/key_fields.h"
+#include "proto/ssh/ssh_key.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::operations {

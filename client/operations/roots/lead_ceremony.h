@@ -2,15 +2,65 @@
 
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
+#include <string>
+#include <vector>
 
-#include "client/operations/roots/signers.h"
+#include "client/operations/base/client.h"
 #include "client/operations/roots/survey.h"
+#include "client/operations/signing/request_signature.h"
 #include "client/rpc/leading.h"
+#include "proto/ceremony/certificate.h"
 #include "proto/ceremony/format.h"
 
 namespace quorate::operations {
+
+// The people who sign a proposal or a retirement at this client: administrators, and an operator.
+
+struct Signers {
+  std::vector<std::string> administrator_keys;        // if both lists are empty: the home's default
+  std::vector<std::string> administrator_signatures;  // files that were signed on other machines
+  std::optional<Path> operator_key;
+  // What sign_proposals() has had signed. Nobody is asked for these again.
+  std::map<ceremony::Id, ceremony::ask::Open> made{};
+  bool waits_for_operators = false;  // in a deal, import or reshare: until the proposal ends
+
+  // The key with which the administrator asks for a signature. None: the home's default.
+  std::optional<Path> requester_key() const;
+  // `typed`, with that key where neither they nor the home have another way to ask.
+  Credentials credentials(const home::Home& home, Credentials typed) const;
+};
+
+// Has several proposals signed, with one run of ssh-keygen for each key and role, and adds them to
+// `signers.made`. Each comes with the signatures that others have made of it, as far as they are known.
+[[nodiscard]] CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
+                                                 std::vector<ceremony::ask::Open> proposals);
+
+// One SSHSIG blob for each key: from the files, from ssh-keygen, and the valid ones of `known`.
+[[nodiscard]] CommandResult<std::vector<Bytes>> sign_as_administrators(
+    const Client& client, const Signers& signers, std::string_view name_space, const Bytes& body,
+    const std::vector<Bytes>& known = {});
+
+// Signs with `key`, or with the home's administrator key. Fails with `usage`, naming `flag`, without either.
+[[nodiscard]] CommandResult<Bytes> sign_id(const home::Home& home, const std::optional<Path>& key,
+                                           std::string_view flag, std::string_view name_space,
+                                           const ceremony::Id& id);
+
+// The same for several ids, with one run of ssh-keygen.
+[[nodiscard]] CommandResult<std::vector<Bytes>> sign_ids(const home::Home& home,
+                                                         const std::optional<Path>& key,
+                                                         std::string_view flag,
+                                                         std::string_view name_space,
+                                                         const std::vector<ceremony::Id>& ids);
+
+// The leader's own acceptance as an operator. Empty if there is no key for it.
+[[nodiscard]] CommandResult<Bytes> sign_as_operator(const Client& client, const Signers& signers,
+                                                    const ceremony::Id& id);
+
+// What to do when the nodes want more administrators to sign the body in `file`.
+std::string administrators_advice(std::string_view name_space, const Path& file);
 
 // How long a command waits for a ceremony's members and their operators, unless --timeout is given.
 inline constexpr double usual_timeout_s = 60;

@@ -5,7 +5,7 @@
 
 #include "client/home/proposals.h"
 #include "client/rpc/node_connections.h"
-#include "proto/encoding/reasons.h"
+#include "proto/encoding/protocol.h"
 
 namespace quorate::operations {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/system_entropy.h"
-#include "proto/ceremony/limits.h"
+#include "proto/ceremony/proposal.h"
 
 namespace quorate::operations {
 

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <map>
 
-#include "client/home/learned.h"
+#include "client/home/roster_updates.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/base/roster_changes.h"
 #include "client/operations/roots/reshare.h"
-#include "client/operations/trust/renew_bundle.h"
+#include "client/operations/trust/propose_bundle.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 

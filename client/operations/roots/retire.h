@@ -5,7 +5,7 @@
 #include <optional>
 #include <set>
 
-#include "client/operations/roots/signers.h"
+#include "client/operations/roots/lead_ceremony.h"
 #include "client/operations/roots/survey.h"
 
 namespace quorate::operations {

@@ -7,8 +7,9 @@
 
 #include "client/ceremony/proposal.h"
 #include "client/operations/base/client.h"
-#include "platform/text/joined.h"
-#include "proto/ceremony/ask.h"
+#include "client/status/report.h"
+#include "platform/text/strings.h"
+#include "proto/ceremony/certificate.h"
 
 namespace quorate::operations {
 
@@ -75,5 +76,18 @@ struct StepAnswer {
 // An error with the code of the first refusal, which lists all refusals. None if all nodes agreed.
 std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
                                         const std::string& what);
+
+// Looks at the nodes and their roots.
+
+// The roots that are pinned here, after pinning those on which their members agree. `survey`, if
+// given, gets what the nodes said.
+[[nodiscard]] CommandResult<std::vector<EpochRecord>> list_roots(Client& client,
+                                                                 Survey* survey = nullptr);
+
+// Which nodes answer, and how many more failures each root survives.
+[[nodiscard]] CommandResult<status::StatusReport> check_status(Client& client);
+
+// One sentence for each OpenPGP key that expires within 90 days.
+std::vector<std::string> expiring_keys(Client& client);
 
 }  // namespace quorate::operations

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "client/keys/chain_file.h"
+#include "client/keys/certificate_files.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/roots/succession.h"
 #include "crypto/base/printable.h"
 #include "proto/statement/release.h"
-#include "proto/x509/build.h"
+#include "proto/x509/encode_certificate_and_crl.h"
 
 namespace quorate::operations {
 

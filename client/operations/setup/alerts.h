@@ -7,7 +7,7 @@
 #pragma once
 
 #include "client/operations/base/client.h"
-#include "proto/wire/node_card.h"
+#include "proto/wire/cards.h"
 
 namespace quorate::operations {
 

@@ -5,7 +5,7 @@
 #include "client/operations/revocation/krl.h"
 #include "client/operations/revocation/revoke.h"
 #include "client/operations/roots/survey.h"
-#include "client/operations/trust/renew_bundle.h"
+#include "client/operations/trust/propose_bundle.h"
 
 namespace quorate::operations {
 

@@ -3,17 +3,16 @@
 #include <algorithm>
 #include <array>
 
-#include "client/home/hand_out.h"
-#include "client/home/held_trust.h"
+#include "client/home/roster_updates.h"
+#include "client/home/trust_folder.h"
 #include "client/operations/roots/certify.h"
 #include "client/operations/roots/dealing.h"
 #include "client/operations/roots/reshare.h"
 #include "client/operations/roots/trust_file.h"
 #include "client/operations/setup/renewal.h"
-#include "client/operations/trust/renew_bundle.h"
+#include "client/operations/trust/propose_bundle.h"
 #include "crypto/base/printable.h"
-#include "platform/text/lower_case.h"
-#include "platform/text/split.h"
+#include "platform/text/strings.h"
 
 namespace quorate::operations {
 namespace {

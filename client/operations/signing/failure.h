@@ -2,6 +2,9 @@
 
 #pragma once
 
+#include <map>
+#include <set>
+
 #include "client/operations/base/client.h"
 #include "client/signing/report.h"
 
@@ -15,5 +18,23 @@ bool is_short_of_approvals(const coordinator::Report& report);
 CommandError explain_failure(const Client& client, const ceremony::EpochRecord& record,
                              const driver::NodeConnections& quorum,
                              const coordinator::Report& report);
+
+// The proofs against nodes that lied to this client.
+
+// The root's members that lied to this client and were not cleared. If the files can't be read, it
+// warns and returns none, so that signing goes on.
+std::set<frost::Identifier> blamed_members(const Client& client,
+                                           const ceremony::EpochRecord& record);
+
+// Stores the proof against each node that lied, and returns the files by node name. Others need the
+// ceremony certificate to check it: the one given, the home's, or one from the nodes in `honest`.
+std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochRecord& record,
+                                          const std::vector<coordinator::NodeReport>& nodes,
+                                          const std::set<frost::Identifier>& honest,
+                                          std::optional<ceremony::Certificate> certificate);
+
+// The files of every node that is blamed, by its name.
+using BlameFiles = std::map<std::string, std::vector<Path>>;
+[[nodiscard]] CommandResult<BlameFiles> blame_files(const Client& client);
 
 }  // namespace quorate::operations

@@ -1,29 +1,28 @@
 #include "client/operations/signing/request_signature.h"
 
 #include <algorithm>
-#include <set>
+#include <sstream>
 
-#include "client/ceremony/carry.h"
+#include "client/ceremony/handover.h"
+#include "client/home/files.h"
+#include "client/home/home.h"
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"
-#include "client/operations/signing/blame.h"
-#include "client/operations/signing/crl_files.h"
+#include "client/operations/signing/crl_and_krl_files.h"
 #include "client/operations/signing/failure.h"
-#include "client/operations/signing/inboxes.h"
-#include "client/operations/signing/krl_from_home.h"
-#include "client/operations/signing/pending.h"
-#include "client/operations/signing/visiting.h"
+#include "client/operations/signing/pending_request.h"
+#include "client/rpc/asks.h"
 #include "client/rpc/showing.h"
 #include "client/rpc/signing.h"
 #include "client/signing/recording.h"
 #include "crypto/base/invariant.h"
+#include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
+#include "proto/encoding/protocol.h"
 #include "proto/io/ssh_keygen.h"
 #include "proto/ssh/key_text.h"
 #include "proto/statement/build_krl.h"
-#include "proto/statement/describe.h"
 #include "proto/statement/release.h"
-#include "proto/statement/to_be_signed.h"
 
 namespace quorate::operations {
 namespace {
@@ -268,6 +267,43 @@ CommandResult<Signature> gather_as_guest(Client& client, const Underway& underwa
   return made;
 }
 
+constexpr std::uint64_t life_remembered_s = 7 * saved_life_s;
+
+// Of "... allows requests that live at most 90 min; ...". 0 where the words are other ones.
+std::uint64_t life_allowed_by(const std::string& reason) {
+  constexpr std::string_view words = reasons::longest_life;
+  const std::size_t place = reason.find(words);
+  if (place == std::string::npos) return 0;
+  std::istringstream rest(reason.substr(place + words.size()));
+  std::uint32_t count = 0;
+  std::string unit;
+  rest >> count >> unit;
+  return std::uint64_t{count} * (unit == "h;"     ? 3600U
+                                 : unit == "min;" ? 60U
+                                 : unit == "s;"   ? 1U
+                                                  : 0U);
+}
+
+Path life_file(const home::Home& home, const statement::Statement& statement) {
+  return home.requests() / (statement.root + "." + statement.profile + ".life");
+}
+
+std::string advice_for_guest(const std::vector<NodeOutcome>& nodes) {
+  const auto says = [&](auto... codes) {
+    return ((std::ranges::count(nodes, name(codes), &NodeOutcome::code) > 0) || ...);
+  };
+  if (says(Code::revoked)) return "you or your key are revoked: ask an administrator";
+  if (says(Code::requester_not_allowed))
+    return "if you lack a group, ask who runs the identity provider to add you, and log in again";
+  if (says(Code::key_not_allowed))
+    return "name a key of another type with --key; a missing one is made";
+  if (says(Code::validity_not_allowed)) return "ask for less time with -V";
+  if (says(Code::rate_limited, Code::busy, Code::outside_hours)) return "try again later";
+  if (says(Code::not_yet, Code::expired, Code::token_expired))
+    return "log in again; `quorate doctor` compares the clocks";
+  return "show them to the nodes' operators";
+}
+
 }  // namespace
 
 ed25519::Signature Signature::ed25519(std::size_t place) const {
@@ -436,6 +472,94 @@ void note_others(const Observer& observer, const Signature& signature) {
     if (node.code == coordinator::name(coordinator::Conduct::unreachable)) continue;
     observer.warn("beside the signature: " + node.node + " " + formatted(node));
   }
+}
+
+std::uint64_t life_for_approvals(const statement::Statement& statement, std::uint64_t allowed_s) {
+  const std::uint64_t end_s = certificate_end(statement).value_or(UINT64_MAX);
+  const std::uint64_t useful_s = end_s - std::min(end_s, statement.not_before);
+  return std::clamp(std::min(useful_s, allowed_s), usual_life_s, saved_life_s);
+}
+
+std::optional<std::uint64_t> shorter_life(const CommandError& refusal, std::uint64_t life_s) {
+  if (refusal.code == "pending" || life_s <= usual_life_s) return std::nullopt;
+  std::optional<std::uint64_t> least_s;
+  for (const NodeOutcome& node : refusal.nodes) {
+    if (node.code == name(Code::life))
+      least_s = std::min(least_s.value_or(UINT64_MAX), life_allowed_by(node.reason));
+  }
+  if (!least_s) return std::nullopt;
+  return *least_s < life_s ? std::max(*least_s, usual_life_s) : usual_life_s;
+}
+
+std::uint64_t remembered_life(const home::Home& home, const statement::Statement& statement) {
+  std::istringstream text(home::read_file(life_file(home, statement), 64).value_or(""));
+  std::uint64_t life_s = 0;
+  std::uint64_t until_s = 0;
+  text >> life_s >> until_s;
+  return now_s() < until_s ? life_s : saved_life_s;
+}
+
+void remember_life(const home::Home& home, const statement::Statement& statement,
+                   std::uint64_t life_s) {
+  const std::string text =
+      std::to_string(life_s) + " " + std::to_string(now_s() + life_remembered_s) + "\n";
+  static_cast<void>(
+      home::write_file(life_file(home, statement), text, 0644, home::Existing::replace));
+}
+
+// It opens no connection: a guest's would be closed before the person is back from the provider.
+Status bind_to_client(const Client& client, statement::Statement& statement) {
+  SystemEntropy entropy;
+  QUORATE_TRY(const ed25519::SigningKey identity,
+              home::load_or_create_identity(client.home().identity(), entropy));
+  statement.nonce = statement::guest_nonce(statement.nonce, identity.public_key());
+  return Done{};
+}
+
+CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord& root,
+                                    const request::Request& request) {
+  using coordinator::Conduct;
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  const driver::Milliseconds timeout = client.options().timeout();
+  std::vector<driver::NodeDescription> described =
+      driver::describe(*quorum, timeout, driver::Patience::first_failure);
+  const auto answers = driver::visit(*quorum, described, request::encode(request), timeout);
+  Passes passes;
+  coordinator::Report report{coordinator::Outcome::too_few_nodes, root.members.threshold, {}, 0};
+  std::size_t refusals = 0;
+  for (const ceremony::Member& member : root.members.members) {
+    coordinator::NodeReport node{
+        member.index, node_name(client.roster(), member.identity), Conduct::not_asked, 0, "", {}};
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+      if (answers[i].node.identity != member.identity) continue;
+      const Result<driver::Description>& description = described[i].description;
+      // A release without guests describes itself only to clients that it knows.
+      if (answers[i].lasts_s ||
+          (description && !description->features.contains(layout::guests_feature))) {
+        node.conduct = Conduct::answered;
+        passes.members.insert(member.identity);
+        continue;
+      }
+      const Error& error = answers[i].lasts_s.error();
+      const bool has_refused = description && !is_unanswered(error);
+      node.conduct = has_refused ? Conduct::refused : Conduct::unreachable;
+      node.code = has_refused ? number(error.code) : 0;
+      node.reason = printable(error.message);
+      refusals += has_refused ? 1 : 0;
+      passes.others.push_back(node_outcome(node));
+    }
+    report.nodes.push_back(std::move(node));
+  }
+  if (passes.members.size() >= report.threshold) return passes;
+  if (refusals + report.threshold > report.nodes.size())
+    report.outcome = coordinator::Outcome::refused;
+  CommandError error = explain_failure(client, root, *quorum, report);
+  // The usual advice is about keys and options, which a guest does not choose.
+  if (report.outcome == coordinator::Outcome::refused) {
+    error.what = "the nodes do not let you in with this login";
+    error.next = "their reasons stand above; " + advice_for_guest(error.nodes);
+  }
+  return Unexpected(std::move(error));
 }
 
 }  // namespace quorate::operations

@@ -6,11 +6,12 @@
 
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
 #include "client/operations/base/client.h"
-#include "client/operations/signing/token.h"
+#include "client/operations/signing/id_token.h"
 #include "crypto/ed25519/signing_key.h"
 #include "proto/statement/request.h"
 #include "proto/statement/statement.h"
@@ -55,7 +56,7 @@ struct Credentials {
       {};  // if there is neither a key nor an ID token: `requester` in the home
   TokenSource token = {};
   bool is_left_out = false;  // --unsigned: evidence is added later
-  // For a client that the nodes may not know: sign() shows them the request first (visiting.h).
+  // For a client that the nodes may not know: sign() shows them the request first (request_signature.h).
   bool visits = false;
 
   bool wants_key() const { return !is_left_out && (key || !token); }
@@ -78,7 +79,7 @@ std::optional<ssh::PublicKey> public_half(const Path& key);
                                                const Credentials& credentials,
                                                request::Request& request);
 
-// A request that lacks only approvals fails with the code `pending`: pending.h. `before_sending` is
+// A request that lacks only approvals fails with the code `pending`: pending_request.h. `before_sending` is
 // called when the evidence is made, and its error ends the attempt.
 [[nodiscard]] CommandResult<Signature> sign(
     Client& client, const ceremony::EpochRecord& record, const statement::Statement& statement,
@@ -105,5 +106,36 @@ Path pending_file(const Client& client, const request::Request& request);
 std::string format_signers(const Signature& signature);
 // Warns of the nodes that lied or refused while the others signed.
 void note_others(const Observer& observer, const Signature& signature);
+
+// How long a request lives if nobody said so. Only the nodes know whether it needs approvals, and a
+// second request with a longer life would bother the approvers twice. So it gets a day from the
+// start, and is made again with less if the profile allows less. The home remembers that for a week.
+
+// A day, but no longer than the certificate that it asks for, nor than `allowed_s`. An hour at least.
+std::uint64_t life_for_approvals(const statement::Statement& statement, std::uint64_t allowed_s);
+
+// The life to try after nodes refused `life_s` as too long; an hour at least. None: that was not the
+// reason, or it was an hour already.
+std::optional<std::uint64_t> shorter_life(const CommandError& refusal, std::uint64_t life_s);
+
+// What the statement's root and profile allowed last time; else a day.
+std::uint64_t remembered_life(const home::Home& home, const statement::Statement& statement);
+// Does nothing in a home that can't be written.
+void remember_life(const home::Home& home, const statement::Statement& statement,
+                   std::uint64_t life_s);
+
+// A client that the nodes don't know shows them its request first, and gets a pass to have it signed.
+
+struct Passes {
+  std::set<ed25519::Point> members;  // that gave one, or need none
+  std::vector<NodeOutcome> others;   // the other members, with their reasons
+};
+
+// Before its ID token is fetched: nodes give a pass only to the client that a statement is bound to.
+[[nodiscard]] Status bind_to_client(const Client& client, statement::Statement& statement);
+
+// Fails as a signature does if fewer than a threshold of the root's members give a pass.
+[[nodiscard]] CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord& root,
+                                                  const request::Request& request);
 
 }  // namespace quorate::operations

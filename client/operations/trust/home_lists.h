@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "client/home/held_trust.h"
+#include "client/home/trust_folder.h"
 #include "client/operations/base/client.h"
 #include "client/revocation/list_exchange.h"
 #include "client/rpc/connected_nodes.h"

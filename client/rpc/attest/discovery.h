@@ -13,6 +13,7 @@
 
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -20,16 +21,69 @@
 #include <string>
 #include <vector>
 
-#include "client/rpc/attest/quorum_home.h"
-#include "client/rpc/attest/terms.h"
+#include "client/home/home.h"
+#include "client/home/known_roots.h"
+#include "client/home/roster.h"
 #include "client/rpc/description.h"
 #include "client/rpc/forward.h"
 #include "client/rpc/timer.h"
+#include "crypto/base/entropy.h"
+#include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
+#include "crypto/ed25519/signing_key.h"
 #include "proto/attestation/policy.h"
 #include "proto/ceremony/epoch_record.h"
 
 namespace quorate::attest {
+
+// A quorum that may be asked, as a client's home describes it: who its nodes are, who we are to
+// them, and which of its roots we trust.
+
+struct QuorumHome {
+  // `name` is what messages call the quorum; empty: as the roster does. Fails as load_roster() and
+  // load_or_create_identity() do.
+  [[nodiscard]] static Result<std::shared_ptr<const QuorumHome>> open(const home::Home& home,
+                                                                      std::string name,
+                                                                      Entropy& entropy);
+
+  // The same quorum, after its roster has changed.
+  std::shared_ptr<const QuorumHome> with(home::Roster newer) const;
+
+  std::string name;
+  home::Roster roster;
+  ed25519::SigningKey identity;
+  home::KnownRoots roots;
+  home::Home folder;
+};
+
+// What a statement has to say of the nodes' own affairs so that all of them sign it: the profile,
+// the newest revocation list and trust bundle. Each node compares that with what it would have
+// written itself, and only one payload can be written for all.
+
+// What one node said, for one root of the policy.
+struct NodeTerms {
+  std::string root;    // the policy's name
+  std::string signer;  // the name of the root that the node signs with: whose profiles count
+  driver::AccessTerms terms;
+};
+
+struct Terms {
+  std::string profile;  // `pol`: its name and hash
+  std::string profile_sha256;
+  std::string subject;  // the template that `sub.id` is made by: `{person}`, `{oidc.email}`
+  std::uint64_t max_life_s = 0;
+  std::string list;  // `rev`
+  std::uint64_t list_number = 0;
+  std::uint64_t bundle_version = 0;
+  std::string bundle_sha256;
+
+  friend bool operator==(const Terms&, const Terms&) = default;
+};
+
+// What the most roots agree on; those that differ will say so when they are asked. `profile` may be
+// empty: then there must be one that more roots have than any other. Fails with
+//   profile_unknown  nobody has that profile, or several fit: the message names them
+[[nodiscard]] Result<Terms> agree(const std::vector<NodeTerms>& said, const std::string& profile);
 
 // Where a root of the policy is asked.
 struct RootSource {

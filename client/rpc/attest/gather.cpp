@@ -1,12 +1,62 @@
 #include "client/rpc/attest/gather.h"
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 
-#include "client/rpc/attest/root_request.h"
+#include "client/rpc/catching_up.h"
+#include "client/rpc/node_connections.h"
+#include "client/rpc/showing.h"
+#include "client/rpc/signing.h"
 #include "client/rpc/timer.h"
-#include "proto/statement/dsse.h"
+#include "proto/statement/access_payload.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::attest {
+
+// One root of the policy that is asked: a quorum for its signature, or one of its nodes for its
+// verdict. Each on connections of its own, so that all are asked at once. Inside client/rpc/attest
+// only.
+
+// What came of it: the signature for the envelope where it vouched.
+struct RootResult {
+  RootOutcome outcome;
+  Bytes signature{};
+};
+
+class RootRequest {
+ public:
+  using Told = std::function<void(RootResult)>;
+
+  // `told` is called once, by the loop, unless the RootRequest goes before that; not to be destroyed
+  // from within. Fails as NodeConnections::make() and Coordinator::make() do.
+  [[nodiscard]] static Result<std::unique_ptr<RootRequest>> begin(boost::asio::io_context& loop,
+                                                                  const RootSource& source,
+                                                                  const request::Request& request,
+                                                                  driver::Milliseconds timeout,
+                                                                  Told told);
+
+ private:
+  RootRequest(const RootSource& source, const request::Request& request,
+              std::unique_ptr<driver::NodeConnections> quorum, Told told);
+  void refuse(RootOutcome outcome);
+  void on_end(const driver::SigningEnd& end);
+  void show();
+  void on_shown(const driver::Showing::Reports& reports);
+  void on_caught_up();
+  driver::Milliseconds time_left() const;
+
+  RootSource source_;
+  Bytes request_;
+  std::unique_ptr<driver::NodeConnections> quorum_;
+  Told told_;
+  std::optional<driver::Signing> signing_;
+  std::optional<driver::Showing> showing_;
+  std::optional<coordinator::Task> shown_;
+  std::optional<driver::CatchingUp> catching_up_;  // once, between two showings
+  bool has_caught_up_ = false;
+  std::uint64_t deadline_ms_ = 0;
+};
 
 using attestation::Root;
 using Kind = RootOutcome::Kind;
@@ -228,6 +278,251 @@ Result<std::unique_ptr<Gathering>> Gathering::begin(boost::asio::io_context& loo
   QUORATE_TRY(Bytes payload, without_req(assignment.begun.payload));
   return std::unique_ptr<Gathering>(new Gathering(std::make_unique<Work>(
       loop, std::move(assignment), std::move(payload), std::move(listener))));
+}
+
+using Kind = RootOutcome::Kind;
+
+std::string_view name(Kind kind) {
+  switch (kind) {
+    case Kind::vouched: return "vouched";
+    case Kind::refused: return "refused";
+    case Kind::unreachable: return "unreachable";
+    case Kind::not_asked: return "not asked";
+    case Kind::not_needed: return "not needed";
+  }
+  return "";
+}
+
+Tally::Tally(attestation::Policy policy, std::map<std::string, Way> ways)
+    : policy_(std::move(policy)), open_(std::move(ways)) {}
+
+std::vector<std::string> Tally::next() {
+  if (is_met()) return {};
+  std::vector<std::string> machines;
+  for (const auto& [root, way] : open_) {
+    if (way == Way::machine) machines.push_back(root);
+  }
+  for (const std::string& root : machines) open_.erase(root);
+  awaited_.insert(machines.begin(), machines.end());
+  if (!machines.empty() || !awaited_.empty() || open_.empty() || !can_be_met()) return machines;
+  const std::string person = open_.begin()->first;
+  open_.erase(person);
+  awaited_.insert(person);
+  return {person};
+}
+
+bool Tally::can_be_met() const {
+  std::set<std::string> all = vouched_;
+  for (const auto& [root, way] : open_) all.insert(root);
+  return policy_.is_met(all);
+}
+
+void Tally::heard(RootOutcome outcome) {
+  open_.erase(outcome.root);
+  awaited_.erase(outcome.root);
+  if (outcome.kind == Kind::vouched) vouched_.insert(outcome.root);
+  std::string root = outcome.root;
+  outcomes_.insert_or_assign(std::move(root), std::move(outcome));
+}
+
+bool Tally::lacks_only_reach() const {
+  std::set<std::string> all = vouched_;
+  for (const auto& [root, outcome] : outcomes_) {
+    if (outcome.kind == Kind::unreachable) all.insert(root);
+  }
+  return policy_.is_met(all);
+}
+
+std::vector<RootOutcome> Tally::outcomes() const {
+  std::vector<RootOutcome> out;
+  for (const attestation::Root& root : policy_.roots()) {
+    const std::string& its_name = root.trust.name;
+    if (const auto known = outcomes_.find(its_name); known != outcomes_.end()) {
+      out.push_back(known->second);
+    } else if (is_met()) {
+      out.push_back({its_name, Kind::not_needed});
+    } else {
+      out.push_back({its_name, Kind::not_asked, "", "it would not have been enough"});
+    }
+  }
+  return out;
+}
+
+using coordinator::Conduct;
+using coordinator::NodeReport;
+using Kind = RootOutcome::Kind;
+
+namespace {
+
+// The members that the roster has, and nobody else: every connection is a handshake.
+std::vector<home::RosterNode> members_of(const RootSource& source) {
+  std::vector<home::RosterNode> nodes;
+  for (const home::RosterNode& node : source.home->roster.nodes) {
+    if (source.record.members.find(node.identity) != nullptr) nodes.push_back(node);
+  }
+  return nodes;
+}
+
+std::string code_of(const NodeReport& node) {
+  if (node.conduct != Conduct::refused) return std::string(coordinator::name(node.conduct));
+  const std::optional<Code> known = code_of_number(node.code);
+  return known ? std::string(name(*known)) : "code " + std::to_string(node.code);
+}
+
+// What most say; the first of equals.
+std::string common_code(const std::vector<NodeReport>& nodes) {
+  std::string best;
+  std::ptrdiff_t most = 0;
+  for (const NodeReport& node : nodes) {
+    if (node.conduct != Conduct::refused) continue;
+    const std::string code = code_of(node);
+    const auto count = std::ranges::count_if(nodes, [&](const NodeReport& other) {
+      return other.conduct == Conduct::refused && code_of(other) == code;
+    });
+    if (count > most) {
+      best = code;
+      most = count;
+    }
+  }
+  return best;
+}
+
+std::string reason_of(const std::vector<NodeReport>& nodes, const std::string& code) {
+  const auto said = std::ranges::find_if(nodes, [&](const NodeReport& node) {
+    return node.conduct == Conduct::refused && code_of(node) == code;
+  });
+  return said == nodes.end() ? "" : said->reason;
+}
+
+RootOutcome outcome_of(const std::string& root, const coordinator::Report& report) {
+  if (report.outcome == coordinator::Outcome::too_few_nodes) {
+    return {root, Kind::unreachable, std::string(name(Code::too_few_nodes)), report.summary(),
+            report.nodes};
+  }
+  const std::string code = common_code(report.nodes);
+  if (code.empty()) return {root, Kind::refused, "refused", report.summary(), report.nodes};
+  return {root, Kind::refused, code, reason_of(report.nodes, code), report.nodes};
+}
+
+}  // namespace
+
+RootRequest::RootRequest(const RootSource& source, const request::Request& request,
+                         std::unique_ptr<driver::NodeConnections> quorum, Told told)
+    : source_(source),
+      request_(request::encode(request)),
+      quorum_(std::move(quorum)),
+      told_(std::move(told)) {}
+
+Result<std::unique_ptr<RootRequest>> RootRequest::begin(boost::asio::io_context& loop,
+                                                        const RootSource& source,
+                                                        const request::Request& request,
+                                                        driver::Milliseconds timeout, Told told) {
+  QUORATE_TRY(const statement::Statement statement, statement::parse(request.statement));
+  QUORATE_TRY(Bytes to_be_signed, statement::to_be_signed(statement, source.record.public_key()));
+  QUORATE_TRY(auto quorum,
+              driver::NodeConnections::make(loop, source.home->identity, members_of(source)));
+  std::unique_ptr<RootRequest> asking(
+      new RootRequest(source, request, std::move(quorum), std::move(told)));
+  RootRequest* const self = asking.get();
+  coordinator::Task task{source.record,
+                         source.home->roster.quorum,
+                         {},
+                         statement::request_id(request.statement),
+                         std::move(to_be_signed)};
+  for (const ceremony::Member& member : source.record.members.members) {
+    const home::RosterNode* const node = source.home->roster.find(member.identity);
+    if (node != nullptr) task.names.emplace(member.index, node->name);
+  }
+  if (source.node) {
+    asking->shown_ = std::move(task);
+    asking->deadline_ms_ =
+        driver::NodeConnections::now_ms() + static_cast<std::uint64_t>(timeout.count());
+    asking->show();
+    return asking;
+  }
+  asking->signing_.emplace(*asking->quorum_, source.record);
+  asking->signing_->may_also_ask(source.home->roster.nodes);
+  QUORATE_CHECK(
+      asking->signing_->begin(std::move(task), asking->request_, timeout,
+                              [self](const driver::SigningEnd& end) { self->on_end(end); }));
+  return asking;
+}
+
+// With approvals the same request may be sent again.
+void RootRequest::refuse(RootOutcome outcome) {
+  if (outcome.code == name(Code::approval_missing)) outcome.request = request_;
+  told_({std::move(outcome)});
+}
+
+void RootRequest::on_end(const driver::SigningEnd& end) {
+  if (const auto* proven = signing_->followed().proven()) {
+    (void)source_.home->roots.pin(proven->certificate);  // else it is followed again next time
+  }
+  if (const auto* failed = std::get_if<coordinator::Failed>(&end)) {
+    refuse(outcome_of(source_.root, failed->report));
+    return;
+  }
+  const auto& finished = std::get<coordinator::Finished>(end);
+  told_({{source_.root, Kind::vouched, "", "", finished.nodes}, finished.signature});
+}
+
+driver::Milliseconds RootRequest::time_left() const {
+  return driver::Milliseconds(deadline_ms_ -
+                              std::min(deadline_ms_, driver::NodeConnections::now_ms()));
+}
+
+void RootRequest::show() {
+  const std::set<frost::Identifier> alone{shown_->record.members.find(*source_.node)->index};
+  showing_.emplace(*quorum_, driver::Showing::Request{*shown_, request_, alone}, time_left(),
+                   [this](const driver::Showing::Reports& reports) { on_shown(reports); });
+}
+
+void RootRequest::on_caught_up() {
+  const ceremony::EpochRecord record = catching_up_->found().newest();
+  catching_up_.reset();
+  if (record.members.find(*source_.node) == nullptr) {
+    refuse({source_.root, Kind::refused, std::string(name(Code::not_a_member)),
+            "this node is no member of the root " + record.root + " any more"});
+    return;
+  }
+  epochs::Names names;
+  for (const auto& node : source_.home->roster.nodes) names.emplace(node.identity, node.name);
+  shown_ = epochs::in_epoch(*shown_, record, names);
+  show();
+}
+
+void RootRequest::on_shown(const driver::Showing::Reports& reports) {
+  const bool may_have_moved =
+      reports.empty() || epochs::hints_at_another_epoch(reports.front().code);
+  if (may_have_moved && !std::exchange(has_caught_up_, true)) {
+    const std::vector<home::RosterNode>& nodes = source_.home->roster.nodes;
+    for (const home::RosterNode& node : nodes) {
+      if (quorum_->find(node.identity) == nullptr) quorum_->add(node);
+    }
+    catching_up_.emplace(*quorum_, source_.record, std::vector<driver::NodeDescription>{},
+                         driver::CatchingUp::Terms{time_left() / 2, source_.home->roster.written()},
+                         [this] { on_caught_up(); });
+    return;
+  }
+  if (reports.empty()) {
+    told_({{source_.root, Kind::unreachable, std::string(name(Code::too_few_nodes)),
+            "its verdict can be had only while enough nodes of its quorum answer"}});
+    return;
+  }
+  const NodeReport& report = reports.front();
+  RootOutcome outcome{source_.root, Kind::refused, code_of(report), report.reason, reports};
+  if (report.conduct == Conduct::silent || report.conduct == Conduct::unreachable) {
+    outcome.kind = Kind::unreachable;
+  }
+  const bool has_approved = report.conduct == Conduct::answered && report.verdict &&
+                            report.verdict->problem.empty() && report.verdict->decided() != nullptr;
+  if (!has_approved) {
+    if (report.verdict && !report.verdict->problem.empty())
+      outcome.reason = report.verdict->problem;
+    refuse(std::move(outcome));
+    return;
+  }
+  told_({{source_.root, Kind::vouched, "", "", reports}, report.verdict->signed_verdict});
 }
 
 }  // namespace quorate::attest

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "client/rpc/attest/terms.h"
+#include "client/rpc/attest/discovery.h"
 #include "crypto/base/bytes.h"
 #include "crypto/base/entropy.h"
 #include "crypto/base/result.h"

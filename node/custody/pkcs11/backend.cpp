@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "node/custody/blob.h"
 #include "node/custody/guarded.h"
 #include "node/custody/pkcs11/engine.h"
 #include "node/custody/pkcs11/softhsm.h"
+#include "node/custody/sealed_blob.h"
 
 namespace quorate::custody::pkcs11 {
 namespace {

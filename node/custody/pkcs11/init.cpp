@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "crypto/base/hex.h"
-#include "node/custody/blob.h"
 #include "node/custody/pkcs11/connection.h"
+#include "node/custody/sealed_blob.h"
 
 #include "node/custody/pkcs11/cryptoki.h"
 

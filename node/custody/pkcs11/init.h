@@ -6,7 +6,7 @@
 
 #include "node/custody/pin.h"
 #include "node/custody/pkcs11/backend.h"
-#include "node/custody/pkcs11/uri.h"
+#include "node/custody/pkcs11/config.h"
 
 namespace quorate::custody::pkcs11 {
 

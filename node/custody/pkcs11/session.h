@@ -13,10 +13,9 @@
 #include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
 #include "node/custody/backend.h"
+#include "node/custody/pkcs11/config.h"
 #include "node/custody/pkcs11/fault.h"
-#include "node/custody/pkcs11/rsa.h"
-#include "node/custody/pkcs11/sealing.h"
-#include "node/custody/pkcs11/uri.h"
+#include "node/custody/pkcs11/key_wrapping.h"
 
 namespace quorate::custody::pkcs11 {
 
@@ -117,7 +116,7 @@ class Session {
   Answer<std::vector<ObjectHandle>> public_halves_of(ObjectHandle key) const;
   Answer<RsaPublicKey> public_key_of(ObjectHandle key) const;
 
-  // wrapping.cpp
+  // key_wrapping.cpp
   Answer<Bytes> encrypt(ObjectHandle key, ByteView iv, const DataKey& data_key, ByteView aad) const;
   Answer<DataKey> decrypt(ObjectHandle key, ByteView iv, ByteView ciphertext, ByteView aad) const;
   Answer<DataKey> decrypt_oaep(ObjectHandle key, ByteView ciphertext) const;

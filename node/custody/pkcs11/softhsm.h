@@ -8,7 +8,7 @@
 
 #include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
-#include "node/custody/pkcs11/uri.h"
+#include "node/custody/pkcs11/config.h"
 
 namespace quorate::custody::pkcs11 {
 

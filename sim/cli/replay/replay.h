@@ -22,7 +22,7 @@
 #include <string>
 
 #include "crypto/base/result.h"
-#include "proto/encoding/format.h"
+#include "proto/encoding/recording.h"
 
 namespace quorate::sim::replay {
 

@@ -1,8 +1,8 @@
 #include "sim/cli/run/plan.h"
 
 #include <algorithm>
+#include <array>
 
-#include "sim/cli/run/epoch_plan.h"
 #include "sim/cli/run/workloads.h"
 #include "sim/scenarios/adversary/liar.h"
 #include "sim/scenarios/adversary/rogue_client.h"
@@ -126,6 +126,105 @@ Time draw_length(Seed seed, Time usual) {
   return is_long ? length : usual;
 }
 
+constexpr Time ceremony_time = 160 * millisecond;
+
+template <typename List>
+auto one_of(Stream& stream, const List& list) {
+  return list[stream.below(list.size())];
+}
+
+std::vector<Change> draw_changes(const RunPlan& plan) {
+  using Kind = Change::Kind;
+  constexpr std::array kinds = {Kind::refresh,  Kind::refresh,  Kind::timed_refresh, Kind::reshare,
+                                Kind::reshare,  Kind::eviction, Kind::eviction,      Kind::repair,
+                                Kind::restore,  Kind::import,   Kind::import,        Kind::drill,
+                                Kind::take_back};
+  constexpr std::size_t with_new_shares = 11;  // of these, and the first of a run is one
+  Stream stream(plan.seed, "plan/changes");
+  std::vector<Time> times(stream.between(2, 5));
+  for (Time& at : times) at = stream.below(1U << 20) * (plan.length >> 20);
+  std::ranges::sort(times);
+  std::vector<Change> changes;
+  for (const Time at : times) {
+    Change change{"change#" + std::to_string(changes.size()), at,
+                  kinds.at(stream.below(changes.empty() ? with_new_shares : kinds.size()))};
+    if (stream.chance(one_in(4))) {
+      change.rival =
+          one_of(stream, std::array{Change::Rival::same_proposal, Change::Rival::own_proposal});
+    }
+    if (stream.chance(one_in(3))) change.dies_at = stream.between(1, 26);
+    if (stream.chance(one_in(4))) change.words_after = stream.log_uniform(millisecond, 5 * second);
+    change.pause = stream.log_uniform(500 * millisecond, 20 * minute);
+    changes.push_back(std::move(change));
+  }
+  if (stream.chance(one_in(6))) changes.back().kind = Kind::retire;
+  return changes;
+}
+
+void add_epoch_attacks(RunPlan& plan, const std::vector<Change>& changes,
+                       const Overrides& overrides) {
+  std::vector<Strategy> ways = epoch_client_strategies();
+  ways.push_back(*strategy_named("resurrect"));
+  if (plan.has_rsa) ways = rsa_client_strategies();
+  Stream stream(plan.seed, "plan/epoch attacks");
+  const std::uint64_t count = stream.below(4);
+  for (std::uint64_t k = 0; k < count; ++k) {
+    Attack attack{"attack#" + std::to_string(k), stream.below(1U << 20) * (plan.length >> 20),
+                  std::string(one_of(stream, ways).name)};
+    if (stream.chance(one_in(3)) || attack.strategy == "mix-epochs")
+      attack.at = one_of(stream, changes).at;
+    if (!overrides.keep_attacks || overrides.keep_attacks->contains(attack.id))
+      plan.attacks.push_back(std::move(attack));
+  }
+}
+
+constexpr std::array all = {
+    FaultKind{"kill", "the process is killed", false, 12, 0, 0, 0},
+    FaultKind{"power-cut", "the machine loses power", false, 12, 0, 0, 3},
+    FaultKind{"crash-point", "power fails in the middle of a write", false, 16, 0, 0, 60},
+    FaultKind{"crash-loop", "it dies again and again while it starts", true, 3, 0, 1, 6},
+    FaultKind{"pause", "the machine stands still, and goes on", false, 6, 5 * minute, 0, 0},
+    FaultKind{"down", "it stays off for a while", false, 6, 20 * minute, 0, 0},
+    FaultKind{"clock-jump", "its clock jumps, forward or back", false, 4, 0, 1, 86'400'000},
+    FaultKind{"clock-back", "its clock, or everybody's, is set back by minutes or hours", false, 3,
+              2 * hour, 600'000, 86'400'000},
+    FaultKind{"clock-drift", "its clock runs wrong", false, 3, 2 * hour, 1, 500},
+    FaultKind{"isolate", "it reaches nobody, one way or both", false, 8, 3 * minute, 0, 2},
+    FaultKind{"split", "the hosts fall into two halves", false, 4, 2 * minute, 0, 0},
+    FaultKind{"slow", "everything takes it up to a hundred times as long", false, 6, 10 * minute, 2,
+              100},
+    FaultKind{"net-loss", "messages are lost, and their connections after them", false, 5,
+              2 * minute, 1, 200},
+    FaultKind{"net-duplicate", "messages arrive twice", false, 4, 5 * minute, 1, 300},
+    FaultKind{"net-reorder", "messages overtake each other", false, 4, 5 * minute, 1, 500},
+    FaultKind{"net-replay", "old messages arrive again", false, 4, 5 * minute, 1, 300},
+    FaultKind{"net-reset", "connections end in the middle of a frame", false, 4, 2 * minute, 1,
+              200},
+    FaultKind{"net-split", "frames arrive in pieces", false, 3, 10 * minute, 1, 500},
+    FaultKind{"net-corrupt", "a byte of a message is another", true, 3, 2 * minute, 1, 100},
+    FaultKind{"disk-full", "the disk is full", false, 3, 5 * minute, 0, 0},
+    FaultKind{"sync-fails", "a sync fails once", true, 3, 0, 1, 2},
+    FaultKind{"read-fails", "a read fails once", true, 2, 0, 1, 2},
+    FaultKind{"slow-sync", "syncs take up to 30 s", false, 4, 5 * minute, 10, 30'000},
+    FaultKind{"token-away", "the token is away", false, 5, 10 * minute, 0, 3},
+    FaultKind{"token-busy", "the token refuses now and then", false, 4, 10 * minute, 1, 500},
+    FaultKind{"token-slow", "the token takes up to a minute", false, 3, 5 * minute, 10, 60'000},
+    FaultKind{"disk-back", "yesterday's disk is restored", true, 1, 0, 0, 0},
+    FaultKind{"half-open", "it forgets its connections, and nobody is told", false, 4, 3 * minute,
+              0, 0},
+    FaultKind{"memory-back", "a copy of its memory is resumed: used nonces live again", true, 2,
+              minute, 0, 0},
+    FaultKind{"policy-change", "its operator writes the same policy in other words", false, 3, 0, 0,
+              1},
+    FaultKind{"left-ceremonies",
+              "somebody begins to make a root, time and again, before it is made", true, 2, 0, 1,
+              5},
+    FaultKind{"strangers", "it is asked for what no known key signed, too often", true, 2, 0, 100,
+              200},
+    FaultKind{"cosigning", "somebody has the nodes cosign each other's ledgers", false, 8, 0, 1, 8},
+    FaultKind{"load-spike", "ten times the requests at once", false, 2, 10 * second, 5, 30},
+};
+
 }  // namespace
 
 Overrides with_kinds_of(const RunPlan& plan, Overrides overrides) {
@@ -193,5 +292,55 @@ RunPlan draw_plan(Seed seed, const Overrides& overrides) {
   if (plan.has_rsa) aim_at_dealing(plan);
   return plan;
 }
+
+void draw_quorum_with_epochs(RunPlan& plan, const Overrides& overrides) {
+  constexpr std::array<std::pair<std::size_t, std::size_t>, 8> shapes = {
+      {{2, 2}, {2, 3}, {2, 3}, {2, 3}, {2, 4}, {3, 4}, {3, 5}, {3, 5}}};
+  Stream stream(plan.seed, "plan/epoch quorum");
+  const auto [threshold, nodes] = one_of(stream, shapes);
+  plan.has_epochs = true;
+  plan.nodes = overrides.nodes.value_or(nodes);
+  plan.threshold = std::min(overrides.threshold.value_or(threshold), plan.nodes);
+  const std::size_t liars = one_of(stream, std::array<std::size_t, 4>{0, 0, 1, 2});
+  plan.liars =
+      std::min({overrides.liars.value_or(liars), plan.threshold - 1, plan.nodes - plan.threshold});
+  std::vector<Strategy> in_ceremonies = node_strategies();
+  std::erase_if(in_ceremonies, [](const Strategy& one) { return one.stage != Stage::ceremony; });
+  const std::array lists = {epoch_member_strategies(), epoch_member_strategies(), in_ceremonies,
+                            node_strategies()};
+  for (std::size_t i = 0; i < 4; ++i) {
+    const std::vector<Strategy> list = plan.has_rsa ? lies_about_rsa() : one_of(stream, lists);
+    plan.strategies.emplace_back(one_of(stream, list).name);
+  }
+  if (overrides.strategies) plan.strategies = *overrides.strategies;
+  if (plan.strategies.empty()) plan.liars = 0;
+}
+
+void add_changes(RunPlan& plan, const Overrides& overrides) {
+  // All are drawn, so that nothing moves when one is left out.
+  const std::vector<Change> changes = draw_changes(plan);
+  for (const Change& change : changes) {
+    if (!overrides.keep_changes || overrides.keep_changes->contains(change.id))
+      plan.changes.push_back(change);
+  }
+  add_epoch_attacks(plan, changes, overrides);
+
+  // Backups are restored by the operators, who count them; the others are load, and touch no epoch.
+  constexpr std::array left_out = {"disk-back", "left-ceremonies", "strangers", "load-spike"};
+  std::erase_if(plan.faults, [&](const Fault& fault) {
+    return std::ranges::count(left_out, fault.kind) > 0 ||
+           Stream(plan.seed, "plan/thinned/" + fault.kind).chance(percent(50));
+  });
+  const auto aim = [&](const std::string& id, Chance chance, Time& at) {
+    Stream stream(plan.seed, "plan/aim/" + id);
+    if (!stream.chance(chance)) return;
+    at = one_of(stream, changes).at;
+    at += stream.below(stream.chance(one_in(4)) ? 10 * second : ceremony_time);
+  };
+  for (Fault& fault : plan.faults) aim(fault.id, percent(40), fault.at);
+  for (Ask& ask : plan.asks) aim(ask.id, percent(60), ask.at);
+}
+
+std::span<const FaultKind> fault_kinds() { return all; }
 
 }  // namespace quorate::sim

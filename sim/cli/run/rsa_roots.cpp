@@ -1,11 +1,11 @@
 #include "sim/cli/run/rsa_roots.h"
 
+#include "client/ceremony/dealer.h"
 #include "client/ceremony/proposal.h"
-#include "client/ceremony/rsa_dealer.h"
 #include "crypto/rsa/dealing.h"
 #include "crypto/rsa/envelope.h"
+#include "proto/x509/fields.h"
 #include "proto/x509/subject.h"
-#include "proto/x509/terms.h"
 
 namespace quorate::sim {
 

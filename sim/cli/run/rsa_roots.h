@@ -5,7 +5,7 @@
 // certificates. The code is the real code, with 512-bit keys (`sim/crypto`). OpenSSL verifies each
 // signature.
 //
-// In a third of the seeds, that root goes through the changes of epoch_plan.h. In the others, up to
+// In a third of the seeds, that root goes through the changes of plan.h. In the others, up to
 // two more roots are dealt during the faults, by leaders that crash and resume. Half of their
 // dealers lie, with a wrong share, verification key, threshold or key. No honest node may accept
 // such a root. Corrupt members and the adversary's client use the `rsa-…` strategies. Corrupt

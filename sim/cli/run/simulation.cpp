@@ -5,13 +5,12 @@
 #include "crypto/base/plant.h"
 #include "sim/cli/run/attackers.h"
 #include "sim/cli/run/chaos.h"
-#include "sim/cli/run/doorstep.h"
-#include "sim/cli/run/interior.h"
+#include "sim/cli/run/probes.h"
 #include "sim/cli/run/rsa_roots.h"
 #include "sim/cli/run/visits.h"
 #include "sim/cli/run/workloads.h"
 #include "sim/scenarios/operators/operators.h"
-#include "sim/world/new_database.h"
+#include "sim/world/process.h"
 
 namespace quorate::sim {
 namespace {

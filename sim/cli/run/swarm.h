@@ -13,7 +13,7 @@
 
 #include "crypto/base/plant.h"
 #include "sim/cli/run/plan.h"
-#include "sim/world/activities.h"
+#include "sim/world/queue.h"
 
 namespace quorate::sim {
 

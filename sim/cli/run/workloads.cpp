@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "sim/cli/run/epoch_plan.h"
+#include "sim/cli/run/plan.h"
 #include "sim/scenarios/acme/play.h"
 #include "sim/scenarios/people/play.h"
 #include "sim/scenarios/replicas/play.h"

@@ -2,7 +2,7 @@
 
 #include <numeric>
 
-#include "sim/world/files.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim::orders {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "client/rpc/answer.h"
-#include "proto/ceremony/session.h"
+#include "proto/ceremony/signing_session.h"
 #include "sim/scenarios/adversary/liar.h"
 #include "sim/scenarios/adversary/rogue_client.h"
 

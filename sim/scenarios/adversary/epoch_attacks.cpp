@@ -6,9 +6,9 @@
 
 #include "client/ceremony/proposal.h"
 #include "client/rpc/answer.h"
-#include "sim/scenarios/adversary/attacks.h"
-#include "sim/scenarios/adversary/lines.h"
-#include "sim/world/person.h"
+#include "sim/scenarios/adversary/liar.h"
+#include "sim/scenarios/adversary/rogue_client.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim {
 namespace {

@@ -8,8 +8,8 @@
 #include "client/rpc/answer.h"
 #include "crypto/ed25519/public_arithmetic.h"
 #include "proto/wire/convert.h"
-#include "sim/scenarios/adversary/attacks.h"
-#include "sim/scenarios/adversary/lines.h"
+#include "sim/scenarios/adversary/liar.h"
+#include "sim/scenarios/adversary/rogue_client.h"
 
 namespace quorate::sim {
 namespace {

@@ -4,11 +4,11 @@
 #include <array>
 
 #include "client/rpc/answer.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 #include "proto/statement/request.h"
 #include "proto/wire/decode.h"
-#include "sim/scenarios/adversary/attacks.h"
 #include "sim/scenarios/adversary/mutator.h"
+#include "sim/scenarios/adversary/rogue_client.h"
 
 namespace quorate::sim {
 namespace {

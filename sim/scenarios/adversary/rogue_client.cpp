@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "proto/wire/decode.h"
-#include "sim/scenarios/adversary/attacks.h"
 
 namespace quorate::sim {
 namespace {

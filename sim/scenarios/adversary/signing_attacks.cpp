@@ -5,11 +5,11 @@
 #include <memory>
 
 #include "client/rpc/answer.h"
-#include "proto/ceremony/session.h"
+#include "proto/ceremony/signing_session.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
-#include "sim/scenarios/adversary/attacks.h"
-#include "sim/scenarios/oracle/ros.h"
+#include "sim/scenarios/adversary/rogue_client.h"
+#include "sim/scenarios/oracle/collusion.h"
 
 namespace quorate::sim {
 
@@ -95,23 +95,6 @@ std::optional<frost::Partial> partial_in(const wire::v1::Answer& answer) {
   if (!body) return std::nullopt;
   return body->partial;
 }
-
-}  // namespace
-
-void sign(RogueClient& client, const EpochRecord& root, Identifier member, const Request& request,
-          const List& list) {
-  const ceremony::Member* found = root.members.find(member);
-  const auto place = found == nullptr ? std::nullopt : client.place_of(found->identity);
-  if (!place) return;
-  client.ask(*place, sign_ask(root, request.bytes, list),
-             [&client, root, message = request.to_be_signed, list](const wire::v1::Answer& answer) {
-               const auto partial = partial_in(answer);
-               const auto package = package_of(root, message, list);
-               if (partial && package) client.adversary().saw(root.root_id(), *package, *partial);
-             });
-}
-
-namespace {
 
 // --- rogue-subset
 
@@ -311,7 +294,67 @@ constexpr std::array attacks_on_sessions = {
                ros},
 };
 
+void ask_each_member(RogueClient& client, const ceremony::EpochRecord& root, ByteView request) {
+  for (const std::uint32_t proof : {0U, 1U}) {
+    wire::v1::Ask ask = sign_ask(root, request, {});
+    ask.mutable_sign()->set_proof(proof);
+    for (const ceremony::Member& member : root.members.members)
+      client.ask(client.place_of(member.identity).value(), ask);
+  }
+}
+
+bool rsa_unapproved(RogueClient& client, const Orders& orders) {
+  for (const Request& request : orders.unapproved)
+    ask_each_member(client, request.root, request.bytes);
+  return !orders.unapproved.empty();
+}
+
+bool rsa_flipped(RogueClient& client, const Orders& orders) {
+  Stream& stream = client.adversary().stream("rsa-flipped");
+  for (const Request& request : orders.approved) {
+    Bytes changed = request.bytes;
+    const std::uint64_t bit = stream.below(8 * changed.size());
+    changed[bit / 8] ^= static_cast<std::uint8_t>(1U << (bit % 8));
+    ask_each_member(client, request.root, changed);
+  }
+  return !orders.approved.empty();
+}
+
+bool rsa_misdirected(RogueClient& client, const Orders& orders) {
+  if (orders.approved.empty()) return false;
+  const ceremony::EpochRecord& root = orders.approved.back().root;
+  ask_each_member(client, root, orders.approved.front().bytes);
+  ask_each_member(client, root, orders.approved.front().to_be_signed);
+  for (std::size_t node = 0; node < client.roster().size(); ++node)
+    client.ask(node, driver::commit_ask(root));
+  return true;
+}
+
+constexpr std::array attacks_on_rsa = {
+    AttackLine{
+        {"rsa-unapproved", Stage::rsa_client, "asks for partials and proofs that nobody may have"},
+        rsa_unapproved},
+    AttackLine{{"rsa-flipped", Stage::rsa_client, "approved requests, each with one bit changed"},
+               rsa_flipped},
+    AttackLine{{"rsa-misdirected", Stage::rsa_client,
+                "asks for commitments, for bare bytes, and for another root's request"},
+               rsa_misdirected},
+};
+
 }  // namespace
+
+void sign(RogueClient& client, const EpochRecord& root, Identifier member, const Request& request,
+          const List& list) {
+  const ceremony::Member* found = root.members.find(member);
+  const auto place = found == nullptr ? std::nullopt : client.place_of(found->identity);
+  if (!place) return;
+  client.ask(*place, sign_ask(root, request.bytes, list),
+             [&client, root, message = request.to_be_signed, list](const wire::v1::Answer& answer) {
+               const auto partial = partial_in(answer);
+               const auto package = package_of(root, message, list);
+               if (partial && package) client.adversary().saw(root.root_id(), *package, *partial);
+             });
+}
 
 void sign_before_and_after(RogueClient& client, const std::vector<Request>& approved,
                            const ed25519::Point& node, Time time,
@@ -354,5 +397,9 @@ void sign_often(RogueClient& client, const ed25519::Point& node, const Request& 
 }
 
 std::span<const AttackLine> signing_attacks() { return attacks_on_sessions; }
+
+// Attacks of a client on an RSA root, which takes no commitments.
+
+std::span<const AttackLine> rsa_attacks() { return attacks_on_rsa; }
 
 }  // namespace quorate::sim

@@ -5,8 +5,8 @@
 
 #include <functional>
 
-#include "client/audit/texts.h"
-#include "client/home/survey.h"
+#include "client/audit/erasable_texts.h"
+#include "client/home/nodes.h"
 #include "client/revocation/list_exchange.h"
 #include "client/rpc/description.h"
 #include "sim/scenarios/cluster.h"

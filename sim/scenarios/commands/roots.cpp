@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <deque>
 
-#include "client/ceremony/carry.h"
+#include "client/ceremony/handover.h"
 #include "client/ceremony/proposal.h"
-#include "client/ceremony/trial.h"
 #include "client/rpc/answer.h"
 #include "node/revocation/held_trust.h"
 #include "proto/ceremony/handover.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "proto/statement/dsse.h"
+#include "proto/statement/access_payload.h"
 
 namespace quorate::sim {
 namespace {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "client/ceremony/dealer.h"
 #include "crypto/base/invariant.h"
 
 namespace quorate::sim {
@@ -238,6 +239,244 @@ ceremony_leader::Plan Operators::signed_plan(const Command& command) const {
       plan.without_share.insert(node->identity().public_key());
   }
   return plan;
+}
+
+// A command from its first attempt to its last: resumed where it broke off, proposed anew where it is
+// spoiled.
+
+using ceremony::Retirement;
+using ceremony_leader::Begin;
+
+void Operators::attempt(const Running& running) {
+  if (is_stopped_) return;
+  ++running->attempts;
+  if (running->proposal || running->change.kind == Kind::import) return lead(running);
+  running->client->catch_up(newest(running->root).record, patience,
+                            [this, running] { lead(running); });
+}
+
+bool Operators::dies(Command& command) const {
+  if (on_step) on_step();
+  return ++command.steps == command.change.dies_at;
+}
+
+void Operators::lead(const Running& running) {
+  const Begin begin = running->proposal ? Begin::resume : Begin::anew;
+  if (begin == Begin::anew) running->proposal = propose(*running);
+  if (!running->proposal) return;
+  ceremony_leader::Plan plan = signed_plan(*running);
+  if (running->attempts == 1) add_rival(running, plan);
+  if (running->attempts == 1 && running->change.words_after > 0 && !plan.operator_word.empty()) {
+    const ceremony::ask::Open accept{plan.proposal, plan.administrators,
+                                     std::exchange(plan.operator_word, {})};
+    world_.queue.in(running->change.words_after,
+                    [this, accept] { clients_.back()->ask_all(accept, patience); });
+  }
+  LeaderHooks hooks;
+  hooks.dies = [this, running] { return dies(*running); };
+  hooks.ended = [this, running](const std::optional<CeremonyEnd>& end) { ended(running, end); };
+  hooks.holder =
+      [this, running](const std::vector<layout::Signed>& hellos) -> std::optional<layout::Signed> {
+    if (!running->holders_deal) {
+      const auto drawn =
+          ceremony_leader::deal_key(*running->proposal, hellos, imported_key_, entropy_);
+      if (dies(*running)) return std::nullopt;
+      running->holders_deal = drawn.value();  // the leader has checked the hellos
+    }
+    return dies(*running) ? std::nullopt : running->holders_deal;
+  };
+  running->client->lead(std::move(plan), begin, patience, std::move(hooks));
+}
+
+void Operators::add_rival(const Running& running, const ceremony_leader::Plan& plan) {
+  const Change& change = running->change;
+  if (change.rival == Change::Rival::none) return;
+  const Time delay = running->stream.below(80 * millisecond);
+  ClientHost* other = running->client == clients_.front() ? clients_.back() : clients_.front();
+  if (change.rival == Change::Rival::same_proposal || change.kind == Kind::import) {
+    const Begin begin = running->stream.chance(percent(50)) ? Begin::resume : Begin::anew;
+    world_.queue.in(delay, [other, plan, begin] { other->lead(plan, begin, patience); });
+    return;
+  }
+  const Running rival = command({change.id + "/rival"});
+  rival->root = running->root;
+  rival->client = other;
+  rival->attempts = most_attempts;
+  if (rival->stream.chance(percent(70))) rival->change.kind = Kind::reshare;
+  if (rival->stream.chance(percent(30))) rival->change.rival = change.rival;
+  world_.queue.in(delay / 2, [this, rival] { lead(rival); });
+}
+
+void Operators::ended(const Running& running, const std::optional<CeremonyEnd>& end) {
+  const Kind kind = running->change.kind;
+  if (kind == Kind::import && end && ceremony_leader::may_destroy_key(*end)) {
+    promises_.key_destroyed(*running->proposal, world_.queue.now());
+  }
+  if (end && std::holds_alternative<ceremony_leader::Finished>(*end)) {
+    running->is_finished = true;
+    if (is_stopped_) return;
+    ++finished_[std::string(name(kind))];
+    if (kind == Kind::eviction) expose_others(*running);
+    if (kind != Kind::import) return;
+    // The same command goes on, and may still be killed.
+    running->change.kind = Kind::timed_refresh;
+    running->proposal.reset();
+    running->attempts = 0;
+    return attempt(running);
+  }
+  if (end) {
+    const ceremony_leader::Report& report = std::get<ceremony_leader::Failed>(*end).report;
+    running->problem = report.error.message;
+    if (report.is_spoiled || now_s() >= running->proposal->not_after) {
+      running->proposal.reset();
+      running->holders_deal.reset();
+    }
+  }
+  if (running->attempts < most_attempts)
+    world_.queue.in(running->change.pause, [this, running] { attempt(running); });
+}
+
+void Operators::send(ClientHost& client, const Retirement& word, std::function<void()> then) {
+  const Person& person = setting_.administrator();
+  ceremony::ask::Retire ask{
+      encode(word), {}, person.sshsig(ceremony::operator_namespace, id(word))};
+  if (word.what != Retirement::What::take_back)
+    ask.administrators = {person.sshsig(ceremony::retire_namespace, ask.retirement)};
+  // Twice: the connection to a node that lost its power is silent at first.
+  const Activities::Span span = world_.activities.begin(Activity::retirement);
+  client.ask_all(ask, patience, [&client, ask, span, then = std::move(then)] {
+    client.ask_all(ask, patience, [span, then] {
+      if (then) then();
+    });
+  });
+}
+
+void Operators::take_back(ClientHost& client, Retirement word) {
+  promises_.taken_back(word);
+  word.what = Retirement::What::take_back;
+  send(client, word);
+}
+
+void Operators::turn_off(const Running& running) {
+  const Kind kind = running->change.kind;
+  Retirement word{Retirement::What::drill, newest(running->root).record.root_id(), now_s(),
+                  now_s() + running->stream.log_uniform(30, 3600)};
+  if (kind == Kind::retire) {
+    word.what = Retirement::What::retire;
+    promises_.retiring(running->root);
+    return send(*running->client, word);
+  }
+  if (kind == Kind::take_back && running->stream.chance(percent(50))) {
+    word.what = Retirement::What::retire;
+    word.until = now_s() + 1000 * day / second;  // after every run
+  }
+  to_take_back_.push_back(word);
+  send(*running->client, word, [this, running, kind, word] {
+    ++finished_[std::string(name(kind))];
+    if (kind != Kind::take_back) return;
+    world_.queue.in(running->change.pause,
+                    [this, running, word] { take_back(*running->client, word); });
+  });
+}
+
+// What operators do when all faults have ended.
+
+void Operators::run_for(Time time) {
+  const Time until = world_.queue.now() + time;
+  while (promises_.violations().empty() && world_.queue.run_next(until)) {
+  }
+}
+
+void Operators::turn_roots_on() {
+  for (const ceremony::Retirement& word : to_take_back_) {
+    if (now_s() < word.until) take_back(*clients_.front(), word);
+  }
+  run_for(2 * patience);
+}
+
+void Operators::catch_up() {
+  for (const auto& [root, epochs] : promises_.epochs())
+    clients_.front()->catch_up(epochs.back().record, patience, [] {});
+  run_for(patience);
+}
+
+void Operators::repair(const std::string& root) {
+  Change change{"repair of " + root};
+  change.kind = Kind::reshare;
+  const CertifiedEpoch& epoch = newest(root);
+  change.threshold = epoch.record.members.threshold;
+  bool is_needed = false;
+  for (std::size_t place = 0; place < nodes_.size(); ++place) {
+    const NodeHost& node = *nodes_[place];
+    // An old database may know too few of the dealers to believe that it was left out. Its token gives
+    // the keys up only when it is a member again.
+    const bool is_stranded =
+        !node.is_honest() && node.behaviour() == nullptr &&
+        std::ranges::any_of(promises_.epochs().at(root), [&](const CertifiedEpoch& old) {
+          return promises_.epoch_at(node, root) < old.record.members.epoch &&
+                 node.token.card().keys.contains(old.share_key());
+        });
+    if (epoch.record.members.find(node.identity().public_key()) == nullptr) {
+      if (!is_stranded) continue;
+      ++change.threshold;  // fewer than that stay weak
+    }
+    if (node.behaviour() == nullptr) change.members.push_back(place);
+    is_needed = is_needed || node.behaviour() != nullptr || !promises_.has_share(node, epoch);
+  }
+  if (!is_needed) return;
+  run_for(ceremony_leader::operators_life_s * second);  // what was left open makes room
+  const Running running = command(change);
+  running->root = root;
+  lead(running);
+  run_for(patience + second);
+  if (!running->is_finished && promises_.violations().empty()) {
+    promises_.violate("P5", world_.queue.now(),
+                      "all is well again, and root " + root +
+                          " can't be reshared to its honest members: " + running->problem);
+  }
+  catch_up();
+}
+
+// Only its certificate tells a restored node of a share key that its database does not name. Clients
+// bring none that is older than the node's epoch, so one that was missed before the repair takes a person.
+void Operators::bring_missed_certificates() {
+  for (NodeHost* node : nodes_) {
+    if (node->is_honest() || node->behaviour() != nullptr) continue;
+    for (const auto& [root, epochs] : promises_.epochs()) {
+      if (!promises_.is_repaired(root)) continue;
+      bool has_missed = false;
+      for (const CertifiedEpoch& epoch : std::vector(epochs)) {
+        const bool is_over = epoch.record != epochs.back().record || promises_.is_retiring(root);
+        has_missed =
+            has_missed || (is_over && node->token.card().keys.contains(epoch.share_key()) &&
+                           !promises_.has_forgotten(*node, epoch));
+        if (!has_missed) continue;
+        clients_.front()->ask_all(ceremony::ask::Activate{epoch.certificate}, patience);
+        run_for(patience);
+      }
+    }
+  }
+}
+
+void Operators::settle() {
+  catch_up();  // finds out which connections a power cut has left dead
+  catch_up();
+  if (promises_.violations().empty()) promises_.check_undamaged(world_.queue.now());
+  bring_missed_certificates();
+  for (const auto& [root, epochs] : promises_.epochs()) {
+    if (!promises_.violations().empty()) return;
+    if (!promises_.is_repaired(root)) continue;
+    if (!promises_.is_retiring(root)) {
+      repair(root);
+      continue;
+    }
+    // For those who missed the word, or have become members since.
+    send(*clients_.front(), {ceremony::Retirement::What::retire, epochs.back().record.root_id(),
+                             now_s(), now_s() + 60});
+    run_for(3 * minute);
+    catch_up();  // a node looks at the time when it is asked
+    ++finished_[std::string(name(Kind::retire))];
+  }
 }
 
 }  // namespace quorate::sim

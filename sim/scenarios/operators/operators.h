@@ -86,7 +86,7 @@ class Operators {
   ceremony_leader::Plan signed_plan(const Command& command) const;
   std::uint64_t now_s() const { return world_.true_ms() / 1000; }
 
-  // leading.cpp: until it is done
+  // operators.cpp: until it is done
   void attempt(const Running& running);
   void lead(const Running& running);
   void add_rival(const Running& running, const ceremony_leader::Plan& plan);
@@ -96,7 +96,7 @@ class Operators {
   void send(ClientHost& client, const ceremony::Retirement& word, std::function<void()> then = {});
   void take_back(ClientHost& client, ceremony::Retirement word);
 
-  // settling.cpp
+  // operators.cpp
   void run_for(Time time);
   void catch_up();
   void bring_missed_certificates();

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/ed25519/public_arithmetic.h"
-#include "proto/ceremony/ceremony_blame.h"
+#include "proto/ceremony/blame.h"
 
 namespace quorate::sim {
 

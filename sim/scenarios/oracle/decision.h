@@ -7,7 +7,7 @@
 #include <string>
 
 #include "proto/attestation/decision.h"
-#include "sim/scenarios/gateway/callers.h"
+#include "sim/scenarios/gateway/gateway.h"
 #include "sim/scenarios/gateway/slow_gateway.h"
 
 namespace quorate::sim {

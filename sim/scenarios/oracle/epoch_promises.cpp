@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "proto/ceremony/limits.h"
+#include "proto/ceremony/proposal.h"
 #include "proto/ceremony/rsa.h"
-#include "proto/ceremony/session.h"
+#include "proto/ceremony/signing_session.h"
 #include "proto/statement/request.h"
 
 namespace quorate::sim {

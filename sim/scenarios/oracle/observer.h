@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/scenarios/oracle/epoch_promises.h"
-#include "sim/scenarios/oracle/format.h"
+#include "sim/scenarios/oracle/promises.h"
 
 namespace quorate::sim {
 

@@ -1,17 +1,15 @@
 #include "sim/scenarios/oracle/promises.h"
 
-#include <algorithm>
-
 #include <sodium.h>
 
+#include <algorithm>
+
 #include "node/ledger/journal.h"
-#include "proto/ceremony/session.h"
-#include "proto/ledger/signed_verdict.h"
+#include "proto/ceremony/signing_session.h"
+#include "proto/ledger/receipt.h"
 #include "proto/ssh/ssh_buffer.h"
 #include "proto/statement/request.h"
 #include "sim/scenarios/oracle/blame.h"
-#include "sim/scenarios/oracle/bounds.h"
-#include "sim/scenarios/oracle/expiry.h"
 #include "sim/scenarios/oracle/theatre.h"
 
 namespace quorate::sim {
@@ -419,6 +417,28 @@ void Promises::check_roots(const std::vector<NodeHost*>& nodes, Time now) {
       }
     }
   }
+}
+
+namespace {
+
+std::string leaf_of(ByteView answered) {
+  const auto verdict = record::decode_signed_verdict(answered);
+  if (!verdict) return "not written down";
+  const auto receipt = record::decode_receipt(verdict->receipt);
+  return receipt ? "leaf " + std::to_string(receipt->index) : "without a receipt";
+}
+
+}  // namespace
+
+std::string formatted(const node::Answer& answer) {
+  if (const auto* partial = std::get_if<node::PartialAnswer>(&answer)) {
+    return "approved, " + leaf_of(partial->verdict) + " -> partial";
+  }
+  if (const auto* refused = std::get_if<node::Refused>(&answer)) {
+    const std::string where = refused->verdict.empty() ? "" : ", " + leaf_of(refused->verdict);
+    return "refused" + where + ": " + refused->refusal.error.message;
+  }
+  return "answered with something else";
 }
 
 }  // namespace quorate::sim

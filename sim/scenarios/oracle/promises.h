@@ -85,12 +85,12 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenarios/oracle/patience.h"
+#include "node/core/core.h"
+#include "sim/scenarios/oracle/limits.h"
 #include "sim/scenarios/oracle/secrecy.h"
-#include "sim/scenarios/oracle/secrets.h"
 #include "sim/world/client_host.h"
 #include "sim/world/node_host.h"
-#include "sim/world/witness.h"
+#include "sim/world/world.h"
 
 namespace quorate::sim {
 
@@ -215,5 +215,10 @@ class Promises : public Witness {
   std::uint64_t second_sessions_ = 0;
   std::uint64_t convictions_ = 0;
 };
+
+// What a node answered to a request, in a few words for people who read a trace.
+
+// `approved, leaf 41 -> partial`, `refused: this root needs the word of one of approvers`
+std::string formatted(const node::Answer& answer);
 
 }  // namespace quorate::sim

@@ -1,10 +1,10 @@
 #include "sim/scenarios/people/clients.h"
 
-#include "client/home/follow.h"
+#include "client/home/roster_updates.h"
 #include "crypto/base/base64url.h"
-#include "proto/oidc/offer.h"
-#include "proto/statement/guest_nonce.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/oidc/login_offer.h"
+#include "proto/statement/request.h"
+#include "proto/statement/statement.h"
 
 namespace quorate::sim::staff {
 namespace {

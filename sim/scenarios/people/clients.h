@@ -5,8 +5,8 @@
 
 #include <functional>
 
-#include "client/home/learned.h"
-#include "sim/scenarios/people/forger.h"
+#include "client/home/roster_updates.h"
+#include "sim/scenarios/people/play.h"
 
 namespace quorate::sim::staff {
 

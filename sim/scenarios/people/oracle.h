@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "client/home/roster.h"
-#include "client/signing/letters.h"
+#include "client/signing/pending_requests.h"
+#include "proto/wire/cards.h"
 #include "proto/wire/details.h"
-#include "proto/wire/node_card.h"
 #include "sim/scenarios/cluster.h"
 
 namespace quorate::sim::staff {

@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
-#include "proto/statement/dsse.h"
+#include "proto/statement/access_payload.h"
 #include "proto/statement/statement.h"
-#include "proto/statement/to_be_signed.h"
 
 namespace quorate::sim::replicated {
 namespace {

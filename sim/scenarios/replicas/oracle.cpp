@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "client/audit/ledger_check.h"
-#include "proto/ledger/signed_verdict.h"
+#include "proto/ledger/receipt.h"
 
 namespace quorate::sim::replicated {
 

@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "client/audit/node.h"
+#include "client/audit/finding.h"
 #include "node/core/message.h"
-#include "proto/ledger/merkle.h"
-#include "sim/scenarios/wishes.h"
+#include "proto/ledger/merkle_tree.h"
+#include "sim/scenarios/sample_requests.h"
 
 namespace quorate::sim::replicated {
 

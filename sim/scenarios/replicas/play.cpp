@@ -5,7 +5,7 @@
 #include "node/replication/replica.h"
 #include "sim/scenarios/commands/roots.h"
 #include "sim/scenarios/replicas/faults.h"
-#include "sim/world/files.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim::replicated {
 namespace {

@@ -5,8 +5,8 @@
 #include "client/revocation/ledger_search.h"
 #include "client/rpc/answer.h"
 #include "proto/ledger/checkpoint.h"
+#include "proto/statement/access_payload.h"
 #include "proto/statement/build_krl.h"
-#include "proto/statement/dsse.h"
 #include "proto/statement/x509.h"
 #include "proto/wire/quorate.pb.h"
 

@@ -80,7 +80,7 @@ class Oracle {
   void promise(Revocation revocation);
   void check_keeps(const List& list, const Revocation& revocation);
 
-  // probe.cpp
+  // oracle.cpp
   void probe_request(const EpochRecord& root, const std::string& who,
                      const statement::Statement& asked, const std::string& what);
   void probe_signing(const Command& command, const EpochRecord& root);

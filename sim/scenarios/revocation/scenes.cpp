@@ -1,13 +1,24 @@
 #include "sim/scenarios/revocation/scenes.h"
 
+#include <algorithm>
 #include <array>
 #include <numeric>
 
 #include "proto/statement/x509.h"
 #include "sim/scenarios/revocation/keeper.h"
-#include "sim/scenarios/revocation/settling.h"
+#include "sim/scenarios/revocation/stage.h"
 
 namespace quorate::sim::lists {
+
+// The end of a run: all faults are over, and P19 must come true.
+
+// Operators bring every certificate and retirement, and carry every hand-over. Returns who still
+// waits, in words; empty if nobody does.
+std::string settle_roots(Stage& stage);
+
+// No member waits. A keeper with an empty home renews each list, gets its CRL and KRL, and revokes people.
+void check_lists_live(Stage& stage);
+
 namespace {
 
 using statement::RevocationType;
@@ -474,10 +485,126 @@ std::vector<Play::Opening> Play::openings() {
   };
 }
 
+// Several people, who need more room together than a list may have left beside its certificates.
+std::string revoke_people(Stage& stage, const std::string& root) {
+  Home home{"guest"};
+  (void)stage.fetch_certificate(home, last_leaver);
+  Revoking what{root};
+  for (const char* who : {last_leaver, "first-contractor", "second-contractor", "third-contractor"})
+    what.entries.push_back(
+        {statement::RevocationType::person, stage.cluster.now_s() + 30 * day_s, who});
+  Revoked revoked = revoke(stage, home, what);
+  const auto& left_out = revoked.outcome.without_room;
+  if (!left_out.empty() && std::ranges::all_of(left_out, revocation::is_certificate_entry)) {
+    what.wants_batches = true;  // as the message says
+    revoked = revoke(stage, home, what);
+  }
+  // Where nodes erase texts before certificates end, `revoke` can only say so.
+  const auto lacks_no_ledger = [](const revocation::Gap& gap) { return gap.missing.empty(); };
+  const bool is_erased =
+      stage.cluster.node(0).machine().config.keep_texts_s != 0 &&
+      revoked.outcome.shortfall() == revocation::Outcome::Shortfall::too_few_ledgers &&
+      std::ranges::all_of(revoked.outcome.found.gaps, lacks_no_ledger);
+  return is_erased ? "" : revoked.problem;
+}
+
+bool revoke_ann(Stage& stage, Home& home, Fate fate) {
+  const std::uint64_t until = stage.cluster.now_s() + 30 * day_s;
+  const Revoking what{first_lists, "keeper", {{statement::RevocationType::person, until, "ann"}}};
+  return revoke(stage, home, what, std::move(fate)).problem.empty();
+}
+
+// Ann has a certificate. Before a reshare or repair she is revoked, and a name is released.
+void prepare_for(SweptCommand command, Stage& stage, Home& home) {
+  Cluster& cluster = stage.cluster;
+  cluster.start_nodes();
+  for (const char* root : {first_lists, tls_root, sums_root}) stage.create(root, {{0, 1, 2}, 2});
+  bool is_ready = stage.fetch_certificate(home, "ann");
+  if (command != SweptCommand::revoke)
+    is_ready = is_ready && revoke_ann(stage, home, {}) && stage.release(home, "app");
+  if (!is_ready) cluster.violate("P19", "a command fails without any fault");
+  if (command != SweptCommand::repair || !is_ready) return;
+  NodeHost& damaged = cluster.node(1);
+  const ceremony::Id ceremony = line_at(cluster, home, 1, sums_root).value().life.ceremony;
+  damaged.token.lose_key(custody::key_of_ceremony(custody::KeyKind::share, ceremony));
+  damaged.crash(Cut::keep, true);
+  damaged.start();
+}
+
+bool give(SweptCommand command, Stage& stage, Home& home, Fate fate) {
+  if (command == SweptCommand::revoke) return revoke_ann(stage, home, std::move(fate));
+  const RootHistory& history = stage.cluster.roots.at(sums_root);
+  if (history.epochs.size() > 1 && !history.unfinished)
+    return hand_over(stage.cluster, home, sums_root, std::move(fate));
+  const Hosts members = command == SweptCommand::repair ? Hosts{0, 1, 2} : Hosts{2, 3, 4};
+  return reshare(stage.cluster, home, sums_root, {members, 2}, std::move(fate));
+}
+
 }  // namespace
 
 std::unique_ptr<Workload> make_workload(Cluster& cluster) {
   return std::make_unique<Play>(cluster);
+}
+
+std::string settle_roots(Stage& stage) {
+  Home home{"desk"};
+  std::string waiting;
+  for (const auto& [root, history] : stage.cluster.roots) {
+    if (history.retirement) stage.retire(home, root);
+    if (std::string who = settle_root(stage.cluster, home, root); !who.empty()) waiting = who;
+  }
+  stage.oracle.probe();
+  return waiting;
+}
+
+void check_lists_live(Stage& stage) {
+  Cluster& cluster = stage.cluster;
+  // Nobody repairs these roots, so a damaged member may be missed. So may a member of a fork.
+  const bool is_promised =
+      std::ranges::all_of(
+          cluster.nodes,
+          [](const NodeHost* node) { return node->is_honest() || node->behaviour() != nullptr; }) &&
+      std::ranges::none_of(cluster.roots, [](const auto& one) { return one.second.has_forked; });
+  const auto demand = [&](const std::string& what, const std::string& problem) {
+    if (is_promised && !problem.empty()) cluster.violate("P19", what + problem);
+  };
+  cluster.falsify = {};
+  stage.trust_all_lists();
+  demand("", settle_roots(stage));
+  std::string in_use;
+  for (const std::string& root : stage.list_roots()) {
+    if (cluster.roots.at(root).retirement) continue;
+    if (in_use.empty()) in_use = root;
+    Home home{"guest"};
+    demand("root " + root + " can't renew: ", revoke(stage, home, {root}).problem);
+  }
+  demand("nobody can be revoked: ", revoke_people(stage, in_use));
+}
+
+SweptRun run_swept(SweptCommand command, Seed seed, const std::optional<CrashPoint>& point) {
+  begin_run(seed);
+  Cluster cluster(seed, {.machines = place_of_command, .members = 3, .threshold = 2});
+  Stage stage(cluster);
+  Home home{"laptop"};
+  Home other{"office"};
+  prepare_for(command, stage, home);
+
+  Fate fate;
+  if (point && point->host == place_of_command) fate.dies = point->operation;
+  const Crash crash(cluster.nodes, point);
+  bool is_done = give(command, stage, home, std::move(fate));
+  SweptRun out = crash.outcome();
+  out.operations.push_back(home.last_steps);
+  out.was_cut = out.was_cut || home.was_last_killed;
+
+  // The kinds of cut mean nothing to a killed command, so they choose the home that goes on.
+  const bool changes_home = point && point->cut != Cut::keep;
+  if (!is_done && out.was_cut) is_done = give(command, stage, changes_home ? other : home, {});
+  if (!is_done) cluster.violate("P19", "the command does not finish");
+  cluster.wait_for_moment();
+  stage.oracle.probe();
+  check_lists_live(stage);
+  return with_violations(out, cluster.observer.violations(), "P17");
 }
 
 }  // namespace quorate::sim::lists

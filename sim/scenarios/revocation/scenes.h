@@ -1,4 +1,4 @@
-// The workload `revocation`: an opening, some commands at random, and then settling.h. It revokes its
+// The workload `revocation`: an opening, some commands at random, and then scenes.cpp. It revokes its
 // own people, by name or by key, and those of the other workloads.
 //
 // Most ways to lose a revocation need three or four particular events in order, which chance alone
@@ -28,9 +28,20 @@
 #pragma once
 
 #include "sim/scenarios/cluster.h"
+#include "sim/scenarios/swept.h"
 
 namespace quorate::sim::lists {
 
 std::unique_ptr<Workload> make_workload(Cluster& cluster);
+
+// One command that is killed at a chosen step, or whose node loses power at a chosen operation.
+// Given again, from the same home or an empty one, it must end with 0, and P17 to P19 must hold.
+
+enum class SweptCommand { revoke, reshare, repair };
+
+// The command's steps count as the operations of a sixth host.
+inline constexpr std::size_t place_of_command = 5;
+
+SweptRun run_swept(SweptCommand command, Seed seed, const std::optional<CrashPoint>& point);
 
 }  // namespace quorate::sim::lists

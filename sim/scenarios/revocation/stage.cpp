@@ -2,9 +2,9 @@
 
 #include "client/revocation/next_bundle.h"
 #include "proto/ceremony/handover.h"
-#include "proto/statement/dsse.h"
-#include "proto/statement/to_be_signed.h"
-#include "sim/world/files.h"
+#include "proto/statement/access_payload.h"
+#include "proto/statement/statement.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim::lists {
 namespace {

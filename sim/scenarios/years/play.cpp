@@ -1,10 +1,120 @@
 #include "sim/scenarios/years/play.h"
 
+#include <algorithm>
 #include <array>
 
-#include "sim/scenarios/years/life.h"
+#include "node/ledger/migration.h"
+#include "proto/ledger/checkpoint.h"
+#include "proto/ledger/receipt.h"
+#include "sim/scenarios/commands/roots.h"
+#include "sim/scenarios/sample_requests.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim::years {
+
+// Remembers what one node has approved, however much that node prunes and erases. A node charges its
+// limits with the first approval that it writes for a request. So a second approval in its ledger,
+// under the same policy and lists, is a second charge.
+
+class Oracle {
+ public:
+  // With 0 the node must keep all texts.
+  Oracle(Cluster& cluster, Host host, std::uint64_t keep_texts_s)
+      : cluster_(cluster), node_(cluster.node(host)), keep_texts_ms_(keep_texts_s * 1000) {}
+
+  // The node may judge a request anew from now on.
+  void lists_changed() { ++list_changes_; }
+  // P23.
+  void approved(const Wish& wish, ByteView signed_verdict);
+  // P5, of a node that is well.
+  void refused(const Wish& wish, const Error& why);
+  // Of a node that trusts its clock: each living certificate's serial is still taken (P23). No
+  // request can be made to derive another's serial, so the store is asked.
+  void check_serials(const statement::RootId& root_id);
+  // None is gone before its time (P11). Returns how many are gone.
+  std::uint64_t check_statements();
+
+ private:
+  struct Approval {
+    const Wish* wish;
+    std::uint64_t first_leaf;
+    std::uint64_t last_leaf;
+    std::size_t vouches;
+    std::pair<const node::PolicyFiles*, std::size_t> rules;
+  };
+
+  // The operator has used --accept-clock since, and that may have freed living serials.
+  bool may_be_forgotten(const Approval& approval) const {
+    return approval.vouches != node_.vouches();
+  }
+  bool may_be_erased(std::uint64_t leaf);
+
+  Cluster& cluster_;
+  NodeHost& node_;
+  std::uint64_t keep_texts_ms_;
+  std::size_t list_changes_ = 0;
+  std::map<std::size_t, Approval> approvals_;  // by the wish's number
+};
+
+// What a requester and an operator do with one node of the cluster, with the oracle looking on. A
+// partial of this node counts as a certificate.
+
+// Of all nodes.
+struct Settings {
+  std::uint64_t archive_after_days = 0;  // 0: never
+  std::uint64_t keep_texts_days = 0;     // 0: for ever
+  int log_pages = 100;                   // at which the log is emptied when time passes
+};
+
+class Life : public Workload {
+ public:
+  Life(Cluster& its_cluster, Host its_host, const Settings& settings);
+
+  void prepare() override;
+  // After one more power cut the node must have everything, and sign.
+  void settle() override;
+  void judged(NodeHost& judge, std::span<const quorate::node::Asked> asks,
+              std::span<const std::optional<quorate::node::Answer>> answers) override;
+  void failed_to_start(NodeHost& which, const Error& why) override;
+
+ protected:
+  // --- time
+
+  std::uint64_t clock_s() const { return node.now().wall_ms / 1000; }
+  void set_clock(std::uint64_t unix_s);
+  // The node does its upkeep after each of the steps, if it is up.
+  void pass(std::uint64_t seconds, std::uint64_t steps = 1);
+
+  // --- requests
+
+  const Wish& new_wish(std::uint64_t from_s, std::uint64_t serial = 0);
+  // True: a partial has left.
+  bool serve(const Wish& wish);
+
+  // --- the operator
+
+  // Where the node does not trust its clock, the operator sets it right, and then vouches for it.
+  void start(quorate::node::ClockWord word = quorate::node::ClockWord::none);
+  // It stops the node first, and fails where there is an archive.
+  void downgrade();
+  // No fault is pending afterwards.
+  void repair_disk();
+
+  std::uint64_t segments() { return node.is_up() ? node.core().storage().archive.segments : 0; }
+
+  Cluster& cluster;
+  const Host host;
+  NodeHost& node;
+  Wishes wishes;
+  bool may_disk_fail = false;  // set by whoever makes it fail, until repair_disk()
+
+ private:
+  bool is_well_since(Time since);
+
+  Settings settings_;
+  Oracle oracle_;
+};
+
 namespace {
 
 Settings draw_settings(Seed seed) {
@@ -262,6 +372,14 @@ class Sweep final : public Life {
   }
 };
 
+constexpr const char* root_name = "old-ssh";
+constexpr const char* requester = "yvonne";  // and her client
+constexpr std::size_t all_slices = 1000;
+
+std::string age_line(const std::string& key, std::uint64_t days) {
+  return days == 0 ? "" : key + " = \"" + std::to_string(days) + "d\"\n";
+}
+
 }  // namespace
 
 std::unique_ptr<Workload> make_workload(Cluster& cluster) {
@@ -272,6 +390,229 @@ SweptRun run_swept(Swept what, Seed seed, const std::optional<CrashPoint>& point
   begin_run(seed);
   Cluster cluster(seed, {.machines = 2, .members = 2, .threshold = 2});
   return Sweep(cluster).run(what, point);
+}
+
+Life::Life(Cluster& its_cluster, Host its_host, const Settings& settings)
+    : cluster(its_cluster),
+      host(its_host),
+      node(cluster.node(host)),
+      wishes(cluster, root_name),
+      settings_(settings),
+      oracle_(cluster, host, settings.keep_texts_days * day_s) {
+  cluster.reserved.insert(host);
+  // No run comes near the limit. It is there to be charged.
+  const NodeTexts texts{age_line("archive_after", settings.archive_after_days) +
+                            age_line("keep_texts", settings.keep_texts_days),
+                        cluster.client_tables({requester}),
+                        cluster.person_tables({requester}) + group_table("elders", {requester}) +
+                            wishes.profile("old", "elders") +
+                            "limits = { per_requester = \"1000/1d\" }\n"};
+  for (Host each = 0; each < cluster.size(); ++each) cluster.write(each, "years", texts);
+}
+
+void Life::prepare() {
+  Home home{requester};
+  if (!create_root(cluster, home, root_name, "ssh-user-ca"))
+    cluster.violate("P5", "root old-ssh is not made in peace");
+}
+
+void Life::judged(NodeHost& judge, std::span<const quorate::node::Asked> asks,
+                  std::span<const std::optional<quorate::node::Answer>> answers) {
+  for (std::size_t i = 0; i < asks.size() && &judge == &node; ++i) {
+    if (std::holds_alternative<quorate::node::Publish>(asks[i].ask) ||
+        std::holds_alternative<quorate::node::Take>(asks[i].ask))
+      oracle_.lists_changed();
+    const auto* const partial =
+        answers[i] ? std::get_if<quorate::node::PartialAnswer>(&*answers[i]) : nullptr;
+    if (partial == nullptr) continue;
+    const auto& ask = std::get<quorate::node::SignAsk>(asks[i].ask);
+    const Wish* const wish = wishes.find(ask.request);
+    if (wish == nullptr) continue;
+    cluster.say(node.name(), "signs " + wish->name());
+    oracle_.approved(*wish, partial->verdict);
+    oracle_.check_serials(ask.root);
+  }
+}
+
+void Life::failed_to_start(NodeHost& which, const Error& why) {
+  if (why.code == Code::clock_behind) cluster.count("starts refused for the clock");
+  if (why.code == Code::ledger_rewritten && which.is_honest())
+    cluster.violate("P11", which.name() + " does not start: " + why.message);
+}
+
+bool Life::is_well_since(Time since) {
+  return !may_disk_fail && cluster.is_well_since(host, since, "years");
+}
+
+// --- time
+
+void Life::set_clock(std::uint64_t unix_s) {
+  const std::int64_t ahead_s =
+      static_cast<std::int64_t>(unix_s) - static_cast<std::int64_t>(cluster.now_s());
+  if (ahead_s == 0 && !node.clock.is_wrong()) return;
+  node.clock.set_right();
+  node.clock.jump_ms(ahead_s * 1000);
+  cluster.say(node.name(), "!! its clock is wrong by " + std::to_string(ahead_s) + " s");
+}
+
+void Life::pass(std::uint64_t seconds, std::uint64_t steps) {
+  for (std::uint64_t step = 0; step < steps; ++step) {
+    cluster.pass(seconds / steps * second);
+    const std::size_t crashes = node.crashes();
+    if (node.tidy_up(all_slices, settings_.log_pages) && crashes == node.crashes())
+      cluster.violate("P5", node.name() + " does not end its upkeep");
+  }
+}
+
+// --- requests
+
+const Wish& Life::new_wish(std::uint64_t from_s, std::uint64_t serial) {
+  return wishes.add(requester, "old", from_s, serial);
+}
+
+bool Life::serve(const Wish& wish) {
+  if (!node.is_up()) cluster.pass(minute);
+  const Time begun = cluster.now();
+  const Cluster::Reply reply =
+      cluster.sign_alone(host, requester, cluster.newest(root_name), wish.request);
+  const auto* const refused = reply ? std::get_if<quorate::node::Refused>(&*reply) : nullptr;
+  if (refused == nullptr) return reply.has_value();
+  const Error& why = refused->refusal.error;
+  if (why.code == Code::serial_taken) cluster.count("serials refused");
+  if (is_well_since(begun)) oracle_.refused(wish, why);
+  if (why.code == Code::clock_behind && !node.clock.is_wrong()) {
+    repair_disk();
+    (void)node.stop();
+    start();
+  }
+  return false;
+}
+
+// --- the operator
+
+void Life::start(quorate::node::ClockWord word) {
+  node.disk.set_capacity(std::nullopt);
+  const Time begun = cluster.now();
+  if (word == quorate::node::ClockWord::given) cluster.count("starts with --accept-clock");
+  node.start(word);
+  cluster.wait_until([&] { return node.is_up() || cluster.now() - begun > minute; });
+  if (!node.is_up() && is_well_since(begun)) cluster.violate("P5", node.name() + " does not start");
+}
+
+void Life::downgrade() {
+  (void)node.stop();
+  cluster.say(node.name(), "$ database downgrade");
+  const std::size_t crashes = node.crashes();
+  const Status downgraded = node.change_store([&](store::Store& store) -> Status {
+    QUORATE_TRY(const auto opened,
+                ledger::Ledger::open(store.database(), record::origin_of("sim", node.name()),
+                                     node.identity().public_key()));
+    QUORATE_CHECK(quorate::node::migration::downgrade(store, *opened, node.identity(),
+                                                      [](std::uint64_t, std::uint64_t) {}));
+    return Done{};
+  });
+  if (downgraded) return cluster.count("downgrades");
+  const Error& why = downgraded.error();
+  if (crashes != node.crashes() || !is_well_since(cluster.now()) ||
+      (why.code == Code::usage && (!node.disk.names_in("/archive").empty() ||
+                                   why.message.find("holds a batch") != std::string::npos)))
+    return;
+  cluster.violate(why.code == Code::ledger_rewritten ? "P11" : "P5",
+                  node.name() + " is not downgraded: " + why.message);
+}
+
+void Life::repair_disk() {
+  node.disk.crash_at(0);
+  node.disk.fail_syncs(0);
+  node.disk.set_capacity(std::nullopt);
+  may_disk_fail = false;
+}
+
+void Life::settle() {
+  node.crash(Cut::drop, true);
+  start();
+  if (!serve(new_wish(cluster.now_s())) && !serve(wishes.all().back()))
+    cluster.violate("P5", "all faults have ended, and " + node.name() + " does not sign");
+  if (!node.is_up()) return;
+  cluster.counts["statements erased"] += oracle_.check_statements();
+  cluster.counts["segments"] += segments();
+}
+
+void Oracle::approved(const Wish& wish, ByteView signed_verdict) {
+  const auto receipt =
+      record::decode_receipt(record::decode_signed_verdict(signed_verdict).value().receipt);
+  if (!receipt) return;  // P3 says so
+  const Approval now{
+      &wish, receipt->index, receipt->index, node_.vouches(), {&node_.policy(), list_changes_}};
+  Approval& known = approvals_.emplace(wish.number, now).first->second;
+  if (known.last_leaf != now.last_leaf) {
+    if (!may_be_forgotten(known) && known.rules == now.rules) {
+      cluster_.violate("P23", node_.name() + " charges " + wish.name() + " again in leaf " +
+                                  std::to_string(now.last_leaf) +
+                                  ", and nobody has used --accept-clock");
+    }
+    known = {&wish, known.first_leaf, now.last_leaf, now.vouches, now.rules};
+  }
+  for (const auto& [number, approval] : approvals_) {
+    const Wish& other = *approval.wish;
+    if (number != wish.number && !may_be_forgotten(approval) && !may_be_forgotten(known) &&
+        other.serial == wish.serial && other.valid_after < wish.valid_before &&
+        wish.valid_after < other.valid_before)
+      cluster_.violate(
+          "P23", node_.name() + " gives one serial to " + other.name() + " and " + wish.name());
+  }
+}
+
+void Oracle::refused(const Wish& wish, const Error& why) {
+  if (why.code == Code::expired || why.code == Code::not_yet || why.code == Code::clock_behind)
+    return;
+  // A serial is kept for longer than the answer to its request.
+  const auto before = approvals_.find(wish.number);
+  if (why.code == Code::serial_taken &&
+      (wish.has_chosen_serial || (before != approvals_.end() && may_be_forgotten(before->second))))
+    return;
+  cluster_.violate("P5",
+                   node_.name() + " refuses " + wish.name() + " without cause: " + why.message);
+}
+
+void Oracle::check_serials(const statement::RootId& root_id) {
+  for (const auto& [number, approval] : approvals_) {
+    const Wish& wish = *approval.wish;
+    if (may_be_forgotten(approval) || wish.valid_before <= node_.now().wall_ms / 1000) continue;
+    const auto holder = node_.store().verdicts().serials().holder(root_id, wish.serial);
+    if (holder && !holder->has_value())
+      return cluster_.violate("P23",
+                              node_.name() + " has freed the serial of the living " + wish.name());
+  }
+}
+
+// A leaf that a wrong clock has dated ahead is old once a later one is.
+bool Oracle::may_be_erased(std::uint64_t leaf) {
+  ledger::Ledger& ledger = node_.core().ledger();
+  for (; keep_texts_ms_ != 0 && leaf < ledger.tree().value().size; ++leaf) {
+    const Result<record::Leaf> read = ledger.leaf(leaf);
+    if (read && read->record.time_ms + keep_texts_ms_ < node_.latest_ms()) return true;
+  }
+  return false;
+}
+
+std::uint64_t Oracle::check_statements() {
+  std::uint64_t gone = 0;
+  for (const auto& [number, approval] : approvals_) {
+    const Result<ledger::History> shown = node_.core().ledger().history(approval.first_leaf, 1, 0);
+    if (!shown) {
+      cluster_.violate("P11", node_.name() + " can't show its ledger: " + shown.error().message);
+      break;
+    }
+    const Wish& wish = *approval.wish;
+    if (std::ranges::count(record::unpacked(shown->texts), wish.statement, &store::Text::text) > 0)
+      continue;
+    ++gone;
+    if (!may_be_erased(approval.first_leaf))
+      cluster_.violate(
+          "P11", node_.name() + " has erased the statement of " + wish.name() + " before its time");
+  }
+  return gone;
 }
 
 }  // namespace quorate::sim::years

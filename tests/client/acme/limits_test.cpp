@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
-#include "client/acme/look_queue.h"
+#include "client/acme/challenges.h"
 #include "client/acme/nonces.h"
-#include "client/acme/subscriber.h"
+#include "client/acme/rate_limits.h"
 #include "crypto/base/base64url.h"
 #include "tests/support/seeded_entropy.h"
 

@@ -1,4 +1,4 @@
-#include "client/audit/cosigning.h"
+#include "client/audit/pull.h"
 
 #include <gtest/gtest.h>
 

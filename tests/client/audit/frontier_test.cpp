@@ -1,4 +1,4 @@
-#include "client/audit/frontier.h"
+#include "client/audit/pull.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/secret_bytes.h"
-#include "proto/ledger/merkle.h"
+#include "proto/ledger/merkle_tree.h"
 
 namespace quorate::testing {
 namespace {

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "client/audit/cosigning.h"
 #include "client/audit/ledger_check.h"
 #include "client/audit/pull.h"
 #include "crypto/ed25519/signing_key.h"

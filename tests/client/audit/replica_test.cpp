@@ -1,12 +1,11 @@
-#include "client/audit/replica.h"
+#include "client/audit/ledger_copy.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <fstream>
 
-#include "client/audit/receipts.h"
-#include "client/audit/texts.h"
+#include "client/audit/erasable_texts.h"
 #include "crypto/base/hex.h"
 #include "proto/ledger/receipt.h"
 #include "tests/client/audit/ledger.h"

@@ -10,7 +10,7 @@
 
 #include "crypto/frost/aggregator.h"
 #include "crypto/frost/signer.h"
-#include "proto/ceremony/ceremony_blame.h"
+#include "proto/ceremony/blame.h"
 #include "tests/client/ceremony/members.h"
 
 namespace quorate::testing {

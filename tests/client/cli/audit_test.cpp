@@ -6,7 +6,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "client/audit/replica.h"
+#include "client/audit/ledger_copy.h"
 #include "client/home/home.h"
 #include "client/home/known_roots.h"
 #include "client/home/roster.h"

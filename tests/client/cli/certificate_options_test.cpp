@@ -1,4 +1,4 @@
-#include "client/operations/certificates/certificate_options.h"
+#include "client/operations/certificates/ssh_certificate.h"
 
 #include <gtest/gtest.h>
 

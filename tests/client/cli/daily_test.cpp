@@ -2,11 +2,11 @@
 
 #include <gmock/gmock.h>
 
-#include "client/cli/request/format_waiting.h"
+#include "client/cli/request.h"
 #include "client/home/request_file.h"
 #include "client/operations/certificates/usual_names.h"
 #include "client/operations/requests/complete.h"
-#include "client/operations/signing/request_life.h"
+#include "client/operations/signing/request_signature.h"
 #include "crypto/base/hex.h"
 #include "tests/client/cli/command_line.h"
 #include "tests/client/cli/saved_request.h"

@@ -1,4 +1,4 @@
-#include "client/cli/audit/format_audit.h"
+#include "client/cli/format_audit.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

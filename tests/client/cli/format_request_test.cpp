@@ -1,11 +1,11 @@
-#include "client/operations/signing/saved_request.h"
+#include "client/operations/signing/pending_request.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "proto/io/ssh_keygen.h"
-#include "proto/statement/approval.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/request.h"
+#include "proto/statement/statement.h"
 #include "tests/client/cli/saved_request.h"
 #include "tests/support/temporary_folder.h"
 

@@ -1,4 +1,4 @@
-#include "client/cli/root/format_root.h"
+#include "client/cli/root.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "client/home/defaults.h"
-#include "client/home/learned.h"
+#include "client/home/roster_updates.h"
 #include "tests/client/cli/command_line.h"
 #include "tests/client/home/five_nodes.h"
 

@@ -1,4 +1,4 @@
-#include "client/operations/audit/read_artifact.h"
+#include "client/operations/audit/trace.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,7 +10,7 @@
 #include "proto/ssh/armour.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "tests/client/cli/saved_request.h"
 #include "tests/support/saved_as.h"
 #include "tests/support/seeded_entropy.h"

@@ -2,10 +2,10 @@
 
 #include <gmock/gmock.h>
 
-#include "client/cli/status/format_status.h"
-#include "client/rpc/updating_roots.h"
+#include "client/cli/format_status.h"
+#include "client/rpc/catching_up.h"
 #include "client/status/diagnosis.h"
-#include "proto/wire/wire_health.h"
+#include "proto/wire/health.h"
 #include "tests/support/dealer.h"
 #include "tests/support/result.h"
 

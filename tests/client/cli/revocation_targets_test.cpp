@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "client/cli/base/console.h"
+#include "client/cli/console.h"
 #include "crypto/base/hex.h"
 #include "tests/client/cli/saved_request.h"
 #include "tests/support/signed_trust.h"

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "client/home/request_file.h"
 #include "crypto/base/hex.h"
 #include "proto/ssh/ssh_certificate.h"

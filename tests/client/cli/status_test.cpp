@@ -1,8 +1,8 @@
-#include "client/cli/status/format_status.h"
+#include "client/cli/format_status.h"
 
 #include <gmock/gmock.h>
 
-#include "client/rpc/updating_roots.h"
+#include "client/rpc/catching_up.h"
 #include "client/status/diagnosis.h"
 #include "tests/support/dealer.h"
 

@@ -1,10 +1,9 @@
-#include "client/operations/signing/token.h"
+#include "client/operations/signing/id_token.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "client/operations/signing/token_command.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "tests/client/cli/saved_request.h"
 #include "tests/support/temporary_folder.h"
 

@@ -4,7 +4,7 @@
 #include <ctime>
 #include <fstream>
 
-#include "client/home/held_trust.h"
+#include "client/home/trust_folder.h"
 #include "tests/client/cli/command_line.h"
 #include "tests/proto/attestation/documents.h"
 

@@ -1,4 +1,4 @@
-#include "client/gateway/challenges.h"
+#include "client/gateway/proofs.h"
 
 #include <gtest/gtest.h>
 

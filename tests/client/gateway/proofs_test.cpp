@@ -5,8 +5,7 @@
 
 #include <gmock/gmock.h>
 
-#include "proto/attestation/ssh_challenge.h"
-#include "proto/attestation/thumbprint.h"
+#include "proto/attestation/key_binding.h"
 #include "tests/client/gateway/site.h"
 
 namespace quorate::gateway {

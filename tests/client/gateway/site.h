@@ -10,7 +10,7 @@
 
 #include "client/gateway/answer.h"
 #include "client/gateway/judge.h"
-#include "proto/attestation/envelope.h"
+#include "proto/attestation/dsse_envelope.h"
 #include "proto/ssh/armour.h"
 #include "tests/client/gateway/alices_certificate.h"
 #include "tests/support/gateway_fixture.h"

@@ -1,4 +1,4 @@
-#include "client/home/append_file.h"
+#include "client/home/files.h"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "client/home/known_roots.h"
 #include "tests/proto/ceremony/lie.h"
 #include "tests/support/temporary_folder.h"

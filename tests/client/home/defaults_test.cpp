@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "tests/support/temporary_folder.h"
 
 namespace quorate::home {

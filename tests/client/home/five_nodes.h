@@ -6,7 +6,7 @@
 
 #include <array>
 
-#include "client/home/follow.h"
+#include "client/home/roster_updates.h"
 #include "tests/support/dealer.h"
 #include "tests/support/seeded_entropy.h"
 

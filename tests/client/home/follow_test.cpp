@@ -1,7 +1,6 @@
-#include "client/home/follow.h"
+#include "client/home/roster_updates.h"
 
-#include "client/home/hand_out.h"
-#include "client/signing/own_name.h"
+#include "client/signing/report.h"
 #include "tests/client/home/five_nodes.h"
 
 namespace quorate::roster {

@@ -1,6 +1,6 @@
 // What a client trusts, on its own disk.
 
-#include "client/home/held_trust.h"
+#include "client/home/trust_folder.h"
 
 #include <fstream>
 

@@ -1,4 +1,4 @@
-#include "client/home/identity.h"
+#include "client/home/home.h"
 
 #include <sys/stat.h>
 

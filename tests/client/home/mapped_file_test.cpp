@@ -1,4 +1,4 @@
-#include "client/home/mapped_file.h"
+#include "client/home/files.h"
 
 #include <gtest/gtest.h>
 

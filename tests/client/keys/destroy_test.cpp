@@ -1,4 +1,4 @@
-#include "client/keys/destroy.h"
+#include "client/keys/key_file.h"
 
 #include <linux/capability.h>
 #include <sys/syscall.h>

@@ -1,10 +1,10 @@
 #include <gmock/gmock.h>
 #include <ctime>
 
-#include "client/keys/chain_file.h"
+#include "client/keys/certificate_files.h"
 #include "client/keys/existing_ca.h"
 #include "crypto/base/hex.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 #include "tests/support/shell_test.h"
 
 namespace quorate::x509 {

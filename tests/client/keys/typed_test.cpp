@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "client/keys/typed.h"
+#include "client/keys/applicant.h"
 #include "proto/x509/subject.h"
 #include "tests/support/shell_test.h"
 

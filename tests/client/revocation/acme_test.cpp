@@ -7,7 +7,7 @@
 #include "client/revocation/subscribers.h"
 #include "proto/acme/finalize.h"
 #include "proto/acme/revocation.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "tests/client/revocation/ledgers.h"
 #include "tests/support/acme_subscriber.h"
 #include "tests/support/result.h"

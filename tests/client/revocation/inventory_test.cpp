@@ -2,7 +2,6 @@
 
 #include <gmock/gmock.h>
 
-#include "client/revocation/metrics.h"
 #include "tests/client/revocation/ledgers.h"
 #include "tests/support/spilled.h"
 #include "tests/support/temporary_folder.h"

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "client/revocation/typed_ids.h"
+#include "client/revocation/ledger_search.h"
 #include "tests/client/revocation/ledgers.h"
 #include "tests/support/temporary_folder.h"
 

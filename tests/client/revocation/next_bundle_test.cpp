@@ -4,7 +4,6 @@
 
 #include <gtest/gtest.h>
 
-#include "client/revocation/draft.h"
 #include "tests/support/signed_trust.h"
 
 namespace quorate::trust {

@@ -4,7 +4,7 @@
 
 #include <gmock/gmock.h>
 
-#include "client/ceremony/trial.h"
+#include "client/ceremony/handover.h"
 #include "proto/wire/quorate.pb.h"
 #include "tests/support/dealer.h"
 #include "tests/support/signed_trust.h"

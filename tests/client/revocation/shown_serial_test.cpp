@@ -1,4 +1,4 @@
-#include "client/revocation/shown_serial.h"
+#include "client/revocation/revocable_x509.h"
 
 #include <gmock/gmock.h>
 

@@ -5,10 +5,10 @@
 #include <boost/asio/post.hpp>
 #include <future>
 
-#include "proto/ceremony/session.h"
-#include "proto/ledger/signed_verdict.h"
+#include "proto/ceremony/signing_session.h"
+#include "proto/ledger/receipt.h"
 #include "proto/statement/request.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 #include "tests/support/receipt.h"

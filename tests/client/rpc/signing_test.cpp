@@ -7,7 +7,7 @@
 #include "client/rpc/leading.h"
 #include "client/rpc/showing.h"
 #include "proto/statement/request.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "tests/client/rpc/fake_node.h"
 
 namespace quorate::driver {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "proto/ceremony/signing_limits.h"
+#include "proto/ceremony/signing_session.h"
 #include "tests/support/dealer.h"
 
 namespace quorate::coordinator {

@@ -1,10 +1,10 @@
-#include "client/signing/letters.h"
+#include "client/signing/pending_requests.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "client/signing/pauses.h"
-#include "proto/statement/approval.h"
+#include "client/signing/signer_pool.h"
+#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 #include "tests/support/person.h"
 #include "tests/support/seeded_entropy.h"

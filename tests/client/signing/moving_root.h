@@ -8,8 +8,8 @@
 #include "client/rpc/catching_up.h"
 #include "client/signing/follower.h"
 #include "node/core/codec.h"
-#include "proto/statement/to_be_signed.h"
-#include "sim/world/events.h"
+#include "proto/statement/statement.h"
+#include "sim/world/client_host.h"
 #include "tests/cores/quorum_fixture.h"
 #include "tests/proto/ceremony/whole_ceremony.h"
 

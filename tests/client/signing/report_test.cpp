@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "proto/ceremony/session.h"
+#include "proto/ceremony/signing_session.h"
 #include "tests/client/signing/simulated_quorum.h"
 
 namespace quorate::coordinator {

@@ -5,8 +5,8 @@
 #include <ostream>
 
 #include "crypto/base/hex.h"
-#include "proto/ceremony/session.h"
-#include "proto/ledger/signed_verdict.h"
+#include "proto/ceremony/signing_session.h"
+#include "proto/ledger/receipt.h"
 #include "tests/support/receipt.h"
 
 namespace quorate::testing {

@@ -1,4 +1,4 @@
-#include "node/acme/reach.h"
+#include "node/acme/settings.h"
 
 #include "tests/node/acme/world.h"
 

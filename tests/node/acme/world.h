@@ -9,8 +9,8 @@
 
 #include <gtest/gtest.h>
 
-#include "node/acme/look.h"
-#include "proto/acme/answer.h"
+#include "node/acme/challenge_validation.h"
+#include "proto/acme/probe.h"
 #include "tests/support/result.h"
 
 namespace quorate::validation::tested {

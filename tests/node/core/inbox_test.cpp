@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "node/store/letters.h"
+#include "node/store/pending_requests.h"
 #include "tests/support/result.h"
 #include "tests/support/temporary_folder.h"
 

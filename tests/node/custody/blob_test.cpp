@@ -1,4 +1,4 @@
-#include "node/custody/blob.h"
+#include "node/custody/sealed_blob.h"
 
 #include <algorithm>
 

@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
-#include "node/custody/blob.h"
+#include "node/custody/sealed_blob.h"
 #include "tests/support/seeded_entropy.h"
 #include "tests/support/temporary_folder.h"
 

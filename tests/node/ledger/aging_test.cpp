@@ -5,8 +5,8 @@
 #include <set>
 
 #include "node/ledger/erasure.h"
-#include "node/ledger/salts.h"
-#include "node/ledger/upkeep.h"
+#include "node/ledger/journal.h"
+#include "node/ledger/maintenance.h"
 #include "tests/node/ledger/aged.h"
 
 namespace quorate::ledger {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "node/ledger/rows.h"
+#include "node/ledger/merkle_proofs.h"
 #include "tests/node/ledger/node_of_one.h"
 
 namespace quorate::ledger {

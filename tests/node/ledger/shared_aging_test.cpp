@@ -2,8 +2,8 @@
 
 #include <fstream>
 
-#include "node/ledger/upkeep.h"
-#include "node/store/horizon.h"
+#include "node/ledger/maintenance.h"
+#include "node/store/store.h"
 #include "tests/node/ledger/two_replicas.h"
 
 namespace quorate::ledger {

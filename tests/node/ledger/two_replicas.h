@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "node/ledger/erasure.h"
-#include "platform/sql/server.h"
+#include "platform/sql/database.h"
 #include "tests/node/ledger/aged.h"
 
 namespace quorate::testing {

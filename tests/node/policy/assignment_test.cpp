@@ -1,4 +1,4 @@
-#include "node/policy/assignment.h"
+#include "node/policy/approvals.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

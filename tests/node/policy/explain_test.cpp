@@ -7,7 +7,7 @@
 
 #include "crypto/base/base64url.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "tests/node/policy/example.h"
 
 namespace quorate::policy {

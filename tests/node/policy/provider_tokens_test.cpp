@@ -10,8 +10,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "proto/oidc/providers.h"
-#include "proto/oidc/verifier.h"
+#include "proto/oidc/id_token_verifier.h"
+#include "proto/oidc/provider_keys.h"
 #include "tests/node/policy/example.h"
 #include "tests/support/places.h"
 #include "tests/support/provider_key.h"

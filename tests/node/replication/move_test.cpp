@@ -1,4 +1,4 @@
-#include "node/replication/move.h"
+#include "node/replication/move_database.h"
 
 #include <gmock/gmock.h>
 
@@ -8,7 +8,7 @@
 #include "node/replication/administer.h"
 #include "node/store/tables.h"
 #include "platform/postgres/postgres.h"
-#include "platform/sql/server.h"
+#include "platform/sql/database.h"
 #include "tests/node/ledger/node_of_one.h"
 #include "tests/support/postgres_server.h"
 #include "tests/support/result.h"

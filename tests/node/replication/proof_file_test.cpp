@@ -1,6 +1,6 @@
 // What a proof file keeps through power cuts, failed syncs and damage.
 
-#include "node/replication/proof_file.h"
+#include "node/replication/proof.h"
 
 #include "crypto/base/hex.h"
 #include "proto/encoding/sha256.h"

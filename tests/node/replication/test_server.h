@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/sql/server.h"
+#include "platform/sql/database.h"
 #include "platform/sql/sqlite.h"
 
 namespace quorate::testing {

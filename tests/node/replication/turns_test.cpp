@@ -1,8 +1,8 @@
 // Turns on a server that loses nothing: what is stale, what a turn costs, failed commits, settings,
 // clocks and the keeper.
 
-#include "node/replication/topics.h"
-#include "node/store/buckets.h"
+#include "node/replication/replica.h"
+#include "node/store/rate_limit_buckets.h"
 #include "node/store/tables.h"
 #include "tests/node/replication/test_node.h"
 

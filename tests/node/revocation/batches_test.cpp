@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "proto/statement/dsse.h"
+#include "proto/statement/access_payload.h"
 #include "tests/node/revocation/fixture.h"
 
 namespace quorate::testing {

@@ -2,9 +2,9 @@
 
 #include "crypto/base/hex.h"
 #include "platform/sql/sqlite.h"
+#include "proto/statement/access_payload.h"
 #include "proto/statement/canonical_json.h"
-#include "proto/statement/dsse.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::testing {

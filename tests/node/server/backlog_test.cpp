@@ -1,4 +1,4 @@
-#include "node/server/backlog.h"
+#include "node/server/rsa_queue.h"
 
 #include <gtest/gtest.h>
 

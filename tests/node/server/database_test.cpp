@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "node/server/keys.h"
+#include "node/server/directory.h"
 #include "tests/support/result.h"
 #include "tests/support/temporary_folder.h"
 

@@ -1,6 +1,6 @@
 // A core's errands, on the threads that the program gives them.
 
-#include "platform/containers/errands.h"
+#include "platform/containers/background_jobs.h"
 
 #include <gtest/gtest.h>
 

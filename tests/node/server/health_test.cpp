@@ -1,7 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "node/server/client_clocks.h"
-#include "node/server/fault_log.h"
+#include "node/server/log_messages.h"
 
 namespace quorate::node {
 namespace {

@@ -1,6 +1,6 @@
 // A node's keys behind a passphrase, whatever its file has around it.
 
-#include "node/server/keys.h"
+#include "node/server/directory.h"
 
 #include <gtest/gtest.h>
 

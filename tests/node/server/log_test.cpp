@@ -3,8 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "crypto/ed25519/signing_key.h"
-#include "node/server/changes.h"
-#include "node/server/stranger_log.h"
+#include "node/server/log_messages.h"
 
 namespace quorate::node {
 namespace {

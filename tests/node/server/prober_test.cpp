@@ -1,4 +1,4 @@
-#include "node/server/prober.h"
+#include "node/server/acme_driver.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // What a load balancer hears at /ready.
 
-#include "node/server/ready_route.h"
+#include "node/server/page_server.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // The rude service in front of a polite one: what it lets through comes back, in whatever order,
 // and what it refuses never reaches the node.
 
-#include "node/server/rude_service.h"
+#include "node/server/test_modes.h"
 
 #include <gtest/gtest.h>
 

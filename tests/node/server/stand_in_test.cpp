@@ -1,4 +1,4 @@
-#include "node/server/stand_in.h"
+#include "node/server/health_watch.h"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "proto/ledger/signed_verdict.h"
+#include "proto/ledger/receipt.h"
 #include "tests/proto/ledger/records.h"
 
 namespace quorate::node {

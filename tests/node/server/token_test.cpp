@@ -12,8 +12,8 @@
 #include <unistd.h>
 
 #include "node/custody/pkcs11/softhsm.h"
+#include "node/server/directory.h"
 #include "node/server/init.h"
-#include "node/server/keys.h"
 #include "tests/support/result.h"
 #include "tests/support/seeded_entropy.h"
 #include "tests/support/temporary_folder.h"

@@ -4,8 +4,7 @@
 
 #include "crypto/ed25519/signing_key.h"
 #include "node/setup/first_files.h"
-#include "node/setup/people_changes.h"
-#include "node/setup/people_words.h"
+#include "node/setup/people.h"
 
 namespace quorate::setup::example {
 

@@ -5,7 +5,6 @@
 #include <gmock/gmock.h>
 
 #include "node/policy/format.h"
-#include "node/setup/reload_report.h"
 #include "tests/node/policy/example.h"
 #include "tests/support/result.h"
 #include "tests/support/saved_as.h"

@@ -1,8 +1,7 @@
 #include "node/policy/format.h"
 #include "node/setup/ceremony_screen.h"
 #include "node/setup/drop_ins.h"
-#include "node/setup/edit_settings.h"
-#include "node/setup/usual_profiles.h"
+#include "node/setup/first_files.h"
 #include "tests/node/setup/example.h"
 
 namespace quorate::setup::example {

@@ -1,6 +1,6 @@
 // Token buckets: how many, how soon again, and what no restart or clock brings back.
 
-#include "node/store/buckets.h"
+#include "node/store/rate_limit_buckets.h"
 
 #include "tests/node/store/test_database.h"
 

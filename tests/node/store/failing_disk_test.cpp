@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 
 #include "node/store/store.h"
-#include "platform/sql/generations.h"
+#include "platform/sql/files.h"
 #include "platform/sql/sqlite.h"
 #include "tests/support/failing_disk.h"
 #include "tests/support/temporary_folder.h"

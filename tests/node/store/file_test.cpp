@@ -2,8 +2,8 @@
 
 #include <sys/stat.h>
 
-#include "node/store/letters.h"
-#include "node/store/node_cards.h"
+#include "node/store/pending_requests.h"
+#include "node/store/roots.h"
 #include "platform/sql/sqlite.h"
 #include "tests/node/store/test_database.h"
 

@@ -2,7 +2,7 @@
 
 #include "node/store/tables.h"
 #include "platform/postgres/postgres.h"
-#include "platform/sql/server.h"
+#include "platform/sql/database.h"
 #include "tests/node/store/test_database.h"
 #include "tests/support/postgres_server.h"
 

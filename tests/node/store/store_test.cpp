@@ -2,11 +2,8 @@
 
 #include "node/store/store.h"
 
-#include "node/store/horizon.h"
-#include "node/store/letters.h"
-#include "node/store/node_cards.h"
-#include "node/store/seen_clients.h"
-#include "node/store/server_certificates.h"
+#include "node/store/pending_requests.h"
+#include "node/store/roots.h"
 #include "tests/node/store/test_database.h"
 #include "tests/support/result.h"
 

@@ -1,6 +1,6 @@
 // What stands behind veils: read in order, found by its request, and erased.
 
-#include "node/store/newest_verdicts.h"
+#include "node/store/store.h"
 #include "proto/ledger/record.h"
 #include "tests/node/store/test_database.h"
 

@@ -1,4 +1,4 @@
-#include "platform/cli/completion.h"
+#include "platform/cli/help.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "platform/cli/man_page.h"
+#include "platform/cli/help.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "platform/http/fields.h"
+#include "platform/http/message.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -1,4 +1,4 @@
-#include "platform/http/target.h"
+#include "platform/http/message.h"
 
 #include <gtest/gtest.h>
 

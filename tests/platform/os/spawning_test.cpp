@@ -1,4 +1,4 @@
-#include "platform/os/spawning.h"
+#include "platform/os/process.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

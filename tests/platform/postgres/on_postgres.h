@@ -3,7 +3,7 @@
 #include <string>
 
 #include "platform/postgres/postgres.h"
-#include "platform/sql/server.h"
+#include "platform/sql/database.h"
 #include "tests/platform/sql/with_database.h"
 #include "tests/support/eventually.h"
 #include "tests/support/postgres_server.h"

@@ -1,4 +1,4 @@
-#include "platform/postgres/password.h"
+#include "platform/postgres/url.h"
 
 #include <gtest/gtest.h>
 

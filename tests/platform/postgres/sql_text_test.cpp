@@ -1,4 +1,4 @@
-#include "platform/postgres/sql_text.h"
+#include "platform/postgres/statement.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

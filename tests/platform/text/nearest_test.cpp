@@ -1,4 +1,4 @@
-#include "platform/text/nearest.h"
+#include "platform/text/strings.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "platform/text/saved.h"
+#include "platform/text/utf8.h"
 
 #include <gmock/gmock.h>
 

@@ -1,11 +1,10 @@
-#include "proto/attestation/certificate.h"
+#include "proto/attestation/key_binding.h"
 
 #include <gtest/gtest.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 #include <openssl/x509.h>
 
-#include "proto/attestation/thumbprint.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::attestation {

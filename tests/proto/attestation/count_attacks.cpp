@@ -1,6 +1,6 @@
 // Fewer roots than the rule demands, made to look like more.
 
-#include "proto/statement/dsse.h"
+#include "proto/statement/access_payload.h"
 #include "tests/proto/attestation/attacks.h"
 
 namespace quorate::attestation {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "crypto/base/hex.h"
-#include "proto/statement/bundle.h"
-#include "proto/statement/dsse.h"
+#include "proto/statement/access_payload.h"
+#include "proto/statement/trust_bundle.h"
 #include "tests/support/gateway_fixture.h"
 #include "tests/support/result.h"
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "proto/attestation/thumbprint.h"
+#include "proto/attestation/key_binding.h"
 #include "tests/support/provider_key.h"
 
 namespace quorate::attestation {

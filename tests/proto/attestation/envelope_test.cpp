@@ -1,4 +1,4 @@
-#include "proto/attestation/envelope.h"
+#include "proto/attestation/dsse_envelope.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

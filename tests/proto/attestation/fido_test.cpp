@@ -5,7 +5,7 @@
 
 #include "proto/ssh/ssh_buffer.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/statement/dsse.h"
+#include "proto/statement/access_payload.h"
 #include "tests/support/gateway_fixture.h"
 
 namespace quorate::attestation {

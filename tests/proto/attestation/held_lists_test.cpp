@@ -1,9 +1,7 @@
-#include "proto/attestation/held_lists.h"
+#include "proto/attestation/revocations.h"
 
 #include <gtest/gtest.h>
 
-#include "proto/attestation/missing_lists.h"
-#include "proto/attestation/revocations.h"
 #include "tests/proto/attestation/documents.h"
 
 namespace quorate::attestation {

@@ -1,4 +1,4 @@
-#include "proto/attestation/lint.h"
+#include "proto/attestation/policy_lint.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

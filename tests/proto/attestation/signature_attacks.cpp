@@ -3,12 +3,12 @@
 #include <algorithm>
 
 #include "crypto/base/hex.h"
-#include "proto/ledger/signed_verdict.h"
-#include "proto/oidc/claim_checks.h"
+#include "proto/ledger/receipt.h"
+#include "proto/oidc/id_token.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/statement/dsse.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/access_payload.h"
+#include "proto/statement/statement.h"
 #include "tests/proto/attestation/attacks.h"
 #include "tests/support/dealer.h"
 

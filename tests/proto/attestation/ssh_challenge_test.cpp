@@ -1,4 +1,4 @@
-#include "proto/attestation/ssh_challenge.h"
+#include "proto/attestation/key_binding.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "proto/attestation/url_base64.h"
+#include "proto/attestation/dsse_envelope.h"
 
 #include <gtest/gtest.h>
 

@@ -1,10 +1,9 @@
-#include "proto/ceremony/brief.h"
+#include "proto/ceremony/signing_session.h"
 
 #include <gtest/gtest.h>
 
-#include "proto/ceremony/session.h"
-#include "proto/encoding/writer.h"
-#include "proto/ledger/merkle.h"
+#include "proto/encoding/layout.h"
+#include "proto/ledger/merkle_tree.h"
 
 namespace quorate::signing {
 namespace {

@@ -1,4 +1,4 @@
-#include "proto/ceremony/ceremony_blame.h"
+#include "proto/ceremony/blame.h"
 
 #include <gtest/gtest.h>
 

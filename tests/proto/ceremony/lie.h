@@ -4,7 +4,7 @@
 #pragma once
 
 #include "proto/ceremony/blame.h"
-#include "proto/ceremony/session.h"
+#include "proto/ceremony/signing_session.h"
 #include "tests/proto/ceremony/whole_ceremony.h"
 
 namespace quorate::blame {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "proto/ceremony/ceremony_blame.h"
+#include "proto/ceremony/blame.h"
 #include "proto/ssh/sshsig.h"
 #include "tests/proto/ceremony/create_vector.h"
 #include "tests/support/resharing_vectors.h"

@@ -1,4 +1,4 @@
-#include "proto/ceremony/session.h"
+#include "proto/ceremony/signing_session.h"
 
 #include <gtest/gtest.h>
 

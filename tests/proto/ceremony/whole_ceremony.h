@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "proto/ceremony/ceremony_blame.h"
+#include "proto/ceremony/blame.h"
 #include "proto/ceremony/certificate.h"
 #include "tests/support/dealer.h"
 #include "tests/support/seeded_entropy.h"

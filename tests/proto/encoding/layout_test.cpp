@@ -2,8 +2,7 @@
 #include <rapidcheck/gtest.h>
 
 #include "crypto/base/hex.h"
-#include "proto/encoding/reader.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 #include "tests/support/result.h"
 
 namespace quorate::layout {

@@ -8,8 +8,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "proto/encoding/recording_reader.h"
-#include "proto/encoding/recording_writer.h"
+#include "proto/encoding/recording.h"
 #include "tests/support/temporary_folder.h"
 
 namespace quorate::recording {

@@ -1,4 +1,4 @@
-#include "proto/encoding/wrong_file.h"
+#include "proto/encoding/file_type.h"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "proto/io/certificate.h"
+#include "proto/io/tls_pinning.h"
 
 #include <gtest/gtest.h>
 #include <openssl/ec.h>

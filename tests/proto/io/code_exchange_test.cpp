@@ -1,4 +1,4 @@
-#include "proto/io/code_exchange.h"
+#include "proto/io/provider_requests.h"
 
 #include <gtest/gtest.h>
 

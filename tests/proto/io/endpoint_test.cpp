@@ -1,4 +1,4 @@
-#include "proto/io/endpoint.h"
+#include "proto/io/status_endpoint.h"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "proto/io/fetcher.h"
+#include "proto/io/provider_requests.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "proto/io/page.h"
+#include "proto/io/https_client.h"
 #include "tests/proto/io/tls_pages.h"
 
 namespace quorate::oidc {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "crypto/base/hex.h"
-#include "proto/io/stream.h"
+#include "proto/io/tls_stream.h"
 #include "tests/proto/io/loopback.h"
 
 namespace quorate::channel {

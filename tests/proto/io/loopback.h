@@ -21,8 +21,7 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
-#include "proto/io/certificate.h"
-#include "proto/io/context.h"
+#include "proto/io/tls_pinning.h"
 
 namespace quorate::testing {
 

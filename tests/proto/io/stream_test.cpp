@@ -1,6 +1,6 @@
 // Frames over an open channel, deadlines, and how it ends.
 
-#include "proto/io/stream.h"
+#include "proto/io/tls_stream.h"
 
 #include <gtest/gtest.h>
 #include <algorithm>

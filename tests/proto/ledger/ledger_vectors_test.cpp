@@ -3,11 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "proto/ledger/checkpoint.h"
-#include "proto/ledger/merkle.h"
+#include "proto/ledger/merkle_tree.h"
 #include "proto/ledger/receipt.h"
 #include "proto/ledger/record.h"
-#include "proto/ledger/signed_verdict.h"
-#include "proto/ledger/veil.h"
+#include "proto/ledger/salted_hash.h"
 #include "tests/proto/statement/vectors.h"
 
 namespace quorate::record {

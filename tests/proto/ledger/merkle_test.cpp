@@ -1,4 +1,4 @@
-#include "proto/ledger/merkle.h"
+#include "proto/ledger/merkle_tree.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

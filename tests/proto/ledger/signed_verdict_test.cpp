@@ -1,4 +1,4 @@
-#include "proto/ledger/signed_verdict.h"
+#include "proto/ledger/receipt.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -1,8 +1,8 @@
-#include "proto/oidc/device_flow.h"
+#include "proto/oidc/login_flows.h"
 
 #include <gmock/gmock.h>
 
-#include "platform/http/fields.h"
+#include "platform/http/message.h"
 #include "tests/support/seeded_entropy.h"
 
 namespace quorate::login {

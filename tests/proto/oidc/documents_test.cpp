@@ -3,11 +3,9 @@
 #include <string>
 #include <vector>
 
-#include "proto/oidc/cache_control.h"
 #include "proto/oidc/discovery.h"
-#include "proto/oidc/issuer.h"
-#include "proto/oidc/strict_json.h"
-#include "proto/oidc/url.h"
+#include "proto/oidc/jws.h"
+#include "proto/oidc/provider_keys.h"
 
 namespace quorate::oidc {
 namespace {

@@ -9,7 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "proto/oidc/key_set.h"
+#include "proto/oidc/provider_keys.h"
 #include "tests/proto/oidc/provider_fixture.h"
 
 namespace quorate::oidc {

@@ -1,8 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "crypto/base/base64url.h"
-#include "proto/oidc/key_file.h"
-#include "proto/oidc/public_key.h"
+#include "proto/oidc/jwk.h"
 #include "tests/support/provider_key.h"
 #include "tests/support/result.h"
 #include "tests/support/shell_test.h"

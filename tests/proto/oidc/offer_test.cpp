@@ -1,4 +1,4 @@
-#include "proto/oidc/offer.h"
+#include "proto/oidc/login_offer.h"
 
 #include <gmock/gmock.h>
 

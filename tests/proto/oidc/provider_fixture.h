@@ -12,7 +12,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "proto/oidc/verifier.h"
+#include "proto/oidc/id_token_verifier.h"
 #include "tests/support/provider_key.h"
 
 namespace quorate::oidc {

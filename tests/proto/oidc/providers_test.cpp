@@ -1,4 +1,4 @@
-#include "proto/oidc/providers.h"
+#include "proto/oidc/provider_keys.h"
 
 #include <gtest/gtest.h>
 

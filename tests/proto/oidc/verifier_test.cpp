@@ -1,4 +1,4 @@
-#include "proto/oidc/verifier.h"
+#include "proto/oidc/id_token_verifier.h"
 
 #include <gtest/gtest.h>
 

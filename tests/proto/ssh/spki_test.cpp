@@ -1,6 +1,6 @@
 // Keys in X.509's form, with OpenSSL as the maker.
 
-#include "proto/ssh/spki.h"
+#include "proto/ssh/der.h"
 
 #include <gtest/gtest.h>
 #include <openssl/evp.h>

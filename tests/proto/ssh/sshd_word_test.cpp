@@ -1,6 +1,6 @@
 // Paths for sshd_config, read back by sshd.
 
-#include "proto/ssh/sshd_word.h"
+#include "proto/ssh/key_text.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "proto/statement/approval.h"
+#include "proto/statement/request.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Batches, and what a CRL makes of them. tests/hostile has the batches that are refused.
 
-#include "proto/statement/batch.h"
+#include "proto/statement/revocation_list.h"
 
 #include <gmock/gmock.h>
 

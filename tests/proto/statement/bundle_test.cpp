@@ -1,6 +1,6 @@
 // Trust bundles, field by field, and who has signed them.
 
-#include "proto/statement/bundle.h"
+#include "proto/statement/trust_bundle.h"
 
 #include <array>
 #include <functional>
@@ -16,10 +16,10 @@
 #include "crypto/base/hex.h"
 #include "crypto/ed25519/signing_key.h"
 #include "proto/ssh/armour.h"
-#include "proto/ssh/spki.h"
+#include "proto/ssh/der.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/statement/access_payload.h"
 #include "proto/statement/canonical_json.h"
-#include "proto/statement/dsse.h"
 #include "tests/proto/statement/vectors.h"
 
 namespace quorate::statement {

@@ -4,7 +4,7 @@
 #include <rapidcheck/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "proto/statement/json_document.h"
+#include "proto/statement/json_reader.h"
 #include "tests/proto/statement/vectors.h"
 
 namespace quorate::statement {

@@ -1,4 +1,4 @@
-#include "proto/statement/describe.h"
+#include "proto/statement/statement.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

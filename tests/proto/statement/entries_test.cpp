@@ -1,6 +1,6 @@
 // What several lists say together.
 
-#include "proto/statement/entries.h"
+#include "proto/statement/revocation_entries.h"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 // Against a library that shares no line with it: both take the same texts, and see the same in
 // them.
 
-#include "proto/statement/json_document.h"
+#include "proto/statement/json_reader.h"
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
-#include "proto/statement/judgement.h"
+#include "proto/statement/evidence.h"
 
 #include <gtest/gtest.h>
 
 #include "proto/ssh/ssh_buffer.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "tests/proto/statement/people.h"
 
 namespace quorate::request {

@@ -5,10 +5,10 @@
 #include <gtest/gtest.h>
 
 #include "proto/statement/access_payload.h"
-#include "proto/statement/bundle.h"
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
+#include "proto/statement/trust_bundle.h"
 #include "tests/proto/statement/statements.h"
 
 namespace quorate::statement {

@@ -8,8 +8,7 @@
 #include <sodium.h>
 
 #include "proto/ssh/sshsig.h"
-#include "proto/statement/approval.h"
-#include "proto/statement/judgement.h"
+#include "proto/statement/evidence.h"
 #include "proto/statement/request.h"
 #include "tests/proto/statement/statements.h"
 

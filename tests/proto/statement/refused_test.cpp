@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 
 #include "proto/statement/statement.h"
-#include "proto/statement/to_be_signed.h"
 #include "tests/proto/statement/statements.h"
 
 namespace quorate::statement {

@@ -1,15 +1,15 @@
 // tests/vectors/release.json, to the byte.
 
 #include "proto/statement/release.h"
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 #include "proto/release/apt.h"
 #include "proto/release/git_tag.h"
-#include "proto/release/openpgp_armour.h"
-#include "proto/release/openpgp_keyring.h"
+#include "proto/release/openpgp.h"
+#include "proto/release/openpgp_certificate.h"
 #include "proto/release/rpm.h"
 #include "proto/release/sums.h"
 #include "proto/statement/root_id.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "tests/proto/statement/vectors.h"
 
 namespace quorate::statement {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "proto/encoding/writer.h"
+#include "proto/encoding/layout.h"
 #include "proto/statement/statement.h"
 #include "tests/proto/statement/people.h"
 #include "tests/support/saved_as.h"

@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-#include "proto/statement/judgement.h"
+#include "proto/statement/evidence.h"
 #include "tests/proto/statement/people.h"
 #include "tests/support/temporary_folder.h"
 

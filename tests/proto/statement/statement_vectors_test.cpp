@@ -6,10 +6,8 @@
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/access_payload.h"
 #include "proto/statement/build_krl.h"
-#include "proto/statement/dsse.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/statement.h"
-#include "proto/statement/to_be_signed.h"
 #include "tests/proto/statement/statements.h"
 
 namespace quorate::statement {

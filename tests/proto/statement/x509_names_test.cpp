@@ -5,12 +5,11 @@
 #include <fstream>
 
 #include "crypto/base/printable.h"
-#include "proto/statement/describe.h"
 #include "proto/statement/root_id.h"
+#include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/key.h"
-#include "proto/x509/read.h"
-#include "proto/x509/read_fields.h"
+#include "proto/x509/read_certificate_and_crl.h"
 #include "tests/support/known_answers.h"
 #include "tests/support/result.h"
 #include "tests/support/shell_test.h"

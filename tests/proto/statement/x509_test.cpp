@@ -2,11 +2,10 @@
 
 #include "proto/statement/x509.h"
 #include "crypto/base/printable.h"
-#include "proto/statement/describe.h"
 #include "proto/statement/root_id.h"
-#include "proto/statement/to_be_signed.h"
+#include "proto/statement/statement.h"
 #include "proto/x509/key.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 #include "tests/proto/statement/vectors.h"
 
 namespace quorate::statement {

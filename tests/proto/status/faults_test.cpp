@@ -1,4 +1,4 @@
-#include "proto/status/faults.h"
+#include "proto/status/overview.h"
 
 #include <gmock/gmock.h>
 

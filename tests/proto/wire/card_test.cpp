@@ -6,8 +6,7 @@
 
 #include "platform/text/settings.h"
 #include "proto/ssh/armour.h"
-#include "proto/wire/node_card.h"
-#include "proto/wire/person_card.h"
+#include "proto/wire/cards.h"
 #include "tests/support/result.h"
 #include "tests/support/saved_as.h"
 #include "tests/support/seeded_entropy.h"

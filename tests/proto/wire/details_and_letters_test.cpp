@@ -1,9 +1,9 @@
 #include <gtest/gtest.h>
 
+#include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
-#include "proto/wire/downgrade.h"
-#include "proto/wire/letters.h"
-#include "proto/wire/wire_details.h"
+#include "proto/wire/details.h"
+#include "proto/wire/pending_request.h"
 #include "tests/support/result.h"
 
 namespace quorate::wire {

@@ -1,6 +1,6 @@
 // Clients of earlier releases refuse fields and codes that they don't know.
 
-#include "proto/wire/downgrade.h"
+#include "proto/wire/convert.h"
 
 #include <gtest/gtest.h>
 

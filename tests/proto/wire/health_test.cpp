@@ -1,8 +1,8 @@
-#include "proto/wire/wire_health.h"
+#include "proto/wire/health.h"
 
 #include <gtest/gtest.h>
 
-#include "proto/wire/downgrade.h"
+#include "proto/wire/convert.h"
 
 namespace quorate::wire {
 namespace {

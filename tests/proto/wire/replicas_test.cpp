@@ -1,10 +1,9 @@
-#include "proto/wire/replicas.h"
+#include "proto/wire/health.h"
 
 #include <gmock/gmock.h>
 
-#include "proto/encoding/writer.h"
-#include "proto/wire/downgrade.h"
-#include "proto/wire/wire_health.h"
+#include "proto/encoding/layout.h"
+#include "proto/wire/convert.h"
 #include "tests/support/result.h"
 
 namespace quorate::wire {

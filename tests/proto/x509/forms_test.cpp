@@ -5,7 +5,7 @@
 #include "proto/ssh/der.h"
 #include "proto/x509/decoded.h"
 #include "proto/x509/key.h"
-#include "proto/x509/read.h"
+#include "proto/x509/read_certificate_and_crl.h"
 #include "proto/x509/subject.h"
 #include "tests/support/known_answers.h"
 #include "tests/support/result.h"

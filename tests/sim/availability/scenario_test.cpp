@@ -7,7 +7,6 @@
 #include <fstream>
 #include <sstream>
 
-#include "sim/availability/quorum.h"
 #include "sim/availability/scenario.h"
 #include "sim/availability/timeline.h"
 #include "tests/support/places.h"

@@ -8,7 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "client/home/file.h"
+#include "client/home/files.h"
 #include "sim/cli/run/shrink.h"
 #include "tests/support/places.h"
 

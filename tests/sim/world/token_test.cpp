@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "node/custody/blob.h"
+#include "node/custody/sealed_blob.h"
 #include "sim/world/token.h"
 
 namespace quorate::sim {

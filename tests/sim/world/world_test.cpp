@@ -5,7 +5,6 @@
 
 #include "sim/world/queue.h"
 #include "sim/world/stream.h"
-#include "sim/world/trace.h"
 
 namespace quorate::sim {
 namespace {

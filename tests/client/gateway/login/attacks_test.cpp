@@ -1,6 +1,6 @@
 // What somebody could try who sends people links, watches their URLs, or runs a site of his own.
 
-#include "platform/http/fields.h"
+#include "platform/http/message.h"
 #include "tests/client/gateway/login/login_fixture.h"
 
 namespace quorate::login {

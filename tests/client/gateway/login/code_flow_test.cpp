@@ -1,10 +1,10 @@
-#include "proto/oidc/code_flow.h"
+#include "proto/oidc/login_flows.h"
 
 #include <gtest/gtest.h>
 
-#include "client/gateway/login/session_key.h"
-#include "platform/http/fields.h"
-#include "proto/oidc/strict_json.h"
+#include "client/gateway/login/sessions.h"
+#include "platform/http/message.h"
+#include "proto/oidc/jws.h"
 #include "tests/support/seeded_entropy.h"
 
 namespace quorate::login {

@@ -2,7 +2,7 @@
 
 #include <sodium.h>
 
-#include "platform/http/fields.h"
+#include "platform/http/message.h"
 #include "proto/statement/canonical_json.h"
 
 namespace quorate::login {

@@ -2,7 +2,7 @@
 
 #include "client/gateway/login/login_handler.h"
 
-#include "client/gateway/login/session_key.h"
+#include "client/gateway/login/sessions.h"
 #include "crypto/base/base64url.h"
 #include "tests/client/gateway/login/login_fixture.h"
 

@@ -1,7 +1,7 @@
 // What `sshd -T` says, and who gets in without the gateway by that. sshd itself is asked in
 // tests/deploy/sshd_test.py.
 
-#include "client/gateway/server/doors.h"
+#include "client/gateway/server/sshd.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // What sshd is told, by whatever answers where the gateway should be.
 
-#include "client/gateway/server/principals.h"
+#include "client/gateway/server/sshd.h"
 
 #include <gtest/gtest.h>
 

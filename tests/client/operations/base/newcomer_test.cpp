@@ -1,4 +1,4 @@
-#include "client/operations/base/newcomer.h"
+#include "client/operations/base/error.h"
 
 #include <gtest/gtest.h>
 

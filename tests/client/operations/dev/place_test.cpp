@@ -1,4 +1,4 @@
-#include "client/operations/dev/place.h"
+#include "client/operations/dev/folder.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -7,8 +7,7 @@
 #include <set>
 
 #include "client/operations/dev/local_quorum.h"
-#include "client/operations/dev/node_file.h"
-#include "client/operations/dev/port.h"
+#include "client/operations/dev/process.h"
 #include "crypto/base/hex.h"
 #include "tests/support/seeded_entropy.h"
 

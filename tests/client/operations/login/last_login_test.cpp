@@ -1,4 +1,4 @@
-#include "client/operations/login/last_login.h"
+#include "client/operations/login/login.h"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "client/operations/trust/renew_bundle.h"
+#include "client/operations/trust/propose_bundle.h"
 #include "tests/client/operations/roots/four_nodes.h"
 
 namespace quorate::operations {

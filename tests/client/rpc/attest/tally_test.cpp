@@ -1,4 +1,4 @@
-#include "client/rpc/attest/tally.h"
+#include "client/rpc/attest/gather.h"
 
 #include <gtest/gtest.h>
 

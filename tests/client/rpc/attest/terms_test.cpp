@@ -1,4 +1,4 @@
-#include "client/rpc/attest/terms.h"
+#include "client/rpc/attest/discovery.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "node/custody/pkcs11/pulse.h"
+#include "node/custody/pkcs11/engine.h"
 
 #include <gtest/gtest.h>
 

@@ -12,9 +12,9 @@
 
 #include <gtest/gtest.h>
 
-#include "node/custody/blob.h"
 #include "node/custody/pkcs11/backend.h"
 #include "node/custody/pkcs11/init.h"
+#include "node/custody/sealed_blob.h"
 #include "tests/support/seeded_entropy.h"
 #include "tests/support/temporary_folder.h"
 

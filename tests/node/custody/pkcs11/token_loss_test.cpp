@@ -5,7 +5,7 @@
 
 #include <gmock/gmock.h>
 
-#include "node/custody/blob.h"
+#include "node/custody/sealed_blob.h"
 #include "tests/node/custody/pkcs11/token_fixture.h"
 
 namespace quorate::custody::pkcs11 {

@@ -1,4 +1,4 @@
-#include "node/custody/pkcs11/uri.h"
+#include "node/custody/pkcs11/config.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

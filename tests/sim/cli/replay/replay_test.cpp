@@ -10,7 +10,7 @@
 #include "client/rpc/answer.h"
 #include "client/signing/recording.h"
 #include "node/core/recording.h"
-#include "proto/encoding/recording_writer.h"
+#include "proto/encoding/recording.h"
 #include "proto/wire/decode.h"
 #include "sim/cli/replay/replay.h"
 #include "sim/world/setting.h"

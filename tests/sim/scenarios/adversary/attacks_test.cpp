@@ -11,7 +11,7 @@
 #include "proto/wire/decode.h"
 #include "sim/scenarios/adversary/mutator.h"
 #include "sim/scenarios/oracle/blame.h"
-#include "sim/scenarios/oracle/secrets.h"
+#include "sim/scenarios/oracle/secrecy.h"
 #include "sim/scenarios/oracle/theatre.h"
 #include "tests/sim/scenarios/adversary/quorum.h"
 #include "tests/support/planted.h"

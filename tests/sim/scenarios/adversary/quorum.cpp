@@ -2,10 +2,10 @@
 
 #include "proto/statement/request.h"
 #include "sim/scenarios/oracle/blame.h"
-#include "sim/scenarios/oracle/bounds.h"
+#include "sim/scenarios/oracle/limits.h"
 #include "sim/scenarios/oracle/theatre.h"
 #include "sim/world/disk.h"
-#include "sim/world/person.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim {
 namespace {

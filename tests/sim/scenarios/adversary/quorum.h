@@ -12,7 +12,7 @@
 #include "sim/scenarios/adversary/adversary.h"
 #include "sim/scenarios/adversary/liar.h"
 #include "sim/scenarios/adversary/rogue_client.h"
-#include "sim/scenarios/oracle/secrets.h"
+#include "sim/scenarios/oracle/secrecy.h"
 #include "sim/world/client_host.h"
 #include "sim/world/node_host.h"
 #include "sim/world/setting.h"

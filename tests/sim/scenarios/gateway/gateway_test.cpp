@@ -8,7 +8,6 @@
 #include <gtest/gtest.h>
 
 #include "crypto/base/plant.h"
-#include "sim/scenarios/gateway/callers.h"
 #include "sim/scenarios/gateway/tricks.h"
 #include "tests/support/planted.h"
 

@@ -8,7 +8,6 @@
 
 #include "crypto/base/plant.h"
 #include "crypto/ed25519/public_arithmetic.h"
-#include "sim/scenarios/oracle/ros.h"
 #include "tests/support/dealer.h"
 
 namespace quorate::sim {

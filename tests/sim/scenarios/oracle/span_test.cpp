@@ -1,4 +1,4 @@
-#include "sim/scenarios/oracle/span.h"
+#include "sim/scenarios/oracle/secrecy.h"
 
 #include <algorithm>
 #include <optional>

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "sim/world/person.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim::staff {
 namespace {

@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "node/store/store.h"
-#include "sim/world/person.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim::replicated {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <gtest/gtest.h>
 
-#include "client/audit/frontier.h"
+#include "client/audit/pull.h"
 #include "proto/ledger/checkpoint.h"
-#include "sim/world/person.h"
+#include "sim/world/setting.h"
 
 namespace quorate::sim::replicated {
 namespace {

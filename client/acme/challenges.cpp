@@ -1,0 +1,385 @@
+#include "client/acme/challenges.h"
+
+#include <algorithm>
+#include <array>
+
+#include "client/acme/core.h"
+#include "client/acme/engine.h"
+#include "platform/text/strings.h"
+
+namespace quorate::front_end {
+namespace {
+
+using Step = Looker::Step;
+
+constexpr std::uint64_t look_timeout_ms = 12'000;  // a node gives up after 10 s
+constexpr std::uint64_t last_sightings_wait_ms = 2'000;
+// After a look that found no proof. DNS takes longer to show a new record, and gets all of them.
+constexpr std::array<std::uint64_t, 5> pauses_after_miss_ms = {1'000, 2'000, 4'000, 8'000, 8'000};
+constexpr std::size_t pauses_without_dns = 2;
+constexpr std::uint64_t silent_patience_ms = 30'000;
+constexpr std::uint64_t pause_after_silence_ms = 1'000;
+// How often a queue is looked at that waits for a subscriber's minute to pass.
+constexpr std::uint64_t queue_poll_ms = 200;
+
+Looker* looker_at(Validation& validation, const NodeKey& node) {
+  const auto found = std::find_if(validation.lookers.begin(), validation.lookers.end(),
+                                  [&](const Looker& one) { return one.node == node; });
+  return found == validation.lookers.end() ? nullptr : &*found;
+}
+
+// How long until a node that said this is asked again; none: it is not.
+std::optional<std::uint64_t> pause_after(Looker& looker, std::uint32_t said, acme::Method method,
+                                         std::uint64_t now_ms) {
+  const auto is = [&](auto... codes) { return ((said == number(codes)) || ...); };
+  if (is(Code::proof_absent, Code::dns_failed, Code::connection_failed)) {
+    const bool is_dns = method == acme::Method::dns_01 || method == acme::Method::dns_persist_01;
+    if (looker.misses >= (is_dns ? pauses_after_miss_ms.size() : pauses_without_dns)) {
+      return std::nullopt;
+    }
+    return pauses_after_miss_ms[looker.misses++];
+  }
+  const bool may_come_back = said == 0 || is(Code::busy, Code::stopping);
+  const std::uint64_t until_ms = looker.first_asked_ms.value_or(now_ms) + silent_patience_ms;
+  if (!may_come_back || now_ms + pause_after_silence_ms > until_ms) return std::nullopt;
+  return pause_after_silence_ms;
+}
+
+Result<acme::Sighting> sighting_in(const layout::Signed& answer, const Validation& validation,
+                                   const NodeKey& node) {
+  QUORATE_TRY(const ed25519::Point key, ed25519::Point::parse(node));
+  QUORATE_TRY(acme::Sighting sighting,
+              acme::verify_sighting(answer, key, validation.order, validation.place));
+  if (sighting.seen.method != validation.method) return fail(Code::malformed, "another method");
+  return sighting;
+}
+
+// Under way or waiting for their turn: each takes memory.
+constexpr std::size_t most_validations = 50'000;
+constexpr std::size_t most_validations_of_subscriber = 2'000;
+constexpr std::uint64_t challenge_answer_ms = 2'000;
+
+}  // namespace
+
+// It first advances at the end of this batch, so the caller may still add a call that waits.
+std::uint64_t Engine::begin_validation(const StoredOrder& order, std::size_t place,
+                                       const Root& root) {
+  const AuthorizationRow& row = order.authorizations[place];
+  const std::uint64_t number = ++last_number_;
+  Validation validation{
+      row.order, row.place,      acme::method_of_number(row.method).value_or(acme::Method::http_01),
+      root.name, root.threshold, order.row.subscriber};
+  const std::vector<OrderWitness> witnesses = order.witnesses();
+  for (const Member& member : root.members) {
+    for (const OrderWitness& one : witnesses) {
+      if (one.witness.node != member.key) continue;
+      validation.lookers.push_back({member.key, member.name, one.views});
+      look_queues_[member.key].add(validation.subscriber, number);
+    }
+  }
+  ++validations_by_subscriber_[validation.subscriber];
+  validation_numbers_[{row.order, place}] = number;
+  validations_.emplace(number, std::move(validation));
+  timers_.set({Subject::validation, number}, now_.steady_ms);
+  return number;
+}
+
+void Engine::send_looks() {
+  bool has_waiting = false;
+  for (auto& entry : look_queues_) {
+    const NodeKey& node = entry.first;
+    const auto is_wanted = [&](std::uint64_t number) {
+      const auto found = validations_.find(number);
+      const Looker* looker = found == validations_.end() ? nullptr : looker_at(found->second, node);
+      return looker != nullptr && looker->step == Step::queued;
+    };
+    while (const std::optional<std::uint64_t> next = entry.second.take(now_.steady_ms, is_wanted)) {
+      Validation& validation = validations_.at(*next);
+      Looker& looker = *looker_at(validation, node);
+      looker.step = Step::asked;
+      if (!looker.first_asked_ms) looker.first_asked_ms = now_.steady_ms;
+      const AskId ask =
+          expect_answer({Subject::validation, *next, node, validation.subscriber}, look_timeout_ms);
+      // An order has up to 19 KiB, and so is read only now. One that is gone, the node refuses.
+      Bytes order = store_.order(validation.order).value_or(OrderRow()).order;
+      actions_.emplace_back(AskLook{ask, validation.root, node, std::move(order), validation.place,
+                                    static_cast<std::uint32_t>(validation.method),
+                                    look_timeout_ms});
+    }
+    has_waiting = has_waiting || entry.second.has_waiting();
+  }
+  if (has_waiting) timers_.set({Subject::looks, 0}, now_.steady_ms + queue_poll_ms);
+}
+
+void Engine::on_look(const Asker& asker, const std::variant<layout::Signed, NodeSaid>& answer) {
+  look_queues_[asker.node].finish(asker.subscriber);
+  const auto found = validations_.find(asker.number);
+  Looker* looker = found == validations_.end() ? nullptr : looker_at(found->second, asker.node);
+  if (looker == nullptr || looker->step != Step::asked) return;
+  const Validation& validation = found->second;
+  NodeSaid said{"", 0, "its sighting is wrong"};
+  if (const auto* refusal = std::get_if<NodeSaid>(&answer)) {
+    said = *refusal;
+  } else if (auto sighting =
+                 sighting_in(std::get<layout::Signed>(answer), validation, asker.node)) {
+    looker->step = Step::saw;
+    looker->sighting = *std::move(sighting);
+    return advance_validation(asker.number);
+  }
+  const std::optional<std::uint64_t> pause_ms =
+      pause_after(*looker, said.code, validation.method, now_.steady_ms);
+  looker->step = pause_ms ? Step::resting : Step::gave_up;
+  looker->again_ms = now_.steady_ms + pause_ms.value_or(0);
+  said.node = looker->name;
+  looker->said = std::move(said);
+  advance_validation(asker.number);
+}
+
+void Engine::advance_validation(std::uint64_t number) {
+  const auto found = validations_.find(number);
+  if (found == validations_.end()) return;
+  Validation& validation = found->second;
+  const std::uint64_t now_ms = now_.steady_ms;
+  std::vector<std::uint8_t> saw;
+  std::vector<std::uint8_t> can_see;
+  for (const Looker& looker : validation.lookers) {
+    if (looker.step == Step::saw) saw.push_back(looker.views);
+    if (looker.step != Step::gave_up) can_see.push_back(looker.views);
+  }
+  if (!suffice(can_see, validation.threshold)) return reject_name(number);
+  if (suffice(saw, validation.threshold)) {
+    if (!validation.closes_ms) validation.closes_ms = now_ms + last_sightings_wait_ms;
+    if (saw.size() == can_see.size() || now_ms >= *validation.closes_ms) return accept_name(number);
+  } else {
+    validation.closes_ms.reset();  // another name may have cost it a witness
+  }
+  if (now_ms >= validation.answer_ms) answer_waiting_call(validation);
+
+  std::set<std::uint64_t> times_ms;
+  if (validation.call) times_ms.insert(validation.answer_ms);
+  if (validation.closes_ms) times_ms.insert(*validation.closes_ms);
+  for (Looker& looker : validation.lookers) {
+    if (looker.step != Step::resting) continue;
+    if (now_ms < looker.again_ms) {
+      times_ms.insert(looker.again_ms);
+    } else {
+      looker.step = Step::queued;
+      look_queues_[looker.node].add(validation.subscriber, number);
+    }
+  }
+  timers_.cancel({Subject::validation, number});
+  if (!times_ms.empty()) timers_.set({Subject::validation, number}, *times_ms.begin());
+}
+
+void Engine::accept_name(std::uint64_t number) {
+  const Validation& validation = validations_.at(number);
+  Sightings sightings;
+  for (const Looker& looker : validation.lookers) {
+    if (looker.step == Step::saw) sightings.emplace(looker.node, looker.sighting);
+  }
+  store_.put(AuthorizationRow{validation.order, validation.place,
+                              static_cast<std::uint8_t>(validation.method), State::valid,
+                              now_.unix_s, "", encode_sightings(sightings)});
+  count_differing_views(validation);
+  // Who has not seen this name is no witness any more, also for the order's other names.
+  for (auto other = validation_numbers_.lower_bound({validation.order, 0});
+       other != validation_numbers_.end() && other->first.first == validation.order; ++other) {
+    if (other->second == number) continue;
+    for (Looker& looker : validations_.at(other->second).lookers) {
+      if (sightings.contains(looker.node) || looker.step == Step::gave_up) continue;
+      if (looker.step == Step::saw || !looker.said) {
+        looker.said = NodeSaid{looker.name, 0, "did not see another name of this order"};
+      }
+      looker.step = Step::gave_up;
+      timers_.set({Subject::validation, other->second}, now_.steady_ms);
+    }
+  }
+  end_validation(number);
+}
+
+void Engine::reject_name(std::uint64_t number) {
+  const Validation& validation = validations_.at(number);
+  std::vector<std::string> saw;
+  std::vector<NodeSaid> said;
+  for (const Looker& looker : validation.lookers) {
+    if (looker.step == Step::saw) {
+      saw.push_back(looker.name);
+    } else if (looker.said) {
+      said.push_back(*looker.said);
+    }
+  }
+  Problem problem = problem_of(said, Phase::before_finalize, saw, "saw it");
+  Json subproblem = document(problem);
+  store_.put(AuthorizationRow{validation.order, validation.place,
+                              static_cast<std::uint8_t>(validation.method), State::invalid, 0,
+                              subproblem.dump()});
+  count_differing_views(validation);
+  std::optional<StoredOrder> order = load_order(store_, validation.order);
+  if (order && order->row.state == State::pending) {
+    const x509::Name& name = order->order.terms.names[validation.place];
+    subproblem["identifier"] = identifier_of(name);
+    problem.detail = x509::text(name) + ": " + problem.detail;
+    problem.more["subproblems"] = Json::array({subproblem});
+    fail_order(*order, problem);
+  }
+  end_validation(number);
+}
+
+void Engine::count_differing_views(const Validation& validation) {
+  std::vector<std::string> saw;
+  for (const Looker& looker : validation.lookers) {
+    if (looker.step == Step::saw) saw.push_back(looker.name);
+  }
+  if (saw.empty()) return;
+  for (const Looker& looker : validation.lookers) {
+    if (looker.step == Step::saw || !looker.said) continue;
+    const std::uint32_t code = looker.said->code;
+    if (code != number(Code::caa_forbids) && code != number(Code::proof_absent)) continue;
+    Differences& differences =
+        differing_views_[{looker.name, std::string(acme::name(validation.method))}];
+    differences = {differences.count + 1, now_.unix_s};
+    const std::optional<StoredOrder> order = load_order(store_, validation.order);
+    if (!order) continue;
+    log(Log::Level::warning,
+        "views differ for " + x509::text(order->order.terms.names[validation.place]) +
+            ", in order " + acme::id_text(validation.order) + " of account " +
+            acme::thumb(order->row.account) + " from " + validation.subscriber + ": " +
+            joined(saw) + ": saw it; " + looker.name + ": " + looker.said->reason);
+  }
+}
+
+void Engine::answer_waiting_call(Validation& validation) {
+  const std::optional<CallId> call = std::exchange(validation.call, std::nullopt);
+  if (!call) return;
+  const std::optional<StoredOrder> order = load_order(store_, validation.order);
+  if (!order) return respond(*call, not_found("order"));
+  respond(*call, documents().challenge(*order, validation.place, validation.method));
+}
+
+void Engine::end_validation(std::uint64_t number) {
+  auto ended = validations_.extract(number);
+  Validation& validation = ended.mapped();
+  answer_waiting_call(validation);
+  timers_.cancel({Subject::validation, number});
+  validation_numbers_.erase({validation.order, validation.place});
+  if (--validations_by_subscriber_[validation.subscriber] == 0) {
+    validations_by_subscriber_.erase(validation.subscriber);
+  }
+}
+
+Reply Engine::serve_authorization(const Post& post, const PathParts& path) {
+  QUORATE_TRY(StoredOrder order, own_order(post, path[1]));
+  const std::size_t place = whole_number<std::size_t>(path[2]).value_or(x509::names_limit);
+  if (place >= order.authorizations.size() || path[2] != std::to_string(place)) {
+    return not_found("authorization");
+  }
+  if (path[0] == "chall") {
+    const std::optional<acme::Method> method = acme::method_named(path[3]);
+    if (!method || !order.offers(place, *method)) return not_found("challenge");
+    if (post.payload.is_null() || order.authorizations[place].state != State::pending) {
+      return documents().challenge(order, place, *method);
+    }
+    return answer_challenge(post, order, place, *method);
+  }
+  QUORATE_TRY(const std::string status, text_member(post.payload, "status"));
+  if (status == "deactivated") {
+    deactivate(order, place);
+  } else if (!status.empty()) {
+    return malformed("`status` can only be set to `deactivated`");
+  }
+  return documents().authorization(order, place);
+}
+
+Reply Engine::answer_challenge(const Post& post, StoredOrder& order, std::size_t place,
+                               acme::Method method) {
+  if (now_.unix_s >= order.row.ends_s) return malformed("the order has ended; make a new one");
+  QUORATE_TRY(const Root* root, root_of(order.order.terms));
+  const auto own = validations_by_subscriber_.find(order.row.subscriber);
+  if (own != validations_by_subscriber_.end() && own->second >= most_validations_of_subscriber) {
+    return rate_limited("too many challenges from " + order.row.subscriber + " are waiting", 60);
+  }
+  if (validations_.size() >= most_validations)
+    return unavailable("too many challenges are waiting");
+  AuthorizationRow& row = order.authorizations[place];
+  row.method = static_cast<std::uint8_t>(method);
+  row.state = State::processing;
+  store_.put(row);
+  Validation& validation = validations_.at(begin_validation(order, place, *root));
+  validation.call = post.call;
+  validation.answer_ms = now_.steady_ms + challenge_answer_ms;
+  return std::nullopt;
+}
+
+void Engine::deactivate(StoredOrder& order, std::size_t place) {
+  AuthorizationRow& row = order.authorizations[place];
+  if (row.state == State::invalid || row.state == State::deactivated) return;
+  row.state = State::deactivated;
+  store_.put(row);
+  if (order.row.state == State::pending) {
+    fail_order(order, unauthorized("the authorization for " +
+                                   x509::text(order.order.terms.names[place]) + " was deactivated")
+                          .value());
+  }
+  const auto running = validation_numbers_.find({order.row.id, place});
+  if (running != validation_numbers_.end()) end_validation(running->second);
+}
+
+void Engine::fail_order(StoredOrder& order, const Problem& problem) {
+  order.row.state = State::invalid;
+  order.row.problem = document(problem).dump();
+  order.row.jwk.clear();
+  order.row.jws.clear();
+  order.row.serial.clear();
+  store_.put(order.row);
+  ++order_counts_[{order.row.profile, order.order.terms.root, "failed"}];
+  log(problem.status == 503 ? Log::Level::warning : Log::Level::info,
+      "order " + acme::id_text(order.row.id) + " of account " + acme::thumb(order.row.account) +
+          " failed: " + problem.detail);
+}
+
+void LookQueue::Lane::age(std::uint64_t now_ms) {
+  while (!begun_ms.empty() && begun_ms.front() + 60'000 <= now_ms) begun_ms.pop_front();
+}
+
+void LookQueue::add(const std::string& subscriber, std::uint64_t look) {
+  Lane& lane = lanes_[subscriber];
+  if (lane.waiting.empty()) turns_.push_back(subscriber);
+  lane.waiting.push_back(look);
+}
+
+std::optional<std::uint64_t> LookQueue::take(std::uint64_t now_ms,
+                                             const std::function<bool(std::uint64_t)>& is_wanted) {
+  if (under_way_ >= looks_per_node) return std::nullopt;
+  std::optional<std::uint64_t> taken;
+  for (std::size_t left = turns_.size(); left > 0 && !taken; --left) {
+    std::string subscriber = std::move(turns_.front());
+    turns_.pop_front();
+    Lane& lane = lanes_[subscriber];
+    lane.age(now_ms);
+    while (!lane.waiting.empty() && !is_wanted(lane.waiting.front())) lane.waiting.pop_front();
+    if (!lane.waiting.empty() && lane.under_way < looks_per_subscriber &&
+        lane.begun_ms.size() < looks_per_minute) {
+      taken = lane.waiting.front();
+      lane.waiting.pop_front();
+      lane.begun_ms.push_back(now_ms);
+      ++lane.under_way;
+      ++under_way_;
+    }
+    if (!lane.waiting.empty()) turns_.push_back(std::move(subscriber));
+  }
+  return taken;
+}
+
+void LookQueue::finish(const std::string& subscriber) {
+  --lanes_[subscriber].under_way;
+  --under_way_;
+}
+
+void LookQueue::forget_idle(std::uint64_t now_ms) {
+  for (auto& [subscriber, lane] : lanes_) lane.age(now_ms);
+  std::erase_if(lanes_, [](const auto& one) {
+    return one.second.waiting.empty() && one.second.begun_ms.empty() && one.second.under_way == 0;
+  });
+}
+
+}  // namespace quorate::front_end

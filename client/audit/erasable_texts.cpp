@@ -1,0 +1,204 @@
+#include "client/audit/erasable_texts.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "crypto/base/printable.h"
+#include "platform/containers/external_sort.h"
+#include "proto/encoding/layout.h"
+#include "proto/statement/statement.h"
+
+namespace quorate::audit {
+namespace {
+
+// Nothing is veiled without a salt: records have such a text's own hash. A profile is JSON.
+Hash hash_of(const record::Salt& salt, ByteView text) {
+  if (salt != record::Salt{}) return record::veil(salt, text);
+  const bool is_json = !text.empty() && text.front() == '{';
+  return is_json ? record::profile_hash(text) : statement::request_id(text);
+}
+
+struct TextHead {
+  record::Salt salt;
+  std::size_t size;
+};
+
+Result<TextHead> head_of(ByteView entry) {
+  layout::Reader in(entry);
+  QUORATE_TRY(const record::Salt salt, in.array<sizeof(record::Salt)>("a text's salt"));
+  QUORATE_TRY(const std::uint32_t size, in.u32("a text's length"));
+  return TextHead{salt, size};
+}
+
+// Calls `take` with the hash and the bytes of each text that is there in whole. Returns where the
+// last of them ends.
+template <typename Take>
+std::size_t hash_whole_texts(ByteView stretch, const Take& take) {
+  ByteView rest = stretch;
+  while (const auto one = record::PackedTexts::take_first(rest))
+    take(hash_of(one->salt, one->text), one->text);
+  return stretch.size() - rest.size();
+}
+
+}  // namespace
+
+Result<Texts> Texts::open_in_order(const Replica& replica, std::uint64_t offset) {
+  Texts texts;
+  texts.size_ = replica.texts_size();
+  if (texts.size_ <= offset) return texts;
+  texts.begin_ = texts.window_.end = offset;
+  texts.unindexed_ = &replica;
+  QUORATE_TRY(texts.file_, home::FileReader::open(replica.texts_file(), 0));
+  return texts;
+}
+
+Result<Texts> Texts::open(const Replica& replica, const spill::Room& room) {
+  QUORATE_TRY(Texts texts, open_in_order(replica, 0));
+  if (texts.unindexed_ != nullptr) QUORATE_CHECK(texts.make_index(room));
+  return texts;
+}
+
+Status Texts::make_index(const spill::Room& room) const {
+  spill::Sorter rows(room);
+  const auto add_row = [&](const StoredText& one) {
+    ByteArray<row_size> row;
+    const Hash hash = hash_of(one.salt, one.text);
+    std::copy_n(hash.begin(), sizeof(Key), row.begin());
+    for (std::size_t i = 0; i < sizeof(one.offset); ++i)
+      row[row_size - 1 - i] = static_cast<std::uint8_t>(one.offset >> (8 * i));
+    rows.add(row);
+  };
+  QUORATE_CHECK(std::exchange(unindexed_, nullptr)->read_texts(add_row, begin_));
+  index_ = spill::ScratchFile(room.quarter().quarter());
+  std::optional<Key> last;
+  return rows.each([&](ByteView row) -> Status {
+    Key key;
+    std::ranges::copy(row.first(key.size()), key.begin());
+    if (std::exchange(last, key) == key) return Done{};  // a profile comes with every page
+    if (index_.size() % (rows_per_page * row_size) == 0) first_keys_.push_back(key);
+    return index_.append(row);
+  });
+}
+
+bool Texts::is_damaged(const Replica& replica) {
+  return !replica.read_texts([](const StoredText&) {});
+}
+
+bool Texts::add_stored(ByteView stretch) {
+  const auto keep = [&](const Hash& hash, ByteView text) {
+    added_.try_emplace(hash, text.begin(), text.end());
+  };
+  return hash_whole_texts(stretch, keep) == stretch.size();
+}
+
+void Texts::add(const std::vector<Text>& texts) {
+  for (const Text& text : texts) added_.insert_or_assign(hash_of(text.salt, text.text), text.text);
+}
+
+Result<std::optional<std::uint64_t>> Texts::offset_of(const Hash& veil) const {
+  Key key;
+  std::copy_n(veil.begin(), sizeof(Key), key.begin());
+  const auto behind = std::ranges::upper_bound(first_keys_, key);
+  if (behind == first_keys_.begin()) return std::optional<std::uint64_t>();
+  ByteArray<rows_per_page * row_size> buffer;
+  const std::uint64_t begin =
+      static_cast<std::uint64_t>(behind - first_keys_.begin() - 1) * buffer.size();
+  const std::span<std::uint8_t> page =
+      std::span(buffer).first(std::min<std::uint64_t>(buffer.size(), index_.size() - begin));
+  QUORATE_CHECK(index_.read(begin, page));
+  for (std::size_t at = 0; at < page.size(); at += row_size) {
+    if (page[at + sizeof(Key) - 1] != key.back()) continue;  // those of a page begin alike
+    if (!std::ranges::equal(page.subspan(at, sizeof(Key)), key)) continue;
+    layout::Reader in(page.subspan(at + sizeof(Key)));
+    QUORATE_TRY(const std::uint64_t offset, in.u64("an offset"));
+    return std::optional(offset);
+  }
+  return std::optional<std::uint64_t>();
+}
+
+Status Texts::move_window(std::uint64_t offset) const {
+  constexpr std::uint64_t window_size = std::uint64_t{128} * 1024;
+  window_.places.clear();
+  QUORATE_TRY(const Bytes entry, file_->read_at(offset, StoredText::head_size));
+  QUORATE_TRY(const TextHead first, head_of(entry));
+  const std::uint64_t size = window_size + std::min(first.size, StoredText::text_limit);
+  QUORATE_TRY(window_.bytes, file_->read_at(offset, std::min(size, size_ - offset)));
+  window_.begin = offset;
+  const auto note = [&](const Hash& hash, ByteView text) {
+    const auto begin = static_cast<std::size_t>(text.data() - window_.bytes.data());
+    window_.places.push_back({hash, begin, text.size()});
+  };
+  window_.end = offset + hash_whole_texts(window_.bytes, note);
+  std::ranges::sort(window_.places, {}, &Window::Place::hash);
+  return Done{};
+}
+
+std::optional<Texts::Found> Texts::in_window(const Hash& veil) const {
+  const auto place = std::ranges::lower_bound(window_.places, veil, {}, &Window::Place::hash);
+  if (place == window_.places.end() || place->hash != veil) return std::nullopt;
+  const ByteView text = ByteView(window_.bytes).subspan(place->offset, place->size);
+  return Found{{text.begin(), text.end()}, window_.begin + place->offset - StoredText::head_size};
+}
+
+Result<std::optional<Texts::Found>> Texts::read(const Hash& veil) const {
+  if (std::optional<Found> near = in_window(veil)) return near;
+  if (unindexed_ != nullptr) {
+    if (window_.end < size_) QUORATE_CHECK(move_window(window_.end));
+    if (std::optional<Found> next = in_window(veil)) return next;
+    QUORATE_CHECK(make_index(unindexed_->room()));
+  }
+  QUORATE_TRY(const std::optional<std::uint64_t> offset, offset_of(veil));
+  if (!offset) return std::optional<Found>();
+  if (*offset >= window_.end) {
+    QUORATE_CHECK(move_window(*offset));
+    if (std::optional<Found> ahead = in_window(veil)) return ahead;
+  }
+  QUORATE_TRY(const Bytes entry, file_->read_at(*offset, StoredText::head_size));
+  QUORATE_TRY(const TextHead head, head_of(entry));
+  const std::uint64_t begin = *offset + StoredText::head_size;
+  if (head.size > size_ - begin) return fail(Code::io, "a ledger's texts changed while being read");
+  QUORATE_TRY(Bytes text, file_->read_at(begin, head.size));
+  if (hash_of(head.salt, text) != veil) return std::optional<Found>();
+  return std::optional(Found{std::move(text), *offset});
+}
+
+const Bytes* Texts::find(const Hash& veil) const {
+  if (const auto found = added_.find(veil); found != added_.end()) return &found->second;
+  if (const auto found = read_.find(veil); found != read_.end()) return &found->second.text;
+  if (!file_) return nullptr;
+  Result<std::optional<Found>> found = read(veil);
+  if (!found) failure_ = found.error();
+  if (!found || !*found) return nullptr;
+  return &read_.emplace(veil, **std::move(found)).first->second.text;
+}
+
+std::vector<Texts::Stretch> Texts::stretches_found() const {
+  std::vector<Stretch> all;
+  all.reserve(read_.size());
+  for (const auto& [veil, found] : read_)
+    all.push_back({found.offset, StoredText::head_size + found.text.size()});
+  std::ranges::sort(all, {}, &Stretch::offset);
+  std::vector<Stretch> joined;
+  for (const Stretch& one : all) {
+    if (joined.empty() || joined.back().offset + joined.back().size != one.offset)
+      joined.push_back({one.offset, 0});
+    joined.back().size += one.size;
+  }
+  return joined;
+}
+
+Status Texts::release() {
+  read_.clear();
+  if (!failure_) return Done{};
+  return Unexpected(*std::exchange(failure_, std::nullopt));
+}
+
+std::string name_behind(const Texts& texts, const Hash& veil) {
+  const Bytes* const text = texts.find(veil);
+  if (text == nullptr) return "erased";
+  std::string out(text->begin(), text->end());
+  for (char& c : out) c = is_printable(c) ? c : '?';
+  return out;
+}
+
+}  // namespace quorate::audit

@@ -1,0 +1,471 @@
+#include "client/cli/agent_server.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sodium/utils.h>
+#include <sys/file.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <sys/types.h>
+#include <sys/un.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <chrono>
+#include <csignal>
+#include <optional>
+#include <sstream>
+#include <string>
+
+#include "client/agent/protocol.h"
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
+#include "platform/net/unix_socket.h"
+#include "platform/os/open_file.h"
+#include "proto/ssh/ssh_buffer.h"
+
+namespace quorate::agent {
+
+// The process at the other end of a Unix socket.
+
+// Nothing where it is another user's and not root's, or this very process.
+std::optional<pid_t> admitted_peer(const OpenFile& socket);
+
+// Empty where /proc does not say.
+std::string program_of(pid_t process);
+
+// On its controlling terminal, where it has one of this user's that is not our standard error.
+void write_to_terminal(pid_t process, const std::string& text);
+
+// Messages with a u32 length in front, on a socket that is never waited for. It holds one message
+// in each direction, and wipes them: `ssh-add` sends private keys through.
+
+void wipe(Bytes& bytes);
+
+class Stream {
+ public:
+  explicit Stream(OpenFile socket) : socket_(std::move(socket)) {}
+  Stream(const Stream&) = delete;
+  Stream& operator=(const Stream&) = delete;
+  ~Stream();
+
+  int number() const { return socket_.number(); }
+  // It closes itself at its end, at an error, and at a length of 0 or above message_limit.
+  bool is_open() const { return number() >= 0; }
+  bool is_sending() const { return !out_.empty(); }
+
+  void send(ByteView message);
+  void flush();
+  // The next message, once it is whole and all was sent.
+  std::optional<Bytes> receive();
+
+ private:
+  bool fill(std::span<std::uint8_t> buffer);
+
+  OpenFile socket_;
+  ByteArray<4> length_{};
+  Bytes in_;  // empty while the length is read
+  std::size_t filled_ = 0;
+  Bytes out_;
+  std::size_t sent_ = 0;
+};
+
+// A job in a forked process: whatever it waits for, a name server, a node or a person, the agent
+// does not, and can end it with all that it started. The caller has one thread.
+
+class Process {
+ public:
+  explicit Process(const std::function<JobEnd()>& work);
+  Process(const Process&) = delete;
+  Process& operator=(const Process&) = delete;
+  ~Process();
+
+  // Readable when end() has news; below 0 where the process did not start.
+  int number() const { return stream_.number(); }
+  std::optional<JobEnd> end();
+
+ private:
+  OpenFile start(const std::function<JobEnd()>& work);
+
+  pid_t child_ = -1;
+  Stream stream_;
+  bool has_ended_ = false;
+};
+
+// The agent's Unix sockets. None of them blocks.
+
+struct Listening {
+  OpenFile lock;  // on PATH.lock: of two that find a dead agent's socket, one replaces it
+  OpenFile socket;
+};
+
+// For this user alone. `configuration` where an agent runs there; else as listener::listen().
+[[nodiscard]] Result<Listening> listen_at(const std::filesystem::path& path);
+
+// No file where nobody listens.
+OpenFile connect_to(const std::filesystem::path& path);
+
+namespace {
+
+constexpr std::string_view speaker = "quorate agent: ";
+
+Time time_now() {
+  using namespace std::chrono;
+  return {static_cast<std::uint64_t>(steady_clock::now().time_since_epoch() / milliseconds(1)),
+          static_cast<std::uint64_t>(system_clock::now().time_since_epoch() / seconds(1))};
+}
+
+struct Caller {
+  enum class Turn { client, upstream, agent };
+
+  Caller(pid_t its_process, OpenFile socket, const std::filesystem::path& behind)
+      : process(its_process), client(std::move(socket)), upstream(connect_to(behind)) {}
+
+  pid_t process;
+  Stream client;
+  Stream upstream;  // never opened again: a new connection would have lost its bindings
+  Turn turn = Turn::client;
+};
+
+pollfd watch(const Stream& stream) {
+  return {stream.number(), static_cast<short>(stream.is_sending() ? POLLOUT : POLLIN), 0};
+}
+
+class Server {
+ public:
+  Server(Agent& agent, const ServerOptions& surroundings, const Listening& listening)
+      : agent_(agent), surroundings_(surroundings), listening_(listening) {}
+
+  // Waits for something to happen, and deals with it. False once `stop` is readable.
+  bool step(const OpenFile& stop) {
+    const Time now = time_now();
+    perform(agent_.tick(now));
+    const std::optional<std::uint64_t> next = agent_.next_tick_ms(now);
+    int timeout_ms = next ? static_cast<int>(*next - std::min(*next, now.monotonic_ms)) : -1;
+
+    const bool has_room = callers_.size() < room_;
+    std::vector<pollfd> watched = {{stop.number(), POLLIN, 0},
+                                   {has_room ? listening_.socket.number() : -1, POLLIN, 0}};
+    std::map<ConnectionId, std::size_t> places;
+    for (const auto& [id, caller] : callers_) {
+      places[id] = watched.size();
+      watched.push_back(watch(caller.client));
+      if (caller.turn != Caller::Turn::client) watched.back().events = 0;  // only its hanging up
+      if (caller.turn == Caller::Turn::upstream) watched.push_back(watch(caller.upstream));
+      if (!caller.client.is_open() || watched.back().fd < 0) timeout_ms = 0;
+    }
+    std::vector<JobId> running;
+    for (const auto& [id, job] : jobs_) {
+      running.push_back(id);
+      watched.push_back({job.number(), POLLIN, 0});
+      if (job.number() < 0) timeout_ms = 0;
+    }
+    ::poll(watched.data(), watched.size(), timeout_ms);
+
+    for (const JobId id : running) attend_job(id);
+    for (const auto& [id, place] : places) attend_caller(id, watched[place]);
+    if (watched[1].revents != 0) accept();
+    return watched[0].revents == 0;
+  }
+
+ private:
+  void accept() {
+    OpenFile socket(
+        ::accept4(listening_.socket.number(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+    const bool lacks_files = socket.number() < 0 && errno == EMFILE && !callers_.empty();
+    room_ = lacks_files ? callers_.size() : connections_limit;
+    const std::optional<pid_t> peer = admitted_peer(socket);
+    if (!peer) return;
+    // Or one host that the agent is forwarded to could take all. 0 is every process of another namespace.
+    constexpr std::ptrdiff_t most_of_one_process = 100;
+    const auto is_its = [&](const auto& one) { return one.second.process == *peer; };
+    if (*peer != 0 && std::ranges::count_if(callers_, is_its) >= most_of_one_process) return;
+    callers_.try_emplace(++last_id_, *peer, std::move(socket), surroundings_.upstream);
+    agent_.set_hosts(surroundings_.hosts());
+    agent_.opened(last_id_, program_of(*peer));
+  }
+
+  void attend_caller(ConnectionId id, const pollfd& client) {
+    Caller& caller = callers_.at(id);
+    if (!caller.client.is_open() || (client.revents & (POLLHUP | POLLERR)) != 0) {
+      callers_.erase(id);
+      perform(agent_.closed(id));
+    } else if (caller.turn == Caller::Turn::upstream) {
+      const std::optional<Bytes> answer = caller.upstream.receive();
+      if (!answer && caller.upstream.is_open()) return;
+      caller.turn = Caller::Turn::agent;
+      perform(agent_.answered(id, answer, time_now()));
+    } else if (caller.turn == Caller::Turn::client && client.revents != 0) {
+      std::optional<Bytes> message = caller.client.receive();
+      if (!message) return;
+      caller.turn = Caller::Turn::agent;
+      perform(agent_.received(id, *message, time_now()));
+      wipe(*message);
+    }
+  }
+
+  void attend_job(JobId id) {
+    const std::optional<JobEnd> end = jobs_.at(id).end();
+    if (!end) return;
+    jobs_.erase(id);
+    perform(agent_.ended(id, *end, time_now()));
+  }
+
+  void perform(Actions actions) {
+    for (Action& action : actions) std::visit([this](auto& one) { this->act(one); }, action);
+  }
+  void act(const Reply& reply) {
+    Caller& caller = callers_.at(reply.connection);
+    caller.turn = Caller::Turn::client;
+    caller.client.send(reply.message);
+  }
+  void act(PassOn& pass) {
+    Caller& caller = callers_.at(pass.connection);
+    caller.turn = Caller::Turn::upstream;
+    caller.upstream.send(pass.message);
+    wipe(pass.message);
+  }
+  void act(const Start& start) {
+    jobs_.try_emplace(start.id, [&] { return surroundings_.work(start.job); });
+  }
+  void act(const Cancel& cancel) { jobs_.erase(cancel.id); }
+  void act(const Log& log) { surroundings_.log(std::string(speaker) + log.words); }
+  void act(const Tell& tell) {
+    write_to_terminal(callers_.at(tell.connection).process,
+                      std::string(speaker) + tell.words + "\r\n");
+  }
+
+  Agent& agent_;
+  const ServerOptions& surroundings_;
+  const Listening& listening_;
+  std::size_t room_ = connections_limit;
+  ConnectionId last_id_ = 0;
+  std::map<ConnectionId, Caller> callers_;
+  std::map<JobId, Process> jobs_;
+};
+
+std::string proc_line(pid_t process, const char* file) {
+  const std::string path = "/proc/" + std::to_string(process) + "/" + file;
+  const std::string text = read_path(path, 4096, Pipes::refused).value_or("");
+  return text.substr(0, text.find('\n'));
+}
+
+// proc(5): pid (comm) state ppid pgrp session tty_nr. 0 for none.
+dev_t terminal_of(pid_t process) {
+  const std::string line = proc_line(process, "stat");
+  std::istringstream fields(line.substr(line.rfind(')') + 1));
+  std::string skipped;
+  dev_t terminal = 0;
+  fields >> skipped >> skipped >> skipped >> skipped >> terminal;
+  return terminal;
+}
+
+void end_group(int /*signal*/) { ::kill(0, SIGKILL); }
+
+// In a session of its own: a passphrase is then asked by SSH_ASKPASS, and not on a terminal that
+// the agent shares with a shell. Nothing of it outlives an agent that is killed.
+bool detach_from(pid_t agent) {
+  sigset_t none;
+  ::sigemptyset(&none);
+  return ::setsid() >= 0 && std::signal(SIGTERM, end_group) != SIG_ERR &&
+         ::pthread_sigmask(SIG_SETMASK, &none, nullptr) == 0 &&
+         ::prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && ::getppid() == agent;
+}
+
+// noexcept: nothing may unwind into the copy of the agent, whose destructors remove its socket.
+[[noreturn]] void run_child(const std::function<JobEnd()>& work, const OpenFile& socket,
+                            pid_t agent) noexcept {
+  constexpr int kept = 3;
+  if (!detach_from(agent) || ::dup2(socket.number(), kept) < 0) ::_exit(1);
+  ::fcntl(kept, F_SETFD, FD_CLOEXEC);
+  ::closefrom(kept + 1);
+  ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+  const JobEnd end = work();
+  ssh::Writer out;
+  out.u8(static_cast<std::uint8_t>(end.ending)).text(end.words);
+  Stream(OpenFile(kept)).send(out.string(end.bytes).string(end.signature).bytes());
+  ::_exit(0);
+}
+
+Result<JobEnd> read_end(ByteView message) {
+  ssh::Reader in(message);
+  QUORATE_TRY(const std::uint8_t ending, in.u8("the ending"));
+  QUORATE_TRY(const ByteView words, in.string(ssh::no_limit, "the words"));
+  QUORATE_TRY(const ByteView bytes, in.string(ssh::no_limit, "the bytes"));
+  QUORATE_TRY(const ByteView signature, in.string(ssh::no_limit, "the signature"));
+  return JobEnd{static_cast<Ending>(ending), std::string(text_of(words)),
+                Bytes(bytes.begin(), bytes.end()), Bytes(signature.begin(), signature.end())};
+}
+
+}  // namespace
+
+Status serve(Agent& agent, const ServerOptions& surroundings) {
+  ::prctl(PR_SET_DUMPABLE, 0);  // no core file, and no debugger of the user's reads a key
+  sigset_t ending;
+  ::sigemptyset(&ending);
+  for (const int signal : {SIGTERM, SIGINT, SIGHUP}) {
+    struct sigaction inherited {};
+    ::sigaction(signal, nullptr, &inherited);
+    if (inherited.sa_handler != SIG_IGN) ::sigaddset(&ending, signal);  // nohup
+  }
+  const OpenFile stop(::signalfd(-1, &ending, SFD_CLOEXEC));
+  if (stop.number() < 0 || ::pthread_sigmask(SIG_BLOCK, &ending, nullptr) != 0) {
+    return fail(Code::io, "cannot wait for signals");
+  }
+  QUORATE_TRY(const Listening listening, listen_at(surroundings.socket));
+  surroundings.listening();
+  Server server(agent, surroundings, listening);
+  while (server.step(stop)) {
+  }
+  ::unlink(surroundings.socket.c_str());
+  return Done{};
+}
+
+std::optional<pid_t> admitted_peer(const OpenFile& socket) {
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  if (::getsockopt(socket.number(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0 ||
+      (peer.uid != ::geteuid() && peer.uid != 0) || peer.pid == ::getpid()) {
+    return std::nullopt;
+  }
+  return peer.pid;
+}
+
+std::string program_of(pid_t process) { return proc_line(process, "comm"); }
+
+void write_to_terminal(pid_t process, const std::string& text) {
+  const dev_t device = terminal_of(process);
+  struct stat found {};
+  if (device == 0 || (::fstat(STDERR_FILENO, &found) == 0 && found.st_rdev == device)) return;
+  for (const char* stem : {"/dev/pts/", "/dev/tty"}) {
+    const std::string path = stem + std::to_string(minor(device));
+    if (::stat(path.c_str(), &found) != 0 || found.st_rdev != device) continue;
+    if (found.st_uid != ::geteuid()) return;
+    const OpenFile terminal(::open(path.c_str(), O_WRONLY | O_NOCTTY | O_NONBLOCK | O_CLOEXEC));
+    if (::write(terminal.number(), text.data(), text.size()) >= 0) return;
+  }
+}
+
+Process::Process(const std::function<JobEnd()>& work) : stream_(start(work)) {}
+
+OpenFile Process::start(const std::function<JobEnd()>& work) {
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return OpenFile();
+  OpenFile ours(ends[0]);
+  const OpenFile theirs(ends[1]);
+  const pid_t agent = ::getpid();
+  child_ = ::fork();
+  if (child_ == 0) run_child(work, theirs, agent);
+  return ours;
+}
+
+Process::~Process() {
+  if (child_ < 0) return;
+  ::kill(child_, SIGKILL);
+  // What a finished job leaves stays: a token's command may have opened the user's browser.
+  if (!has_ended_) ::kill(-child_, SIGKILL);
+  ::waitpid(child_, nullptr, 0);
+}
+
+std::optional<JobEnd> Process::end() {
+  const std::optional<Bytes> message = stream_.receive();
+  if (!message && stream_.is_open()) return std::nullopt;
+  has_ended_ = message.has_value();
+  return read_end(message.value_or(Bytes()))
+      .value_or(JobEnd{Ending::refused, "the process that asks the quorum died, or did not start"});
+}
+
+Result<Listening> listen_at(const std::filesystem::path& path) {
+  const auto failed = [&] {
+    const std::string why = std::generic_category().message(errno);
+    return fail(Code::configuration, "cannot listen on " + path.string() + ": " + why);
+  };
+  const std::string lock_path = path.string() + ".lock";
+  OpenFile lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
+  if (lock.number() < 0) return failed();
+  if (::flock(lock.number(), LOCK_EX | LOCK_NB) != 0) {
+    return fail(Code::configuration, "an agent runs at " + path.string() + " already");
+  }
+  QUORATE_TRY(OpenFile socket, listener::listen_at(path, 0600));
+  if (::fcntl(socket.number(), F_SETFL, O_NONBLOCK) != 0) return failed();
+  return Listening{std::move(lock), std::move(socket)};
+}
+
+OpenFile connect_to(const std::filesystem::path& path) {
+  if (path.empty() || path.native().size() >= sizeof(sockaddr_un::sun_path)) return OpenFile();
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  path.native().copy(address.sun_path, sizeof address.sun_path);
+  OpenFile socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (::connect(socket.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) !=
+      0) {
+    socket.close_now();
+  }
+  return socket;
+}
+
+void wipe(Bytes& bytes) {
+  if (!bytes.empty()) sodium_memzero(bytes.data(), bytes.size());
+  bytes.clear();
+}
+
+Stream::~Stream() {
+  wipe(in_);
+  wipe(out_);
+}
+
+void Stream::send(ByteView message) {
+  ssh::Writer frame;
+  frame.string(message);
+  wipe(out_);
+  out_ = std::move(frame).bytes();
+  sent_ = 0;
+  flush();
+}
+
+void Stream::flush() {
+  while (is_open() && sent_ < out_.size()) {
+    const ssize_t sent = ::send(number(), &out_[sent_], out_.size() - sent_, MSG_NOSIGNAL);
+    if (sent < 0 && errno == EAGAIN) return;
+    if (sent < 0) return socket_.close_now();
+    sent_ += static_cast<std::size_t>(sent);
+  }
+  wipe(out_);
+}
+
+bool Stream::fill(std::span<std::uint8_t> buffer) {
+  while (filled_ < buffer.size()) {
+    const ssize_t got = ::recv(number(), &buffer[filled_], buffer.size() - filled_, MSG_DONTWAIT);
+    if (got <= 0) {
+      if (got == 0 || errno != EAGAIN) socket_.close_now();
+      return false;
+    }
+    filled_ += static_cast<std::size_t>(got);
+  }
+  filled_ = 0;
+  return true;
+}
+
+std::optional<Bytes> Stream::receive() {
+  flush();
+  if (!is_open() || is_sending()) return std::nullopt;
+  if (in_.empty()) {
+    if (!fill(length_)) return std::nullopt;
+    const std::uint32_t length = ssh::Reader(length_).u32("the length").value_or(0);
+    if (length == 0 || length > message_limit) {
+      socket_.close_now();
+      return std::nullopt;
+    }
+    in_.resize(length);
+  }
+  if (!fill(in_)) return std::nullopt;
+  return std::exchange(in_, {});
+}
+
+}  // namespace quorate::agent

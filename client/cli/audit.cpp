@@ -1,0 +1,270 @@
+#include "client/cli/audit.h"
+
+#include <unistd.h>
+#include <algorithm>
+#include <cstdlib>
+
+#include "client/cli/blame.h"
+#include "client/cli/format_audit.h"
+#include "client/cli/long_result.h"
+#include "client/home/defaults.h"
+#include "client/operations/audit/find_records.h"
+#include "client/operations/audit/verify_ledgers.h"
+#include "client/operations/signing/pending_request.h"
+#include "crypto/base/hex.h"
+#include "platform/containers/external_sort.h"
+#include "platform/text/json_depth.h"
+#include "proto/statement/release.h"
+#include "proto/statement/statement.h"
+
+namespace quorate::cli {
+namespace {
+
+// Findings and refusals count before nodes that can't be reached.
+Exit exit_of_pull(const PullReport& report) {
+  if (!report.findings.empty()) return Exit::refused;
+  Exit exit = Exit::done;
+  for (const PulledNode& node : report.nodes) {
+    if (!node.problem) continue;
+    const bool is_away = node.is_locked || node.problem->code == name(Code::unreachable) ||
+                         node.problem->code == name(Code::timed_out);
+    if (!is_away) return Exit::refused;
+    // A retired node need not answer, but nobody has asked it where its copy is locked.
+    if (!node.is_retired || node.is_locked) exit = Exit::too_few;
+  }
+  return exit;
+}
+
+CommandResult<Exit> pull(const Common& common, const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const PullReport report, pull_ledgers(client));
+  console.result(formatted(report), json_of(report));
+  return exit_of_pull(report);
+}
+
+CommandResult<Exit> run_verify(const Common& common, const Console& console) {
+  QUORATE_TRY(const Client client, Client::open(common, console));
+  QUORATE_TRY(const Verification verification, verify_ledgers(client));
+  QUORATE_CHECK(write_verification(verification, console));
+  if (!verification.findings.empty()) return Exit::refused;
+  if (verification.missing.empty()) return Exit::done;
+  console.explain(command_error({Code::too_few_nodes, "not every node's ledger was verified"},
+                                "`quorate audit pull` fetches the others; --nodes names those "
+                                "that are meant")
+                      .value());
+  return Exit::too_few;
+}
+
+struct ExplainArguments {
+  ExplainParams params;
+  bool is_undo = false;
+};
+
+CommandResult<Exit> run_explain(const ExplainArguments& arguments, const Common& common,
+                                const Console& console) {
+  ExplainParams params = arguments.params;
+  if (arguments.is_undo == !params.reason.empty()) {
+    return usage("give either --reason TEXT or --undo",
+                 "`quorate audit verify` shows the findings and their ids");
+  }
+  QUORATE_TRY(const Client client, Client::open(common, console));
+  if (arguments.is_undo) {
+    QUORATE_TRY(const std::vector<std::string> ids, undo_explanations(client, params.ids));
+    std::string words;
+    for (const std::string& id : ids) words += id + " is not explained any more\n";
+    console.result(words, {{"undone", ids}});
+    return Exit::done;
+  }
+  if (params.who.empty()) {
+    QUORATE_TRY(const home::Defaults defaults, home::load_defaults(client.home()));
+    params.who = defaults.name;
+  }
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment
+  if (const char* user = std::getenv("USER"); params.who.empty() && user != nullptr)
+    params.who = user;
+  if (params.who.empty()) params.who = "uid " + std::to_string(::getuid());
+  QUORATE_TRY(const std::vector<ExplainedFinding> explained, explain_findings(client, params));
+  console.result(formatted(explained), {{"explained", json_of(explained)}});
+  return Exit::done;
+}
+
+CommandResult<Exit> show_records(const RecordFilter& filter, const Common& common,
+                                 const Console& console) {
+  LongResult out(console);
+  QUORATE_TRY(const Client client, Client::open(common, console));
+  spill::Sorted<std::string> lines(spill::Room{client.home().audit().string()});
+  QUORATE_CHECK(find_records(client, filter, [&](const ReadRecord& read, const RecordNames& names) {
+    lines.add(out.is_json()
+                  ? json_of(read, names).dump(-1, ' ', false, Json::error_handler_t::replace)
+                  : formatted(read, names),
+              read.record.time_ms);
+  }));
+  if (lines.empty()) out.words("no such record\n");
+  out.begin_list("records");
+  QUORATE_CHECK(lines.each([&](const std::string& line) {
+    out.words(line);
+    if (out.is_json()) out.item(Json::parse(unless_too_deep(line), nullptr, false));
+  }));
+  out.finish();
+  return Exit::done;
+}
+
+CommandResult<Exit> export_records(const RecordFilter& filter, const Common& common,
+                                   const Console& console) {
+  QUORATE_TRY(const Client client, Client::open(common, console));
+  QUORATE_CHECK(find_records(client, filter, [&](const ReadRecord& read, const RecordNames& names) {
+    console.line(json_of(read, names));
+  }));
+  return Exit::done;
+}
+
+struct TraceArguments {
+  Path file;
+  std::optional<Path> of;
+  bool is_offline = false;
+};
+
+CommandResult<Exit> run_trace(const TraceArguments& arguments, const Common& common,
+                              const Console& console) {
+  QUORATE_TRY(Traced artifact, read_traced(arguments.file, arguments.of));
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const Trace trace, trace_artifact(client, std::move(artifact), arguments.is_offline));
+  console.result(formatted(trace), json_of(trace));
+  return trace.conclusion.is_good && trace.findings.empty() ? Exit::done : Exit::refused;
+}
+
+CommandResult<Exit> show_statement(const std::string& id, const Common& common,
+                                   const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const KeptStatement kept, fetch_statement(client, id));
+  const Fields fields = statement::describe(kept.statement);
+  Json json = {{"request", to_hex(kept.request_id)}, {"node", kept.node}};
+  for (const auto& [field, value] : fields)
+    json["fields"].push_back({{"name", field}, {"value", value}});
+  const bool is_text = has_lines(kept.statement.kind);
+  if (is_text) json["text"] = release_text(kept.statement);
+  console.result(
+      is_text ? std::string(release_text(kept.statement)) : operations::formatted(fields), json);
+  return Exit::done;
+}
+
+void add_pull(CLI::App& audit, Chosen& chosen) {
+  CLI::App& command = add_command(
+      audit, "pull",
+      "Fetch new records from the nodes, and have the nodes cosign each other's ledgers",
+      "  quorate audit pull\n"
+      "  the copies are in audit/ of the home; exits with 1 when a ledger was cut or rewritten,\n"
+      "  and with 3 when a node can't be reached");
+  choose(command, chosen, add_common(command, Nodes::asked), pull);
+}
+
+void add_verify(CLI::App& audit, Chosen& chosen) {
+  CLI::App& command = add_command(
+      audit, "verify", "Verify the pulled ledgers, each by itself and all against each other",
+      "  quorate audit pull && quorate audit verify\n"
+      "  asks no node; exits with 1 when anything is wrong and not explained, and shows the "
+      "proof;\n"
+      "  with 3 when a node's ledger was never pulled\n"
+      "  quorate audit verify --blame FILE\n"
+      "  checks a proof that a node lied; exits with 1 if the proof is not valid");
+  const auto blame = std::make_shared<std::optional<Path>>();
+  add_path(
+      command,
+      {"--blame", "verify this proof from `quorate blame list` instead of the ledgers", "FILE"},
+      *blame);
+  choose(command, chosen, add_common(command, Nodes::asked),
+         [blame](const Common& common, const Console& console) {
+           return *blame ? verify_blame(**blame, common, console) : run_verify(common, console);
+         });
+}
+
+void add_explain(CLI::App& audit, Chosen& chosen) {
+  CLI::App& command = add_command(
+      audit, "explain", "Record why a finding is harmless, so that it no longer fails the audit",
+      "  quorate audit explain 3f9a0c11d2e4 --reason 'bravo got a new clock battery'\n"
+      "  quorate audit explain 3f9a0c11d2e4 --undo\n"
+      "  `audit verify` still lists it; later findings of the same kind fail the audit again");
+  auto& arguments = bind_command(command, chosen, run_explain, Nodes::asked);
+  add_files(command, {"ID", "a finding's id, as `audit verify` prints it", "ID"},
+            arguments.params.ids);
+  add_text(command, {"--reason", "why it is harmless, in one line", "TEXT"}, Need::optional,
+           arguments.params.reason);
+  add_text(command, {"--by", "who says so; by default the home's name, or your login", "NAME"},
+           Need::optional, arguments.params.who);
+  add_flag(command, {"--undo", "remove the explanation"}, arguments.is_undo);
+}
+
+void add_filter(CLI::App& command, RecordFilter& filter) {
+  add_text(command, {"--who", "only requests that this person made or approved", "PERSON"},
+           Need::optional, filter.who);
+  add_text(
+      command,
+      {"--since", "only records since then: a period such as 2d, or a time such as 20261231Z", "T"},
+      Need::optional, filter.since);
+  add_text(command, {"--root", "only verdicts about this root", "NAME"}, Need::optional,
+           filter.root);
+  add_text(command, {"--code", "only refusals with this code, by name or number", "CODE"},
+           Need::optional, filter.code);
+}
+
+void add_show(CLI::App& audit, Chosen& chosen) {
+  CLI::App& command = add_command(audit, "show", "Show records of the pulled ledgers",
+                                  "  quorate audit show --who alice --since 2d\n"
+                                  "  quorate audit show --root ssh-users --code approval_missing");
+  auto& filter = bind_command(command, chosen, show_records, Nodes::asked);
+  add_filter(command, filter);
+}
+
+void add_export(CLI::App& audit, Chosen& chosen) {
+  CLI::App& command =
+      add_command(audit, "export", "Print records of the pulled ledgers as JSON, one per line",
+                  "  quorate audit export --since 1d | jq -r .decision | sort | uniq -c");
+  auto& filter = bind_command(command, chosen, export_records, Nodes::asked);
+  add_filter(command, filter);
+}
+
+void add_trace(CLI::App& audit, Chosen& chosen) {
+  CLI::App& command = add_command(
+      audit, "trace", "Show who asked for an artifact, who approved it, and which nodes signed it",
+      "  quorate audit trace ~/.ssh/id_ed25519-cert.pub\n"
+      "  quorate audit trace release.tar.gz.sig --file release.tar.gz",
+      "Exits with 1 if the signature is invalid, or is in fewer ledgers than the threshold.");
+  auto& arguments = bind_command(command, chosen, run_trace, Nodes::asked);
+  add_path(
+      command,
+      {"--file", "the signed file; by default the signature's name without its extension", "FILE"},
+      arguments.of);
+  add_flag(command, {"--offline", "read the ledgers that were pulled before, and ask no node"},
+           arguments.is_offline);
+  add_path(
+      command,
+      {"FILE", "a certificate, a signature, a request, InRelease, a tag, a package or a .narinfo"},
+      Need::required, arguments.file);
+}
+
+void add_statement(CLI::App& audit, Chosen& chosen) {
+  CLI::App& command =
+      add_command(audit, "statement",
+                  "Print what an approved request asked for, such as a Release file or a tag",
+                  "  quorate audit statement 50135357339288d3 >Release");
+  auto& id = bind_command(command, chosen, show_statement, Nodes::asked);
+  add_text(command, {"REQUEST", "the request's id, as `audit show` or `audit trace` prints it"},
+           Need::required, id);
+}
+
+}  // namespace
+
+void add_audit(CLI::App& program, Chosen& chosen) {
+  CLI::App& audit = add_group(program, "audit", "Pull, verify and search the nodes' ledgers",
+                              "  quorate audit pull && quorate audit verify\n"
+                              "  quorate audit trace release.tar.gz.sig");
+  add_pull(audit, chosen);
+  add_verify(audit, chosen);
+  add_explain(audit, chosen);
+  add_show(audit, chosen);
+  add_export(audit, chosen);
+  add_trace(audit, chosen);
+  add_statement(audit, chosen);
+}
+
+}  // namespace quorate::cli

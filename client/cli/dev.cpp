@@ -1,0 +1,419 @@
+#include "client/cli/dev.h"
+
+#include <algorithm>
+
+#include "client/home/files.h"
+#include "client/operations/dev/acme.h"
+#include "client/operations/dev/local_quorum.h"
+#include "client/operations/roots/certify.h"
+#include "client/operations/roots/create.h"
+#include "client/operations/roots/dealing.h"
+#include "client/operations/signing/job.h"
+#include "crypto/base/system_entropy.h"
+
+namespace quorate::cli {
+
+// The part of `quorate dev up` that `--acme` adds.
+
+struct AcmeArguments {
+  bool is_wanted = false;
+  std::optional<std::uint16_t> http_port;
+  std::optional<std::uint16_t> tls_port;
+  std::string resolver;
+
+  // `params`, with what was typed in the place of its values.
+  dev::AcmeParams over(const dev::AcmeParams& params) const;
+};
+
+void add_acme_options(CLI::App& command, AcmeArguments& arguments);
+[[nodiscard]] CommandResult<Done> check_acme_options(const AcmeArguments& arguments);
+
+// What the quorum was made with. Fails with `usage` if the arguments ask for something else.
+[[nodiscard]] CommandResult<std::optional<dev::AcmeSetup>> acme_of(const AcmeArguments& arguments,
+                                                                   const dev::Place& place);
+
+// The root `acme`, which is dealt to all nodes unless it exists.
+[[nodiscard]] CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client,
+                                                                  const dev::Place& place,
+                                                                  std::uint16_t threshold);
+
+std::string format_acme(const dev::Place& place, const dev::AcmeSetup& setup,
+                        const std::vector<dev::LocalService>& services);
+Json json_of_acme(const dev::Place& place, const dev::AcmeSetup& setup,
+                  const std::vector<dev::LocalService>& services);
+
+namespace {
+
+constexpr std::string_view usual_folder = "quorate-dev";
+constexpr std::uint16_t usual_nodes = 3;
+constexpr std::uint16_t usual_threshold = 2;
+constexpr double patience_for_ceremony_s = 120;
+
+struct UpArguments {
+  Path folder{usual_folder};
+  std::optional<std::uint16_t> nodes;
+  std::optional<std::uint16_t> threshold;
+  std::string custody = "pkcs11";
+  bool is_rude = false;
+  std::optional<std::uint16_t> seed;
+  AcmeArguments acme;
+};
+
+struct Purpose {
+  const char* root;
+  const char* purpose;
+};
+constexpr std::array purposes = {Purpose{"ssh-users", "ssh-user-ca"},  Purpose{"files", "file"},
+                                 Purpose{"releases", "file"},          Purpose{"access", "access"},
+                                 Purpose{"revocations", "revocation"}, Purpose{"trust", "bundle"}};
+
+CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::Place& place,
+                                   const dev::Progress& progress) {
+  if (dev::is_made(place)) {
+    QUORATE_TRY(const std::vector<std::string> names, place.node_names());
+    if (!arguments.nodes || *arguments.nodes == names.size()) return Done{};
+    return usage(place.folder().string() + " holds a quorum of " + std::to_string(names.size()) +
+                     " nodes already",
+                 "leave --nodes out, or choose another --dir");
+  }
+  dev::Params params;
+  if (arguments.acme.is_wanted) params.acme = arguments.acme.over({});
+  params.nodes = arguments.nodes.value_or(usual_nodes);
+  if (arguments.custody == "file") params.custody = dev::Custody::file;
+  const std::size_t threshold = arguments.threshold.value_or(usual_threshold);
+  if (threshold > params.nodes)
+    return usage("a threshold of " + std::to_string(threshold) +
+                 " needs as many nodes, but there are only " + std::to_string(params.nodes));
+  SystemEntropy entropy;
+  QUORATE_CHECK(dev::make(place, params, entropy, progress));
+  return Done{};
+}
+
+// The advice that comes with dealing a real CA's key is of no use to somebody who tries a local quorum.
+class WithoutAdvice final : public Observer {
+ public:
+  explicit WithoutAdvice(const Console& console) : console_(console) {}
+
+  void progress(std::string_view line) const override { console_.progress(line); }
+  void note(std::string_view /*line*/) const override {}
+  void warn(std::string_view /*line*/) const override {}
+  void explain(const CommandError& error) const override { console_.explain(error); }
+  CommandResult<Done> confirm(const Question& question) const override {
+    return console_.confirm(question);
+  }
+
+ private:
+  const Console& console_;
+};
+
+CommandResult<Client> open_client(const dev::Place& place, const Observer& observer) {
+  ClientOptions options;
+  options.home = place.client();
+  options.timeout_s = patience_for_ceremony_s;
+  return Client::open(options, observer);
+}
+
+CommandResult<std::vector<EpochRecord>> create_roots(const UpArguments& arguments,
+                                                     const dev::Place& place,
+                                                     const Console& console) {
+  QUORATE_TRY(Client client, open_client(place, console));
+  std::vector<std::string> members;
+  for (const home::RosterNode& node : client.roster().nodes) members.push_back(node.name);
+  std::vector<EpochRecord> records;
+  for (const Purpose& purpose : purposes) {
+    const std::uint16_t threshold = arguments.threshold.value_or(usual_threshold);
+    Result<EpochRecord> known = client.known_roots().find(purpose.root);
+    if (!known) {
+      console.progress("creating the root " + std::string(purpose.root));
+      QUORATE_TRY(known,
+                  lead_creation(client, {purpose.root, purpose.purpose, threshold, members}));
+    } else if (arguments.threshold && known->members.threshold != threshold) {
+      return usage("the root " + std::string(purpose.root) + " has the threshold " +
+                       std::to_string(known->members.threshold) + " already",
+                   "leave --threshold out, or choose another --dir");
+    }
+    records.push_back(*std::move(known));
+  }
+  return records;
+}
+
+std::string what_next(const dev::Place& place) {
+  return "\nWhat to type next:\n  export QUORATE_HOME=" + shell_word(place.client()) +
+         "\n  ssh-keygen -q -t ed25519 -N '' -f alice && quorate ssh-cert alice.pub"
+         "\n  quorate dev down --dir " +
+         shell_word(place.folder()) + "\n";
+}
+
+std::string format_up(const dev::Place& place, const std::vector<dev::LocalNode>& nodes,
+                      const std::vector<EpochRecord>& roots) {
+  std::string out = "A quorum is up in " + place.folder().string() + "\n";
+  for (const dev::LocalNode& node : nodes) {
+    out += "  node " + padded(node.name, 8) + "  " + node.address.text() + "  process " +
+           std::to_string(node.process) + (node.was_running ? ", was running" : "") + "\n";
+  }
+  for (const EpochRecord& record : roots) {
+    out += "  root " + padded(record.root, 11) + "  " + padded(record.purpose, 11) + "  any " +
+           std::to_string(record.members.threshold) + " of " +
+           std::to_string(record.members.members.size()) + "\n";
+  }
+  return out;
+}
+
+// At most as many nodes fail at once as every root can do without.
+CommandResult<std::optional<dev::Rude>> rudeness(const UpArguments& arguments,
+                                                 const dev::Place& place, const Console& console) {
+  if (!arguments.is_rude) {
+    if (arguments.seed) return usage("--seed needs --rude");
+    return std::optional<dev::Rude>();
+  }
+  QUORATE_TRY(Client client, open_client(place, console));
+  std::size_t threshold = arguments.threshold.value_or(usual_threshold);
+  QUORATE_TRY(const std::vector<EpochRecord> records, client.known_roots().list());
+  for (const EpochRecord& record : records) {
+    threshold = std::max<std::size_t>(threshold, record.members.threshold);
+  }
+  const std::size_t nodes = client.roster().nodes.size();
+  const std::size_t unwell = nodes > threshold ? nodes - threshold : 0;
+  return std::optional<dev::Rude>({arguments.seed.value_or(1), unwell});
+}
+
+std::string format_rude(const dev::Rude& rude) {
+  return "It is RUDE, with seed " + std::to_string(rude.seed) +
+         ": nodes answer late and in another order, forget nonces, are busy;\nand at most " +
+         std::to_string(rude.unwell) +
+         " at a time stays away or is without its HSM for a second or two.\n"
+         "A client that asks again gets its signature. `quorate dev down`, then `dev up` makes it "
+         "polite again.\n";
+}
+
+CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
+                       const Console& console) {
+  const dev::Place place(arguments.folder);
+  const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
+  QUORATE_CHECK(check_acme_options(arguments.acme));
+  QUORATE_TRY(const dev::Lock lock, dev::Lock::take(place));
+  QUORATE_CHECK(make_if_needed(arguments, place, progress));
+  QUORATE_TRY(const std::optional<dev::AcmeSetup> acme, acme_of(arguments.acme, place));
+  QUORATE_TRY(const std::optional<dev::Rude> rude, rudeness(arguments, place, console));
+  std::vector<dev::LocalService> services;
+  if (acme) {
+    QUORATE_TRY(dev::LocalService prober, dev::start_prober(place, progress));
+    services.push_back(std::move(prober));
+  }
+  QUORATE_TRY(const std::vector<dev::LocalNode> nodes, dev::start(place, rude, progress));
+  QUORATE_TRY(std::vector<EpochRecord> roots, create_roots(arguments, place, console));
+  if (acme) {
+    const WithoutAdvice quiet(console);
+    QUORATE_TRY(Client client, open_client(place, quiet));
+    QUORATE_TRY(EpochRecord root, deal_acme_root(client, place, roots.front().members.threshold));
+    roots.push_back(std::move(root));
+    QUORATE_TRY(const auto started, dev::start_front_end(place, *acme, progress));
+    services.insert(services.end(), started.begin(), started.end());
+  }
+
+  const auto access = std::ranges::find(roots, "access", &EpochRecord::root);
+  if (access != roots.end()) QUORATE_CHECK(dev::write_gateway_policy(place, *access));
+
+  Json list = Json::array();
+  for (const dev::LocalNode& node : nodes) {
+    list.push_back({{"name", node.name},
+                    {"address", node.address.text()},
+                    {"pid", node.process},
+                    {"was_running", node.was_running}});
+  }
+  Json names = Json::array();
+  for (const EpochRecord& record : roots) names.push_back(record.root);
+  Json json = {{"dir", place.folder().string()},
+               {"home", place.client().string()},
+               {"nodes", list},
+               {"rude", rude.has_value()},
+               {"roots", names}};
+  if (acme) json.update(json_of_acme(place, *acme, services));
+  console.result(format_up(place, nodes, roots) +
+                     (acme ? format_acme(place, *acme, services) : what_next(place)) +
+                     (rude ? format_rude(*rude) : ""),
+                 json);
+  return Exit::done;
+}
+
+// In JSON, and for people.
+std::pair<std::string, std::string> format_how(dev::StoppedNode::How how) {
+  switch (how) {
+    case dev::StoppedNode::How::was_not_running: return {"was_not_running", "was not running"};
+    case dev::StoppedNode::How::on_request: return {"stopped", "stopped"};
+    case dev::StoppedNode::How::by_force:
+      return {"killed", "killed: it did not stop within ten seconds"};
+  }
+  return {};
+}
+
+CommandResult<Exit> down(const Path& folder, const Common& /*common*/, const Console& console) {
+  const dev::Place place(folder);
+  if (!dev::is_made(place)) {
+    return usage("there is no quorum in " + place.folder().string(),
+                 "--dir names the folder that `quorate dev up` was given");
+  }
+  QUORATE_TRY(const dev::Lock lock, dev::Lock::take(place));
+  QUORATE_TRY(const std::vector<dev::StoppedNode> services, dev::stop_services(place));
+  QUORATE_TRY(const std::vector<dev::StoppedNode> nodes, dev::stop(place));
+  std::string words;
+  const auto report = [&](const std::string& prefix, const std::vector<dev::StoppedNode>& all) {
+    Json list = Json::array();
+    for (const dev::StoppedNode& one : all) {
+      const auto [state, text] = format_how(one.how);
+      words += "  " + padded(prefix + one.name, 13) + "  " + text + "\n";
+      list.push_back({{"name", one.name}, {"state", state}});
+    }
+    return list;
+  };
+  Json json = {{"dir", place.folder().string()}};
+  json["nodes"] = report("node ", nodes);
+  if (!services.empty()) json["services"] = report("", services);
+  words += "`quorate dev up --dir " + shell_word(place.folder()) +
+           "` starts them again; to forget the quorum, remove that folder\n";
+  console.result(words, json);
+  return Exit::done;
+}
+
+void add_up(CLI::App& dev, Chosen& chosen) {
+  CLI::App& command =
+      add_command(dev, "up", "Create and start a local quorum, or restart its stopped nodes",
+                  "  quorate dev up --dir /tmp/quorum --nodes 3 --threshold 2\n"
+                  "  quorate dev up --acme");
+  auto& arguments = bind_command(command, chosen, up, Nodes::not_asked);
+  const Range range{2, dev::most_nodes};
+  add_path(command, {"--dir", "the folder for the quorum's files", "D"}, Need::optional,
+           arguments.folder);
+  add_number(command, {"--nodes", "how many nodes (default: 3)", "N"}, arguments.nodes, range);
+  add_number(command, {"--threshold", "how many of them must sign (default: 2)", "T"},
+             arguments.threshold, range);
+  add_text(command,
+           {"--custody", "where new nodes keep their keys: in SoftHSM (pkcs11) or in a file", "C"},
+           Need::optional, arguments.custody, {"pkcs11", "file"});
+  add_flag(command, {"--rude", "make nodes slow, busy or absent now and then, to test a client"},
+           arguments.is_rude);
+  add_number(command,
+             {"--seed", "with --rude: chooses which node misbehaves when (default: 1)", "N"},
+             arguments.seed, Range{0, 65535});
+  add_acme_options(command, arguments.acme);
+}
+
+void add_down(CLI::App& dev, Chosen& chosen) {
+  CLI::App& command = add_command(dev, "down", "Stop the nodes of a local quorum",
+                                  "  quorate dev down --dir /tmp/quorum");
+  Path& folder = bind_command(command, chosen, down, Nodes::not_asked);
+  folder = usual_folder;
+  add_path(command, {"--dir", "the folder that `quorate dev up` was given", "D"}, Need::optional,
+           folder);
+}
+
+}  // namespace
+
+void add_dev(CLI::App& program, Chosen& chosen) {
+  CLI::App& dev = add_group(program, "dev", "Run a quorum on this machine, to try Quorate out",
+                            "  quorate dev up && quorate dev down");
+  add_up(dev, chosen);
+  add_down(dev, chosen);
+}
+
+dev::AcmeParams AcmeArguments::over(const dev::AcmeParams& params) const {
+  return {http_port.value_or(params.http_port), tls_port.value_or(params.tls_port),
+          resolver.empty() ? params.resolver : resolver};
+}
+
+void add_acme_options(CLI::App& command, AcmeArguments& arguments) {
+  const Range ports{1, 65535};
+  add_flag(command, {"--acme", "give a new quorum an ACME server, for certbot and its like"},
+           arguments.is_wanted);
+  add_number(command, {"--http-port", "where nodes fetch http-01 proofs (default: 5002)", "N"},
+             arguments.http_port, ports);
+  add_number(command, {"--tls-port", "where nodes fetch tls-alpn-01 proofs (default: 5001)", "N"},
+             arguments.tls_port, ports);
+  add_text(command,
+           {"--resolver", "the DNS server that nodes ask about names outside localhost",
+            "ADDRESS[@PORT]"},
+           Need::optional, arguments.resolver);
+}
+
+CommandResult<Done> check_acme_options(const AcmeArguments& arguments) {
+  const bool has_option = arguments.http_port || arguments.tls_port || !arguments.resolver.empty();
+  if (has_option && !arguments.is_wanted)
+    return usage("--http-port, --tls-port and --resolver need --acme");
+  return Done{};
+}
+
+CommandResult<std::optional<dev::AcmeSetup>> acme_of(const AcmeArguments& arguments,
+                                                     const dev::Place& place) {
+  QUORATE_TRY(std::optional<dev::AcmeSetup> setup, dev::load_acme(place));
+  if (!setup && arguments.is_wanted) {
+    return usage(place.folder().string() + " holds a quorum that was made without --acme",
+                 "choose another --dir");
+  }
+  if (setup && arguments.over(setup->params) != setup->params) {
+    const dev::AcmeParams& made = setup->params;
+    return usage(place.folder().string() + " holds a quorum that was made with --http-port " +
+                     std::to_string(made.http_port) + " --tls-port " +
+                     std::to_string(made.tls_port) +
+                     (made.resolver.empty() ? " and no resolver" : " --resolver " + made.resolver),
+                 "leave these options out, or choose another --dir");
+  }
+  return setup;
+}
+
+CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client, const dev::Place& place,
+                                                    std::uint16_t threshold) {
+  if (const auto known = client.known_roots().find(dev::acme_root)) {
+    // An earlier run may have been cut off before the root had its certificate.
+    if (!home::is_there(dev::acme_root_certificate(place)) &&
+        !fetch_x509_root(client, *known, client.options().timeout())) {
+      QUORATE_CHECK(certify_new_root(client, *known, {}));
+    }
+    return *known;
+  }
+  client.observer().progress("dealing the root acme, an RSA key: that takes some seconds");
+  DealingParams params;
+  params.name = dev::acme_root;
+  params.purpose = "x509-ca";
+  params.threshold = threshold;
+  for (const home::RosterNode& node : client.roster().nodes) params.members.push_back(node.name);
+  params.terms.subject = "CN=Quorate dev ACME root";
+  params.terms.scope = {"localhost", "test", "127.0.0.0/8"};
+  constexpr std::uint16_t modulus_bits = 2048;  // the fewest that browsers take
+  QUORATE_TRY(const DealingOutcome dealt, deal_root(client, params, modulus_bits));
+  return std::get<ceremony::EpochRecord>(dealt);  // no offline dealer was named
+}
+
+std::string format_acme(const dev::Place& place, const dev::AcmeSetup& setup,
+                        const std::vector<dev::LocalService>& services) {
+  std::string out;
+  for (const dev::LocalService& one : services) {
+    out += "  " + padded(one.name, 13) + "  process " + std::to_string(one.process) +
+           (one.was_running ? ", was running" : "") + "\n";
+  }
+  const Path root = dev::acme_root_certificate(place);
+  const std::string files = shell_word(place.folder() / "certbot");
+  out += "\nACME directory    " + setup.directory() + "\nroot certificate  " + root.string() +
+         "\nCRL               " + dev::acme_crl(place).string() + "\n";
+  out += "\nTo get a certificate:\n  export REQUESTS_CA_BUNDLE=" + shell_word(root) +
+         "\n  certbot certonly --server " + setup.directory() + " --standalone --http-01-port " +
+         std::to_string(setup.params.http_port) +
+         " -d app.localhost -n --agree-tos --register-unsafely-without-email --config-dir " +
+         files + " --work-dir " + files + " --logs-dir " + files + "\n";
+  return out + "\nTo see who checked the name, and to stop:\n  export QUORATE_HOME=" +
+         shell_word(place.client()) + "\n  quorate audit trace " +
+         shell_word(place.folder() / "certbot/live/app.localhost/cert.pem") +
+         "\n  quorate dev down --dir " + shell_word(place.folder()) + "\n";
+}
+
+Json json_of_acme(const dev::Place& place, const dev::AcmeSetup& setup,
+                  const std::vector<dev::LocalService>& services) {
+  Json list = Json::array();
+  for (const dev::LocalService& one : services)
+    list.push_back({{"name", one.name}, {"pid", one.process}, {"was_running", one.was_running}});
+  return {
+      {"acme",
+       {{"directory", setup.directory()}, {"root", dev::acme_root_certificate(place).string()}}},
+      {"services", list}};
+}
+
+}  // namespace quorate::cli

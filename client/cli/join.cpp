@@ -1,0 +1,172 @@
+// quorate join: makes the home, and prints the card for the operators.
+
+#include "client/cli/join.h"
+
+#include <algorithm>
+
+#include "client/operations/join/join.h"
+#include "client/operations/signing/job.h"
+#include "crypto/base/hex.h"
+#include "platform/text/utf8.h"
+
+namespace quorate::cli {
+namespace {
+
+struct JoinArguments {
+  std::string name;
+  std::optional<Path> key;
+  std::vector<std::string> roster;
+  bool is_server = false;
+  bool is_timer = false;
+  bool is_administrator = false;
+  std::optional<Path> output;
+};
+
+// A slip such as -o ~/.ssh/id_ed25519 must not cost a key.
+CommandResult<Done> check_card_output(const Path& file) {
+  if (!home::is_there(file)) return Done{};
+  const Result<std::string> text = home::read_file(file, card::file_limit);
+  if (text && (text->empty() || card::parse_person_card(*text))) return Done{};
+  return usage(file.string() + " exists, and is no card", "name another file with -o");
+}
+
+std::string usual_grants(const card::PersonCard& made) {
+  switch (made.kind) {
+    case card::Kind::person:
+      return made.asks_to_administer ? "admins --role administrator,operator,auditor" : "engineers";
+    case card::Kind::server: return "servers";
+    case card::Kind::timer: return "timers";
+  }
+  return {};
+}
+
+// `file` is empty where the card was printed.
+std::string what_follows_joining(const Joined& done, const std::string& file) {
+  const std::string word = file.empty() ? done.card.name + ".card" : shell_word(file);
+  std::string out = "The home of " + done.card.name + " is " + done.home.home.folder().string() +
+                    ", and its key is " + done.key.string() + ".\n" + "Send " +
+                    (file.empty() ? "this card" : word) + " to each operator, who runs:\n" +
+                    "  quorate-node admit DIR " + word + " --group " + usual_grants(done.card) +
+                    "\n" + "Tell them its check code by another way, such as the telephone: " +
+                    card::check_code(done.card);
+  if (done.card.asks_to_administer || done.card.kind == card::Kind::timer) {
+    out += std::string(
+               "\nFor a node that does not exist yet, its operator gives the card to `quorate-node "
+               "init ") +
+           (done.card.asks_to_administer ? "--admin" : "--timer") + "` instead.";
+  }
+  if (!done.home.has_roster)
+    out +=
+        "\nThis home has no roster yet: `quorate roster add FILE` takes one, or the nodes' cards.";
+  return out;
+}
+
+CommandResult<Exit> run_join(const JoinArguments& arguments, const Common& common,
+                             const Console& console) {
+  if (int{arguments.is_server} + int{arguments.is_timer} + int{arguments.is_administrator} > 1)
+    return usage("--server, --timer and --admin exclude each other: use only one of them");
+  const bool has_file = arguments.output && *arguments.output != "-";
+  if (has_file) QUORATE_CHECK(check_card_output(*arguments.output));
+  JoinParams params{{common.home, {arguments.roster.begin(), arguments.roster.end()}},
+                    arguments.name,
+                    arguments.key};
+  if (arguments.is_server) params.kind = card::Kind::server;
+  if (arguments.is_timer) params.kind = card::Kind::timer;
+  params.is_administrator = arguments.is_administrator;
+  params.may_ask_passphrase = has_terminal();
+  QUORATE_TRY(const Joined done, join(params, console));
+
+  const std::string text = card::format(done.card);
+  Json json = {{"name", done.card.name},
+               {"kind", card::name(done.card.kind)},
+               {"administrator", done.card.asks_to_administer},
+               {"home", done.home.home.folder().string()},
+               {"has_roster", done.home.has_roster},
+               {"identity", to_hex(done.card.identity.bytes())},
+               {"key", done.key.string()},
+               {"is_key_new", done.is_key_new},
+               {"check_code", card::check_code(done.card)},
+               {"card", text}};
+  if (!has_file) {
+    console.result(text, json);
+    if (console.style() == Style::text) console.note(what_follows_joining(done, ""));
+    return Exit::done;
+  }
+  QUORATE_CHECK(home::write_file(*arguments.output, text, 0644, home::Existing::replace));
+  json["written"] = arguments.output->string();
+  console.result(what_follows_joining(done, arguments.output->string()) + "\n", json);
+  return Exit::done;
+}
+
+CommandResult<Exit> run_defaults(const std::vector<std::string>& assignments, const Common& common,
+                                 const Console& console) {
+  std::vector<home::DefaultChange> changes;
+  for (const std::string& one : assignments) {
+    const std::size_t sign = one.find('=');
+    if (sign == std::string::npos) {
+      return usage("expected KEY=VALUE, not " + utf8::printable(one),
+                   "`quorate defaults` lists the keys; KEY= unsets one");
+    }
+    changes.push_back({one.substr(0, sign), one.substr(sign + 1)});
+  }
+  QUORATE_TRY(const home::Home home,
+              home::Home::locate(common.home, home::Environment::of_process()));
+  QUORATE_TRY(const home::Defaults now, set_defaults(home, changes));
+
+  constexpr std::size_t key_width = 19;
+  std::string text;
+  Json values = Json::object();
+  for (const home::DefaultKey& one : home::default_keys()) {
+    const std::string value = value_of(now, one.key);
+    if (!value.empty()) values[std::string(one.key)] = value;
+    const auto is_its = [&](const home::DefaultChange& change) { return change.key == one.key; };
+    if (!changes.empty() && std::ranges::none_of(changes, is_its)) continue;
+    text += padded(one.key, key_width) +
+            (value.empty() ? "(not set: " + std::string(one.what) + ")" : utf8::printable(value)) +
+            "\n";
+  }
+  console.result(text, {{"file", home.defaults().string()}, {"defaults", values}});
+  return Exit::done;
+}
+
+}  // namespace
+
+void add_join(CLI::App& program, Chosen& chosen) {
+  CLI::App& command = add_command(
+      program, "join", "Set this computer up, and print the card that the operators admit",
+      "  quorate join bob --roster roster.toml -o bob.card\n"
+      "  quorate join wiki --server --roster roster.toml -o wiki.card\n"
+      "  quorate join                            prints the card again");
+  auto& arguments = bind_command(command, chosen, run_join, Nodes::home);
+  add_text(command, {"NAME", "your name at the nodes (default: the home's)"}, Need::optional,
+           arguments.name);
+  add_path(command,
+           {"--key",
+            "the SSH key that will sign your requests; made if it is missing (default: the home's, "
+            "else ~/.ssh/id_ed25519, or a key in the home for a server or timer)",
+            "KEY"},
+           arguments.key);
+  add_places(command, {"--roster", "the nodes: a roster, or their cards", "FILE"},
+             arguments.roster);
+  add_flag(command, {"--server", "join as a server, which asks for its own certificates"},
+           arguments.is_server);
+  add_flag(command, {"--timer", "join as the timer that renews revocation lists"},
+           arguments.is_timer);
+  add_flag(command, {"--admin", "ask to be an administrator; the key also signs proposals"},
+           arguments.is_administrator);
+  add_path(command, {"-o,--output", "write the card to this file", "CARD"}, arguments.output);
+}
+
+// quorate defaults: shows and changes what commands take where no option says it.
+
+void add_defaults(CLI::App& program, Chosen& chosen) {
+  CLI::App& command = add_command(
+      program, "defaults", "Show or change what commands take where no option says it",
+      "  quorate defaults\n"
+      "  quorate defaults ssh_user_root=ssh-users principals=bob,deploy ssh_user_validity=+8h\n"
+      "  quorate defaults principals=            unsets it");
+  auto& assignments = bind_command(command, chosen, run_defaults, Nodes::home);
+  add_places(command, {"CHANGE", "KEY=VALUE sets a default, and KEY= unsets it"}, assignments);
+}
+
+}  // namespace quorate::cli

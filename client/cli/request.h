@@ -1,0 +1,24 @@
+// `quorate request`, `approve` and `decline`: work with requests that were saved or wait at the nodes.
+
+#pragma once
+
+#include "client/cli/arguments.h"
+#include "client/cli/console.h"
+#include "client/operations/requests/approve.h"
+
+namespace quorate::cli {
+
+void add_request(CLI::App& program, Chosen& chosen);
+// `approve` and `decline`
+void add_approve(CLI::App& program, Chosen& chosen);
+
+// Formats the requests that wait at the nodes, and an approver's answers to them.
+
+Json json_of(const letters::Summary& summary);
+// `request`, `nodes` and `other_nodes`
+Json json_of(const Delivered& delivered);
+
+// Two lines for each request, and what to type next.
+std::string format_waiting(const std::vector<letters::Summary>& requests, std::uint64_t now_s);
+
+}  // namespace quorate::cli

@@ -1,7 +1,0 @@
-#include "client/cli/run.h"
-#include "client/cli/wrapper/wrapper.h"
-
-int main(int argc, char** argv) {
-  if (argc > 0 && quorate::wrapper::is_wrapped(argv[0])) return quorate::wrapper::run(argc, argv);
-  return quorate::cli::run(argc, argv);
-}

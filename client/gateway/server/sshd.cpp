@@ -1,0 +1,406 @@
+#include "client/gateway/server/sshd.h"
+
+#include <sys/mman.h>
+#include <sys/un.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/local/stream_protocol.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/http/read.hpp>
+#include <boost/beast/http/string_body.hpp>
+#include <boost/beast/http/write.hpp>
+#include <cerrno>
+#include <map>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "platform/os/process.h"
+#include "platform/text/settings.h"
+#include "platform/text/strings.h"
+#include "proto/ssh/key_text.h"
+
+namespace quorate::gateway {
+namespace {
+
+Result<std::string> written_to(const OpenFile& file) {
+  ::lseek(file.number(), 0, SEEK_SET);
+  return read_all(file, "what `sshd -T` says", 4 * settings::file_limit);
+}
+
+std::string last_line(std::string text) {
+  while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
+  return text.substr(text.rfind('\n') + 1);
+}
+
+struct Said {
+  std::string out;
+  std::string err;
+};
+
+Result<Said> run_sshd(const std::vector<std::string>& words) {
+  // Not pipes: it could fill one while we wait for the other.
+  const OpenFile out(::memfd_create("out", MFD_CLOEXEC));
+  const OpenFile err(::memfd_create("err", MFD_CLOEXEC));
+  if (out.number() < 0 || err.number() < 0) {
+    return fail(Code::io, "no temporary file: " + std::generic_category().message(errno));
+  }
+  process::Spawning spawning;
+  spawning.give(out, STDOUT_FILENO);
+  spawning.give(err, STDERR_FILENO);
+  spawning.give_no_input();
+  pid_t child = -1;
+  if (const int error = spawning.run(words, child); error != 0) {
+    return fail(Code::tool_failed,
+                "can't run " + words.front() + ": " + std::generic_category().message(error));
+  }
+  const std::optional<int> status = process::wait_for(child);
+  Said said;
+  QUORATE_TRY(said.out, written_to(out));
+  QUORATE_TRY(said.err, written_to(err));
+  if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return said;
+  return fail(Code::tool_failed, "`sshd -T` says: " + last_line(said.err) +
+                                     (::geteuid() == 0 ? "" : " (only root may ask it)"));
+}
+
+// Where systems have it; an ordinary user's PATH lacks these.
+std::string path_of_sshd() {
+  constexpr const char* usual = "/usr/sbin/sshd";
+  constexpr const char* own = "/usr/local/sbin/sshd";
+  return ::access(usual, X_OK) != 0 && ::access(own, X_OK) == 0 ? own : usual;
+}
+
+std::string format_findings(const SshdFindings& found, const std::string& about) {
+  std::string out;
+  if (found.doors.empty()) {
+    out = "sshd lets nobody in" + about + " without asking the gateway.\n";
+  } else {
+    out = "sshd lets people in" + about + " without asking the gateway:\n";
+    for (const OpenDoor& door : found.doors) {
+      out += "\n  " + door.what + "\n";
+      for (const std::string& line : door.close) out += "      " + line + "\n";
+    }
+    out +=
+        "\nThe lines under each finding close that way in. sshd uses the first value that it "
+        "reads, so put them right below `Match all` in deploy/sshd/quorate.conf.\n";
+  }
+  if (!found.takes_certificates) {
+    out += "No certificate gets anybody in: `TrustedUserCAKeys` names no root.\n";
+  }
+  return out;
+}
+
+using Settings = std::map<std::string, std::string, std::less<>>;
+using Words = std::vector<std::string>;
+
+constexpr const char* methods = "AuthenticationMethods publickey";
+constexpr const char* keys_file = "AuthorizedKeysFile none";
+constexpr const char* principals_file = "AuthorizedPrincipalsFile /nonexistent";
+constexpr const char* command_user = "AuthorizedPrincipalsCommandUser quorate-sshd";
+
+std::string first_word(std::string_view line) {
+  return in_lower_case(line.substr(0, line.find_first_of(" \t")));
+}
+
+template <typename Take>
+void for_each_line(std::string_view text, const Take& take) {
+  while (!text.empty()) take(take_until(text, '\n'));
+}
+
+// As sshd takes a line apart (argv_split() in its misc.c).
+Words words_of(std::string_view text) {
+  Words words;
+  std::optional<std::string> word;
+  char quote = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    const char next = at + 1 < text.size() ? text[at + 1] : '\0';
+    const bool is_blank = quote == 0 && (c == ' ' || c == '\t');
+    if (is_blank) {
+      if (word) words.push_back(*std::exchange(word, std::nullopt));
+      continue;
+    }
+    if (!word) word.emplace();
+    const bool is_escape =
+        c == '\\' && (next == '\\' || next == '"' || next == '\'' || (quote == 0 && next == ' '));
+    if (is_escape) {
+      *word += next;
+      ++at;
+    } else if (quote == 0 && (c == '"' || c == '\'')) {
+      quote = c;
+    } else if (quote != 0 && c == quote) {
+      quote = 0;
+    } else {
+      *word += c;
+    }
+  }
+  if (word) words.push_back(*std::move(word));
+  return words;
+}
+
+Settings read_settings(std::string_view text) {
+  Settings settings;
+  for_each_line(text, [&](std::string_view line) {
+    const std::size_t end = std::min(line.find(' '), line.size());
+    settings.try_emplace(in_lower_case(line.substr(0, end)),
+                         line.substr(std::min(end + 1, line.size())));
+  });
+  return settings;
+}
+
+class Reader {
+ public:
+  Reader(Settings settings, const SshdCommand& command)
+      : settings_(std::move(settings)), command_(command) {}
+
+  SshdFindings read(const SshdReport& report);
+
+ private:
+  std::string value(std::string_view key) const {
+    const auto found = settings_.find(key);
+    return found == settings_.end() ? "none" : found->second;
+  }
+  bool is_none(std::string_view key) const { return in_lower_case(value(key)) == "none"; }
+  bool is_on(std::string_view key) const { return in_lower_case(value(key)) == "yes"; }
+  void add(std::string what, Words close) {
+    findings_.doors.push_back({std::move(what), std::move(close)});
+  }
+
+  Words commands() const;
+  bool asks_the_gateway() const;
+  void look_at_methods();
+  void look_at_keys();
+  void look_at_certificates(std::string_view debugging);
+  void look_at_matches(std::string_view debugging);
+
+  Settings settings_;
+  const SshdCommand& command_;
+  SshdFindings findings_;
+};
+
+// One of the ways that `AuthenticationMethods` names is enough to get in.
+void Reader::look_at_methods() {
+  const Words ways = words_of(value("authenticationmethods"));
+  if (ways != Words{"any"}) {
+    for (const std::string& way : ways) {
+      if (("," + way + ",").find(",publickey,") == std::string::npos) {
+        add("`AuthenticationMethods` takes `" + way + "` without a certificate", {methods});
+      }
+    }
+    return;
+  }
+  constexpr std::array<std::pair<const char*, const char*>, 6> others = {
+      {{"passwordauthentication", "a password"},
+       {"kbdinteractiveauthentication", "an answer to PAM's questions"},
+       {"challengeresponseauthentication", "an answer to PAM's questions"},  // before OpenSSH 8.7
+       {"hostbasedauthentication", "host-based authentication"},
+       {"gssapiauthentication", "a ticket of Kerberos"},
+       {"gssapikeyexchange", "a ticket of Kerberos"}}};
+  std::string enough;
+  for (const auto& [key, what] : others) {
+    if (!is_on(key) || enough.find(what) != std::string::npos) continue;
+    enough += (enough.empty() ? "" : ", or ") + std::string(what);
+  }
+  if (!enough.empty()) add(enough + " is enough", {methods});
+}
+
+void Reader::look_at_keys() {
+  const Words files = words_of(value("authorizedkeysfile"));
+  if (std::ranges::any_of(files,
+                          [](const std::string& file) { return in_lower_case(file) != "none"; })) {
+    add("a key in " + value("authorizedkeysfile") + " is enough", {keys_file});
+  }
+  if (!is_none("authorizedkeyscommand")) {
+    add("a key that " + value("authorizedkeyscommand") + " names is enough", commands());
+  }
+}
+
+// `%` begins what sshd fills in, as `%u` does.
+std::string escaped(const std::filesystem::path& path) {
+  std::string out;
+  for (const char c : path.string()) out += c == '%' ? "%%" : std::string(1, c);
+  return out;
+}
+
+// Always together and in this order. Some versions of sshd (Debian 12 has one) take the last
+// `AuthorizedPrincipalsCommand` before the first `AuthorizedKeysCommand`, be that `none`, and none
+// that follows.
+Words Reader::commands() const {
+  const std::filesystem::path socket =
+      command_.socket.empty() ? "/run/quorate-gateway/socket" : command_.socket;
+  return {"AuthorizedPrincipalsCommand " +
+              ssh::sshd_word(escaped(command_.program)).value_or("/usr/bin/quorate-gateway") +
+              " sshd-principals " + ssh::sshd_word(escaped(socket)).value_or("SOCKET") +
+              " %u %t %k",
+          command_user, "AuthorizedKeysCommand none"};
+}
+
+bool Reader::asks_the_gateway() const {
+  const Words words = words_of(value("authorizedprincipalscommand"));
+  if (words.size() != 6 || std::filesystem::path(words[0]).filename() != "quorate-gateway" ||
+      words[1] != "sshd-principals" ||
+      Words(words.begin() + 3, words.end()) != Words{"%u", "%t", "%k"}) {
+    return false;
+  }
+  return command_.socket.empty() ? words[2].starts_with('/') : words[2] == escaped(command_.socket);
+}
+
+// sshd reads its settings again for a connection, and then sets only those below a `Match`.
+bool is_set_by_match(std::string_view debugging, const std::string& key) {
+  const std::size_t again = debugging.find("config reprocess config");
+  return in_lower_case(debugging).find(" setting " + key, again) != std::string::npos;
+}
+
+void Reader::look_at_certificates(std::string_view debugging) {
+  findings_.takes_certificates = !is_none("trustedusercakeys");
+  if (!findings_.takes_certificates) return;
+  const std::string key = "authorizedprincipalsfile";
+  if (is_none(key) && is_set_by_match(debugging, key)) {
+    add("below a `Match`, `AuthorizedPrincipalsFile none` names the file ~/none: whoever stands in "
+        "it gets in with a certificate alone",
+        {principals_file});
+  } else if (!is_none(key) && value(key) != "/nonexistent") {
+    add("whoever stands in " + value(key) + " gets in with a certificate alone", {principals_file});
+  }
+  if (!asks_the_gateway()) {
+    add(is_none("authorizedprincipalscommand")
+            ? "a certificate alone is enough: the gateway is not asked"
+            : "`" + value("authorizedprincipalscommand") +
+                  "` says who gets in, and not the gateway",
+        commands());
+  } else if (const std::string user = value("authorizedprincipalscommanduser");
+             user != "quorate-sshd" && user != "root") {
+    add("whatever else runs as `" + user + "` can write into the gateway's answer", {command_user});
+  }
+}
+
+// What a `Match all` before all others sets, none of the others can change.
+void Reader::look_at_matches(std::string_view debugging) {
+  bool is_reading_again = false;  // for a connection: only then the blocks count
+  std::string others;
+  std::set<std::string, std::less<>> fixed;
+  for_each_line(debugging, [&](std::string_view line) {
+    constexpr std::string_view match = "checking match for '";
+    constexpr std::string_view set = " setting ";
+    is_reading_again = is_reading_again || line.find("config reprocess config") != line.npos;
+    if (!is_reading_again) return;
+    if (const std::size_t at = line.find(match); at != line.npos) {
+      const std::string_view criteria =
+          line.substr(at + match.size(), line.rfind("' user ") - at - match.size());
+      if (first_word(criteria) == "all") return;
+      others += (others.empty() ? "`Match " : ", `Match ") + std::string(criteria) + "`";
+    } else if (const std::size_t key = line.find(set); key != line.npos && others.empty()) {
+      fixed.insert(first_word(line.substr(key + set.size())));
+    }
+  });
+  if (!is_reading_again) {
+    return add(
+        "this sshd does not list its `Match` blocks: use -C to check each user or host that they "
+        "match",
+        {});
+  }
+  if (others.empty()) return;
+  Words close = {"Match all"};
+  const auto is_fixed = [&](const std::string& line) { return fixed.contains(first_word(line)); };
+  for (const char* line : {methods, keys_file, principals_file}) {
+    if (!is_fixed(line)) close.emplace_back(line);
+  }
+  const Words together = commands();
+  if (!std::all_of(together.begin(), together.end(), is_fixed)) {
+    close.insert(close.end(), together.begin(), together.end());
+  }
+  if (close.size() == 1) return;
+  add(others +
+          " can open another way for those whom it fits (-C user=NAME,host=NAME,addr=ADDRESS "
+          "looks at one of them)",
+      std::move(close));
+}
+
+SshdFindings Reader::read(const SshdReport& report) {
+  look_at_methods();
+  // Without public keys there are neither keys nor certificates.
+  if (is_on("pubkeyauthentication")) {
+    look_at_keys();
+    look_at_certificates(report.debugging);
+  } else {
+    findings_.takes_certificates = false;
+  }
+  if (report.about == SshdReport::About::anybody) look_at_matches(report.debugging);
+  return std::move(findings_);
+}
+
+}  // namespace
+
+Result<SshdChecked> check_sshd(const SshdAsked& asked) {
+  QUORATE_CHECK(check_file_size(asked.file, settings::file_limit));
+  std::vector<std::string> words = {path_of_sshd(), "-T", "-ddd"};
+  if (!asked.file.empty()) words.insert(words.end(), {"-f", asked.file});
+  std::string about;
+  for (const std::string& connection : asked.connections) {
+    words.insert(words.end(), {"-C", connection});
+    about += (about.empty() ? " for " : ",") + connection;
+  }
+  QUORATE_TRY(Said said, run_sshd(words));
+  std::error_code unknown;
+  const SshdCommand command{std::filesystem::read_symlink("/proc/self/exe", unknown), asked.socket};
+  QUORATE_TRY(const SshdFindings found,
+              open_doors({std::move(said.out), std::move(said.err),
+                          asked.connections.empty() ? SshdReport::About::anybody
+                                                    : SshdReport::About::one_connection},
+                         command));
+  return SshdChecked{format_findings(found, about), found.doors.empty()};
+}
+
+Result<SshdFindings> open_doors(const SshdReport& report, const SshdCommand& command) {
+  Settings settings = read_settings(report.settings);
+  for (const char* key : {"pubkeyauthentication", "authenticationmethods", "authorizedkeysfile"}) {
+    if (!settings.contains(key)) {
+      return fail(Code::malformed, std::string("`sshd -T` does not name `") + key + "`");
+    }
+  }
+  return Reader(std::move(settings), command).read(report);
+}
+
+namespace asio = boost::asio;
+namespace beast = boost::beast;
+
+Result<std::string> principals(const SshdQuestion& question) {
+  // A relative one would be found wherever sshd happens to stand.
+  if (!question.socket.is_absolute() ||
+      question.socket.native().size() >= sizeof(sockaddr_un::sun_path)) {
+    return fail(Code::usage, "expected the gateway's socket, as in /run/quorate-gateway/socket");
+  }
+  const auto unreachable = [&](const boost::system::error_code& why) {
+    return fail(Code::unreachable,
+                "the gateway at " + question.socket.string() + ": " + why.message());
+  };
+  boost::system::error_code failed;
+  asio::io_context io;
+  asio::local::stream_protocol::socket socket(io);
+  socket.connect(question.socket.string(), failed);
+  if (failed) return unreachable(failed);
+
+  beast::http::request<beast::http::string_body> request(beast::http::verb::post,
+                                                         "/v1/ssh/principals", 11);
+  request.set(beast::http::field::host, "gateway");
+  request.keep_alive(false);
+  request.body() = question.user + "\n" + question.type + " " + question.certificate + "\n";
+  request.prepare_payload();
+  beast::http::write(socket, request, failed);
+  if (failed) return unreachable(failed);
+  beast::flat_buffer buffer;
+  beast::http::response<beast::http::string_body> response;
+  beast::http::read(socket, buffer, response, failed);
+  if (failed) return unreachable(failed);
+  const std::string yes = question.user + "\n";
+  const bool is_let_in = response.result() == beast::http::status::ok && response.body() == yes;
+  return is_let_in ? yes : std::string();
+}
+
+}  // namespace quorate::gateway

@@ -1,0 +1,319 @@
+#include "client/operations/dev/acme.h"
+
+#include <sys/un.h>
+
+#include <nlohmann/json.hpp>
+#include <thread>
+
+#include "client/home/files.h"
+#include "client/home/home.h"
+#include "client/operations/dev/process.h"
+#include "crypto/base/hex.h"
+#include "platform/text/json_depth.h"
+#include "platform/text/strings.h"
+#include "proto/io/https_client.h"
+
+namespace quorate::dev {
+namespace {
+
+constexpr std::size_t settings_limit = std::size_t{64} * 1024;
+
+constexpr std::string_view acme_profiles = R"(
+[[group]]
+name = "renewers"
+members = ["renewer"]
+
+[[profile]]
+name = "what-subscribers-revoke"
+root = "revocations"
+statement = "revocation"
+requester = { groups = ["renewers"] }
+revocation = { adds = "x509" }
+limits = { per_requester = "1000000/1s" }
+
+[[profile]]
+name = "acme-crl"
+root = "acme"
+statement = "crl"
+requester = { groups = ["keepers", "renewers"] }
+limits = { per_requester = "1000000/1s" }
+
+[[profile]]
+name = "acme"
+root = "acme"
+statement = "x509"
+[profile.x509]
+usages = ["server"]
+dns = ["localhost", "**.localhost", "test", "**.test"]
+wildcards = true
+ip = ["127.0.0.0/8"]
+max_validity = "90d"
+[profile.acme]
+accounts = "any"
+identity = "localhost"
+methods = ["http-01", "dns-01", "tls-alpn-01", "dns-persist-01"]
+per_name = "1000000/1s"
+[profile.limits]
+per_profile = "1000000/1s"
+)";
+
+constexpr std::string_view short_profile = R"(
+[[profile]]
+name = "short"
+validity = "6d"
+usages = ["server"]
+from = [{ root = "acme", profile = "acme" }]
+)";
+
+Path setup_file(const Place& place) { return place.front_end() / "dev.json"; }
+
+// TOML reads JSON's strings.
+std::string toml_string(const std::string& text) {
+  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+Status append_to(const Path& file, std::string_view more) {
+  QUORATE_TRY(const std::string text, home::read_file(file, settings_limit));
+  return home::write_file(file, text + "\n" + std::string(more), 0600, home::Existing::replace);
+}
+
+std::string validation_section(const Place& place, const AcmeParams& params) {
+  return "\n[validation]\nresolvers = [" +
+         (params.resolver.empty() ? "" : toml_string(params.resolver)) +
+         "]\nreach = [\"127.0.0.0/8\", \"::1/128\"]\nprober = " +
+         toml_string(place.prober_socket().string()) +
+         "\nhttp_port = " + std::to_string(params.http_port) +
+         "\ntls_port = " + std::to_string(params.tls_port) + "\n";
+}
+
+// What the nodes must add for one service.
+struct Introduction {
+  std::string node;
+  std::string policy;
+};
+
+// It has a home of its own, so that it never writes the files of a command that a person runs.
+Result<Introduction> make_renewer(const Place& place, const home::Roster& roster,
+                                  Entropy& entropy) {
+  const home::Home own(place.renewer());
+  QUORATE_CHECK(home::write_file(own.roster(), home::format(roster), 0644, home::Existing::refuse));
+  QUORATE_TRY(const ed25519::SigningKey identity,
+              home::load_or_create_identity(own.identity(), entropy));
+  QUORATE_TRY(const std::string key, make_ssh_key(own.folder(), "requester"));
+  return Introduction{"\n[[client]]\nname = \"renewer\"\nidentity = \"" +
+                          to_hex(identity.public_key().bytes()) + "\"\nroles = []\n",
+                      "\n[[person]]\nname = \"renewer\"\nkeys = [\"" + key + "\"]\n"};
+}
+
+Result<Introduction> make_front_end(const Place& place, const AcmeSetup& setup,
+                                    const Path& roster) {
+  QUORATE_TRY(const std::string said, run(program_beside_us("quorate-acme"),
+                                          {"init", place.front_end().string(), "--url", setup.url(),
+                                           "--roster", roster.string(), "--root", acme_root,
+                                           "--listen", "127.0.0.1:" + std::to_string(setup.port),
+                                           "--identity", "localhost", "--json"}));
+  nlohmann::json answer = nlohmann::json::parse(unless_too_deep(said), nullptr, false);
+  if (!answer.is_object() || !answer["node_client"].is_string() ||
+      !answer["policy_front"].is_string()) {
+    return fail(Code::tool_failed, "quorate-acme init did not say what the nodes must add");
+  }
+  QUORATE_CHECK(append_to(place.front_end() / "acme.toml", short_profile));
+  return Introduction{answer["node_client"].get<std::string>() + "\n",
+                      answer["policy_front"].get<std::string>() + "\n"};
+}
+
+bool is_resolver(const std::string& text) {
+  const std::size_t at = text.find('@');
+  if (!is_ip_address(text.substr(0, at))) return false;
+  if (at == std::string::npos) return true;
+  const std::uint64_t port = whole_number(std::string_view(text).substr(at + 1)).value_or(0);
+  return port > 0 && port <= UINT16_MAX;
+}
+
+constexpr std::chrono::seconds service_starts_within(60);
+constexpr std::chrono::seconds service_stops_within(10);
+constexpr std::chrono::seconds directory_answers_within(5);
+constexpr std::chrono::milliseconds between_tries(20);
+constexpr std::size_t roster_copy_limit = std::size_t{1024} * 1024;
+
+struct Service {
+  Path dir;  // has its `pid` and `log`, and its name
+  std::string program;
+
+  std::string name() const { return dir.filename().string(); }
+  std::optional<pid_t> running() const { return running_service(dir, program); }
+};
+
+Service prober_of(const Place& place) { return {place.prober(), "quorate-prober"}; }
+Service front_end_of(const Place& place) { return {place.front_end(), "quorate-acme"}; }
+Service renewer_of(const Place& place) { return {place.renewer(), "quorate"}; }
+
+Result<LocalService> launch(const Service& service, const std::vector<std::string>& arguments,
+                            const Progress& progress) {
+  if (const std::optional<pid_t> process = service.running())
+    return LocalService{service.name(), *process, true};
+  progress("starting " + service.name());
+  QUORATE_TRY(const pid_t process, start_in_background(program_beside_us(service.program),
+                                                       arguments, service.dir / "log"));
+  QUORATE_CHECK(home::write_file(service.dir / "pid", std::to_string(process) + "\n", 0600,
+                                 home::Existing::replace));
+  return LocalService{service.name(), process, false};
+}
+
+Status await(const Service& service, const LocalService& started,
+             const std::function<Status()>& is_ready) {
+  const auto until = std::chrono::steady_clock::now() + service_starts_within;
+  const Path log = service.dir / "log";
+  for (;; std::this_thread::sleep_for(between_tries)) {
+    const Status ready = is_ready();
+    if (ready) return ready;
+    const bool is_gone = !started.was_running && has_ended(started.process);
+    if (!is_gone && std::chrono::steady_clock::now() < until) continue;
+    const std::string why =
+        is_gone ? " exited before it answered" : " is not ready: " + ready.error().message;
+    return fail(is_gone ? Code::tool_failed : Code::timed_out,
+                service.program + why + "; the end of " + log.string() + ":\n" + tail(log, 10));
+  }
+}
+
+Result<StoppedNode> halt(const Service& service) {
+  using How = StoppedNode::How;
+  const std::optional<pid_t> process = service.running();
+  if (!process) return StoppedNode{service.name(), How::was_not_running};
+  Result<Stopping> stopping = Stopping::of(*process);
+  if (!stopping || service.running() != process)
+    return StoppedNode{service.name(), How::was_not_running};
+  QUORATE_CHECK(stopping->ask());
+  QUORATE_TRY(const Stopped stopped, stopping->wait(service_stops_within));
+  return StoppedNode{service.name(),
+                     stopped == Stopped::by_force ? How::by_force : How::on_request};
+}
+
+// A node may have moved to another port. The service is stopped then, so that it starts anew.
+Status follow_roster(const Place& place, const Service& service, const home::Home& own) {
+  QUORATE_TRY(const std::string roster,
+              home::read_file(home::Home(place.client()).roster(), roster_copy_limit));
+  if (home::read_file(own.roster(), roster_copy_limit).value_or("") == roster) return Done{};
+  QUORATE_CHECK(halt(service));
+  return home::write_file(own.roster(), roster, 0644, home::Existing::replace);
+}
+
+Status fetch_directory(const Place& place, const AcmeSetup& setup) {
+  // Setting TLS up costs far more than finding that nobody listens yet.
+  if (!is_listening(setup.port)) return fail(Code::io, "it does not listen");
+  const std::atomic<bool> is_stopping{false};
+  oidc::Connection connection(acme_root_certificate(place).string(),
+                              oidc::Connection::Clock::now() + directory_answers_within,
+                              is_stopping);
+  QUORATE_CHECK(connection.get(setup.directory()));
+  return Done{};
+}
+
+}  // namespace
+
+// What `dev up --acme` does once.
+
+Path acme_root_certificate(const Place& place) { return place.trust() / "acme.pem"; }
+
+Path acme_crl(const Place& place) { return place.trust() / "acme.crl"; }
+
+Status check_acme(const Place& place, const AcmeParams& params) {
+  if (!params.resolver.empty() && !is_resolver(params.resolver)) {
+    return fail(Code::usage,
+                "--resolver takes an IP address, perhaps with a port, as in 127.0.0.1@5353");
+  }
+  if (place.prober_socket().string().size() >= sizeof(sockaddr_un::sun_path)) {
+    return fail(Code::usage, place.prober_socket().string() +
+                                 " is too long for the name of a socket; choose a shorter --dir");
+  }
+  return Done{};
+}
+
+Status make_acme(const Place& place, const AcmeSetup& setup, const home::Roster& roster,
+                 Entropy& entropy) {
+  QUORATE_CHECK(home::make_folder(place.prober()));
+  QUORATE_TRY(const Introduction renewer, make_renewer(place, roster, entropy));
+  QUORATE_TRY(const Introduction front,
+              make_front_end(place, setup, home::Home(place.renewer()).roster()));
+  for (const home::RosterNode& node : roster.nodes) {
+    const Path dir = place.node(node.name);
+    QUORATE_CHECK(append_to(dir / "node.toml",
+                            front.node + renewer.node + validation_section(place, setup.params)));
+    QUORATE_CHECK(append_to(dir / "policy.toml", "# For `quorate dev up --acme`.\n" + front.policy +
+                                                     renewer.policy + std::string(acme_profiles)));
+  }
+  const nlohmann::json kept = {{"port", setup.port},
+                               {"http_port", setup.params.http_port},
+                               {"tls_port", setup.params.tls_port},
+                               {"resolver", setup.params.resolver}};
+  return home::write_file(setup_file(place), kept.dump() + "\n", 0600, home::Existing::refuse);
+}
+
+Result<std::optional<AcmeSetup>> load_acme(const Place& place) {
+  if (!home::is_there(setup_file(place))) return std::optional<AcmeSetup>();
+  QUORATE_TRY(const std::string text, home::read_file(setup_file(place), settings_limit));
+  nlohmann::json kept = nlohmann::json::parse(unless_too_deep(text), nullptr, false);
+  const auto is_port = [&](const char* key) {
+    return kept[key].is_number_unsigned() && kept[key].get<std::uint64_t>() <= UINT16_MAX;
+  };
+  if (!kept.is_object() || !is_port("port") || !is_port("http_port") || !is_port("tls_port") ||
+      !kept["resolver"].is_string()) {
+    return fail(Code::configuration, setup_file(place).string() + " is damaged");
+  }
+  const AcmeParams params{kept["http_port"].get<std::uint16_t>(),
+                          kept["tls_port"].get<std::uint16_t>(),
+                          kept["resolver"].get<std::string>()};
+  return std::optional<AcmeSetup>(AcmeSetup{params, kept["port"].get<std::uint16_t>()});
+}
+
+// What `dev up` and `dev down` do each time for a quorum with ACME.
+
+Result<LocalService> start_prober(const Place& place, const Progress& progress) {
+  const Service service = prober_of(place);
+  const Path socket = place.prober_socket();
+  QUORATE_TRY(LocalService started, launch(service, {"--socket", socket.string()}, progress));
+  QUORATE_CHECK(await(service, started, [&]() -> Status {
+    if (is_listening(socket)) return Done{};
+    return fail(Code::io, "it does not listen at " + socket.string());
+  }));
+  return started;
+}
+
+Result<std::vector<LocalService>> start_front_end(const Place& place, const AcmeSetup& setup,
+                                                  const Progress& progress) {
+  const Service front = front_end_of(place);
+  const Service renewer = renewer_of(place);
+  QUORATE_CHECK(follow_roster(place, front, home::Home(front.dir / "client")));
+  QUORATE_CHECK(follow_roster(place, renewer, home::Home(renewer.dir)));
+  if (!front.running() && !is_free(setup.port)) {
+    return fail(Code::usage, "another program has taken port " + std::to_string(setup.port) +
+                                 ", which ACME clients know this quorum by; stop that program");
+  }
+  QUORATE_TRY(const LocalService serving, launch(front, {"run", front.dir.string()}, progress));
+
+  // Once in the foreground, so that the root's certificate and a fresh CRL are there.
+  std::vector<std::string> renewal{"revoke", "--renew", "--home", renewer.dir.string(), "--to"};
+  renewal.push_back(place.trust().string());
+  if (!home::is_there(acme_crl(place)) || !home::is_there(acme_root_certificate(place)))
+    QUORATE_CHECK(halt(renewer));
+  if (!renewer.running()) {
+    progress("making the revocation list and the CRL");
+    QUORATE_CHECK(run(program_beside_us(renewer.program), renewal));
+  }
+  QUORATE_CHECK(await(front, serving, [&] { return fetch_directory(place, setup); }));
+  renewal.insert(renewal.end(), {"--acme", setup.url(), "--gap", "0s", "--every", "2s"});
+  QUORATE_TRY(const LocalService renewing, launch(renewer, renewal, progress));
+  return std::vector{serving, renewing};
+}
+
+Result<std::vector<StoppedNode>> stop_services(const Place& place) {
+  std::vector<StoppedNode> out;
+  for (const Service& service : {renewer_of(place), front_end_of(place), prober_of(place)}) {
+    if (!home::is_there(service.dir / "pid")) continue;  // it never ran here
+    QUORATE_TRY(StoppedNode stopped, halt(service));
+    out.insert(out.begin(), std::move(stopped));
+  }
+  return out;
+}
+
+}  // namespace quorate::dev

@@ -1,0 +1,510 @@
+#include "client/operations/signing/pending_request.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+
+#include "client/home/request_file.h"
+#include "client/operations/base/validity.h"
+#include "client/operations/signing/id_token.h"
+#include "client/rpc/node_connections.h"
+#include "crypto/base/printable.h"
+#include "platform/text/strings.h"
+#include "proto/encoding/protocol.h"
+#include "proto/ssh/sshsig.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::operations {
+namespace {
+
+constexpr std::size_t target_file_limit = 8192;
+constexpr std::uint64_t minute_ms = 60'000;
+
+constexpr std::array approval_codes = {Code::approval_missing, Code::approval_expired,
+                                       Code::approval_by_requester};
+// With these a node may still sign later.
+constexpr std::array passing_codes = {
+    Code::busy,         Code::rate_limited,         Code::outside_hours,       Code::nonce_unknown,
+    Code::clock_behind, Code::provider_unavailable, Code::custody_unavailable, Code::not_yet,
+    Code::rolled_back,  Code::ledger_unavailable,   Code::handover_pending,    Code::share_missing};
+
+bool has_code_of(const NodeOutcome& node, std::span<const Code> codes) {
+  return std::ranges::any_of(codes, [&](Code code) { return node.code == name(code); });
+}
+
+// A revoked approver gets the same code as a revoked requester.
+bool asks_for_approvals(const NodeOutcome& node) {
+  return has_code_of(node, approval_codes) ||
+         (node.code == name(Code::revoked) && node.reason.starts_with(reasons::of_an_approval));
+}
+
+// Whether so many members refuse for good that the others are too few.
+bool is_final(const CommandError& error, const ceremony::EpochRecord& root) {
+  if (error.nodes.empty()) return true;  // it failed here, and not at the nodes
+  const auto against = std::ranges::count_if(error.nodes, [](const NodeOutcome& node) {
+    using enum coordinator::Conduct;
+    const auto is = [&](auto conduct) { return node.code == coordinator::name(conduct); };
+    return !std::ranges::any_of(std::array{answered, silent, unreachable, unstable}, is) &&
+           !asks_for_approvals(node) && !has_code_of(node, passing_codes);
+  });
+  return std::ssize(root.members.members) - against < root.members.threshold;
+}
+
+std::string until(std::uint64_t end_s) {
+  return statement::utc(end_s) + " (" + relative(end_s, now_s()) + ")";
+}
+
+Path target_file(Path request_file) { return request_file.replace_extension(".target"); }
+
+class Wait {
+ public:
+  Wait(Client& client, driver::NodeConnections& quorum, Inboxes inboxes,
+       const statement::Statement& statement, Path file, request::Request request)
+      : client_(client),
+        quorum_(quorum),
+        inboxes_(std::move(inboxes)),
+        statement_(statement),
+        file_(std::move(file)),
+        request_(std::move(request)),
+        id_(statement::request_id(request_.statement)),
+        end_s_(std::min(statement.not_after, certificate_end(statement).value_or(UINT64_MAX))) {}
+
+  CommandResult<Signature> run(const ceremony::EpochRecord& record, const CommandError& refusal) {
+    const std::uint64_t begin_ms = driver::NodeConnections::now_ms();
+    for (bool is_first = true; now_s() < end_s_; is_first = false) {
+      const ceremony::EpochRecord root = quorum_.newest(record);
+      const InboxAnswers answers = look(root);
+      const std::vector<letters::Held> held = held_by_members(answers, root, id_);
+      const letters::Summary summary = letters::summarize(held, root.members.threshold);
+      if (is_first) announce(root, summary, refusal);
+      tell_news(summary);
+      const bool has_more_in_file = read_file_again();
+      const bool has_more = inboxes_.collect(root, held, offers_, request_) || has_more_in_file;
+      if (has_more || (is_worth_sending(root, answers, summary) && take_turn(sendings_, ""))) {
+        CommandResult<Signature> signature = send(root);
+        if (signature || is_final(signature.error(), root)) return signature;
+      }
+      if (summary.is_hopeless) return declined(summary);
+      remind(root, answers);
+      quorum_.run_for(driver::Milliseconds(
+          letters::poll_pause_ms(driver::NodeConnections::now_ms() - begin_ms)));
+    }
+    return command_error(
+        {Code::expired,
+         std::string(end_s_ < statement_.not_after ? "the certificate" : "the request") +
+             " expired at " + statement::utc(end_s_) + ", before it was approved"},
+        "ask again when an approver is there");
+  }
+
+ private:
+  static bool take_turn(letters::Pauses& pauses, const std::string& node) {
+    return pauses.take_turn(node, driver::NodeConnections::now_ms());
+  }
+
+  // A node that was away has not said yet whether it has an inbox.
+  InboxAnswers look(const ceremony::EpochRecord& root) {
+    const auto is_back = [&](const driver::NodeDescription& one) {
+      const driver::Link* const link = quorum_.find(one.node.identity);
+      return !one.description && link != nullptr && !link->problem();
+    };
+    if (std::ranges::any_of(inboxes_.described(), is_back) && take_turn(descriptions_, ""))
+      inboxes_.describe_again();
+    return inboxes_.ask_members(root, ask_about(id_));
+  }
+
+  void announce(const ceremony::EpochRecord& root, const letters::Summary& summary,
+                const CommandError& refusal) const {
+    const Observer& observer = client_.observer();
+    const std::string id = letters::short_id(id_);
+    observer.note("request " + id + " waits for approvals until " + until(end_s_));
+    if (summary.may_approve.empty()) {
+      for (const NodeOutcome& node : refusal.nodes)
+        observer.note("  " + node.node + "  " + formatted(node));
+    }
+    const std::string who = summary.may_approve.empty() ? "the approvers named above"
+                                                        : enumerated(summary.may_approve, " or ");
+    const bool is_by_file = inboxes_.are_too_old(root);
+    const std::string file = shell_word(file_.string());
+    observer.note("  " + who + " can approve it with: quorate approve " + (is_by_file ? file : id));
+    if (is_by_file)
+      observer.note(
+          "  the nodes run an older release and pass no approvals on: send that file to the "
+          "approvers, and put the approved one in its place");
+    if (certificate_end(statement_))
+      observer.note("  the certificate's end is fixed already, so the wait shortens its use");
+    observer.note("  Ctrl-C ends the wait; `quorate request sign " +
+                  (file_ == pending_file(client_, request_) ? id : file) + "` finishes it later");
+  }
+
+  void tell_once(const std::string& line) {
+    if (told_.insert(line).second) client_.observer().note(line);
+  }
+
+  void tell_news(const letters::Summary& summary) {
+    for (const std::string& person : summary.approved_by) tell_once(person + " approved");
+    for (const auto& [person, reason] : summary.declined)
+      tell_once(person + " declined" + (reason.empty() ? "" : ": " + reason));
+  }
+
+  bool read_file_again() {
+    const Result<request::Request> kept = home::read_request(file_);
+    return kept && letters::add_approvals(request_, kept->evidence, now_s());
+  }
+
+  // Only an attempt to sign tells whether the nodes' refusals are final.
+  bool is_worth_sending(const ceremony::EpochRecord& root, const InboxAnswers& answers,
+                        const letters::Summary& summary) const {
+    const auto refusing = std::ranges::count_if(answers, [](const driver::NodeLetters& answer) {
+      return !answer.letters && !is_unanswered(answer.letters.error()) &&
+             answer.letters.error().code != Code::unknown_kind;
+    });
+    return is_unsent_ || summary.state != inbox::State::waiting ||
+           std::ssize(root.members.members) - refusing < root.members.threshold;
+  }
+
+  CommandResult<Signature> send(const ceremony::EpochRecord& root) {
+    CommandResult<Signature> signature = sign_as_it_is(client_, root, statement_, request_, file_);
+    if (signature || is_final(signature.error(), root)) return signature;
+    keep_approvals(client_, file_, request_);
+    is_unsent_ = signature.error().code != "pending";
+    if (is_unsent_)
+      tell_once("not signed yet, and it will be sent again: " + signature.error().what);
+    return signature;
+  }
+
+  // A node that was away, or has dropped its letter, does not list the request.
+  void remind(const ceremony::EpochRecord& root, const InboxAnswers& answers) {
+    std::vector<std::string> nodes;
+    for (const driver::NodeLetters& answer : answers) {
+      if (answer.letters && answer.letters->empty() && take_turn(reminders_, answer.node.name))
+        nodes.push_back(answer.node.name);
+    }
+    if (!nodes.empty()) inboxes_.bring_all(root, request_, nodes);
+  }
+
+  static Unexpected<CommandError> declined(const letters::Summary& summary) {
+    std::vector<std::string> people;
+    for (const inbox::Declined& one : summary.declined) people.push_back(one.person);
+    if (people.empty())
+      return rejection("declined", "the nodes know nobody who could approve this request",
+                       "ask their operators to admit an approver");
+    return rejection("declined",
+                     enumerated(people, " and ") +
+                         " declined the request, and nobody is left who could approve it",
+                     "talk to them, and ask again");
+  }
+
+  Client& client_;
+  driver::NodeConnections& quorum_;
+  Inboxes inboxes_;
+  const statement::Statement& statement_;
+  Path file_;
+  request::Request request_;
+  letters::Id id_;
+  std::uint64_t end_s_;
+  bool is_unsent_ = false;  // too few nodes have judged the request as it is now
+  std::set<std::string> told_;
+  letters::Pauses sendings_{minute_ms};
+  letters::Pauses descriptions_{minute_ms};
+  letters::Pauses reminders_{5 * minute_ms};
+  letters::Pauses offers_{10 * minute_ms};
+};
+
+using Field = std::pair<std::string, std::string>;
+
+// Anybody can write a file with somebody's key in it.
+std::string signer(const ssh::Sshsig& sshsig, std::string_view name_space, ByteView message) {
+  const bool holds = ssh::verify(sshsig, name_space, message).has_value();
+  return sshsig.key.fingerprint() + (holds ? "" : " as it claims, but the signature is NOT valid");
+}
+
+Field format_requester(const request::Evidence& evidence, ByteView statement) {
+  const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(evidence.data);
+  if (!sshsig) return {"asked by", "nobody: a broken signature"};
+  return {"asked by", "the key " + signer(*sshsig, request::requester_namespace, statement)};
+}
+
+Field format_token(const request::Evidence& evidence, const statement::Statement& statement,
+                   std::uint64_t now_s) {
+  const std::optional<TokenClaims> claims = claims_of(text_of(evidence.data));
+  if (!claims) return {"asked by", "nobody: a broken token"};
+  std::string text = "the token of \"" + claims->subject + "\" by " + claims->issuer +
+                     " (its own claim; nodes verify it)";
+  if (claims->expires) {
+    text += ", " + std::string(*claims->expires > now_s ? "expires " : "EXPIRED ") +
+            relative(*claims->expires, now_s);
+  }
+  if (!claims->is_bound_to(statement::token_nonce(statement))) text += ", for ANOTHER request";
+  return {"asked by", text};
+}
+
+Field format_approval(const request::Evidence& evidence, const LoadedRequest& loaded,
+                      std::uint64_t now_s) {
+  const ByteView data = evidence.data;
+  const std::size_t size = std::min(data.size(), request::approval_size);
+  const Result<request::Approval> approval = request::decode_approval(data.first(size));
+  const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(data.subspan(size));
+  if (!approval || !sshsig) return {"approved by", "nobody: a broken approval"};
+  std::string text = "the key " + signer(*sshsig, request::approval_namespace, data.first(size)) +
+                     ", " + statement::utc(approval->time);
+  const bool is_expired = now_s >= approval->expires;
+  text += std::string(is_expired ? ", EXPIRED " : ", counts until ") +
+          statement::utc(approval->expires) + " (" + relative(approval->expires, now_s) + ")";
+  if (approval->request_id != statement::request_id(loaded.request.statement) ||
+      approval->root_id != loaded.statement.root_id) {
+    text += ", for ANOTHER request";
+  }
+  return {"approved by", text};
+}
+
+Field format_evidence(const request::Evidence& evidence, const LoadedRequest& loaded,
+                      std::uint64_t now_s) {
+  switch (evidence.type) {
+    case request::requester: return format_requester(evidence, loaded.request.statement);
+    case request::approval: return format_approval(evidence, loaded, now_s);
+    case request::oidc: return format_token(evidence, loaded.statement, now_s);
+    default: return {"evidence", "of type " + std::to_string(evidence.type) + ", unknown here"};
+  }
+}
+
+}  // namespace
+
+CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
+                          const statement::Statement& statement, const request::Request& request,
+                          const std::optional<Path>& file, CommandError refusal) {
+  const Path kept = file.value_or(pending_file(client, request));
+  if (!file) {
+    const Status written = home::write_request(kept, request, home::Existing::replace);
+    if (!written) return command_error(written.error()).value();
+  }
+  const CommandResult<Inboxes> inboxes = Inboxes::open(client);
+  const bool is_by_file = !inboxes || inboxes->are_too_old(record);
+  // Also to those that were busy or slow when they were asked to sign.
+  if (inboxes) inboxes->bring_all(record, request);
+  const std::string path = shell_word(kept.string());
+  const std::string id =
+      is_by_file ? path : letters::short_id(statement::request_id(request.statement));
+  refusal.exit = Exit::refused;
+  refusal.code = "pending";
+  refusal.what = "the request waits for approvals, and can be completed until " +
+                 until(statement.not_after) + "; it is kept in " + kept.string();
+  refusal.next =
+      std::string(is_by_file ? "the nodes run an older release and pass no approvals on, so send "
+                               "the file there and back: "
+                             : "") +
+      "the approvers named above run `quorate approve " + id + "`, then `quorate request sign " +
+      (kept == pending_file(client, request) ? id : path) + "`";
+  refusal.file = kept;
+  return refusal;
+}
+
+bool lacks_approvals(const CommandError& error) {
+  return error.code == "pending" || std::ranges::any_of(error.nodes, asks_for_approvals);
+}
+
+void remember_target(const Client& client, const Path& request_file, const PendingTarget& target) {
+  std::error_code failed;
+  const Path whole = std::filesystem::absolute(target.file, failed);
+  if (failed || target.file == "-") return;
+  const Status written =
+      home::write_file(target_file(request_file),
+                       (target.overwrite == Overwrite::yes ? "replace " : "new ") + whole.string(),
+                       0600, home::Existing::replace);
+  if (!written) client.observer().warn(written.error().message);
+}
+
+std::optional<PendingTarget> remembered_target(const Path& request_file) {
+  const std::string text =
+      home::read_file(target_file(request_file), target_file_limit).value_or("");
+  const bool replaces = text.starts_with("replace /");
+  if (!replaces && !text.starts_with("new /")) return std::nullopt;
+  return PendingTarget{text.substr(text.find('/')), replaces ? Overwrite::yes : Overwrite::no};
+}
+
+CommandResult<Signature> wait_for_approvals(Client& client, const ceremony::EpochRecord& record,
+                                            const statement::Statement& statement, const Path& file,
+                                            const CommandError& refusal) {
+  if (refusal.code != "pending" && is_final(refusal, record)) return Unexpected(refusal);
+  QUORATE_TRY(request::Request request, home::read_request(file));
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  QUORATE_TRY(Inboxes inboxes, Inboxes::open(client));
+  return Wait(client, *quorum, std::move(inboxes), statement, file, std::move(request))
+      .run(record, refusal);
+}
+
+std::optional<std::uint64_t> certificate_end(const statement::Statement& statement) {
+  if (const auto* fields = std::get_if<statement::SshCertificate>(&statement.body))
+    return fields->valid_before;
+  if (holder_of(statement) == nullptr) return std::nullopt;
+  return validity_of(statement).value_or(x509::Validity()).valid_before;
+}
+
+CommandResult<Inboxes> Inboxes::open(Client& client) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  Inboxes inboxes(*quorum, client.options().timeout());
+  inboxes.describe_again();
+  return inboxes;
+}
+
+void Inboxes::settle(Client& client, const ceremony::EpochRecord& root,
+                     const request::Request& request) {
+  const CommandResult<driver::NodeConnections*> quorum = client.quorum();
+  if (!quorum || letters::without_approvals(request) == request) return;
+  Inboxes inboxes(**quorum, std::min(client.options().timeout(), driver::Milliseconds(2000)));
+  inboxes.describe_again();
+  const letters::Id id = statement::request_id(request.statement);
+  for (const auto& [node, letter] :
+       held_by_members(inboxes.ask_members(root, ask_about(id)), root, id)) {
+    if (letter.state == inbox::State::waiting) inboxes.bring(root, request, {&node, 1});
+  }
+}
+
+void Inboxes::describe_again() {
+  described_ = driver::describe(*quorum_, timeout_, driver::Patience::first_failure);
+}
+
+bool Inboxes::are_too_old(const ceremony::EpochRecord& root) const {
+  const auto old = std::ranges::count_if(described_, [&](const driver::NodeDescription& one) {
+    return is_member(root, one.node) && one.description &&
+           !one.description->features.contains(layout::inbox_feature);
+  });
+  return std::ssize(root.members.members) - old < root.members.threshold;
+}
+
+InboxAnswers Inboxes::ask(const driver::InboxAsk& ask) const {
+  return driver::ask_inboxes(*quorum_, described_, ask, timeout_);
+}
+
+InboxAnswers Inboxes::ask_members(const ceremony::EpochRecord& root, const driver::InboxAsk& ask,
+                                  std::span<const std::string> nodes) const {
+  std::vector<driver::NodeDescription> asked;
+  for (const driver::NodeDescription& one : described_) {
+    if (is_member(root, one.node) &&
+        (nodes.empty() || std::ranges::count(nodes, one.node.name) > 0))
+      asked.push_back(one);
+  }
+  return driver::ask_inboxes(*quorum_, asked, ask, timeout_);
+}
+
+InboxAnswers Inboxes::bring(const ceremony::EpochRecord& root, const request::Request& request,
+                            std::span<const std::string> nodes) const {
+  driver::InboxAsk ask = ask_about(statement::request_id(request.statement));
+  ask.approved = request::encode(request);
+  return ask_members(root, ask, nodes);
+}
+
+void Inboxes::bring_all(const ceremony::EpochRecord& root, const request::Request& request,
+                        std::span<const std::string> nodes) const {
+  const request::Request bare = letters::without_approvals(request);
+  bring(root, bare, nodes);
+  for (const request::Evidence& evidence : request.evidence) {
+    request::Request approved = bare;
+    if (letters::add_approvals(approved, {&evidence, 1}, now_s())) bring(root, approved, nodes);
+  }
+}
+
+bool Inboxes::collect(const ceremony::EpochRecord& root, std::span<const letters::Held> held,
+                      letters::Pauses& offers, request::Request& request) const {
+  const std::size_t threshold = root.members.threshold;
+  const letters::Id id = statement::request_id(request.statement);
+  letters::NewApprovals found = letters::new_approvals(request, held, threshold, now_s());
+  std::map<std::string, bool> has_turn;
+  for (const auto& [node, approval] : found.doubtful) {
+    if (!has_turn.contains(node))
+      has_turn[node] = offers.take_turn(node, driver::NodeConnections::now_ms());
+    if (!has_turn[node]) continue;
+    // Each goes alone, because a node refuses all evidence for one piece that is wrong.
+    request::Request trial = letters::without_approvals(request);
+    if (!request::add(trial, approval)) continue;
+    const auto taken = held_by_members(bring(root, trial), root, id);
+    const auto agreed = letters::new_approvals(request, taken, threshold, now_s()).agreed;
+    found.agreed.insert(found.agreed.end(), agreed.begin(), agreed.end());
+  }
+  return letters::add_approvals(request, found.agreed, now_s());
+}
+
+driver::InboxAsk ask_about(const letters::Id& id) { return {.id = Bytes(id.begin(), id.end())}; }
+
+bool is_member(const ceremony::EpochRecord& root, const home::RosterNode& node) {
+  return std::ranges::any_of(root.members.members, [&](const ceremony::Member& member) {
+    return member.identity == node.identity;
+  });
+}
+
+std::vector<letters::Held> held_by_members(const InboxAnswers& answers,
+                                           const ceremony::EpochRecord& root,
+                                           const letters::Id& id) {
+  std::vector<letters::Held> held;
+  for (const driver::NodeLetters& answer : answers) {
+    if (!answer.letters || !is_member(root, answer.node)) continue;
+    const auto letter = std::ranges::find(*answer.letters, id, &inbox::Letter::id);
+    if (letter != answer.letters->end()) held.push_back({answer.node.name, *letter});
+  }
+  return held;
+}
+
+bool is_unanswered(const Error& error) {
+  return error.code == Code::unreachable || error.code == Code::timed_out ||
+         error.code == Code::not_pinned || error.code == Code::io;
+}
+
+std::vector<NodeOutcome> failures_in(const InboxAnswers& answers) {
+  std::vector<NodeOutcome> failures;
+  for (const driver::NodeLetters& answer : answers) {
+    if (answer.letters) continue;
+    const Error& error = answer.letters.error();
+    failures.push_back({answer.node.name, std::string(name(error.code)), printable(error.message)});
+  }
+  return failures;
+}
+
+bool fetch_approvals(Client& client, const ceremony::EpochRecord& root, request::Request& request) {
+  const CommandResult<Inboxes> inboxes = Inboxes::open(client);
+  if (!inboxes) return false;
+  const letters::Id id = statement::request_id(request.statement);
+  letters::Pauses offers(letters::Pauses::first_ms);
+  return inboxes->collect(
+      root, held_by_members(inboxes->ask_members(root, ask_about(id)), root, id), offers, request);
+}
+
+CommandResult<LoadedRequest> load_request(const Path& file) {
+  Result<request::Request> request = home::read_request(file);
+  Result<statement::Statement> statement =
+      request ? statement::decode(request->statement)
+              : Result<statement::Statement>(Unexpected<Error>(request.error()));
+  if (statement) return LoadedRequest{*std::move(request), *std::move(statement)};
+  CommandError what =
+      command_error(
+          statement.error(),
+          "`quorate sign --save FILE` and `quorate ssh-cert --save FILE` write request files")
+          .value();
+  what.exit = Exit::usage;
+  return Unexpected<CommandError>(std::move(what));
+}
+
+Fields fields_of(const LoadedRequest& loaded, std::uint64_t now_s) {
+  Fields fields = statement::describe(loaded.statement);
+  const std::uint64_t end = loaded.statement.not_after;
+  for (auto& [name, value] : fields) {
+    if (name != "not after") continue;
+    value += now_s >= end ? " (EXPIRED " + relative(end, now_s) + ")"
+                          : " (" + relative(end, now_s) + ")";
+  }
+  for (const request::Evidence& evidence : loaded.request.evidence) {
+    fields.push_back(format_evidence(evidence, loaded, now_s));
+  }
+  if (loaded.request.evidence.empty()) fields.emplace_back("asked by", "nobody yet");
+  return fields;
+}
+
+std::string formatted(const Fields& fields) {
+  std::size_t width = 0;
+  for (const auto& [name, value] : fields) width = std::max(width, name.size());
+  std::string words;
+  for (const auto& [name, value] : fields)
+    words += name + std::string(width - name.size() + 2, ' ') + value + "\n";
+  return words;
+}
+
+}  // namespace quorate::operations

@@ -1,0 +1,153 @@
+#include "client/rpc/asks.h"
+
+#include <limits>
+
+#include "client/rpc/answer.h"
+#include "client/rpc/connected_nodes.h"
+#include "client/rpc/round.h"
+
+namespace quorate::driver {
+namespace {
+
+// What to fetch. On `quorate/1` a root has one ceremony, which is known by its id alone.
+std::optional<ceremony::Id> ceremony_of(const wire::v1::Answer& answer, const Link& link,
+                                        const ceremony::EpochRecord& record) {
+  if (!answer.has_description()) return std::nullopt;
+  if (link.protocol() != layout::Protocol::v1) return record.transcript;
+  const Result<Description> description = decode(answer.description(), link.node());
+  if (!description) return std::nullopt;
+  for (const DescribedCeremony& one : description->ceremonies) {
+    if (one.state == "active" && one.proposal.root == record.root) {
+      return ceremony::id(one.proposal);
+    }
+  }
+  return std::nullopt;
+}
+
+wire::v1::Ask inbox_message(const InboxAsk& ask) {
+  wire::v1::Ask message;
+  wire::v1::Inbox& inbox = *message.mutable_inbox();
+  inbox.set_id(std::string(text_of(ask.id)));
+  inbox.set_approved(std::string(text_of(ask.approved)));
+  if (ask.decline) {
+    inbox.mutable_decline()->set_reason(ask.decline->reason);
+    inbox.mutable_decline()->set_signature(std::string(text_of(ask.decline->signature)));
+  }
+  return message;
+}
+
+Result<std::vector<inbox::Letter>> letters_in(const Result<wire::v1::Answer>& answer) {
+  if (!answer) return Unexpected<Error>(answer.error());
+  if (answer->has_refused()) return Unexpected<Error>(refusal(answer->refused()));
+  if (answer->has_letters()) return wire::decode(answer->letters());
+  return fail(Code::malformed, "it answered something else than it was asked");
+}
+
+Result<std::uint32_t> pass_in(const Result<wire::v1::Answer>& answer) {
+  if (!answer) return Unexpected<Error>(answer.error());
+  if (answer->has_refused()) return Unexpected<Error>(refusal(answer->refused()));
+  if (answer->has_pass()) return answer->pass().lasts_s();
+  return fail(Code::malformed, "it answered something else than it was asked");
+}
+
+}  // namespace
+
+Result<ceremony::Certificate> fetch_certificate(NodeConnections& quorum,
+                                                const std::vector<Link*>& nodes,
+                                                const ceremony::EpochRecord& record,
+                                                Milliseconds timeout) {
+  std::vector<Question> questions;
+  for (Link* const link : nodes) {
+    wire::v1::Ask ask;
+    ask.mutable_describe();
+    questions.push_back({link, std::move(ask)});
+  }
+  const auto described = ask_all(quorum, std::move(questions), timeout, Patience::first_failure);
+  std::vector<Question> fetches;
+  for (std::size_t i = 0; i < described.size(); ++i) {
+    if (!described[i]) continue;
+    const auto id = ceremony_of(*described[i], *nodes[i], record);
+    if (id) fetches.push_back({nodes[i], ceremony_ask(ceremony::ask::Fetch{*id})});
+  }
+  const frost::Identifier anybody = record.members.members.front().index;
+  for (const auto& answer : ask_all(quorum, std::move(fetches), timeout, Patience::first_failure)) {
+    if (!answer) continue;
+    const ceremony_leader::Event event = ceremony_event(anybody, *answer);
+    const auto* known = std::get_if<ceremony_leader::KnownArrived>(&event);
+    if (known == nullptr) continue;
+    const auto certified = ceremony::verify(known->known);
+    if (certified && *certified == record) return known->known;
+  }
+  return fail(Code::evidence_missing, "no node that was asked shows the certificate of the root " +
+                                          record.root + " to this client");
+}
+
+std::vector<NodeHolding> ask_what_is_held(NodeConnections& quorum, const WantedHolding& wanted,
+                                          Milliseconds timeout) {
+  ConnectedNodes connected(quorum, timeout);
+  auto answers = connected.held(connected.all(), wanted);
+  std::vector<NodeHolding> out;
+  for (std::size_t i = 0; i < answers.size(); ++i)
+    out.push_back({quorum.links()[i]->node(), std::move(answers[i])});
+  return out;
+}
+
+std::vector<NodeTaken> publish(NodeConnections& quorum, const std::vector<home::RosterNode>& nodes,
+                               const attestation::Envelope& envelope, Milliseconds timeout) {
+  std::vector<nodes::Node> asked;
+  asked.reserve(nodes.size());
+  for (const home::RosterNode& node : nodes) asked.push_back({node.name, node.identity});
+  auto answers = ConnectedNodes(quorum, timeout).publish(asked, envelope);
+  std::vector<NodeTaken> out;
+  for (std::size_t i = 0; i < answers.size(); ++i) out.push_back({nodes[i], std::move(answers[i])});
+  return out;
+}
+
+std::vector<NodeLetters> ask_inboxes(NodeConnections& quorum,
+                                     const std::vector<NodeDescription>& described,
+                                     const InboxAsk& ask, Milliseconds timeout) {
+  std::vector<NodeLetters> out;
+  std::vector<Question> questions;
+  std::vector<std::size_t> places;
+  for (const auto& [node, said] : described) {
+    out.push_back({node, fail(Code::unknown_kind, "its release keeps no requests for approvers")});
+    Link* const link = quorum.find(node.identity);
+    if (!said) {
+      out.back().letters = Unexpected<Error>(said.error());
+    } else if (link != nullptr && said->features.contains(layout::inbox_feature)) {
+      questions.push_back({link, inbox_message(ask)});
+      places.push_back(out.size() - 1);
+    }
+  }
+  const Answers answers = ask_all(quorum, std::move(questions), timeout, Patience::first_failure);
+  for (std::size_t i = 0; i < answers.size(); ++i) out[places[i]].letters = letters_in(answers[i]);
+  return out;
+}
+
+std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescription>& described,
+                            ByteView request, Milliseconds timeout) {
+  wire::v1::Ask ask;
+  ask.mutable_visit()->set_request(std::string(text_of(request)));
+  std::vector<NodePass> out;
+  std::vector<Question> questions;
+  std::vector<std::size_t> places;
+  for (const auto& [node, said] : described) {
+    out.push_back({node, std::numeric_limits<std::uint32_t>::max()});
+    Link* const link = quorum.find(node.identity);
+    if (!said) {
+      out.back().lasts_s = Unexpected<Error>(said.error());
+    } else if (!said->details || !said->details->caller.is_guest()) {
+      continue;  // a release without details describes itself to its own clients only
+    } else if (link == nullptr || !said->features.contains(layout::guests_feature)) {
+      out.back().lasts_s = fail(Code::unknown_kind, "its release takes no guests");
+    } else {
+      questions.push_back({link, ask});
+      places.push_back(out.size() - 1);
+    }
+  }
+  const Answers answers = ask_all(quorum, std::move(questions), timeout, Patience::first_failure);
+  for (std::size_t i = 0; i < answers.size(); ++i) out[places[i]].lasts_s = pass_in(answers[i]);
+  return out;
+}
+
+}  // namespace quorate::driver

@@ -1,0 +1,95 @@
+// Single questions to nodes: for certificates, lists and bundles, pending requests, and a guest's
+// pass.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "client/home/nodes.h"
+#include "client/home/roster.h"
+#include "client/rpc/description.h"
+#include "client/rpc/forward.h"
+#include "client/rpc/node_connections.h"
+#include "crypto/base/result.h"
+#include "proto/attestation/dsse_envelope.h"
+#include "proto/ceremony/certificate.h"
+#include "proto/ceremony/epoch_record.h"
+#include "proto/wire/pending_request.h"
+
+namespace quorate::driver {
+
+// The certificate of a root's ceremony, from whoever still has it. Nodes on `quorate/1` show it
+// only to clients with the role `operator`.
+
+// Asks these nodes of the quorum, in two rounds of at most `timeout` each, and takes the first
+// certificate that holds and is of this record. `evidence_missing` where none of them has it.
+[[nodiscard]] Result<ceremony::Certificate> fetch_certificate(NodeConnections& quorum,
+                                                              const std::vector<Link*>& nodes,
+                                                              const ceremony::EpochRecord& record,
+                                                              Milliseconds timeout);
+
+// Bundles and revocation lists between this client and the nodes: what each holds, and what it is
+// brought.
+
+using nodes::Holding;
+using nodes::WantedHolding;
+
+struct NodeHolding {
+  home::RosterNode node;
+  Result<Holding> holding;
+};
+// In the roster's order. A node's refusal is an error, as one that is out of reach.
+std::vector<NodeHolding> ask_what_is_held(NodeConnections& quorum, const WantedHolding& wanted,
+                                          Milliseconds timeout);
+
+struct NodeTaken {
+  home::RosterNode node;
+  Result<std::uint64_t> newest;  // of what the node holds now
+};
+// To these nodes only.
+std::vector<NodeTaken> publish(NodeConnections& quorum, const std::vector<home::RosterNode>& nodes,
+                               const attestation::Envelope& envelope, Milliseconds timeout);
+
+// Asks the nodes which requests wait for approvals, and brings them an approver's answer.
+
+struct InboxAsk {
+  struct Decline {
+    std::string reason;
+    Bytes signature;  // SSHSIG blob over inbox::decline_message()
+  };
+  Bytes id{};        // the beginning of a request id; empty: all letters, without their requests
+  Bytes approved{};  // the encoded request `id`, with a further approval
+  std::optional<Decline> decline{};
+};
+
+struct NodeLetters {
+  home::RosterNode node;
+  // `unknown_kind` where its release has no inbox; else as in describe(). Only decoded: the caller
+  // checks that a letter's request has its id.
+  Result<std::vector<inbox::Letter>> letters;
+};
+
+// One answer for each of `described`, in its order. Only nodes that named the feature `inbox` there
+// are asked. It may be called again and again with the same descriptions.
+std::vector<NodeLetters> ask_inboxes(NodeConnections& quorum,
+                                     const std::vector<NodeDescription>& described,
+                                     const InboxAsk& ask, Milliseconds timeout);
+
+// A guest shows the nodes the request that it came for, and may then have it signed.
+
+struct NodePass {
+  home::RosterNode node;
+  // How long the pass lasts. A refusal is an error with the node's code and reason; `unknown_kind`
+  // where its release takes no guests; else as in describe().
+  Result<std::uint32_t> lasts_s;
+};
+
+// One answer for each of `described`, in its order. A node that knows this client is not asked, and
+// counts as one that gave a pass without end. `request` is encoded, with its ID token.
+std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescription>& described,
+                            ByteView request, Milliseconds timeout);
+
+}  // namespace quorate::driver

@@ -1,0 +1,283 @@
+#include "client/signing/signer_pool.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <tuple>
+#include <utility>
+
+#include "client/signing/report.h"
+#include "crypto/base/plant.h"
+#include "crypto/base/probe.h"
+#include "proto/ledger/checkpoint.h"
+
+namespace quorate::coordinator {
+namespace {
+
+constexpr std::uint64_t unknown_latency_ms = 250;
+
+}  // namespace
+
+Panel::Panel(Task task, Latencies& latencies)
+    : task_(std::move(task)),
+      latencies_(&latencies),
+      document_(layout::document(task_.to_be_signed)) {
+  for (const ceremony::Member& member : task_.record.members.members) {
+    const auto name = task_.names.find(member.index);
+    if (name != task_.names.end())
+      nodes_.emplace(member.index, Node{name->second, member.identity});
+  }
+}
+
+Panel::Node* Panel::find(Identifier who) {
+  const auto found = nodes_.find(who);
+  if (found == nodes_.end() || found->second.place == Place::excluded) return nullptr;
+  return &found->second;
+}
+
+std::vector<Identifier> Panel::ready() const {
+  std::vector<Identifier> found;
+  found.reserve(nodes_.size());
+  for (const auto& [who, node] : nodes_) {
+    if (node.place == Place::ready && !node.lost) found.push_back(who);
+  }
+  return found;
+}
+
+// The quickest first, and behind them those who forgot their commitments before, were silent last
+// time, or lied once. Ties go by a hash, so that not always the same nodes do the work.
+std::vector<Identifier> Panel::ranked() const {
+  using Rank = std::tuple<bool, bool, unsigned, std::uint64_t, ByteArray<32>, Identifier>;
+  std::vector<Rank> ranks;
+  ranks.reserve(nodes_.size());
+  const bool is_other_order = QUORATE_SOMETIMES("coordinator: other order of equals");
+  for (const Identifier who : ready()) {
+    const Node& node = nodes_.at(who);
+    // Whom nobody knows yet is tried first: it may be quick, and behind a slow node that is known
+    // it would stay unknown.
+    const std::uint64_t latency = latencies_->median_ms(node.identity).value_or(0);
+    ByteArray<32> distance = task_.request_id;
+    for (std::size_t i = 0; i < 32; ++i) distance[i] ^= node.identity.bytes()[i];
+    if (is_other_order) std::reverse(distance.begin(), distance.end());
+    if (QUORATE_PLANTED(order_by_address)) distance[0] = std::hash<const Node*>()(&node) >> 6 & 255;
+    ranks.emplace_back(is_blamed(who), latencies_->is_silent(node.identity), node.stale_answers,
+                       latency, distance, who);
+  }
+  std::sort(ranks.begin(), ranks.end());
+  std::vector<Identifier> order;
+  order.reserve(ranks.size());
+  for (const Rank& rank : ranks) order.push_back(std::get<Identifier>(rank));
+  return order;
+}
+
+std::uint64_t Panel::hedge_for(const std::vector<Identifier>& members) const {
+  if (QUORATE_SOMETIMES("coordinator: shortest hedge")) return task_.hedge.least_ms;
+  std::uint64_t slowest = 0;
+  bool is_any_unknown = false;
+  for (const Identifier who : members) {
+    const auto median = latencies_->median_ms(nodes_.at(who).identity);
+    slowest = std::max(slowest, median.value_or(0));
+    is_any_unknown = is_any_unknown || !median;
+  }
+  // Of an unknown node too much patience costs a person's time, too little a message or two.
+  if (is_any_unknown && slowest == 0) slowest = unknown_latency_ms;
+  return std::clamp(2 * slowest, task_.hedge.least_ms, task_.hedge.most_ms);
+}
+
+record::Asked Panel::asked_of(const Node& node) const {
+  return {node.identity, record::origin_of(task_.quorum, own_name(node.name, node.identity)),
+          task_.request_id, task_.record.root_id()};
+}
+
+Result<Panel::Approval> Panel::check_approval(const Node& node, ByteView bytes) const {
+  QUORATE_TRY(record::OpenedVerdict opened,
+              record::open_verdict(bytes, asked_of(node), approval_receipts, task_.verdicts));
+  const auto& decided = std::get<record::Verdict>(opened.record.body);
+  if (decided.decision != record::Decision::approve || decided.document != document_) {
+    return fail(Code::message_differs, "signed, without a verdict that approves this document");
+  }
+  Approval approval{std::move(opened.as_sent), {{}, std::move(opened.record), {}, {}}};
+  if (opened.receipt)
+    approval.reported.in_ledger = LedgerPlace{opened.receipt->index, opened.receipt->size};
+  // A signature that nobody has looked at goes no further.
+  if (task_.verdicts == record::Use::handed_on) {
+    approval.reported.signed_verdict.assign(bytes.begin(), bytes.end());
+  } else {
+    approval.verdict.signature = {};
+  }
+  return approval;
+}
+
+void Panel::keep_verdict(Node& node, const Refused& event) const {
+  node.wait_s = event.wait_s;
+  if (event.verdict.empty()) return;
+  node.verdict = read_verdict(event.verdict, asked_of(node),
+                              SaidRefusal{event.code, event.reason, event.salt});
+}
+
+void Panel::let_rest(Node& node, const Refused& busy) const {
+  node.place = Place::idle;
+  node.ask_at = now_ + pause_ms(node, busy.wait_s);
+  QUORATE_REACHED("coordinator: node was busy");
+  ++node.busy_answers;
+  node.code = busy.code;
+  node.reason = fit_to_show(busy.reason);
+}
+
+std::uint64_t Panel::pause_ms(const Node& node, std::uint32_t wait_s) const {
+  if (QUORATE_PLANTED(no_backoff)) return 0;
+  const std::uint64_t pause = growing_wait_ms(wait_s, node.busy_answers);
+  // The id is a hash that nobody steers without a cost, and differs from request to request.
+  std::uint64_t mixed = node.busy_answers;
+  for (std::size_t i = 0; i < 8; ++i) {
+    mixed = mixed << 8 ^ mixed >> 56 ^ task_.request_id[i] ^ node.identity.bytes()[i];
+  }
+  return pause + mixed % (pause / 2 + 1);
+}
+
+void Panel::leave_out(Identifier who, Conduct conduct, std::string reason, std::uint32_t code) {
+  Node& node = nodes_.at(who);
+  node.place = Place::excluded;
+  node.conduct = conduct;
+  node.reason = std::move(reason);
+  node.code = code;
+}
+
+void Panel::fail_if_hopeless() {
+  const auto left = std::ranges::count_if(
+      nodes_, [](const auto& entry) { return entry.second.place != Place::excluded; });
+  if (left < static_cast<std::ptrdiff_t>(threshold())) {
+    finish(Failed{report(outcome(), Conduct::answered)});
+  }
+}
+
+void Panel::finish(Action last) {
+  if (finished_) return;
+  for (const auto& [who, node] : nodes_) {
+    if (node.place == Place::asking || node.place == Place::pending) {
+      latencies_->record_silence(node.identity, now_ - node.asked_at);
+    }
+  }
+  finished_ = true;
+  actions_.clear();  // nothing is asked any more
+  actions_.push_back(std::move(last));
+}
+
+// `of_the_silent`: what to call those who were asked and had not answered.
+std::vector<NodeReport> Panel::node_reports(Conduct of_the_silent) {
+  std::vector<NodeReport> reports;
+  reports.reserve(task_.record.members.members.size());
+  for (const ceremony::Member& member : task_.record.members.members) {
+    const auto found = nodes_.find(member.index);
+    if (found == nodes_.end()) {
+      reports.push_back({member.index,
+                         "participant " + std::to_string(member.index.number()),
+                         Conduct::not_asked,
+                         0,
+                         "",
+                         {}});
+      continue;
+    }
+    Node& node = found->second;
+    NodeReport report{member.index,
+                      node.name,
+                      Conduct::answered,
+                      0,
+                      "",
+                      {},
+                      std::exchange(node.verdict, std::nullopt)};
+    if (auto evidence = evidence_.extract(member.index))
+      report.evidence = std::move(evidence.mapped());
+    if (node.place == Place::excluded) {
+      report.conduct = node.conduct;
+      report.wait_s = node.wait_s;
+      report.code = node.code;
+      report.reason = node.reason;
+    } else if (node.lost) {
+      report.conduct = Conduct::unreachable;
+      report.reason = *node.lost;
+    } else if (node.place == Place::idle && of_the_silent == Conduct::silent) {
+      report.conduct = Conduct::refused;  // it was busy to the end
+      report.code = node.code;
+      report.reason = node.reason;
+    } else if (node.place == Place::asking || node.place == Place::pending) {
+      report.conduct = of_the_silent;
+    }
+    reports.push_back(std::move(report));
+  }
+  return reports;
+}
+
+Outcome Panel::outcome() const {
+  const auto unwilling = std::count_if(nodes_.begin(), nodes_.end(), [](const auto& entry) {
+    const Node& node = entry.second;
+    return node.place == Place::excluded &&
+           (node.conduct == Conduct::refused || node.conduct == Conduct::lied);
+  });
+  const auto others = static_cast<std::ptrdiff_t>(nodes_.size()) - unwilling;
+  return unwilling == 0 || others >= threshold() ? Outcome::too_few_nodes : Outcome::refused;
+}
+
+Report Panel::report(Outcome outcome, Conduct of_the_silent) {
+  return {outcome, threshold(), node_reports(of_the_silent), opened_};
+}
+
+void Panel::wake_at_soonest(std::vector<std::uint64_t> times_ms) {
+  for (const auto& [who, node] : nodes_) {
+    if (node.place == Place::idle && node.ask_at) times_ms.push_back(*node.ask_at);
+  }
+  std::optional<std::uint64_t> soonest;
+  if (!times_ms.empty()) soonest = std::ranges::min(times_ms);
+  if (soonest && soonest != wake_at_) actions_.emplace_back(WakeAt{*soonest});
+  wake_at_ = soonest;
+}
+
+void Latencies::record(const ed25519::Point& node, std::uint64_t latency_ms) {
+  silent_.erase(node);
+  remember(node, latency_ms);
+}
+
+// From answers alone a node that was quick once and is silent now would be chosen for ever.
+void Latencies::record_silence(const ed25519::Point& node, std::uint64_t waited_ms) {
+  silent_.insert(node);
+  remember(node, waited_ms);
+}
+
+void Latencies::remember(const ed25519::Point& node, std::uint64_t latency_ms) {
+  std::deque<std::uint64_t>& recent = recent_[node];
+  recent.push_back(latency_ms);
+  if (recent.size() > remembered_answers) recent.pop_front();
+}
+
+std::vector<std::uint64_t> Latencies::recent(const ed25519::Point& node) const {
+  const auto found = recent_.find(node);
+  if (found == recent_.end()) return {};
+  return {found->second.begin(), found->second.end()};
+}
+
+std::optional<std::uint64_t> Latencies::median_ms(const ed25519::Point& node) const {
+  const auto found = recent_.find(node);
+  if (found == recent_.end()) return std::nullopt;
+  std::array<std::uint64_t, remembered_answers> sorted{};
+  auto* const end = std::copy(found->second.begin(), found->second.end(), sorted.data());
+  auto* const middle = sorted.data() + found->second.size() / 2;
+  std::nth_element(sorted.data(), middle, end);
+  return *middle;
+}
+
+}  // namespace quorate::coordinator
+
+namespace quorate::letters {
+
+bool Pauses::take_turn(const std::string& node, std::uint64_t now_ms) {
+  Turn& turn = turns_[node];
+  if (now_ms < turn.at_ms) return false;
+  turn = {now_ms + turn.pause_ms, std::min(2 * turn.pause_ms, longest_ms_)};
+  return true;
+}
+
+std::uint64_t poll_pause_ms(std::uint64_t waited_ms) {
+  return std::clamp<std::uint64_t>(waited_ms / 60, 1'000, 10'000);
+}
+
+}  // namespace quorate::letters

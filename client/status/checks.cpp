@@ -1,0 +1,596 @@
+#include "client/status/checks.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "crypto/base/printable.h"
+#include "platform/text/strings.h"
+#include "proto/ceremony/format.h"
+#include "proto/encoding/layout.h"
+#include "proto/status/overview.h"
+#include "proto/wire/cards.h"
+
+namespace quorate::doctor {
+namespace {
+
+constexpr unsigned others_write = 0022;
+constexpr unsigned others_use = 0077;
+
+bool is_guest(const Facts& facts) {
+  return facts.quorum &&
+         std::ranges::any_of(facts.quorum->nodes, &status::NodeStatus::takes_for_guest);
+}
+
+std::string edit_command(const FileFacts& file) { return "$EDITOR " + shell_word(file.path); }
+
+void check_identity(const Facts& facts, Checks& out) {
+  const FileFacts& file = facts.identity;
+  if (!file.is_there) {
+    out.push_back({Level::problem, "no_identity",
+                   "the home has no identity.key, by which the nodes know this computer",
+                   "quorate join " + own_name(facts), you});
+  } else if ((file.mode & others_use) != 0) {
+    out.push_back({Level::problem, "identity_mode", "other users have access to " + file.path,
+                   "chmod 600 " + shell_word(file.path), you});
+  } else if (!file.problem.empty()) {
+    out.push_back({Level::problem, "identity_unusable",
+                   file.problem + "; with a new one, the operators must admit this computer again",
+                   "mv " + shell_word(file.path) + " " + shell_word(file.path + ".old") +
+                       " && quorate join " + own_name(facts),
+                   you});
+  }
+}
+
+void check_key(const Facts& facts, Checks& out) {
+  const FileFacts& key = facts.key;
+  const std::string choose = "quorate defaults key=~/.ssh/id_ed25519";
+  if (key.path.empty()) {
+    if (is_guest(facts)) return;
+    out.push_back(
+        {Level::note, "no_key", "the home names no key, so each request needs --key", choose, you});
+  } else if (!key.is_there) {
+    out.push_back({Level::problem, "key_missing",
+                   "the home's key " + key.path +
+                       " is not there; restore it, or name the one that you use (an administrator "
+                       "also sets admin_key)",
+                   "quorate defaults key=FILE", you});
+  } else if ((key.mode & others_use) != 0 && !key.path.ends_with(".pub")) {
+    out.push_back({Level::problem, "key_mode",
+                   "other users have access to " + key.path + ", so ssh-keygen refuses to use it",
+                   "chmod 600 " + shell_word(key.path), you});
+  } else {
+    out.push_back({Level::ok, "key", "the key is " + key.path});
+  }
+}
+
+using status::Difference;
+using status::NodeStatus;
+using NodeList = std::vector<std::string>;
+
+constexpr const char* set_clock = "sudo timedatectl set-ntp true";
+
+std::string read_log(const std::string& node) { return "journalctl -e -u quorate-node@" + node; }
+
+std::string admit_command(const Facts& facts, const NodeList& nodes) {
+  std::set<std::string> groups;  // as the nodes that know him have it
+  for (const NodeStatus& node : facts.quorum->nodes) {
+    if (!node.caller) continue;
+    for (const std::string& group : node.caller->groups) {
+      if (layout::is_name(group)) groups.insert(group);
+    }
+  }
+  // One node's word is no reason to put somebody into several groups.
+  return "quorate-node admit " + folder_of(nodes) + " " + own_name(facts) + ".card --group " +
+         (groups.size() == 1 ? *groups.begin() : "GROUP");
+}
+
+std::string send_card(const Facts& facts) {
+  return "; send the card that `quorate join " + own_name(facts) + " -o " + own_name(facts) +
+         ".card` writes";
+}
+
+void check_node(const NodeStatus& node, Checks& out) {
+  const std::string& name = node.name;
+  const std::string owner = operators_of({name});
+  if (node.is_rewritten) {
+    out.push_back({Level::problem, "ledger_rewritten",
+                   "the ledger of " + name + " was cut or rewritten: " + node.ledger_problem,
+                   "quorate audit pull", "an auditor"});
+  } else if (!node.ledger_problem.empty()) {
+    out.push_back({Level::problem, "ledger_invalid",
+                   "the ledger of " + name + ": " + node.ledger_problem, "quorate audit pull",
+                   "an auditor"});
+  }
+  if (!node.blames.empty()) {
+    out.push_back({Level::problem, "node_lied", name + " has signed a wrong partial signature",
+                   "quorate blame list", you});
+  }
+  if (node.is_without_root) {
+    if (node.is_reachable) return;
+    out.push_back({Level::note, "node_without_root",
+                   name + " belongs to no root, and is not needed", "quorate roster remove " + name,
+                   you});
+    return;
+  }
+  if (!node.is_reachable && !node.turns_away) {
+    out.push_back({Level::problem, "node_unreachable", name + " does not answer: " + node.problem,
+                   "systemctl status quorate-node@" + name, owner});
+  }
+  if (!node.is_reachable) return;
+  if (node.custody_state != "ready") {
+    out.push_back({Level::problem, "custody", name + " has no keys at hand: " + node.custody_state,
+                   read_log(name), owner});
+  }
+  if (!node.policy_trouble.empty()) {
+    out.push_back({Level::problem, "policy_not_loaded",
+                   name + " could not load its newer files: " + node.policy_trouble,
+                   "quorate-node check " + folder_of({name}), owner});
+  }
+  for (const health::Fault& fault : node.faults) {
+    const std::string& code = fault.code;
+    if (is_of_dates(fault) || code == health::clock_off) continue;  // they have checks of their own
+    Check check{Level::problem, code, name + ": " + fault.words, read_log(name), owner};
+    if (code == "older_release") {
+      check.next = "sudo apt install --only-upgrade quorate-node";
+    } else if (code == health::disk_unwritable) {
+      check.next = "df -h " + folder_of({name});
+    } else if (code == health::restart_needed) {
+      check.next = "sudo systemctl restart quorate-node@" + name;
+    } else if (code == health::database_unavailable || code == health::settings_differ) {
+      check.next = "quorate-node check " + folder_of({name});
+    } else if (code == health::database_rolled_back || code == health::proofs_missing ||
+               code == health::replica_down) {
+      check.next = "quorate-node database status " + folder_of({name});
+    } else if (code == "no_profile" || code == "no_crl_profile") {
+      check.next = "quorate-node policy check " + folder_of({name});
+    }
+    out.push_back(std::move(check));
+  }
+}
+
+std::string rights_of(const details::Caller& caller) {
+  if (caller.is_guest()) return "a guest, who may only log in";
+  std::string out = caller.person.empty() ? "the client " + caller.client : caller.person;
+  if (!caller.person.empty()) out += ", in the groups " + joined_or(caller.groups, "(none)");
+  return printable(out + ", with the roles " + joined_or(caller.roles, "(none)"));
+}
+
+Check advice_on(const Difference& one) {
+  const std::string folder = folder_of({one.node});
+  Check check{Level::problem, std::string(name(one.of)) + "_differs", formatted(one),
+              "quorate-node people " + folder, operators_of({one.node})};
+  if (one.of == Difference::Of::profile || one.how != Difference::How::differs) {
+    check.what += "; compare with a copy of the policy of " + one.from.front();
+    check.next = "quorate-node policy diff " + folder + " POLICY-OF-" + one.from.front();
+    return check;
+  }
+  const auto admit = [&](const NodeList& nodes, const std::string& person) {
+    if (!card::is_person_name(person) || !layout::is_name(one.name)) return;
+    check.next =
+        "quorate-node admit " + folder_of(nodes) + " " + person + ".card --group " + one.name;
+    check.who = operators_of(nodes) + ", if " + person + " belongs in that group";
+  };
+  if (!one.lacks.empty()) {
+    admit({one.node}, one.lacks.front());
+  } else if (!one.adds.empty()) {
+    admit(one.from, one.adds.front());
+  }
+  return check;
+}
+
+using status::RootStatus;
+using RootList = std::vector<std::string>;
+
+// A root's certificate is announced a year before its end. From this close it is a problem.
+constexpr std::uint64_t certificate_urgent_s = std::uint64_t{90} * 24 * 60 * 60;
+
+// The first `quorate root …` that a message of ours advises. Never pass a node's own words: people
+// paste what is advised into a shell.
+std::string command_in(const std::string& words, const std::string& otherwise) {
+  const std::size_t begin = words.find("`quorate root ");
+  const std::size_t end = begin == std::string::npos ? begin : words.find('`', begin + 1);
+  if (end == std::string::npos) return otherwise;
+  const std::string command = words.substr(begin + 1, end - begin - 1);
+  return is_made_of(command, Letters::any_case, " -_.,+=") ? command : otherwise;
+}
+
+std::string roots_named(const RootList& roots) {
+  return (roots.size() == 1 ? "the root " : "the roots ") + joined(roots);
+}
+
+void check_members(const status::StatusReport& report, Checks& out) {
+  std::set<std::string> unknown;
+  std::map<std::pair<std::string, std::string>, RootList> unusable;  // by node and why
+  for (const RootStatus& root : report.roots) {
+    if (!root.life.is_in_use()) continue;
+    for (const status::MemberStatus& member : root.members) {
+      const bool has_notice =
+          std::ranges::any_of(root.life.notices, [&](const status::Notice& one) {
+            return one.node == member.name && one.code == member.problem;
+          });
+      const auto node = std::ranges::find(report.nodes, member.name, &status::NodeStatus::name);
+      const bool is_fault =
+          node != report.nodes.end() &&
+          std::ranges::count(node->faults, member.problem, &health::Fault::code) > 0;
+      if (!member.is_asked) {
+        unknown.insert(member.name);
+      } else if (!member.is_usable && !member.is_node_at_fault && !has_notice && !is_fault) {
+        unusable[{member.name, member.problem}].push_back(root.record.root);
+      }
+    }
+  }
+  if (!unknown.empty()) {
+    out.push_back({Level::problem, "roster_lacks_member",
+                   "the roster lacks members of roots: " + joined(unknown) +
+                       "; their operators print their cards with `quorate-node card DIR`",
+                   "quorate roster add NODE.card", you});
+  }
+  for (const auto& [cause, roots] : unusable) {
+    out.push_back({Level::problem, "member_unusable",
+                   cause.first + " can't sign with " + roots_named(roots) + ": " + cause.second,
+                   "journalctl -e -u quorate-node@" + cause.first, operators_of({cause.first})});
+  }
+}
+
+Check advice_on_trial(const std::string& root, const status::Notice& notice) {
+  Check check{notice.weight == status::Weight::note ? Level::note : Level::problem, notice.code,
+              "root " + root + ": " + notice.words, "quorate-node policy check DIR",
+              "each operator"};
+  if (notice.code == "trial_administrators") {
+    check.next = "quorate-node admit DIR NAME --role administrator --role operator";
+  } else if (notice.code == "trial_skipped") {
+    check.next = check.who = "";
+  } else if (notice.code == "trial_holders") {
+    check.next = "quorate revoke --renew";
+    check.who = administrator;
+  } else if (notice.code == "trial_renewal" || notice.code == "trial_own_key") {
+    check.next = notice.code == "trial_renewal" ? "quorate revoke --renew && quorate krl make"
+                                                : "quorate revoke --list";
+    check.who = you;
+  }
+  return check;
+}
+
+void check_notices(const RootStatus& root, std::uint64_t now_s, Checks& out) {
+  const std::string& name = root.record.root;
+  for (const status::Notice& notice : root.life.notices) {
+    if (notice.code.starts_with(status::trial_prefix)) {
+      out.push_back(advice_on_trial(name, notice));
+      continue;
+    }
+    if (notice.weight == status::Weight::note) continue;
+    const bool is_decided = notice.code == "drill" || notice.code == "retiring";
+    const bool is_far_off = notice.code == "few_reshares_left" ||
+                            (notice.code == "certificate_ends" &&
+                             root.life.certificate_until_s > now_s + certificate_urgent_s);
+    Check check{is_decided || is_far_off ? Level::note : Level::problem, notice.code,
+                "root " + name + ": " + notice.words, command_in(notice.words, "quorate status"),
+                administrator};
+    if (notice.code == "shares_old") check.next = "quorate root refresh " + name;
+    if (is_decided) check.next = check.who = "";
+    out.push_back(std::move(check));
+  }
+}
+
+void check_waiting(const status::StatusReport& report, Checks& out) {
+  for (const status::NodeStatus& node : report.nodes) {
+    if (node.unaccepted.empty()) continue;
+    std::vector<std::string> ceremonies;
+    std::uint64_t until_s = UINT64_MAX;
+    for (const status::Unaccepted& one : node.unaccepted) {
+      ceremonies.push_back(one.what + " of " + one.root);
+      until_s = std::min(until_s, one.until_s);
+    }
+    out.push_back({Level::problem, "ceremony_waits",
+                   "waiting at " + node.name + " until " + ceremony::format_minute(until_s) + ": " +
+                       joined(ceremonies),
+                   "quorate-node accept " + folder_of({node.name}) + " --all --key KEY",
+                   operators_of({node.name})});
+  }
+}
+
+void check_spare_nodes(const status::StatusReport& report, Checks& out) {
+  RootList down;
+  RootList worn;
+  RootList by_design;
+  RootList sound;
+  for (const RootStatus& root : report.roots) {
+    if (!root.life.is_in_use()) continue;
+    const bool has_all = root.usable() == root.members.size();
+    if (root.survives() == 0) {
+      (has_all ? by_design : worn).push_back(root.record.root);
+    } else {
+      (root.survives() < 0 ? down : sound).push_back(root.record.root);
+    }
+  }
+  const std::string afterwards = "you, once the problems above are mended";
+  if (!down.empty()) {
+    out.push_back({Level::problem, "root_cannot_sign",
+                   "too few nodes are left to sign with " + roots_named(down), "quorate status",
+                   afterwards});
+  }
+  if (!worn.empty()) {
+    out.push_back({Level::problem, "no_spare_node",
+                   "no spare node is left for " + roots_named(worn), "quorate status", afterwards});
+  }
+  if (!by_design.empty()) {
+    out.push_back({Level::note, "needs_all_members",
+                   "every member is needed to sign with " + roots_named(by_design) +
+                       ": there is no spare node",
+                   "quorate root reshare --help", administrator});
+  }
+  if (!sound.empty())
+    out.push_back({Level::ok, "roots", "there is a spare node for " + roots_named(sound)});
+}
+
+void check_default_roots(const Facts& facts, Checks& out) {
+  const status::StatusReport& report = *facts.quorum;
+  const bool is_all_seen = std::ranges::all_of(report.nodes, [](const status::NodeStatus& node) {
+    return node.shows_roots() || node.is_without_root;
+  });
+  if (report.roots.empty() && is_all_seen) {
+    out.push_back({Level::problem, "no_roots", "the quorum has no root yet",
+                   "quorate setup roots --domain DOMAIN", administrator});
+    return;
+  }
+  for (const Facts::DefaultRoot& chosen : facts.default_roots) {
+    const auto root = std::ranges::find_if(
+        report.roots, [&](const RootStatus& one) { return one.record.root == chosen.root; });
+    const bool is_known = root != report.roots.end();
+    if (is_known ? root->life.is_in_use() : !is_all_seen) continue;
+    out.push_back({Level::problem, "default_root",
+                   "the default " + chosen.key + " is " + chosen.root +
+                       (is_known ? ", which is " + formatted(root->life.state)
+                                 : ", and there is no such root"),
+                   "quorate defaults " + chosen.key + "=", you});
+  }
+}
+
+Check advice_on_date(const health::Fault& fault) {
+  Check check{Level::problem, fault.code, fault.words, "quorate revoke --renew", administrator};
+  if (fault.code == "list_overdue" || fault.code == "list_ends") {
+    check.next =
+        "sudo systemctl start quorate-renew.service && sudo systemctl enable --now "
+        "quorate-renew.timer";
+    check.who = "an administrator, on the timer's machine";
+  } else if (fault.code == "list_large") {
+    check.next += " --batch";
+  } else if (fault.code.starts_with("bundle_")) {
+    check.next = "quorate trust renew";
+  }
+  return check;
+}
+
+}  // namespace
+
+// The files on this computer.
+
+void check_home(const Facts& facts, Checks& out) {
+  const FileFacts& home = facts.home;
+  if (!home.is_there) {
+    out.push_back({Level::problem, "no_home",
+                   (home.problem.empty() ? "there is no home at " + home.path : home.problem) +
+                       "; ask an administrator for roster.toml",
+                   "quorate join NAME --roster roster.toml", you});
+    return;
+  }
+  const std::size_t before = out.size();
+  if ((home.mode & others_write) != 0) {
+    out.push_back(
+        {Level::problem, "home_mode",
+         "other users can change " + home.path + ", and so which nodes and roots you trust",
+         "chmod 700 " + shell_word(home.path), you});
+  }
+  if (!facts.defaults.problem.empty()) {
+    out.push_back({Level::problem, "defaults_invalid", facts.defaults.problem,
+                   edit_command(facts.defaults), you});
+  }
+  if (!facts.roster.is_there) {
+    out.push_back({Level::problem, "no_roster",
+                   "the home has no roster.toml, so no node can be asked; an administrator has one",
+                   "quorate roster add --whole roster.toml", you});
+  } else if (!facts.roster.problem.empty()) {
+    out.push_back(
+        {Level::problem, "roster_invalid", facts.roster.problem, edit_command(facts.roster), you});
+  }
+  check_identity(facts, out);
+  if (!facts.failure.empty())
+    out.push_back({Level::problem, "home_unusable", facts.failure, "quorate status", you});
+  if (out.size() == before) out.push_back({Level::ok, "home", "the home is " + home.path});
+  if (facts.defaults.problem.empty()) check_key(facts, out);
+}
+
+void check_units(const Facts& facts, Checks& out) {
+  for (const std::string& unit : facts.stopped_units) {
+    out.push_back({Level::problem, "unit_stopped",
+                   unit + " is enabled on this machine, but does not run",
+                   "sudo systemctl start " + shell_word(unit), you});
+  }
+  for (const std::string& unit : facts.failed_units) {
+    out.push_back({Level::problem, "unit_failed", unit + " has failed on this machine",
+                   "sudo journalctl -e -u " + shell_word(unit), you});
+  }
+}
+
+void check_own_certificate(const Facts& facts, Checks& out) {
+  if (!facts.certificate) return;
+  const OwnCertificate& own = *facts.certificate;
+  const bool has_ended = own.ends_s <= facts.now_s;
+  const std::string what = "the SSH certificate " + own.path +
+                           (has_ended ? " ended on " : " ends on ") +
+                           ceremony::format_minute(own.ends_s);
+  const std::uint64_t life_s = own.ends_s - std::min(own.ends_s, own.begins_s);
+  if (own.is_of_host && (has_ended || own.ends_s - facts.now_s <= life_s / 4)) {
+    out.push_back({Level::problem, "host_certificate_ends", what,
+                   "quorate ssh-cert --host " + shell_word(own.key), you});
+  } else if (has_ended) {
+    // A guest has nothing else.
+    out.push_back({is_guest(facts) ? Level::problem : Level::note, "certificate_ended", what,
+                   is_guest(facts) ? "quorate login" : "quorate ssh-cert", you});
+  } else if (!own.is_offered) {
+    out.push_back(
+        {Level::note, "certificate_not_offered",
+         what + ", but ssh's configuration names other keys; add it as an IdentityFile, or name it",
+         "ssh -i " + shell_word(own.key.substr(0, own.key.rfind(".pub"))) + " SERVER", you});
+  } else {
+    out.push_back({Level::ok, "certificate",
+                   what + (is_guest(facts) ? "; a guest can't check whether it is revoked" : "")});
+  }
+}
+
+// The nodes, what they take this client for, and their policies.
+
+void check_clocks(const Facts& facts, Checks& out) {
+  const std::size_t before = out.size();
+  if (!facts.quorum->own_clock.empty())
+    out.push_back({Level::problem, "own_clock_off", facts.quorum->own_clock, set_clock, you});
+  bool is_compared = false;
+  for (const NodeStatus& node : facts.quorum->nodes) {
+    if (node.is_without_root) continue;
+    is_compared = is_compared || node.health.time_s != 0;
+    const auto off = std::ranges::find(node.faults, health::clock_off, &health::Fault::code);
+    if (off == node.faults.end()) continue;
+    out.push_back({Level::problem, off->code, node.name + ": " + off->words, set_clock,
+                   operators_of({node.name})});
+  }
+  if (is_compared && out.size() == before) out.push_back({Level::ok, "clocks", "the clocks agree"});
+}
+
+void check_nodes(const Facts& facts, Checks& out) {
+  const status::StatusReport& report = *facts.quorum;
+  if (const NodeList nodes = report.turning_away(); !nodes.empty()) {
+    out.push_back({Level::problem, "client_unknown",
+                   enumerated(nodes, " and ") + (nodes.size() == 1 ? " doesn't" : " don't") +
+                       " know this computer yet" + send_card(facts),
+                   admit_command(facts, nodes), operators_of(nodes)});
+  }
+  NodeList answering;
+  for (const NodeStatus& node : report.nodes) {
+    check_node(node, out);
+    if (node.is_reachable) answering.push_back(node.name);
+  }
+  if (!answering.empty())
+    out.push_back({Level::ok, "nodes", "these nodes answer: " + joined(answering)});
+}
+
+void check_rights(const Facts& facts, Checks& out) {
+  std::map<std::string, NodeList> by_rights;
+  std::set<std::set<std::string>> roles;
+  NodeList without_key;
+  NodeList taking_for_guest;
+  for (const NodeStatus& node : facts.quorum->nodes) {
+    if (!node.caller || node.is_without_root) continue;
+    const details::Caller& caller = *node.caller;
+    by_rights[rights_of(caller)].push_back(node.name);
+    if (caller.is_guest()) {
+      taking_for_guest.push_back(node.name);
+      continue;
+    }
+    roles.emplace(caller.roles.begin(), caller.roles.end());
+    if (!facts.fingerprint.empty() && !caller.keys.empty() &&
+        std::ranges::count(caller.keys, facts.fingerprint) == 0) {
+      without_key.push_back(node.name);
+    }
+  }
+  // Whoever joined under a name wants more than to log in.
+  if (!taking_for_guest.empty() && (!roles.empty() || !facts.name.empty())) {
+    out.push_back({Level::problem, "client_is_guest",
+                   "this computer is only a guest at " + joined(taking_for_guest) +
+                       ", and may only log in there: those nodes don't know this computer yet" +
+                       send_card(facts),
+                   admit_command(facts, taking_for_guest), operators_of(taking_for_guest)});
+  }
+  if (!without_key.empty()) {
+    out.push_back(
+        {Level::problem, "key_unknown",
+         "the key " + facts.key.path + " is not yours at " + joined(without_key) + send_card(facts),
+         "quorate-node admit " + folder_of(without_key) + " " + own_name(facts) + ".card --add",
+         operators_of(without_key)});
+  }
+  std::vector<std::string> parts;
+  parts.reserve(by_rights.size());
+  for (const auto& [rights, nodes] : by_rights)
+    parts.push_back("at " + joined(nodes) + " you are " + rights);
+  if (roles.size() > 1) {
+    out.push_back({Level::problem, "roles_differ", "your roles differ: " + joined(parts, "; "),
+                   "quorate-node admit DIR " + own_name(facts) + ".card --role ROLE",
+                   "the operator of each node where a role is missing"});
+  } else if (!parts.empty()) {
+    out.push_back({Level::ok, "rights", joined(parts, "; ")});
+  }
+}
+
+void check_policies(const Facts& facts, Checks& out) {
+  const status::StatusReport& report = *facts.quorum;
+  for (const Difference& one : report.differences) out.push_back(advice_on(one));
+  if (report.has_unnamed_differences()) {
+    std::vector<std::string> sides;
+    for (const auto& [hash, nodes] : report.policies()) sides.push_back(joined(nodes));
+    out.push_back({report.may_differ_by_roots() ? Level::note : Level::problem, "policies_differ",
+                   "the profiles of " + joined(sides, " differ from those of "),
+                   "quorate-node policy diff POLICY-A POLICY-B", "the operators"});
+  }
+  if (report.do_policies_agree() &&
+      std::ranges::count_if(report.nodes, &NodeStatus::shows_policy) > 1)
+    out.push_back({Level::ok, "policies", "the policies of the nodes that answer agree"});
+}
+
+// The roots, their ceremonies, and what the timers keep fresh.
+
+void check_roots(const Facts& facts, Checks& out) {
+  const status::StatusReport& report = *facts.quorum;
+  check_members(report, out);
+  check_waiting(report, out);
+  for (const RootStatus& root : report.roots) check_notices(root, facts.now_s, out);
+  // Whom the nodes turn away knows nothing about their health.
+  if (report.turning_away().empty()) check_spare_nodes(report, out);
+  check_default_roots(facts, out);
+  for (const std::string& line : facts.expiring_keys) {
+    out.push_back({Level::problem, "key_expires", line,
+                   command_in(line, "quorate root certify --help"), administrator});
+  }
+}
+
+// Each node's own word is judged, so that one node can't hide that the others' list is overdue.
+void check_lists(const Facts& facts, Checks& out) {
+  const status::StatusReport& report = *facts.quorum;
+  const health::Health newest = report.newest_documents();
+  const std::vector<health::Fault> of_newest = status::faults_of(newest, facts.now_s);
+  std::set<std::string> said;
+  for (const status::NodeStatus& node : report.nodes) {
+    for (const health::Fault& fault : node.faults) {
+      if (!is_of_dates(fault) || !said.insert(fault.words).second) continue;
+      Check check = advice_on_date(fault);
+      if (std::ranges::count(of_newest, fault.code, &health::Fault::code) == 0) {
+        check.what = node.name + ": " + check.what;
+        check.next =
+            fault.code.starts_with("list_") ? "quorate revoke --renew" : "quorate trust update";
+        check.who = administrator;
+      }
+      out.push_back(std::move(check));
+    }
+  }
+  if (!said.empty()) return;
+  for (const health::List& list : newest.lists) {
+    out.push_back({Level::ok, "list",
+                   "the revocation list of " + list.root +
+                       ", and the CRLs made from it, last until " +
+                       ceremony::format_minute(list.next_update)});
+  }
+  if (newest.bundle_version != 0) {
+    out.push_back(
+        {Level::ok, "bundle",
+         "the trust bundle lasts until " + ceremony::format_minute(newest.bundle_expires)});
+  }
+  const bool can_revoke = std::ranges::any_of(report.roots, [](const RootStatus& root) {
+    return root.life.is_in_use() && root.record.purpose == "revocation";
+  });
+  if (can_revoke && newest.lists.empty()) {
+    out.push_back({Level::note, "no_list", "no revocation list was signed yet, so no timer runs",
+                   "sudo quorate setup timer --from " + shell_word(facts.home.path),
+                   administrator});
+  }
+}
+
+}  // namespace quorate::doctor

@@ -1,0 +1,191 @@
+// One look: whether the proof for one name of an ACME order is there, as this node sees it.
+// docs/protocol/acme-validation.md has the rules.
+//
+//   Look look(settings, task);
+//   Step step = look.start(now_ms);
+//   // Send each of step.probes to the prober, on a connection of its own. Then, until a step has
+//   // an outcome, whichever happens first:
+//   step = look.answered(id, bytes, now_ms);
+//   step = look.unanswered(id);
+//   step = look.expired();  // look_limit_ms after the start
+//
+// After the outcome the caller closes the connections that are still open; further calls return an
+// empty step. `now_ms` is any clock that does not go back.
+//
+// Refusals: `caa_forbids`, `address_not_allowed`, `proof_absent`, `dns_failed`,
+// `connection_failed`, `prober_unavailable`. A reason names addresses, statuses and sizes. It never
+// holds what a server sent, but for the thumbprint in a well-formed proof of another account.
+
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
+#include "node/acme/settings.h"
+#include "platform/containers/rate_limiter.h"
+#include "proto/acme/evidence.h"
+#include "proto/acme/order.h"
+#include "proto/acme/probe.h"
+#include "proto/wire/refusal.h"
+#include "proto/x509/name_constraints.h"
+
+namespace quorate::validation {
+
+inline constexpr std::uint32_t look_limit_ms = 10'000;
+// A look has no more probes under way than this: A and AAAA.
+inline constexpr std::size_t probes_at_once = 2;
+
+enum class Pinning : bool {
+  none,
+  caa,  // a CAA record must name the account by `accounturi`
+};
+
+struct Task {
+  x509::Name name;      // a host, a wildcard or an address, as the order's terms have it
+  acme::Method method;  // one that such a name takes
+  std::string token;
+  std::string thumbprint;  // the account's, in base64url
+  x509::Scope scope{};     // the root's
+  std::string identity{};  // the profile's; if it is empty, CAA is not read
+  Pinning pinning = Pinning::none;
+  std::uint64_t time_s = 0;  // unix time, for `persistUntil`
+};
+
+struct Request {
+  std::uint32_t id;  // each once within a look
+  probe::Probe probe;
+};
+
+// The proof is there.
+struct Saw {
+  Bytes address;  // connected to last; empty for the methods of DNS
+};
+
+// Either probes or an outcome; or neither, while an earlier probe is still under way.
+struct Step {
+  std::vector<Request> probes{};
+  std::optional<Result<Saw>> outcome{};
+};
+
+class Look {
+ public:
+  // Keeps a copy of what it needs of the settings, which have passed check().
+  Look(const Settings& settings, Task task);
+  Look(Look&&) noexcept;
+  Look& operator=(Look&&) noexcept;
+  Look(const Look&) = delete;
+  Look& operator=(const Look&) = delete;
+  ~Look();
+
+  // Once. It may have the outcome already.
+  Step start(std::uint64_t now_ms);
+  // What the prober sent, without the length in front and not yet decoded.
+  Step answered(std::uint32_t id, ByteView answer, std::uint64_t now_ms);
+  // The prober could not be reached, or closed the connection without an answer.
+  Step unanswered(std::uint32_t id);
+  Step expired();
+
+ private:
+  class State;
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace quorate::validation
+
+namespace quorate::node {
+
+// The looks that are under way at a node, and the limits on them. node/acme decides what each
+// look probes and what it proves.
+//
+//   QUORATE_CHECK(looks.begin(asked, settings, time));
+//   LookActions actions = looks.take_actions();    // after begin(), and after each probed()
+//   looks.probed(ticket, answer, time);            // once for each probe that was not dropped
+//
+// A look under way always has a probe open, and each probe says how long to wait for it. So there is
+// no other timer.
+
+struct ProbeToSend {
+  std::uint64_t ticket;
+  probe::Probe probe;
+  std::uint32_t wait_ms;  // then its look is over: tell probed() `expired`
+};
+
+struct EndedLook {
+  std::uint64_t tag;  // as it was begun
+  acme::Method method;
+  Answered<layout::Signed> sighting;
+};
+
+// To be done in this order.
+struct LookActions {
+  std::vector<ProbeToSend> probes;     // each on a connection of its own
+  std::vector<std::uint64_t> dropped;  // tickets whose answers nobody needs any more
+  std::vector<EndedLook> ended;
+};
+
+// From [limits] of node.toml.
+struct LookLimits {
+  std::size_t under_way = 128;
+  std::size_t of_a_client = 48;
+  std::size_t connections_a_minute = 600;  // to one address
+};
+
+class Looks {
+ public:
+  struct Time {
+    std::uint64_t unix_s;
+    std::uint64_t monotonic_ms;
+  };
+  struct Wanted {
+    std::uint64_t tag;
+    ByteArray<32> client;
+    acme::OrderId order;
+    std::size_t place;
+    validation::Task task;
+  };
+
+  // The key signs the sightings, and outlives this.
+  explicit Looks(const ed25519::SigningKey& identity);
+
+  // Fails with `busy`. Otherwise the look ends in the actions, perhaps in the very next ones.
+  [[nodiscard]] Status begin(Wanted wanted, const validation::Settings& settings, const Time& time,
+                             const LookLimits& limits = {});
+  // `answer` is what the prober sent, without the length in front; or `expired`; or any other error,
+  // if the prober could not be reached or hung up. Tickets that are not open are passed over.
+  void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Time& time);
+  LookActions take_actions();
+
+ private:
+  struct Running {
+    std::uint64_t tag;
+    ByteArray<32> client;
+    acme::OrderId order;
+    std::size_t place;
+    acme::Method method;
+    std::uint64_t deadline_ms;
+    std::size_t connections_a_minute;  // the limit when it began
+    validation::Look look;
+    std::vector<std::uint64_t> tickets{};  // that are open
+  };
+  struct Open {
+    std::uint64_t look;  // its key in `running_`
+    std::uint32_t id;    // within that look
+  };
+  void take_step(std::uint64_t key, validation::Step step, const Time& time);
+  void end(std::uint64_t key, const Result<validation::Saw>& outcome, const Time& time);
+
+  const ed25519::SigningKey& identity_;
+  std::map<std::uint64_t, Running> running_;
+  std::map<std::uint64_t, Open> open_;  // by ticket
+  std::uint64_t last_number_ = 0;       // of keys and tickets
+  Attempts connections_;                // per address
+  LookActions actions_;
+};
+
+}  // namespace quorate::node

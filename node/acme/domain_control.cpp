@@ -1,0 +1,40 @@
+#include "node/acme/domain_control.h"
+
+#include <algorithm>
+
+#include "crypto/base/plant.h"
+
+namespace quorate::node {
+
+Status check_own_stamp(const acme::Order& order, const ed25519::Point& self) {
+  if (QUORATE_PLANTED(stamp_unchecked) || acme::has_stamp_of(order, self)) return Done{};
+  return fail(Code::order_invalid, "this node has not stamped the order");
+}
+
+Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& self,
+                       const ceremony::Side& members, const Demand& demand) {
+  // Those that are no members count for nothing, but would be stored with the approval.
+  if (evidence.witnesses.size() > 2 * members.members.size()) {
+    return fail(Code::evidence_malformed,
+                "the ACME evidence has more than twice as many witnesses as the root has members");
+  }
+  QUORATE_CHECK(acme::verify_sightings(evidence));
+  const auto is_member = [&](const acme::Identity& witness) {
+    return std::ranges::any_of(members.members, [&](const ceremony::Member& member) {
+      return member.identity.bytes() == witness;
+    });
+  };
+  const std::vector<acme::Identity> counted =
+      acme::counted_witnesses(evidence, is_member, demand.methods);
+  if (std::ranges::count(counted, self.bytes()) == 0 && !QUORATE_PLANTED(own_sighting_unchecked)) {
+    return fail(Code::control_unproven,
+                "this node has not seen every name itself, by a method that its profile allows");
+  }
+  if (counted.size() >= demand.views) return Done{};
+  return fail(Code::control_unproven,
+              "this node needs " + std::to_string(demand.views) +
+                  " members that saw every name by a method that its profile allows, and has " +
+                  std::to_string(counted.size()));
+}
+
+}  // namespace quorate::node

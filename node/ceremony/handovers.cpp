@@ -1,0 +1,450 @@
+#include "node/ceremony/handovers.h"
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "crypto/base/plant.h"
+#include "node/ceremony/admission.h"
+#include "proto/statement/access_payload.h"
+#include "proto/statement/release.h"
+#include "proto/x509/chain.h"
+#include "proto/x509/read_certificate_and_crl.h"
+
+namespace quorate::node {
+
+// Who may give a note, and what stands in it.
+
+Result<std::optional<HandOvers::Row>> HandOvers::find_row(const ByteArray<32>& root_id,
+                                                          const layout::Hash& transcript) {
+  QUORATE_TRY(std::vector<Row> rows, store_.handovers().of_root(root_id));
+  const auto row = std::ranges::find(rows, transcript, &Row::transcript);
+  return row == rows.end() ? std::nullopt : std::optional(std::move(*row));
+}
+
+const HeldRoot* HandOvers::find_root(const ByteArray<32>& root_id) const {
+  for (const auto& [root_name, root] : ceremonies_.roots()) {
+    if (root.record.root_id() == root_id) return &root;
+  }
+  return nullptr;
+}
+
+Result<bool> HandOvers::check_may_give(const Give& ask) {
+  const HeldRoot* root = find_root(ask.root);
+  if (ask.transcript == layout::Hash{}) {
+    if (root != nullptr && root->state != HeldRoot::State::removed)
+      QUORATE_CHECK(root->check_handed_over());
+    return false;
+  }
+  if (root == nullptr) return fail(Code::unknown_root, "this node has never had that root");
+  if (root->state == HeldRoot::State::retired) QUORATE_CHECK(root->check_share());
+  // The database is an old copy, and so is what it knows.
+  if (root->state == HeldRoot::State::rolled_back) QUORATE_CHECK(root->check_share());
+  // It may be one.
+  if (root->key_unseen_since_ms) QUORATE_CHECK(root->check_share());
+  QUORATE_TRY(const std::vector<Row> rows, store_.handovers().of_root(ask.root));
+  const auto row = std::ranges::find(rows, ask.transcript, &Row::transcript);
+  if (row == rows.end()) {
+    // Until it has activated the reshare it still signs, and takes lists that its note would lack.
+    if (QUORATE_PLANTED(note_at_deal) && root->share && root->life.handovers.empty()) return false;
+    return fail(Code::epoch_behind, "this node has not seen the certificate of that reshare");
+  }
+  if (row->state == Row::State::done) return true;
+  QUORATE_TRY(const ceremony::Proposal proposal, stored_proposal(row->proposal));
+  QUORATE_TRY(const bool had_share,
+              store_.marks().has(store::Mark::held_to_the_end, proposal.base_transcript));
+  if (!had_share)
+    return fail(Code::handover_pending, "this node had no share when that reshare ended the epoch");
+  const bool waits_for_earlier = std::ranges::any_of(rows, [&](const Row& other) {
+    return other.state == Row::State::waiting && other.epoch <= proposal.base.epoch;
+  });
+  if (waits_for_earlier && !QUORATE_PLANTED(waiting_gives_note))
+    return fail(Code::handover_pending, "this node still waits for an earlier hand-over");
+  return false;
+}
+
+Result<std::vector<Bytes>> HandOvers::own_parts(const ByteArray<32>& root_id) {
+  std::vector<Bytes> parts;
+  QUORATE_TRY(std::vector<trust::Envelope> binding, held_trust_.all_that_binds());
+  for (trust::Envelope& one : binding) {
+    parts.push_back(handover::encode(handover::Published{
+        std::move(one.type), std::move(one.payload), std::move(one.signatures)}));
+  }
+  const HeldRoot* root = find_root(root_id);
+  if (root == nullptr) return parts;
+  QUORATE_TRY(Bytes certificate, store_.releases().certificate(root_id));
+  if (!certificate.empty()) {
+    const std::string_view type =
+        root->record.terms.empty() ? openpgp::certificate_type : x509::certificate_type;
+    parts.push_back(
+        handover::encode(handover::Published{std::string(type), std::move(certificate), {}}));
+  }
+  QUORATE_TRY(Bytes chain, store_.releases().chain(root_id));
+  if (!chain.empty()) {
+    parts.push_back(
+        handover::encode(handover::Published{std::string(x509::chain_type), std::move(chain), {}}));
+  }
+  QUORATE_TRY(auto released, store_.releases().names(root_id));
+  handover::Names names;
+  for (auto& [release, what] : released)
+    names.push_back({std::move(release), std::move(what.content), what.since_s});
+  for (Bytes& part : handover::parts_of(names)) parts.push_back(std::move(part));
+  return parts;
+}
+
+Result<handover::Note> HandOvers::own_note(const Give& ask, std::uint64_t now_s) {
+  handover::Note note{ask.root, ask.transcript, identity_.public_key().bytes()};
+  QUORATE_TRY(const revocation::ListRoots heeded, held_trust_.heeded_roots());
+  for (const auto& [root_id, key] : heeded) note.list_roots.insert(key);
+  if (const HeldRoot* root = find_root(ask.root)) {
+    for (const ceremony::TakenRetirement& taken : root->life.retirements) {
+      const bool is_over =
+          taken.retirement.what == ceremony::Retirement::What::drill && taken.ends <= now_s;
+      if (!is_over && !taken.is_taken_back) note.retirements.insert(encode(taken.retirement));
+    }
+  }
+  QUORATE_TRY(const std::optional<layout::Hash> first, held_trust_.first_bundle());
+  note.first_bundle = first.value_or(layout::Hash{});
+  QUORATE_TRY(std::vector<Bytes> parts, own_parts(ask.root));
+  if (note.list_roots.size() > handover::most_list_roots ||
+      note.retirements.size() > handover::most_retirements || parts.size() > handover::most_parts) {
+    return fail(Code::too_large,
+                "a hand-over carries at most 64 revocation roots, 64 retirements and 1,024 parts");
+  }
+  offered_.clear();
+  offered_s_ = now_s;
+  for (Bytes& part : parts) {
+    note.parts.push_back(handover::part_hash(part));
+    offered_.emplace(note.parts.back(), std::move(part));
+  }
+  return note;
+}
+
+Answered<Given> HandOvers::give(const Give& ask, std::uint64_t now_s) {
+  if (is_costly(ask)) {
+    QUORATE_TRY(const bool is_done, check_may_give(ask));
+    QUORATE_TRY(handover::Note note, own_note(ask, now_s));
+    note.is_done = is_done;
+    if (!ask.part) return Given{handover::sign(identity_, note)};
+  }
+  const auto part = offered_.find(*ask.part);
+  if (part == offered_.end())
+    return refuse(Code::part_gone,
+                  "what this node knows has changed since its note: ask for a new one");
+  return Given{std::nullopt, part->second};
+}
+
+void HandOvers::read_again() {
+  offered_.clear();
+  collections_.clear();
+}
+
+void HandOvers::tidy(std::uint64_t now_s) {
+  constexpr std::uint64_t kept_s = 600;
+  const auto is_old = [&](std::uint64_t then_s) {
+    return now_s < then_s || now_s > then_s + kept_s;
+  };
+  if (is_old(offered_s_)) offered_.clear();
+  std::erase_if(collections_, [&](const auto& one) { return is_old(one.second.touched_s); });
+}
+
+// A member that waits: which notes it believes, and what it does with their parts.
+
+using handover::Note;
+
+namespace {
+
+// Of clients that carry a hand-over at once, and of what one of them has brought. 200,000 revoked
+// certificates take 6 MB, a million released names 180.
+constexpr std::size_t most_collections = 4;
+constexpr std::size_t largest_collection = std::size_t{384} * 1024 * 1024;
+
+Unexpected<Refusal> invalid_note(const Note& note, const Signed& as_signed,
+                                 const std::string& why) {
+  Refusal refusal{{Code::note_invalid, "the note of " + to_hex(note.giver) + " " + why}};
+  refusal.evidence = {as_signed};
+  return Unexpected(std::move(refusal));
+}
+
+std::string why_passed_over(const handover::Choice& choice) {
+  if (choice.list_root != nullptr) {
+    return "names the revocation root " + choice.list_root->fingerprint() +
+           ", which too few notes name: this node's operator can accept it with `quorate-node list "
+           "trust`";
+  }
+  return "names a retirement that too few notes name: `quorate root retire` brings it to this node";
+}
+
+}  // namespace
+
+Result<handover::Known> HandOvers::known_here(const ByteArray<32>& root_id) {
+  handover::Known known;
+  QUORATE_TRY(revocation::ListRoots roots, held_trust_.heeded_roots());
+  QUORATE_TRY(revocation::ListRoots forgotten, held_trust_.forgotten_roots());
+  roots.merge(forgotten);
+  for (const auto& [id, key] : roots) known.list_roots.insert(key);
+  QUORATE_TRY(const auto rows, store_.retirements().of_root(root_id));
+  for (const store::RetirementRow& row : rows) {
+    QUORATE_TRY(ceremony::Retirement word, ceremony::decode_retirement(row.body));
+    known.retirements.insert(row.body);
+    if (word.what != ceremony::Retirement::What::take_back) continue;
+    for (const auto what :
+         {ceremony::Retirement::What::retire, ceremony::Retirement::What::drill}) {
+      word.what = what;
+      known.retirements.insert(encode(word));
+    }
+  }
+  return known;
+}
+
+Answered<HandOvers::Collection> HandOvers::choose_notes(const Row& row,
+                                                        const std::vector<Signed>& notes,
+                                                        std::uint64_t now_s) {
+  QUORATE_TRY(const ceremony::Proposal proposal, stored_proposal(row.proposal));
+  std::vector<Note> opened;
+  for (const Signed& one : notes) {
+    Result<Note> note = handover::open_note(one);
+    if (!note) return invalid_note({}, one, "can't be read: " + note.error().message);
+    if (note->root_id != row.root_id || note->transcript != row.transcript)
+      return invalid_note(*note, one, "is for another reshare");
+    if (std::ranges::count(opened, note->giver, &Note::giver) > 0)
+      return invalid_note(*note, one, "came twice");
+    opened.push_back(*std::move(note));
+  }
+  const auto signed_of = [&](const Note* note) -> const Signed& {
+    return notes[static_cast<std::size_t>(note - opened.data())];
+  };
+  QUORATE_TRY(const handover::Known known, known_here(row.root_id));
+  Refusal why{{Code::note_invalid,
+               "this node needs the notes of " + std::to_string(proposal.base.threshold) +
+                   " former members, or of " + std::to_string(proposal.target.threshold) +
+                   " present ones whose hand-over is done"}};
+  for (const ceremony::Side* side : {&proposal.target, &proposal.base}) {
+    std::vector<const Note*> of_side;
+    for (const Note& note : opened) {
+      const bool is_member = side->find(*ed25519::Point::parse(note.giver)) != nullptr;
+      if (is_member && (side == &proposal.base || note.is_done)) of_side.push_back(&note);
+    }
+    const handover::Choice choice = handover::choose(of_side, side->threshold, known);
+    if (choice.taken.size() == side->threshold) {
+      Collection collection{row.transcript, side->threshold, now_s};
+      for (const Note* note : choice.taken) {
+        collection.notes.push_back({*note, signed_of(note)});
+        collection.lacking.insert(note->parts.begin(), note->parts.end());
+      }
+      QUORATE_TRY(const std::vector<Bytes> own, own_parts(row.root_id));
+      for (const Bytes& part : own) QUORATE_CHECK(use_own_part(collection, part));
+      return collection;
+    }
+    if (choice.passed_over != nullptr && of_side.size() >= side->threshold) {
+      const Note* note = choice.passed_over;
+      why = invalid_note(*note, signed_of(note), why_passed_over(choice)).value();
+    }
+  }
+  return Unexpected(std::move(why));
+}
+
+// Nobody needs to bring it. A batch is set aside all the same: the list of one note may make the node
+// drop it before the list of the next names it again.
+Status HandOvers::use_own_part(Collection& collection, const Bytes& bytes) {
+  const layout::Hash hash = handover::part_hash(bytes);
+  if (collection.lacking.erase(hash) == 0 || handover::is_part_of_names(bytes)) return Done{};
+  QUORATE_TRY(handover::Part part, handover::decode_part(bytes));
+  if (std::get<handover::Published>(part).type == statement::batch_type)
+    collection.parts.emplace(hash, std::move(part));
+  return Done{};
+}
+
+Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes) {
+  const layout::Hash hash = handover::part_hash(bytes);
+  if (collection.lacking.erase(hash) == 0) return Done{};  // it came twice, or nobody asked for it
+  const auto giver = std::ranges::find_if(collection.notes, [&](const TakenNote& taken) {
+    return std::ranges::count(taken.note.parts, hash) > 0;
+  });
+  Result<handover::Part> part = handover::decode_part(bytes);
+  if (!part)
+    return invalid_note(giver->note, giver->as_signed, "has a wrong part: " + part.error().message);
+  collection.bytes += bytes.size();
+  if (const auto* names = std::get_if<handover::Names>(&*part))
+    collection.bytes += names->size() * sizeof(handover::ReleasedName);
+  if (collection.bytes > largest_collection) {
+    const auto& largest = *std::ranges::max_element(
+        collection.notes, {}, [](const TakenNote& taken) { return taken.note.parts.size(); });
+    return invalid_note(largest.note, largest.as_signed, "makes the hand-over larger than 384 MiB");
+  }
+  collection.parts.emplace(hash, *std::move(part));
+  return Done{};
+}
+
+Status HandOvers::write_heeded(const Collection& collection) {
+  QUORATE_TRY(const revocation::ListRoots forgotten, held_trust_.forgotten_roots());
+  std::map<layout::Hash, std::size_t> first_bundles;
+  for (const TakenNote& taken : collection.notes) {
+    ++first_bundles[taken.note.first_bundle];
+    for (const ssh::PublicKey& key : taken.note.list_roots) {
+      const auto is_it = [&](const auto& one) { return one.second == key; };
+      if (std::ranges::none_of(forgotten, is_it)) QUORATE_CHECK(held_trust_.heed(key));
+    }
+  }
+  QUORATE_TRY(const std::optional<layout::Hash> own, held_trust_.first_bundle());
+  const auto& [first, named] = *first_bundles.begin();
+  if (own || first == layout::Hash{} || named < collection.threshold) return Done{};
+  return held_trust_.trust_bundle(first);
+}
+
+Status HandOvers::write_part(const Row& row, const handover::Part& part,
+                             const trust::HeldTrust::HandedBatches& batches,
+                             const TakeCertificate& take_certificate) {
+  if (const auto* names = std::get_if<handover::Names>(&part)) {
+    const auto kind = statement::release_kind(find_root(row.root_id)->record.purpose);
+    if (!kind || !has_names(*kind))
+      return fail(Code::malformed, "a root of this purpose releases no names");
+    if (QUORATE_PLANTED(names_not_handed_over)) return Done{};
+    for (const handover::ReleasedName& one : *names)
+      QUORATE_CHECK(
+          store_.releases().merge_name(row.root_id, one.name, {one.content, one.since_s}));
+    return Done{};
+  }
+  const auto& published = std::get<handover::Published>(part);
+  const trust::Envelope envelope{published.type, published.payload, published.signatures};
+  if (published.type == statement::batch_type) return Done{};  // it is stored with its list
+  if (published.type == statement::bundle_type) {
+    const auto taken = held_trust_.take(envelope);
+    // A bundle that does not fit this node's chain is passed over.
+    if (taken || (taken.error().code != Code::io && taken.error().code != Code::malformed))
+      return Done{};
+    return Unexpected(taken.error());
+  }
+  if (published.type != statement::revocation_type) return take_certificate(published);
+  QUORATE_TRY(const revocation::ListRoots forgotten, held_trust_.forgotten_roots());
+  if (revocation::find_author(forgotten, envelope.payload, envelope.signatures) ||
+      QUORATE_PLANTED(lists_not_handed_over))
+    return Done{};
+  QUORATE_CHECK(held_trust_.take_list(envelope, &batches));
+  return Done{};
+}
+
+Answered<Done> HandOvers::finish(const Row& row, const Collection& collection,
+                                 const TakeCertificate& take_certificate) {
+  std::set<Bytes> retirements;
+  for (const TakenNote& taken : collection.notes)
+    retirements.insert(taken.note.retirements.begin(), taken.note.retirements.end());
+  trust::HeldTrust::HandedBatches batches;
+  for (const auto& [hash, part] : collection.parts) {
+    const auto* published = std::get_if<handover::Published>(&part);
+    if (published != nullptr && published->type == statement::batch_type)
+      batches.emplace(statement::batch_hash(published->payload), published->payload);
+  }
+  const TakenNote* at_fault = nullptr;
+  const Status written = ceremonies_.finish_handover(row, retirements, [&]() -> Status {
+    QUORATE_CHECK(write_heeded(collection));
+    for (const TakenNote& taken : collection.notes) {
+      at_fault = &taken;
+      // A part that two notes have is written twice: a bundle may fit the chain only the second time.
+      for (const layout::Hash& hash : taken.note.parts) {
+        const auto part = collection.parts.find(hash);
+        if (part != collection.parts.end())
+          QUORATE_CHECK(write_part(row, part->second, batches, take_certificate));
+      }
+    }
+    at_fault = nullptr;
+    return Done{};
+  });
+  if (written) return Done{};
+  if (at_fault == nullptr || written.error().code == Code::io) return refuse(written.error());
+  return invalid_note(at_fault->note, at_fault->as_signed,
+                      "has a wrong part: " + written.error().message);
+}
+
+Answered<Lacking> HandOvers::take(const ed25519::Point& client, const Take& ask,
+                                  std::uint64_t now_s, const TakeCertificate& take_certificate) {
+  QUORATE_TRY(const std::optional<Row> row, find_row(ask.root, ask.transcript));
+  if (!row)
+    return refuse(Code::epoch_behind, "this node has not seen the certificate of that reshare");
+  if (row->state != Row::State::waiting) return Lacking{{}, true};
+  if (QUORATE_PLANTED(no_late_takeover) && find_root(ask.root)->record.transcript != ask.transcript)
+    return refuse(Code::epoch_ahead, "this node has left that epoch");
+
+  std::optional<Collection> collection;
+  if (auto begun = collections_.extract(client)) collection = std::move(begun.mapped());
+  if (!ask.notes.empty()) {
+    QUORATE_TRY(collection, choose_notes(*row, ask.notes, now_s));
+  } else if (!collection || collection->transcript != ask.transcript) {
+    return refuse(Code::part_gone, "this node has no notes from this client: bring them first");
+  }
+  if (!ask.part.empty()) QUORATE_CHECK(add_part(*collection, ask.part));
+  if (collection->lacking.empty()) {
+    QUORATE_CHECK(finish(*row, *collection, take_certificate));
+    return Lacking{{}, true};
+  }
+  Lacking answer;
+  for (const layout::Hash& hash : collection->lacking) {
+    if (answer.parts.size() < handover::most_parts) answer.parts.push_back(hash);
+  }
+  if (collections_.size() >= most_collections) {
+    collections_.erase(std::ranges::min_element(
+        collections_, {}, [](const auto& one) { return one.second.touched_s; }));
+  }
+  collection->touched_s = now_s;
+  collections_.emplace(client, *std::move(collection));
+  return answer;
+}
+
+// Which hand-overs a node waits for, and for which it may give a note. node/ceremony does the rest.
+
+using store::HandOverRow;
+
+Status Ceremonies::write_handover(const Proposal& proposal, const Record& record) {
+  const HeldRoot* own = held(record.root);
+  const bool has_handover = handover::is_part_of(proposal);
+  const bool had_share = own != nullptr && own->state == HeldRoot::State::active;
+  // Of every epoch: the certificate of a reshare from it may come after that of a refresh.
+  if (had_share) {
+    QUORATE_CHECK(
+        store_.marks().put({store::Mark::held_to_the_end, own->record.transcript, record.root}));
+  }
+  const bool is_member = record.members.find(identity_.public_key()) != nullptr;
+  if (!has_handover) {
+    if (proposal.kind != ceremony::Kind::reshare || !is_member) return Done{};
+    return store_.handovers().end_waiting(record.root_id(), record.members.epoch,
+                                          HandOverRow::State::none);
+  }
+  const bool waits = is_member && !(QUORATE_PLANTED(stayers_do_not_wait) && had_share);
+  return store_.handovers().put({record.root_id(), record.transcript, record.members.epoch,
+                                 encode(proposal), now_ms_ / 1000,
+                                 waits ? HandOverRow::State::waiting : HandOverRow::State::none});
+}
+
+Result<bool> Ceremonies::has_skipped_handover(const Proposal& proposal, const Record& claimed) {
+  if (!handover::is_part_of(proposal)) return false;
+  QUORATE_TRY(const auto rows, store_.handovers().of_root(claimed.root_id()));
+  if (std::ranges::count(rows, claimed.transcript, &HandOverRow::transcript) > 0) return false;
+  return store_.marks().has(store::Mark::held_to_the_end, proposal.base_transcript);
+}
+
+Status Ceremonies::write_skipped_handover(const Proposal& proposal, const Record& record) {
+  return store_.handovers().put({record.root_id(), record.transcript, record.members.epoch,
+                                 encode(proposal), now_ms_ / 1000, HandOverRow::State::none});
+}
+
+Status Ceremonies::finish_handover(const HandOverRow& row, const std::set<Bytes>& retirements,
+                                   const std::function<Status()>& writes) {
+  QUORATE_TRY(const std::optional<std::string> root, store_.roots().name_of(row.root_id));
+  if (!root) return fail(Code::io, "a stored hand-over is of no root");
+  QUORATE_TRY(const auto known, store_.retirements().of_root(row.root_id));
+  stale_.insert(*root);
+  return durably([&]() -> Status {
+    QUORATE_CHECK(writes());
+    for (const Bytes& body : retirements) {
+      if (std::ranges::count(known, body, &store::RetirementRow::body) > 0 ||
+          QUORATE_PLANTED(retirement_not_handed_over))
+        continue;
+      QUORATE_TRY(const ceremony::Retirement word, ceremony::decode_retirement(body));
+      const bool is_drill = word.what == ceremony::Retirement::What::drill;
+      QUORATE_CHECK(store_.retirements().put(
+          {row.root_id, body, is_drill ? word.until : ceremony::ends_with_operators_word}));
+    }
+    return store_.handovers().end_waiting(row.root_id, row.epoch, HandOverRow::State::done);
+  });
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,139 @@
+#include "node/custody/pkcs11/config.h"
+
+#include <p11-kit/uri.h>
+
+#include <algorithm>
+#include <string_view>
+
+#include "crypto/base/owned.h"
+#include "platform/http/message.h"
+#include "proto/encoding/layout.h"
+
+#include "node/custody/pkcs11/cryptoki.h"
+
+namespace quorate::custody::pkcs11 {
+namespace {
+
+using Uri = Owned<P11KitUri, p11_kit_uri_free>;
+
+Unexpected<Error> wrong(const std::string& what) {
+  return fail(Code::configuration,
+              "the token's URI " + what +
+                  "; expected pkcs11:token=NAME;serial=HEX?module-path=/path/to/module.so");
+}
+
+bool names_more_than_a_token(P11KitUri* uri) {
+  CK_ULONG attributes = 0;
+  p11_kit_uri_get_attributes(uri, &attributes);
+  return attributes != 0 || p11_kit_uri_get_slot_id(uri) != static_cast<CK_SLOT_ID>(-1);
+}
+
+using layout::Reader;
+
+// In front of what has more to say than a way, the seal key's id and the canary; no way's number.
+constexpr std::uint8_t longer_form = 0;
+constexpr std::size_t longest_mac_key = 512;
+
+Result<Way> way_of(std::uint8_t number) {
+  const Way way{number};
+  if (std::find(every_way.begin(), every_way.end(), way) == every_way.end()) {
+    return fail(Code::io, "the token seals in a way that this release does not know");
+  }
+  return way;
+}
+
+Result<Sealing> read_sealing(Reader reader) {
+  Sealing sealing;
+  QUORATE_TRY(std::uint8_t number, reader.u8("way"));
+  const bool is_longer = number == longer_form;
+  if (is_longer) {
+    QUORATE_TRY(number, reader.u8("way"));
+  }
+  QUORATE_TRY(sealing.way, way_of(number));
+  QUORATE_TRY(sealing.seal_key, reader.array<16>("seal key"));
+  if (is_longer) {
+    QUORATE_TRY(const std::uint8_t shares, reader.u8("shares"));
+    if (shares > 1)
+      return fail(Code::io, "shares are sealed in a way that this release does not know");
+    sealing.shares = shares == 0 ? Sealing::Shares::own_keys : Sealing::Shares::seal_key;
+    QUORATE_TRY(const std::uint8_t length, reader.u8("label"));
+    QUORATE_TRY(const ByteView label, reader.raw(length, "label"));
+    sealing.existing_key = text_of(label);
+    QUORATE_TRY(const ByteView mac_key, reader.blob(longest_mac_key, "MAC key"));
+    sealing.mac_key.assign(mac_key.begin(), mac_key.end());
+  }
+  QUORATE_TRY(const ByteView canary, reader.raw(reader.left(), "canary"));
+  sealing.canary.assign(canary.begin(), canary.end());
+  return sealing;
+}
+
+}  // namespace
+
+Result<TokenUri> parse_uri(const std::string& text) {
+  const Uri uri(p11_kit_uri_new());
+  const int parsed = p11_kit_uri_parse(text.c_str(), P11_KIT_URI_FOR_ANY, uri.get());
+  // First of all, and without repeating the URI: it has a PIN in it.
+  if (parsed == P11_KIT_URI_OK && p11_kit_uri_get_pin_value(uri.get()) != nullptr) {
+    return fail(Code::configuration,
+                "the token's URI has a pin-value: a PIN does not belong into a configuration file; "
+                "use pin-source=file:/path, and change the PIN");
+  }
+  if (parsed != P11_KIT_URI_OK) return wrong("can't be read");
+  // p11-kit passes over what it does not know.
+  if (p11_kit_uri_any_unrecognized(uri.get()) != 0) return wrong("has an unknown attribute");
+  if (names_more_than_a_token(uri.get())) return wrong("names a slot or an object");
+
+  const CK_TOKEN_INFO* info = p11_kit_uri_get_token_info(uri.get());
+  TokenUri token;
+  token.label = padded_text(info->label);
+  token.serial = padded_text(info->serialNumber);
+  if (token.label.empty()) return wrong("has no token=");
+  if (token.serial.empty()) return wrong("has no serial=");
+  const char* module_path = p11_kit_uri_get_module_path(uri.get());
+  if (module_path == nullptr || *module_path != '/') return wrong("has no absolute module-path=");
+  token.module_path = module_path;
+  if (const char* source = p11_kit_uri_get_pin_source(uri.get())) {
+    std::string_view file(source);
+    if (!file.starts_with("file:")) return wrong("has a pin-source that does not begin with file:");
+    file.remove_prefix(std::string_view("file:").size());
+    if (file.starts_with("//")) file.remove_prefix(2);
+    if (!file.starts_with("/")) return wrong("has a pin-source without an absolute path");
+    token.pin_file = std::filesystem::path(file);
+  }
+  return token;
+}
+
+std::string to_string(const TokenUri& token) {
+  const auto escaped_path = [](const std::filesystem::path& path) {
+    std::string out;
+    for (const char c : path.string()) out += c == '/' ? "/" : http::percent_encode({&c, 1});
+    return out;
+  };
+  std::string uri = "pkcs11:token=" + http::percent_encode(token.label) +
+                    ";serial=" + http::percent_encode(token.serial) +
+                    "?module-path=" + escaped_path(token.module_path);
+  if (token.pin_file) uri += "&pin-source=file:" + escaped_path(*token.pin_file);
+  return uri;
+}
+
+Bytes encode(const Sealing& sealing) {
+  const auto way = static_cast<std::uint8_t>(sealing.way);
+  const bool is_short = sealing.existing_key.empty() && sealing.mac_key.empty() &&
+                        sealing.shares == Sealing::Shares::own_keys;
+  layout::Writer out;
+  if (!is_short) out.u8(longer_form);
+  out.u8(way).raw(sealing.seal_key);
+  if (!is_short) {
+    out.u8(static_cast<std::uint8_t>(sealing.shares));
+    out.str(sealing.existing_key).blob(sealing.mac_key);
+  }
+  return std::move(out.raw(sealing.canary)).bytes();
+}
+
+Result<Sealing> decode_sealing(ByteView bytes) {
+  Result<Sealing> sealing = read_sealing(Reader(bytes));
+  if (!sealing) return fail(Code::io, "node.db, the token's facts: " + sealing.error().message);
+  return sealing;
+}
+
+}  // namespace quorate::custody::pkcs11

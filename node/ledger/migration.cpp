@@ -1,0 +1,177 @@
+#include "node/ledger/migration.h"
+
+#include <algorithm>
+
+#include "node/ledger/stored_verdicts.h"
+#include "node/store/columns.h"
+#include "node/store/exactly.h"
+
+namespace quorate::node::migration {
+namespace {
+
+using store::exactly;
+using store::Query;
+
+// The old table lists evidence by request. It goes to the request's first verdict.
+Result<std::vector<RowSignatures::Listed>> listed_with(store::Store& store,
+                                                       const record::Verdict& verdict,
+                                                       std::int64_t leaf) {
+  std::vector<RowSignatures::Listed> listed;
+  QUORATE_TRY(Query earlier, store.database().query("SELECT 1 FROM verdict WHERE request_id = ?1"
+                                                    " AND +leaf < ?2 LIMIT 1"));
+  QUORATE_TRY(const bool has_earlier, earlier.bind(1, verdict.request_id).bind(2, leaf).step());
+  if (has_earlier) return listed;
+  QUORATE_TRY(Query query,
+              store.database().query("SELECT evidence, vouched FROM listed WHERE request_id = ?1"));
+  query.bind(1, verdict.request_id);
+  for (;;) {
+    QUORATE_TRY(const bool has_row, query.step());
+    if (!has_row) return listed;
+    listed.push_back({exactly<32>(query.view(0)).value_or(layout::Hash{}),
+                      exactly<64>(query.view(1)).value_or(ed25519::Signature{})});
+  }
+}
+
+// A damaged row keeps no node from starting. A column of a wrong size becomes zeros, and then the
+// row's signatures do not hold.
+Status copy_verdicts(store::Store& store, std::uint64_t ended_before_s) {
+  QUORATE_TRY(Query old, store.database().query(
+                             "SELECT leaf, record, person, policy_file, lists, stands_until,"
+                             " reason_salt, signature, vouched FROM verdict ORDER BY leaf"));
+  for (;;) {
+    QUORATE_TRY(const bool has_row, old.step());
+    if (!has_row) return Done{};
+    const auto decoded = record::decode(old.view(1));
+    const auto* verdict = decoded ? std::get_if<record::Verdict>(&decoded->body) : nullptr;
+    if (verdict == nullptr || verdict->not_after < ended_before_s) continue;
+    store::AnswerRow row;
+    row.person = old.text(2);
+    row.policy_file = exactly<32>(old.view(3)).value_or(layout::Hash{});
+    row.lists = exactly<32>(old.view(4)).value_or(layout::Hash{});
+    row.stands_until = static_cast<std::uint64_t>(old.integer(5));
+    row.reason_salt = exactly<16>(old.view(6)).value_or(record::Salt{});
+    RowSignatures signatures;
+    signatures.verdict = exactly<64>(old.view(7)).value_or(ed25519::Signature{});
+    signatures.vouched = exactly<64>(old.view(8)).value_or(ed25519::Signature{});
+    QUORATE_TRY(signatures.listed, listed_with(store, *verdict, old.integer(0)));
+    put_signatures(row, signatures);
+    QUORATE_CHECK(store.verdicts().put(verdict->not_after, verdict->request_id,
+                                       static_cast<std::uint64_t>(old.integer(0)), row));
+  }
+}
+
+using store::as_bits;
+using store::Query;
+
+// Over the row of the same leaf, where pruning has not come to it yet.
+Status put_old_rows(store::Database& database, const StoredVerdict& stored,
+                    const RowSignatures& signatures) {
+  const record::Verdict& verdict = stored.verdict;
+  QUORATE_TRY(
+      Query put,
+      database.query("REPLACE INTO verdict (request_id, decision, code, profile, revocation,"
+                     " policy_file, record, signature, reason_salt, person, leaf, lists,"
+                     " stands_until, vouched) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9,"
+                     " ?10, ?11, ?12, ?13, ?14)"));
+  put.bind(1, verdict.request_id).bind(2, static_cast<std::int64_t>(verdict.decision));
+  put.bind(3, std::int64_t{verdict.code}).bind(4, verdict.profile);
+  put.bind(5, as_bits(verdict.revocation)).bind(6, stored.policy_file).bind(7, stored.record);
+  put.bind(8, signatures.verdict).bind(9, stored.reason_salt).bind(10, stored.person);
+  put.bind(11, as_bits(stored.leaf)).bind(12, stored.lists).bind(13, as_bits(stored.stands_until));
+  QUORATE_CHECK(put.bind(14, signatures.vouched).run());
+  for (const RowSignatures::Listed& one : signatures.listed) {
+    QUORATE_TRY(Query list, database.query("INSERT INTO listed (request_id, evidence, vouched)"
+                                           " VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING"));
+    QUORATE_CHECK(list.bind(1, verdict.request_id).bind(2, one.id).bind(3, one.vouched).run());
+  }
+  return Done{};
+}
+
+// In the order of their leaves: an older release takes the row that was written last for the newest.
+Result<std::uint64_t> write_verdicts_back(store::Store& store, ledger::Ledger& ledger,
+                                          const VerdictKey& key) {
+  QUORATE_TRY(Query leaves, store.database().query("SELECT leaf FROM answer ORDER BY leaf"));
+  for (std::uint64_t written = 0;; ++written) {
+    QUORATE_TRY(const bool has_row, leaves.step());
+    if (!has_row) return written;
+    const auto leaf = static_cast<std::uint64_t>(leaves.integer(0));
+    QUORATE_TRY(store::AnswerRow row, store.verdicts().answer(leaf));
+    QUORATE_TRY(record::Leaf stands, ledger.leaf(leaf));
+    QUORATE_TRY(const StoredVerdict stored, key.open(leaf, std::move(stands), std::move(row)));
+    QUORATE_CHECK(put_old_rows(store.database(), stored, key.sign(stored)));
+  }
+}
+
+Status write_serials_back(store::Store& store, ledger::Ledger& ledger) {
+  QUORATE_TRY(Query live, store.database().query("SELECT leaf, root_id, serial FROM live"));
+  for (;;) {
+    QUORATE_TRY(const bool has_row, live.step());
+    if (!has_row) return Done{};
+    QUORATE_TRY(const record::Leaf stands,
+                ledger.leaf(static_cast<std::uint64_t>(live.integer(0))));
+    const auto* verdict = std::get_if<record::Verdict>(&stands.record.body);
+    if (verdict == nullptr) {
+      return fail(Code::ledger_rewritten, "a stored serial names leaf " +
+                                              std::to_string(live.integer(0)) +
+                                              ", which is no verdict");
+    }
+    QUORATE_TRY(const auto root_id, store::exactly<32>(live.view(1)));
+    QUORATE_CHECK(store.verdicts().serials().take_for_ever(
+        root_id, static_cast<std::uint64_t>(live.integer(2)), verdict->request_id));
+  }
+}
+
+Status check_has_no_batch(store::Database& database) {
+  QUORATE_TRY(Query batches, database.query("SELECT 1 FROM holding_batch"));
+  QUORATE_TRY(const bool has_one, batches.step());
+  if (!has_one) return Done{};
+  return fail(
+      Code::usage,
+      "this node's revocation lists name batches, and an older release would sign CRLs without "
+      "the certificates in them. It can't go back while it holds a batch");
+}
+
+}  // namespace
+
+Status upgrade(store::Store& store, std::uint64_t ledger_size, std::uint64_t horizon_ms) {
+  QUORATE_TRY(const std::int64_t before, store.layout_number());
+  if (before == store::Store::newest_layout) return Done{};
+  const std::uint64_t horizon_s = horizon_ms / 1000;
+  QUORATE_CHECK(copy_verdicts(store, horizon_s - std::min(horizon_s, store::Verdicts::kept_s)));
+  QUORATE_CHECK(store.texts().begin_at(ledger_size));
+  QUORATE_CHECK(store::Horizon(store.database()).begin_at(horizon_ms));
+  return store.enter_newest_layout();
+}
+
+Result<std::uint64_t> downgrade(store::Store& store, ledger::Ledger& ledger,
+                                const ed25519::SigningKey& identity,
+                                const ledger::Progress& progress) {
+  if (store.database().server() != nullptr) {
+    return fail(
+        Code::usage,
+        "this node keeps its data in PostgreSQL, which has no older layout; there is no way "
+        "back to SQLite, or to a release without replicas");
+  }
+  // write_back() would refuse too, but only after the whole archive has been read.
+  QUORATE_TRY(const archive::Extent archived, ledger.archive().extent());
+  if (archived.segments > 0) return fail(Code::usage, store::Texts::why_archive_bars_way_back);
+  QUORATE_CHECK(check_has_no_batch(store.database()));
+  // Only a verdict whose leaf leads to the checkpoint is signed.
+  QUORATE_CHECK(ledger.verify_all(progress));
+  QUORATE_TRY(store::Transaction transaction, store.begin());
+  QUORATE_CHECK(store.texts().write_back());
+  QUORATE_TRY(const std::uint64_t verdicts,
+              write_verdicts_back(store, ledger, VerdictKey(identity)));
+  QUORATE_CHECK(write_serials_back(store, ledger));
+  // `pruned` stays: the ledger is longer than that for good.
+  for (const char* sql :
+       {"INSERT OR IGNORE INTO spent (hiding) SELECT hiding FROM spent_nonce",
+        "DELETE FROM spent_nonce", "DELETE FROM live", "DELETE FROM asked", "DELETE FROM answer"}) {
+    QUORATE_CHECK(store.database().run(sql));
+  }
+  QUORATE_CHECK(store.leave_newest_layout());
+  QUORATE_CHECK(transaction.commit());
+  return verdicts;
+}
+
+}  // namespace quorate::node::migration

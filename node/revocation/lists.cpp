@@ -1,0 +1,401 @@
+// The revocation lists and batches that clients bring, and the operator's word about them.
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "crypto/base/plant.h"
+#include "node/revocation/held_trust.h"
+#include "node/revocation/list_index.h"
+#include "proto/statement/root_id.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::node::trust {
+
+using statement::RevocationContents;
+
+namespace {
+
+// Whether an older list has anything that the held ones lack, and that would be kept.
+bool is_worth_keeping(const RootLists& held, const RevocationContents& list, std::uint64_t now_s) {
+  std::uint64_t lost_until = 0;
+  for (const RevocationEntry& entry : list.entries) {
+    const auto batch = batch_in(entry);
+    const bool is_known = batch ? held.names(batch->hash)
+                                : held.entries.find(entry.type, entry.value).until >= entry.until;
+    if (!is_known) lost_until = std::max(lost_until, entry.until);
+  }
+  const auto is_preferred = [&](const IndexedList& kept) {
+    return kept.lost_until >= lost_until && kept.lost_until <= now_s;
+  };
+  return lost_until > 0 && static_cast<std::size_t>(
+                               std::ranges::count_if(held.kept, is_preferred)) < ended_lists_kept;
+}
+
+Status check_has_room_for(const RootLists& held, const RevocationContents& list) {
+  constexpr std::size_t most_kept = 256 + ended_lists_kept;
+  if (list.number == held.number() && held.newest.size() >= lists_of_one_number_limit)
+    return fail(Code::list_full, "number: too many lists of one number");
+  if (list.number < held.number() && held.kept.size() >= most_kept)
+    return fail(Code::list_full, "number: too many older lists that no newer one covers");
+  return Done{};
+}
+
+}  // namespace
+
+Result<revocation::Author> HeldTrust::author_of(const Envelope& envelope) {
+  QUORATE_TRY(const Summary* const known, summary());
+  auto author = revocation::find_author(known->heeded_roots, envelope.payload, envelope.signatures);
+  if (!author) {
+    if (revocation::find_author(known->forgotten_roots, envelope.payload, envelope.signatures))
+      return fail(Code::unknown_root,
+                  "this node's operator has told it to forget this root's lists");
+    if (known->heeded_roots.empty())
+      return fail(Code::unknown_root, "this node knows no root whose revocation lists it takes");
+    return fail(Code::signature_invalid, "not signed by a root whose lists count");
+  }
+  return *std::move(author);
+}
+
+Status HeldTrust::check_list_name(const RootId& root_id, const std::string& called) {
+  Rows rows(*database_);
+  QUORATE_TRY(const std::optional<BundleRow> bundle, rows.newest_bundle());
+  if (bundle && bundle->list_root == root_id && !roots_.contains(root_id) && bundle->list != called)
+    return fail(Code::field_not_allowed, "list: the bundle's list is called " + bundle->list);
+  QUORATE_TRY(const std::optional<std::string> name, rows.list_name(root_id));
+  if (name && *name != called)
+    return fail(Code::field_not_allowed, "list: this root's list is called " + *name);
+  return Done{};
+}
+
+Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches* handed) {
+  QUORATE_TRY(RevocationContents list, statement::parse_revocation(envelope.payload));
+  QUORATE_TRY(const revocation::Author author, author_of(envelope));
+  const RootLists& held = index_->of(author.root_id);
+  // The givers are bound by this list, so its name counts for more than one that was only expected.
+  if (handed == nullptr || !held.newest.empty())
+    QUORATE_CHECK(check_list_name(author.root_id, list.list));
+  // A list that is never past its next update would never have to be renewed.
+  QUORATE_CHECK(statement::check_times(list));
+  const Hash document = statement::list_document(envelope.payload);
+  Taken taken{std::max(held.number(), list.number), {}};
+  if (held.has(document) || (list.number < held.number() && !is_worth_keeping(held, list, now_s_)))
+    return taken;
+  Rows rows(*database_);
+  QUORATE_TRY(const std::uint64_t freed, rows.freed_up_to(author.root_id));
+  if (list.number <= freed) {
+    if (handed != nullptr) return taken;
+    return fail(Code::list_full, "this node's operator has dropped the other lists up to number " +
+                                     std::to_string(freed));
+  }
+  // What a hand-over brings is in force at the giver, and must not be lost.
+  if (handed == nullptr) QUORATE_CHECK(check_has_room_for(held, list));
+  if (list.number == held.number()) {
+    taken.alarm = "root " + to_hex(author.root_id) + " signed two lists of number " +
+                  std::to_string(list.number) + ", documents " +
+                  to_hex(held.newest.front().document) + " and " + to_hex(document) +
+                  "; the entries of both are revoked, and the next number heals it";
+  }
+
+  std::map<Hash, const Bytes*> brought;
+  std::set<Hash> unstored;
+  for (const statement::BatchName& name : batches_named(list)) {
+    if (index_->batches().contains(name.hash)) continue;
+    const bool is_handed = handed != nullptr && handed->contains(name.hash);
+    const Bytes* bytes = is_handed ? &handed->at(name.hash) : offered_.find(name.hash);
+    if (bytes != nullptr || !held.names(name.hash)) brought.emplace(name.hash, bytes);
+    if (unstored.size() < revocation::most_batches_of_a_list) unstored.insert(name.hash);
+  }
+  for (const auto& [hash, bytes] : brought) {
+    if (bytes != nullptr) continue;
+    offered_.await(author.root_id, std::move(unstored));
+    return statement::missing_batch(hash);
+  }
+
+  begin_change();
+  for (const auto& [hash, bytes] : brought) QUORATE_CHECK(index_->put_batch(rows, hash, *bytes));
+  QUORATE_CHECK(rows.put_list_name(author.root_id, list.list));
+  const ListRow row{author.root_id, list.number,      document,         list.list,
+                    list.issued,    list.next_update, envelope.payload, author.signature};
+  QUORATE_CHECK(index_->put_list(rows, row, std::move(list), now_s_));
+  // Only its batches made it look new. That cost a pass over all entries, so it counts as refused.
+  if (handed == nullptr && !index_->of(author.root_id).has(document))
+    return fail(Code::field_not_allowed, "number: newer lists have all that this one has");
+  for (const auto& [hash, bytes] : brought) {
+    offered_.erase(hash);
+    // An older release may have taken a list of another root that names it.
+    const auto names_it = [&, id = hash](const auto& one) {
+      return one.first != author.root_id && one.second.names(id);
+    };
+    if (std::ranges::any_of(index_->roots(), names_it)) index_->count_batch(hash);
+  }
+  taken.is_new = true;
+  return taken;
+}
+
+Result<Taken> HeldTrust::take_batch(const Envelope& envelope, const ByteArray<32>& client) {
+  if (!envelope.signatures.empty())
+    return fail(Code::malformed, "a batch has no signatures beside it");
+  QUORATE_CHECK(statement::decode_batch(envelope.payload));
+  QUORATE_CHECK(summary());
+  const Hash hash = statement::batch_hash(envelope.payload);
+  if (index_->batches().contains(hash)) return Taken{1, {}};
+  if (std::ranges::none_of(index_->roots(),
+                           [&](const auto& one) { return one.second.names(hash); })) {
+    offered_.put(client, hash, envelope.payload);
+    return Taken{1, {}};
+  }
+  Rows rows(*database_);
+  begin_change();
+  QUORATE_CHECK(index_->put_batch(rows, hash, envelope.payload));
+  index_->count_batch(hash);
+  return Taken{1, {}, true};
+}
+
+Status HeldTrust::heed(const ssh::PublicKey& list_root) {
+  const std::optional<RootId> root_id = statement::root_id_of(list_root);
+  if (!root_id) return fail(Code::key_not_allowed, "a revocation root has an Ed25519 or RSA key");
+  QUORATE_TRY(const Summary* const known, summary());
+  if (known->forgotten_roots.contains(*root_id))
+    return fail(Code::field_not_allowed, "this node has forgotten that root's lists for good");
+  // Also one that is heeded already gets its row: `bundle free` may drop the bundle that names it.
+  if (!known->heeded_roots.contains(*root_id) && known->heeded_roots.size() >= most_heeded_roots)
+    return fail(Code::too_large, "a node heeds at most 64 revocation roots");
+  summary_.reset();
+  return Rows(*database_).put_heeded({*root_id, list_root.blob(), false});
+}
+
+Result<bool> HeldTrust::forget_lists(const RootId& root_id) {
+  QUORATE_TRY(const Summary* const known, summary());
+  const auto heeded = known->heeded_roots.find(root_id);
+  if (heeded == known->heeded_roots.end()) return false;
+  Rows rows(*database_);
+  QUORATE_CHECK(rows.put_heeded({root_id, heeded->second.blob(), true}));
+  forget_index();
+  QUORATE_CHECK(rows.drop_lists(root_id));
+  return true;
+}
+
+Result<std::uint64_t> HeldTrust::free_list(const RootId& root_id) {
+  forget_index();
+  Rows rows(*database_);
+  QUORATE_TRY(const std::vector<ListRow> newest, rows.lists(root_id));
+  QUORATE_TRY(const std::vector<ListRow> kept, rows.kept_lists(root_id));
+  QUORATE_TRY(const std::optional<std::string> name, rows.list_name(root_id));
+  QUORATE_CHECK(rows.drop_lists(root_id));
+  if (newest.empty()) return name ? 1U : 0U;
+  // All nodes that hold the same lists keep the same one.
+  const ListRow& row = *std::ranges::min_element(newest, {}, &ListRow::document);
+  QUORATE_TRY(const RevocationContents list, statement::parse_revocation(row.payload));
+  QUORATE_CHECK(rows.put_list_name(root_id, row.list));
+  QUORATE_CHECK(rows.put_list(row, list.entries));
+  // The dropped ones stay validly signed, and any client could bring them again.
+  if (newest.size() + kept.size() > 1) QUORATE_CHECK(rows.put_freed_up_to(root_id, row.number));
+  return newest.size() - 1 + kept.size();
+}
+
+// Which revocation list this node signs next: docs/protocol/lists-and-bundles.md.
+
+using revocation::Ends;
+using revocation::Entries;
+using statement::RevocationContents;
+
+namespace {
+
+constexpr std::size_t roots_that_fit = 5;  // with as many certificates as one root may have
+
+Unexpected<Error> wrong_list(std::string why) {
+  return fail(Code::field_not_allowed, std::move(why));
+}
+
+std::string entry_text(const RevocationEntry& entry) {
+  return std::string(name(entry.type)) + " " + entry.value;
+}
+
+Status check_follows_newest(const RootLists& own, const RevocationContents& asked,
+                            std::uint64_t now_s) {
+  const std::uint64_t held = own.number();
+  if (asked.number != held + 1) {
+    return wrong_list("number: this node holds list " + std::to_string(held) +
+                      (asked.number > held ? "; bring those between first"
+                                           : "; the next one is " + std::to_string(held + 1)));
+  }
+  for (const IndexedList& before : own.newest) {
+    const bool is_ahead = before.contents.issued > now_s + revocation::ahead_s &&
+                          !QUORATE_PLANTED(clock_blocks_lists);
+    if (asked.issued < before.contents.issued && !is_ahead)
+      return wrong_list("issued: before that of list " + std::to_string(held));
+  }
+  return Done{};
+}
+
+Status check_nothing_is_lost(const Entries& held, const Entries& asked, std::uint64_t issued) {
+  const auto lost = held.select(asked, [&](Ends before, Ends now) {
+    return before.until > issued && now.until < revocation::until_on_list(before.until, issued);
+  });
+  if (lost.empty()) return Done{};
+  const RevocationEntry& entry = lost.front();
+  if (const auto batch = batch_in(entry)) return statement::missing_batch(batch->hash);
+  const std::string until = std::to_string(entry.until);
+  if (asked.find(entry.type, entry.value).until == 0)
+    return wrong_list("entries: " + entry_text(entry) + " is missing; it stays until " + until);
+  return wrong_list("entries: until of " + entry_text(entry) + " was " + until +
+                    ", and can't become earlier");
+}
+
+// The bytes of the payload count here, so the name of a batch is an entry and its certificates are none.
+Status check_room(const RootLists& own, const RevocationContents& asked, std::size_t bytes,
+                  const revocation::Limits& limits) {
+  std::set<std::pair<RevocationType, std::string_view>> held;
+  for (const auto* lists : {&own.newest, &own.kept}) {
+    for (const IndexedList& list : *lists) {
+      for (const RevocationEntry& entry : list.contents.entries)
+        held.emplace(entry.type, entry.value);
+    }
+  }
+  std::size_t added = 0;
+  for (const RevocationEntry& entry : asked.entries) {
+    if (held.contains({entry.type, entry.value}) || is_clock_mark(entry)) continue;
+    added += revocation::size_on_list(entry);
+    const bool is_certificate =
+        revocation::is_certificate_entry(entry) && !QUORATE_PLANTED(no_room_for_people);
+    const std::size_t room =
+        is_certificate ? limits.bytes_with_certificates : limits.bytes_with_others;
+    if (bytes <= room) continue;
+    return fail(Code::list_full, "the revocation list would have " + std::to_string(bytes) +
+                                     " bytes, and has room for " + entry_text(entry) +
+                                     " only up to " + std::to_string(room));
+  }
+  if (added <= limits.added_bytes) return Done{};
+  return wrong_list("entries: new to this node are " + std::to_string(added) + " bytes, and " +
+                    std::to_string(limits.added_bytes) +
+                    " is the most for one list: add them in several, one after the other");
+}
+
+Status check_counts(const Entries& asked, const std::vector<RevocationEntry>& added,
+                    std::uint64_t now_s, const revocation::Limits& limits) {
+  std::set<RootId> growing;
+  for (const RevocationEntry& entry : added) {
+    if (const auto certificate = certificate_in(entry)) growing.insert(certificate->root_id);
+  }
+  // Any 32 bytes pass as a root's id, and a certificate that has ended takes memory too.
+  std::size_t of_all_roots = 0;
+  for (const auto& [root_id, some] : asked.certificates()) of_all_roots += some.size();
+  const std::size_t most = roots_that_fit * limits.certificates_of_a_root;
+  if (!growing.empty() && of_all_roots > most) {
+    return fail(Code::list_full,
+                "a list and its batches have at most " + std::to_string(most) + " certificates");
+  }
+  for (const RootId& root_id : growing) {
+    if (asked.count_certificates(root_id, now_s) <= limits.certificates_of_a_root) continue;
+    return fail(Code::list_full, "at most " + std::to_string(limits.certificates_of_a_root) +
+                                     " certificates of root " + to_hex(root_id) +
+                                     " can be revoked at a time");
+  }
+  return Done{};
+}
+
+Status check_approved_entries(Rows& rows, const RootId& root_id, const Entries& asked,
+                              std::uint64_t issued) {
+  QUORATE_TRY(const std::vector<EntryRow> known, rows.entries(root_id));
+  Entries approved;
+  for (const EntryRow& row : known) {
+    if (row.listed == 0 && !batch_in(row.entry)) approved.add(row.entry, {}, Entries::Age::older);
+  }
+  return check_nothing_is_lost(approved, asked, issued);
+}
+
+}  // namespace
+
+Result<statement::Batches> HeldTrust::batches_of(const RootLists& own,
+                                                 const RevocationContents& asked) {
+  statement::Batches batches;
+  std::size_t count = 0;
+  for (const RevocationEntry& entry : asked.entries) {
+    const auto name = batch_in(entry);
+    if (!name) continue;
+    if (++count > revocation::most_batches_of_a_list)
+      return fail(Code::list_full, "a revocation list names at most 256 batches");
+    std::shared_ptr<const statement::Batch> batch;
+    if (const auto stored = index_->batches().find(name->hash); stored != index_->batches().end()) {
+      batch = stored->second;
+    } else if (const Bytes* offered = offered_.find(name->hash)) {
+      QUORATE_TRY(statement::Batch read, statement::decode_batch(*offered));
+      batch = std::make_shared<const statement::Batch>(std::move(read));
+    } else if (own.entries.find(entry.type, entry.value).until >= entry.until) {
+      continue;  // an older release took the list that named it first
+    } else {
+      return statement::missing_batch(name->hash);
+    }
+    const RevocationEntry right = entry_of(*batch, name->hash);
+    if (right.value != entry.value || right.until != entry.until)
+      return wrong_list("entries: " + entry.value + " has another root or end than its batch");
+    batches.emplace(name->hash, std::move(batch));
+  }
+  return batches;
+}
+
+// While a held list is ahead of the clock, the mark must end a second after that list was issued.
+// At no other time may a list bring it: it would raise the numbers of CRLs at will.
+Status HeldTrust::check_clock_mark(const Summary& known, const Entries& asked, bool is_new) const {
+  std::uint64_t ahead = 0;
+  for (const auto& [root_id, key] : known.heeded_roots) {
+    const RootLists& lists = index_->of(root_id);
+    for (const auto* some : {&lists.newest, &lists.kept}) {
+      for (const IndexedList& list : *some) ahead = std::max(ahead, list.contents.issued);
+    }
+  }
+  const std::uint64_t until = asked.find(RevocationType::person, statement::clock_mark).until;
+  if (ahead <= now_s_ + revocation::ahead_s) {
+    if (!is_new) return Done{};
+    return wrong_list("entries: X509:CLOCK is new, and this node holds no list of a wrong clock");
+  }
+  if (is_new ? until == ahead + 1 : until > ahead) return Done{};
+  return wrong_list("entries: this node holds a list that was issued at " + std::to_string(ahead) +
+                    ", ahead of its clock, so the next needs X509:CLOCK until a second later");
+}
+
+Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& statement) {
+  const Bytes& payload = std::get<statement::RevocationList>(statement.body).payload;
+  QUORATE_TRY(const RevocationContents list, statement::parse_revocation(payload));
+  Rows rows(*database_);
+  QUORATE_TRY(const Summary* const known, summary());
+  if (known->forgotten_roots.contains(statement.root_id))
+    return wrong_list("this node's operator has told it to forget the lists of this root");
+  QUORATE_TRY(const std::optional<std::string> name, rows.list_name(statement.root_id));
+  if (name && *name != list.list) return wrong_list("list: this root's list is called " + *name);
+  const RootLists& own = index_->of(statement.root_id);
+  if (own.has(statement::list_document(payload))) return std::vector<RevocationEntry>();
+  QUORATE_CHECK(check_follows_newest(own, list, now_s_));
+
+  QUORATE_TRY(const statement::Batches batches, batches_of(own, list));
+  Entries asked;
+  asked.add(list.entries, batches, Entries::Age::newest);
+  QUORATE_CHECK(check_nothing_is_lost(own.entries, asked, list.issued));
+  if (QUORATE_PLANTED(approval_binds))
+    QUORATE_CHECK(check_approved_entries(rows, statement.root_id, asked, list.issued));
+
+  // An entry that has ended is in force again as long as it stands on the newest list.
+  // `issued` is the requester's word, so this node's clock has a say too.
+  const std::uint64_t ended_s =
+      std::max(list.issued, now_s_ - std::min(now_s_, revocation::ahead_s));
+  const bool is_overdue = now_s_ >= own.next_update();
+  const auto is_new = [&](Ends wanted, Ends held) {
+    return wanted.until > held.until ||
+           (wanted.until <= ended_s && (held.on_newest == 0 || is_overdue));
+  };
+  std::vector<RevocationEntry> added = asked.select(own.entries, is_new);
+  for (const auto& [root_id, key] : known->heeded_roots) {
+    if (root_id == statement.root_id) continue;
+    const Entries& theirs = index_->of(root_id).entries;
+    std::erase_if(added, [&](const RevocationEntry& entry) {
+      return entry.until > ended_s && theirs.find(entry.type, entry.value).until >= entry.until;
+    });
+  }
+  QUORATE_CHECK(
+      check_clock_mark(*known, asked, std::erase_if(added, statement::is_clock_mark) > 0));
+  QUORATE_CHECK(check_room(own, list, payload.size(), limits_));
+  QUORATE_CHECK(check_counts(asked, added, now_s_, limits_));
+  return added;
+}
+
+}  // namespace quorate::node::trust

@@ -1,0 +1,338 @@
+#include "node/store/erasable_texts.h"
+
+#include <algorithm>
+#include <limits>
+
+#include "node/store/columns.h"
+#include "node/store/exactly.h"
+#include "node/store/read_rows.h"
+#include "proto/ledger/salted_hash.h"
+
+namespace quorate::store {
+namespace {
+
+constexpr ByteArray<16> without_salt{};
+constexpr std::uint64_t beyond_all_leaves = std::numeric_limits<std::int64_t>::max();
+
+std::uint64_t leaf_in_column(const Query& row, int column) {
+  return static_cast<std::uint64_t>(row.integer(column));
+}
+
+template <typename AnyText>
+record::PackedTexts stored_form(std::span<const AnyText> texts) {
+  std::size_t size = 0;
+  for (const AnyText& text : texts)
+    size += text.salt.size() + sizeof(std::uint32_t) + text.text.size();
+  record::PackedTexts packed;
+  packed.reserve(size);
+  for (const AnyText& text : texts) packed.add({text.salt, text.text});
+  return packed;
+}
+
+Result<std::optional<Bytes>> statement_among(ByteView stored) {
+  QUORATE_TRY(std::vector<Text> texts, decode_texts(stored));
+  const auto statement = std::ranges::find(texts, without_salt, &Text::salt);
+  if (statement == texts.end()) return std::optional<Bytes>();
+  return std::optional<Bytes>(std::move(statement->text));
+}
+
+// Of a query whose first column is `texts`, or NULL.
+Result<std::optional<Bytes>> first_statement_in_rows(Query& query) {
+  for (;;) {
+    QUORATE_TRY(const bool has_row, query.step());
+    if (!has_row) return std::optional<Bytes>();
+    if (query.is_null(0)) continue;
+    QUORATE_TRY(std::optional<Bytes> statement, statement_among(query.view(0)));
+    if (statement) return statement;
+  }
+}
+
+// Says how many texts there were.
+Result<std::uint64_t> erase_texts_at_once(Database& database, std::uint64_t from,
+                                          std::uint64_t to) {
+  QUORATE_TRY(Query query,
+              database.query("DELETE FROM text WHERE leaf >= ?1 AND leaf < ?2 RETURNING texts"));
+  query.bind(1, as_bits(from)).bind(2, as_bits(to));
+  std::uint64_t erased = 0;
+  for (;;) {
+    QUORATE_TRY(const bool has_row, query.step());
+    if (!has_row) return erased;
+    // What is damaged goes all the same.
+    const auto texts = decode_texts(query.view(0));
+    erased += texts ? texts->size() : 1;
+  }
+}
+
+// Of a query for one min(); beyond_all_leaves where there is none.
+Result<std::uint64_t> least_of(Database& database, const char* sql) {
+  QUORATE_TRY(Query query, database.query(sql));
+  QUORATE_TRY(const bool has_row, query.step());
+  return has_row && !query.is_null(0) ? leaf_in_column(query, 0) : beyond_all_leaves;
+}
+
+Result<std::uint64_t> first_run_of_found(Database& database) {
+  return least_of(database, "SELECT min(run) FROM found");
+}
+
+Result<std::uint64_t> first_run_of_texts(Database& database) {
+  QUORATE_TRY(const std::uint64_t leaf, least_of(database, "SELECT min(leaf) FROM text"));
+  return leaf / Texts::leaves_of_run;
+}
+
+}  // namespace
+
+Bytes encode_texts(std::span<const Text> texts) { return stored_form(texts).bytes(); }
+
+Result<std::vector<Text>> decode_texts(ByteView stored) {
+  record::PackedTexts texts;
+  QUORATE_CHECK(add_stored_texts(stored, texts));
+  return record::unpacked(texts);
+}
+
+Status add_stored_texts(ByteView stored, record::PackedTexts& texts) {
+  if (texts.add_encoded(stored)) return Done{};
+  return fail(Code::io, "the stored texts of a record are damaged");
+}
+
+std::int64_t short_id(const Hash& request_id) {
+  std::uint64_t id = 0;
+  for (std::size_t i = 0; i < sizeof(id); ++i) id = id << 8 | request_id[i];
+  return static_cast<std::int64_t>(id);
+}
+
+Status Texts::keep(std::uint64_t leaf, std::span<const VeiledText> texts) {
+  if (texts.empty()) return Done{};
+  const auto statement = std::ranges::find(texts, without_salt, &VeiledText::salt);
+  const ByteView request_id = statement == texts.end() ? ByteView() : ByteView(statement->veil);
+  const record::PackedTexts stored = stored_form(texts);
+  QUORATE_TRY(Query query,
+              database_.query("INSERT INTO text (leaf, request_id, texts) VALUES (?1, ?2, ?3)"));
+  return query.bind(1, as_bits(leaf)).bind_view(2, request_id).bind_view(3, stored.bytes()).run();
+}
+
+Result<Texts::Range> Texts::range(std::uint64_t from) {
+  QUORATE_TRY(Pages rows, Pages::from(database_,
+                                      "SELECT leaf, texts FROM text WHERE leaf >= ?1"
+                                      " ORDER BY leaf LIMIT ?2",
+                                      as_bits(from)));
+  return Range(std::move(rows));
+}
+
+Result<ByteView> Texts::Range::of(std::uint64_t leaf) {
+  while (!at_ || *at_ < leaf) {
+    QUORATE_TRY(const bool has_row, rows_.step());
+    at_ = has_row ? leaf_in_column(rows_.row(), 0) : beyond_all_leaves;
+  }
+  return *at_ == leaf ? rows_.row().view(1) : ByteView();
+}
+
+Result<std::uint64_t> Texts::erase(std::uint64_t from, std::uint64_t to) {
+  if (database_.server() == nullptr) return erase_texts_at_once(database_, from, to);
+  std::uint64_t erased = 0;
+  while (from < to) {
+    const std::uint64_t end = from + std::min<std::uint64_t>(to - from, Pages::most_rows);
+    QUORATE_TRY(const std::uint64_t of_page, erase_texts_at_once(database_, from, end));
+    erased += of_page;
+    from = end;
+  }
+  return erased;
+}
+
+Status Texts::keep_shared(Shared kind, std::span<const VeiledText> texts, std::uint64_t from) {
+  QUORATE_TRY(Query in_force, database_.query("SELECT hash, salt FROM shared_text"
+                                              " WHERE until IS NULL ORDER BY number"));
+  QUORATE_TRY(const std::vector<VeiledText> before,
+              read_rows<VeiledText>(in_force, [](const Query& row) -> Result<VeiledText> {
+                QUORATE_TRY(const Hash hash, exactly<32>(row.blob(0)));
+                QUORATE_TRY(const ByteArray<16> salt, exactly<16>(row.blob(1)));
+                return VeiledText{hash, salt, {}};
+              }));
+  const auto is_among = [](std::span<const VeiledText> all, const VeiledText& one) {
+    return std::ranges::find(all, one.veil, &VeiledText::veil) != all.end();
+  };
+  for (const VeiledText& text : before) {
+    const Shared its_kind = text.salt == without_salt ? Shared::profiles : Shared::people;
+    if (its_kind != kind || is_among(texts, text)) continue;
+    QUORATE_TRY(Query end, database_.query("UPDATE shared_text SET until = ?2 WHERE hash = ?1"));
+    QUORATE_CHECK(end.bind(1, text.veil).bind(2, as_bits(from)).run());
+  }
+  for (const VeiledText& text : texts) {
+    if (is_among(before, text)) continue;
+    QUORATE_TRY(Query put,
+                database_.query("INSERT INTO shared_text (number, hash, since, salt, text)"
+                                " VALUES ((SELECT coalesce(max(number), 0) + 1"
+                                " FROM shared_text), ?1, ?2, ?3, ?4) ON CONFLICT (hash)"
+                                " DO UPDATE SET until = NULL"));
+    put.bind(1, text.veil).bind(2, as_bits(from > 0 ? from - 1 : 0));
+    QUORATE_CHECK(put.bind(3, text.salt).bind_view(4, text.text).run());
+  }
+  return Done{};
+}
+
+Result<std::optional<VeiledText>> Texts::people_in_force() {
+  QUORATE_TRY(Query query, database_.query("SELECT hash, salt, text FROM shared_text WHERE until"
+                                           " IS NULL AND salt <> ?1 ORDER BY number DESC LIMIT 1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, without_salt).step());
+  if (!has_row) return std::optional<VeiledText>();
+  QUORATE_TRY(const Hash hash, exactly<32>(query.blob(0)));
+  QUORATE_TRY(const ByteArray<16> salt, exactly<16>(query.blob(1)));
+  return std::optional<VeiledText>(VeiledText{hash, salt, query.blob(2)});
+}
+
+Result<std::optional<Text>> Texts::find(const Hash& veil) {
+  QUORATE_TRY(Query query,
+              database_.query("SELECT salt, text FROM shared_text WHERE hash = ?1"
+                              " UNION ALL SELECT salt, text FROM veiled WHERE veil = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, veil).step());
+  if (!has_row) return std::optional<Text>();
+  QUORATE_TRY(const ByteArray<16> salt, exactly<16>(query.blob(0)));
+  return std::optional<Text>(Text{salt, query.blob(1)});
+}
+
+Result<std::vector<Texts::InForce>> Texts::shared() {
+  QUORATE_TRY(Query query,
+              database_.query("SELECT hash, since, until FROM shared_text ORDER BY number"));
+  return read_rows<InForce>(query, [](const Query& row) -> Result<InForce> {
+    QUORATE_TRY(const Hash hash, exactly<32>(row.blob(0)));
+    InForce text{hash, leaf_in_column(row, 1), std::nullopt};
+    if (!row.is_null(2)) text.until = leaf_in_column(row, 2);
+    return text;
+  });
+}
+
+Status Texts::erase_shared(const Hash& hash) {
+  QUORATE_TRY(Query query, database_.query("DELETE FROM shared_text WHERE hash = ?1"));
+  return query.bind(1, hash).run();
+}
+
+Result<std::optional<Bytes>> Texts::statement(const Hash& request_id) {
+  QUORATE_TRY(const std::uint64_t covered, mark(Mark::found));
+  QUORATE_TRY(const std::uint64_t first_run, first_run_of_found(database_));
+  if (const std::uint64_t runs = covered / leaves_of_run; runs > first_run) {
+    // One look-up for each run, the newest first.
+    QUORATE_TRY(Query indexed,
+                database_.query("WITH RECURSIVE runs (n) AS (SELECT CAST(?1 AS bigint) UNION ALL"
+                                " SELECT n - 1 FROM runs WHERE n > ?2) SELECT (SELECT texts FROM"
+                                " found CROSS JOIN text WHERE run = n AND id = ?3 AND"
+                                " text.leaf = found.leaf AND request_id = ?4 LIMIT 1) FROM runs"));
+    indexed.bind(1, as_bits(runs - 1)).bind(2, as_bits(first_run));
+    indexed.bind(3, short_id(request_id)).bind(4, request_id);
+    QUORATE_TRY(auto statement, first_statement_in_rows(indexed));
+    if (statement) return statement;
+  }
+  QUORATE_TRY(Query newer, database_.query("SELECT texts FROM text WHERE leaf >= ?1 AND"
+                                           " request_id = ?2 ORDER BY leaf DESC LIMIT 1"));
+  return first_statement_in_rows(newer.bind(1, as_bits(covered)).bind(2, request_id));
+}
+
+Result<std::vector<Texts::Found>> Texts::statements_in(std::uint64_t from, std::uint64_t to) {
+  QUORATE_TRY(Query query, database_.query("SELECT request_id, leaf FROM text WHERE leaf >= ?1 AND"
+                                           " leaf < ?2 AND length(request_id) = 32 ORDER BY leaf"));
+  query.bind(1, as_bits(from)).bind(2, as_bits(to));
+  return read_rows<Found>(query, [](const Query& row) -> Result<Found> {
+    QUORATE_TRY(const Hash request_id, exactly<32>(row.blob(0)));
+    return Found{short_id(request_id), leaf_in_column(row, 1)};
+  });
+}
+
+Status Texts::put_found(std::span<const Found> rows) {
+  QUORATE_TRY(Query query, database_.query("INSERT INTO found (run, id, leaf) VALUES (?1, ?2, ?3)"
+                                           " ON CONFLICT DO NOTHING"));
+  for (const Found& row : rows) {
+    query.bind(1, as_bits(row.leaf / leaves_of_run)).bind(2, row.id);
+    QUORATE_CHECK(query.bind(3, as_bits(row.leaf)).run());
+    query.reset();
+  }
+  return Done{};
+}
+
+Result<bool> Texts::has_idle_found() {
+  QUORATE_TRY(const std::uint64_t first, first_run_of_found(database_));
+  if (first == beyond_all_leaves) return false;
+  QUORATE_TRY(const std::uint64_t first_needed, first_run_of_texts(database_));
+  return first < first_needed;
+}
+
+Status Texts::drop_idle_found(std::uint64_t most_rows) {
+  QUORATE_TRY(const std::uint64_t first_needed, first_run_of_texts(database_));
+  // In two statements: with this one as a subquery, SQLite would go through the whole run.
+  QUORATE_TRY(Query last,
+              database_.query("SELECT run, id, leaf FROM (SELECT run, id, leaf FROM found"
+                              " WHERE run < ?1 ORDER BY run, id, leaf LIMIT ?2) AS slice"
+                              " ORDER BY run DESC, id DESC, leaf DESC LIMIT 1"));
+  QUORATE_TRY(const bool has_row,
+              last.bind(1, as_bits(first_needed)).bind(2, as_bits(most_rows)).step());
+  if (!has_row) return Done{};
+  QUORATE_TRY(Query query,
+              database_.query("DELETE FROM found WHERE (run, id, leaf) <= (?1, ?2, ?3)"));
+  query.bind(1, last.integer(0)).bind(2, last.integer(1)).bind(3, last.integer(2));
+  last.reset();
+  return query.run();
+}
+
+Result<std::uint64_t> Texts::mark(Mark mark) {
+  QUORATE_TRY(Query query, database_.query("SELECT leaf FROM text_mark WHERE mark = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, static_cast<std::int64_t>(mark)).step());
+  if (has_row) return leaf_in_column(query, 0);
+  return mark == Mark::veiled ? beyond_all_leaves : std::uint64_t{0};
+}
+
+Status Texts::set_mark(Mark mark, std::uint64_t leaf) {
+  QUORATE_TRY(Query query, database_.query("INSERT INTO text_mark (mark, leaf) VALUES (?1, ?2)"
+                                           " ON CONFLICT (mark) DO UPDATE SET leaf = ?2"));
+  return query.bind(1, static_cast<std::int64_t>(mark)).bind(2, as_bits(leaf)).run();
+}
+
+Result<bool> Texts::erase_veiled(const Hash& veil) {
+  QUORATE_TRY(Query query, database_.query("DELETE FROM veiled WHERE veil = ?1"));
+  QUORATE_TRY(const std::uint64_t erased, query.bind(1, veil).run_and_count());
+  return erased > 0;
+}
+
+Result<bool> Texts::has_veiled() {
+  QUORATE_TRY(Query query, database_.query("SELECT 1 FROM veiled LIMIT 1"));
+  return query.step();
+}
+
+Status Texts::erase_any_veiled(std::uint64_t most_rows) {
+  QUORATE_TRY(Query query,
+              database_.query("DELETE FROM veiled WHERE veil <= (SELECT veil FROM (SELECT veil"
+                              " FROM veiled ORDER BY veil LIMIT ?1) AS slice"
+                              " ORDER BY veil DESC LIMIT 1)"));
+  return query.bind(1, as_bits(most_rows)).run();
+}
+
+Status Texts::begin_at(std::uint64_t ledger_size) { return set_mark(Mark::veiled, ledger_size); }
+
+Status Texts::put_veiled(const Hash& veil, const Text& text) {
+  QUORATE_TRY(Query query, database_.query("INSERT INTO veiled (veil, salt, text) VALUES (?1, ?2,"
+                                           " ?3) ON CONFLICT (veil) DO NOTHING"));
+  return query.bind(1, veil).bind(2, text.salt).bind_view(3, text.text).run();
+}
+
+Status Texts::write_back() {
+  QUORATE_TRY(const std::uint64_t segment, least_of(database_, "SELECT min(number) FROM segment"));
+  if (segment != beyond_all_leaves) return fail(Code::usage, why_archive_bars_way_back);
+  QUORATE_TRY(Query rows, database_.query("SELECT request_id, texts FROM text"));
+  for (;;) {
+    QUORATE_TRY(const bool has_row, rows.step());
+    if (!has_row) break;
+    QUORATE_TRY(const std::vector<Text> texts, decode_texts(rows.view(1)));
+    for (const Text& text : texts) {
+      QUORATE_TRY(const Hash veil, text.salt == without_salt
+                                       ? exactly<32>(rows.blob(0))
+                                       : Result<Hash>(record::veil(text.salt, text.text)));
+      QUORATE_CHECK(put_veiled(veil, text));
+    }
+  }
+  QUORATE_CHECK(
+      database_.run("INSERT INTO veiled (veil, salt, text) SELECT hash, salt, text"
+                    " FROM shared_text WHERE true ON CONFLICT (veil) DO NOTHING"));
+  for (const char* sql : {"DELETE FROM text", "DELETE FROM shared_text", "DELETE FROM found",
+                          "DELETE FROM text_mark"}) {
+    QUORATE_CHECK(database_.run(sql));
+  }
+  return Done{};
+}
+
+}  // namespace quorate::store

@@ -1,0 +1,159 @@
+#include "node/store/rate_limit_buckets.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "crypto/base/invariant.h"
+#include "crypto/base/plant.h"
+#include "node/store/columns.h"
+
+namespace quorate::store {
+namespace {
+
+constexpr std::int64_t forgotten_at_once = 4;
+// Twice Replica::largest_clock_difference_ms, which this module can't see.
+constexpr std::int64_t replicas_apart_ms = 120'000;
+
+// A token costs as many units as the bucket's time has milliseconds, and every millisecond pays
+// back `count` of them: `count` tokens in that time, without a fraction.
+std::uint64_t price(const Rate& rate) { return rate.seconds * 1000; }
+
+std::uint64_t paid_back(std::uint64_t owed, const Rate& rate, std::uint64_t elapsed_ms) {
+  if (elapsed_ms >= price(rate)) return 0;
+  return owed - std::min(owed, elapsed_ms * rate.count);
+}
+
+}  // namespace
+
+struct Buckets::Row {
+  std::uint64_t owed;  // in units
+  std::uint64_t updated_ms;
+};
+
+Status Buckets::create(Database& database) {
+  QUORATE_CHECK(
+      database.run("CREATE TABLE IF NOT EXISTS bucket (name TEXT PRIMARY KEY, "
+                   "owed INTEGER NOT NULL, seconds INTEGER NOT NULL, "
+                   "updated_ms INTEGER NOT NULL, full_ms INTEGER NOT NULL) "
+                   "STRICT, WITHOUT ROWID"));
+  return database.run("CREATE INDEX IF NOT EXISTS bucket_by_full ON bucket (full_ms)");
+}
+
+void Buckets::hold_back() {
+  if (database_.server() != nullptr) holds_in_ = database_.begun();
+}
+
+Status Buckets::write_held_back() {
+  if (!std::exchange(holds_in_, std::nullopt)) return Done{};
+  for (const auto& [name, taken] : std::exchange(held_back_.get(), {}))
+    QUORATE_CHECK(write(name, taken));
+  return Done{};
+}
+
+// What is held back belongs to its transaction, and ends with that.
+void Buckets::forget_turn() {
+  if (!QUORATE_PLANTED(bucket_cached)) known_.forget();
+}
+
+Result<std::optional<Buckets::Stored>> Buckets::find(const std::string& name) {
+  const bool is_shared = database_.server() != nullptr;
+  if (is_shared) {
+    const auto& held = held_back_.get();
+    if (const auto taken = held.find(name); taken != held.end())
+      return std::optional<Stored>(taken->second.stored);
+    const auto& known = known_.get();
+    if (const auto row = known.find(name); row != known.end()) return row->second;
+  }
+  QUORATE_TRY(Query query,
+              database_.query("SELECT owed, seconds, updated_ms FROM bucket WHERE name = ?1"));
+  QUORATE_TRY(const bool has_row, query.bind(1, name).step());
+  std::optional<Stored> stored;
+  if (has_row) {
+    stored = Stored{static_cast<std::uint64_t>(query.integer(0)),
+                    static_cast<std::uint64_t>(query.integer(1)),
+                    static_cast<std::uint64_t>(query.integer(2))};
+  }
+  if (is_shared) known_.get().emplace(name, stored);
+  return stored;
+}
+
+Status Buckets::write(const std::string& name, const Taken& taken) {
+  QUORATE_TRY(Query query,
+              database_.query("INSERT INTO bucket (name, owed, seconds, updated_ms, full_ms)"
+                              " VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (name) DO UPDATE SET"
+                              " owed = ?2, seconds = ?3, updated_ms = ?4, full_ms = ?5"));
+  query.bind(1, name).bind(2, as_bits(taken.stored.owed)).bind(3, as_bits(taken.stored.seconds));
+  query.bind(4, as_bits(taken.stored.updated_ms)).bind(5, as_bits(taken.full_ms));
+  QUORATE_CHECK(query.run());
+  if (database_.server() != nullptr) known_.get().insert_or_assign(name, taken.stored);
+  return Done{};
+}
+
+Result<Buckets::Row> Buckets::read(const std::string& name, const Rate& rate,
+                                   std::uint64_t now_ms) {
+  QUORATE_INVARIANT(rate.count >= 1 && rate.count <= Rate::most_count);
+  QUORATE_INVARIANT(rate.seconds >= 1 && rate.seconds <= Rate::longest_s);
+  QUORATE_TRY(const std::optional<Stored> stored, find(name));
+  if (!stored) return Row{0, now_ms};
+  const auto [owed, seconds, updated_ms] = *stored;
+  if (seconds == 0 || seconds > Rate::longest_s || owed > Rate::most_count * seconds * 1000) {
+    return fail(Code::io, "the bucket " + name + " in the node's database is damaged");
+  }
+  // In another time a token costs other units; how many tokens were taken stays.
+  const std::uint64_t tokens = owed / (seconds * 1000);
+  const std::uint64_t rest = owed % (seconds * 1000);
+  const std::uint64_t scaled = tokens * price(rate) + (rest * rate.seconds + seconds - 1) / seconds;
+  const std::uint64_t capped = std::min(scaled, rate.count * price(rate));
+  if (now_ms <= updated_ms) return Row{capped, updated_ms};
+  return Row{paid_back(capped, rate, now_ms - updated_ms), now_ms};
+}
+
+Result<std::uint64_t> Buckets::wait_ms(const std::string& name, const Rate& rate,
+                                       std::uint64_t now_ms) {
+  QUORATE_TRY(const Row row, read(name, rate, now_ms));
+  const std::uint64_t after = row.owed + price(rate);
+  const std::uint64_t most = rate.count * price(rate);
+  if (after <= most) return std::uint64_t{0};
+  return (after - most + rate.count - 1) / rate.count + (row.updated_ms - now_ms);
+}
+
+Status Buckets::take(const std::string& name, const Rate& rate, std::uint64_t now_ms) {
+  QUORATE_TRY(const Row row, read(name, rate, now_ms));
+  const std::uint64_t owed = std::min(row.owed + price(rate), rate.count * price(rate));
+  const Taken taken{{owed, rate.seconds, row.updated_ms},
+                    row.updated_ms + (owed + rate.count - 1) / rate.count};
+  if (holds_in_ == database_.begun() && database_.is_in_transaction()) {
+    held_back_.get().insert_or_assign(name, taken);
+  } else {
+    QUORATE_CHECK(write(name, taken));
+  }
+  return forget_full(now_ms);
+}
+
+Status Buckets::forget_used(std::uint64_t from_ms, std::uint64_t to_ms) {
+  known_.forget();
+  QUORATE_TRY(Query query,
+              database_.query("DELETE FROM bucket WHERE updated_ms >= ?1 AND updated_ms < ?2"));
+  return query.bind(1, as_bits(from_ms)).bind(2, as_bits(to_ms)).run();
+}
+
+// Memory may keep a bucket that this deletes: a full one gives what a new one gives.
+Status Buckets::forget_full(std::uint64_t now_ms) {
+  // Once in a transaction, and then for all that were taken since.
+  to_forget_ += forgotten_at_once;
+  if (forgot_in_ == database_.begun()) return Done{};
+  forgot_in_ = database_.begun();
+  // It must be full by the slowest replica's clock, too, or that one would find it refilled early.
+  const std::int64_t full_by_ms =
+      static_cast<std::int64_t>(now_ms) - (database_.server() != nullptr ? replicas_apart_ms : 0);
+  // Of an IN, PostgreSQL may make a join that reads the whole table.
+  QUORATE_TRY(Query query,
+              database_.query(database_.dialect() == Dialect::sqlite
+                                  ? "DELETE FROM bucket WHERE name IN (SELECT name FROM bucket"
+                                    " WHERE full_ms <= ?1 LIMIT ?2)"
+                                  : "DELETE FROM bucket WHERE name = ANY (ARRAY(SELECT name FROM"
+                                    " bucket WHERE full_ms <= ?1 ORDER BY full_ms LIMIT ?2))"));
+  return query.bind(1, full_by_ms).bind(2, std::exchange(to_forget_, 0)).run();
+}
+
+}  // namespace quorate::store

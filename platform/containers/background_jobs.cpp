@@ -1,0 +1,29 @@
+#include "platform/containers/background_jobs.h"
+
+namespace quorate::node {
+
+const std::any* Errands::result(const Key& key) const {
+  for (const auto& [of, found] : state_->results) {
+    if (of == key) return &found;
+  }
+  return nullptr;
+}
+
+void Errands::forget(const Key& key) {
+  std::erase_if(state_->results, [&](const auto& one) { return one.first == key; });
+}
+
+std::optional<Errand> Errands::begin(const Key& key, std::function<std::any()> work) {
+  if (state_->under_way.contains(key)) return Errand([] { return Finish([] {}); });
+  if (state_->under_way.size() >= most_under_way) return std::nullopt;
+  state_->under_way.insert(key);
+  return Errand([state = state_, key, compute = std::move(work)] {
+    return Finish([state, key, found = compute()]() mutable {
+      state->under_way.erase(key);
+      if (state->results.size() >= most_results) state->results.pop_front();
+      state->results.emplace_back(key, std::move(found));
+    });
+  });
+}
+
+}  // namespace quorate::node

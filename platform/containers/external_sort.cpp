@@ -1,0 +1,206 @@
+#include "platform/containers/external_sort.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+
+namespace quorate::spill {
+namespace {
+
+constexpr std::size_t largest_buffer = std::size_t{256} * 1024;
+
+using RowSize = std::uint32_t;  // stands before each row of a run
+
+std::uint64_t prefix_of(ByteView row) {
+  std::uint64_t prefix = 0;
+  for (std::size_t i = 0; i < sizeof(prefix); ++i)
+    prefix = prefix << 8U | (i < row.size() ? row[i] : 0U);
+  return prefix;
+}
+
+bool is_before(ByteView one, ByteView other) { return text_of(one) < text_of(other); }
+
+class RunReader {
+ public:
+  RunReader(const ScratchFile& file, std::pair<std::uint64_t, std::uint64_t> range,
+            std::size_t buffer_size)
+      : file_(&file), next_(range.first), end_(range.second), buffer_size_(buffer_size) {}
+
+  ByteView row() const { return ByteView(buffer_).subspan(used_ - row_size_, row_size_); }
+
+  // False at the end of the run.
+  Result<bool> advance() {
+    if (used_ == buffer_.size() && next_ == end_) return false;
+    QUORATE_CHECK(have(sizeof(RowSize)));
+    std::memcpy(&row_size_, buffer_.data() + used_, sizeof(RowSize));
+    used_ += sizeof(RowSize);
+    QUORATE_CHECK(have(row_size_));
+    used_ += row_size_;
+    return true;
+  }
+
+ private:
+  Status have(std::size_t size) {
+    const std::size_t kept = buffer_.size() - used_;
+    if (kept >= size) return Done{};
+    const std::size_t more =
+        std::min<std::uint64_t>(std::max(size, buffer_size_) - kept, end_ - next_);
+    if (kept + more < size) return fail(Code::io, "a temporary file was damaged on its disk");
+    buffer_.erase(buffer_.begin(), buffer_.begin() + static_cast<std::ptrdiff_t>(used_));
+    used_ = 0;
+    buffer_.resize(kept + more);
+    next_ += more;
+    return file_->read(next_ - more, std::span(buffer_).subspan(kept));
+  }
+
+  const ScratchFile* file_;
+  std::uint64_t next_;
+  std::uint64_t end_;
+  std::size_t buffer_size_;
+  Bytes buffer_;
+  std::size_t used_ = 0;
+  RowSize row_size_ = 0;
+};
+
+int open_nameless(const std::string& folder) {
+  const int nameless = ::open(folder.c_str(), O_TMPFILE | O_RDWR | O_EXCL | O_CLOEXEC, 0600);
+  if (nameless >= 0) return nameless;
+  // Not every file system has those. A kill between these calls leaves an empty file.
+  std::string name = folder + "/.scratch-XXXXXX";
+  const int named = ::mkostemp(name.data(), O_CLOEXEC);
+  if (named >= 0) ::unlink(name.c_str());
+  return named;
+}
+
+}  // namespace
+
+Sorter::Sorter(Room room)
+    : room_(std::move(room)),
+      state_{ScratchFile(Room{room_.folder, std::min(room_.memory, largest_buffer)})} {}
+
+void Sorter::add(ByteView row) {
+  ++size_;
+  const std::size_t used = state_.rows.size() + state_.places.size() * sizeof(Place);
+  if (!room_.folder.empty() && used + row.size() > room_.memory) write_run();
+  if (state_.failure) return;
+  state_.places.push_back({prefix_of(row), state_.rows.size(), row.size()});
+  state_.rows.insert(state_.rows.end(), row.begin(), row.end());
+}
+
+Status Sorter::status() const {
+  if (state_.failure) return Unexpected<Error>(*state_.failure);
+  return Done{};
+}
+
+ByteView Sorter::row_at(const Place& place) const {
+  return ByteView(state_.rows).subspan(place.offset, place.size);
+}
+
+void Sorter::sort_rows() const {
+  std::sort(state_.places.begin(), state_.places.end(), [&](const Place& a, const Place& b) {
+    return a.prefix != b.prefix ? a.prefix < b.prefix : is_before(row_at(a), row_at(b));
+  });
+}
+
+void Sorter::write_run() const {
+  if (state_.places.empty()) return;
+  sort_rows();
+  for (const Place& place : state_.places) {
+    const auto size = static_cast<RowSize>(place.size);
+    ByteArray<sizeof(RowSize)> head;
+    std::memcpy(head.data(), &size, head.size());
+    Status written = state_.file.append(head);
+    if (written) written = state_.file.append(row_at(place));
+    if (written) continue;
+    state_.failure = written.error();
+    break;
+  }
+  state_.ends.push_back(state_.file.size());
+  state_.rows.clear();
+  state_.places.clear();
+}
+
+Status Sorter::merge(const std::function<Status(ByteView row)>& take) const {
+  const std::size_t buffer_size =
+      std::clamp<std::size_t>(room_.memory / state_.ends.size(), 64, largest_buffer);
+  std::vector<RunReader> runs;
+  runs.reserve(state_.ends.size());
+  std::vector<RunReader*> heap;
+  std::uint64_t begin = 0;
+  for (const std::uint64_t end : state_.ends) {
+    RunReader& run = runs.emplace_back(state_.file, std::pair(begin, end), buffer_size);
+    begin = end;
+    QUORATE_TRY(const bool has_row, run.advance());
+    if (has_row) heap.push_back(&run);
+  }
+  const auto is_later = [](const RunReader* one, const RunReader* other) {
+    return is_before(other->row(), one->row());
+  };
+  std::ranges::make_heap(heap, is_later);
+  while (!heap.empty()) {
+    std::ranges::pop_heap(heap, is_later);
+    QUORATE_CHECK(take(heap.back()->row()));
+    QUORATE_TRY(const bool has_more, heap.back()->advance());
+    if (has_more) {
+      std::ranges::push_heap(heap, is_later);
+    } else {
+      heap.pop_back();
+    }
+  }
+  return Done{};
+}
+
+Status Sorter::each(const std::function<Status(ByteView row)>& take) const {
+  if (state_.ends.empty()) {
+    sort_rows();
+    for (const Place& place : state_.places) QUORATE_CHECK(take(row_at(place)));
+    return Done{};
+  }
+  write_run();
+  if (state_.failure) return status();
+  state_.rows = Bytes();  // the runs' buffers take their memory
+  state_.places = std::vector<Place>();
+  return merge(take);
+}
+
+Status ScratchFile::create() {
+  int number = open_nameless(room_.folder);
+  if (number < 0 && (errno == EACCES || errno == EROFS)) {
+    room_.folder = "/var/tmp";
+    number = open_nameless(room_.folder);
+  }
+  if (number < 0) return cannot("make a temporary file in", room_.folder);
+  file_ = OpenFile(number);
+  return Done{};
+}
+
+Status ScratchFile::append(ByteView bytes) {
+  newest_.insert(newest_.end(), bytes.begin(), bytes.end());
+  if (room_.folder.empty() || newest_.size() <= room_.memory) return Done{};
+  if (file_.number() < 0) QUORATE_CHECK(create());
+  if (!write_all(file_.number(), newest_)) return cannot("write a temporary file in", room_.folder);
+  written_ += newest_.size();
+  newest_.clear();
+  return Done{};
+}
+
+Status ScratchFile::read(std::uint64_t offset, std::span<std::uint8_t> out) const {
+  QUORATE_INVARIANT(offset + out.size() <= size());
+  while (!out.empty() && offset < written_) {
+    const std::size_t wanted = std::min<std::uint64_t>(out.size(), written_ - offset);
+    const ssize_t got = ::pread(file_.number(), out.data(), wanted, static_cast<off_t>(offset));
+    if (got < 0 && errno == EINTR) continue;
+    if (got == 0) errno = EIO;
+    if (got <= 0) return cannot("read a temporary file in", room_.folder);
+    offset += static_cast<std::uint64_t>(got);
+    out = out.subspan(static_cast<std::size_t>(got));
+  }
+  if (!out.empty())
+    std::ranges::copy(ByteView(newest_).subspan(offset - written_, out.size()), out.begin());
+  return Done{};
+}
+
+}  // namespace quorate::spill

@@ -1,0 +1,262 @@
+// Any number of values, in the order of their keys, and with equal keys in the order of adding.
+//
+//   Sorted<Song> songs(room);
+//   songs.add(song, song.year, song.id);                     the key: none, or several parts
+//   QUORATE_CHECK(songs.each([](Song one) { ... }));
+//
+// A key's parts are unsigned numbers, enums and byte arrays, the same for all values. A value consists
+// of those, bools, strings, vectors, sets, optionals, and structs that have beside them
+//
+//   inline auto spilled_fields(Song& one) { return std::tie(one.year, one.id, one.title); }
+//
+// The bytes are for this process alone, and are no format.
+
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <tuple>
+#include <type_traits>
+#include <vector>
+
+#include "crypto/base/bytes.h"
+#include "crypto/base/invariant.h"
+#include "crypto/base/result.h"
+#include "platform/os/open_file.h"
+
+namespace quorate::spill {
+
+// Bytes that are written once and read at any place: in memory while they are few, then in a file.
+// The file has no name, so the system frees it however the process ends.
+
+// Where things go that don't fit in memory.
+struct Room {
+  // It should be on a disk. Where it can't be written to, /var/tmp stands in. Without a folder
+  // everything stays in memory, and there is no I/O.
+  std::string folder = {};
+  std::size_t memory = std::size_t{32} << 20;  // in bytes, for each user of this room
+
+  // For the lesser of several users.
+  Room quarter() const { return {folder, memory / 4}; }
+};
+
+class ScratchFile {
+ public:
+  explicit ScratchFile(Room room = {}) : room_(std::move(room)) {}
+
+  // Both fail with `io`, in words that name the folder.
+  [[nodiscard]] Status append(ByteView bytes);
+  // Fills `out`, which must not reach beyond size().
+  [[nodiscard]] Status read(std::uint64_t offset, std::span<std::uint8_t> out) const;
+
+  std::uint64_t size() const { return written_ + newest_.size(); }
+
+ private:
+  [[nodiscard]] Status create();
+
+  Room room_;
+  OpenFile file_;
+  std::uint64_t written_ = 0;
+  Bytes newest_;  // what follows the file's bytes
+};
+
+// Sorts rows of bytes as memcmp() orders them. What exceeds the room's memory goes to a scratch file
+// in sorted runs, which are merged whenever the rows are read. external_sort.h is the same for values.
+
+class Sorter {
+ public:
+  explicit Sorter(Room room = {});
+
+  // After a failure it drops rows, and status() and each() report that failure.
+  void add(ByteView row);
+  [[nodiscard]] Status status() const;
+  std::uint64_t size() const { return size_; }
+
+  // Calls `take` with every row in order, until it fails. It may be called again. A row is valid
+  // during its call, in which nothing may be added to this sorter. Fails with `io`.
+  [[nodiscard]] Status each(const std::function<Status(ByteView row)>& take) const;
+
+ private:
+  struct Place {
+    std::uint64_t prefix;  // the row's first bytes, which decide most comparisons
+    std::size_t offset;
+    std::size_t size;
+  };
+  // Reading sorts and writes out, which changes none of the rows.
+  struct State {
+    ScratchFile file;
+    std::vector<std::uint64_t> ends = {};  // of the runs in the file
+    Bytes rows = {};                       // that are in no run yet
+    std::vector<Place> places = {};
+    std::optional<Error> failure = {};
+  };
+
+  ByteView row_at(const Place& place) const;
+  void sort_rows() const;
+  void write_run() const;
+  [[nodiscard]] Status merge(const std::function<Status(ByteView row)>& take) const;
+
+  Room room_;
+  mutable State state_;
+  std::uint64_t size_ = 0;
+};
+
+namespace packing {
+
+template <typename T>
+concept Number = std::is_integral_v<T> || std::is_enum_v<T>;
+template <typename T>
+concept Optional = requires(T one) {
+  one.has_value();
+};
+template <typename T>
+concept Array = requires {
+  std::tuple_size<T>::value;
+};
+template <typename T>
+concept Range = requires(T one) {
+  one.begin();
+};
+
+template <typename T>
+void pack(Bytes& out, const T& value) {
+  if constexpr (Number<T>) {
+    ByteArray<sizeof(T)> bytes;
+    for (std::size_t i = 0; i < sizeof(T); ++i)
+      bytes[sizeof(T) - 1 - i] =
+          static_cast<std::uint8_t>(static_cast<std::uint64_t>(value) >> (8 * i));
+    append(out, bytes);
+  } else if constexpr (Optional<T>) {
+    pack(out, value.has_value());
+    if (value) pack(out, *value);
+  } else if constexpr (Array<T>) {
+    append(out, value);
+  } else if constexpr (Range<T>) {
+    pack(out, static_cast<std::uint32_t>(value.size()));
+    if constexpr (std::is_same_v<T, std::string>) {
+      append(out, bytes_of(value));
+    } else {
+      for (const auto& item : value) pack(out, item);
+    }
+  } else {
+    // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): the fields are only read
+    const auto fields = spilled_fields(const_cast<T&>(value));
+    std::apply([&](const auto&... field) { (pack(out, field), ...); }, fields);
+  }
+}
+
+inline ByteView cut(ByteView& in, std::size_t size) {
+  QUORATE_INVARIANT(size <= in.size());
+  const ByteView first = in.first(size);
+  in = in.subspan(size);
+  return first;
+}
+
+// `value` is empty.
+template <typename T>
+void unpack(ByteView& in, T& value) {
+  if constexpr (Number<T>) {
+    std::uint64_t number = 0;
+    for (const std::uint8_t byte : cut(in, sizeof(T))) number = number << 8U | byte;
+    value = static_cast<T>(number);
+  } else if constexpr (Optional<T>) {
+    if (cut(in, 1).front() == 0) return;
+    value = typename T::value_type{};
+    unpack(in, *value);
+  } else if constexpr (Array<T>) {
+    // g++ 12 would copy a span byte by byte.
+    std::copy_n(cut(in, value.size()).data(), value.size(), value.data());
+  } else if constexpr (Range<T>) {
+    std::uint32_t count = 0;
+    unpack(in, count);
+    if constexpr (std::is_same_v<T, std::string>) {
+      value = text_of(cut(in, count));
+    } else {
+      for (; count > 0; --count) {
+        typename T::value_type item{};
+        unpack(in, item);
+        value.insert(value.end(), std::move(item));
+      }
+    }
+  } else {
+    std::apply([&](auto&... field) { (unpack(in, field), ...); }, spilled_fields(value));
+  }
+}
+
+}  // namespace packing
+
+template <typename Value>
+class Sorted {
+ public:
+  Sorted() = default;
+  explicit Sorted(Room room) : sorter_(std::move(room)) {}
+
+  // A failure shows in status() and each().
+  template <typename... Parts>
+  void add(const Value& value, const Parts&... key) {
+    pack_row(value, key...);
+    sorter_.add(row_);
+  }
+
+  // In place of add(), for all values, where the key's parts are also the first of spilled_fields(),
+  // in the same order. They are stored only once. Any other key breaks an invariant.
+  template <typename... Parts>
+  void add_by_first(const Value& value, const Parts&... key) {
+    pack_row(value, key...);
+    shared_size_ = key_size_ - sizeof(std::uint64_t);
+    QUORATE_INVARIANT(key_size_ + shared_size_ <= row_.size());
+    const auto again = std::span(row_).subspan(key_size_, shared_size_);
+    QUORATE_INVARIANT(std::ranges::equal(again, std::span(row_).first(shared_size_)));
+    const auto at = row_.begin() + static_cast<std::ptrdiff_t>(key_size_);
+    row_.erase(at, at + std::ssize(again));
+    sorter_.add(row_);
+  }
+
+  [[nodiscard]] Status status() const { return sorter_.status(); }
+  std::uint64_t size() const { return sorter_.size(); }
+  bool empty() const { return size() == 0; }
+
+  // As Sorter::each(). `take` returns nothing or a Status.
+  template <typename Take>
+  [[nodiscard]] Status each(const Take& take) const {
+    Bytes whole;
+    return sorter_.each([&](ByteView row) -> Status {
+      const ByteView shared = row.first(shared_size_);
+      row = row.subspan(key_size_);
+      if (!shared.empty()) {
+        whole.assign(shared.begin(), shared.end());
+        append(whole, row);
+        row = whole;
+      }
+      Value value{};
+      packing::unpack(row, value);
+      if constexpr (std::is_void_v<std::invoke_result_t<const Take&, Value>>) {
+        take(std::move(value));
+        return Done{};
+      } else {
+        return take(std::move(value));
+      }
+    });
+  }
+
+ private:
+  template <typename... Parts>
+  void pack_row(const Value& value, const Parts&... key) {
+    row_.clear();
+    (packing::pack(row_, key), ...);
+    packing::pack(row_, sorter_.size());
+    key_size_ = row_.size();
+    packing::pack(row_, value);
+  }
+
+  Sorter sorter_;
+  Bytes row_;
+  std::size_t key_size_ = 0;
+  std::size_t shared_size_ = 0;  // the key's first bytes, which are also the value's
+};
+
+}  // namespace quorate::spill

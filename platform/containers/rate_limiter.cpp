@@ -1,0 +1,44 @@
+#include "platform/containers/rate_limiter.h"
+
+namespace quorate::node {
+
+bool Attempts::count(ByteView key, std::size_t limit, std::uint64_t now_ms, std::size_t amount) {
+  if (amount > limit) return false;
+  const Place* const known = by_key_.find(text_of(key));
+  const Place recent = known != nullptr ? *known : remember(key);
+  std::vector<Counted>& all = recent->all;
+  while (recent->over < all.size() && all[recent->over].time_ms + window_ms_ <= now_ms)
+    recent->sum -= all[recent->over++].amount;
+  if (recent->sum + amount > limit) return false;
+  if (2 * recent->over > all.size()) {
+    all.erase(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(recent->over));
+    recent->over = 0;
+  }
+  all.push_back({now_ms, amount});
+  recent->sum += amount;
+  by_latest_.splice(by_latest_.end(), by_latest_, recent);
+  return true;
+}
+
+bool Attempts::is_full(ByteView key, std::size_t limit, std::uint64_t now_ms) const {
+  const Place* const known = by_key_.find(text_of(key));
+  if (known == nullptr) return false;
+  const Recent& recent = **known;
+  std::size_t sum = recent.sum;
+  for (std::size_t i = recent.over;
+       i < recent.all.size() && recent.all[i].time_ms + window_ms_ <= now_ms; ++i)
+    sum -= recent.all[i].amount;
+  return sum >= limit;
+}
+
+Attempts::Place Attempts::remember(ByteView key) {
+  if (!by_latest_.empty() && by_latest_.size() >= most_keys_) {
+    by_key_.erase(by_latest_.front().key);
+    by_latest_.pop_front();
+  }
+  const Place place = by_latest_.insert(by_latest_.end(), Recent{std::string(text_of(key))});
+  by_key_.add(place->key, place);
+  return place;
+}
+
+}  // namespace quorate::node

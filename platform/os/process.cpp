@@ -1,0 +1,100 @@
+#include "platform/os/process.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+
+namespace quorate::process {
+namespace {
+
+std::vector<char*> pointers_to(std::vector<std::string>& texts) {
+  std::vector<char*> out;
+  out.reserve(texts.size() + 1);
+  for (std::string& text : texts) out.push_back(text.data());
+  out.push_back(nullptr);
+  return out;
+}
+
+}  // namespace
+
+Spawning::Spawning() {
+  ::posix_spawn_file_actions_init(&actions_);
+  ::posix_spawnattr_init(&attributes_);
+  sigset_t none;
+  sigset_t pipe;
+  ::sigemptyset(&none);
+  ::sigemptyset(&pipe);
+  ::sigaddset(&pipe, SIGPIPE);
+  ::posix_spawnattr_setsigmask(&attributes_, &none);
+  ::posix_spawnattr_setsigdefault(&attributes_, &pipe);
+  ::posix_spawnattr_setflags(&attributes_, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
+}
+
+Spawning::~Spawning() {
+  ::posix_spawn_file_actions_destroy(&actions_);
+  ::posix_spawnattr_destroy(&attributes_);
+}
+
+void Spawning::keep_first(int error) {
+  if (error_ == 0) error_ = error;
+}
+
+void Spawning::give(const OpenFile& file, int as) {
+  keep_first(::posix_spawn_file_actions_adddup2(&actions_, file.number(), as));
+}
+
+void Spawning::give_no_input() {
+  keep_first(::posix_spawn_file_actions_addopen(&actions_, STDIN_FILENO, "/dev/null", O_RDONLY, 0));
+}
+
+void Spawning::close_other_files() {
+  keep_first(::posix_spawn_file_actions_addclosefrom_np(&actions_, STDERR_FILENO + 1));
+}
+
+void Spawning::start_in(const char* folder) {
+  keep_first(::posix_spawn_file_actions_addchdir_np(&actions_, folder));
+}
+
+void Spawning::start_own_session() {
+  sigset_t all;
+  ::sigfillset(&all);
+  ::posix_spawnattr_setsigdefault(&attributes_, &all);
+  ::posix_spawnattr_setflags(&attributes_,
+                             POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
+}
+
+int Spawning::start(std::vector<std::string>& words, char* const* environment, pid_t& child) {
+  if (error_ != 0) return error_;
+  return ::posix_spawnp(&child, words.front().c_str(), &actions_, &attributes_,
+                        pointers_to(words).data(), environment);
+}
+
+int Spawning::run(std::vector<std::string> words, pid_t& child) {
+  return start(words, environ, child);
+}
+
+int Spawning::run_shell(const std::string& command, std::vector<std::string> environment,
+                        pid_t& child) {
+  if (error_ != 0) return error_;
+  std::vector<std::string> words = {"sh", "-c", command};
+  return ::posix_spawn(&child, "/bin/sh", &actions_, &attributes_, pointers_to(words).data(),
+                       pointers_to(environment).data());
+}
+
+int Spawning::run(std::vector<std::string> words, std::vector<std::string> environment,
+                  pid_t& child) {
+  return start(words, pointers_to(environment).data(), child);
+}
+
+std::optional<int> wait_for(pid_t child) {
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0) {
+    if (errno != EINTR) return std::nullopt;
+  }
+  return status;
+}
+
+}  // namespace quorate::process

@@ -1,0 +1,261 @@
+#include "proto/oidc/provider_keys.h"
+
+#include <algorithm>
+#include <limits>
+#include <nlohmann/json.hpp>
+
+#include "crypto/base/invariant.h"
+#include "platform/text/strings.h"
+#include "proto/encoding/sha256.h"
+#include "proto/oidc/jws.h"
+
+namespace quorate::oidc {
+namespace {
+
+constexpr std::uint64_t never = std::numeric_limits<std::uint64_t>::max();
+
+Result<KeySet> pinned_keys(const std::string& name,
+                           const std::map<std::string, std::string>& pinned) {
+  const auto text = pinned.find(name);
+  if (text == pinned.end()) {
+    return fail(Code::configuration, "the keys_file of issuer " + name + " was not read");
+  }
+  Result<KeySet> keys = KeySet::parse(text->second);
+  if (!keys) {
+    return fail(Code::configuration,
+                "the keys_file of issuer " + name + ": " + keys.error().message);
+  }
+  return keys;
+}
+
+}  // namespace
+
+Status Providers::configure(std::vector<Issuer> issuers,
+                            const std::map<std::string, std::string>& pinned) {
+  std::vector<Provider> next;
+  for (Issuer& issuer : issuers) {
+    Provider provider{std::move(issuer)};
+    if (provider.issuer.is_pinned()) {
+      QUORATE_TRY(provider.keys, pinned_keys(provider.issuer.name, pinned));
+      provider.expires_ms = never;
+    } else if (const Provider* old = same_place(provider.issuer)) {
+      Provider kept = *old;
+      kept.issuer = std::move(provider.issuer);
+      provider = std::move(kept);
+    }
+    next.push_back(std::move(provider));
+  }
+  providers_ = std::move(next);
+  return Done{};
+}
+
+const Issuer* Providers::issuer_of(const std::string& identifier) const {
+  const auto found = std::find_if(
+      providers_.begin(), providers_.end(),
+      [&](const Provider& provider) { return provider.issuer.identifier == identifier; });
+  return found == providers_.end() ? nullptr : &found->issuer;
+}
+
+const Issuer* Providers::issuer_of(const Token& token) const {
+  if (!token.issuer) return nullptr;
+  const Binding binding = token.nonce ? Binding::nonce : Binding::audience;
+  for (const Issuer* issuer : issuers()) {
+    if (issuer->identifier == *token.issuer && issuer->binding == binding) return issuer;
+  }
+  return issuer_of(*token.issuer);
+}
+
+std::vector<const Issuer*> Providers::issuers() const {
+  std::vector<const Issuer*> out;
+  for (const Provider& provider : providers_) out.push_back(&provider.issuer);
+  return out;
+}
+
+std::string Providers::why_unknown(const Issuer& issuer,
+                                   const std::optional<std::string>& key_id) const {
+  const Provider& provider = providers_[place_of(issuer)];
+  return provider.keys ? provider.keys->why_not(key_id) : "none was fetched yet";
+}
+
+const jose::PublicKey* Providers::find(const Issuer& issuer,
+                                       const std::optional<std::string>& key_id,
+                                       Algorithm algorithm, std::uint64_t now_ms) const {
+  const Provider& provider = providers_[place_of(issuer)];
+  const bool is_believed = provider.keys && (provider.expires_ms == never ||
+                                             now_ms < provider.expires_ms + limits_.grace_ms);
+  return is_believed ? provider.keys->find(key_id, algorithm) : nullptr;
+}
+
+KeyLookup Providers::look_up(const Issuer& issuer, const std::optional<std::string>& key_id,
+                             Algorithm algorithm, std::uint64_t now_ms) {
+  Provider& provider = providers_[place_of(issuer)];
+  const bool is_known = find(issuer, key_id, algorithm, now_ms) != nullptr;
+  if (provider.issuer.is_pinned()) return is_known ? KeyLookup::known : KeyLookup::unknown;
+
+  const bool is_fresh = provider.keys && now_ms < provider.expires_ms;
+  if (is_fresh && is_known) return KeyLookup::known;
+  if (is_under_way(provider, now_ms)) return is_known ? KeyLookup::known : KeyLookup::pending;
+  if (now_ms < provider.paused_until_ms) {
+    return is_known ? KeyLookup::known : KeyLookup::unavailable;
+  }
+  // Fresh keys without the one that is asked for: the provider has a new one since, or somebody
+  // makes up names.
+  if (is_fresh) {
+    if (now_ms < provider.next_unknown_ms) return KeyLookup::unknown;
+    provider.next_unknown_ms = now_ms + limits_.between_unknown_ms;
+  }
+  start_fetch(provider, now_ms);
+  return is_known ? KeyLookup::known : KeyLookup::pending;
+}
+
+Status Providers::fetched(std::uint64_t ticket, const Result<Documents>& answer,
+                          std::uint64_t now_ms) {
+  Status result = Done{};
+  // Several where a new policy has the provider twice, for people and for jobs.
+  for (Provider& provider : providers_) {
+    if (provider.ticket == ticket) result = take(answer, now_ms, provider);
+  }
+  return result;
+}
+
+Status Providers::take(const Result<Documents>& answer, std::uint64_t now_ms,
+                       Provider& provider) const {
+  provider.ticket.reset();
+  Result<KeySet> keys = answer ? KeySet::parse(answer->keys) : Unexpected(answer.error());
+  if (!keys) {
+    const std::uint64_t doublings = std::min<std::uint64_t>(provider.failures++, 16);
+    provider.paused_until_ms =
+        now_ms + std::min(limits_.first_pause_ms << doublings, limits_.longest_pause_ms);
+    return fail(Code::provider_unavailable,
+                "issuer " + provider.issuer.name + ": " + keys.error().message);
+  }
+  const std::uint64_t life_ms =
+      answer->max_age_s
+          ? std::clamp(std::min(*answer->max_age_s, limits_.most_life_ms / 1000) * 1000,
+                       limits_.least_life_ms, limits_.most_life_ms)
+          : limits_.default_life_ms;
+  provider.keys = *std::move(keys);
+  provider.expires_ms = now_ms + life_ms;
+  provider.failures = 0;
+  provider.paused_until_ms = 0;
+  return Done{};
+}
+
+// The same page over the same authorities: what was learnt there holds.
+const Providers::Provider* Providers::same_place(const Issuer& issuer) const {
+  const auto found = std::ranges::find_if(providers_, [&](const Provider& provider) {
+    return !provider.issuer.is_pinned() && provider.issuer.identifier == issuer.identifier &&
+           provider.issuer.ca_file == issuer.ca_file;
+  });
+  return found == providers_.end() ? nullptr : &*found;
+}
+
+std::size_t Providers::place_of(const Issuer& issuer) const {
+  const auto found = std::ranges::find_if(
+      providers_, [&](const Provider& provider) { return provider.issuer.name == issuer.name; });
+  QUORATE_INVARIANT(found != providers_.end());  // issuer_of() gave it
+  return static_cast<std::size_t>(found - providers_.begin());
+}
+
+bool Providers::is_under_way(const Provider& provider, std::uint64_t now_ms) const {
+  return provider.ticket && now_ms < provider.asked_ms + limits_.lost_ms;
+}
+
+void Providers::start_fetch(Provider& provider, std::uint64_t now_ms) {
+  provider.ticket = ++last_ticket_;
+  provider.asked_ms = now_ms;
+  fetches_.push_back({*provider.ticket, provider.issuer.name, provider.issuer.identifier,
+                      provider.issuer.ca_file});
+}
+
+using nlohmann::json;
+
+namespace {
+
+std::string id_of(const json& jwk) {
+  const auto id = jwk.find("kid");
+  return id != jwk.end() && id->is_string() ? id->get<std::string>() : "";
+}
+
+constexpr std::size_t longest_number = 9;  // thirty years
+
+}  // namespace
+
+Result<KeySet> KeySet::parse(std::string_view text) {
+  if (text.size() > largest_document) {
+    return fail(Code::malformed, "the provider's key set is longer than 256 KiB");
+  }
+  QUORATE_TRY(const json document, jose::parse_object(text, "the provider's key set"));
+  const auto list = document.find("keys");
+  if (list == document.end() || !list->is_array()) {
+    return fail(Code::malformed, "the provider's key set has no list `keys`");
+  }
+  if (list->size() > most_keys) {
+    return fail(Code::malformed, "the provider's key set has more than 64 keys");
+  }
+  KeySet set;
+  for (auto entry = list->begin(); entry != list->end(); ++entry) {
+    if (std::find(list->begin(), entry, *entry) != entry) continue;  // the same key once more
+    auto key = jose::PublicKey::parse(*entry);
+    if (!key) {
+      set.broken_.push_back({id_of(*entry), key.error().message});
+    } else if (*key) {
+      set.keys_.push_back(**std::move(key));
+    }
+  }
+  if (set.keys_.empty() && !set.broken_.empty()) {
+    return fail(Code::malformed,
+                "the provider's key set has no key that can be used: " + set.broken_.front().why);
+  }
+  set.sha256_ = layout::sha256({bytes_of(text)});
+  return set;
+}
+
+const jose::PublicKey* KeySet::find(const std::optional<std::string>& id,
+                                    Algorithm algorithm) const {
+  std::vector<const jose::PublicKey*> named;
+  std::vector<const jose::PublicKey*> fitting;
+  for (const jose::PublicKey& key : keys_) {
+    if (id && key.id() != id) continue;
+    named.push_back(&key);
+    if (key.algorithms().contains(algorithm)) fitting.push_back(&key);
+  }
+  // One that has the name and another algorithm: then the token is wrong, and the key is known.
+  const auto& found = id && fitting.empty() ? named : fitting;
+  return found.size() == 1 ? found.front() : nullptr;
+}
+
+std::string KeySet::why_not(const std::optional<std::string>& id) const {
+  if (!id) return "the token names no key, and there is not just one that fits";
+  for (const PassedOver& one : broken_) {
+    if (one.id == *id) return "the key " + shown(*id) + " can't be used: " + one.why;
+  }
+  std::vector<std::string> ids;
+  for (const jose::PublicKey& key : keys_) {
+    if (key.id()) ids.push_back(*key.id());
+  }
+  if (std::find(ids.begin(), ids.end(), *id) != ids.end()) {
+    return "there are several keys named " + shown(*id);
+  }
+  return "the token is signed with the key " + shown(*id) + ", and there are " + shown(ids);
+}
+
+std::optional<std::uint64_t> max_age_of(std::string_view cache_control) {
+  constexpr std::string_view name = "max-age=";
+  std::optional<std::uint64_t> found;
+  std::string_view rest = cache_control;
+  while (!rest.empty()) {
+    std::string directive = in_lower_case(take_until(rest, ','));
+    std::erase_if(directive, [](char c) { return c == ' ' || c == '\t'; });
+    if (directive == "no-store" || directive == "no-cache") return 0;
+    if (!directive.starts_with(name)) continue;
+    const std::string digits = directive.substr(name.size());
+    if (digits.empty() || !std::ranges::all_of(digits, is_digit)) continue;
+    const std::uint64_t seconds =
+        std::stoull(digits.size() > longest_number ? std::string(longest_number, '9') : digits);
+    found = std::min(found.value_or(seconds), seconds);
+  }
+  return found;
+}
+
+}  // namespace quorate::oidc

@@ -1,0 +1,125 @@
+#include "proto/statement/json_reader.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "proto/encoding/layout.h"
+
+namespace quorate::statement {
+namespace {
+
+using simdjson::dom::element;
+
+Unexpected<Error> too_deep() { return fail(Code::too_large, "the JSON is nested too deeply"); }
+
+// What the library does not mind: a member twice, and something empty on one level too many.
+Status check(const element& value, std::size_t depth) {
+  if (simdjson::dom::array list; !value.get(list)) {
+    if (depth == json_depth_limit) return too_deep();
+    for (const element one : list) QUORATE_CHECK(check(one, depth + 1));
+  }
+  if (simdjson::dom::object object; !value.get(object)) {
+    if (depth == json_depth_limit) return too_deep();
+    std::vector<std::string_view> names;
+    names.reserve(object.size());
+    for (const auto& [name, member] : object) {
+      names.push_back(name);
+      QUORATE_CHECK(check(member, depth + 1));
+    }
+    std::ranges::sort(names);
+    if (std::ranges::adjacent_find(names) != names.end()) {
+      return fail(Code::malformed, "the JSON has a member twice");
+    }
+  }
+  return Done{};
+}
+
+}  // namespace
+
+Result<element> parse_json(simdjson::dom::parser& parser, std::string_view text) {
+  if (text.empty()) return fail(Code::malformed, "there is no JSON");  // perhaps a null pointer
+  element value;
+  // The library's own limit is there so that its work ends early; check() has the exact one.
+  simdjson::error_code error = parser.allocate(text.size(), json_depth_limit + 1);
+  if (!error) error = parser.parse(text.data(), text.size()).get(value);
+  if (error == simdjson::DEPTH_ERROR) return too_deep();
+  if (error) return fail(Code::malformed, std::string("JSON: ") + simdjson::error_message(error));
+  QUORATE_CHECK(check(value, 0));
+  return value;
+}
+
+using simdjson::dom::element;
+
+Result<JsonFields> JsonFields::of(element value, std::string_view what) {
+  if (!value.is_object()) return fail(Code::malformed, std::string(what) + " is not an object");
+  return JsonFields(value.get_object().value(), what);
+}
+
+Unexpected<Error> JsonFields::wrong(std::string_view field, std::string_view why) const {
+  return fail(Code::malformed, what_ + "." + std::string(field) + " " + std::string(why));
+}
+
+Result<element> JsonFields::take(const char* field) {
+  element found;
+  if (object_.at_key(field).get(found) != simdjson::SUCCESS) return wrong(field, "is missing");
+  ++taken_;
+  return found;
+}
+
+Result<std::string> JsonFields::text(const char* field) {
+  QUORATE_TRY(const element value, take(field));
+  if (!value.is_string()) return wrong(field, "must be a text");
+  return std::string(value.get_string().value());
+}
+
+Result<std::optional<std::string>> JsonFields::text_if_present(const char* field) {
+  if (!has(field)) return std::optional<std::string>();
+  QUORATE_TRY(std::string value, text(field));
+  return std::optional<std::string>(std::move(value));
+}
+
+Result<std::uint64_t> JsonFields::number(const char* field) {
+  QUORATE_TRY(const element value, take(field));
+  if (!value.is_uint64()) return wrong(field, "must be an integer that is not negative");
+  return value.get_uint64().value();
+}
+
+Result<std::string> JsonFields::lower_hex(std::size_t digits, const char* field) {
+  QUORATE_TRY(std::string value, text(field));
+  const bool is_hex = std::ranges::all_of(
+      value, [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); });
+  if (value.size() != digits || !is_hex) {
+    return wrong(field, "must be " + std::to_string(digits) + " hex digits in lower case");
+  }
+  return value;
+}
+
+Result<std::string> JsonFields::name(const char* field) {
+  QUORATE_TRY(std::string value, text(field));
+  if (!layout::is_name(value)) return wrong(field, "must be a name of a-z, 0-9 and -");
+  return value;
+}
+
+Result<JsonFields> JsonFields::object(const char* field) {
+  QUORATE_TRY(const element value, take(field));
+  return of(value, what_ + "." + field);
+}
+
+Result<simdjson::dom::array> JsonFields::array(const char* field) {
+  QUORATE_TRY(const element value, take(field));
+  if (!value.is_array()) return wrong(field, "must be a list");
+  return value.get_array().value();
+}
+
+Status JsonFields::version() {
+  QUORATE_TRY(const std::uint64_t version, number("v"));
+  if (version != 1) return wrong("v", "must be 1");
+  return quorate::Done{};
+}
+
+Status JsonFields::finish() const {
+  if (taken_ != object_.size()) return fail(Code::malformed, what_ + " has an unknown field");
+  return Done{};
+}
+
+}  // namespace quorate::statement

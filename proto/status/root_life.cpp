@@ -1,0 +1,331 @@
+#include "proto/status/root_life.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "crypto/rsa/resharing.h"
+#include "platform/text/strings.h"
+#include "proto/ceremony/format.h"
+#include "proto/ceremony/proposal.h"
+
+namespace quorate::status {
+namespace {
+
+using ceremony::format_minute;
+using NameSet = std::set<std::string>;
+
+// Of those that are not 0; the smaller of two in the middle.
+std::uint64_t median(std::vector<std::uint64_t> values) {
+  std::erase(values, std::uint64_t{0});
+  std::ranges::sort(values);
+  return values.empty() ? 0 : values[(values.size() - 1) / 2];
+}
+
+bool is_drill(const ceremony::TakenRetirement& taken) {
+  return taken.retirement.what == ceremony::Retirement::What::drill;
+}
+
+std::string format_end(const ceremony::TakenRetirement& taken, const std::string& root) {
+  if (is_drill(taken)) return " until " + format_minute(taken.ends);
+  if (taken.ends != ceremony::ends_with_operators_word)
+    return ", shares destroyed " + format_minute(taken.ends);
+  return ", as a hand-over said; those shares stay until their operators agree to `quorate root "
+         "retire " +
+         root + "`";
+}
+
+bool has_lost_share(const Holder& holder) {
+  return holder.state == "share_missing" || holder.state == "rolled_back";
+}
+
+class LifeJudge {
+ public:
+  LifeJudge(const ceremony::EpochRecord& record, const std::vector<Holder>& holders,
+            std::uint64_t now_s)
+      : record_(record), holders_(holders), now_s_(now_s) {
+    for (const Holder& holder : holders) {
+      if (holder.is_member) members_.push_back(&holder);
+    }
+  }
+
+  Life run(bool is_imported) {
+    life_.epoch = record_.members.epoch;
+    life_.is_imported = is_imported;
+    life_.state = state();
+    if (is_imported) say(Weight::note, "imported", "", std::string(imported_words));
+    if (record_.origin() == ceremony::Origin::dealt)
+      say(Weight::note, "dealt", "", std::string(dealt_words));
+    for (const Holder& holder : holders_) look_at(holder);
+    if (life_.state != Life::State::removed) look_at_retirements();
+    if (life_.state != Life::State::removed && life_.state != Life::State::retired) {
+      look_at_releases();
+      look_at_refresh();
+      look_at_age();
+      look_at_reshares();
+    }
+    look_at_custody();
+    std::ranges::stable_sort(life_.notices, {}, &Notice::weight);
+    return std::move(life_);
+  }
+
+ private:
+  bool is_one_node() const { return holders_.size() == 1; }
+
+  void say(Weight weight, std::string code, std::string node, std::string words) {
+    life_.notices.push_back({weight, std::move(code), std::move(node), std::move(words)});
+  }
+
+  // Turned off once the members that are left could not sign.
+  Life::State state() const {
+    if (members_.empty()) return Life::State::removed;
+    const std::size_t spare = is_one_node() ? 0 : members_.size() - record_.members.threshold;
+    std::size_t retired = 0;
+    std::size_t for_good = 0;
+    std::size_t off = 0;
+    for (const Holder* member : members_) {
+      const bool is_retired = member->state == "retired";
+      if (!is_retired && member->state != "retiring") continue;
+      const auto is_final = [this](const ceremony::TakenRetirement& taken) {
+        return !is_drill(taken) && !taken.is_taken_back && taken.retirement.from <= now_s_;
+      };
+      ++off;
+      if (is_retired) ++retired;
+      if (is_retired || std::ranges::any_of(member->life.retirements, is_final)) ++for_good;
+    }
+    if (retired > spare) return Life::State::retired;
+    if (for_good > spare) return Life::State::retiring;
+    return off > spare ? Life::State::drill : Life::State::active;
+  }
+
+  void look_at(const Holder& holder) {
+    if (!holder.record || holder.state == "retired") return;
+    const std::string& who = holder.name;
+    const std::string repair = "`quorate root repair " + record_.root + " --lost " + who + "`";
+    if (holder.life.forgotten_epoch != 0) {
+      say(Weight::alarm, "forgotten_epoch", who,
+          "AN EPOCH WAS CONFIRMED IN THE NAME OF " + who + ", WHICH DOES NOT REMEMBER IT (epoch " +
+              std::to_string(holder.life.forgotten_epoch) +
+              "). If its database was put back from a copy: " + repair +
+              ". If not, somebody else has its identity key: reshare without it");
+    }
+    // Who has left the epoch since, or is behind, holds no signature up by waiting.
+    if (holder.state == "handover_pending" && holder.is_member && holder.record == record_) {
+      say(is_one_node() ? Weight::broken : Weight::worn, holder.state, who,
+          who +
+              " waits for the hand-over of a reshare, and signs nothing until then: `quorate "
+              "root handover " +
+              record_.root + "`");
+    }
+    if (has_lost_share(holder)) {
+      if (!holder.is_member || life_.state == Life::State::retired) return;
+      say(is_one_node() ? Weight::broken : Weight::worn, holder.state, who,
+          who +
+              (holder.state == "rolled_back" ? " runs on an old copy of its database: "
+                                             : " has lost its share: ") +
+              repair);
+    } else if (!holder.is_member && holder.state != "removed" &&
+               is_newer(record_, *holder.record)) {
+      say(Weight::worn, "left_out_with_share", who,
+          who + " was left out, and still has its share of epoch " +
+              std::to_string(holder.record->members.epoch) +
+              (holder.is_older_release
+                   ? ": upgrade it, and it gives the share up"
+                   : ": it gives that up only for a reshare that its own administrators signed"));
+    } else if (life_.state == Life::State::retired && holder.is_member &&
+               holder.state == "active") {
+      say(Weight::note, "not_retired", who, who + " has not retired it, and still has its share");
+    }
+  }
+
+  void look_at_retirements() {
+    std::map<std::pair<std::string, std::string>, NameSet> nodes;  // by code and words
+    NameSet turned_away;
+    bool has_begun = false;
+    for (const Holder* member : members_) {
+      turned_away.insert(member->life.turned_away.begin(), member->life.turned_away.end());
+      for (const ceremony::TakenRetirement& taken : member->life.retirements) {
+        has_begun = has_begun || taken.retirement.from <= now_s_;
+        if (taken.is_taken_back || taken.ends <= now_s_ || member->state == "retired") continue;
+        const std::string words =
+            " from " + format_minute(taken.retirement.from) + format_end(taken, record_.root);
+        nodes[{is_drill(taken) ? "drill" : "retiring", words}].insert(member->name);
+      }
+    }
+    for (const auto& [what, at] : nodes) {
+      say(Weight::worn, what.first, "",
+          what.first + " at " + joined(at) + what.second + "; `quorate root retire " +
+              record_.root + " --take-back` ends it");
+    }
+    if (!has_begun && turned_away.empty()) return;
+    say(Weight::note, "turned_away", "",
+        "turned away by the last drill or retirement: " +
+            (turned_away.empty() ? "nobody" : joined(turned_away)));
+  }
+
+  void look_at_releases() {
+    NameSet clients;
+    for (const Holder* member : members_) {
+      clients.insert(member->life.old_clients.begin(), member->life.old_clients.end());
+      if (!member->is_older_release) continue;
+      say(Weight::note, "older_release", member->name,
+          member->name + " is of an older release: upgrade it before a refresh or reshare");
+    }
+    if (clients.empty()) return;
+    say(Weight::note, "old_clients", "",
+        "clients of an older release, which a new epoch would leave behind: " + joined(clients));
+  }
+
+  void look_at_refresh() {
+    std::vector<std::uint64_t> since;
+    std::vector<std::uint64_t> every;
+    for (const Holder* member : members_) {
+      if (member->record == record_) since.push_back(member->life.not_before);
+      every.push_back(member->refresh_every_s);
+    }
+    life_.shares_since_s = median(since);
+    // Whatever node.toml says, a node takes part in one timed refresh a day.
+    if (const std::uint64_t every_s = median(every); every_s != 0) {
+      life_.refresh_every_s = std::max(every_s, ceremony::timed_refresh_window_s);
+    }
+    for (const Holder* member : members_) {
+      std::string why = why_missing(*member);
+      if (!why.empty()) life_.missing_from_refresh.push_back({member->name, std::move(why)});
+    }
+  }
+
+  std::string why_missing(const Holder& member) const {
+    const bool takes_part = member.problem == "retiring" || member.problem == "handover_pending";
+    if (!member.problem.empty() && !takes_part) return member.problem;
+    if (member.is_older_release) return "of an older release";
+    if (life_.refresh_every_s == 0) return "";
+    if (member.refresh_every_s == 0) return "no refresh_every in its node.toml";
+    if (member.refresh_every_s <= life_.refresh_every_s) return "";
+    return "its refresh_every is " + format_span(member.refresh_every_s);
+  }
+
+  void look_at_age() {
+    if (!life_.is_in_use() || life_.shares_since_s == 0 || life_.refresh_every_s == 0) return;
+    if (life_.shares_since_s >= now_s_) return;
+    const std::uint64_t age_s = now_s_ - life_.shares_since_s;
+    const std::uint64_t beyond = (age_s - 1) / life_.refresh_every_s;
+    NameSet missing;
+    for (const Missing& one : life_.missing_from_refresh)
+      missing.insert(one.node + " (" + one.why + ")");
+    const std::string who = "missing from the refresh: " + joined(missing);
+    if (beyond == 1 && !missing.empty()) say(Weight::note, "refresh_waits", "", who);
+    if (beyond < 2) return;
+    const std::string otherwise =
+        is_one_node()
+            ? "`quorate status` shows who is missing from the refresh"
+            : "no member is missing: see to quorate-refresh.timer, or `quorate root refresh " +
+                  record_.root + "`";
+    say(Weight::worn, "shares_old", "",
+        "shares are " + format_span(age_s) + " old; " + (missing.empty() ? otherwise : who));
+    if (beyond >= 3) propose_reshare();
+  }
+
+  // Only without those that can't sign, and never with a lower threshold: that is for people to weigh.
+  void propose_reshare() {
+    NameSet staying;
+    NameSet leaving;
+    for (const Holder* member : members_) {
+      if (!member->is_asked) return;
+      (member->problem.empty() && !member->is_older_release ? staying : leaving)
+          .insert(member->name);
+    }
+    const std::size_t threshold = record_.members.threshold;
+    if (leaving.empty() || staying.size() < threshold) return;
+    say(Weight::worn, "reshare_without", "",
+        "to do without " + joined(leaving) + ": `quorate root reshare " + record_.root +
+            " --threshold " + std::to_string(threshold) + " --members " + joined(staying, ",") +
+            "`" +
+            (staying.size() == threshold ? "; add a node to these, or it has no spare node" : ""));
+  }
+
+  void look_at_reshares() {
+    if (!life_.is_in_use()) return;
+    life_.reshares_left = reshares_left(record_);
+    std::string warning = warning_of_reshares(record_.root, life_.reshares_left);
+    if (!warning.empty()) say(Weight::worn, "few_reshares_left", "", std::move(warning));
+  }
+
+  void look_at_custody() {
+    NameSet files;
+    for (const Holder& holder : holders_) {
+      const bool has_destroyed =
+          holder.record && (holder.record->members.epoch > 1 || holder.state == "retired");
+      if (has_destroyed && holder.custody.starts_with("file")) files.insert(holder.name);
+    }
+    if (files.empty()) return;
+    say(Weight::note, "best_effort", "",
+        "custody file at " + joined(files) +
+            " destroys old shares by best effort: a copy of the disk may still open them");
+  }
+
+  const ceremony::EpochRecord& record_;
+  const std::vector<Holder>& holders_;
+  std::uint64_t now_s_;
+  std::vector<const Holder*> members_;
+  Life life_;
+};
+
+}  // namespace
+
+Life life_of(const ceremony::EpochRecord& record, bool is_imported,
+             const std::vector<Holder>& holders, std::uint64_t now_s) {
+  return LifeJudge(record, holders, now_s).run(is_imported);
+}
+
+Life life_of(const Holder& self, std::uint64_t now_s) {
+  return life_of(*self.record, self.life.is_imported(), {self}, now_s);
+}
+
+std::optional<std::size_t> reshares_left(const ceremony::EpochRecord& record) {
+  if (record.algorithm() != ceremony::Algorithm::rsa) return std::nullopt;
+  return rsa::reshares_left(record.rsa_key().sharing);
+}
+
+std::string warning_of_reshares(const std::string& root, std::optional<std::size_t> left) {
+  constexpr std::size_t few = 3;
+  if (!left || *left > few) return "";
+  return (*left == 0 ? "RSA shares grow, and root " + root + " takes no further reshare or repair"
+                     : "RSA shares grow, and root " + root + " may have only " +
+                           std::to_string(*left) + " of its reshares or repairs left") +
+         "; after the last no member can be replaced: make its successor with `quorate root deal`";
+}
+
+std::vector<Unaccepted> unaccepted_at(const std::string& node,
+                                      const std::vector<ceremony::Waiting>& waiting,
+                                      std::uint64_t now_s) {
+  std::vector<Unaccepted> out;
+  for (const ceremony::Waiting& one : waiting) {
+    if (one.not_after <= now_s) continue;
+    out.push_back({ceremony::short_id(one.id), one.what, one.root, node, one.not_after});
+  }
+  return out;
+}
+
+void add_certificate_end(Life& life, const std::string& root, const x509::Ending& ending,
+                         std::uint64_t now_s) {
+  constexpr std::uint64_t year_s = std::uint64_t{365} * 86'400;
+  const std::uint64_t until_s = ending.until_s;
+  life.certificate_until_s = until_s;
+  if (!life.is_in_use() || until_s > now_s + year_s) return;
+  if (until_s == 0) {
+    life.notices.push_back(
+        {Weight::worn, "uncertified", "",
+         "its own certificate is missing: `quorate root certify " + root + "` makes it"});
+  } else {
+    const bool has_ended = until_s <= now_s;
+    // Nobody has said whether clients still use a certificate that was not kept.
+    const bool is_broken = has_ended && ending.of != x509::Ending::Of::not_kept;
+    life.notices.push_back({is_broken ? Weight::broken : Weight::worn, "certificate_ends", "",
+                            "its " + std::string(x509::text(ending.of)) +
+                                (has_ended ? " ENDED on " : " ends on ") + format_minute(until_s) +
+                                ": " + x509::how_to_renew(ending.of, root)});
+  }
+  std::ranges::stable_sort(life.notices, {}, &Notice::weight);
+}
+
+}  // namespace quorate::status

@@ -1,0 +1,71 @@
+// A request that waits at a node for approvals, as the node shows it to approvers and to its requester.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "crypto/base/bytes.h"
+#include "crypto/base/result.h"
+#include "proto/wire/forward.h"
+
+namespace quorate::inbox {
+
+inline constexpr std::size_t most_letters = 256;
+inline constexpr std::size_t most_names = 256;  // in each list of a letter
+inline constexpr std::size_t longest_reason =
+    256;  // as typed; escapes may make it four times as long
+
+enum class State { waiting, ready, signed_ };  // ready: enough people have approved
+// `waiting`, `ready`, `signed`
+std::string_view name(State state);
+
+struct Declined {
+  std::string person;
+  std::string reason;
+
+  friend bool operator==(const Declined&, const Declined&) = default;
+};
+
+// A client checks that `request` has this `id`. The rest is one node's word.
+struct Letter {
+  ByteArray<32> id;
+  Bytes request;  // with all approvals that the node has; empty in a list
+  State state;
+  std::string requester;  // as the node's policy calls them
+  std::string profile;
+  std::string root;
+  std::string what;  // the statement in one line
+  std::uint64_t since;
+  std::uint64_t not_after;
+  std::vector<std::string> approved_by{};
+  std::vector<std::string> may_approve{};
+  std::vector<Declined> declined{};
+
+  friend bool operator==(const Letter&, const Letter&) = default;
+};
+
+// An approver declines with an SSHSIG in this namespace, over decline_message():
+//   raw32 request id ‖ blob reason
+inline constexpr std::string_view decline_namespace = "quorate-decline";
+Bytes decline_message(const ByteArray<32>& id, std::string_view reason);
+
+}  // namespace quorate::inbox
+
+namespace quorate::wire {
+
+// The letters of a node's inbox on the wire: what one side writes and the other reads.
+
+// Refuses with `too_large` beyond the limits of pending_request.h, and with `malformed` for an id of another
+// size or one that stands twice, an unknown state, a root or profile that is no name (the profile may
+// be empty), a time after the year 9999, and a text that is not printable ASCII. So all texts that it
+// returns may be printed. The caller checks that `request` decodes and has the letter's id.
+[[nodiscard]] Result<std::vector<inbox::Letter>> decode(const v1::Letters& message);
+
+// Makes texts printable, and shortens the lists of names, each letter's alike, until the answer fits
+// a frame. Takes at most inbox::most_letters.
+v1::Letters message_of(const std::vector<inbox::Letter>& letters);
+
+}  // namespace quorate::wire

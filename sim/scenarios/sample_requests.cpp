@@ -1,0 +1,54 @@
+#include "sim/scenarios/sample_requests.h"
+
+#include <algorithm>
+
+namespace quorate::sim {
+
+std::string Wishes::profile(const std::string& name, const std::string& group) const {
+  return "[[profile]]\nname = \"" + name + "\"\nroot = \"" + root_ +
+         "\"\nrequester = { groups = [\"" + group + R"("] }
+statement = "ssh-user"
+life = "24h"
+ssh = { principals = ["staff"], max_validity = "24h", chosen_serials = true }
+)";
+}
+
+const Wish& Wishes::add(const std::string& person, const std::string& profile, std::uint64_t from_s,
+                        std::uint64_t serial) {
+  const Person& requester = cluster_.person(person);
+  const std::uint64_t valid_before = from_s + 23 * hour_s;
+  const statement::SshCertificate certificate{ssh::CertificateType::user,
+                                              ssh::PublicKey::of(requester.key.public_key()).blob(),
+                                              person,
+                                              {"staff"},
+                                              from_s,
+                                              valid_before,
+                                              {},
+                                              {}};
+  statement::Statement asked{statement::Kind::ssh_user,
+                             cluster_.newest(root_).root_id(),
+                             root_,
+                             profile,
+                             {},
+                             from_s,
+                             from_s + 20 * hour_s,
+                             certificate};
+  cluster_.entropy.fill(asked.nonce);
+  if (serial != 0) {
+    asked.kind = statement::Kind::ssh_user_chosen;
+    asked.chosen = statement::ChosenSerial{{}, serial};
+    cluster_.entropy.fill(asked.chosen->nonce);
+  }
+  const Bytes bytes = statement::encode(asked);
+  const record::Hash id = statement::request_id(bytes);
+  return all_.emplace_back(Wish{all_.size() + 1, person, profile, statement::serial_of(asked, id),
+                                serial != 0, id, bytes, request_of(requester, asked), from_s,
+                                valid_before});
+}
+
+const Wish* Wishes::find(const Bytes& request) const {
+  const auto found = std::ranges::find(all_, request, &Wish::request);
+  return found == all_.end() ? nullptr : &*found;
+}
+
+}  // namespace quorate::sim
