@@ -75,7 +75,7 @@ Reply Engine::new_account(const Post& post) {
   if (config_.needs_invitations) {
     QUORATE_TRY(invitation, invitation_for(post));
   }
-  QUORATE_CHECK(check_room());
+  QUORATE_CHECK(check_capacity());
   QUORATE_CHECK(charge(accounts_, post, "new accounts"));
   Json body;
   if (invitation) {
@@ -168,7 +168,7 @@ Reply Engine::change_key(const Post& post) {
   store_.put(account, key.account());
   // A stolen key must be replaceable even if the request is padded or the database is full.
   const std::size_t needed = 2048 + 4 * (post.key.jwk().size() + key.jwk().size());
-  if (post.jws.text.size() <= std::min(needed, acme::key_change_limit) && check_room())
+  if (post.jws.text.size() <= std::min(needed, acme::key_change_limit) && check_capacity())
     store_.add({post.key.jwk(), post.jws.text}, key.account());
   store_.end_orders_of(account.id, why_orders_ended("the account's key was replaced"));
   log(Log::Level::info,

@@ -10,48 +10,50 @@
 namespace quorate::front_end {
 namespace {
 
-using Step = Looker::Step;
+using Step = Validator::Step;
 
 constexpr std::uint64_t look_timeout_ms = 12'000;  // a node gives up after 10 s
-constexpr std::uint64_t last_sightings_wait_ms = 2'000;
-// After a look that found no proof. DNS takes longer to show a new record, and gets all of them.
+constexpr std::uint64_t last_results_wait_ms = 2'000;
+// After a validation that found no proof. DNS takes longer to show a new record, and gets all of
+// them.
 constexpr std::array<std::uint64_t, 5> pauses_after_miss_ms = {1'000, 2'000, 4'000, 8'000, 8'000};
 constexpr std::size_t pauses_without_dns = 2;
-constexpr std::uint64_t silent_patience_ms = 30'000;
+constexpr std::uint64_t silence_timeout_ms = 30'000;
 constexpr std::uint64_t pause_after_silence_ms = 1'000;
 // How often a queue is looked at that waits for a subscriber's minute to pass.
 constexpr std::uint64_t queue_poll_ms = 200;
 
-Looker* looker_at(Validation& validation, const NodeKey& node) {
+Validator* validator_at(Validation& validation, const NodeKey& node) {
   const auto found = std::find_if(validation.lookers.begin(), validation.lookers.end(),
-                                  [&](const Looker& one) { return one.node == node; });
+                                  [&](const Validator& one) { return one.node == node; });
   return found == validation.lookers.end() ? nullptr : &*found;
 }
 
 // How long until a node that said this is asked again; none: it is not.
-std::optional<std::uint64_t> pause_after(Looker& looker, std::uint32_t said, acme::Method method,
-                                         std::uint64_t now_ms) {
+std::optional<std::uint64_t> pause_after(Validator& validator, std::uint32_t said,
+                                         acme::Method method, std::uint64_t now_ms) {
   const auto is = [&](auto... codes) { return ((said == number(codes)) || ...); };
   if (is(Code::proof_absent, Code::dns_failed, Code::connection_failed)) {
     const bool is_dns = method == acme::Method::dns_01 || method == acme::Method::dns_persist_01;
-    if (looker.misses >= (is_dns ? pauses_after_miss_ms.size() : pauses_without_dns)) {
+    if (validator.misses >= (is_dns ? pauses_after_miss_ms.size() : pauses_without_dns)) {
       return std::nullopt;
     }
-    return pauses_after_miss_ms[looker.misses++];
+    return pauses_after_miss_ms[validator.misses++];
   }
   const bool may_come_back = said == 0 || is(Code::busy, Code::stopping);
-  const std::uint64_t until_ms = looker.first_asked_ms.value_or(now_ms) + silent_patience_ms;
+  const std::uint64_t until_ms = validator.first_asked_ms.value_or(now_ms) + silence_timeout_ms;
   if (!may_come_back || now_ms + pause_after_silence_ms > until_ms) return std::nullopt;
   return pause_after_silence_ms;
 }
 
-Result<acme::Sighting> sighting_in(const layout::Signed& answer, const Validation& validation,
-                                   const NodeKey& node) {
+Result<acme::ValidationResult> validation_result_in(const layout::Signed& answer,
+                                                    const Validation& validation,
+                                                    const NodeKey& node) {
   QUORATE_TRY(const ed25519::Point key, ed25519::Point::parse(node));
-  QUORATE_TRY(acme::Sighting sighting,
-              acme::verify_sighting(answer, key, validation.order, validation.place));
-  if (sighting.seen.method != validation.method) return fail(Code::malformed, "another method");
-  return sighting;
+  QUORATE_TRY(acme::ValidationResult validated,
+              acme::verify_validation_result(answer, key, validation.order, validation.place));
+  if (validated.seen.method != validation.method) return fail(Code::malformed, "another method");
+  return validated;
 }
 
 // Under way or waiting for their turn: each takes memory.
@@ -74,7 +76,7 @@ std::uint64_t Engine::begin_validation(const StoredOrder& order, std::size_t pla
     for (const OrderWitness& one : witnesses) {
       if (one.witness.node != member.key) continue;
       validation.lookers.push_back({member.key, member.name, one.views});
-      look_queues_[member.key].add(validation.subscriber, number);
+      validation_queues_[member.key].add(validation.subscriber, number);
     }
   }
   ++validations_by_subscriber_[validation.subscriber];
@@ -84,54 +86,56 @@ std::uint64_t Engine::begin_validation(const StoredOrder& order, std::size_t pla
   return number;
 }
 
-void Engine::send_looks() {
+void Engine::send_validations() {
   bool has_waiting = false;
-  for (auto& entry : look_queues_) {
+  for (auto& entry : validation_queues_) {
     const NodeKey& node = entry.first;
     const auto is_wanted = [&](std::uint64_t number) {
       const auto found = validations_.find(number);
-      const Looker* looker = found == validations_.end() ? nullptr : looker_at(found->second, node);
-      return looker != nullptr && looker->step == Step::queued;
+      const Validator* validator =
+          found == validations_.end() ? nullptr : validator_at(found->second, node);
+      return validator != nullptr && validator->step == Step::queued;
     };
     while (const std::optional<std::uint64_t> next = entry.second.take(now_.steady_ms, is_wanted)) {
       Validation& validation = validations_.at(*next);
-      Looker& looker = *looker_at(validation, node);
-      looker.step = Step::asked;
-      if (!looker.first_asked_ms) looker.first_asked_ms = now_.steady_ms;
+      Validator& validator = *validator_at(validation, node);
+      validator.step = Step::asked;
+      if (!validator.first_asked_ms) validator.first_asked_ms = now_.steady_ms;
       const AskId ask =
           expect_answer({Subject::validation, *next, node, validation.subscriber}, look_timeout_ms);
       // An order has up to 19 KiB, and so is read only now. One that is gone, the node refuses.
       Bytes order = store_.order(validation.order).value_or(OrderRow()).order;
-      actions_.emplace_back(AskLook{ask, validation.root, node, std::move(order), validation.place,
-                                    static_cast<std::uint32_t>(validation.method),
-                                    look_timeout_ms});
+      actions_.emplace_back(
+          AskValidation{ask, validation.root, node, std::move(order), validation.place,
+                        static_cast<std::uint32_t>(validation.method), look_timeout_ms});
     }
     has_waiting = has_waiting || entry.second.has_waiting();
   }
-  if (has_waiting) timers_.set({Subject::looks, 0}, now_.steady_ms + queue_poll_ms);
+  if (has_waiting) timers_.set({Subject::node_validations, 0}, now_.steady_ms + queue_poll_ms);
 }
 
 void Engine::on_look(const Asker& asker, const std::variant<layout::Signed, NodeSaid>& answer) {
-  look_queues_[asker.node].finish(asker.subscriber);
+  validation_queues_[asker.node].finish(asker.subscriber);
   const auto found = validations_.find(asker.number);
-  Looker* looker = found == validations_.end() ? nullptr : looker_at(found->second, asker.node);
-  if (looker == nullptr || looker->step != Step::asked) return;
+  Validator* validator =
+      found == validations_.end() ? nullptr : validator_at(found->second, asker.node);
+  if (validator == nullptr || validator->step != Step::asked) return;
   const Validation& validation = found->second;
   NodeSaid said{"", 0, "its sighting is wrong"};
   if (const auto* refusal = std::get_if<NodeSaid>(&answer)) {
     said = *refusal;
-  } else if (auto sighting =
-                 sighting_in(std::get<layout::Signed>(answer), validation, asker.node)) {
-    looker->step = Step::saw;
-    looker->sighting = *std::move(sighting);
+  } else if (auto validated =
+                 validation_result_in(std::get<layout::Signed>(answer), validation, asker.node)) {
+    validator->step = Step::saw;
+    validator->validated = *std::move(validated);
     return advance_validation(asker.number);
   }
   const std::optional<std::uint64_t> pause_ms =
-      pause_after(*looker, said.code, validation.method, now_.steady_ms);
-  looker->step = pause_ms ? Step::resting : Step::gave_up;
-  looker->again_ms = now_.steady_ms + pause_ms.value_or(0);
-  said.node = looker->name;
-  looker->said = std::move(said);
+      pause_after(*validator, said.code, validation.method, now_.steady_ms);
+  validator->step = pause_ms ? Step::resting : Step::gave_up;
+  validator->again_ms = now_.steady_ms + pause_ms.value_or(0);
+  said.node = validator->name;
+  validator->said = std::move(said);
   advance_validation(asker.number);
 }
 
@@ -142,13 +146,13 @@ void Engine::advance_validation(std::uint64_t number) {
   const std::uint64_t now_ms = now_.steady_ms;
   std::vector<std::uint8_t> saw;
   std::vector<std::uint8_t> can_see;
-  for (const Looker& looker : validation.lookers) {
-    if (looker.step == Step::saw) saw.push_back(looker.views);
-    if (looker.step != Step::gave_up) can_see.push_back(looker.views);
+  for (const Validator& validator : validation.lookers) {
+    if (validator.step == Step::saw) saw.push_back(validator.views);
+    if (validator.step != Step::gave_up) can_see.push_back(validator.views);
   }
   if (!suffice(can_see, validation.threshold)) return reject_name(number);
   if (suffice(saw, validation.threshold)) {
-    if (!validation.closes_ms) validation.closes_ms = now_ms + last_sightings_wait_ms;
+    if (!validation.closes_ms) validation.closes_ms = now_ms + last_results_wait_ms;
     if (saw.size() == can_see.size() || now_ms >= *validation.closes_ms) return accept_name(number);
   } else {
     validation.closes_ms.reset();  // another name may have cost it a witness
@@ -158,13 +162,13 @@ void Engine::advance_validation(std::uint64_t number) {
   std::set<std::uint64_t> times_ms;
   if (validation.call) times_ms.insert(validation.answer_ms);
   if (validation.closes_ms) times_ms.insert(*validation.closes_ms);
-  for (Looker& looker : validation.lookers) {
-    if (looker.step != Step::resting) continue;
-    if (now_ms < looker.again_ms) {
-      times_ms.insert(looker.again_ms);
+  for (Validator& validator : validation.lookers) {
+    if (validator.step != Step::resting) continue;
+    if (now_ms < validator.again_ms) {
+      times_ms.insert(validator.again_ms);
     } else {
-      looker.step = Step::queued;
-      look_queues_[looker.node].add(validation.subscriber, number);
+      validator.step = Step::queued;
+      validation_queues_[validator.node].add(validation.subscriber, number);
     }
   }
   timers_.cancel({Subject::validation, number});
@@ -173,24 +177,24 @@ void Engine::advance_validation(std::uint64_t number) {
 
 void Engine::accept_name(std::uint64_t number) {
   const Validation& validation = validations_.at(number);
-  Sightings sightings;
-  for (const Looker& looker : validation.lookers) {
-    if (looker.step == Step::saw) sightings.emplace(looker.node, looker.sighting);
+  ValidationResults results;
+  for (const Validator& validator : validation.lookers) {
+    if (validator.step == Step::saw) results.emplace(validator.node, validator.validated);
   }
   store_.put(AuthorizationRow{validation.order, validation.place,
                               static_cast<std::uint8_t>(validation.method), State::valid,
-                              now_.unix_s, "", encode_sightings(sightings)});
+                              now_.unix_s, "", encode_results(results)});
   count_differing_views(validation);
   // Who has not seen this name is no witness any more, also for the order's other names.
   for (auto other = validation_numbers_.lower_bound({validation.order, 0});
        other != validation_numbers_.end() && other->first.first == validation.order; ++other) {
     if (other->second == number) continue;
-    for (Looker& looker : validations_.at(other->second).lookers) {
-      if (sightings.contains(looker.node) || looker.step == Step::gave_up) continue;
-      if (looker.step == Step::saw || !looker.said) {
-        looker.said = NodeSaid{looker.name, 0, "did not see another name of this order"};
+    for (Validator& validator : validations_.at(other->second).lookers) {
+      if (results.contains(validator.node) || validator.step == Step::gave_up) continue;
+      if (validator.step == Step::saw || !validator.said) {
+        validator.said = NodeSaid{validator.name, 0, "did not see another name of this order"};
       }
-      looker.step = Step::gave_up;
+      validator.step = Step::gave_up;
       timers_.set({Subject::validation, other->second}, now_.steady_ms);
     }
   }
@@ -201,11 +205,11 @@ void Engine::reject_name(std::uint64_t number) {
   const Validation& validation = validations_.at(number);
   std::vector<std::string> saw;
   std::vector<NodeSaid> said;
-  for (const Looker& looker : validation.lookers) {
-    if (looker.step == Step::saw) {
-      saw.push_back(looker.name);
-    } else if (looker.said) {
-      said.push_back(*looker.said);
+  for (const Validator& validator : validation.lookers) {
+    if (validator.step == Step::saw) {
+      saw.push_back(validator.name);
+    } else if (validator.said) {
+      said.push_back(*validator.said);
     }
   }
   Problem problem = problem_of(said, Phase::before_finalize, saw, "saw it");
@@ -227,16 +231,16 @@ void Engine::reject_name(std::uint64_t number) {
 
 void Engine::count_differing_views(const Validation& validation) {
   std::vector<std::string> saw;
-  for (const Looker& looker : validation.lookers) {
-    if (looker.step == Step::saw) saw.push_back(looker.name);
+  for (const Validator& validator : validation.lookers) {
+    if (validator.step == Step::saw) saw.push_back(validator.name);
   }
   if (saw.empty()) return;
-  for (const Looker& looker : validation.lookers) {
-    if (looker.step == Step::saw || !looker.said) continue;
-    const std::uint32_t code = looker.said->code;
+  for (const Validator& validator : validation.lookers) {
+    if (validator.step == Step::saw || !validator.said) continue;
+    const std::uint32_t code = validator.said->code;
     if (code != number(Code::caa_forbids) && code != number(Code::proof_absent)) continue;
     Differences& differences =
-        differing_views_[{looker.name, std::string(acme::name(validation.method))}];
+        differing_views_[{validator.name, std::string(acme::name(validation.method))}];
     differences = {differences.count + 1, now_.unix_s};
     const std::optional<StoredOrder> order = load_order(store_, validation.order);
     if (!order) continue;
@@ -244,7 +248,7 @@ void Engine::count_differing_views(const Validation& validation) {
         "views differ for " + x509::text(order->order.terms.names[validation.place]) +
             ", in order " + acme::id_text(validation.order) + " of account " +
             acme::thumb(order->row.account) + " from " + validation.subscriber + ": " +
-            joined(saw) + ": saw it; " + looker.name + ": " + looker.said->reason);
+            joined(saw) + ": saw it; " + validator.name + ": " + validator.said->reason);
   }
 }
 
@@ -337,19 +341,19 @@ void Engine::fail_order(StoredOrder& order, const Problem& problem) {
           " failed: " + problem.detail);
 }
 
-void LookQueue::Lane::age(std::uint64_t now_ms) {
+void ValidationQueue::Lane::age(std::uint64_t now_ms) {
   while (!begun_ms.empty() && begun_ms.front() + 60'000 <= now_ms) begun_ms.pop_front();
 }
 
-void LookQueue::add(const std::string& subscriber, std::uint64_t look) {
+void ValidationQueue::add(const std::string& subscriber, std::uint64_t at_node) {
   Lane& lane = lanes_[subscriber];
   if (lane.waiting.empty()) turns_.push_back(subscriber);
-  lane.waiting.push_back(look);
+  lane.waiting.push_back(at_node);
 }
 
-std::optional<std::uint64_t> LookQueue::take(std::uint64_t now_ms,
-                                             const std::function<bool(std::uint64_t)>& is_wanted) {
-  if (under_way_ >= looks_per_node) return std::nullopt;
+std::optional<std::uint64_t> ValidationQueue::take(
+    std::uint64_t now_ms, const std::function<bool(std::uint64_t)>& is_wanted) {
+  if (under_way_ >= validations_per_node) return std::nullopt;
   std::optional<std::uint64_t> taken;
   for (std::size_t left = turns_.size(); left > 0 && !taken; --left) {
     std::string subscriber = std::move(turns_.front());
@@ -357,7 +361,7 @@ std::optional<std::uint64_t> LookQueue::take(std::uint64_t now_ms,
     Lane& lane = lanes_[subscriber];
     lane.age(now_ms);
     while (!lane.waiting.empty() && !is_wanted(lane.waiting.front())) lane.waiting.pop_front();
-    if (!lane.waiting.empty() && lane.under_way < looks_per_subscriber &&
+    if (!lane.waiting.empty() && lane.under_way < validations_per_subscriber &&
         lane.begun_ms.size() < looks_per_minute) {
       taken = lane.waiting.front();
       lane.waiting.pop_front();
@@ -370,12 +374,12 @@ std::optional<std::uint64_t> LookQueue::take(std::uint64_t now_ms,
   return taken;
 }
 
-void LookQueue::finish(const std::string& subscriber) {
+void ValidationQueue::finish(const std::string& subscriber) {
   --lanes_[subscriber].under_way;
   --under_way_;
 }
 
-void LookQueue::forget_idle(std::uint64_t now_ms) {
+void ValidationQueue::forget_idle(std::uint64_t now_ms) {
   for (auto& [subscriber, lane] : lanes_) lane.age(now_ms);
   std::erase_if(lanes_, [](const auto& one) {
     return one.second.waiting.empty() && one.second.begun_ms.empty() && one.second.under_way == 0;

@@ -1,5 +1,5 @@
-// The looks that wait for one node. Subscribers take turns, and each has a limit of its own, so that
-// nobody keeps a node busy with hosts that never answer.
+// The validations that wait for one node. Subscribers take turns, and each has a limit of its own,
+// so that nobody keeps a node busy with hosts that never answer.
 
 #pragma once
 
@@ -12,12 +12,12 @@
 
 namespace quorate::front_end {
 
-inline constexpr std::size_t looks_per_subscriber = 8;  // under way
-inline constexpr std::size_t looks_per_minute = 300;    // of one subscriber
+inline constexpr std::size_t validations_per_subscriber = 8;  // under way
+inline constexpr std::size_t looks_per_minute = 300;          // of one subscriber
 
-class LookQueue {
+class ValidationQueue {
  public:
-  void add(const std::string& subscriber, std::uint64_t look);
+  void add(const std::string& subscriber, std::uint64_t at_node);
   // The next that may begin. It is under way until finish(). Drops those that are not wanted any more.
   std::optional<std::uint64_t> take(std::uint64_t now_ms,
                                     const std::function<bool(std::uint64_t)>& is_wanted);

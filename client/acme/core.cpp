@@ -39,7 +39,7 @@ Snapshot Core::snapshot() { return engine_->snapshot(); }
 Snapshot Engine::snapshot() {
   Snapshot out;
   out.store_problem = store_.database().write_problem();
-  if (const OrProblem<Done> room = check_room(); !room && out.store_problem.empty()) {
+  if (const OrProblem<Done> room = check_capacity(); !room && out.store_problem.empty()) {
     out.store_problem = std::string(database_file) + " has reached `storage` of [limits]";
   }
   for (const RootSettings& settings : config_.roots) {

@@ -17,8 +17,9 @@
 //   looks at one node                    32 at once; of one address 8, and 300 in a minute
 //   challenges answered and not decided  50,000; of one address 2,000
 //
-// Where an order has too many names for the sightings of all nodes, a node that does not sign is
-// replaced by another. Unknown members of a payload are ignored, except in finalize and revoke.
+// Where an order has too many names for the validation results of all nodes, a node that does not
+// sign is replaced by another. Unknown members of a payload are ignored, except in finalize and
+// revoke.
 
 #pragma once
 
@@ -95,9 +96,9 @@ struct Stamped {
 };
 struct Sighted {
   AskId ask;
-  layout::Signed sighting;
+  layout::Signed validated;
 };
-struct Refused {  // to AskStamp or AskLook
+struct Refused {  // to AskStamp or AskValidation
   AskId ask;
   std::uint32_t code;
   std::string reason;  // as it came
@@ -150,7 +151,7 @@ struct AskStamp {
 };
 // A node takes up to 10 s over it, so it must not stand before a stamp or a signature on a
 // connection. At most `looks_per_node` are under way at one node.
-struct AskLook {
+struct AskValidation {
   AskId ask;
   std::string root;
   NodeKey node;
@@ -159,7 +160,7 @@ struct AskLook {
   std::uint32_t method;
   std::uint64_t timeout_ms;
 };
-inline constexpr std::size_t looks_per_node = 32;
+inline constexpr std::size_t validations_per_node = 32;
 // For a coordinator::Task whose `names` are these witnesses alone. Gets SignatureMade or SigningFailed.
 struct AskSignature {
   AskId ask;
@@ -182,7 +183,8 @@ struct Log {
   std::string text;  // one line of printable ASCII
 };
 
-using Action = std::variant<Respond, AskStamp, AskLook, AskSignature, FetchLists, WakeAt, Log>;
+using Action =
+    std::variant<Respond, AskStamp, AskValidation, AskSignature, FetchLists, WakeAt, Log>;
 
 // The figures behind the front end's metrics and status page. Counters begin at the start, and
 // those that settings and members make possible are there from then on, at 0.

@@ -45,7 +45,7 @@ std::vector<Action> Engine::handle(Time now, std::vector<Event> events) {
   now_ = now;
   for (Event& event : events) std::visit([this](auto& one) { on(one); }, event);
   while (const std::optional<TimerKey> due = timers_.take_due(now_.steady_ms)) wake(*due);
-  send_looks();
+  send_validations();
   if (const Status stored = store_.commit(); !stored) start_over(stored.error());
   answered_.clear();
   if (const auto alarm = store_.database().take_alarm()) log(Log::Level::error, *alarm);
@@ -72,7 +72,7 @@ void Engine::start_over(const Error& why) {
   validations_.clear();
   validation_numbers_.clear();
   validations_by_subscriber_.clear();
-  look_queues_.clear();
+  validation_queues_.clear();
   issuances_.clear();
   being_signed_.clear();
   handed_out_.clear();
@@ -89,7 +89,7 @@ void Engine::wake(TimerKey key) {
     case Subject::opening: return advance_opening(key.second);
     case Subject::validation: return advance_validation(key.second);
     case Subject::issuance: return advance_issuance(key.second);
-    case Subject::looks: return;  // every batch ends with send_looks()
+    case Subject::node_validations: return;  // every batch ends with send_validations()
     case Subject::resuming: return resume();
     case Subject::sweep:
       if (store_.sweep(now_.unix_s)) timers_.set(key, now_.steady_ms + between_sweeps_ms);
@@ -107,7 +107,7 @@ void Engine::each_minute() {
     allowance->forget_full(now_.steady_ms);
   }
   handed_out_.clear();  // certificates have ended
-  for (auto& [node, queue] : look_queues_) queue.forget_idle(now_.steady_ms);
+  for (auto& [node, queue] : validation_queues_) queue.forget_idle(now_.steady_ms);
   if (config_.needs_invitations) store_.erase_old_invitations(now_.unix_s);
   if (!store_.database().is_in_transaction()) store_.database().look_at_disk();
 }
@@ -176,7 +176,7 @@ void Engine::on(Sighted& event) {
   const std::optional<Asker> asker = take_asker(event.ask);
   if (!asker) return;
   if (asker->subject != Subject::validation) return on_no(*asker, {"", 0, "a wrong answer"});
-  on_look(*asker, std::move(event.sighting));
+  on_look(*asker, std::move(event.validated));
 }
 
 void Engine::on(Refused& event) {

@@ -21,7 +21,16 @@ namespace quorate::front_end {
 // The core's many deadlines, behind the driver's one timer.
 
 // What is to be looked at: one that has a number, or one of the last four.
-enum class Subject { ask, opening, validation, issuance, looks, resuming, sweep, minute };
+enum class Subject {
+  ask,
+  opening,
+  validation,
+  issuance,
+  node_validations,
+  resuming,
+  sweep,
+  minute
+};
 using TimerKey = std::pair<Subject, std::uint64_t>;
 
 class Timers {
@@ -84,7 +93,7 @@ struct Opening {
 };
 
 // One witness's part in a validation.
-struct Looker {
+struct Validator {
   enum class Step { queued, asked, resting, saw, gave_up };
 
   NodeKey node;
@@ -95,7 +104,7 @@ struct Looker {
   std::uint64_t again_ms = 0;  // while it rests
   std::size_t misses = 0;      // how often it looked and found no proof
   std::optional<NodeSaid> said = {};
-  acme::Sighting sighting = {};
+  acme::ValidationResult validated = {};
 };
 
 // A challenge that was answered.
@@ -106,7 +115,7 @@ struct Validation {
   std::string root;
   std::size_t threshold;
   std::string subscriber;
-  std::vector<Looker> lookers = {};
+  std::vector<Validator> lookers = {};
   std::optional<CallId> call = {};  // waits for the outcome, until `answer_ms`
   std::uint64_t answer_ms = 0;
   std::optional<std::uint64_t> closes_ms = {};  // once enough have seen it
@@ -133,7 +142,7 @@ struct Asker {
   Subject subject;
   std::uint64_t number;
   NodeKey node = {};
-  std::string subscriber = {};  // of a look
+  std::string subscriber = {};  // of a validation
 };
 
 // A POST whose signature, URL and nonce hold.
@@ -199,7 +208,7 @@ class Engine {
                          std::uint64_t weight = 1) const;
   std::string subscriber_in(const http::Request& request) const;
   // For new orders and accounts. What is under way goes on, and so do revocations.
-  OrProblem<Done> check_room();
+  OrProblem<Done> check_capacity();
   OrProblem<StoredOrder> own_order(const Post& post, std::string_view id);
   http::Answer directory(const std::string& prefix) const;
 
@@ -230,7 +239,7 @@ class Engine {
 
   // challenges.cpp
   std::uint64_t begin_validation(const StoredOrder& order, std::size_t place, const Root& root);
-  void send_looks();
+  void send_validations();
   void on_look(const Asker& asker, const std::variant<layout::Signed, NodeSaid>& answer);
   void advance_validation(std::uint64_t number);
   void accept_name(std::uint64_t number);
@@ -299,7 +308,7 @@ class Engine {
   std::map<std::uint64_t, Validation> validations_;
   std::map<std::pair<Id, std::size_t>, std::uint64_t> validation_numbers_;  // by order and place
   std::map<std::string, std::size_t> validations_by_subscriber_;
-  std::map<NodeKey, LookQueue> look_queues_;
+  std::map<NodeKey, ValidationQueue> validation_queues_;
   std::map<std::uint64_t, Issuance> issuances_;
   std::set<Id> being_signed_;
 

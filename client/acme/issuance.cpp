@@ -11,7 +11,7 @@ namespace quorate::front_end {
 namespace {
 
 constexpr std::uint64_t finalize_answer_ms = 5'000;
-constexpr std::uint64_t signing_patience_ms = 25'000;
+constexpr std::uint64_t signing_timeout_ms = 25'000;
 constexpr std::uint64_t pause_between_signings_ms = 1'000;
 // An ask ends so long before the order does, so that the problem can say which nodes were silent.
 constexpr std::uint64_t report_time_ms = 500;
@@ -36,7 +36,7 @@ std::vector<acme::Witness> chosen_witnesses(const StoredOrder& order, const Root
                    [&](const OrderWitness& a, const OrderWitness& b) { return rank(a) < rank(b); });
   std::vector<acme::Witness> chosen;
   for (OrderWitness& one : all) {
-    if (chosen.size() == acme::sightings_limit / order.authorizations.size()) break;
+    if (chosen.size() == acme::results_limit / order.authorizations.size()) break;
     chosen.push_back(std::move(one.witness));
   }
   return chosen;
@@ -118,7 +118,7 @@ OrProblem<Issuance> Engine::prepare_issuance(const StoredOrder& order, const std
 void Engine::begin_issuance(Issuance issuance) {
   issuance.ask_ms = now_.steady_ms;
   issuance.answer_ms = now_.steady_ms + finalize_answer_ms;
-  issuance.deadline_ms = now_.steady_ms + signing_patience_ms;
+  issuance.deadline_ms = now_.steady_ms + signing_timeout_ms;
   being_signed_.insert(issuance.certificate.order);
   const std::uint64_t number = ++last_number_;
   issuances_.emplace(number, std::move(issuance));

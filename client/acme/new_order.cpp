@@ -141,7 +141,7 @@ Reply Engine::new_order(const Post& post, const Profile& usual) {
   QUORATE_TRY(const std::string replaces, text_member(post.payload, "replaces"));
   if (replaces.size() > longest_shown_identifier) return malformed("`replaces` is too long");
   opening.row.identifiers = identifiers.as_sent.dump();
-  QUORATE_CHECK(check_room());
+  QUORATE_CHECK(check_capacity());
   QUORATE_CHECK(
       charge(orders_, post, "new orders", 1 + opening.row.identifiers.size() / bytes_of_a_charge));
   terms.account = post.key.account();
@@ -294,9 +294,9 @@ OrProblem<http::Answer> Engine::open_order(Opening& opening) {
     return unauthorized("the account was deactivated or got another key meanwhile");
   }
   const std::size_t enough = enough_of(views_of_stamps(opening), opening.threshold).value_or(1);
-  if (opening.terms.names.size() * enough > acme::sightings_limit) {
+  if (opening.terms.names.size() * enough > acme::results_limit) {
     return rejected_identifier("an order has at most " +
-                               std::to_string(acme::sightings_limit / enough) + " names, since " +
+                               std::to_string(acme::results_limit / enough) + " names, since " +
                                std::to_string(enough) + " nodes must see each");
   }
   OrderRow& row = opening.row;

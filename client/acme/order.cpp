@@ -8,14 +8,14 @@
 namespace quorate::front_end {
 namespace {
 
-Result<Sightings> decode_sightings(ByteView bytes) {
+Result<ValidationResults> decode_results(ByteView bytes) {
   layout::Reader in(bytes);
-  Sightings sightings;
+  ValidationResults results;
   while (in.left() > 0) {
     QUORATE_TRY(const NodeKey node, in.array<32>("node"));
-    QUORATE_TRY(sightings[node], acme::read_sighting(in));
+    QUORATE_TRY(results[node], acme::read_validation_result(in));
   }
-  return sightings;
+  return results;
 }
 
 std::string_view authorization_status(State state, bool has_ended) {
@@ -65,9 +65,9 @@ bool suffice(const std::vector<std::uint8_t>& views, std::size_t threshold) {
   return enough && views.size() >= *enough;
 }
 
-Bytes encode_sightings(const Sightings& sightings) {
+Bytes encode_results(const ValidationResults& results) {
   layout::Writer out;
-  for (const auto& [node, sighting] : sightings) acme::write(out.raw(node), sighting);
+  for (const auto& [node, validated] : results) acme::write(out.raw(node), validated);
   return std::move(out).bytes();
 }
 
@@ -104,9 +104,10 @@ std::vector<OrderWitness> StoredOrder::witnesses() const {
   }
   for (const AuthorizationRow& authorization : authorizations) {
     if (authorization.state != State::valid) continue;
-    const Sightings seen = decode_sightings(authorization.sightings).value_or(Sightings());
+    const ValidationResults seen =
+        decode_results(authorization.results).value_or(ValidationResults());
     std::erase_if(found, [&](const OrderWitness& one) { return !seen.contains(one.witness.node); });
-    for (OrderWitness& one : found) one.witness.sightings.push_back(seen.at(one.witness.node));
+    for (OrderWitness& one : found) one.witness.results.push_back(seen.at(one.witness.node));
   }
   return found;
 }

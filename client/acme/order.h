@@ -14,12 +14,12 @@ std::optional<std::size_t> enough_of(std::vector<std::uint8_t> views, std::size_
 // Whether these nodes alone would get a certificate signed.
 bool suffice(const std::vector<std::uint8_t>& views, std::size_t threshold);
 
-using Sightings = std::map<NodeKey, acme::Sighting>;
+using ValidationResults = std::map<NodeKey, acme::ValidationResult>;
 // As AuthorizationRow has them.
-Bytes encode_sightings(const Sightings& sightings);
+Bytes encode_results(const ValidationResults& results);
 
 struct OrderWitness {
-  acme::Witness witness;  // with its sightings of the names that are valid so far
+  acme::Witness witness;  // with its validation results of the names that are valid so far
   std::uint8_t views;
 };
 
@@ -32,7 +32,7 @@ struct StoredOrder {
   std::string_view status(std::uint64_t now_s) const;
   // The nodes that stamped it, and saw each name that is valid.
   std::vector<OrderWitness> witnesses() const;
-  bool offers(std::size_t place, acme::Method method) const;
+  bool offers(std::size_t index, acme::Method method) const;
 };
 
 std::optional<StoredOrder> load_order(Store& store, const Id& id);
@@ -47,12 +47,12 @@ struct Documents {
   std::uint64_t now_s;
 
   http::Answer order(const StoredOrder& order) const;
-  http::Answer authorization(const StoredOrder& order, std::size_t place) const;
-  http::Answer challenge(const StoredOrder& order, std::size_t place, acme::Method method) const;
+  http::Answer authorization(const StoredOrder& order, std::size_t index) const;
+  http::Answer challenge(const StoredOrder& order, std::size_t index, acme::Method method) const;
 
  private:
-  std::string authorization_url(const StoredOrder& order, std::size_t place) const;
-  Json challenge_object(const StoredOrder& order, std::size_t place, acme::Method method) const;
+  std::string authorization_url(const StoredOrder& order, std::size_t index) const;
+  Json challenge_object(const StoredOrder& order, std::size_t index, acme::Method method) const;
 };
 
 http::Answer json_answer(unsigned status, const Json& body);

@@ -54,7 +54,7 @@ std::string words_of(const NodeSaid& said) {
   return code ? std::string(name(*code)) : "refused with code " + std::to_string(said.code);
 }
 
-std::vector<std::string> grouped_words(const std::vector<NodeSaid>& nodes) {
+std::vector<std::string> format_groups(const std::vector<NodeSaid>& nodes) {
   std::vector<std::pair<std::string, std::string>> groups;  // what, and who
   for (const NodeSaid& said : nodes) {
     const std::string words = words_of(said);
@@ -113,7 +113,7 @@ Json document(const Problem& problem) {
 
 Problem problem_of(const std::vector<NodeSaid>& nodes, Phase phase,
                    const std::vector<std::string>& others, std::string_view what) {
-  std::vector<std::string> parts = grouped_words(nodes);
+  std::vector<std::string> parts = format_groups(nodes);
   if (!others.empty()) parts.insert(parts.begin(), joined(others) + ": " + std::string(what));
   if (nodes.empty()) parts.emplace_back("too few nodes took part");
   // The front end has made the same checks of the form.

@@ -203,7 +203,7 @@ OrProblem<Done> Engine::charge(Allowance& allowance, const Post& post, std::stri
   return rate_limited("too many " + std::string(what) + " from " + post.subscriber, wait_s);
 }
 
-OrProblem<Done> Engine::check_room() {
+OrProblem<Done> Engine::check_capacity() {
   if (store_.used_bytes() < config_.limits.storage_bytes) return Done{};
   return unavailable("the server's database is full");
 }

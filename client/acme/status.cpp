@@ -12,7 +12,7 @@ using status::Extras;
 using status::Figure;
 using status::Weight;
 
-constexpr std::uint64_t revocation_patience_s = 3'600;
+constexpr std::uint64_t revocation_timeout_s = 3'600;
 
 std::vector<Figure::Value>& begin_figure(Extras& extras, const std::string& name,
                                          const char* help) {
@@ -50,7 +50,7 @@ void show_revocations(const std::vector<RootFigures>& roots, std::uint64_t now_s
     const std::string words =
         "a revocation under " + root.name + " has waited for " + status::format_span(waited_s);
     extras.facts.emplace_back("waiting", words);
-    if (waited_s < revocation_patience_s) continue;
+    if (waited_s < revocation_timeout_s) continue;
     extras.problems.push_back(
         {Weight::broken,
          words + ": `quorate revoke --renew` lacks --acme, or the list is half full"});

@@ -177,7 +177,7 @@ AuthorizationRow authorization_row(const store::Query& row) {
           .state = number_at<State>(row, 4),
           .validated_s = number_at(row, 5),
           .problem = row.text(6),
-          .sightings = row.blob(7)};
+          .results = row.blob(7)};
 }
 
 CertificateRow certificate_row(const store::Query& row) {
@@ -370,7 +370,7 @@ void Store::put(const AuthorizationRow& authorization) {
       "INSERT OR REPLACE INTO authorizations"
       " SELECT number, ?2, ?3, ?4, ?5, ?6, ?7 FROM orders WHERE id = ?1",
       authorization.order, authorization.place, authorization.method, authorization.state,
-      authorization.validated_s, authorization.problem, authorization.sightings);
+      authorization.validated_s, authorization.problem, authorization.results);
 }
 
 std::vector<AuthorizationRow> Store::processing_authorizations() {

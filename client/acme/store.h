@@ -70,7 +70,7 @@ struct AuthorizationRow {
   State state = State::pending;
   std::uint64_t validated_s = 0;
   std::string problem = {};
-  Bytes sightings = {};  // for each witness: raw32 identity key ‖ sighting
+  Bytes results = {};  // for each witness: raw32 identity key ‖ validation result
 };
 
 struct CertificateRow {

@@ -36,7 +36,7 @@ class CrossCheck {
   }
 
   Result<CrossReport> run(const Decisions& decisions) {
-    const spill::Room room = decisions.room().quarter();
+    const spill::Capacity room = decisions.room().quarter();
     report_.findings = spill::Sorted<Finding>(room);
     report_.unsettled = spill::Sorted<Unsettled>(room);
     report_.refused = spill::Sorted<Disputed>(room);

@@ -26,7 +26,7 @@ namespace quorate::audit {
 // `not_after`, which is only a node's claim.
 class Decisions {
  public:
-  explicit Decisions(const spill::Room& room) : room_(room), all_(room) {}
+  explicit Decisions(const spill::Capacity& room) : room_(room), all_(room) {}
 
   // For the LedgerCheck of the ledger with this number. This object must stay where it is.
   TellDecision of_ledger(std::uint32_t ledger);
@@ -39,10 +39,10 @@ class Decisions {
     std::optional<Approved> approved;  // without its request's id; none for a refusal
   };
   const spill::Sorted<One>& all() const { return all_; }
-  const spill::Room& room() const { return room_; }
+  const spill::Capacity& room() const { return room_; }
 
  private:
-  spill::Room room_;
+  spill::Capacity room_;
   spill::Sorted<One> all_;
 };
 inline auto spilled_fields(Approved& one) {
@@ -61,8 +61,8 @@ struct Witness {
   std::deque<Approved> recent;
   std::vector<Shared> shared;
   std::uint64_t latest_ms;
-  // The text behind a veil of this ledger; null if it was erased. It is valid until the next call.
-  // The function is rarely called, and may be empty.
+  // The text behind a salted hash of this ledger; null if it was erased. It is valid until the next
+  // call. The function is rarely called, and may be empty.
   std::function<const Bytes*(const Hash&)> text = {};
 };
 

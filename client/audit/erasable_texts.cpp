@@ -11,9 +11,9 @@
 namespace quorate::audit {
 namespace {
 
-// Nothing is veiled without a salt: records have such a text's own hash. A profile is JSON.
+// No erasable text lacks a salt: records have such a text's own hash. A profile is JSON.
 Hash hash_of(const record::Salt& salt, ByteView text) {
-  if (salt != record::Salt{}) return record::veil(salt, text);
+  if (salt != record::Salt{}) return record::salted_hash(salt, text);
   const bool is_json = !text.empty() && text.front() == '{';
   return is_json ? record::profile_hash(text) : statement::request_id(text);
 }
@@ -52,13 +52,13 @@ Result<Texts> Texts::open_in_order(const Replica& replica, std::uint64_t offset)
   return texts;
 }
 
-Result<Texts> Texts::open(const Replica& replica, const spill::Room& room) {
+Result<Texts> Texts::open(const Replica& replica, const spill::Capacity& room) {
   QUORATE_TRY(Texts texts, open_in_order(replica, 0));
   if (texts.unindexed_ != nullptr) QUORATE_CHECK(texts.make_index(room));
   return texts;
 }
 
-Status Texts::make_index(const spill::Room& room) const {
+Status Texts::make_index(const spill::Capacity& room) const {
   spill::Sorter rows(room);
   const auto add_row = [&](const StoredText& one) {
     ByteArray<row_size> row;
@@ -95,9 +95,9 @@ void Texts::add(const std::vector<Text>& texts) {
   for (const Text& text : texts) added_.insert_or_assign(hash_of(text.salt, text.text), text.text);
 }
 
-Result<std::optional<std::uint64_t>> Texts::offset_of(const Hash& veil) const {
+Result<std::optional<std::uint64_t>> Texts::offset_of(const Hash& salted_hash) const {
   Key key;
-  std::copy_n(veil.begin(), sizeof(Key), key.begin());
+  std::copy_n(salted_hash.begin(), sizeof(Key), key.begin());
   const auto behind = std::ranges::upper_bound(first_keys_, key);
   if (behind == first_keys_.begin()) return std::optional<std::uint64_t>();
   ByteArray<rows_per_page * row_size> buffer;
@@ -129,53 +129,54 @@ Status Texts::move_window(std::uint64_t offset) const {
     window_.places.push_back({hash, begin, text.size()});
   };
   window_.end = offset + hash_whole_texts(window_.bytes, note);
-  std::ranges::sort(window_.places, {}, &Window::Place::hash);
+  std::ranges::sort(window_.places, {}, &Window::Position::hash);
   return Done{};
 }
 
-std::optional<Texts::Found> Texts::in_window(const Hash& veil) const {
-  const auto place = std::ranges::lower_bound(window_.places, veil, {}, &Window::Place::hash);
-  if (place == window_.places.end() || place->hash != veil) return std::nullopt;
+std::optional<Texts::Found> Texts::in_window(const Hash& salted_hash) const {
+  const auto place =
+      std::ranges::lower_bound(window_.places, salted_hash, {}, &Window::Position::hash);
+  if (place == window_.places.end() || place->hash != salted_hash) return std::nullopt;
   const ByteView text = ByteView(window_.bytes).subspan(place->offset, place->size);
   return Found{{text.begin(), text.end()}, window_.begin + place->offset - StoredText::head_size};
 }
 
-Result<std::optional<Texts::Found>> Texts::read(const Hash& veil) const {
-  if (std::optional<Found> near = in_window(veil)) return near;
+Result<std::optional<Texts::Found>> Texts::read(const Hash& salted_hash) const {
+  if (std::optional<Found> near = in_window(salted_hash)) return near;
   if (unindexed_ != nullptr) {
     if (window_.end < size_) QUORATE_CHECK(move_window(window_.end));
-    if (std::optional<Found> next = in_window(veil)) return next;
+    if (std::optional<Found> next = in_window(salted_hash)) return next;
     QUORATE_CHECK(make_index(unindexed_->room()));
   }
-  QUORATE_TRY(const std::optional<std::uint64_t> offset, offset_of(veil));
+  QUORATE_TRY(const std::optional<std::uint64_t> offset, offset_of(salted_hash));
   if (!offset) return std::optional<Found>();
   if (*offset >= window_.end) {
     QUORATE_CHECK(move_window(*offset));
-    if (std::optional<Found> ahead = in_window(veil)) return ahead;
+    if (std::optional<Found> ahead = in_window(salted_hash)) return ahead;
   }
   QUORATE_TRY(const Bytes entry, file_->read_at(*offset, StoredText::head_size));
   QUORATE_TRY(const TextHead head, head_of(entry));
   const std::uint64_t begin = *offset + StoredText::head_size;
   if (head.size > size_ - begin) return fail(Code::io, "a ledger's texts changed while being read");
   QUORATE_TRY(Bytes text, file_->read_at(begin, head.size));
-  if (hash_of(head.salt, text) != veil) return std::optional<Found>();
+  if (hash_of(head.salt, text) != salted_hash) return std::optional<Found>();
   return std::optional(Found{std::move(text), *offset});
 }
 
-const Bytes* Texts::find(const Hash& veil) const {
-  if (const auto found = added_.find(veil); found != added_.end()) return &found->second;
-  if (const auto found = read_.find(veil); found != read_.end()) return &found->second.text;
+const Bytes* Texts::find(const Hash& salted_hash) const {
+  if (const auto found = added_.find(salted_hash); found != added_.end()) return &found->second;
+  if (const auto found = read_.find(salted_hash); found != read_.end()) return &found->second.text;
   if (!file_) return nullptr;
-  Result<std::optional<Found>> found = read(veil);
+  Result<std::optional<Found>> found = read(salted_hash);
   if (!found) failure_ = found.error();
   if (!found || !*found) return nullptr;
-  return &read_.emplace(veil, **std::move(found)).first->second.text;
+  return &read_.emplace(salted_hash, **std::move(found)).first->second.text;
 }
 
 std::vector<Texts::Stretch> Texts::stretches_found() const {
   std::vector<Stretch> all;
   all.reserve(read_.size());
-  for (const auto& [veil, found] : read_)
+  for (const auto& [salted_hash, found] : read_)
     all.push_back({found.offset, StoredText::head_size + found.text.size()});
   std::ranges::sort(all, {}, &Stretch::offset);
   std::vector<Stretch> joined;
@@ -193,8 +194,8 @@ Status Texts::release() {
   return Unexpected(*std::exchange(failure_, std::nullopt));
 }
 
-std::string name_behind(const Texts& texts, const Hash& veil) {
-  const Bytes* const text = texts.find(veil);
+std::string name_behind(const Texts& texts, const Hash& salted_hash) {
+  const Bytes* const text = texts.find(salted_hash);
   if (text == nullptr) return "erased";
   std::string out(text->begin(), text->end());
   for (char& c : out) c = is_printable(c) ? c : '?';

@@ -1,6 +1,6 @@
-// What stood behind the veils of records, where it was not erased: names, reasons, evidence. And the
-// statements of certificates that were approved, by their request ids, and the profiles that allowed
-// them, by their hashes, as far as nodes keep them.
+// What stood behind the salted hashes of records, where it was not erased: names, reasons,
+// evidence. And the statements of certificates that were approved, by their request ids, and the
+// profiles that allowed them, by their hashes, as far as nodes keep them.
 //
 // The texts of a replica stay on disk, and so does their index where it is large. Looking them up in
 // the order of their records is the quickest. Memory holds those that were found since release():
@@ -28,7 +28,7 @@ class Texts {
  public:
   // Reads through the replica's file once. Fails with `io` and `malformed`; is_damaged() tells
   // whether that was the file's fault, or there was no room for the index.
-  [[nodiscard]] static Result<Texts> open(const Replica& replica, const spill::Room& room);
+  [[nodiscard]] static Result<Texts> open(const Replica& replica, const spill::Capacity& room);
   static bool is_damaged(const Replica& replica);
   // For whoever looks them up in the order of the file, from this offset on. It makes the index only once
   // a text is not among the next ones. The replica must outlive it.
@@ -39,10 +39,10 @@ class Texts {
   // The same of a stretch of the file. False if it ends within a text.
   bool add_stored(ByteView stretch);
 
-  // What was veiled to this hash, or has it itself. Nothing where it was erased. It is valid until
+  // The text that has this hash, salted or not. Nothing where it was erased. It is valid until
   // release().
-  const Bytes* find(const Hash& veil) const;
-  const Bytes* operator()(const Hash& veil) const { return find(veil); }
+  const Bytes* find(const Hash& salted_hash) const;
+  const Bytes* operator()(const Hash& salted_hash) const { return find(salted_hash); }
 
   // Where the texts lie in the file that were found since release().
   struct Stretch {
@@ -62,13 +62,13 @@ class Texts {
 
   // A stretch of the file, which moves only forward.
   struct Window {
-    struct Place {
+    struct Position {
       Hash hash;
       std::size_t offset;  // in `bytes`
       std::size_t size;
     };
     Bytes bytes;
-    std::vector<Place> places;  // ascending by hash
+    std::vector<Position> places;  // ascending by hash
     std::uint64_t begin = 0;
     std::uint64_t end = 0;  // of its last whole text, in the file
   };
@@ -78,18 +78,18 @@ class Texts {
     std::uint64_t offset;  // of its entry
   };
 
-  [[nodiscard]] Status make_index(const spill::Room& room) const;
-  [[nodiscard]] Result<std::optional<std::uint64_t>> offset_of(const Hash& veil) const;
+  [[nodiscard]] Status make_index(const spill::Capacity& room) const;
+  [[nodiscard]] Result<std::optional<std::uint64_t>> offset_of(const Hash& salted_hash) const;
   [[nodiscard]] Status move_window(std::uint64_t offset) const;
-  std::optional<Found> in_window(const Hash& veil) const;
-  [[nodiscard]] Result<std::optional<Found>> read(const Hash& veil) const;
+  std::optional<Found> in_window(const Hash& salted_hash) const;
+  [[nodiscard]] Result<std::optional<Found>> read(const Hash& salted_hash) const;
 
   std::map<Hash, Bytes> added_;
   std::optional<home::FileReader> file_;        // none without texts
   std::uint64_t begin_ = 0;                     // in the file
   std::uint64_t size_ = 0;                      // of the file's texts
   mutable const Replica* unindexed_ = nullptr;  // until the index is made
-  mutable spill::ScratchFile index_{spill::Room{}};
+  mutable spill::ScratchFile index_{spill::Capacity{}};
   mutable std::vector<Key> first_keys_;  // of each page of the index
   mutable Window window_;
   mutable std::map<Hash, Found> read_;
@@ -97,6 +97,6 @@ class Texts {
 };
 
 // `alice`, or `erased`; printable ASCII whatever the node sent.
-std::string name_behind(const Texts& texts, const Hash& veil);
+std::string name_behind(const Texts& texts, const Hash& salted_hash);
 
 }  // namespace quorate::audit

@@ -45,7 +45,8 @@ ByteArray<32> digest_of(const Finding& finding) {
   out.str(name(finding.kind)).blob(bytes_of(finding.subject)).u64(finding.nodes.size());
   for (const std::string& node : finding.nodes) out.blob(bytes_of(node));
   out.u64(finding.records.size());
-  for (const RecordPlace& place : finding.records) out.blob(bytes_of(place.node)).u64(place.index);
+  for (const RecordPosition& place : finding.records)
+    out.blob(bytes_of(place.node)).u64(place.index);
   if (finding.subject.empty()) {
     out.blob(bytes_of(finding.what));
     for (const Proof& proof : finding.proofs) out.blob(bytes_of(proof.text));

@@ -40,11 +40,11 @@ enum class Kind {
 std::string_view name(Kind kind);
 std::optional<Kind> kind_of_name(std::string_view name);
 
-struct RecordPlace {
+struct RecordPosition {
   std::string node;
   std::uint64_t index;
 
-  friend bool operator==(const RecordPlace&, const RecordPlace&) = default;
+  friend bool operator==(const RecordPosition&, const RecordPosition&) = default;
 };
 
 // A text that convinces others: a signed checkpoint, a record in hex.
@@ -59,7 +59,7 @@ struct Finding {
   Kind kind;
   std::vector<std::string> nodes;  // whom it concerns
   std::string what;                // one line, for a person
-  std::vector<RecordPlace> records = {};
+  std::vector<RecordPosition> records = {};
   std::vector<Proof> proofs = {};
   // What it is about, for findings whose words or proofs change from one pull to the next.
   std::string subject = {};
@@ -68,7 +68,7 @@ struct Finding {
 };
 
 // For platform/containers/external_sort.h.
-inline auto spilled_fields(RecordPlace& one) { return std::tie(one.node, one.index); }
+inline auto spilled_fields(RecordPosition& one) { return std::tie(one.node, one.index); }
 inline auto spilled_fields(Proof& one) { return std::tie(one.name, one.text); }
 inline auto spilled_fields(Finding& one) {
   return std::tie(one.kind, one.nodes, one.what, one.records, one.proofs, one.subject);

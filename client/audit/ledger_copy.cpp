@@ -175,7 +175,7 @@ Status Replica::open_at(const Ends& ends) {
   leaves_.reset();
   QUORATE_TRY(home::AppendFile leaves,
               home::AppendFile::open(file("leaves"), ends.leaves, home::Shorter::refuse));
-  // Somebody may have erased what stood behind the veils.
+  // Somebody may have erased what stood behind the salted hashes.
   QUORATE_TRY(texts_, home::AppendFile::open(file("texts"), ends.texts, home::Shorter::accept));
   if (texts_->size() < mark_.texts_bytes) {
     // Or a pull that breaks off would leave the checkpoint's size in the middle of a new text.
@@ -367,7 +367,7 @@ Result<std::vector<Finding>> Replica::contradictions() const {
 }
 
 void Receipts::want(const Finding& finding) {
-  for (const RecordPlace& place : finding.records) {
+  for (const RecordPosition& place : finding.records) {
     const bool is_here =
         place.node == replica_->node() && place.index < replica_->mark().held.frontier.size();
     if (is_here && proofs_.size() < receipts_limit) proofs_.try_emplace(place.index);
@@ -414,7 +414,7 @@ Status Receipts::read() {
 }
 
 void Receipts::add_to(Finding& finding) const {
-  for (const RecordPlace& place : finding.records) {
+  for (const RecordPosition& place : finding.records) {
     const auto found = proofs_.find(place.index);
     if (place.node != replica_->node() || found == proofs_.end()) continue;
     finding.proofs.insert(finding.proofs.end(), found->second.begin(), found->second.end());

@@ -1,12 +1,12 @@
 // A node's ledger on the auditor's disk: three files in HOME/audit.
 //
 //   NODE.leaves       every leaf, as a blob (u32 length ‖ bytes)           only ever appended to
-//   NODE.texts        raw16 salt ‖ blob for every text behind a veil       only ever appended to
+//   NODE.texts        raw16 salt ‖ blob for every text behind a salted hash       only ever appended to
 //   NODE.checkpoint   how much of the two was pulled, when, and the node's signed checkpoint
 //
 // The checkpoint is replaced as a whole once the others are on disk. What lies behind its sizes is
 // the rest of a pull that broke off, which only the next pull reads. To erase what stood behind the
-// veils, delete NODE.texts; everything verifies without it.
+// salted hashes, delete NODE.texts; everything verifies without it.
 //
 //   NODE.progress     how much of that rest is on disk. Without it, or if it does not fit the three
 //                     files, the next pull cuts the rest off. Older clients always do.
@@ -95,7 +95,7 @@ class Replica {
   Path leaves_file() const { return file("leaves"); }
   Path index_folder() const { return folder_ / "index" / node_; }
   // For temporary files, which may be as large as the copies: on their disk.
-  spill::Room room() const { return {folder_.string()}; }
+  spill::Capacity room() const { return {folder_.string()}; }
 
   // Before the first append(): takes up what a pull left that broke off, as far as it was noted, and
   // returns the tree with those leaves. None if there is no such rest, or it has changed since.

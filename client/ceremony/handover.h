@@ -33,7 +33,7 @@ bool is_ruled_out(const nodes::Survey& survey, const ceremony::EpochRecord& base
 // Why the notes would not count at one new member. With neither of the two, too few give one.
 struct Obstacle {
   nodes::Node member;
-  std::optional<ssh::PublicKey> list_root = {};  // that it would have to heed first
+  std::optional<ssh::PublicKey> list_root = {};  // that it would have to trust first
   bool is_retirement = false;                    // that it would have to take first
 };
 // Asks both sides for trial notes. Members of an older release do not wait, and are passed over.

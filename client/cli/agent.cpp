@@ -88,7 +88,7 @@ CommandResult<agent::JobEnd> run_job(Client& client, const AgentJobs& jobs,
   QUORATE_TRY(ceremony::EpochRecord record, client.root(job.root));
   if (jobs.follows_successor && std::holds_alternative<agent::LoginParams>(job.params)) {
     QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-    if (auto next = SuccessorLook(client, *quorum, record).finish()) record = *std::move(next);
+    if (auto next = SuccessorQuery(client, *quorum, record).finish()) record = *std::move(next);
   }
   QUORATE_TRY(const statement::Statement statement, statement_of_job(jobs, job, record));
   QUORATE_TRY(const request::Request request, make_request(client, statement, jobs.credentials));

@@ -113,7 +113,7 @@ void add_repeated(CLI::App& command, const Named& named, std::vector<std::string
   check_if_key(*add(command, named, Need::optional, value).allow_extra_args(false), named);
 }
 
-void add_places(CLI::App& command, const Named& named, std::vector<std::string>& value) {
+void add_positionals(CLI::App& command, const Named& named, std::vector<std::string>& value) {
   add(command, named, Need::optional, value);
 }
 

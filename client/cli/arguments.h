@@ -86,7 +86,7 @@ void add_list(CLI::App& command, const Named& named, Need need, std::vector<std:
 // A flag that may be repeated.
 void add_repeated(CLI::App& command, const Named& named, std::vector<std::string>& value);
 // Any number of positional arguments.
-void add_places(CLI::App& command, const Named& named, std::vector<std::string>& value);
+void add_positionals(CLI::App& command, const Named& named, std::vector<std::string>& value);
 // The same, but at least one.
 void add_files(CLI::App& command, const Named& named, std::vector<std::string>& value);
 void add_flag(CLI::App& command, const Named& named, bool& value);

@@ -92,7 +92,7 @@ CommandResult<Exit> show_records(const RecordFilter& filter, const Common& commo
                                  const Console& console) {
   LongResult out(console);
   QUORATE_TRY(const Client client, Client::open(common, console));
-  spill::Sorted<std::string> lines(spill::Room{client.home().audit().string()});
+  spill::Sorted<std::string> lines(spill::Capacity{client.home().audit().string()});
   QUORATE_CHECK(find_records(client, filter, [&](const ReadRecord& read, const RecordNames& names) {
     lines.add(out.is_json()
                   ? json_of(read, names).dump(-1, ' ', false, Json::error_handler_t::replace)

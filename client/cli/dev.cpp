@@ -30,16 +30,16 @@ void add_acme_options(CLI::App& command, AcmeArguments& arguments);
 
 // What the quorum was made with. Fails with `usage` if the arguments ask for something else.
 [[nodiscard]] CommandResult<std::optional<dev::AcmeSetup>> acme_of(const AcmeArguments& arguments,
-                                                                   const dev::Place& place);
+                                                                   const dev::QuorumFolder& place);
 
 // The root `acme`, which is dealt to all nodes unless it exists.
 [[nodiscard]] CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client,
-                                                                  const dev::Place& place,
+                                                                  const dev::QuorumFolder& place,
                                                                   std::uint16_t threshold);
 
-std::string format_acme(const dev::Place& place, const dev::AcmeSetup& setup,
+std::string format_acme(const dev::QuorumFolder& place, const dev::AcmeSetup& setup,
                         const std::vector<dev::LocalService>& services);
-Json json_of_acme(const dev::Place& place, const dev::AcmeSetup& setup,
+Json json_of_acme(const dev::QuorumFolder& place, const dev::AcmeSetup& setup,
                   const std::vector<dev::LocalService>& services);
 
 namespace {
@@ -47,7 +47,7 @@ namespace {
 constexpr std::string_view usual_folder = "quorate-dev";
 constexpr std::uint16_t usual_nodes = 3;
 constexpr std::uint16_t usual_threshold = 2;
-constexpr double patience_for_ceremony_s = 120;
+constexpr double ceremony_timeout_s = 120;
 
 struct UpArguments {
   Path folder{usual_folder};
@@ -67,7 +67,7 @@ constexpr std::array purposes = {Purpose{"ssh-users", "ssh-user-ca"},  Purpose{"
                                  Purpose{"releases", "file"},          Purpose{"access", "access"},
                                  Purpose{"revocations", "revocation"}, Purpose{"trust", "bundle"}};
 
-CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::Place& place,
+CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::QuorumFolder& place,
                                    const dev::Progress& progress) {
   if (dev::is_made(place)) {
     QUORATE_TRY(const std::vector<std::string> names, place.node_names());
@@ -106,15 +106,15 @@ class WithoutAdvice final : public Observer {
   const Console& console_;
 };
 
-CommandResult<Client> open_client(const dev::Place& place, const Observer& observer) {
+CommandResult<Client> open_client(const dev::QuorumFolder& place, const Observer& observer) {
   ClientOptions options;
   options.home = place.client();
-  options.timeout_s = patience_for_ceremony_s;
+  options.timeout_s = ceremony_timeout_s;
   return Client::open(options, observer);
 }
 
 CommandResult<std::vector<EpochRecord>> create_roots(const UpArguments& arguments,
-                                                     const dev::Place& place,
+                                                     const dev::QuorumFolder& place,
                                                      const Console& console) {
   QUORATE_TRY(Client client, open_client(place, console));
   std::vector<std::string> members;
@@ -137,14 +137,14 @@ CommandResult<std::vector<EpochRecord>> create_roots(const UpArguments& argument
   return records;
 }
 
-std::string what_next(const dev::Place& place) {
+std::string what_next(const dev::QuorumFolder& place) {
   return "\nWhat to type next:\n  export QUORATE_HOME=" + shell_word(place.client()) +
          "\n  ssh-keygen -q -t ed25519 -N '' -f alice && quorate ssh-cert alice.pub"
          "\n  quorate dev down --dir " +
          shell_word(place.folder()) + "\n";
 }
 
-std::string format_up(const dev::Place& place, const std::vector<dev::LocalNode>& nodes,
+std::string format_up(const dev::QuorumFolder& place, const std::vector<dev::LocalNode>& nodes,
                       const std::vector<EpochRecord>& roots) {
   std::string out = "A quorum is up in " + place.folder().string() + "\n";
   for (const dev::LocalNode& node : nodes) {
@@ -161,7 +161,8 @@ std::string format_up(const dev::Place& place, const std::vector<dev::LocalNode>
 
 // At most as many nodes fail at once as every root can do without.
 CommandResult<std::optional<dev::Rude>> rudeness(const UpArguments& arguments,
-                                                 const dev::Place& place, const Console& console) {
+                                                 const dev::QuorumFolder& place,
+                                                 const Console& console) {
   if (!arguments.is_rude) {
     if (arguments.seed) return usage("--seed needs --rude");
     return std::optional<dev::Rude>();
@@ -188,7 +189,7 @@ std::string format_rude(const dev::Rude& rude) {
 
 CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
                        const Console& console) {
-  const dev::Place place(arguments.folder);
+  const dev::QuorumFolder place(arguments.folder);
   const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
   QUORATE_CHECK(check_acme_options(arguments.acme));
   QUORATE_TRY(const dev::Lock lock, dev::Lock::take(place));
@@ -248,7 +249,7 @@ std::pair<std::string, std::string> format_how(dev::StoppedNode::How how) {
 }
 
 CommandResult<Exit> down(const Path& folder, const Common& /*common*/, const Console& console) {
-  const dev::Place place(folder);
+  const dev::QuorumFolder place(folder);
   if (!dev::is_made(place)) {
     return usage("there is no quorum in " + place.folder().string(),
                  "--dir names the folder that `quorate dev up` was given");
@@ -343,7 +344,7 @@ CommandResult<Done> check_acme_options(const AcmeArguments& arguments) {
 }
 
 CommandResult<std::optional<dev::AcmeSetup>> acme_of(const AcmeArguments& arguments,
-                                                     const dev::Place& place) {
+                                                     const dev::QuorumFolder& place) {
   QUORATE_TRY(std::optional<dev::AcmeSetup> setup, dev::load_acme(place));
   if (!setup && arguments.is_wanted) {
     return usage(place.folder().string() + " holds a quorum that was made without --acme",
@@ -360,7 +361,7 @@ CommandResult<std::optional<dev::AcmeSetup>> acme_of(const AcmeArguments& argume
   return setup;
 }
 
-CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client, const dev::Place& place,
+CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client, const dev::QuorumFolder& place,
                                                     std::uint16_t threshold) {
   if (const auto known = client.known_roots().find(dev::acme_root)) {
     // An earlier run may have been cut off before the root had its certificate.
@@ -383,7 +384,7 @@ CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client, const dev::P
   return std::get<ceremony::EpochRecord>(dealt);  // no offline dealer was named
 }
 
-std::string format_acme(const dev::Place& place, const dev::AcmeSetup& setup,
+std::string format_acme(const dev::QuorumFolder& place, const dev::AcmeSetup& setup,
                         const std::vector<dev::LocalService>& services) {
   std::string out;
   for (const dev::LocalService& one : services) {
@@ -405,7 +406,7 @@ std::string format_acme(const dev::Place& place, const dev::AcmeSetup& setup,
          "\n  quorate dev down --dir " + shell_word(place.folder()) + "\n";
 }
 
-Json json_of_acme(const dev::Place& place, const dev::AcmeSetup& setup,
+Json json_of_acme(const dev::QuorumFolder& place, const dev::AcmeSetup& setup,
                   const std::vector<dev::LocalService>& services) {
   Json list = Json::array();
   for (const dev::LocalService& one : services)

@@ -168,9 +168,9 @@ std::string address_of(const acme::Seen& seen) {
 
 std::string format_order(const TracedOrder& order) {
   std::size_t width = 0;
-  for (const TracedSighting& one : order.sightings) width = std::max(width, one.node.size());
+  for (const TracedValidation& one : order.results) width = std::max(width, one.node.size());
   std::string out = "ordered by   " + acme::requester_name(order.account) + "\n";
-  for (const TracedSighting& one : order.sightings) {
+  for (const TracedValidation& one : order.results) {
     const std::string address = address_of(one.seen);
     out += "  " + statement::utc(one.seen.time_s) + "  " + padded(one.node, width) + "  saw " +
            one.name + " by " + std::string(name(one.seen.method)) +
@@ -180,16 +180,16 @@ std::string format_order(const TracedOrder& order) {
 }
 
 Json json_of_order(const TracedOrder& order) {
-  Json sightings = Json::array();
-  for (const TracedSighting& one : order.sightings) {
+  Json results = Json::array();
+  for (const TracedValidation& one : order.results) {
     const std::string address = address_of(one.seen);
-    sightings.push_back({{"node", one.node},
-                         {"name", one.name},
-                         {"method", name(one.seen.method)},
-                         {"time", one.seen.time_s},
-                         {"address", address.empty() ? Json(nullptr) : Json(address)}});
+    results.push_back({{"node", one.node},
+                       {"name", one.name},
+                       {"method", name(one.seen.method)},
+                       {"time", one.seen.time_s},
+                       {"address", address.empty() ? Json(nullptr) : Json(address)}});
   }
-  return {{"account", acme::thumb(order.account)}, {"sightings", sightings}};
+  return {{"account", acme::thumb(order.account)}, {"sightings", results}};
 }
 
 Status write_disputed(const spill::Sorted<audit::Disputed>& all, LongResult& out) {
@@ -248,7 +248,7 @@ std::string format_conclusion(const Verification& verification) {
          "--reason TEXT`\n";
 }
 
-Status write_in_words(const Verification& verification, LongResult& out) {
+Status write_as_text(const Verification& verification, LongResult& out) {
   const audit::CrossReport& across = verification.across;
   QUORATE_CHECK(verification.findings.each([&](const audit::Finding& finding) {
     out.words(formatted(std::vector<audit::Finding>{finding}));
@@ -334,7 +334,7 @@ Json json_of(const std::vector<audit::Finding>& findings) {
   Json list = Json::array();
   for (const audit::Finding& finding : findings) {
     Json records = Json::array();
-    for (const audit::RecordPlace& place : finding.records) {
+    for (const audit::RecordPosition& place : finding.records) {
       records.push_back({{"node", place.node}, {"index", place.index}});
     }
     Json proofs = Json::array();
@@ -421,7 +421,7 @@ Json json_of(const std::vector<ExplainedFinding>& explained) {
 Status write_verification(const Verification& verification, const Console& console) {
   LongResult out(console);
   QUORATE_CHECK(out.is_json() ? write_as_json(verification, out)
-                              : write_in_words(verification, out));
+                              : write_as_text(verification, out));
   out.finish();
   return Done{};
 }

@@ -146,8 +146,8 @@ void add_join(CLI::App& program, Chosen& chosen) {
             "else ~/.ssh/id_ed25519, or a key in the home for a server or timer)",
             "KEY"},
            arguments.key);
-  add_places(command, {"--roster", "the nodes: a roster, or their cards", "FILE"},
-             arguments.roster);
+  add_positionals(command, {"--roster", "the nodes: a roster, or their cards", "FILE"},
+                  arguments.roster);
   add_flag(command, {"--server", "join as a server, which asks for its own certificates"},
            arguments.is_server);
   add_flag(command, {"--timer", "join as the timer that renews revocation lists"},
@@ -166,7 +166,7 @@ void add_defaults(CLI::App& program, Chosen& chosen) {
       "  quorate defaults ssh_user_root=ssh-users principals=bob,deploy ssh_user_validity=+8h\n"
       "  quorate defaults principals=            unsets it");
   auto& assignments = bind_command(command, chosen, run_defaults, Nodes::home);
-  add_places(command, {"CHANGE", "KEY=VALUE sets a default, and KEY= unsets it"}, assignments);
+  add_positionals(command, {"CHANGE", "KEY=VALUE sets a default, and KEY= unsets it"}, assignments);
 }
 
 }  // namespace quorate::cli

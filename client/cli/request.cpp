@@ -59,12 +59,12 @@ struct RequestListArguments {
 CommandResult<Exit> run_request_list(const RequestListArguments& arguments, const Common& common,
                                      const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(std::vector<letters::Summary> requests, list_waiting(client));
-  std::erase_if(requests, [&](const letters::Summary& one) {
+  QUORATE_TRY(std::vector<inbox::Summary> requests, list_waiting(client));
+  std::erase_if(requests, [&](const inbox::Summary& one) {
     return one.state == inbox::State::signed_ && !arguments.wants_signed;
   });
   Json list = Json::array();
-  for (const letters::Summary& one : requests) list.push_back(json_of(one));
+  for (const inbox::Summary& one : requests) list.push_back(json_of(one));
   console.result(format_waiting(requests, now_s()), {{"requests", list}});
   return Exit::done;
 }
@@ -128,8 +128,8 @@ Exit print_delivered(const Console& console, const Delivered& delivered, const s
                      Json json) {
   for (const NodeOutcome& node : delivered.other_nodes)
     console.warn("warning: " + node.node + " " + formatted(node));
-  const letters::Summary& summary = delivered.summary;
-  const std::string id = letters::short_id(summary.id);
+  const inbox::Summary& summary = delivered.summary;
+  const std::string id = inbox::short_id(summary.id);
   std::string text = "request " + id + ": " + what + "; left with " + joined(summary.nodes) + "\n";
   if (summary.state == inbox::State::ready) {
     text +=
@@ -239,7 +239,7 @@ void add_send(CLI::App& request, Chosen& chosen) {
   });
 }
 
-std::string format_answers(const letters::Summary& one, std::uint64_t now_s) {
+std::string format_answers(const inbox::Summary& one, std::uint64_t now_s) {
   std::vector<std::string> parts;
   if (!one.is_confirmed) parts.push_back("NOT confirmed, listed by " + joined(one.nodes));
   if (!one.approved_by.empty()) parts.push_back("approved by " + joined(one.approved_by));
@@ -318,7 +318,7 @@ void add_approve(CLI::App& program, Chosen& chosen) {
   add_decline(program, chosen);
 }
 
-Json json_of(const letters::Summary& summary) {
+Json json_of(const inbox::Summary& summary) {
   Json declined = Json::array();
   for (const inbox::Declined& one : summary.declined)
     declined.push_back({{"person", one.person}, {"reason", one.reason}});
@@ -345,17 +345,17 @@ Json json_of(const Delivered& delivered) {
           {"other_nodes", others}};
 }
 
-std::string format_waiting(const std::vector<letters::Summary>& requests, std::uint64_t now_s) {
+std::string format_waiting(const std::vector<inbox::Summary>& requests, std::uint64_t now_s) {
   if (requests.empty()) return "no request waits for you\n";
   std::string text;
-  for (const letters::Summary& one : requests) {
-    text += letters::short_id(one.id) + "  " + padded(inbox::name(one.state), 7) + "  " +
+  for (const inbox::Summary& one : requests) {
+    text += inbox::short_id(one.id) + "  " + padded(inbox::name(one.state), 7) + "  " +
             one.requester.value_or("somebody") + ", " +
             relative(std::min(one.since, now_s - 1), now_s) + ", for " + one.root + ": " +
             one.what + "\n  " + format_answers(one, now_s) + "\n";
   }
   const auto has = [&](inbox::State state) {
-    return std::ranges::count(requests, state, &letters::Summary::state) > 0;
+    return std::ranges::count(requests, state, &inbox::Summary::state) > 0;
   };
   if (has(inbox::State::waiting))
     text +=

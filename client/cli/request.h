@@ -14,11 +14,11 @@ void add_approve(CLI::App& program, Chosen& chosen);
 
 // Formats the requests that wait at the nodes, and an approver's answers to them.
 
-Json json_of(const letters::Summary& summary);
+Json json_of(const inbox::Summary& summary);
 // `request`, `nodes` and `other_nodes`
 Json json_of(const Delivered& delivered);
 
 // Two lines for each request, and what to type next.
-std::string format_waiting(const std::vector<letters::Summary>& requests, std::uint64_t now_s);
+std::string format_waiting(const std::vector<inbox::Summary>& requests, std::uint64_t now_s);
 
 }  // namespace quorate::cli

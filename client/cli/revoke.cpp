@@ -386,14 +386,15 @@ void add_revoke(CLI::App& program, Chosen& chosen) {
       "command shows what it found, and asks first. In scripts and with --json it does not ask.");
   auto& arguments = bind_command(command, chosen, run_revoke, Nodes::asked);
   RevokeParams& params = arguments.params;
-  add_places(command,
-             {"WHAT",
-              "a person, ACME:THUMB, a key's fingerprint, a request's id, ROOT:SERIAL, or a .pub "
-              "or .pem file. "
-              "Put person:, key:, request: or serial: in front if it is ambiguous, or if no node "
-              "knows the person",
-              "WHAT"},
-             params.what.targets);
+  add_positionals(
+      command,
+      {"WHAT",
+       "a person, ACME:THUMB, a key's fingerprint, a request's id, ROOT:SERIAL, or a .pub "
+       "or .pem file. "
+       "Put person:, key:, request: or serial: in front if it is ambiguous, or if no node "
+       "knows the person",
+       "WHAT"},
+      params.what.targets);
   add_text(command,
            {"--until",
             "when the entry ends, such as 90d or 20271231Z; by default in ten years, or when the "

@@ -145,8 +145,8 @@ void add_root_chain(CLI::App& root, Chosen& chosen) {
                   "  quorate root chain tls tls.crt company-root.crt");
   auto& arguments = bind_command(command, chosen, run_root_chain, Nodes::asked);
   add_root_and_administrator(command, arguments.name, arguments.administrator_key);
-  add_places(command, {"FILE", "its certificate and those above it: PEM or DER, in any order"},
-             arguments.files);
+  add_positionals(command, {"FILE", "its certificate and those above it: PEM or DER, in any order"},
+                  arguments.files);
   add_flag(command, {"--none", "go back to the quorum's self-signed certificate"},
            arguments.is_none);
 }

@@ -37,7 +37,7 @@ CommandResult<Exit> run_create_like(const CreateArguments& arguments, const Comm
   if (!old || old->algorithm() == ceremony::Algorithm::rsa) QUORATE_CHECK(protect_secrets(console));
   QUORATE_TRY(const EpochRecord record,
               create_root_like(client, arguments, arguments.like,
-                               arguments.waits ? Patience::until_expired : Patience::timeout));
+                               arguments.waits ? WaitPolicy::until_expired : WaitPolicy::timeout));
   const Exit printed = print_root(console, client, record);
   console.note("next: each operator runs `quorate-node replace-root DIR " + arguments.like + " " +
                record.root + "`; then `quorate root trust " + record.root +

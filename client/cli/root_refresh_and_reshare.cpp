@@ -100,12 +100,13 @@ CommandResult<Exit> run_replace(const ReshareArguments& arguments, const Common&
     return usage("--replace keeps each root's threshold and its other members",
                  "leave --threshold and --members out");
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(const ReplacedNodes done,
-              replace_nodes(client, {arguments.replacements, arguments.name, arguments.left_behind,
-                                     arguments.signers, arguments.is_without_handover,
-                                     arguments.waits ? Patience::until_expired : Patience::timeout,
-                                     arguments.skips_bundle, arguments.credentials,
-                                     arguments.without_ledger}));
+  QUORATE_TRY(
+      const ReplacedNodes done,
+      replace_nodes(
+          client, {arguments.replacements, arguments.name, arguments.left_behind, arguments.signers,
+                   arguments.is_without_handover,
+                   arguments.waits ? WaitPolicy::until_expired : WaitPolicy::timeout,
+                   arguments.skips_bundle, arguments.credentials, arguments.without_ledger}));
   return print_replaced(console, client, done);
 }
 

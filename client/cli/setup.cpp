@@ -63,7 +63,7 @@ CommandResult<Exit> run_setup_roots(const SetupRootsArguments& arguments, const 
                                     const Console& console) {
   UsualRootsParams params = static_cast<const UsualRootsParams&>(arguments);
   params.modulus_bits = static_cast<std::uint16_t>(std::stoi(arguments.algorithm.substr(4)));
-  if (arguments.waits) params.patience = Patience::until_expired;
+  if (arguments.waits) params.wait_policy = WaitPolicy::until_expired;
   if (std::ranges::count(params.without, "tls") == 0) QUORATE_CHECK(protect_secrets(console));
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const SetUpRoots done, set_up_roots(client, std::move(params)));
@@ -137,8 +137,8 @@ void add_setup_alerts(CLI::App& setup, Chosen& chosen) {
       setup, "alerts", "Write the rules and settings with which Prometheus watches the nodes",
       "  quorate setup alerts -o /etc/prometheus alpha.card bravo.card charlie.card");
   auto& params = bind_command(command, chosen, run_setup_alerts, Nodes::asked);
-  add_places(command, {"CARD", "the nodes' cards (default: ask the nodes of the roster)"},
-             params.cards);
+  add_positionals(command, {"CARD", "the nodes' cards (default: ask the nodes of the roster)"},
+                  params.cards);
   add_path(command, {"-o,--output", "the folder to write to", "DIR"}, Need::optional,
            params.folder);
   add_repeated(

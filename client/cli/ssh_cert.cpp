@@ -89,11 +89,11 @@ void add_ssh_cert(CLI::App& program, Chosen& chosen) {
   add_flag(command, {"--host", "issue a host certificate"}, arguments->is_host);
   add_h_flag(command, "the same as --host; without KEY.pub, show this help", arguments->is_host);
   add_ssh_keygens_flags(command);
-  add_places(command,
-             {"KEY.pub",
-              "the public keys to certify; - is standard input (default: your own, or with "
-              "--host /etc/ssh/ssh_host_ed25519_key.pub)"},
-             arguments->files);
+  add_positionals(command,
+                  {"KEY.pub",
+                   "the public keys to certify; - is standard input (default: your own, or with "
+                   "--host /etc/ssh/ssh_host_ed25519_key.pub)"},
+                  arguments->files);
   const auto empty = watch_for_empty(command, {"--root", "-V"});
   const auto empty_id = watch_for_empty(command, {"-I"});
   choose(command, chosen, common,

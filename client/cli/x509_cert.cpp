@@ -58,8 +58,8 @@ x509::Attributes parts_of(const X509Subject& subject) {
   return parts;
 }
 
-CommandResult<x509::Wishes> wishes_of(const X509Subject& subject) {
-  x509::Wishes out;
+CommandResult<x509::CertificateOptions> options_of(const X509Subject& subject) {
+  x509::CertificateOptions out;
   out.names = subject.names;
   for (const std::string& one : subject.uris) out.more_names.push_back("URI:" + one);
   for (const std::string& one : subject.upns) out.more_names.push_back("UPN:" + one);
@@ -91,7 +91,7 @@ CommandResult<x509::Wishes> wishes_of(const X509Subject& subject) {
 
 // The applicant has a key only if there is a CSR.
 CommandResult<x509::Applicant> read_applicant(const X509Subject& subject) {
-  QUORATE_TRY(const x509::Wishes wishes, wishes_of(subject));
+  QUORATE_TRY(const x509::CertificateOptions wanted, options_of(subject));
   std::optional<x509::Csr> csr;
   if (subject.csr) {
     if (!subject.key_type.empty())
@@ -102,7 +102,7 @@ CommandResult<x509::Applicant> read_applicant(const X509Subject& subject) {
     if (!read) return usage(subject.csr->string() + ": " + read.error().message);
     csr = *std::move(read);
   }
-  QUORATE_TRY(x509::Applicant applicant, x509::applicant_for(csr, wishes));
+  QUORATE_TRY(x509::Applicant applicant, x509::applicant_for(csr, wanted));
   return applicant;
 }
 

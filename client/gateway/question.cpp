@@ -16,23 +16,23 @@ namespace {
 constexpr std::string_view envoy_prefix = "/v1/envoy";
 constexpr std::string_view ingress_prefix = "/v1/ingress-nginx";
 
-struct Place {
+struct Position {
   std::string_view path;
   Endpoint endpoint;
   std::string_view name;
 };
 constexpr std::array places = {
-    Place{"/v1/forward", Endpoint::forward, "forward"},
-    Place{"/v1/nginx", Endpoint::nginx, "nginx"},
-    Place{ingress_prefix, Endpoint::ingress_nginx, "ingress_nginx"},
-    Place{envoy_prefix, Endpoint::envoy, "envoy"},
-    Place{"/access/v1/evaluation", Endpoint::authzen, "authzen"},
-    Place{"/v1/decision", Endpoint::decision, "decision"},
-    Place{"/v1/ssh/principals", Endpoint::ssh_principals, "ssh_principals"},
-    Place{"/quorate/challenge", Endpoint::challenge, "challenge"},
-    Place{"/quorate/attestation", Endpoint::attestation, "attestation"},
-    Place{"/quorate/certificate", Endpoint::certificate, "certificate"},
-    Place{"", Endpoint::page, "page"},
+    Position{"/v1/forward", Endpoint::forward, "forward"},
+    Position{"/v1/nginx", Endpoint::nginx, "nginx"},
+    Position{ingress_prefix, Endpoint::ingress_nginx, "ingress_nginx"},
+    Position{envoy_prefix, Endpoint::envoy, "envoy"},
+    Position{"/access/v1/evaluation", Endpoint::authzen, "authzen"},
+    Position{"/v1/decision", Endpoint::decision, "decision"},
+    Position{"/v1/ssh/principals", Endpoint::ssh_principals, "ssh_principals"},
+    Position{"/quorate/challenge", Endpoint::challenge, "challenge"},
+    Position{"/quorate/attestation", Endpoint::attestation, "attestation"},
+    Position{"/quorate/certificate", Endpoint::certificate, "certificate"},
+    Position{"", Endpoint::page, "page"},
 };
 
 Unexpected<Error> wrong(std::string_view header, std::string_view why) {
@@ -266,7 +266,7 @@ Result<Bytes> attestation_bytes(std::string_view base64url) {
 
 std::string_view name(Endpoint endpoint) {
   return std::find_if(places.begin(), places.end(),
-                      [&](const Place& place) { return place.endpoint == endpoint; })
+                      [&](const Position& place) { return place.endpoint == endpoint; })
       ->name;
 }
 
@@ -279,7 +279,7 @@ std::optional<Endpoint> endpoint_at(std::string_view path) {
     return Endpoint::ingress_nginx;
   }
   const auto found = std::find_if(places.begin(), places.end(),
-                                  [&](const Place& place) { return place.path == path; });
+                                  [&](const Position& place) { return place.path == path; });
   return found == places.end() ? std::nullopt : std::optional(found->endpoint);
 }
 

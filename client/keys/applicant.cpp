@@ -48,9 +48,9 @@ void set_common_name(Attributes& subject, const std::string& value) {
 }
 
 // What a CSR asks for in vain must have been replaced by a wish.
-Status check_losses(const SaidFields& said, const Wishes& wishes) {
-  const bool is_issuing = !wishes.scope.empty();
-  if (said.is_ca && !is_issuing && !wishes.usages)
+Status check_losses(const SaidFields& said, const CertificateOptions& options) {
+  const bool is_issuing = !options.scope.empty();
+  if (said.is_ca && !is_issuing && !options.usages)
     return fail(Code::usage,
                 "the CSR is a CA's (CA:TRUE): --issuing --scope DOMAINS certifies a CA, and "
                 "--usage server or --usage client gives it a certificate that is none");
@@ -58,22 +58,22 @@ Status check_losses(const SaidFields& said, const Wishes& wishes) {
     const bool is_usage = lost.starts_with("the usage ");
     const bool is_name = lost.starts_with("a name of ");
     const std::string what = "the CSR asks for " + lost + ", which the quorum does not certify: ";
-    if (is_usage && !is_issuing && !wishes.usages)
+    if (is_usage && !is_issuing && !options.usages)
       return fail(Code::usage,
                   what + "--usage server, client or both gives a certificate for TLS alone");
-    if (is_name && !is_issuing && wishes.names.empty())
+    if (is_name && !is_issuing && options.names.empty())
       return fail(Code::usage, what + "--name lists the names that it is to get instead");
-    if (!is_usage && !is_name && wishes.keeps_subject)
+    if (!is_usage && !is_name && options.keeps_subject)
       return fail(Code::usage, what + "--subject gives another subject than --keep-subject");
   }
   return Done{};
 }
 
-Status take_csr(const Csr& csr, const Wishes& wishes, Applicant& out) {
+Status take_csr(const Csr& csr, const CertificateOptions& options, Applicant& out) {
   const SaidFields& said = csr.said;
-  QUORATE_CHECK(check_losses(said, wishes));
+  QUORATE_CHECK(check_losses(said, options));
   out.holder.key = csr.key;
-  if (wishes.keeps_subject) {
+  if (options.keeps_subject) {
     out.holder.subject = said.subject;
     if (const Status form = check_form(said.subject); !form)
       return fail(Code::usage, "the CSR's subject can't be kept (" + form.error().message +
@@ -86,17 +86,18 @@ Status take_csr(const Csr& csr, const Wishes& wishes, Applicant& out) {
     out.may_omit_common_name = true;
   }
   for (const Attribute& one : said.subject) {
-    const bool is_replaced = one.type == AttributeType::common_name && !wishes.common_name.empty();
+    const bool is_replaced = one.type == AttributeType::common_name && !options.common_name.empty();
     if (!is_replaced && std::ranges::count(out.holder.subject, one) == 0)
       out.left_out.push_back(text(one));
   }
-  const bool has_own_names = wishes.names.empty() && wishes.scope.empty();
+  const bool has_own_names = options.names.empty() && options.scope.empty();
   if (has_own_names) std::ranges::transform(said.names, std::back_inserter(out.names), as_typed);
   if (!has_own_names && !said.names.empty()) out.left_out.emplace_back("its own subjectAltName");
-  if (!wishes.usages) out.usages = said.usages;
-  if (wishes.usages && said.usages && wishes.usages != said.usages && wishes.usages != Usages::both)
+  if (!options.usages) out.usages = said.usages;
+  if (options.usages && said.usages && options.usages != said.usages &&
+      options.usages != Usages::both)
     out.left_out.emplace_back("its own extendedKeyUsage");
-  if (said.is_ca && wishes.scope.empty()) out.left_out.emplace_back("basicConstraints CA:TRUE");
+  if (said.is_ca && options.scope.empty()) out.left_out.emplace_back("basicConstraints CA:TRUE");
   for (const auto* more : {&said.lost, &said.other_extensions, &csr.attributes})
     out.left_out.insert(out.left_out.end(), more->begin(), more->end());
   return Done{};
@@ -302,19 +303,19 @@ Result<Csr> read_csr(ByteView file) {
   return csr;
 }
 
-Result<Applicant> applicant_for(const std::optional<Csr>& csr, const Wishes& wishes) {
+Result<Applicant> applicant_for(const std::optional<Csr>& csr, const CertificateOptions& options) {
   Applicant out;
-  out.holder.subject = wishes.subject.value_or(wishes.parts);
-  out.has_exact_subject = wishes.subject || wishes.keeps_subject;
-  out.names = wishes.names;
-  out.usages = wishes.usages;
-  out.scope = wishes.scope;
-  if (csr) QUORATE_CHECK(take_csr(*csr, wishes, out));
-  if (!wishes.common_name.empty()) {
-    set_common_name(out.holder.subject, wishes.common_name);
+  out.holder.subject = options.subject.value_or(options.parts);
+  out.has_exact_subject = options.subject || options.keeps_subject;
+  out.names = options.names;
+  out.usages = options.usages;
+  out.scope = options.scope;
+  if (csr) QUORATE_CHECK(take_csr(*csr, options, out));
+  if (!options.common_name.empty()) {
+    set_common_name(out.holder.subject, options.common_name);
     out.may_omit_common_name = false;
   }
-  out.names.insert(out.names.end(), wishes.more_names.begin(), wishes.more_names.end());
+  out.names.insert(out.names.end(), options.more_names.begin(), options.more_names.end());
   return out;
 }
 

@@ -27,7 +27,7 @@ struct Applicant {
 };
 
 // What the flags of `quorate x509-cert` say. Each takes the place of what a CSR says of the same.
-struct Wishes {
+struct CertificateOptions {
   std::vector<std::string> names;
   std::vector<std::string> more_names;  // beside those, or beside the CSR's
   Attributes parts;                     // of the subject, without the common name
@@ -43,7 +43,8 @@ struct Wishes {
 // Takes a CSR's key, names, usages and common name. Tools fill in the rest of a subject unasked, and
 // Kubernetes takes an organization for a group, so that is left out unless it is wished for. Refuses a
 // CSR that is for something which it would not get, unless the wishes say what it gets instead.
-[[nodiscard]] Result<Applicant> applicant_for(const std::optional<Csr>& csr, const Wishes& wishes);
+[[nodiscard]] Result<Applicant> applicant_for(const std::optional<Csr>& csr,
+                                              const CertificateOptions& options);
 
 // Without usages it is a server where it has a host or an address, or a common name with a dot. Where
 // it has neither, a server's common name is its host. A typed common name that can be no host within

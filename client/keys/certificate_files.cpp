@@ -237,9 +237,9 @@ Result<std::string> with_successor(const Installed& old, ByteView der,
                                    const std::vector<Bytes>& behind, const ssh::PublicKey& root) {
   if (old.is_der) return std::string(text_of(der));
   std::string out = old.before;
-  if (const std::optional<std::size_t> place = cut_description(out)) {
+  if (const std::optional<std::size_t> index = cut_description(out)) {
     QUORATE_TRY(const std::string description, description_of(der));
-    out.insert(*place, description);
+    out.insert(*index, description);
   }
   out += pem(certificate_label, der);
   out.pop_back();

@@ -39,7 +39,7 @@ Result<rsa::PrivateKey> receive_numbers(ssh::Reader& in) {
 
 }  // namespace
 
-std::string system_words() { return std::generic_category().message(errno); }
+std::string errno_text() { return std::generic_category().message(errno); }
 
 Result<Wiped> read_up_to(int file, std::size_t limit) {
   Wiped bytes(limit);
@@ -47,7 +47,7 @@ Result<Wiped> read_up_to(int file, std::size_t limit) {
   while (size < limit) {
     const ssize_t got = ::read(file, &bytes.writable()[size], limit - size);
     if (got == 0) break;
-    if (got < 0 && errno != EINTR) return fail(Code::io, system_words());
+    if (got < 0 && errno != EINTR) return fail(Code::io, errno_text());
     if (got > 0) size += static_cast<std::size_t>(got);
   }
   bytes.shorten(size);
@@ -55,7 +55,7 @@ Result<Wiped> read_up_to(int file, std::size_t limit) {
 }
 
 Status write_whole(int file, ByteView bytes) {
-  if (!write_all(file, bytes)) return fail(Code::io, system_words());
+  if (!write_all(file, bytes)) return fail(Code::io, errno_text());
   return Done{};
 }
 

@@ -36,6 +36,6 @@ struct OpenPgpNumbers {
 [[nodiscard]] Result<std::optional<OpenPgpRsaKey>> receive_openpgp_answer(int pipe);
 
 // What errno says.
-std::string system_words();
+std::string errno_text();
 
 }  // namespace quorate::key_file

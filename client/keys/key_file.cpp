@@ -25,7 +25,7 @@ struct Pipe {
 
 Result<Pipe> open_pipe() {
   std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return fail(Code::io, "no pipe: " + system_words());
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return fail(Code::io, "no pipe: " + errno_text());
   return Pipe{OpenFile(ends[0]), OpenFile(ends[1])};
 }
 
@@ -116,7 +116,7 @@ bool may_be_key_file(const struct stat& about) {
 // Returns how many names the file has. Not truncated: that would free the blocks as they are.
 Result<std::uint64_t> overwrite(const std::filesystem::path& path) {
   struct stat about {};
-  if (::lstat(path.c_str(), &about) != 0) return fail(Code::io, system_words());
+  if (::lstat(path.c_str(), &about) != 0) return fail(Code::io, errno_text());
   if (!may_be_key_file(about)) return fail(Code::io, "it is no regular file of a key's size");
   constexpr int flags = O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY;
   OpenFile file(::open(path.c_str(), flags));
@@ -126,13 +126,13 @@ Result<std::uint64_t> overwrite(const std::filesystem::path& path) {
   }
   struct stat opened {};
   if (file.number() < 0 || ::fstat(file.number(), &opened) != 0) {
-    return fail(Code::io, system_words());
+    return fail(Code::io, errno_text());
   }
   if (opened.st_dev != about.st_dev || opened.st_ino != about.st_ino || !may_be_key_file(opened)) {
     return fail(Code::io, "another file has just taken its place");
   }
   QUORATE_CHECK(write_whole(file.number(), Bytes(static_cast<std::size_t>(opened.st_size))));
-  if (::fsync(file.number()) != 0) return fail(Code::io, system_words());
+  if (::fsync(file.number()) != 0) return fail(Code::io, errno_text());
   return opened.st_nlink;
 }
 
@@ -140,7 +140,7 @@ Status remove_durably(const std::filesystem::path& path) {
   const std::filesystem::path parent = path.has_parent_path() ? path.parent_path() : ".";
   const OpenFile folder(::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (folder.number() < 0 || ::unlink(path.c_str()) != 0 || ::fsync(folder.number()) != 0) {
-    const std::string why = system_words();
+    const std::string why = errno_text();
     return fail(Code::io, path.string() + " is overwritten with zeros, but removing it failed (" +
                               why + "): remove it yourself");
   }

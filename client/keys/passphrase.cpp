@@ -25,7 +25,7 @@ Result<Wiped> first_line(std::string_view text) {
 
 Result<Wiped> first_line_in(const std::filesystem::path& path) {
   const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY));
-  if (file.number() < 0) return fail(Code::io, system_words());
+  if (file.number() < 0) return fail(Code::io, errno_text());
   if (::isatty(file.number()) != 0) {
     return fail(Code::usage,
                 "a terminal would show it: leave the option out, and you will be prompted");

@@ -68,16 +68,17 @@ inline auto spilled_fields(Certificate& one) {
 // The root does not matter. For people's certificates the requester must be the same too.
 class Issued {
  public:
-  Issued(const spill::Room& room, std::uint64_t now_s) : room_(room), all_(room), now_s_(now_s) {}
+  Issued(const spill::Capacity& room, std::uint64_t now_s)
+      : room_(room), all_(room), now_s_(now_s) {}
 
   void add(const Certificate& one);
   std::uint64_t size() const { return all_.size(); }
-  const spill::Room& room() const { return room_; }
+  const spill::Capacity& room() const { return room_; }
   // The newest first. Fails with `io`, also where add() had no room.
   [[nodiscard]] Status each(const std::function<void(const Certificate&)>& take) const;
 
  private:
-  spill::Room room_;
+  spill::Capacity room_;
   spill::Sorted<Certificate> all_;
   std::uint64_t now_s_;
 };

@@ -69,7 +69,7 @@ std::uint64_t latest_end_s(const record::Record& approval, const FindText& text)
 }
 
 Certificates::Certificates(const Sought& sought, std::uint64_t now_s, const RootIds& roots,
-                           const X509Roots& x509_roots, const spill::Room& room)
+                           const X509Roots& x509_roots, const spill::Capacity& room)
     : wholly_shown_(sought.wholly_shown),
       takes_issued_(sought.takes_issued),
       keeps_servers_(sought.keeps_servers),

@@ -42,8 +42,8 @@ inline constexpr std::size_t entries_of_one_ledger = 100;
 // Whether it approves an SSH or X.509 certificate.
 bool is_certificate(const record::Verdict& verdict);
 
-// The statement of this request, if the ledger kept it. A node could pass a veil off as a request id,
-// with any statement behind it: then, too, this is null.
+// The statement of this request, if the ledger kept it. A node could pass a salted hash off as a
+// request id, with any statement behind it: then, too, this is null.
 const Bytes* statement_behind(const record::Hash& request_id, const FindText& text);
 
 // How long a profile lets a certificate last, by its text in a ledger. UINT64_MAX if it does not say.
@@ -68,7 +68,7 @@ class Certificates {
  public:
   // `roots`: those that sign SSH certificates. Nodes make no KRL of a list that names others.
   Certificates(const Sought& sought, std::uint64_t now_s, const RootIds& roots,
-               const X509Roots& x509_roots, const spill::Room& room);
+               const X509Roots& x509_roots, const spill::Capacity& room);
 
   // What was approved need not have been signed. `by` must outlive this object.
   void see(const record::Record& record, const Witness& by, const FindText& text);

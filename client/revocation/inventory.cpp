@@ -77,7 +77,7 @@ struct Series {
 }  // namespace
 
 Inventory::Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s,
-                     const spill::Room& room)
+                     const spill::Capacity& room)
     : coverage_(roots.pasts, roots.node_names, now_s),
       now_s_(now_s),
       since_s_(since_s),
@@ -109,18 +109,18 @@ void Inventory::see(const trust::Ledger& ledger, const record::Record& record) {
   const statement::Kind kind{verdict->kind};
   const statement::KindInfo* const info = find_kind(kind);
   if (info == nullptr || !info->is_certificate || kind == statement::Kind::x509_root) return;
-  const std::size_t place = place_of(ledger);
+  const std::size_t index = place_of(ledger);
   const bool is_approval = verdict->decision == record::Decision::approve;
   const std::uint64_t latest_end_s = record.time_ms / 1000 + statement::clock_skew_s +
                                      trust::longest_life_of(kind == statement::Kind::x509_long);
   const auto root = roots_.find(verdict->root_id);
   if (root == roots_.end()) {
-    if (is_approval && latest_end_s > now_s_) unknown_roots_[verdict->root_id].insert(place);
+    if (is_approval && latest_end_s > now_s_) unknown_roots_[verdict->root_id].insert(index);
     return;
   }
   if (latest_end_s < since_s_ || verdict->decision == record::Decision::pending) return;
   Said said{
-      {verdict->root_id, verdict->request_id}, Said::What::refused, {place, verdict->epoch, ""}};
+      {verdict->root_id, verdict->request_id}, Said::What::refused, {index, verdict->epoch, ""}};
   if (is_approval) {
     said.certificate = read_approval(root->second, ledger, record);
     said.what = said.certificate ? Said::What::approved : Said::What::left_out;

@@ -37,7 +37,7 @@ class Inventory {
   // Of `roots` it takes `pasts` and `node_names`. Certificates that ended before `since_s` are left
   // out.
   Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s,
-            const spill::Room& room = {});
+            const spill::Capacity& room = {});
 
   // All records of one ledger come before those of the next.
   void see(const trust::Ledger& ledger, const record::Record& record);
@@ -97,7 +97,7 @@ class Inventory {
   std::uint64_t since_s_;
   std::map<statement::RootId, Root> roots_;
   std::vector<Known> ledgers_;
-  spill::Room room_;
+  spill::Capacity room_;
   spill::Sorted<Said> said_;                       // by request
   std::map<std::string, std::size_t> erased_;      // by root: those that may still be valid
   std::map<record::Hash, std::uint64_t> longest_;  // that each profile allows

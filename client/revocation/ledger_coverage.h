@@ -33,7 +33,8 @@ constexpr std::uint64_t longest_life_of(bool is_long) {
   return is_long ? x509::longest_leaf_validity_s : longest_certificate_s;
 }
 
-// The text behind a veil, the statement of a request id, the profile of a hash. Null if it was erased.
+// The text behind a salted hash, the statement of a request id, the profile of a hash. Null if it
+// was erased.
 using FindText = std::function<const Bytes*(const record::Hash&)>;
 
 // One copy of one node's ledger.

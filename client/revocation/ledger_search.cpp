@@ -5,7 +5,7 @@
 namespace quorate::trust {
 
 LedgerSearch::LedgerSearch(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
-                           const spill::Room& room)
+                           const spill::Capacity& room)
     : spared_(sought.spared),
       coverage_(roots.pasts, roots.node_names, now_s),
       certificates_(sought, now_s, roots.ssh, roots.x509, room) {
@@ -37,8 +37,8 @@ void LedgerSearch::see(const Ledger& ledger, const record::Record& record) {
   if (!sought_people_.empty()) see_people(witnesses_, ledger, record);
   const auto* change = std::get_if<record::People>(&record.body);
   if (change == nullptr) return;
-  for (const record::Hash& veil : {change->before, change->now}) {
-    const Bytes* const policy = ledger.text(veil);
+  for (const record::Hash& salted_hash : {change->before, change->now}) {
+    const Bytes* const policy = ledger.text(salted_hash);
     newest_policies_[ledger.identity] = policy == nullptr ? Bytes() : *policy;
     if (policy == nullptr) continue;
     people_.see_policy(*policy, KnownPeople::Age::former);

@@ -39,7 +39,7 @@ class LedgerSearch {
  public:
   // Without a room it does no I/O, and its memory grows with the ledgers.
   LedgerSearch(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
-               const spill::Room& room = {});
+               const spill::Capacity& room = {});
   LedgerSearch(const LedgerSearch&) = delete;
   LedgerSearch& operator=(const LedgerSearch&) = delete;
   LedgerSearch(LedgerSearch&&) = default;

@@ -176,7 +176,7 @@ std::vector<Node> ListExchange::bring(const SignedList& list, const std::vector<
       continue;
     }
     const Error& why = answers[i].error();
-    const Place place{to[i].identity, list.root_id};
+    const NodeAndRoot place{to[i].identity, list.root_id};
     shown_[place].problem = why;
     if (why.code == Code::unknown_root || why.code == Code::signature_invalid) {
       refusals_.insert_or_assign(place, why);

@@ -111,7 +111,7 @@ class ListExchange {
   // Stores a list that was just signed, before any node sees it, and brings it to all.
   [[nodiscard]] Status publish(const attestation::Envelope& envelope);
 
-  // After a hand-over: nodes that took no list of a root may heed it now.
+  // After a hand-over: nodes that took no list of a root may trust it now.
   void try_all_again() { refusals_.clear(); }
 
   const KnownLists& lists() const { return lists_; }
@@ -121,7 +121,7 @@ class ListExchange {
   std::uint64_t highest_number(const RootId& root_id) const;
 
  private:
-  using Place = std::pair<ed25519::Point, RootId>;
+  using NodeAndRoot = std::pair<ed25519::Point, RootId>;
 
   Status read_home();
   Status fetch_root(const RootId& root_id, const std::vector<nodes::Node>& asked);
@@ -139,9 +139,9 @@ class ListExchange {
   ListHome& home_;
   KnownLists lists_;
   bool has_read_home_ = false;
-  std::map<Place, Shown> shown_;
-  // A node that does not heed a root is not offered its lists again: refusals count against a limit.
-  std::map<Place, Error> refusals_;
+  std::map<NodeAndRoot, Shown> shown_;
+  // A node that does not trust a root is not offered its lists again: refusals count against a limit.
+  std::map<NodeAndRoot, Error> refusals_;
   std::set<std::pair<ed25519::Point, Hash>> stored_batches_;  // at the nodes
   std::map<RootId, std::uint64_t> passed_over_;
   std::set<std::string> warnings_;

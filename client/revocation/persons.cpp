@@ -159,8 +159,8 @@ void see_people(Witnesses& witnesses, const Ledger& ledger, const record::Record
         people.see_evidence(text_of(*name), evidence.type, *data, record.time_ms);
     }
   } else if (const auto* change = std::get_if<record::People>(&record.body)) {
-    for (const record::Hash& veil : {change->before, change->now}) {
-      if (const Bytes* policy = ledger.text(veil))
+    for (const record::Hash& salted_hash : {change->before, change->now}) {
+      if (const Bytes* policy = ledger.text(salted_hash))
         people.see_policy(*policy, KnownPeople::Age::former);
     }
   }

@@ -147,7 +147,7 @@ class Revoking {
   }
 
   // The revocation roots whose lists bind a threshold of this root's members. To those a copy adds
-  // nothing, and a root that the operators have forgotten, or never heeded, gets nobody revoked.
+  // nothing, and a root that the operators have forgotten, or never trusted, gets nobody revoked.
   std::set<RootId> roots_in_force() const {
     std::set<RootId> in_force;
     const auto own =

@@ -172,8 +172,9 @@ bool TermFinder::needs_policies(const record::Record& record) {
 
 RecordTerms TermFinder::terms_of(const record::Record& record, const FindText& text) {
   if (const auto* change = std::get_if<record::People>(&record.body)) {
-    for (const record::Hash& veil : {change->before, change->now}) {
-      if (const Bytes* policy = text(veil)) people_.see_policy(*policy, KnownPeople::Age::former);
+    for (const record::Hash& salted_hash : {change->before, change->now}) {
+      if (const Bytes* policy = text(salted_hash))
+        people_.see_policy(*policy, KnownPeople::Age::former);
     }
   }
   RecordTerms terms = trust::terms_of(record, text);

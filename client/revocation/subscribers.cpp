@@ -16,9 +16,9 @@ namespace quorate::trust {
 namespace {
 
 // What the subscribers may still take.
-class SubscribersRoom {
+class SubscribersCapacity {
  public:
-  SubscribersRoom(const revocation::KnownLists& lists, const AdmissionTerms& terms)
+  SubscribersCapacity(const revocation::KnownLists& lists, const AdmissionTerms& terms)
       : terms_(terms), listed_(lists.entries(terms.list_root)) {
     std::vector<const revocation::SignedList*> carried = lists.newest(terms.list_root);
     for (const revocation::SignedList* list : carried)
@@ -102,7 +102,7 @@ Admitted admit_subscribers(const revocation::KnownLists& lists,
   Admitted out;
   if (asked.empty()) return out;
   const revocation::Entries& listed = lists.entries(terms.list_root);
-  SubscribersRoom room(lists, terms);
+  SubscribersCapacity room(lists, terms);
   // Well within what one list may add, so that they never cause a second one.
   const std::size_t most_added = is_within_gap(terms) ? 0 : terms.limits.added_bytes * 7 / 8;
   std::size_t added = 0;

@@ -26,9 +26,9 @@ AcmeAnswer acme_answer(const wire::v1::Ask& ask, const wire::v1::Answer& answer)
   }
   if (!ask.has_look() || !answer.has_sighting())
     return Error{Code::malformed, "it answered something else than it was asked"};
-  Result<layout::Signed> sighting = wire::decode(answer.sighting());
-  if (!sighting) return std::move(sighting).error();
-  return *std::move(sighting);
+  Result<layout::Signed> validated = wire::decode(answer.sighting());
+  if (!validated) return std::move(validated).error();
+  return *std::move(validated);
 }
 
 }  // namespace
@@ -161,7 +161,8 @@ void AcmeAsks::stamp(Link& link, ByteView terms, Milliseconds timeout, Answered 
   of(link).ask(std::move(ask), timeout, std::move(answered));
 }
 
-void AcmeAsks::look(Link& link, const WantedLook& wanted, Milliseconds timeout, Answered answered) {
+void AcmeAsks::validate(Link& link, const WantedValidation& wanted, Milliseconds timeout,
+                        Answered answered) {
   wire::v1::Ask ask;
   ask.mutable_look()->set_order(wire::field(wanted.order));
   ask.mutable_look()->set_place(wanted.place);

@@ -1,7 +1,7 @@
 // `stamp` and `look`, any number at once, beside whatever else uses these connections. They go only
 // to a node that has named the feature `acme` on its present connection: another would close it.
 //
-// Nodes answer in any order, but read no more than 64 open asks of a connection. So give looks, which
+// Nodes answer in any order, but read no more than 64 open asks of a connection. So give validations, which
 // take up to 10 s, other NodeConnections than those that sign.
 //
 // An ask outlives one broken connection, since a node may only have restarted. A node that is known to
@@ -30,11 +30,11 @@ struct AcmeRefusal {
   std::string reason;  // as it came
   std::uint32_t wait_s;
 };
-// layout::Signed is a sighting, not verified. Error: `unreachable`, `not_pinned`, `timed_out`,
-// `malformed`, and `unknown_kind` for a node without the feature.
+// layout::Signed is a validation result, not verified. Error: `unreachable`, `not_pinned`,
+// `timed_out`, `malformed`, and `unknown_kind` for a node without the feature.
 using AcmeAnswer = std::variant<StampGiven, layout::Signed, AcmeRefusal, Error>;
 
-struct WantedLook {
+struct WantedValidation {
   ByteView order;
   std::uint32_t place;
   std::uint32_t method;
@@ -52,7 +52,8 @@ class AcmeAsks {
 
   // `link` is one of the quorum's.
   void stamp(Link& link, ByteView terms, Milliseconds timeout, Answered answered);
-  void look(Link& link, const WantedLook& wanted, Milliseconds timeout, Answered answered);
+  void validate(Link& link, const WantedValidation& wanted, Milliseconds timeout,
+                Answered answered);
 
  private:
   class OfNode;

@@ -226,12 +226,12 @@ Result<audit::Page> decode_history(const Answer& answer) {
     return fail(Code::malformed, "it packed only some of its leaves and texts");
   for (const std::string& leaf : history.leaves()) page.leaves.add(wire::view(leaf));
   for (const wire::v1::Text& text : history.texts()) {
-    record::TextView veiled{{}, wire::view(text.text())};
-    if (text.salt().size() != veiled.salt.size()) {
+    record::TextView erasable{{}, wire::view(text.text())};
+    if (text.salt().size() != erasable.salt.size()) {
       return fail(Code::malformed, "the salt of a text has not 16 bytes");
     }
-    std::ranges::copy(wire::view(text.salt()), veiled.salt.begin());
-    page.texts.add(veiled);
+    std::ranges::copy(wire::view(text.salt()), erasable.salt.begin());
+    page.texts.add(erasable);
   }
   return page;
 }

@@ -36,7 +36,7 @@ wire::v1::Ask inbox_message(const InboxAsk& ask) {
   return message;
 }
 
-Result<std::vector<inbox::Letter>> letters_in(const Result<wire::v1::Answer>& answer) {
+Result<std::vector<inbox::PendingRequest>> pending_in(const Result<wire::v1::Answer>& answer) {
   if (!answer) return Unexpected<Error>(answer.error());
   if (answer->has_refused()) return Unexpected<Error>(refusal(answer->refused()));
   if (answer->has_letters()) return wire::decode(answer->letters());
@@ -62,7 +62,7 @@ Result<ceremony::Certificate> fetch_certificate(NodeConnections& quorum,
     ask.mutable_describe();
     questions.push_back({link, std::move(ask)});
   }
-  const auto described = ask_all(quorum, std::move(questions), timeout, Patience::first_failure);
+  const auto described = ask_all(quorum, std::move(questions), timeout, WaitPolicy::first_failure);
   std::vector<Question> fetches;
   for (std::size_t i = 0; i < described.size(); ++i) {
     if (!described[i]) continue;
@@ -70,7 +70,8 @@ Result<ceremony::Certificate> fetch_certificate(NodeConnections& quorum,
     if (id) fetches.push_back({nodes[i], ceremony_ask(ceremony::ask::Fetch{*id})});
   }
   const frost::Identifier anybody = record.members.members.front().index;
-  for (const auto& answer : ask_all(quorum, std::move(fetches), timeout, Patience::first_failure)) {
+  for (const auto& answer :
+       ask_all(quorum, std::move(fetches), timeout, WaitPolicy::first_failure)) {
     if (!answer) continue;
     const ceremony_leader::Event event = ceremony_event(anybody, *answer);
     const auto* known = std::get_if<ceremony_leader::KnownArrived>(&event);
@@ -103,24 +104,25 @@ std::vector<NodeTaken> publish(NodeConnections& quorum, const std::vector<home::
   return out;
 }
 
-std::vector<NodeLetters> ask_inboxes(NodeConnections& quorum,
-                                     const std::vector<NodeDescription>& described,
-                                     const InboxAsk& ask, Milliseconds timeout) {
-  std::vector<NodeLetters> out;
+std::vector<NodeInbox> ask_inboxes(NodeConnections& quorum,
+                                   const std::vector<NodeDescription>& described,
+                                   const InboxAsk& ask, Milliseconds timeout) {
+  std::vector<NodeInbox> out;
   std::vector<Question> questions;
-  std::vector<std::size_t> places;
+  std::vector<std::size_t> indexes;
   for (const auto& [node, said] : described) {
     out.push_back({node, fail(Code::unknown_kind, "its release keeps no requests for approvers")});
     Link* const link = quorum.find(node.identity);
     if (!said) {
-      out.back().letters = Unexpected<Error>(said.error());
+      out.back().pending_requests = Unexpected<Error>(said.error());
     } else if (link != nullptr && said->features.contains(layout::inbox_feature)) {
       questions.push_back({link, inbox_message(ask)});
-      places.push_back(out.size() - 1);
+      indexes.push_back(out.size() - 1);
     }
   }
-  const Answers answers = ask_all(quorum, std::move(questions), timeout, Patience::first_failure);
-  for (std::size_t i = 0; i < answers.size(); ++i) out[places[i]].letters = letters_in(answers[i]);
+  const Answers answers = ask_all(quorum, std::move(questions), timeout, WaitPolicy::first_failure);
+  for (std::size_t i = 0; i < answers.size(); ++i)
+    out[indexes[i]].pending_requests = pending_in(answers[i]);
   return out;
 }
 
@@ -130,7 +132,7 @@ std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescr
   ask.mutable_visit()->set_request(std::string(text_of(request)));
   std::vector<NodePass> out;
   std::vector<Question> questions;
-  std::vector<std::size_t> places;
+  std::vector<std::size_t> indexes;
   for (const auto& [node, said] : described) {
     out.push_back({node, std::numeric_limits<std::uint32_t>::max()});
     Link* const link = quorum.find(node.identity);
@@ -142,11 +144,11 @@ std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescr
       out.back().lasts_s = fail(Code::unknown_kind, "its release takes no guests");
     } else {
       questions.push_back({link, ask});
-      places.push_back(out.size() - 1);
+      indexes.push_back(out.size() - 1);
     }
   }
-  const Answers answers = ask_all(quorum, std::move(questions), timeout, Patience::first_failure);
-  for (std::size_t i = 0; i < answers.size(); ++i) out[places[i]].lasts_s = pass_in(answers[i]);
+  const Answers answers = ask_all(quorum, std::move(questions), timeout, WaitPolicy::first_failure);
+  for (std::size_t i = 0; i < answers.size(); ++i) out[indexes[i]].lasts_s = pass_in(answers[i]);
   return out;
 }
 

@@ -60,23 +60,23 @@ struct InboxAsk {
     std::string reason;
     Bytes signature;  // SSHSIG blob over inbox::decline_message()
   };
-  Bytes id{};        // the beginning of a request id; empty: all letters, without their requests
+  Bytes id{};        // the beginning of a request id; empty: all, without their bytes
   Bytes approved{};  // the encoded request `id`, with a further approval
   std::optional<Decline> decline{};
 };
 
-struct NodeLetters {
+struct NodeInbox {
   home::RosterNode node;
   // `unknown_kind` where its release has no inbox; else as in describe(). Only decoded: the caller
-  // checks that a letter's request has its id.
-  Result<std::vector<inbox::Letter>> letters;
+  // checks that the bytes of a request have its id.
+  Result<std::vector<inbox::PendingRequest>> pending_requests;
 };
 
 // One answer for each of `described`, in its order. Only nodes that named the feature `inbox` there
 // are asked. It may be called again and again with the same descriptions.
-std::vector<NodeLetters> ask_inboxes(NodeConnections& quorum,
-                                     const std::vector<NodeDescription>& described,
-                                     const InboxAsk& ask, Milliseconds timeout);
+std::vector<NodeInbox> ask_inboxes(NodeConnections& quorum,
+                                   const std::vector<NodeDescription>& described,
+                                   const InboxAsk& ask, Milliseconds timeout);
 
 // A guest shows the nodes the request that it came for, and may then have it signed.
 

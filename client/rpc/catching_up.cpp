@@ -88,8 +88,9 @@ bool complete_answers(NodeConnections& quorum, std::vector<NodeDescription>& ans
   const auto is_connecting = [](const Question& one) { return one.link->is_connecting(); };
   while (std::ranges::any_of(questions, is_connecting) && NodeConnections::now_ms() < until)
     quorum.run_for(Milliseconds(5));
-  const Answers replies =
-      questions.empty() ? Answers() : ask_all(quorum, questions, timeout, Patience::first_failure);
+  const Answers replies = questions.empty()
+                              ? Answers()
+                              : ask_all(quorum, questions, timeout, WaitPolicy::first_failure);
   for (std::size_t i = 0; i < replies.size(); ++i) {
     NodeDescription said = description_from(*questions[i].link, replies[i]);
     has_news = has_news || said.description.has_value();

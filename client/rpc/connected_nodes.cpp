@@ -21,7 +21,7 @@ ConnectedNodes::Answers ConnectedNodes::carry(std::span<const nodes::Node> asked
                                               const wire::v1::Ask& ask) {
   std::vector<Question> questions;
   for (const nodes::Node& node : asked) questions.push_back({quorum_.find(node.identity), ask});
-  return ask_all(quorum_, std::move(questions), timeout_, Patience::first_failure, enough_);
+  return ask_all(quorum_, std::move(questions), timeout_, WaitPolicy::first_failure, enough_);
 }
 
 nodes::Survey survey_of(std::vector<ceremony::EpochRecord> roots,

@@ -148,8 +148,8 @@ std::vector<NodeDescription> descriptions(const NodeConnections& quorum, const A
 }
 
 std::vector<NodeDescription> describe(NodeConnections& quorum, Milliseconds timeout,
-                                      Patience patience) {
-  return descriptions(quorum, ask_all(quorum, describe_questions(quorum), timeout, patience));
+                                      WaitPolicy wait_policy) {
+  return descriptions(quorum, ask_all(quorum, describe_questions(quorum), timeout, wait_policy));
 }
 
 std::vector<home::Described> heard(const std::vector<NodeDescription>& answers) {

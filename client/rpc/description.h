@@ -102,7 +102,7 @@ struct NodeDescription {
 // Asks all nodes; the answers in the roster's order. A node that fails has an error that says why:
 // `unreachable`, `timed_out`, `malformed`, what it refused with, ...
 std::vector<NodeDescription> describe(NodeConnections& quorum, Milliseconds timeout,
-                                      Patience patience);
+                                      WaitPolicy wait_policy);
 
 // The same in two steps, around a Round.
 std::vector<Question> describe_questions(const NodeConnections& quorum);

@@ -41,7 +41,7 @@ struct Unknown {
   friend bool operator==(const Unknown&, const Unknown&) = default;
 };
 
-enum class Patience {
+enum class WaitPolicy {
   first_failure,  // a node that can't be reached is given up at once
   until_timeout,  // a node may still be starting
 };

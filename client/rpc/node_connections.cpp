@@ -217,13 +217,13 @@ void Link::connect() {
   if (node_.moved_to) head_start_.after(backoff_.head_start, [this] { try_other_address(); });
 }
 
-void Link::open(std::size_t place, const home::Address& address) {
+void Link::open(std::size_t index, const home::Address& address) {
   Deadlines deadlines;
   deadlines.connect = backoff_.connect;
-  attempts_.at(place) =
+  attempts_.at(index) =
       Connection::open(loop_, context_, Peer{address.host, address.port, node_.identity}, deadlines,
-                       while_alive([place, round = round_](Link& link, const Status& opened) {
-                         if (round == link.round_) link.on_attempt(place, opened);
+                       while_alive([index, round = round_](Link& link, const Status& opened) {
+                         if (round == link.round_) link.on_attempt(index, opened);
                        }));
 }
 
@@ -234,8 +234,8 @@ void Link::try_other_address() {
   open(1, *tried_);
 }
 
-void Link::on_attempt(std::size_t place, const Status& opened) {
-  const std::shared_ptr<Connection> attempt = std::exchange(attempts_.at(place), nullptr);
+void Link::on_attempt(std::size_t index, const Status& opened) {
+  const std::shared_ptr<Connection> attempt = std::exchange(attempts_.at(index), nullptr);
   if (!opened) {
     if (failure_) {
       failure_->message += "; " + opened.error().message;
@@ -248,9 +248,9 @@ void Link::on_attempt(std::size_t place, const Status& opened) {
   ++round_;
   head_start_.cancel();
   if (!opened) return on_lost(Error(*failure_));
-  if (const auto other = std::exchange(attempts_.at(1 - place), nullptr)) other->close();
+  if (const auto other = std::exchange(attempts_.at(1 - index), nullptr)) other->close();
   connection_ = attempt;
-  has_moved_ = place == 1;
+  has_moved_ = index == 1;
   on_opened();
 }
 

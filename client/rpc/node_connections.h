@@ -111,9 +111,9 @@ class Link {
   template <typename Function>
   auto while_alive(Function function);
 
-  void open(std::size_t place, const home::Address& address);
+  void open(std::size_t index, const home::Address& address);
   void try_other_address();
-  void on_attempt(std::size_t place, const Status& opened);
+  void on_attempt(std::size_t index, const Status& opened);
   void on_opened();
   void on_answer(std::size_t lane, std::uint64_t number, const Result<wire::v1::Answer>& answer);
   void on_lost(const Error& why);

@@ -307,7 +307,7 @@ std::vector<std::string> RosterKeeper::carry_cards(NodeConnections& quorum,
   }
   std::vector<std::string> silent;
   if (questions.empty()) return silent;
-  const Answers replies = ask_all(quorum, questions, timeout, Patience::first_failure);
+  const Answers replies = ask_all(quorum, questions, timeout, WaitPolicy::first_failure);
   for (std::size_t i = 0; i < replies.size(); ++i) {
     if (!replies[i] || !replies[i]->has_cards()) silent.push_back(questions[i].link->node().name);
   }

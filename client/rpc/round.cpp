@@ -52,7 +52,7 @@ bool Round::is_settled() const {
   const auto is_there = [](const auto& answer) { return answer.has_value(); };
   if (static_cast<std::size_t>(std::ranges::count_if(answers_, is_there)) >= enough_) return true;
   for (std::size_t i = 0; i < answers_.size(); ++i) {
-    const bool is_given_up = patience_ == Patience::first_failure && failures_[i].has_value();
+    const bool is_given_up = patience_ == WaitPolicy::first_failure && failures_[i].has_value();
     if (!answers_[i] && !is_given_up) return false;
   }
   return true;
@@ -74,7 +74,7 @@ void Round::settle() {
 }
 
 Answers ask_all(NodeConnections& quorum, std::vector<Question> questions, Milliseconds timeout,
-                Patience patience, std::size_t enough) {
+                WaitPolicy patience, std::size_t enough) {
   std::optional<Answers> out;
   const Round round(quorum, std::move(questions), {timeout, patience, enough},
                     [&](Answers answers) { out = std::move(answers); });

@@ -74,7 +74,7 @@ Showing::Showing(NodeConnections& quorum, Request request, Milliseconds timeout,
     questions.push_back({link, commit_ask(request_.task.record)});
     asked_.push_back(member.index);
   }
-  round_.emplace(quorum_, std::move(questions), Round::Terms{timeout_, Patience::first_failure},
+  round_.emplace(quorum_, std::move(questions), Round::Terms{timeout_, WaitPolicy::first_failure},
                  [this](const Answers& answers) { on_commitments(answers); });
 }
 
@@ -106,7 +106,7 @@ void Showing::on_commitments(const Answers& answers) {
     questions.push_back({link, sign_ask(record, request_.bytes, session, request_.task.first)});
     asked_.push_back(member.index);
   }
-  round_.emplace(quorum_, std::move(questions), Round::Terms{timeout_, Patience::first_failure},
+  round_.emplace(quorum_, std::move(questions), Round::Terms{timeout_, WaitPolicy::first_failure},
                  [this](const Answers& said) { on_answers(said); });
 }
 

@@ -22,7 +22,7 @@ Result<Coordinator> Coordinator::make(Task task, Latencies& latencies) {
 }
 
 Coordinator::Coordinator(Task task, Latencies& latencies, std::shared_ptr<const KnownEpoch> epoch)
-    : Panel(std::move(task), latencies), epoch_(std::move(epoch)) {}
+    : SignerPool(std::move(task), latencies), epoch_(std::move(epoch)) {}
 
 std::vector<Action> Coordinator::handle(std::uint64_t now_ms, const Event& event) {
   if (finished_) return {};
@@ -44,7 +44,7 @@ void Coordinator::on(const Start& event) {
       ask_commitments(who, node);
     } else {
       node.pairs.push_back(cached->second);
-      node.place = Place::ready;
+      node.state = State::ready;
       // One that was silent shows first that it is back. Nobody waits for that.
       if (latencies_->is_silent(node.identity)) ask_commitments(who, node);
     }
@@ -54,7 +54,7 @@ void Coordinator::on(const Start& event) {
 
 void Coordinator::on(const CommitmentsArrived& event) {
   Node* node = find(event.node);
-  if (node == nullptr || node->place != Place::asking) return;  // repeated, or late
+  if (node == nullptr || node->state != State::asking) return;  // repeated, or late
   latencies_->record(node->identity, now_ - node->asked_at);
   const Status kept = keep(event.node, *node, event.fresh);
   if (!kept || node->pairs.empty()) {
@@ -62,12 +62,12 @@ void Coordinator::on(const CommitmentsArrived& event) {
             kept ? "sent no commitments that were not used before" : kept.error().message);
     return;
   }
-  node->place = Place::ready;
+  node->state = State::ready;
 }
 
 void Coordinator::on(const PartialArrived& event) {
   Node* node = find(event.node);
-  if (node == nullptr || node->place != Place::pending) return;  // the second answer to one ask
+  if (node == nullptr || node->state != State::pending) return;  // the second answer to one ask
   const Result<signing::PartialBody> body = signing::decode_partial(event.partial.body);
   if (!body) {
     exclude(event.node, Conduct::malformed, body.error().message);
@@ -96,14 +96,14 @@ void Coordinator::on(const PartialArrived& event) {
 void Coordinator::on(const Refused& event) {
   Node* node = find(event.node);
   if (node == nullptr) return;
-  const bool is_asked = node->place == Place::asking || node->place == Place::pending;
+  const bool is_asked = node->state == State::asking || node->state == State::pending;
   // A hand-over usually follows its reshare within a moment.
   if (is_asked &&
       (is_code(event.code, Code::busy) || is_code(event.code, Code::handover_pending))) {
     come_again_later(event.node, *node, event);
     return;
   }
-  if (node->place == Place::pending && is_code(event.code, Code::nonce_unknown)) {
+  if (node->state == State::pending && is_code(event.code, Code::nonce_unknown)) {
     leave_session(*node);
     node->pairs.clear();  // what else it gave us is most likely gone as well
     if (++node->stale_answers > stale_answers_limit) {
@@ -116,10 +116,10 @@ void Coordinator::on(const Refused& event) {
     return;
   }
   if (!is_asked) return;  // late
-  if (node->place == Place::pending && !QUORATE_PLANTED(refuser_left_out)) {
+  if (node->state == State::pending && !QUORATE_PLANTED(refuser_left_out)) {
     Session& session = sessions_[node->session];
     if (is_code(event.code, Code::commitments_malformed)) decode(session);
-    if (finished_ || node->place == Place::excluded) return;
+    if (finished_ || node->state == State::excluded) return;
     if (session.is_spoiled) {
       QUORATE_REACHED("coordinator: refused a spoiled session");
       free_with(event.node, *node, event.fresh);
@@ -147,11 +147,11 @@ void Coordinator::on(const Reconnected& event) {
   node->lost.reset();
   // The same message again: it brings the partial if the first one never arrived, and otherwise
   // `nonce_unknown`, since no node answers twice with one pair.
-  if (node->place == Place::pending) {
+  if (node->state == State::pending) {
     QUORATE_REACHED("coordinator: asked again over a new connection");
     ask_to_sign(event.node, sessions_[node->session]);
   }
-  if (node->place == Place::asking) actions_.emplace_back(AskCommitments{event.node});
+  if (node->state == State::asking) actions_.emplace_back(AskCommitments{event.node});
 }
 
 void Coordinator::on(const Tick& /*event*/) {}  // handle() looks at the time after every event
@@ -162,7 +162,7 @@ void Coordinator::on(const Deadline& /*event*/) {
 }
 
 void Coordinator::ask_commitments(Identifier who, Node& node) {
-  node.place = Place::asking;
+  node.state = State::asking;
   node.asked_at = now_;
   node.ask_at.reset();
   actions_.emplace_back(AskCommitments{who});
@@ -171,7 +171,7 @@ void Coordinator::ask_commitments(Identifier who, Node& node) {
 void Coordinator::ask_those_who_were_busy() {
   if (finished_) return;
   for (auto& [who, node] : nodes_) {
-    if (node.place == Place::idle && node.ask_at && *node.ask_at <= now_) {
+    if (node.state == State::idle && node.ask_at && *node.ask_at <= now_) {
       ask_commitments(who, node);
     }
   }
@@ -195,7 +195,7 @@ Status Coordinator::keep(Identifier who, Node& node, const Fresh& fresh) {
 
 // What was said to `sign` counts as a nonce forgotten, or the sessions would have no bound.
 void Coordinator::come_again_later(Identifier who, Node& node, const Refused& event) {
-  if (node.place == Place::pending) {
+  if (node.state == State::pending) {
     leave_session(node);
     if (++node.stale_answers > stale_answers_limit) {
       exclude(who, Conduct::refused, fit_to_show(event.reason), event.code);
@@ -217,12 +217,12 @@ void Coordinator::free(Identifier who, Node& node) {
   if (node.pairs.empty()) {
     ask_commitments(who, node);
   } else {
-    node.place = Place::ready;
+    node.state = State::ready;
   }
 }
 
 void Coordinator::leave_session(const Node& node) {
-  if (node.place == Place::pending || node.place == Place::answered) {
+  if (node.state == State::pending || node.state == State::answered) {
     sessions_[node.session].is_open = false;
   }
 }
@@ -237,7 +237,7 @@ std::vector<Leftover> Coordinator::leftovers() const {
   std::vector<Leftover> left;
   left.reserve(2 * nodes_.size());
   for (const auto& [who, node] : nodes_) {
-    if (node.place == Place::excluded) continue;
+    if (node.state == State::excluded) continue;
     for (const Pair& pair : node.pairs) left.push_back({who, pair});
   }
   return left;
@@ -275,7 +275,7 @@ void Coordinator::advance() {
 
 std::size_t Coordinator::ready_and_unblamed() const {
   return static_cast<std::size_t>(std::ranges::count_if(nodes_, [this](const auto& entry) {
-    return entry.second.place == Place::ready && !entry.second.lost && !is_blamed(entry.first);
+    return entry.second.state == State::ready && !entry.second.lost && !is_blamed(entry.first);
   }));
 }
 
@@ -285,7 +285,7 @@ bool Coordinator::waits_for_the_unblamed() const {
   const std::size_t others = ready_and_unblamed();
   if (others >= threshold() || others == ready().size()) return false;
   return std::any_of(nodes_.begin(), nodes_.end(), [this](const auto& entry) {
-    return entry.second.place == Place::asking && !entry.second.lost && !is_blamed(entry.first);
+    return entry.second.state == State::asking && !entry.second.lost && !is_blamed(entry.first);
   });
 }
 
@@ -295,7 +295,7 @@ bool Coordinator::is_unstalled(const Session& session) const {
   const SessionIndex index = static_cast<SessionIndex>(&session - sessions_.data());
   return std::none_of(nodes_.begin(), nodes_.end(), [&](const auto& entry) {
     const Node& node = entry.second;
-    return node.place == Place::pending && node.session == index && node.lost;
+    return node.state == State::pending && node.session == index && node.lost;
   });
 }
 
@@ -306,7 +306,7 @@ bool Coordinator::is_unstalled_session_open() const {
 
 std::optional<Identifier> Coordinator::any_answered() const {
   for (const auto& [who, node] : nodes_) {
-    if (node.place == Place::answered) return who;
+    if (node.state == State::answered) return who;
   }
   return std::nullopt;
 }
@@ -395,7 +395,7 @@ void Coordinator::open_session() {
   for (const Identifier who : members) {
     Node& node = nodes_.at(who);
     node.pairs.erase(node.pairs.begin());  // used from here on, whatever comes back
-    node.place = Place::pending;
+    node.state = State::pending;
     node.session = sessions_.size() - 1;
     node.asked_at = now_;
     node.is_asked_briefly = may_be_brief(who);
@@ -424,7 +424,7 @@ Result<Coordinator::Approval> Coordinator::check(Identifier who, const Node& nod
 void Coordinator::accept(Identifier who, Node& node, Answer answer) {
   Session& session = sessions_[node.session];
   if (!session.is_open) QUORATE_REACHED("coordinator: partial for a dead session");
-  node.place = Place::answered;
+  node.state = State::answered;
   session.answers.emplace(who, std::move(answer));
   // News, so wait a little longer; but not without end, or t - 1 liars answer one by one, each just
   // in time.
@@ -434,7 +434,7 @@ void Coordinator::accept(Identifier who, Node& node, Answer answer) {
 
 void Coordinator::verify_one(Identifier who) {
   Node& node = nodes_.at(who);
-  QUORATE_INVARIANT(node.place == Place::answered);
+  QUORATE_INVARIANT(node.state == State::answered);
   Session& session = sessions_[node.session];
   QUORATE_REACHED("coordinator: partial verified by itself");
   if (!decode(session)) {
@@ -521,7 +521,7 @@ void Coordinator::conclude(SessionIndex index, Identifier last) {
       exclude(who, Conduct::malformed, signature.error().error.message);
     } else if (std::binary_search(guilty.begin(), guilty.end(), who)) {
       convict(who, session);
-    } else if (node.place == Place::answered && node.session == index) {
+    } else if (node.state == State::answered && node.session == index) {
       free(who, node);  // one that was verified earlier may sit in another session, and stays there
     }
   }

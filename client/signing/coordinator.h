@@ -42,7 +42,7 @@
 
 namespace quorate::coordinator {
 
-class Coordinator : public Panel {
+class Coordinator : public SignerPool {
  public:
   // Fails with `identity_reached` where the record never came out of a ceremony. Not for RSA roots. `latencies` must
   // outlive the coordinator, which adds what it measures.

@@ -8,8 +8,8 @@
 // Hints are the refusals `epoch_ahead`, `epoch_behind` and `unknown_root`, and members that stay away
 // while the roster has other nodes. Then a CatchUp runs beside the coordinator. A member that was
 // behind is asked again once it has the certificate. Each newer record that is proven or a candidate
-// gets an **attempt**, a coordinator of its own with the same request. Attempts run side by side and
-// only a proven record ends those before it, so a forged epoch takes no time from the true one.
+// gets an **attempt**, a coordinator of its own with the same request. RateLimiter run side by side
+// and only a proven record ends those before it, so a forged epoch takes no time from the true one.
 // A member that the roster lacks takes part once it is Introduced, and CatchUp has met it.
 
 #pragma once
@@ -45,7 +45,7 @@ class AnyCoordinator {
   }
 
   const Task& task() const {
-    return std::visit([](const Panel& one) -> const Task& { return one.task(); }, either_);
+    return std::visit([](const SignerPool& one) -> const Task& { return one.task(); }, either_);
   }
 
   std::vector<Leftover> leftovers() const {

@@ -12,28 +12,29 @@
 #include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 
-namespace quorate::letters {
+namespace quorate::inbox {
 namespace {
 
-// The value that most letters have, and how many have it. `held` is not empty.
+// The value that most pending requests have, and how many have it. `held` is not empty.
 template <typename Read>
 auto most_said(std::span<const Held> held, Read read) {
-  using Value = decltype(read(held.front().letter));
+  using Value = decltype(read(held.front().pending));
   std::map<Value, std::size_t> counts;
-  for (const Held& one : held) ++counts[read(one.letter)];
+  for (const Held& one : held) ++counts[read(one.pending)];
   const auto most =
       std::max_element(counts.begin(), counts.end(),
                        [](const auto& a, const auto& b) { return a.second < b.second; });
   return std::pair<Value, std::size_t>(*most);
 }
 
-// The values that a threshold of letters list, ascending. A letter counts once for each.
+// The values that a threshold of pending requests list, ascending. A pending request counts once
+// for each.
 template <typename Read>
 auto listed_by(std::span<const Held> held, std::size_t threshold, Read read) {
-  using Value = typename decltype(read(held.front().letter))::value_type;
+  using Value = typename decltype(read(held.front().pending))::value_type;
   std::map<Value, std::size_t> counts;
   for (const Held& one : held) {
-    const auto values = read(one.letter);
+    const auto values = read(one.pending);
     for (const Value& value : std::set<Value>(values.begin(), values.end())) ++counts[value];
   }
   std::vector<Value> agreed;
@@ -44,24 +45,24 @@ auto listed_by(std::span<const Held> held, std::size_t threshold, Read read) {
 }
 
 std::vector<std::string> agreed_names(std::span<const Held> held, std::size_t threshold,
-                                      std::vector<std::string> inbox::Letter::*list) {
-  std::vector<std::string> names =
-      listed_by(held, threshold, [&](const inbox::Letter& letter) { return letter.*list; });
+                                      std::vector<std::string> inbox::PendingRequest::*list) {
+  std::vector<std::string> names = listed_by(
+      held, threshold, [&](const inbox::PendingRequest& pending) { return pending.*list; });
   for (std::string& name : names) name = printable(name);
   return names;
 }
 
 std::vector<inbox::Declined> agreed_declines(std::span<const Held> held, std::size_t threshold) {
-  const auto people = listed_by(held, threshold, [](const inbox::Letter& letter) {
+  const auto people = listed_by(held, threshold, [](const inbox::PendingRequest& pending) {
     std::vector<std::string> all;
-    for (const inbox::Declined& one : letter.declined) all.push_back(one.person);
+    for (const inbox::Declined& one : pending.declined) all.push_back(one.person);
     return all;
   });
   std::vector<inbox::Declined> declines;
   for (const std::string& person : people) {
-    const auto reasons = listed_by(held, threshold, [&](const inbox::Letter& letter) {
+    const auto reasons = listed_by(held, threshold, [&](const inbox::PendingRequest& pending) {
       std::vector<std::string> all;
-      for (const inbox::Declined& one : letter.declined) {
+      for (const inbox::Declined& one : pending.declined) {
         if (one.person == person) all.push_back(one.reason);
       }
       return all;
@@ -97,45 +98,48 @@ std::optional<std::string> parse_id(std::string_view text) {
 }
 
 Summary summarize(std::span<const Held> held, std::size_t threshold) {
-  using inbox::Letter;
+  using inbox::PendingRequest;
   using inbox::State;
   Summary out;
   if (held.empty()) return out;
-  out.id = held.front().letter.id;
+  out.id = held.front().pending.id;
   std::vector<std::uint64_t> times;
   for (const Held& one : held) {
     out.nodes.push_back(one.node);
-    times.push_back(one.letter.since);
+    times.push_back(one.pending.since);
   }
   std::ranges::sort(times);
   out.since = std::min(times[times.size() / 2], statement::last_second);
 
-  const auto [subject, alike] = most_said(
-      held, [](const Letter& one) { return std::tuple(one.root, one.what, one.not_after); });
+  const auto [subject, alike] = most_said(held, [](const PendingRequest& one) {
+    return std::tuple(one.root, one.what, one.not_after);
+  });
   out.root = printable(std::get<0>(subject));
   out.what = printable(std::get<1>(subject));
   out.not_after = std::min(std::get<2>(subject), statement::last_second);
   out.is_confirmed = alike >= threshold;
-  out.profile = printable(most_said(held, [](const Letter& one) { return one.profile; }).first);
+  out.profile =
+      printable(most_said(held, [](const PendingRequest& one) { return one.profile; }).first);
 
-  const auto requesters = listed_by(
-      held, threshold, [](const Letter& one) { return std::vector<std::string>{one.requester}; });
+  const auto requesters = listed_by(held, threshold, [](const PendingRequest& one) {
+    return std::vector<std::string>{one.requester};
+  });
   if (requesters.size() == 1 && !requesters.front().empty())
     out.requester = printable(requesters.front());
-  out.approved_by = agreed_names(held, threshold, &Letter::approved_by);
-  out.may_approve = agreed_names(held, threshold, &Letter::may_approve);
+  out.approved_by = agreed_names(held, threshold, &PendingRequest::approved_by);
+  out.may_approve = agreed_names(held, threshold, &PendingRequest::may_approve);
   out.declined = agreed_declines(held, threshold);
 
   const auto do_enough_say = [&](auto is_said) {
     const auto count =
-        std::ranges::count_if(held, [&](const Held& one) { return is_said(one.letter); });
+        std::ranges::count_if(held, [&](const Held& one) { return is_said(one.pending); });
     return static_cast<std::size_t>(count) >= threshold;
   };
-  if (do_enough_say([](const Letter& one) { return one.state != State::waiting; }))
+  if (do_enough_say([](const PendingRequest& one) { return one.state != State::waiting; }))
     out.state = State::ready;
-  if (do_enough_say([](const Letter& one) { return one.state == State::signed_; }))
+  if (do_enough_say([](const PendingRequest& one) { return one.state == State::signed_; }))
     out.state = State::signed_;
-  out.is_hopeless = out.state == State::waiting && do_enough_say([](const Letter& one) {
+  out.is_hopeless = out.state == State::waiting && do_enough_say([](const PendingRequest& one) {
                       return one.state == State::waiting && one.may_approve.empty();
                     });
   return out;
@@ -144,7 +148,7 @@ Summary summarize(std::span<const Held> held, std::size_t threshold) {
 std::vector<Summary> summarize_each(std::span<const Held> held, std::size_t threshold) {
   std::map<Id, std::vector<Held>> by_id;
   for (const Held& one : held) {
-    std::vector<Held>& alike = by_id[one.letter.id];
+    std::vector<Held>& alike = by_id[one.pending.id];
     if (std::ranges::count(alike, one.node, &Held::node) == 0) alike.push_back(one);
   }
   std::vector<Summary> all;
@@ -159,16 +163,16 @@ request::Request without_approvals(request::Request request) {
   return request;
 }
 
-std::optional<request::Request> request_in(const inbox::Letter& letter) {
-  Result<request::Request> request = request::decode(letter.request);
-  if (!request || statement::request_id(request->statement) != letter.id) return std::nullopt;
+std::optional<request::Request> request_in(const inbox::PendingRequest& pending) {
+  Result<request::Request> request = request::decode(pending.request);
+  if (!request || statement::request_id(request->statement) != pending.id) return std::nullopt;
   return *std::move(request);
 }
 
 std::optional<request::Request> request_of(std::span<const Held> held) {
   std::vector<request::Request> all;
   for (const Held& one : held) {
-    std::optional<request::Request> request = request_in(one.letter);
+    std::optional<request::Request> request = request_in(one.pending);
     if (request) all.push_back(without_approvals(*std::move(request)));
   }
   if (all.empty()) return std::nullopt;
@@ -196,7 +200,7 @@ NewApprovals new_approvals(const request::Request& request, std::span<const Held
                            std::size_t threshold, std::uint64_t now_s) {
   std::map<request::Evidence, std::vector<std::string>> holders;
   for (const Held& one : held) {
-    const std::optional<request::Request> theirs = request_in(one.letter);
+    const std::optional<request::Request> theirs = request_in(one.pending);
     if (!theirs) continue;
     for (const request::Evidence& evidence : theirs->evidence) {
       if (!has_evidence(request, evidence)) holders[evidence].push_back(one.node);
@@ -230,4 +234,4 @@ bool add_approvals(request::Request& request, std::span<const request::Evidence>
   return has_added;
 }
 
-}  // namespace quorate::letters
+}  // namespace quorate::inbox

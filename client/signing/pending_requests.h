@@ -1,8 +1,8 @@
-// Merges the nodes' letters about a request that waits for approvals.
+// Merges what the nodes list of a request that waits for approvals.
 //
-// A request's statement proves itself by its id. Everything else in a letter is one node's word, and
-// counts only when a threshold of the root's members say the same. That holds for approvals too: one
-// with a valid signature by a stranger's key would make every honest node refuse the request.
+// A request's statement proves itself by its id. Everything else in a PendingRequest is one node's
+// word, and counts only when a threshold of the root's members say the same. That holds for approvals
+// too: one with a valid signature by a stranger's key would make every honest node refuse the request.
 
 #pragma once
 
@@ -15,7 +15,7 @@
 #include "proto/statement/request.h"
 #include "proto/wire/pending_request.h"
 
-namespace quorate::letters {
+namespace quorate::inbox {
 
 using Id = ByteArray<32>;
 
@@ -24,16 +24,16 @@ std::string short_id(const Id& id);
 // The 4 to 64 hex digits that a person typed, in lower case. None: it is no beginning of an id.
 std::optional<std::string> parse_id(std::string_view text);
 
-// The functions below take letters of one id, from members of the request's root, one from each.
+// The functions below take one entry from each member of the request's root, all with the same id.
 struct Held {
   std::string node;
-  inbox::Letter letter;
+  inbox::PendingRequest pending;
 };
 
 // All texts are printable ASCII.
 struct Summary {
   Id id{};
-  std::vector<std::string> nodes{};  // that have a letter
+  std::vector<std::string> nodes{};  // that list it
 
   // What most of them say. `is_confirmed`: a threshold say all of it alike.
   std::string root{};
@@ -52,23 +52,23 @@ struct Summary {
   bool is_hopeless = false;                 // it still waits, and nobody is left who could approve
 };
 Summary summarize(std::span<const Held> held, std::size_t threshold);
-// The same for letters of any ids, in the order of those. Of a node's letters with one id, the first counts.
+// The same for any ids, in the order of those. Of a node's entries with one id, the first counts.
 std::vector<Summary> summarize_each(std::span<const Held> held, std::size_t threshold);
 
 request::Request without_approvals(request::Request request);
 
-// None unless the letter has a request, and that has the letter's id.
-std::optional<request::Request> request_in(const inbox::Letter& letter);
+// None unless `pending` has the request's bytes, and those have its id.
+std::optional<request::Request> request_in(const inbox::PendingRequest& pending);
 
 // The request without approvals, with the requester's evidence that most nodes have. Evidence with a
-// wrong signature, or none, comes last. None: no letter has the request.
+// wrong signature, or none, comes last. None: no node has sent the request.
 std::optional<request::Request> request_of(std::span<const Held> held);
 
 // Whether it is an approval of this request, is validly signed, and has not expired.
 bool is_sound_approval(const request::Evidence& evidence, const request::Request& request,
                        std::uint64_t now_s);
 
-// The sound approvals in the letters that `request` lacks.
+// The sound approvals that nodes have and `request` lacks.
 struct NewApprovals {
   struct Doubtful {
     std::string node;  // the first that has it
@@ -85,4 +85,4 @@ NewApprovals new_approvals(const request::Request& request, std::span<const Held
 bool add_approvals(request::Request& request, std::span<const request::Evidence> evidence,
                    std::uint64_t now_s);
 
-}  // namespace quorate::letters
+}  // namespace quorate::inbox

@@ -81,7 +81,7 @@ void put(layout::Writer& out, const coordinator::PartialArrived& event) {
   if (event.proof) {
     out.blob(event.proof->body).raw(event.proof->signature);
   } else if (event.brief) {
-    const signing::PlaceInSlice& slice = event.brief->slice;
+    const signing::IndexInSlice& slice = event.brief->slice;
     out.u32(slice.size).raw(slice.root).u32(slice.place).count(slice.path.size());
     for (const layout::Hash& hash : slice.path) out.raw(hash);
     out.raw(event.brief->named_r);

@@ -140,13 +140,13 @@ namespace {
 
 bool is_recorded(std::uint32_t code) { return code >= 100 && code < 400; }
 
-// What a refusal says in clear must be what stands behind the veil of its verdict.
+// What a refusal says in clear must be what stands behind the salted hash of its verdict.
 std::string difference(const record::Verdict& decided, const SaidRefusal& said) {
   if (is_recorded(said.code) && decided.code != said.code) {
     return "it said " + code_name(said.code) + " and wrote down " + code_name(decided.code);
   }
   const bool has_reason = decided.decision != record::Decision::approve;
-  if (has_reason && decided.reason != record::veil(said.salt, bytes_of(said.reason))) {
+  if (has_reason && decided.reason != record::salted_hash(said.salt, bytes_of(said.reason))) {
     return "the reason that it gave is not the one that it wrote down";
   }
   return {};
@@ -159,7 +159,7 @@ ReportedVerdict report_of(const record::SignedVerdict& verdict) {
   if (Result<record::Record> record = record::decode(verdict.record))
     out.record = *std::move(record);
   if (const auto receipt = record::decode_receipt(verdict.receipt))
-    out.in_ledger = LedgerPlace{receipt->index, receipt->size};
+    out.in_ledger = LedgerPosition{receipt->index, receipt->size};
   return out;
 }
 

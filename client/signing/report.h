@@ -37,7 +37,7 @@ enum class Conduct {
 std::string_view name(Conduct conduct);
 
 // Where in a node's ledger a verdict stands, as its receipt says.
-struct LedgerPlace {
+struct LedgerPosition {
   std::uint64_t index;
   std::uint64_t size;
 };
@@ -47,7 +47,7 @@ struct ReportedVerdict {
   // record::encode(SignedVerdict). Empty for an approval of a task that keeps its verdicts.
   Bytes signed_verdict;
   std::optional<record::Record> record;  // whose body is a verdict; none where it does not decode
-  std::optional<LedgerPlace> in_ledger;  // where there is a receipt
+  std::optional<LedgerPosition> in_ledger;  // where there is a receipt
   std::string problem;  // what does not hold of signature, record, receipt or reason; else empty
 
   const record::Verdict* decided() const {

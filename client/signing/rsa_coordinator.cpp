@@ -29,7 +29,7 @@ std::vector<Action> RsaCoordinator::handle(std::uint64_t now_ms, const Event& ev
 }
 
 void RsaCoordinator::on(const Start& /*event*/) {
-  for (auto& [who, node] : nodes_) node.place = Place::ready;
+  for (auto& [who, node] : nodes_) node.state = State::ready;
 }
 
 void RsaCoordinator::on(const CommitmentsArrived& event) {
@@ -38,19 +38,19 @@ void RsaCoordinator::on(const CommitmentsArrived& event) {
 
 void RsaCoordinator::on(const PartialArrived& event) {
   Node* node = find(event.node);
-  if (node == nullptr || node->place != Place::pending) return;  // the second answer to one ask
+  if (node == nullptr || node->state != State::pending) return;  // the second answer to one ask
   if (const Status taken = take(*node, event); !taken)
     leave_out(event.node, Conduct::malformed, taken.error().message);
 }
 
 void RsaCoordinator::on(const Refused& event) {
   Node* node = find(event.node);
-  if (node == nullptr || node->place != Place::pending) return;
+  if (node == nullptr || node->state != State::pending) return;
   if (event.code == number(Code::busy) || event.code == number(Code::handover_pending)) {
     let_rest(*node, event);
   } else if (const auto answer = answers_.find(event.node); answer != answers_.end()) {
     answer->second.proof = Proof::withheld;  // its partial may be right all the same
-    node->place = Place::answered;
+    node->state = State::answered;
   } else {
     keep_verdict(*node, event);
     leave_out(event.node, Conduct::refused, fit_to_show(event.reason), event.code);
@@ -70,7 +70,7 @@ void RsaCoordinator::on(const Reconnected& event) {
   Node* node = find(event.node);
   if (node == nullptr || !node->lost) return;
   node->lost.reset();
-  if (node->place == Place::pending) ask(event.node);
+  if (node->state == State::pending) ask(event.node);
 }
 
 void RsaCoordinator::on(const Deadline& /*event*/) { conclude(); }
@@ -85,7 +85,7 @@ Status RsaCoordinator::take(Node& node, const PartialArrived& event) {
     return fail(Code::malformed, "sent something else than its partial signature of this document");
   if (!layout::verifies(node.identity, body.label(), event.partial.body, event.partial.signature))
     return fail(Code::signature_invalid, "did not sign its partial signature");
-  node.place = Place::answered;
+  node.state = State::answered;
   if (answers_.contains(event.node)) return take_proof(event);
 
   QUORATE_TRY(Approval approval, check_approval(node, event.verdict));
@@ -122,7 +122,7 @@ Status RsaCoordinator::convict(Identifier who, const std::optional<layout::Signe
 std::vector<Identifier> RsaCoordinator::answered() const {
   std::vector<Identifier> found;
   for (const auto& [who, answer] : answers_) {
-    if (nodes_.at(who).place != Place::excluded) found.push_back(who);
+    if (nodes_.at(who).state != State::excluded) found.push_back(who);
   }
   return found;
 }
@@ -161,7 +161,7 @@ void RsaCoordinator::combine() {
     }
     if (!tried_.insert(signers).second) continue;
     if (Result<Bytes> signature = rsa::combine(sharing, message, partials_of(signers))) {
-      combined_ = {*std::move(signature), std::move(signers), now_ + proof_patience_ms};
+      combined_ = {*std::move(signature), std::move(signers), now_ + proof_timeout_ms};
       is_in_doubt_ = !std::ranges::all_of(order, [this](Identifier who) { return fits(who); });
       return;
     }
@@ -191,7 +191,7 @@ void RsaCoordinator::advance() {
 // For its proof, where it has sent a partial.
 void RsaCoordinator::ask(Identifier who) {
   Node& node = nodes_.at(who);
-  node.place = Place::pending;
+  node.state = State::pending;
   node.asked_at = now_;
   // Not anew at each ask, or a node that is busy just in time would keep the others out for ever.
   late_at_.try_emplace(who, now_ + hedge_for({who}));
@@ -202,9 +202,9 @@ void RsaCoordinator::ask(Identifier who) {
 void RsaCoordinator::ask_whom_it_takes() {
   std::size_t hopes = answered().size();
   for (const auto& [who, node] : nodes_) {
-    const bool has_rested = node.place == Place::idle && node.ask_at && *node.ask_at <= now_;
+    const bool has_rested = node.state == State::idle && node.ask_at && *node.ask_at <= now_;
     const bool owes_proof =
-        is_in_doubt_ && node.place == Place::answered && answers_.at(who).proof == Proof::open;
+        is_in_doubt_ && node.state == State::answered && answers_.at(who).proof == Proof::open;
     if (has_rested || owes_proof) ask(who);
     if (is_in_time(who)) ++hopes;
   }
@@ -218,12 +218,12 @@ void RsaCoordinator::ask_whom_it_takes() {
 
 bool RsaCoordinator::is_in_time(Identifier who) const {
   const Node& node = nodes_.at(who);
-  return node.place == Place::pending && !node.lost && now_ < late_at_.at(who);
+  return node.state == State::pending && !node.lost && now_ < late_at_.at(who);
 }
 
 bool RsaCoordinator::is_awaited(Identifier who) const {
   const Node& node = nodes_.at(who);
-  if (node.place == Place::excluded || node.place == Place::answered) return false;
+  if (node.state == State::excluded || node.state == State::answered) return false;
   if (!combined_) return true;
   return !node.lost && (answers_.contains(who) ? is_in_doubt_ : task_.asks_everybody);
 }

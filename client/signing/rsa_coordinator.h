@@ -4,7 +4,7 @@
 // The t best members are asked, and one more for each that refuses, is lost or is slower than the
 // hedge. Any t right partials give the signature. Where a set does not, everybody is asked, other sets
 // are tried, and whoever sent a partial is asked to prove it. A signature in hand waits for those
-// proofs, but no longer than proof_patience_ms. Who gives none is asked last, and not blamed.
+// proofs, but no longer than proof_timeout_ms. Who gives none is asked last, and not blamed.
 
 #pragma once
 
@@ -12,12 +12,12 @@
 
 namespace quorate::coordinator {
 
-inline constexpr std::uint64_t proof_patience_ms = 2000;
+inline constexpr std::uint64_t proof_timeout_ms = 2000;
 
-class RsaCoordinator : public Panel {
+class RsaCoordinator : public SignerPool {
  public:
   // The record is an RSA root's. `latencies` must outlive it.
-  RsaCoordinator(Task task, Latencies& latencies) : Panel(std::move(task), latencies) {}
+  RsaCoordinator(Task task, Latencies& latencies) : SignerPool(std::move(task), latencies) {}
 
   // As Coordinator::handle().
   [[nodiscard]] std::vector<Action> handle(std::uint64_t now_ms, const Event& event);

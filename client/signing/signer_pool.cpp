@@ -18,7 +18,7 @@ constexpr std::uint64_t unknown_latency_ms = 250;
 
 }  // namespace
 
-Panel::Panel(Task task, Latencies& latencies)
+SignerPool::SignerPool(Task task, Latencies& latencies)
     : task_(std::move(task)),
       latencies_(&latencies),
       document_(layout::document(task_.to_be_signed)) {
@@ -29,24 +29,24 @@ Panel::Panel(Task task, Latencies& latencies)
   }
 }
 
-Panel::Node* Panel::find(Identifier who) {
+SignerPool::Node* SignerPool::find(Identifier who) {
   const auto found = nodes_.find(who);
-  if (found == nodes_.end() || found->second.place == Place::excluded) return nullptr;
+  if (found == nodes_.end() || found->second.state == State::excluded) return nullptr;
   return &found->second;
 }
 
-std::vector<Identifier> Panel::ready() const {
+std::vector<Identifier> SignerPool::ready() const {
   std::vector<Identifier> found;
   found.reserve(nodes_.size());
   for (const auto& [who, node] : nodes_) {
-    if (node.place == Place::ready && !node.lost) found.push_back(who);
+    if (node.state == State::ready && !node.lost) found.push_back(who);
   }
   return found;
 }
 
 // The quickest first, and behind them those who forgot their commitments before, were silent last
 // time, or lied once. Ties go by a hash, so that not always the same nodes do the work.
-std::vector<Identifier> Panel::ranked() const {
+std::vector<Identifier> SignerPool::ranked() const {
   using Rank = std::tuple<bool, bool, unsigned, std::uint64_t, ByteArray<32>, Identifier>;
   std::vector<Rank> ranks;
   ranks.reserve(nodes_.size());
@@ -70,7 +70,7 @@ std::vector<Identifier> Panel::ranked() const {
   return order;
 }
 
-std::uint64_t Panel::hedge_for(const std::vector<Identifier>& members) const {
+std::uint64_t SignerPool::hedge_for(const std::vector<Identifier>& members) const {
   if (QUORATE_SOMETIMES("coordinator: shortest hedge")) return task_.hedge.least_ms;
   std::uint64_t slowest = 0;
   bool is_any_unknown = false;
@@ -84,12 +84,12 @@ std::uint64_t Panel::hedge_for(const std::vector<Identifier>& members) const {
   return std::clamp(2 * slowest, task_.hedge.least_ms, task_.hedge.most_ms);
 }
 
-record::Asked Panel::asked_of(const Node& node) const {
+record::Asked SignerPool::asked_of(const Node& node) const {
   return {node.identity, record::origin_of(task_.quorum, own_name(node.name, node.identity)),
           task_.request_id, task_.record.root_id()};
 }
 
-Result<Panel::Approval> Panel::check_approval(const Node& node, ByteView bytes) const {
+Result<SignerPool::Approval> SignerPool::check_approval(const Node& node, ByteView bytes) const {
   QUORATE_TRY(record::OpenedVerdict opened,
               record::open_verdict(bytes, asked_of(node), approval_receipts, task_.verdicts));
   const auto& decided = std::get<record::Verdict>(opened.record.body);
@@ -98,7 +98,7 @@ Result<Panel::Approval> Panel::check_approval(const Node& node, ByteView bytes) 
   }
   Approval approval{std::move(opened.as_sent), {{}, std::move(opened.record), {}, {}}};
   if (opened.receipt)
-    approval.reported.in_ledger = LedgerPlace{opened.receipt->index, opened.receipt->size};
+    approval.reported.in_ledger = LedgerPosition{opened.receipt->index, opened.receipt->size};
   // A signature that nobody has looked at goes no further.
   if (task_.verdicts == record::Use::handed_on) {
     approval.reported.signed_verdict.assign(bytes.begin(), bytes.end());
@@ -108,15 +108,15 @@ Result<Panel::Approval> Panel::check_approval(const Node& node, ByteView bytes) 
   return approval;
 }
 
-void Panel::keep_verdict(Node& node, const Refused& event) const {
+void SignerPool::keep_verdict(Node& node, const Refused& event) const {
   node.wait_s = event.wait_s;
   if (event.verdict.empty()) return;
   node.verdict = read_verdict(event.verdict, asked_of(node),
                               SaidRefusal{event.code, event.reason, event.salt});
 }
 
-void Panel::let_rest(Node& node, const Refused& busy) const {
-  node.place = Place::idle;
+void SignerPool::let_rest(Node& node, const Refused& busy) const {
+  node.state = State::idle;
   node.ask_at = now_ + pause_ms(node, busy.wait_s);
   QUORATE_REACHED("coordinator: node was busy");
   ++node.busy_answers;
@@ -124,7 +124,7 @@ void Panel::let_rest(Node& node, const Refused& busy) const {
   node.reason = fit_to_show(busy.reason);
 }
 
-std::uint64_t Panel::pause_ms(const Node& node, std::uint32_t wait_s) const {
+std::uint64_t SignerPool::pause_ms(const Node& node, std::uint32_t wait_s) const {
   if (QUORATE_PLANTED(no_backoff)) return 0;
   const std::uint64_t pause = growing_wait_ms(wait_s, node.busy_answers);
   // The id is a hash that nobody steers without a cost, and differs from request to request.
@@ -135,26 +135,27 @@ std::uint64_t Panel::pause_ms(const Node& node, std::uint32_t wait_s) const {
   return pause + mixed % (pause / 2 + 1);
 }
 
-void Panel::leave_out(Identifier who, Conduct conduct, std::string reason, std::uint32_t code) {
+void SignerPool::leave_out(Identifier who, Conduct conduct, std::string reason,
+                           std::uint32_t code) {
   Node& node = nodes_.at(who);
-  node.place = Place::excluded;
+  node.state = State::excluded;
   node.conduct = conduct;
   node.reason = std::move(reason);
   node.code = code;
 }
 
-void Panel::fail_if_hopeless() {
+void SignerPool::fail_if_hopeless() {
   const auto left = std::ranges::count_if(
-      nodes_, [](const auto& entry) { return entry.second.place != Place::excluded; });
+      nodes_, [](const auto& entry) { return entry.second.state != State::excluded; });
   if (left < static_cast<std::ptrdiff_t>(threshold())) {
     finish(Failed{report(outcome(), Conduct::answered)});
   }
 }
 
-void Panel::finish(Action last) {
+void SignerPool::finish(Action last) {
   if (finished_) return;
   for (const auto& [who, node] : nodes_) {
-    if (node.place == Place::asking || node.place == Place::pending) {
+    if (node.state == State::asking || node.state == State::pending) {
       latencies_->record_silence(node.identity, now_ - node.asked_at);
     }
   }
@@ -164,7 +165,7 @@ void Panel::finish(Action last) {
 }
 
 // `of_the_silent`: what to call those who were asked and had not answered.
-std::vector<NodeReport> Panel::node_reports(Conduct of_the_silent) {
+std::vector<NodeReport> SignerPool::node_reports(Conduct of_the_silent) {
   std::vector<NodeReport> reports;
   reports.reserve(task_.record.members.members.size());
   for (const ceremony::Member& member : task_.record.members.members) {
@@ -188,7 +189,7 @@ std::vector<NodeReport> Panel::node_reports(Conduct of_the_silent) {
                       std::exchange(node.verdict, std::nullopt)};
     if (auto evidence = evidence_.extract(member.index))
       report.evidence = std::move(evidence.mapped());
-    if (node.place == Place::excluded) {
+    if (node.state == State::excluded) {
       report.conduct = node.conduct;
       report.wait_s = node.wait_s;
       report.code = node.code;
@@ -196,11 +197,11 @@ std::vector<NodeReport> Panel::node_reports(Conduct of_the_silent) {
     } else if (node.lost) {
       report.conduct = Conduct::unreachable;
       report.reason = *node.lost;
-    } else if (node.place == Place::idle && of_the_silent == Conduct::silent) {
+    } else if (node.state == State::idle && of_the_silent == Conduct::silent) {
       report.conduct = Conduct::refused;  // it was busy to the end
       report.code = node.code;
       report.reason = node.reason;
-    } else if (node.place == Place::asking || node.place == Place::pending) {
+    } else if (node.state == State::asking || node.state == State::pending) {
       report.conduct = of_the_silent;
     }
     reports.push_back(std::move(report));
@@ -208,23 +209,23 @@ std::vector<NodeReport> Panel::node_reports(Conduct of_the_silent) {
   return reports;
 }
 
-Outcome Panel::outcome() const {
+Outcome SignerPool::outcome() const {
   const auto unwilling = std::count_if(nodes_.begin(), nodes_.end(), [](const auto& entry) {
     const Node& node = entry.second;
-    return node.place == Place::excluded &&
+    return node.state == State::excluded &&
            (node.conduct == Conduct::refused || node.conduct == Conduct::lied);
   });
   const auto others = static_cast<std::ptrdiff_t>(nodes_.size()) - unwilling;
   return unwilling == 0 || others >= threshold() ? Outcome::too_few_nodes : Outcome::refused;
 }
 
-Report Panel::report(Outcome outcome, Conduct of_the_silent) {
+Report SignerPool::report(Outcome outcome, Conduct of_the_silent) {
   return {outcome, threshold(), node_reports(of_the_silent), opened_};
 }
 
-void Panel::wake_at_soonest(std::vector<std::uint64_t> times_ms) {
+void SignerPool::wake_at_soonest(std::vector<std::uint64_t> times_ms) {
   for (const auto& [who, node] : nodes_) {
-    if (node.place == Place::idle && node.ask_at) times_ms.push_back(*node.ask_at);
+    if (node.state == State::idle && node.ask_at) times_ms.push_back(*node.ask_at);
   }
   std::optional<std::uint64_t> soonest;
   if (!times_ms.empty()) soonest = std::ranges::min(times_ms);
@@ -267,7 +268,7 @@ std::optional<std::uint64_t> Latencies::median_ms(const ed25519::Point& node) co
 
 }  // namespace quorate::coordinator
 
-namespace quorate::letters {
+namespace quorate::inbox {
 
 bool Pauses::take_turn(const std::string& node, std::uint64_t now_ms) {
   Turn& turn = turns_[node];
@@ -280,4 +281,4 @@ std::uint64_t poll_pause_ms(std::uint64_t waited_ms) {
   return std::clamp<std::uint64_t>(waited_ms / 60, 1'000, 10'000);
 }
 
-}  // namespace quorate::letters
+}  // namespace quorate::inbox

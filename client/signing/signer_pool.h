@@ -50,7 +50,7 @@ class Latencies {
   std::set<ed25519::Point> doubted_;
 };
 
-class Panel {
+class SignerPool {
  public:
   const Task& task() const { return task_; }
   bool is_finished() const { return finished_; }
@@ -58,7 +58,7 @@ class Panel {
 
  protected:
   using SessionIndex = std::size_t;
-  enum class Place {
+  enum class State {
     idle,      // not asked yet, or to be asked again at `ask_at`
     asking,    // for commitments; never of an RSA root
     ready,     // has no open question, and a pair if it needs one
@@ -69,7 +69,7 @@ class Panel {
   struct Node {
     std::string name;
     ed25519::Point identity;
-    Place place = Place::idle;
+    State state = State::idle;
     std::vector<Pair> pairs = {};  // unused, of its latest boot; the first is used next
     SessionIndex session = 0;
     std::uint64_t asked_at = 0;
@@ -89,7 +89,7 @@ class Panel {
     ReportedVerdict reported;
   };
 
-  Panel(Task task, Latencies& latencies);
+  SignerPool(Task task, Latencies& latencies);
 
   std::uint16_t threshold() const { return task_.record.members.threshold; }
   Node* find(Identifier who);  // nullptr for whom we were not to ask, or have excluded
@@ -132,7 +132,7 @@ class Panel {
 
 }  // namespace quorate::coordinator
 
-namespace quorate::letters {
+namespace quorate::inbox {
 
 // Spaces out what a waiting client does on one node's word, so that a node that keeps asking for it
 // can't make the client flood the others.
@@ -158,4 +158,4 @@ class Pauses {
 // The time between two looks into the inboxes: a second at first, and ten after a long wait.
 std::uint64_t poll_pause_ms(std::uint64_t waited_ms);
 
-}  // namespace quorate::letters
+}  // namespace quorate::inbox

@@ -382,7 +382,7 @@ bool StatusReport::may_differ_by_roots() const {
 driver::UpdatedRoots look_at(driver::NodeConnections& quorum, const home::Home& home,
                              const home::Roster& roster, driver::Milliseconds timeout) {
   const driver::Answers said = driver::ask_all(quorum, driver::describe_questions(quorum), timeout,
-                                               driver::Patience::first_failure);
+                                               driver::WaitPolicy::first_failure);
   const std::vector<driver::NodeDescription> first = driver::descriptions(quorum, said);
   driver::UpdatedRoots seen = driver::update_roots(
       quorum, {home::KnownRoots(home), roster, timeout, driver::NewRoots::leave_unpinned}, first);

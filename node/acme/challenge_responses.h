@@ -22,7 +22,7 @@ namespace quorate::validation {
 [[nodiscard]] Status check_presented(const Task& task, const probe::Presented& presented,
                                      const std::string& from);
 
-// Where a redirect of `http-01` leads, and whether a look may follow it.
+// Where a redirect of `http-01` leads, and whether a validation may follow it.
 
 inline constexpr unsigned redirects_limit = 5;
 

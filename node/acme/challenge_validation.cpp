@@ -16,7 +16,7 @@ namespace {
 using probe::Failure;
 using probe::RecordType;
 
-// Shorter than a look, so that a server that is silent about AAAA leaves time to connect by A.
+// Shorter than a validation, so that a server that is silent about AAAA leaves time to connect by A.
 constexpr std::uint32_t query_limit_ms = 4'000;
 // Of each family. Each is compared with all of `reach`, on the thread that signs.
 constexpr std::ptrdiff_t addresses_limit = 32;
@@ -96,7 +96,7 @@ Error connection_error(Failure why, acme::Method method, const std::string& from
 
 }  // namespace
 
-class Look::State {
+class ChallengeValidation::State {
  public:
   State(Settings settings, Task task)
       : settings_(std::move(settings)),
@@ -108,7 +108,7 @@ class Look::State {
 
   Step start(std::uint64_t now_ms) {
     if (has_ended_) return {};
-    deadline_ms_ = now_ms + look_limit_ms;
+    deadline_ms_ = now_ms + validation_limit_ms;
     const bool is_host = task_.name.type == x509::NameType::host;
     if (is_by_dns() ? !is_host : acme::is_wildcard(task_.name))
       return refuse({Code::proof_absent, "this method can't prove such a name"});
@@ -120,8 +120,8 @@ class Look::State {
     const auto entry = under_way_.extract(id);
     if (entry.empty()) return {};
     if (now_ms >= deadline_ms_) return expired();
-    left_ms_ =
-        static_cast<std::uint32_t>(std::min<std::uint64_t>(deadline_ms_ - now_ms, look_limit_ms));
+    left_ms_ = static_cast<std::uint32_t>(
+        std::min<std::uint64_t>(deadline_ms_ - now_ms, validation_limit_ms));
     const Result<probe::Answer> answer = probe::decode_answer(bytes);
     if (!answer) return refuse(prober_fault("gave a malformed answer"));
     if (!entry.mapped()) return take_connection(*answer);
@@ -340,7 +340,7 @@ class Look::State {
   unsigned redirects_ = 0;
 
   std::uint64_t deadline_ms_ = 0;
-  std::uint32_t left_ms_ = look_limit_ms;
+  std::uint32_t left_ms_ = validation_limit_ms;
   bool has_ended_ = false;
   std::uint32_t last_id_ = 0;
   std::map<std::uint32_t, std::optional<RecordType>> under_way_;  // no type: a connection
@@ -353,18 +353,18 @@ class Look::State {
   std::size_t tried_ = 0;
 };
 
-Look::Look(const Settings& settings, Task task)
+ChallengeValidation::ChallengeValidation(const Settings& settings, Task task)
     : state_(std::make_unique<State>(settings, std::move(task))) {}
-Look::Look(Look&&) noexcept = default;
-Look& Look::operator=(Look&&) noexcept = default;
-Look::~Look() = default;
+ChallengeValidation::ChallengeValidation(ChallengeValidation&&) noexcept = default;
+ChallengeValidation& ChallengeValidation::operator=(ChallengeValidation&&) noexcept = default;
+ChallengeValidation::~ChallengeValidation() = default;
 
-Step Look::start(std::uint64_t now_ms) { return state_->start(now_ms); }
-Step Look::answered(std::uint32_t id, ByteView answer, std::uint64_t now_ms) {
+Step ChallengeValidation::start(std::uint64_t now_ms) { return state_->start(now_ms); }
+Step ChallengeValidation::answered(std::uint32_t id, ByteView answer, std::uint64_t now_ms) {
   return state_->answered(id, answer, now_ms);
 }
-Step Look::unanswered(std::uint32_t id) { return state_->unanswered(id); }
-Step Look::expired() { return state_->expired(); }
+Step ChallengeValidation::unanswered(std::uint32_t id) { return state_->unanswered(id); }
+Step ChallengeValidation::expired() { return state_->expired(); }
 
 }  // namespace quorate::validation
 
@@ -376,11 +376,11 @@ constexpr std::size_t addresses_remembered = 8192;
 
 }  // namespace
 
-Looks::Looks(const ed25519::SigningKey& identity)
+Validations::Validations(const ed25519::SigningKey& identity)
     : identity_(identity), connections_(connections_window_ms, addresses_remembered) {}
 
-Status Looks::begin(Wanted wanted, const validation::Settings& settings, const Time& time,
-                    const LookLimits& limits) {
+Status Validations::begin(Wanted wanted, const validation::Settings& settings, const Time& time,
+                          const ValidationLimits& limits) {
   if (running_.size() >= limits.under_way) return fail(Code::busy, "too many looks are under way");
   const auto of_client = std::ranges::count_if(
       running_, [&](const auto& one) { return one.second.client == wanted.client; });
@@ -390,32 +390,32 @@ Status Looks::begin(Wanted wanted, const validation::Settings& settings, const T
   const acme::Method method = wanted.task.method;
   running_.emplace(
       key, Running{wanted.tag, wanted.client, wanted.order, wanted.place, method,
-                   time.monotonic_ms + validation::look_limit_ms, limits.connections_a_minute,
-                   validation::Look(settings, std::move(wanted.task))});
-  take_step(key, running_.at(key).look.start(time.monotonic_ms), time);
+                   time.monotonic_ms + validation::validation_limit_ms, limits.connections_a_minute,
+                   validation::ChallengeValidation(settings, std::move(wanted.task))});
+  take_step(key, running_.at(key).at_node.start(time.monotonic_ms), time);
   return Done{};
 }
 
-void Looks::probed(std::uint64_t ticket, const Result<Bytes>& answer, const Time& time) {
+void Validations::probed(std::uint64_t ticket, const Result<Bytes>& answer, const Time& time) {
   const auto found = open_.find(ticket);
   if (found == open_.end()) return;
   const Open open = found->second;
   open_.erase(found);
-  Running& running = running_.at(open.look);
+  Running& running = running_.at(open.at_node);
   std::erase(running.tickets, ticket);
   if (time.monotonic_ms >= running.deadline_ms ||
       (!answer && answer.error().code == Code::expired)) {
-    take_step(open.look, running.look.expired(), time);
+    take_step(open.at_node, running.at_node.expired(), time);
   } else if (answer) {
-    take_step(open.look, running.look.answered(open.id, *answer, time.monotonic_ms), time);
+    take_step(open.at_node, running.at_node.answered(open.id, *answer, time.monotonic_ms), time);
   } else {
-    take_step(open.look, running.look.unanswered(open.id), time);
+    take_step(open.at_node, running.at_node.unanswered(open.id), time);
   }
 }
 
-LookActions Looks::take_actions() { return std::exchange(actions_, {}); }
+ValidationActions Validations::take_actions() { return std::exchange(actions_, {}); }
 
-void Looks::take_step(std::uint64_t key, validation::Step step, const Time& time) {
+void Validations::take_step(std::uint64_t key, validation::Step step, const Time& time) {
   if (step.outcome) return end(key, *step.outcome, time);
   Running& running = running_.at(key);
   for (validation::Request& request : step.probes) {
@@ -433,10 +433,10 @@ void Looks::take_step(std::uint64_t key, validation::Step step, const Time& time
         {ticket, std::move(request.probe),
          static_cast<std::uint32_t>(running.deadline_ms - time.monotonic_ms)});
   }
-  QUORATE_INVARIANT(!running.tickets.empty());  // or nothing would ever end this look
+  QUORATE_INVARIANT(!running.tickets.empty());  // or nothing would ever end this validation
 }
 
-void Looks::end(std::uint64_t key, const Result<validation::Saw>& outcome, const Time& time) {
+void Validations::end(std::uint64_t key, const Result<validation::Saw>& outcome, const Time& time) {
   const Running& running = running_.at(key);
   for (const std::uint64_t ticket : running.tickets) {
     open_.erase(ticket);
@@ -444,8 +444,9 @@ void Looks::end(std::uint64_t key, const Result<validation::Saw>& outcome, const
   }
   if (outcome) {
     const acme::Seen seen{running.method, time.unix_s, outcome->address};
-    actions_.ended.push_back({running.tag, running.method,
-                              acme::sign_sighting(identity_, running.order, running.place, seen)});
+    actions_.ended.push_back(
+        {running.tag, running.method,
+         acme::sign_validation_result(identity_, running.order, running.place, seen)});
   } else {
     actions_.ended.push_back({running.tag, running.method, refuse(outcome.error())});
   }

@@ -1,13 +1,13 @@
-// One look: whether the proof for one name of an ACME order is there, as this node sees it.
+// One validation: whether the proof for one name of an ACME order is there, as this node sees it.
 // docs/protocol/acme-validation.md has the rules.
 //
-//   Look look(settings, task);
-//   Step step = look.start(now_ms);
+//   ChallengeValidation validation(settings, task);
+//   Step step = validation.start(now_ms);
 //   // Send each of step.probes to the prober, on a connection of its own. Then, until a step has
 //   // an outcome, whichever happens first:
-//   step = look.answered(id, bytes, now_ms);
-//   step = look.unanswered(id);
-//   step = look.expired();  // look_limit_ms after the start
+//   step = validation.answered(id, bytes, now_ms);
+//   step = validation.unanswered(id);
+//   step = validation.expired();  // validation_limit_ms after the start
 //
 // After the outcome the caller closes the connections that are still open; further calls return an
 // empty step. `now_ms` is any clock that does not go back.
@@ -37,8 +37,8 @@
 
 namespace quorate::validation {
 
-inline constexpr std::uint32_t look_limit_ms = 10'000;
-// A look has no more probes under way than this: A and AAAA.
+inline constexpr std::uint32_t validation_limit_ms = 10'000;
+// A validation has no more probes under way than this: A and AAAA.
 inline constexpr std::size_t probes_at_once = 2;
 
 enum class Pinning : bool {
@@ -58,7 +58,7 @@ struct Task {
 };
 
 struct Request {
-  std::uint32_t id;  // each once within a look
+  std::uint32_t id;  // each once within a validation
   probe::Probe probe;
 };
 
@@ -73,15 +73,15 @@ struct Step {
   std::optional<Result<Saw>> outcome{};
 };
 
-class Look {
+class ChallengeValidation {
  public:
   // Keeps a copy of what it needs of the settings, which have passed check().
-  Look(const Settings& settings, Task task);
-  Look(Look&&) noexcept;
-  Look& operator=(Look&&) noexcept;
-  Look(const Look&) = delete;
-  Look& operator=(const Look&) = delete;
-  ~Look();
+  ChallengeValidation(const Settings& settings, Task task);
+  ChallengeValidation(ChallengeValidation&&) noexcept;
+  ChallengeValidation& operator=(ChallengeValidation&&) noexcept;
+  ChallengeValidation(const ChallengeValidation&) = delete;
+  ChallengeValidation& operator=(const ChallengeValidation&) = delete;
+  ~ChallengeValidation();
 
   // Once. It may have the outcome already.
   Step start(std::uint64_t now_ms);
@@ -100,43 +100,43 @@ class Look {
 
 namespace quorate::node {
 
-// The looks that are under way at a node, and the limits on them. node/acme decides what each
-// look probes and what it proves.
+// The validations that are under way at a node, and the limits on them. node/acme decides what each
+// of them probes and what it proves.
 //
-//   QUORATE_CHECK(looks.begin(asked, settings, time));
-//   LookActions actions = looks.take_actions();    // after begin(), and after each probed()
-//   looks.probed(ticket, answer, time);            // once for each probe that was not dropped
+//   QUORATE_CHECK(validations.begin(asked, settings, time));
+//   ValidationActions actions = validations.take_actions();  // after begin(), and each probed()
+//   validations.probed(ticket, answer, time);                // for each probe that was not dropped
 //
-// A look under way always has a probe open, and each probe says how long to wait for it. So there is
-// no other timer.
+// A validation under way always has a probe open, and each probe says how long to wait for it. So
+// there is no other timer.
 
 struct ProbeToSend {
   std::uint64_t ticket;
   probe::Probe probe;
-  std::uint32_t wait_ms;  // then its look is over: tell probed() `expired`
+  std::uint32_t wait_ms;  // then its validation is over: tell probed() `expired`
 };
 
-struct EndedLook {
+struct EndedValidation {
   std::uint64_t tag;  // as it was begun
   acme::Method method;
-  Answered<layout::Signed> sighting;
+  Answered<layout::Signed> validated;
 };
 
 // To be done in this order.
-struct LookActions {
+struct ValidationActions {
   std::vector<ProbeToSend> probes;     // each on a connection of its own
   std::vector<std::uint64_t> dropped;  // tickets whose answers nobody needs any more
-  std::vector<EndedLook> ended;
+  std::vector<EndedValidation> ended;
 };
 
 // From [limits] of node.toml.
-struct LookLimits {
+struct ValidationLimits {
   std::size_t under_way = 128;
   std::size_t of_a_client = 48;
   std::size_t connections_a_minute = 600;  // to one address
 };
 
-class Looks {
+class Validations {
  public:
   struct Time {
     std::uint64_t unix_s;
@@ -150,16 +150,16 @@ class Looks {
     validation::Task task;
   };
 
-  // The key signs the sightings, and outlives this.
-  explicit Looks(const ed25519::SigningKey& identity);
+  // The key signs the validation results, and outlives this.
+  explicit Validations(const ed25519::SigningKey& identity);
 
-  // Fails with `busy`. Otherwise the look ends in the actions, perhaps in the very next ones.
+  // Fails with `busy`. Otherwise the validation ends in the actions, perhaps in the very next ones.
   [[nodiscard]] Status begin(Wanted wanted, const validation::Settings& settings, const Time& time,
-                             const LookLimits& limits = {});
+                             const ValidationLimits& limits = {});
   // `answer` is what the prober sent, without the length in front; or `expired`; or any other error,
   // if the prober could not be reached or hung up. Tickets that are not open are passed over.
   void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Time& time);
-  LookActions take_actions();
+  ValidationActions take_actions();
 
  private:
   struct Running {
@@ -170,12 +170,12 @@ class Looks {
     acme::Method method;
     std::uint64_t deadline_ms;
     std::size_t connections_a_minute;  // the limit when it began
-    validation::Look look;
+    validation::ChallengeValidation at_node;
     std::vector<std::uint64_t> tickets{};  // that are open
   };
   struct Open {
-    std::uint64_t look;  // its key in `running_`
-    std::uint32_t id;    // within that look
+    std::uint64_t at_node;  // its key in `running_`
+    std::uint32_t id;       // within that validation
   };
   void take_step(std::uint64_t key, validation::Step step, const Time& time);
   void end(std::uint64_t key, const Result<validation::Saw>& outcome, const Time& time);
@@ -184,8 +184,8 @@ class Looks {
   std::map<std::uint64_t, Running> running_;
   std::map<std::uint64_t, Open> open_;  // by ticket
   std::uint64_t last_number_ = 0;       // of keys and tickets
-  Attempts connections_;                // per address
-  LookActions actions_;
+  RateLimiter connections_;             // per address
+  ValidationActions actions_;
 };
 
 }  // namespace quorate::node

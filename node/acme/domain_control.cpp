@@ -18,7 +18,7 @@ Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& sel
     return fail(Code::evidence_malformed,
                 "the ACME evidence has more than twice as many witnesses as the root has members");
   }
-  QUORATE_CHECK(acme::verify_sightings(evidence));
+  QUORATE_CHECK(acme::verify_validation_results(evidence));
   const auto is_member = [&](const acme::Identity& witness) {
     return std::ranges::any_of(members.members, [&](const ceremony::Member& member) {
       return member.identity.bytes() == witness;

@@ -18,7 +18,7 @@ struct Demand {
 };
 
 // `evidence_malformed` for more than twice as many witnesses as members; `signature_invalid` for any
-// wrong sighting; then `control_unproven`.
+// wrong validation result; then `control_unproven`.
 [[nodiscard]] Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& self,
                                      const ceremony::Side& members, const Demand& demand);
 

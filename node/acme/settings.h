@@ -38,13 +38,13 @@ struct Settings {
 [[nodiscard]] Result<std::string> parse_anchors(std::string_view text);
 
 // Whether every query with these settings is one that a prober reads. What the parsers return
-// passes, in lists within their limits. A Look needs settings that pass.
+// passes, in lists within their limits. A validation needs settings that pass.
 [[nodiscard]] Status check(const Settings& settings);
 
 // `/run/quorate-prober/NODE.sock`
 std::string default_prober(std::string_view node);
 
-// Where a look may send packets. Some networks are special: this machine, its link, and the
+// Where a validation may send packets. Some networks are special: this machine, its link, and the
 // addresses at which clouds keep a machine's secrets. A wide entry of `reach` does not open them.
 
 // Whether an entry holds the address. For a special address, that entry must lie wholly inside a

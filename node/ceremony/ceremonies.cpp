@@ -23,10 +23,10 @@ Status Ceremonies::start(std::uint64_t now_ms) {
 }
 
 Answered<CeremonyAnswer> Ceremonies::answer(const ceremony::Ask& ask, std::uint64_t now_ms,
-                                            std::optional<Errand>* errand) {
+                                            std::optional<BackgroundJob>* job) {
   QUORATE_CHECK(update_roots(now_ms));
   QUORATE_CHECK(expire());
-  arithmetic_.begin_step(errand);
+  arithmetic_.begin_step(job);
   Reply reply = std::visit([this](const auto& step) { return on(step); }, ask);
   arithmetic_.end_step();
   return reply;
@@ -308,8 +308,8 @@ Status Ceremonies::read_again(std::uint64_t now_ms) {
   for (const auto& [root_name, root] : roots_) stale_.insert(root_name);
   has_changed_ = true;
   is_destroying_due_ = true;
-  // The errands of a failed turn were never run, and no step may wait for them.
-  arithmetic_.forget_errands();
+  // The background jobs of a failed turn were never run, and no step may wait for them.
+  arithmetic_.forget_jobs();
   return Done{};
 }
 
@@ -350,7 +350,7 @@ void Ceremonies::note_key_at_replica(HeldRoot& root, bool is_there) {
     since_ms = now_ms_;
     custody_.note_share_problem(root.share->key(), root.check_share().error());
     has_changed_ = true;
-  } else if (now_ms_ - *since_ms >= key_patience_ms) {
+  } else if (now_ms_ - *since_ms >= key_timeout_ms) {
     root.state = HeldRoot::State::rolled_back;
     root.life.refuses_before = started_s_;
     alarms_.push_back(root.check_share().error().message);

@@ -50,7 +50,7 @@ class Ceremonies {
   static constexpr std::size_t most_open = 32;
   // How long a replica waits for the token to show it a key that another may just have made. After
   // that the root is `rolled_back` here until the key shows, or no repair could replace a lost one.
-  static constexpr std::uint64_t key_patience_ms = 600'000;
+  static constexpr std::uint64_t key_timeout_ms = 600'000;
 
   // Everything outlives the object.
   Ceremonies(const config::NodeConfig& config, const ed25519::SigningKey& identity,
@@ -73,9 +73,9 @@ class Ceremonies {
   [[nodiscard]] Status read_again(std::uint64_t now_ms);
 
   // One step: proto/ceremony/certificate.h says what each is answered with. With `errand`, which is empty, a step
-  // may put one there. Its answer then means nothing: ask again after the errand.
+  // may put one there. Its answer then means nothing: ask again after the background job.
   [[nodiscard]] Answered<CeremonyAnswer> answer(const ceremony::Ask& ask, std::uint64_t now_ms,
-                                                std::optional<Errand>* errand = nullptr);
+                                                std::optional<BackgroundJob>* job = nullptr);
 
   // After the start, and now and then: ends what was not confirmed in its time, and does what a token
   // that was away has left undone.
@@ -141,7 +141,7 @@ class Ceremonies {
   Reply on(const ceremony::ask::Open& ask);
   Status check_fits(const Proposal& proposal);
   Result<store::Ceremonies::Open> count_open(const std::string& root, const ceremony::Id& but);
-  Status check_room(const std::string& root, const ceremony::Id& id);
+  Status check_capacity(const std::string& root, const ceremony::Id& id);
   Status check_timed(const Proposal& proposal);
   // Adds the operator's to the administrators'; without it the body is kept for him.
   Status add_operator(const store::WaitingRow& waiting, ByteView word, Consents& consents);

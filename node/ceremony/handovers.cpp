@@ -93,8 +93,8 @@ Result<std::vector<Bytes>> HandOvers::own_parts(const ByteArray<32>& root_id) {
 
 Result<handover::Note> HandOvers::own_note(const Give& ask, std::uint64_t now_s) {
   handover::Note note{ask.root, ask.transcript, identity_.public_key().bytes()};
-  QUORATE_TRY(const revocation::ListRoots heeded, held_trust_.heeded_roots());
-  for (const auto& [root_id, key] : heeded) note.list_roots.insert(key);
+  QUORATE_TRY(const revocation::ListRoots trusted, held_trust_.trusted_list_roots());
+  for (const auto& [root_id, key] : trusted) note.list_roots.insert(key);
   if (const HeldRoot* root = find_root(ask.root)) {
     for (const ceremony::TakenRetirement& taken : root->life.retirements) {
       const bool is_over =
@@ -178,7 +178,7 @@ std::string why_passed_over(const handover::Choice& choice) {
 
 Result<handover::Known> HandOvers::known_here(const ByteArray<32>& root_id) {
   handover::Known known;
-  QUORATE_TRY(revocation::ListRoots roots, held_trust_.heeded_roots());
+  QUORATE_TRY(revocation::ListRoots roots, held_trust_.trusted_list_roots());
   QUORATE_TRY(revocation::ListRoots forgotten, held_trust_.forgotten_roots());
   roots.merge(forgotten);
   for (const auto& [id, key] : roots) known.list_roots.insert(key);
@@ -275,14 +275,14 @@ Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes) {
   return Done{};
 }
 
-Status HandOvers::write_heeded(const Collection& collection) {
+Status HandOvers::write_trusted(const Collection& collection) {
   QUORATE_TRY(const revocation::ListRoots forgotten, held_trust_.forgotten_roots());
   std::map<layout::Hash, std::size_t> first_bundles;
   for (const TakenNote& taken : collection.notes) {
     ++first_bundles[taken.note.first_bundle];
     for (const ssh::PublicKey& key : taken.note.list_roots) {
       const auto is_it = [&](const auto& one) { return one.second == key; };
-      if (std::ranges::none_of(forgotten, is_it)) QUORATE_CHECK(held_trust_.heed(key));
+      if (std::ranges::none_of(forgotten, is_it)) QUORATE_CHECK(held_trust_.trust_list_root(key));
     }
   }
   QUORATE_TRY(const std::optional<layout::Hash> own, held_trust_.first_bundle());
@@ -336,7 +336,7 @@ Answered<Done> HandOvers::finish(const Row& row, const Collection& collection,
   }
   const TakenNote* at_fault = nullptr;
   const Status written = ceremonies_.finish_handover(row, retirements, [&]() -> Status {
-    QUORATE_CHECK(write_heeded(collection));
+    QUORATE_CHECK(write_trusted(collection));
     for (const TakenNote& taken : collection.notes) {
       at_fault = &taken;
       // A part that two notes have is written twice: a bundle may fit the chain only the second time.

@@ -97,7 +97,7 @@ class HandOvers {
   Answered<Done> add_part(Collection& collection, const Bytes& bytes);
   Answered<Done> finish(const Row& row, const Collection& collection,
                         const TakeCertificate& take_certificate);
-  Status write_heeded(const Collection& collection);
+  Status write_trusted(const Collection& collection);
   Status write_part(const Row& row, const handover::Part& part,
                     const trust::HeldTrust::HandedBatches& batches,
                     const TakeCertificate& take_certificate);

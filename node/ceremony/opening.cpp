@@ -56,7 +56,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Open& ask) {
   }
   QUORATE_CHECK(check_fits(proposal));
   if (is_timed) QUORATE_CHECK(check_timed(proposal));
-  QUORATE_CHECK(check_room(proposal.root, id));
+  QUORATE_CHECK(check_capacity(proposal.root, id));
   if (proposal.needs_operators()) {
     QUORATE_CHECK(add_operator(
         {id, std::string(name(proposal.kind)), proposal.root, ask.proposal, proposal.not_after},
@@ -107,7 +107,7 @@ Result<store::Ceremonies::Open> Ceremonies::count_open(const std::string& root,
   return open;
 }
 
-Status Ceremonies::check_room(const std::string& root, const ceremony::Id& id) {
+Status Ceremonies::check_capacity(const std::string& root, const ceremony::Id& id) {
   QUORATE_TRY(const store::Ceremonies::Open open, count_open(root, id));
   if (open.of_root < most_open_of_a_root && open.in_all < most_open) return Done{};
   QUORATE_REACHED("ceremonies: too many open");
@@ -135,7 +135,7 @@ Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView word,
   }
   if (!kept && consent.error().code == Code::operator_missing) {
     QUORATE_REACHED("ceremonies: waits for the operator");
-    QUORATE_CHECK(check_room(waiting.root, waiting.id));
+    QUORATE_CHECK(check_capacity(waiting.root, waiting.id));
     const auto writes = [&]() -> Status {
       QUORATE_CHECK(write_end_of_timed(waiting.root));
       QUORATE_CHECK(store_.consents().put(waiting));

@@ -24,10 +24,10 @@ custody::CombineOrder frost_order(const Received& received) {
                               proposal.sharing(),
                               proposal.base_commitments};
   if (received.refreshed != nullptr) order.share = received.refreshed->share_ref();
-  const std::size_t place = ceremony::position(proposal.target, received.holder);
+  const std::size_t index = ceremony::position(proposal.target, received.holder);
   for (const ceremony::Deal& deal : received.decoded) {
     order.deals.emplace(deal.sender, custody::ReceivedDeal{deal.frost().commitments,
-                                                           deal.frost().envelopes[place]});
+                                                           deal.frost().envelopes[index]});
   }
   return order;
 }
@@ -144,14 +144,14 @@ Combined combine_shares(custody::Custody& custody, Arithmetic& arithmetic,
 
 // A result serves one answer: it may say that the token was away.
 void Arithmetic::end_step() {
-  if (errand_ != nullptr && !errand_->has_value()) {
-    for (const Errands::Key& key : used_) errands_.forget(key);
+  if (job_ != nullptr && !job_->has_value()) {
+    for (const BackgroundJobs::Key& key : used_) jobs_.forget(key);
   }
   used_.clear();
-  errand_ = nullptr;
+  job_ = nullptr;
 }
 
-Errands::Key Arithmetic::key_of(const ceremony::Proposal& proposal, const Inputs& inputs) {
+BackgroundJobs::Key Arithmetic::key_of(const ceremony::Proposal& proposal, const Inputs& inputs) {
   layout::Writer all;
   all.str(inputs.what).raw(ceremony::id(proposal)).u64(inputs.messages.size());
   for (const layout::Signed& message : inputs.messages)

@@ -13,9 +13,9 @@
 
 namespace quorate::node {
 
-// The arithmetic of RSA ceremonies takes from milliseconds to seconds, so a step leaves it to an errand
-// (platform/containers/background_jobs.h). The step then fails with `busy` before it has changed anything, and is taken
-// again from its start once the result is there.
+// The arithmetic of RSA ceremonies takes from milliseconds to seconds, so a step leaves it to a
+// background job (platform/containers/background_jobs.h). The step then fails with `busy` before it
+// has changed anything, and is taken again from its start once the result is there.
 
 class Arithmetic {
  public:
@@ -27,22 +27,22 @@ class Arithmetic {
   };
 
   // Around each step. `errand` null: the step computes by itself.
-  void begin_step(std::optional<Errand>* errand) { errand_ = errand; }
+  void begin_step(std::optional<BackgroundJob>* job) { job_ = job; }
   void end_step();
-  // Drops all results, and waits for no errand that was given out.
-  void forget_errands() { errands_ = Errands(); }
+  // Drops all results, and waits for no background job that was given out.
+  void forget_jobs() { jobs_ = BackgroundJobs(); }
 
   // `work` returns a Result or a Checked, and may run on any thread.
   template <typename Work, typename Out = std::invoke_result_t<const Work&>>
   Out result_of(const ceremony::Proposal& proposal, const Inputs& inputs, const Work& work) {
-    if (errand_ == nullptr || !proposal.is_rsa()) return work();
-    const Errands::Key key = key_of(proposal, inputs);
-    if (const Out* done = errands_.find<Out>(key)) {
+    if (job_ == nullptr || !proposal.is_rsa()) return work();
+    const BackgroundJobs::Key key = key_of(proposal, inputs);
+    if (const Out* done = jobs_.find<Out>(key)) {
       used_.push_back(key);
       return *done;
     }
-    *errand_ = errands_.errand_for(key, work);
-    if (!errand_->has_value()) return work();
+    *job_ = jobs_.job_for(key, work);
+    if (!job_->has_value()) return work();
     Error later{Code::busy, "this node is computing"};
     if constexpr (std::is_same_v<typename Out::error_type, Error>) {
       return Unexpected(std::move(later));
@@ -52,11 +52,11 @@ class Arithmetic {
   }
 
  private:
-  static Errands::Key key_of(const ceremony::Proposal& proposal, const Inputs& inputs);
+  static BackgroundJobs::Key key_of(const ceremony::Proposal& proposal, const Inputs& inputs);
 
-  Errands errands_;
-  std::optional<Errand>* errand_ = nullptr;
-  std::vector<Errands::Key> used_;  // by this step
+  BackgroundJobs jobs_;
+  std::optional<BackgroundJob>* job_ = nullptr;
+  std::vector<BackgroundJobs::Key> used_;  // by this step
 };
 
 // The deals for this node, with all checked that is public. It refers to the ceremony's row and to the root.

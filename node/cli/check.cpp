@@ -62,7 +62,7 @@ Status check_issuer_files(const PolicyFiles& files) {
 }
 
 void check_web(const config::WebSettings& web, Findings& findings) {
-  const Result<listener::Place> place = listener::resolve(web.host, web.port);
+  const Result<listener::Endpoint> place = listener::resolve(web.host, web.port);
   if (!place) {
     findings.warnings.push_back("[web]: " + place.error().message);
   } else if (!web.is_public && !place->address.address().is_loopback()) {

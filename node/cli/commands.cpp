@@ -12,7 +12,7 @@ namespace quorate::node {
 
 Result<std::unique_ptr<store::Store>> store_to_change(const std::filesystem::path& directory) {
   // `ledger erase` says nothing to the server while it rewrites a file of the archive.
-  constexpr store::Server::Patience patience{.wait_ms = 30'000, .idle_ms = 600'000};
+  constexpr store::Server::Timeouts patience{.wait_ms = 30'000, .idle_ms = 600'000};
   QUORATE_TRY(std::unique_ptr<store::Store> store, store_of_stopped(directory));
   store::Database& database = store->database();
   if (database.server() == nullptr) return store;

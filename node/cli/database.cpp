@@ -30,7 +30,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr store::Server::Patience patience_for_replicas{.wait_ms = 15'000, .idle_ms = 10'000};
+constexpr store::Server::Timeouts timeout_for_replicas{.wait_ms = 15'000, .idle_ms = 10'000};
 
 // Names each stage, and each tenth of a long one.
 class MoveReporter {
@@ -149,7 +149,7 @@ struct Replicas {
 
 // Only the lock tells the server's run and its clock.
 Result<Replicas> read_replicas(store::Database& database) {
-  QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(patience_for_replicas));
+  QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(timeout_for_replicas));
   Result<std::vector<health::Replica>> all = replicas::list(database, locked.run, locked.time_ms);
   database.server()->unlock();
   if (!all) return Unexpected(all.error());
@@ -299,7 +299,7 @@ Result<int> accept_loss_of_replica(const Arguments& arguments) {
     if (!agrees) return exit_refused;
   }
   // Only now: no replica waits for a person's answer.
-  QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(patience_for_replicas));
+  QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(timeout_for_replicas));
   if (locked.run != seen.run) {
     database.server()->unlock();
     return fail(Code::io,

@@ -60,7 +60,7 @@ Result<bool> agrees_to_adopt(const InitArguments& arguments, const setup::Export
   std::ostream& out = arguments.as_json ? std::cerr : std::cout;
   out << arguments.adopt << " says that it comes from " << adopted.node << " of the quorum "
       << adopted.quorum << ". It is not signed: judge it by what it allows.\n\n"
-      << setup::adoption_in_words(files.folder, adopted);
+      << setup::format_adoption(files.folder, adopted);
   if (adopted.quorum != arguments.options.quorum)
     out << "warning: the new node is of another quorum, " << arguments.options.quorum << "\n";
   out << std::endl;
@@ -122,7 +122,7 @@ void print_init_text(const InitArguments& arguments, const InitOptions& options,
   if (!files.cards.empty()) std::cout << "\n" << files.cards;
   for (const auto* cards : {&beginning.admins, &beginning.timers}) {
     for (const card::PersonCard& one : *cards)
-      std::cout << "\n" << setup::rights_in_words(files.folder, one.name);
+      std::cout << "\n" << setup::format_rights(files.folder, one.name);
   }
   if (arguments.card.empty()) {
     print_roster_entry(options, done);
@@ -197,7 +197,8 @@ Result<int> run_init(const InitArguments& arguments) {
     print_init_text(arguments, options, done, files);
   }
   const config::NodeConfig& config = files.folder.config;
-  const Result<listener::Place> place = listener::resolve(config.listen_host, config.listen_port);
+  const Result<listener::Endpoint> place =
+      listener::resolve(config.listen_host, config.listen_port);
   if (const auto warning = place ? place->loopback_warning() : std::nullopt)
     std::cerr << "warning: " << *warning << "\n";
   return 0;

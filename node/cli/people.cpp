@@ -88,7 +88,7 @@ Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admissi
   const auto words = [cards, people = admitted.people](const folder::Folder& then) {
     std::string text = cards;
     for (const std::string& name : people) {
-      text += (text.empty() ? "" : "\n") + setup::rights_in_words(then, name);
+      text += (text.empty() ? "" : "\n") + setup::format_rights(then, name);
       text += advice_on_groups(then, name);
     }
     return text + "\n";
@@ -220,7 +220,7 @@ Result<int> list_people(const Arguments& arguments) {
     std::cout << setup::people_table(people);
   } else {
     const setup::PersonEntry& entry = people.front();
-    std::cout << setup::rights_in_words(files, entry.name) << "\n";
+    std::cout << setup::format_rights(files, entry.name) << "\n";
     for (const std::string& key : entry.keys) std::cout << "key      " << key << "\n";
     for (const std::string& client : entry.clients) std::cout << "client   " << client << "\n";
     if (!entry.file.empty()) std::cout << "file     " << entry.file << "\n";

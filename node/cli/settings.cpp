@@ -116,7 +116,7 @@ Result<int> allow_login(const Arguments& arguments) {
     const bool replaces =
         before != now.texts.end() && changes.at(setup::login_path) != before->second;
     Plan plan =
-        plan_saying(changes, setup::login_in_words(login) +
+        plan_saying(changes, setup::format_login(login) +
                                  (replaces ? "This replaces the earlier login settings.\n" : ""));
     plan.question = "allow this login at " + now.config.name;
     return plan;

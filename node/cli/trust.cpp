@@ -28,8 +28,8 @@ Result<HeldTrust> open_with_roots(store::Store& store) {
 }
 
 // By its name at this node or in its bundle, or by its id.
-Result<trust::RootId> heeded_root_called(const std::string& word, store::Store& store,
-                                         HeldTrust& held_trust) {
+Result<trust::RootId> trusted_root_called(const std::string& word, store::Store& store,
+                                          HeldTrust& held_trust) {
   std::optional<trust::RootId> id;
   if (const auto bytes = from_hex_exactly<32>(word)) id = *bytes;
   QUORATE_TRY(const std::vector<statement::TrustRoot> named, held_trust.bundle_roots());
@@ -38,10 +38,10 @@ Result<trust::RootId> heeded_root_called(const std::string& word, store::Store& 
   }
   QUORATE_TRY(const std::optional<store::RootRow> own, store.roots().find(word));
   if (own) id = own->root_id;
-  QUORATE_TRY(const revocation::ListRoots heeded, held_trust.heeded_roots());
-  if (id && heeded.contains(*id)) return *id;
+  QUORATE_TRY(const revocation::ListRoots trusted, held_trust.trusted_list_roots());
+  if (id && trusted.contains(*id)) return *id;
   std::string ids;
-  for (const auto& [root_id, key] : heeded) ids += " " + to_hex(root_id);
+  for (const auto& [root_id, key] : trusted) ids += " " + to_hex(root_id);
   return fail(Code::usage, "this node heeds no revocation root " + word +
                                (ids.empty() ? "" : "; the ids of those that it heeds:" + ids));
 }
@@ -78,7 +78,7 @@ Result<int> free_list(const Arguments& arguments) {
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
   QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
-  QUORATE_TRY(const trust::RootId root_id, heeded_root_called(arguments.root, *store, held_trust));
+  QUORATE_TRY(const trust::RootId root_id, trusted_root_called(arguments.root, *store, held_trust));
   QUORATE_TRY(const std::uint64_t freed, held_trust.free_list(root_id));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
@@ -94,7 +94,7 @@ Result<int> trust_list(const Arguments& arguments) {
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
   QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
-  QUORATE_CHECK(held_trust.heed(*key));
+  QUORATE_CHECK(held_trust.trust_list_root(*key));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));
   const bool is_stopped = store->database().server() == nullptr;
@@ -107,7 +107,7 @@ Result<int> forget_list(const Arguments& arguments) {
   QUORATE_TRY(const auto store, store_to_change(arguments.directory));
   QUORATE_TRY(store::Transaction transaction, store->begin());
   QUORATE_TRY(HeldTrust held_trust, open_with_roots(*store));
-  QUORATE_TRY(const trust::RootId root_id, heeded_root_called(arguments.root, *store, held_trust));
+  QUORATE_TRY(const trust::RootId root_id, trusted_root_called(arguments.root, *store, held_trust));
   QUORATE_CHECK(held_trust.forget_lists(root_id));
   QUORATE_CHECK(transaction.commit());
   QUORATE_CHECK(finish_change(*store));

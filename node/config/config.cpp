@@ -246,17 +246,18 @@ struct LimitKey {
   std::size_t Limits::*of_all = nullptr;  // where this is one client's part of it
 };
 
-// The upper bounds keep the counters within some hundred MB, and connections and looks together within
+// The upper bounds keep the counters within some hundred MB, and connections and validations together within
 // the node's 16,384 file descriptors. Below the lower ones a single ask might never pass.
 constexpr std::array<LimitKey, 17> limit_keys = {{
     {"commits_a_second", &Limits::commits_a_second, 1, 100'000, Takes::reload},
     {"pairs_a_second", &Limits::pairs_a_second, 1024, 1'000'000, Takes::reload},
     {"stamps_a_minute", &Limits::stamps_a_minute, 1, 1'000'000, Takes::reload},
-    {"looks_a_minute", &Limits::looks_a_minute, 1, 1'000'000, Takes::reload},
-    {"sightings_a_minute", &Limits::sightings_a_minute, 1000, 10'000'000, Takes::reload},
+    {"looks_a_minute", &Limits::validations_a_minute, 1, 1'000'000, Takes::reload},
+    {"sightings_a_minute", &Limits::results_a_minute, 1000, 10'000'000, Takes::reload},
     {"approvals_a_minute", &Limits::approvals_a_minute, 1, 1'000'000, Takes::reload},
-    {"looks", &Limits::looks, 1, 2048, Takes::reload},
-    {"looks_of_a_client", &Limits::looks_of_a_client, 1, 2048, Takes::reload, &Limits::looks},
+    {"looks", &Limits::validations, 1, 2048, Takes::reload},
+    {"looks_of_a_client", &Limits::validations_of_a_client, 1, 2048, Takes::reload,
+     &Limits::validations},
     {"probes_of_an_address_a_minute", &Limits::probes_of_an_address_a_minute, 1, 1'000'000,
      Takes::reload},
     {"connections", &Limits::connections, 1, 4096, Takes::restart},

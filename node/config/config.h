@@ -54,15 +54,15 @@ struct Limits {
   std::size_t pairs_a_second = 2048;
   // Of an ACME front end.
   std::size_t stamps_a_minute = 6000;
-  std::size_t looks_a_minute = 6000;
-  std::size_t sightings_a_minute = 60'000;  // to verify
+  std::size_t validations_a_minute = 6000;
+  std::size_t results_a_minute = 60'000;  // to verify
   // Of a person. Far above what people and build farms ask, and far below what would fill a disk
   // overnight.
   std::size_t approvals_a_minute = 6000;
 
-  // Looks under way (node/acme/challenge_validation.h), and the connections that they make to one address.
-  std::size_t looks = 128;
-  std::size_t looks_of_a_client = 48;
+  // Validations under way (node/acme/challenge_validation.h), and the connections that they make to one address.
+  std::size_t validations = 128;
+  std::size_t validations_of_a_client = 48;
   std::size_t probes_of_an_address_a_minute = 600;
 
   // The rest belongs to the sockets and queues of node/server, and takes a restart.

@@ -35,7 +35,7 @@ Status check_opened(const acme::Terms& terms, std::uint64_t now_s) {
                   (is_ahead ? "ahead of" : "behind") + " this node's clock");
 }
 
-Result<acme::Method> allowed_method(const Look& ask, const acme::Terms& terms,
+Result<acme::Method> allowed_method(const Validate& ask, const acme::Terms& terms,
                                     const policy::AcmeRules& rules) {
   const std::optional<acme::Method> method = acme::method_of_number(ask.method);
   if (!method)
@@ -56,9 +56,9 @@ Refused as_answer(Refusal refusal) {
 
 }  // namespace
 
-Answer answer_of(const EndedLook& ended) {
-  if (!ended.sighting) return as_answer(ended.sighting.error());
-  return Sighted{*ended.sighting};
+Answer answer_of(const EndedValidation& ended) {
+  if (!ended.validated) return as_answer(ended.validated.error());
+  return Sighted{*ended.validated};
 }
 
 std::optional<Answer> Core::handle_acme(const Asked& asked, const Now& now) {
@@ -78,7 +78,7 @@ std::optional<Answer> Core::answer_acme(const Asked& asked, const Now& now) {
     if (!stamped) return as_answer(std::move(stamped).error());
     return *stamped;
   }
-  Answered<Done> begun = begin_look(asked, now);
+  Answered<Done> begun = begin_validation(asked, now);
   if (!begun) return as_answer(std::move(begun).error());
   return std::nullopt;
 }
@@ -100,9 +100,10 @@ Answered<Stamped> Core::stamp(const ed25519::Point& client, const Stamp& ask, co
   return Stamped{acme::make_stamp(parts_.identity, terms).signature, demand.methods, demand.views};
 }
 
-Answered<Done> Core::begin_look(const Asked& asked, const Now& now) {
-  const Look& ask = std::get<Look>(asked.ask);
-  if (!asked_looks_.count(asked.client.bytes(), config_.limits.looks_a_minute, ticks(now)))
+Answered<Done> Core::begin_validation(const Asked& asked, const Now& now) {
+  const Validate& ask = std::get<Validate>(asked.ask);
+  if (!asked_validations_.count(asked.client.bytes(), config_.limits.validations_a_minute,
+                                ticks(now)))
     return refuse({Code::busy, "this client asks for looks too often"});
   QUORATE_TRY(const acme::Order order, acme::decode_order(ask.order));
   const acme::Terms& terms = order.terms;
@@ -127,10 +128,10 @@ Answered<Done> Core::begin_look(const Asked& asked, const Now& now) {
       rules->caa_must_pin_account() ? validation::Pinning::caa : validation::Pinning::none,
       now_s};
   const config::Limits& most = config_.limits;
-  QUORATE_CHECK(
-      looks_.begin({asked.tag, asked.client.bytes(), id, ask.place, std::move(task)},
-                   *parts_.config.validation, {now_s, ticks(now)},
-                   {most.looks, most.looks_of_a_client, most.probes_of_an_address_a_minute}));
+  QUORATE_CHECK(validations_.begin(
+      {asked.tag, asked.client.bytes(), id, ask.place, std::move(task)}, *parts_.config.validation,
+      {now_s, ticks(now)},
+      {most.validations, most.validations_of_a_client, most.probes_of_an_address_a_minute}));
   return Done{};
 }
 
@@ -179,8 +180,8 @@ Status Core::identify_subscriber(Judged& judged, const Root& root, const Time& t
   QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(judged.request));
   const acme::Terms& terms = evidence.order.terms;
   const ed25519::Point& self = parts_.identity.public_key();
-  if (!sightings_.count(judged.client, config_.limits.sightings_a_minute, time.monotonic_ms,
-                        std::max(acme::count_sightings(evidence), limits::least_sightings))) {
+  if (!validation_results_.count(judged.client, config_.limits.results_a_minute, time.monotonic_ms,
+                                 std::max(acme::count_results(evidence), limits::least_results))) {
     judged.wait_s = busy_wait_s;
     return fail(Code::busy, "this client brings too many sightings to verify");
   }
@@ -200,7 +201,7 @@ Status Core::identify_subscriber(Judged& judged, const Root& root, const Time& t
 }
 
 void Core::probed(std::uint64_t ticket, const Result<Bytes>& answer, const Now& now) {
-  looks_.probed(ticket, answer, {time_s(now), ticks(now)});
+  validations_.probed(ticket, answer, {time_s(now), ticks(now)});
 }
 
 std::optional<health::Fault> Core::fault_of_prober() const {

@@ -7,7 +7,7 @@
 namespace quorate::node {
 
 Answer Core::answer(const ed25519::Point& client, const CeremonyAsk& ask, const Now& now,
-                    std::optional<Errand>* errand) {
+                    std::optional<BackgroundJob>* job) {
   const config::Client* known = parts_.config.find_client(client);
   // Under its own key the program hands in what the operator gave it at the node's machine.
   const bool may_lead = client == parts_.identity.public_key() ||
@@ -28,9 +28,9 @@ Answer Core::answer(const ed25519::Point& client, const CeremonyAsk& ask, const 
     }
   }
 
-  Answered<CeremonyAnswer> said = ceremonies_.answer(ask, now.wall_ms, errand);
+  Answered<CeremonyAnswer> said = ceremonies_.answer(ask, now.wall_ms, job);
   const Status loaded = load_roots(now);
-  const bool is_put_off = errand != nullptr && errand->has_value();
+  const bool is_put_off = job != nullptr && job->has_value();
   if (!said && activates && !is_put_off) {
     (void)certificates_.count(client.bytes(), limits::refused_certificates_a_minute, ticks(now));
   }

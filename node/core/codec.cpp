@@ -189,8 +189,8 @@ Result<Ask> decode(const v1::Ask& message) {
     case v1::Ask::kTake: return decode_take(message.take());
     case v1::Ask::kStamp: return Ask(Stamp{wire::copied(message.stamp().terms())});
     case v1::Ask::kLook:
-      return Ask(Look{wire::copied(message.look().order()), message.look().place(),
-                      message.look().method()});
+      return Ask(Validate{wire::copied(message.look().order()), message.look().place(),
+                          message.look().method()});
     case v1::Ask::kInbox: return decode_inbox(message.inbox());
     case v1::Ask::kCards: return decode_cards(message.cards());
     case v1::Ask::kVisit: return Ask(Visit{wire::copied(message.visit().request())});
@@ -276,8 +276,8 @@ void put(v1::Answer& answer, const Description& description) {
   wire::fit_description(answer);
 }
 
-void put(v1::Answer& answer, const Letters& shown) {
-  *answer.mutable_letters() = wire::message_of(shown.letters);
+void put(v1::Answer& answer, const PendingRequests& shown) {
+  *answer.mutable_letters() = wire::message_of(shown.pending_requests);
 }
 
 void put(v1::Answer& answer, const KnownCards& known) {
@@ -375,7 +375,7 @@ void put(v1::Answer& answer, const Stamped& stamped) {
 }
 
 void put(v1::Answer& answer, const Sighted& sighted) {
-  *answer.mutable_sighting() = wire::message_of(sighted.sighting);
+  *answer.mutable_sighting() = wire::message_of(sighted.validated);
 }
 
 void put(v1::Answer& answer, const Refused& refused) {

@@ -50,17 +50,17 @@ void Core::answer_commits(std::span<const Asked> asks, std::span<const std::size
     std::vector<custody::NonceOrder> orders;
   };
   std::map<RootId, OfRoot> admitted;
-  for (const std::size_t place : places) {
-    const Point& client = asks[place].client;
-    const auto& ask = std::get<Commit>(asks[place].ask);
+  for (const std::size_t index : places) {
+    const Point& client = asks[index].client;
+    const auto& ask = std::get<Commit>(asks[index].ask);
     const Answered<const Root*> root = admit_commit(client, ask, now);
     if (!root) {
-      slots[place] = refused(root.error());
+      slots[index] = refused(root.error());
       continue;
     }
     OfRoot& of_root = admitted[ask.root];
     of_root.root = *root;
-    of_root.places.push_back(place);
+    of_root.places.push_back(index);
     of_root.orders.push_back({client.bytes(), is_guest(client)
                                                   ? std::min(ask.count, Passes::pairs_at_once)
                                                   : ask.count});

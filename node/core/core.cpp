@@ -30,7 +30,7 @@ std::optional<std::string> warning_of_raising(std::uint64_t from_ms, std::uint64
 }  // namespace
 
 // By the clock since boot, which counts the time that a machine sleeps. Nobody can set it either.
-Upkeep::Time Core::time_for_upkeep(const Now& now) {
+Maintenance::Time Core::time_for_maintenance(const Now& now) {
   return {now.wall_ms, static_cast<std::int64_t>(now.wall_ms) - now.clocks.wall_minus_boot_ms};
 }
 
@@ -43,7 +43,7 @@ Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::He
       cosigner_(parts.store, ledger_->origin()),
       journal_(*ledger_, parts.identity, parts.entropy, latest_ms),
       verdicts_(parts.store, *ledger_, journal_, parts.identity),
-      upkeep_(parts.store, *ledger_, parts.segments),
+      maintenance_(parts.store, *ledger_, parts.segments),
       held_trust_(std::move(held_trust)),
       ceremonies_(config_, parts.identity, parts.store, parts.custody, journal_, held_trust_),
       handovers_(parts.identity, parts.store, held_trust_, ceremonies_),
@@ -63,13 +63,13 @@ Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::He
       all_refusals_(limits::minute_ms, 1),
       approvals_(limits::minute_ms, limits::remembered),
       stamps_(limits::minute_ms, limits::remembered),
-      asked_looks_(limits::minute_ms, limits::remembered),
-      sightings_(limits::minute_ms, limits::remembered),
+      asked_validations_(limits::minute_ms, limits::remembered),
+      validation_results_(limits::minute_ms, limits::remembered),
       brought_cards_(limits::minute_ms, limits::remembered),
-      brought_letters_(limits::minute_ms, limits::remembered),
+      brought_requests_(limits::minute_ms, limits::remembered),
       inbox_asks_(limits::minute_ms, limits::remembered),
       trials_(limits::minute_ms, limits::remembered),
-      looks_(parts.identity) {}
+      validations_(parts.identity) {}
 
 Core::~Core() = default;
 
@@ -104,12 +104,13 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
 Status Core::begin_serving(const Now& now, ClockWord word) {
   store::Store& store = parts_.store;
   const bool is_vouched = word == ClockWord::given;
-  const Upkeep::Time moment = time_for_upkeep(now);
+  const Maintenance::Time moment = time_for_maintenance(now);
   QUORATE_TRY(const ledger::Tree found, ledger_->tree());
   QUORATE_TRY(const std::uint64_t latest, ledger_->last_record_ms());
   QUORATE_TRY(const auto horizon_ms, store::Horizon(store.database()).time_ms());
-  QUORATE_CHECK(upkeep_.load(moment, is_vouched ? Upkeep::Vouched::yes : Upkeep::Vouched::no));
-  journal_.set_horizon_ms(upkeep_.horizon_ms());
+  QUORATE_CHECK(
+      maintenance_.load(moment, is_vouched ? Maintenance::Vouched::yes : Maintenance::Vouched::no));
+  journal_.set_horizon_ms(maintenance_.horizon_ms());
   if (!is_vouched) journal_.note_record_of(latest);
   if (const auto time = journal_.judging_time_ms(now.wall_ms); !time) {
     return fail(time.error().code,
@@ -123,12 +124,12 @@ Status Core::begin_serving(const Now& now, ClockWord word) {
   QUORATE_TRY(store::Transaction transaction, store.begin());
   QUORATE_CHECK(migration::upgrade(store, found.size, std::min(latest, now.wall_ms)));
   QUORATE_CHECK(store.verdicts().serials().load());
-  QUORATE_CHECK(upkeep_.begin(moment));
+  QUORATE_CHECK(maintenance_.begin(moment));
   // They would not refill until the clock is where it wrongly was.
   if (is_vouched) QUORATE_CHECK(store.buckets().forget_used(now.wall_ms + 1));
   QUORATE_CHECK(record_start(now));
   QUORATE_CHECK(transaction.commit());
-  if (auto warning = upkeep_.warning_of_lowering()) alarms_.push_back(*std::move(warning));
+  if (auto warning = maintenance_.warning_of_lowering()) alarms_.push_back(*std::move(warning));
   if (is_vouched && found.size > 0) {
     if (auto warning = warning_of_raising(horizon_ms.value_or(latest), now.wall_ms))
       alarms_.push_back(*std::move(warning));
@@ -166,34 +167,35 @@ Status Core::stop(const Now& now) { return sharing_ ? sharing_->stop(now) : reco
 Status Core::record_stop(const Now& now) {
   QUORATE_CHECK(flush_refusals(now));
   QUORATE_TRY(store::Transaction transaction, parts_.store.begin());
-  QUORATE_CHECK(upkeep_.keep());
+  QUORATE_CHECK(maintenance_.keep());
   QUORATE_CHECK(journal_.stop(now.wall_ms));
   QUORATE_CHECK(journal_.seal());
   return transaction.commit();
 }
 
-bool Core::tidy_up(const Now& now) {
-  return sharing_ ? sharing_->tidy_up(now) : work_on_upkeep(now);
+bool Core::maintain(const Now& now) {
+  return sharing_ ? sharing_->maintain(now) : work_on_maintenance(now);
 }
 
-bool Core::work_on_upkeep(const Now& now) {
+bool Core::work_on_maintenance(const Now& now) {
   const bool is_more_due =
-      upkeep_.work(time_for_upkeep(now), {config_.keep_texts_s, config_.archive_after_s});
-  journal_.set_horizon_ms(upkeep_.horizon_ms());
+      maintenance_.work(time_for_maintenance(now), {config_.keep_texts_s, config_.archive_after_s});
+  journal_.set_horizon_ms(maintenance_.horizon_ms());
   return is_more_due;
 }
 
 std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, const Now& now,
                                                 std::vector<RsaWork>* deferred,
-                                                std::vector<PutOff>* put_off) {
-  return sharing_ ? sharing_->handle(asks, now, deferred, put_off)
-                  : answer_all(asks, now, deferred, put_off);
+                                                std::vector<PostponedStep>* postponed) {
+  return sharing_ ? sharing_->handle(asks, now, deferred, postponed)
+                  : answer_all(asks, now, deferred, postponed);
 }
 
 Core::Slots Core::answer_all(std::span<const Asked> asks, const Now& now,
-                             std::vector<RsaWork>* deferred, std::vector<PutOff>* put_off) {
+                             std::vector<RsaWork>* deferred,
+                             std::vector<PostponedStep>* postponed) {
   Slots slots(asks.size());
-  upkeep_.count_asks(asks.size());
+  maintenance_.count_asks(asks.size());
   ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
   held_trust_.set_time(time_s(now));
   handovers_.tidy(time_s(now));
@@ -204,8 +206,8 @@ Core::Slots Core::answer_all(std::span<const Asked> asks, const Now& now,
   if (uncounted_refusals_ > 0 && uncounted_since_ms_ + limits::minute_ms <= now.wall_ms) {
     // A disk that fails here would fail at the next verdict too. The node must still say so.
     if (const Status flushed = flush_refusals(now); !flushed) {
-      for (std::size_t place = 0; place < asks.size(); ++place)
-        slots[place] = answer_without_disk(asks[place], flushed.error(), now);
+      for (std::size_t index = 0; index < asks.size(); ++index)
+        slots[index] = answer_without_disk(asks[index], flushed.error(), now);
       return slots;
     }
   }
@@ -216,41 +218,41 @@ Core::Slots Core::answer_all(std::span<const Asked> asks, const Now& now,
   decode_commitments(batch, asks);
   if (sharing_) read_ahead(batch, asks, now);
   std::vector<std::size_t> commits;
-  for (std::size_t place = 0; place < asks.size(); ++place) {
-    const Point& client = asks[place].client;
-    if (const Answered<Done> admitted = admit(asks[place], now); !admitted) {
-      slots[place] = refused(admitted.error());
+  for (std::size_t index = 0; index < asks.size(); ++index) {
+    const Point& client = asks[index].client;
+    if (const Answered<Done> admitted = admit(asks[index], now); !admitted) {
+      slots[index] = refused(admitted.error());
       continue;
     }
     std::visit(
         [&](const auto& ask) {
           using What = std::decay_t<decltype(ask)>;
-          if constexpr (std::is_same_v<What, Stamp> || std::is_same_v<What, Look>) {
-            slots[place] = answer_acme(asks[place], now);  // writes nothing, so the batch goes on
+          if constexpr (std::is_same_v<What, Stamp> || std::is_same_v<What, Validate>) {
+            slots[index] = answer_acme(asks[index], now);  // writes nothing, so the batch goes on
           } else if constexpr (std::is_same_v<What, Visit>) {
-            slots[place] = answer_visit(client, ask, now);  // the same
+            slots[index] = answer_visit(client, ask, now);  // the same
           } else if constexpr (std::is_same_v<What, InboxAsk>) {
             commit_batch(batch, now, slots);
-            slots[place] = answer_inbox(client, ask, now);
+            slots[index] = answer_inbox(client, ask, now);
           } else if constexpr (std::is_same_v<What, CeremonyAsk>) {
             commit_batch(batch, now, slots);
-            std::optional<Errand> errand;
-            slots[place] = answer(client, ask, now, put_off != nullptr ? &errand : nullptr);
-            if (put_off != nullptr && errand) {
-              slots[place].reset();
-              put_off->push_back({place, *std::move(errand)});
+            std::optional<BackgroundJob> job;
+            slots[index] = answer(client, ask, now, postponed != nullptr ? &job : nullptr);
+            if (postponed != nullptr && job) {
+              slots[index].reset();
+              postponed->push_back({index, *std::move(job)});
             }
           } else if constexpr (std::is_same_v<What, Commit>) {
-            commits.push_back(place);  // last: a new pair may displace one that this batch needs
+            commits.push_back(index);  // last: a new pair may displace one that this batch needs
           } else if constexpr (std::is_same_v<What, SignAsk>) {
-            begin_signing(batch, place, client, ask, now, slots);
+            begin_signing(batch, index, client, ask, now, slots);
             if (QUORATE_SOMETIMES("core: batch of one")) commit_batch(batch, now, slots);
           } else {
             commit_batch(batch, now, slots);
-            slots[place] = answer(client, ask, now);
+            slots[index] = answer(client, ask, now);
           }
         },
-        asks[place].ask);
+        asks[index].ask);
   }
   commit_batch(batch, now, slots);
   answer_commits(asks, commits, now, slots);

@@ -5,7 +5,7 @@
 //   QUORATE_TRY(auto core, Core::start(parts, now, word));
 //   std::vector<std::optional<Answer>> answers = core->handle(asks, now);
 //   for (const oidc::Fetch& fetch : core->take_fetches()) ...   // get providers' keys
-//   LookActions actions = core->take_look_actions();            // probe, and answer looks
+//   ValidationActions actions = core->take_validation_actions();            // probe, and answer looks
 //
 // One call at a time. What is handed over together shares one sync of the disk. When handle()
 // returns a partial signature, its verdict is durable, and stands in the ledger that its receipt
@@ -62,15 +62,15 @@ struct Asked {
   ed25519::Point client;
   Ask ask;
   layout::Protocol protocol = layout::Protocol::v3;  // of its channel
-  std::uint64_t tag = 0;  // of a Look: the caller's own number, which its EndedLook has
+  std::uint64_t tag = 0;  // of a Validate: the caller's own number, which its EndedValidation has
 };
 
-Answer answer_of(const EndedLook& ended);
+Answer answer_of(const EndedValidation& ended);
 
 // A step of an RSA ceremony that waits for its arithmetic.
-struct PutOff {
+struct PostponedStep {
   std::size_t place;  // among the asks
-  Errand errand;
+  BackgroundJob job;
 };
 
 class Core {
@@ -97,27 +97,29 @@ class Core {
   // being fetched; ask again once fetched() was told what came of it. Without any ask it does what
   // time alone brings: ceremonies expire, roots retire.
   //
-  // Nothing in the place of a Look: it is under way, and ends in take_look_actions(). Do not ask again.
+  // Nothing in the place of a Validate: it is under way, and ends in take_validation_actions(). Do not
+  // ask again.
   //
   // With `deferred`, RSA partials are left to the caller, and a PartialAnswer with the verdict alone
   // stands in the place of each. With `put_off`, long arithmetic of ceremonies is, too: nothing
-  // stands in the place of such a step; ask again after its errand (platform/containers/background_jobs.h).
+  // stands in the place of such a step; ask again after its background job
+  // (platform/containers/background_jobs.h).
   std::vector<std::optional<Answer>> handle(std::span<const Asked> asks, const Now& now,
                                             std::vector<RsaWork>* deferred = nullptr,
-                                            std::vector<PutOff>* put_off = nullptr);
+                                            std::vector<PostponedStep>* postponed = nullptr);
   // For a long CRL or KRL, which handle() would otherwise build itself. It changes no answer.
-  std::optional<Errand> errand_before(const Ask& ask);
+  std::optional<BackgroundJob> job_before(const Ask& ask);
 
   // One slice of pruning, erasing or archiving, if any is due. True: more is due. Call it after
   // batches, and at least once a minute.
-  bool tidy_up(const Now& now);
-  Upkeep::Figures storage() { return upkeep_.figures(); }
-  std::size_t recent_batch() const { return upkeep_.recent_batch(); }
+  bool maintain(const Now& now);
+  Maintenance::Figures storage() { return maintenance_.figures(); }
+  std::size_t recent_batch() const { return maintenance_.recent_batch(); }
 
-  // As handle(), for one Stamp or Look. It leaves out what time alone brings, which may write.
+  // As handle(), for one Stamp or Validate. It leaves out what time alone brings, which may write.
   std::optional<Answer> handle_acme(const Asked& asked, const Now& now);
-  // What looks need done, after any Look and after each probed(): node/acme/challenge_validation.h.
-  LookActions take_look_actions() { return looks_.take_actions(); }
+  // What looks need done, after any Validate and after each probed(): node/acme/challenge_validation.h.
+  ValidationActions take_validation_actions() { return validations_.take_actions(); }
   void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Now& now);
   // Whether the prober's socket takes connections. Until it is told otherwise, the core assumes so.
   void prober_checked(Status reached) { prober_ = std::move(reached); }
@@ -148,7 +150,7 @@ class Core {
 
   // The requests that have begun to wait for approvals since the last call, without their bytes.
   // Each is returned once, after it is durable. All texts are printable ASCII.
-  std::vector<inbox::Letter> take_new_letters();
+  std::vector<inbox::PendingRequest> take_newly_pending();
 
   // None: the node does not know where it is reached. A reload may change it.
   const std::optional<layout::Signed>& own_card() const { return cards_.own(); }
@@ -193,11 +195,11 @@ class Core {
   [[nodiscard]] Status record_start(const Now& now);
   // The public calls, where no other process writes meanwhile.
   Slots answer_all(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
-                   std::vector<PutOff>* put_off);
-  bool work_on_upkeep(const Now& now);
+                   std::vector<PostponedStep>* postponed);
+  bool work_on_maintenance(const Now& now);
   health::Health own_health(const Now& now);
   [[nodiscard]] Status record_stop(const Now& now);
-  static Upkeep::Time time_for_upkeep(const Now& now);
+  static Maintenance::Time time_for_maintenance(const Now& now);
 
   // policy.cpp. `config` will be in force together with the policy.
   [[nodiscard]] Status reload(Result<PolicyFiles> files, const config::NodeConfig& config,
@@ -216,7 +218,7 @@ class Core {
   Answer answer(const ed25519::Point& client, const Describe& ask, const Now& now);
   Answer answer_without_disk(const Asked& asked, const Error& failure, const Now& now);
   Answer answer(const ed25519::Point& client, const CeremonyAsk& ask, const Now& now,
-                std::optional<Errand>* errand);
+                std::optional<BackgroundJob>* job);
   Answer answer(const ed25519::Point& client, const History& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const Cosign& ask, const Now& now);
 
@@ -243,27 +245,28 @@ class Core {
   // letters.cpp. None of it belongs into a transaction.
   std::optional<Answer> answer_inbox(const ed25519::Point& client, const InboxAsk& ask,
                                      const Now& now);
-  [[nodiscard]] Answered<Letters> open_inbox(const ed25519::Point& client, const InboxAsk& ask,
-                                             const Now& now);
-  void note_letter(const Entry& entry, const Now& now);
-  [[nodiscard]] Answered<Done> take_letter(const ed25519::Point& client, request::Request brought,
-                                           const Now& now);
-  [[nodiscard]] Status keep_letter(const ed25519::Point& client, const Judged& judged,
-                                   std::vector<KeptApproval> approvals, const Now& now);
+  [[nodiscard]] Answered<PendingRequests> open_inbox(const ed25519::Point& client,
+                                                     const InboxAsk& ask, const Now& now);
+  void note_pending(const Entry& entry, const Now& now);
+  [[nodiscard]] Answered<Done> take_pending(const ed25519::Point& client, request::Request brought,
+                                            const Now& now);
+  [[nodiscard]] Status store_pending(const ed25519::Point& client, const Judged& judged,
+                                     std::vector<KeptApproval> approvals, const Now& now);
   [[nodiscard]] Status record_token(const ed25519::Point& client, Judged judged, const Now& now);
   [[nodiscard]] Answered<Done> take_decline(const ed25519::Point& client, const ByteArray<32>& id,
                                             const Decline& decline, const Now& now);
   bool is_administrator(const ssh::PublicKey& key) const;
   std::vector<KeptApproval> approvals_to_keep(const Judged& judged, std::uint64_t now_s) const;
-  [[nodiscard]] Result<std::vector<KeptApproval>> standing_approvals(const KeptLetter& letter,
+  [[nodiscard]] Result<std::vector<KeptApproval>> standing_approvals(const StoredRequest& pending,
                                                                      std::uint64_t now_s);
   [[nodiscard]] Result<std::vector<std::string>> approvers_under(const std::string& profile);
-  [[nodiscard]] Result<inbox::Letter> letter_of(const KeptLetter& kept,
-                                                const std::vector<std::string>& approvers,
-                                                std::uint64_t now_s);
-  [[nodiscard]] Result<std::vector<inbox::Letter>> letters_for(const ed25519::Point& client,
-                                                               ByteView id, const Now& now);
-  [[nodiscard]] Result<Bytes> request_with_approvals(const KeptLetter& kept, std::uint64_t now_s);
+  [[nodiscard]] Result<inbox::PendingRequest> pending_of(const StoredRequest& kept,
+                                                         const std::vector<std::string>& approvers,
+                                                         std::uint64_t now_s);
+  [[nodiscard]] Result<std::vector<inbox::PendingRequest>> pending_for(const ed25519::Point& client,
+                                                                       ByteView id, const Now& now);
+  [[nodiscard]] Result<Bytes> request_with_approvals(const StoredRequest& kept,
+                                                     std::uint64_t now_s);
 
   // publish.cpp. What is called take_… belongs into a transaction.
   Answer answer(const ed25519::Point& client, const Publish& ask, const Now& now);
@@ -279,7 +282,7 @@ class Core {
   bool is_front_end(const ed25519::Point& client) const;
   [[nodiscard]] Answered<Stamped> stamp(const ed25519::Point& client, const Stamp& ask,
                                         const Now& now);
-  [[nodiscard]] Answered<Done> begin_look(const Asked& asked, const Now& now);
+  [[nodiscard]] Answered<Done> begin_validation(const Asked& asked, const Now& now);
   // `trial` is the statement that would follow from the order.
   [[nodiscard]] Answered<const Root*> root_for_order(const statement::Statement& trial,
                                                      const Now& now);
@@ -329,7 +332,7 @@ class Core {
                                                              const Now& now);
   [[nodiscard]] Answered<const Root*> admit_commit(const ed25519::Point& client, const Commit& ask,
                                                    const Now& now);
-  void answer_commits(std::span<const Asked> asks, std::span<const std::size_t> places,
+  void answer_commits(std::span<const Asked> asks, std::span<const std::size_t> indexes,
                       const Now& now, Slots& slots);
   Refused refused(Refusal refusal) const { return Refused{std::move(refusal)}; }
   template <typename T>
@@ -436,13 +439,13 @@ class Core {
   ledger::Cosigner cosigner_;
   Journal journal_;
   StoredVerdicts verdicts_;
-  Upkeep upkeep_;
+  Maintenance maintenance_;
   trust::HeldTrust held_trust_;
   Ceremonies ceremonies_;
   HandOvers handovers_;
   Cards cards_;
   Inbox inbox_;
-  std::vector<ByteArray<32>> new_letters_;  // their ids
+  std::vector<ByteArray<32>> newly_pending_;  // their ids
   Passes passes_;
   policy::Policy policy_ = policy::Policy::none();
   std::vector<oidc::Issuer> issuers_;
@@ -454,27 +457,27 @@ class Core {
   std::map<RootId, RefusedCrl> refused_crls_;
   std::vector<std::string> alarms_;
   std::map<RootId, Root> roots_;
-  bool are_roots_old_ = false;  // the store may hold others
-  Attempts sessions_;           // per request id and client
-  Attempts commits_;            // per client
-  Attempts pairs_;              // that it asked for, per client
-  Attempts strangers_;          // requests that showed nobody's evidence, per client
-  Attempts refused_publishes_;  // per client
-  Attempts idle_publishes_;     // per client
-  Attempts notes_;              // per client
-  Attempts fetches_;            // per client
-  Attempts certificates_;       // that were refused, per client
-  Attempts unapproved_;         // refusals and pendings, per person
-  Attempts all_refusals_;
-  Attempts approvals_;      // per person: what would grow the disk without end
-  Attempts stamps_;         // per client
-  Attempts asked_looks_;    // per client
-  Attempts sightings_;      // to verify, per client
-  Attempts brought_cards_;  // per client, as the next two
-  Attempts brought_letters_;
-  Attempts inbox_asks_;
-  Attempts trials_;  // per client
-  Looks looks_;
+  bool are_roots_old_ = false;     // the store may hold others
+  RateLimiter sessions_;           // per request id and client
+  RateLimiter commits_;            // per client
+  RateLimiter pairs_;              // that it asked for, per client
+  RateLimiter strangers_;          // requests that showed nobody's evidence, per client
+  RateLimiter refused_publishes_;  // per client
+  RateLimiter idle_publishes_;     // per client
+  RateLimiter notes_;              // per client
+  RateLimiter fetches_;            // per client
+  RateLimiter certificates_;       // that were refused, per client
+  RateLimiter unapproved_;         // refusals and pendings, per person
+  RateLimiter all_refusals_;
+  RateLimiter approvals_;           // per person: what would grow the disk without end
+  RateLimiter stamps_;              // per client
+  RateLimiter asked_validations_;   // per client
+  RateLimiter validation_results_;  // to verify, per client
+  RateLimiter brought_cards_;       // per client, as the next two
+  RateLimiter brought_requests_;
+  RateLimiter inbox_asks_;
+  RateLimiter trials_;  // per client
+  Validations validations_;
   Status prober_ = Done{};
   std::uint64_t uncounted_refusals_ =
       0;  // since `uncounted_since_ms_`, without a record of their own

@@ -108,10 +108,10 @@ Answer Core::answer(const ed25519::Point& client, const Describe& ask, const Now
     if (!row.is_rejected) answer.waiting.push_back({row.id, row.what, row.root, row.not_after});
   }
   if (ask.with_cards) answer.cards = cards_.all();
-  if (ask.with_letters && client == parts_.identity.public_key()) {
-    auto letters = letters_for(client, {}, now);
-    if (!letters) return refused(refusal(letters.error()));
-    answer.letters = *std::move(letters);
+  if (ask.with_pending && client == parts_.identity.public_key()) {
+    auto pending_requests = pending_for(client, {}, now);
+    if (!pending_requests) return refused(refusal(pending_requests.error()));
+    answer.pending_requests = *std::move(pending_requests);
   }
   std::vector<policy::AccessProfile> profiles = policy_.access_profiles();
   if (profiles.empty()) return answer;

@@ -70,8 +70,8 @@ health::Health Core::own_health(const Now& now) {
   if (auto fault = fault_of_prober()) out.faults.push_back(*std::move(fault));
   for (const std::string& issuer : stale_issuers_)
     out.faults.push_back(fault_of_pinned_keys(issuer, parts_.config.name));
-  const Upkeep::Ages ages{config_.keep_texts_s, config_.archive_after_s};
-  for (health::Fault& fault : upkeep_.faults({now.wall_ms, now.clocks.monotonic_ms}, ages))
+  const Maintenance::Ages ages{config_.keep_texts_s, config_.archive_after_s};
+  for (health::Fault& fault : maintenance_.faults({now.wall_ms, now.clocks.monotonic_ms}, ages))
     out.faults.push_back(std::move(fault));
   return out;
 }

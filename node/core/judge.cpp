@@ -240,7 +240,7 @@ Status Core::judge_list(Judged& judged, std::uint64_t time_ms) {
 // An approval that was written before stands under the very policy file and revocation lists that
 // it was made under, as long as the approvals that it rests on.
 Status Core::find_stored_approval(Judged& judged, std::uint64_t time_ms) {
-  QUORATE_TRY(judged.lists, held_trust_.heeded());
+  QUORATE_TRY(judged.lists, held_trust_.trusted());
   // A name may have got other content since, and have become final: such a request is judged anew.
   if (has_names(judged.statement->kind)) return Done{};
   const auto newest =
@@ -286,7 +286,7 @@ Status Core::judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdd
 }
 
 Result<bool> Core::is_revoked(const std::string& person, const std::optional<ssh::PublicKey>& key) {
-  QUORATE_TRY(const layout::Hash lists, held_trust_.heeded());
+  QUORATE_TRY(const layout::Hash lists, held_trust_.trusted());
   if (lists == layout::Hash{}) return false;
   QUORATE_TRY(const bool by_name,
               held_trust_.is_revoked(statement::RevocationType::person, person));

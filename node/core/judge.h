@@ -13,7 +13,8 @@
 
 namespace quorate::node {
 
-// A reason is text for a person and stands under a veil: printable, and not longer than its limit.
+// A reason is text for a person and stands under a salted hash: printable, and not longer than its
+// limit.
 std::string as_reason(std::string message);
 
 // `unknown_kind` unless the root's purpose has the statement's kind; `unknown_root` for another name.

@@ -34,7 +34,7 @@ Result<KeptApproval> read_kept_approval(layout::Reader& in) {
                       Bytes(evidence.begin(), evidence.end())};
 }
 
-Status read_lists(layout::Reader& in, KeptLetter& out) {
+Status read_lists(layout::Reader& in, StoredRequest& out) {
   QUORATE_TRY(const std::uint16_t approvals, in.count(inbox::most_names, "approvals"));
   for (std::uint16_t i = 0; i < approvals; ++i) {
     QUORATE_TRY(KeptApproval approval, read_kept_approval(in));
@@ -46,7 +46,7 @@ Status read_lists(layout::Reader& in, KeptLetter& out) {
     QUORATE_TRY(one.person, read_note(in));
     QUORATE_TRY(one.reason, read_note(in));
   }
-  QUORATE_TRY(const std::uint16_t senders, in.count(KeptLetter::most_senders, "senders"));
+  QUORATE_TRY(const std::uint16_t senders, in.count(StoredRequest::most_senders, "senders"));
   out.senders.resize(senders);
   for (ByteArray<32>& one : out.senders) {
     QUORATE_TRY(one, in.array<32>("a sender"));
@@ -56,30 +56,30 @@ Status read_lists(layout::Reader& in, KeptLetter& out) {
 
 }  // namespace
 
-void KeptLetter::add_sender(const ByteArray<32>& client) {
+void StoredRequest::add_sender(const ByteArray<32>& client) {
   if (senders.size() < most_senders && std::ranges::count(senders, client) == 0)
     senders.push_back(client);
 }
 
-Bytes encode_notes(const KeptLetter& letter) {
+Bytes encode_notes(const StoredRequest& pending) {
   layout::Writer out;
-  out.u8(notes_version).raw(letter.id).u8(static_cast<std::uint8_t>(letter.state));
-  out.blob(bytes_of(letter.requester)).str(letter.profile).str(letter.root);
-  out.blob(bytes_of(letter.what)).u64(letter.since).u64(letter.not_after);
-  out.count(letter.approvals.size());
-  for (const KeptApproval& one : letter.approvals)
+  out.u8(notes_version).raw(pending.id).u8(static_cast<std::uint8_t>(pending.state));
+  out.blob(bytes_of(pending.requester)).str(pending.profile).str(pending.root);
+  out.blob(bytes_of(pending.what)).u64(pending.since).u64(pending.not_after);
+  out.count(pending.approvals.size());
+  for (const KeptApproval& one : pending.approvals)
     out.blob(bytes_of(one.person)).blob(one.key.blob()).u64(one.expires).blob(one.evidence);
-  out.count(letter.declined.size());
-  for (const inbox::Declined& one : letter.declined)
+  out.count(pending.declined.size());
+  for (const inbox::Declined& one : pending.declined)
     out.blob(bytes_of(one.person)).blob(bytes_of(one.reason));
-  out.count(letter.senders.size());
-  for (const ByteArray<32>& one : letter.senders) out.raw(one);
+  out.count(pending.senders.size());
+  for (const ByteArray<32>& one : pending.senders) out.raw(one);
   return std::move(out).bytes();
 }
 
-Result<KeptLetter> decode_notes(ByteView notes) {
+Result<StoredRequest> decode_notes(ByteView notes) {
   layout::Reader in(notes);
-  KeptLetter out;
+  StoredRequest out;
   QUORATE_TRY(const std::uint8_t version, in.u8("version"));
   QUORATE_TRY(out.id, in.array<32>("id"));
   QUORATE_TRY(const std::uint8_t state, in.u8("state"));

@@ -23,7 +23,7 @@ struct KeptApproval {
   friend bool operator==(const KeptApproval&, const KeptApproval&) = default;
 };
 
-struct KeptLetter {
+struct StoredRequest {
   static constexpr std::size_t most_senders = 8;
 
   ByteArray<32> id{};
@@ -36,18 +36,18 @@ struct KeptLetter {
   std::uint64_t not_after = 0;
   std::vector<KeptApproval> approvals{};
   std::vector<inbox::Declined> declined{};
-  // The keys of clients that sent the whole request or a valid decline. They may see the letter, since
-  // node.toml need not say whose they are.
+  // The keys of clients that sent the whole request or a valid decline. They may see the pending
+  // request, since node.toml need not say whose they are.
   std::vector<ByteArray<32>> senders{};
 
   // Does nothing if it is one already, or there is no room.
   void add_sender(const ByteArray<32>& client);
-  friend bool operator==(const KeptLetter&, const KeptLetter&) = default;
+  friend bool operator==(const StoredRequest&, const StoredRequest&) = default;
 };
 
-Bytes encode_notes(const KeptLetter& letter);
+Bytes encode_notes(const StoredRequest& pending);
 // Fails with `malformed` or `too_large`.
-[[nodiscard]] Result<KeptLetter> decode_notes(ByteView notes);
+[[nodiscard]] Result<StoredRequest> decode_notes(ByteView notes);
 
 // `SSH user certificate for alice, root`: printable ASCII, 200 characters at most. For statements that
 // check_fields() accepted.

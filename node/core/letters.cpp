@@ -1,5 +1,6 @@
 // Which requests this node keeps for approvers, what it adds to them, and whom it shows them.
-// A signature never rests on a letter: the client collects the approvals, and they are judged again.
+// A signature never rests on a pending request: the client collects the approvals, and they are
+// judged again.
 
 #include <algorithm>
 
@@ -40,7 +41,7 @@ bool has_approved(const std::vector<KeptApproval>& approvals, const std::string&
   return std::ranges::count(approvals, person, &KeptApproval::person) > 0;
 }
 
-// The policy counts the first of a person's approvals, and a letter needs the newest.
+// The policy counts the first of a person's approvals, and a pending request needs the newest.
 bool renews(const request::Approver& later, const request::Approver& counted) {
   const auto is_verified = [](const request::Approver& one) {
     return one.fido && one.fido->person_verified();
@@ -67,10 +68,10 @@ std::vector<KeptApproval> Core::approvals_to_keep(const Judged& judged, std::uin
       is_root_certificate(kind) || kind == statement::Kind::revocation;
   const std::vector<request::Approver>& approvers = judged.requester->approvers;
   std::vector<KeptApproval> kept;
-  for (std::size_t place = 0; place < approvers.size(); ++place) {
-    const request::Approver* best = &approvers[place];
+  for (std::size_t index = 0; index < approvers.size(); ++index) {
+    const request::Approver* best = &approvers[index];
     const bool counts =
-        std::ranges::count(judged.decision.approvals, place) > 0 ||
+        std::ranges::count(judged.decision.approvals, index) > 0 ||
         (takes_administrators && is_administrator(best->key) &&
          best->person != judged.requester->person && request::check_time(best->approval, now_s));
     if (!counts || has_approved(kept, best->person)) continue;
@@ -84,12 +85,13 @@ std::vector<KeptApproval> Core::approvals_to_keep(const Judged& judged, std::uin
 }
 
 // One by a key that is nobody's any more would have the whole request refused.
-Result<std::vector<KeptApproval>> Core::standing_approvals(const KeptLetter& letter,
+Result<std::vector<KeptApproval>> Core::standing_approvals(const StoredRequest& pending,
                                                            std::uint64_t now_s) {
   std::vector<KeptApproval> standing;
-  for (const KeptApproval& one : letter.approvals) {
+  for (const KeptApproval& one : pending.approvals) {
     // Only an administrator's can stand under a name that the policy never had.
-    const bool is_as_administrator = letter.profile.empty() || one.person.ends_with(" (node.toml)");
+    const bool is_as_administrator =
+        pending.profile.empty() || one.person.ends_with(" (node.toml)");
     const bool is_known =
         is_as_administrator ? is_administrator(one.key) : policy_.person_of(one.key) == one.person;
     QUORATE_TRY(const bool revoked, is_revoked(one.person, one.key));
@@ -98,28 +100,29 @@ Result<std::vector<KeptApproval>> Core::standing_approvals(const KeptLetter& let
   return standing;
 }
 
-// After the verdict is durable. No answer rests on it, and a client that misses the letter brings it.
-void Core::note_letter(const Entry& entry, const Now& now) {
+// After the verdict is durable. No answer rests on it, and a client that misses the pending request
+// brings it.
+void Core::note_pending(const Entry& entry, const Now& now) {
   const Judged& judged = entry.judged;
   if (judged.lacks_only_approvals() && judged.way == policy::Way::direct &&
       !is_guest(entry.client)) {
-    (void)take_letter(entry.client, judged.request, now);
+    (void)take_pending(entry.client, judged.request, now);
     return;
   }
-  const KeptLetter* kept = judged.status ? inbox_.find(judged.statement_id) : nullptr;
+  const StoredRequest* kept = judged.status ? inbox_.find(judged.statement_id) : nullptr;
   if (kept == nullptr || kept->state == State::signed_ ||
       kept->requester != judged.requester->person) {
     return;
   }
-  KeptLetter letter = *kept;
-  letter.state = State::signed_;
-  if (!judged.stored_approval) letter.approvals = approvals_to_keep(judged, time_s(now));
-  (void)inbox_.put(std::move(letter), without_approvals(judged.request), time_s(now));
+  StoredRequest pending = *kept;
+  pending.state = State::signed_;
+  if (!judged.stored_approval) pending.approvals = approvals_to_keep(judged, time_s(now));
+  (void)inbox_.put(std::move(pending), without_approvals(judged.request), time_s(now));
 }
 
 // Judges the request together with the approvals that are here, as a signature would.
-Answered<Done> Core::take_letter(const Point& client, request::Request brought, const Now& now) {
-  if (!brought_letters_.count(client.bytes(), limits::letters_brought_a_minute, ticks(now))) {
+Answered<Done> Core::take_pending(const Point& client, request::Request brought, const Now& now) {
+  if (!brought_requests_.count(client.bytes(), limits::requests_brought_a_minute, ticks(now))) {
     return Unexpected(
         Refusal{{Code::busy, "this client brings requests too often"}, limits::minute_wait_s});
   }
@@ -127,7 +130,7 @@ Answered<Done> Core::take_letter(const Point& client, request::Request brought, 
     return refuse(Code::evidence_malformed, "an ACME order waits for no approvals");
   QUORATE_TRY(const statement::Statement asked, statement::parse(brought.statement));
   const std::vector<request::Evidence> own_evidence = brought.evidence;
-  const KeptLetter* before = inbox_.find(statement::request_id(brought.statement));
+  const StoredRequest* before = inbox_.find(statement::request_id(brought.statement));
   std::vector<KeptApproval> standing;
   if (before != nullptr) {
     QUORATE_TRY(standing, standing_approvals(*before, time_s(now)));
@@ -158,44 +161,45 @@ Answered<Done> Core::take_letter(const Point& client, request::Request brought, 
     return !has_approved(approvals, one.person) &&
            std::ranges::count(own_evidence, judged.request.evidence[one.evidence]) > 0;
   };
-  // The letter is kept all the same, but an approver must hear why their approval does not count.
+  // The pending request is kept all the same, but an approver must hear why their approval does not
+  // count.
   Answered<Done> outcome = Done{};
   if (!judged.status && std::ranges::any_of(judged.requester->approvers, is_in_vain))
     outcome = Unexpected(refused_by(judged).refusal);
-  QUORATE_CHECK(keep_letter(client, judged, std::move(approvals), now));
+  QUORATE_CHECK(store_pending(client, judged, std::move(approvals), now));
   QUORATE_CHECK(record_token(client, std::move(judged), now));
   return outcome;
 }
 
-Status Core::keep_letter(const Point& client, const Judged& judged,
-                         std::vector<KeptApproval> approvals, const Now& now) {
+Status Core::store_pending(const Point& client, const Judged& judged,
+                           std::vector<KeptApproval> approvals, const Now& now) {
   const statement::Statement& asked = *judged.statement;
-  const KeptLetter* before = inbox_.find(judged.statement_id);
+  const StoredRequest* before = inbox_.find(judged.statement_id);
   const bool is_new = before == nullptr;
-  KeptLetter letter = is_new ? KeptLetter{.id = judged.statement_id,
-                                          .requester = judged.requester->person,
-                                          .root = asked.root,
-                                          .what = in_one_line(asked),
-                                          .since = time_s(now),
-                                          .not_after = asked.not_after}
-                             : *before;
-  letter.add_sender(client.bytes());
+  StoredRequest pending = is_new ? StoredRequest{.id = judged.statement_id,
+                                                 .requester = judged.requester->person,
+                                                 .root = asked.root,
+                                                 .what = in_one_line(asked),
+                                                 .since = time_s(now),
+                                                 .not_after = asked.not_after}
+                                 : *before;
+  pending.add_sender(client.bytes());
   if (judged.stored_approval) {
-    letter.state = State::signed_;
+    pending.state = State::signed_;
   } else {
     // It is signed only as long as it could be signed again.
-    if (!judged.status || letter.state != State::signed_)
-      letter.state = judged.status ? State::ready : State::waiting;
-    letter.profile = judged.decision.profile_name;
-    letter.approvals = std::move(approvals);
-    std::erase_if(letter.declined, [&](const inbox::Declined& one) {
-      return has_approved(letter.approvals, one.person);
+    if (!judged.status || pending.state != State::signed_)
+      pending.state = judged.status ? State::ready : State::waiting;
+    pending.profile = judged.decision.profile_name;
+    pending.approvals = std::move(approvals);
+    std::erase_if(pending.declined, [&](const inbox::Declined& one) {
+      return has_approved(pending.approvals, one.person);
     });
   }
-  const bool is_news = is_new && letter.state == State::waiting;
-  QUORATE_CHECK(inbox_.put(std::move(letter), without_approvals(judged.request), time_s(now)));
-  if (is_news && new_letters_.size() < inbox::most_letters)
-    new_letters_.push_back(judged.statement_id);
+  const bool is_news = is_new && pending.state == State::waiting;
+  QUORATE_CHECK(inbox_.put(std::move(pending), without_approvals(judged.request), time_s(now)));
+  if (is_news && newly_pending_.size() < inbox::most_pending)
+    newly_pending_.push_back(judged.statement_id);
   return Done{};
 }
 
@@ -218,7 +222,7 @@ Status Core::record_token(const Point& client, Judged judged, const Now& now) {
 
 Answered<Done> Core::take_decline(const Point& client, const ByteArray<32>& id,
                                   const Decline& decline, const Now& now) {
-  if (!brought_letters_.count(client.bytes(), limits::letters_brought_a_minute, ticks(now))) {
+  if (!brought_requests_.count(client.bytes(), limits::requests_brought_a_minute, ticks(now))) {
     return Unexpected(
         Refusal{{Code::busy, "this client declines too often"}, limits::minute_wait_s});
   }
@@ -227,35 +231,35 @@ Answered<Done> Core::take_decline(const Point& client, const ByteArray<32>& id,
   QUORATE_TRY(const ssh::Sshsig signature, ssh::Sshsig::parse_blob(decline.signature));
   QUORATE_CHECK(
       ssh::verify(signature, inbox::decline_namespace, inbox::decline_message(id, decline.reason)));
-  const KeptLetter* kept = inbox_.find(id);
+  const StoredRequest* kept = inbox_.find(id);
   if (kept == nullptr) return Done{};
-  KeptLetter letter = *kept;
-  const std::optional<std::string> person = letter.profile.empty()
+  StoredRequest pending = *kept;
+  const std::optional<std::string> person = pending.profile.empty()
                                                 ? config_.people.person_of(signature.key)
                                                 : policy_.person_of(signature.key);
   if (!person)
     return refuse(Code::key_unknown,
                   "the key " + signature.key.fingerprint() + " is nobody's here");
   QUORATE_CHECK(check_not_revoked(*person, signature.key));
-  QUORATE_TRY(const std::vector<std::string> approvers, approvers_under(letter.profile));
-  if (*person == letter.requester || std::ranges::count(approvers, *person) == 0)
+  QUORATE_TRY(const std::vector<std::string> approvers, approvers_under(pending.profile));
+  if (*person == pending.requester || std::ranges::count(approvers, *person) == 0)
     return refuse(Code::requester_not_allowed, *person + " is no approver of that request");
-  QUORATE_TRY(const auto standing, standing_approvals(letter, time_s(now)));
-  if (letter.state == State::signed_)
+  QUORATE_TRY(const auto standing, standing_approvals(pending, time_s(now)));
+  if (pending.state == State::signed_)
     return refuse(Code::requester_not_allowed, "that request is signed already");
   if (has_approved(standing, *person)) {
     return refuse(Code::requester_not_allowed,
                   *person + " has approved that request, and an approval can't be taken back");
   }
-  const auto said = std::ranges::find(letter.declined, *person, &inbox::Declined::person);
-  if (said != letter.declined.end()) {
+  const auto said = std::ranges::find(pending.declined, *person, &inbox::Declined::person);
+  if (said != pending.declined.end()) {
     said->reason = printable(decline.reason);
-  } else if (letter.declined.size() < inbox::most_names) {
-    letter.declined.push_back({*person, printable(decline.reason)});
+  } else if (pending.declined.size() < inbox::most_names) {
+    pending.declined.push_back({*person, printable(decline.reason)});
   }
-  letter.add_sender(client.bytes());
+  pending.add_sender(client.bytes());
   QUORATE_TRY(const Bytes bare, inbox_.request_of(id));
-  if (!bare.empty()) QUORATE_CHECK(inbox_.put(std::move(letter), bare, time_s(now)));
+  if (!bare.empty()) QUORATE_CHECK(inbox_.put(std::move(pending), bare, time_s(now)));
   return Done{};
 }
 
@@ -278,12 +282,12 @@ Result<std::vector<std::string>> Core::approvers_under(const std::string& profil
 }
 
 // Under the policy, the lists and the time of now, which may not be those under which it came.
-Result<inbox::Letter> Core::letter_of(const KeptLetter& kept,
-                                      const std::vector<std::string>& approvers,
-                                      std::uint64_t now_s) {
-  inbox::Letter out{kept.id,       {},        kept.state, printable(kept.requester),
-                    kept.profile,  kept.root, kept.what,  kept.since,
-                    kept.not_after};
+Result<inbox::PendingRequest> Core::pending_of(const StoredRequest& kept,
+                                               const std::vector<std::string>& approvers,
+                                               std::uint64_t now_s) {
+  inbox::PendingRequest out{kept.id,       {},        kept.state, printable(kept.requester),
+                            kept.profile,  kept.root, kept.what,  kept.since,
+                            kept.not_after};
   out.what = printable(out.what);
   out.declined = kept.declined;
   if (kept.state == State::signed_) {
@@ -303,8 +307,8 @@ Result<inbox::Letter> Core::letter_of(const KeptLetter& kept,
   return out;
 }
 
-Result<std::vector<inbox::Letter>> Core::letters_for(const Point& client, ByteView id,
-                                                     const Now& now) {
+Result<std::vector<inbox::PendingRequest>> Core::pending_for(const Point& client, ByteView id,
+                                                             const Now& now) {
   const config::Client* known = config_.find_client(client);
   const bool sees_all = client == parts_.identity.public_key() ||
                         (known != nullptr && (known->roles.contains(ClientRole::operator_) ||
@@ -312,8 +316,8 @@ Result<std::vector<inbox::Letter>> Core::letters_for(const Point& client, ByteVi
   const std::string person = known != nullptr ? known->person : "";
   const std::uint64_t now_s = time_s(now);
   std::map<std::string, std::vector<std::string>> approvers;  // by profile
-  std::vector<inbox::Letter> out;
-  for (const KeptLetter& kept : inbox_.letters()) {
+  std::vector<inbox::PendingRequest> out;
+  for (const StoredRequest& kept : inbox_.pending_requests()) {
     if (kept.not_after <= now_s || !text_of(kept.id).starts_with(text_of(id))) continue;
     if (!approvers.contains(kept.profile)) {
       QUORATE_TRY(approvers[kept.profile], approvers_under(kept.profile));
@@ -328,14 +332,14 @@ Result<std::vector<inbox::Letter>> Core::letters_for(const Point& client, ByteVi
                          policy_.has_person(kept.requester) || config_.people.has(kept.requester);
     QUORATE_TRY(const bool revoked, is_revoked(kept.requester, std::nullopt));
     if (!is_here || revoked) continue;
-    QUORATE_TRY(inbox::Letter letter, letter_of(kept, able, now_s));
-    out.push_back(std::move(letter));
+    QUORATE_TRY(inbox::PendingRequest pending, pending_of(kept, able, now_s));
+    out.push_back(std::move(pending));
   }
   return out;
 }
 
 // Empty where the row is gone or damaged.
-Result<Bytes> Core::request_with_approvals(const KeptLetter& kept, std::uint64_t now_s) {
+Result<Bytes> Core::request_with_approvals(const StoredRequest& kept, std::uint64_t now_s) {
   QUORATE_TRY(const Bytes bare, inbox_.request_of(kept.id));
   Result<request::Request> whole = request::decode(bare);
   if (!whole) return Bytes();
@@ -344,7 +348,8 @@ Result<Bytes> Core::request_with_approvals(const KeptLetter& kept, std::uint64_t
   return request::encode(*whole);
 }
 
-Answered<Letters> Core::open_inbox(const Point& client, const InboxAsk& ask, const Now& now) {
+Answered<PendingRequests> Core::open_inbox(const Point& client, const InboxAsk& ask,
+                                           const Now& now) {
   if (!inbox_asks_.count(client.bytes(), limits::inbox_asks_a_minute, ticks(now))) {
     return Unexpected(
         Refusal{{Code::busy, "this client asks for the inbox too often"}, limits::minute_wait_s});
@@ -358,38 +363,39 @@ Answered<Letters> Core::open_inbox(const Point& client, const InboxAsk& ask, con
     QUORATE_TRY(request::Request brought, request::decode(ask.approved));
     if (statement::request_id(brought.statement) != id)
       return refuse(Code::malformed, "the request that is brought has another id");
-    Answered<Done> taken = take_letter(client, std::move(brought), now);
+    Answered<Done> taken = take_pending(client, std::move(brought), now);
     if (!taken) return Unexpected(std::move(taken).error());
   }
   if (ask.decline) {
     Answered<Done> taken = take_decline(client, id, *ask.decline, now);
     if (!taken) return Unexpected(std::move(taken).error());
   }
-  QUORATE_TRY(std::vector<inbox::Letter> letters, letters_for(client, ask.id, now));
-  if (!ask.id.empty() && letters.size() == 1) {
-    inbox::Letter& only = letters.front();
+  QUORATE_TRY(std::vector<inbox::PendingRequest> pending_requests,
+              pending_for(client, ask.id, now));
+  if (!ask.id.empty() && pending_requests.size() == 1) {
+    inbox::PendingRequest& only = pending_requests.front();
     QUORATE_TRY(only.request, request_with_approvals(*inbox_.find(only.id), time_s(now)));
   }
-  return Letters{std::move(letters)};
+  return PendingRequests{std::move(pending_requests)};
 }
 
 std::optional<Answer> Core::answer_inbox(const Point& client, const InboxAsk& ask, const Now& now) {
-  Answered<Letters> letters = open_inbox(client, ask, now);
-  if (letters) return *std::move(letters);
-  if (letters.error().error.code == Code::provider_pending) return std::nullopt;
-  return refused(std::move(letters).error());
+  Answered<PendingRequests> pending_requests = open_inbox(client, ask, now);
+  if (pending_requests) return *std::move(pending_requests);
+  if (pending_requests.error().error.code == Code::provider_pending) return std::nullopt;
+  return refused(std::move(pending_requests).error());
 }
 
-std::vector<inbox::Letter> Core::take_new_letters() {
-  std::vector<inbox::Letter> out;
-  for (const ByteArray<32>& id : std::exchange(new_letters_, {})) {
-    const KeptLetter* kept = inbox_.find(id);
+std::vector<inbox::PendingRequest> Core::take_newly_pending() {
+  std::vector<inbox::PendingRequest> out;
+  for (const ByteArray<32>& id : std::exchange(newly_pending_, {})) {
+    const StoredRequest* kept = inbox_.find(id);
     if (kept == nullptr || kept->state != State::waiting) continue;
     // Where the lists can't be read, nothing can be approved either.
     const Result<std::vector<std::string>> approvers = approvers_under(kept->profile);
     if (!approvers) continue;
-    Result<inbox::Letter> letter = letter_of(*kept, *approvers, kept->since);
-    if (letter) out.push_back(*std::move(letter));
+    Result<inbox::PendingRequest> pending = pending_of(*kept, *approvers, kept->since);
+    if (pending) out.push_back(*std::move(pending));
   }
   return out;
 }

@@ -27,12 +27,12 @@ inline constexpr std::size_t strangers_a_minute = 120;  // evidence that is nobo
 inline constexpr std::uint32_t minute_wait_s = 60;      // beyond any of those
 inline constexpr std::size_t cards_a_minute = 1024;     // that it brings
 inline constexpr std::size_t inbox_asks_a_minute = 3000;
-inline constexpr std::size_t letters_brought_a_minute = 240;  // requests, approvals and declines
+inline constexpr std::size_t requests_brought_a_minute = 240;  // requests, approvals and declines
 inline constexpr std::size_t trials_a_minute = 1200;
 // For guests, node/core/passes.h has the limits.
-// ACME evidence counts as at least so many sightings, for its JWS and its CSR. With the usual limits
-// each stamp leaves room for two tries.
-inline constexpr std::size_t least_sightings = 5;
+// ACME evidence counts as at least so many validation results, for its JWS and its CSR. With the
+// usual limits each stamp leaves room for two tries.
+inline constexpr std::size_t least_results = 5;
 
 // For a person beyond `approvals_a_minute`.
 inline constexpr std::uint32_t approvals_wait_s = 10;

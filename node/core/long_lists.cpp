@@ -5,7 +5,7 @@
 
 namespace quorate::node {
 
-std::optional<Errand> Core::errand_before(const Ask& ask) {
+std::optional<BackgroundJob> Core::job_before(const Ask& ask) {
   const auto* sign = std::get_if<SignAsk>(&ask);
   const auto* trial = std::get_if<Trial>(&ask);
   if (sign == nullptr && trial == nullptr) return std::nullopt;
@@ -20,11 +20,11 @@ std::optional<Errand> Core::errand_before(const Ask& ask) {
   if (!decoded) return std::nullopt;
   const Result<statement::Statement> asked = statement::parse(decoded->statement);
   if (!asked || asked->root_id != found->first) return std::nullopt;
-  if (signs_krls && asked->kind == statement::Kind::krl) return held_trust_.errand_for_krl(*asked);
+  if (signs_krls && asked->kind == statement::Kind::krl) return held_trust_.job_for_krl(*asked);
   if (!signs_crls || !is_crl(asked->kind)) return std::nullopt;
   const Result<x509::Issuer> issuer = x509::Issuer::of(root.public_key(), root.terms);
   if (!issuer) return std::nullopt;
-  return held_trust_.errand_for_crl(*asked, *issuer);
+  return held_trust_.job_for_crl(*asked, *issuer);
 }
 
 }  // namespace quorate::node

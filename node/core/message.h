@@ -35,7 +35,7 @@ using RootId = ByteArray<32>;
 
 struct Describe {
   bool with_certificates = false;  // for the node's own status page: no message has it
-  bool with_letters = false;       // the same
+  bool with_pending = false;       // the same
   bool with_details = false;       // the client named the feature `details`
   bool with_cards = false;         // the client named the feature `cards`
   bool with_replicas = false;      // the client named the feature `replicas`
@@ -102,7 +102,7 @@ struct Stamp {
 };
 
 // Has the node fetch the proof for one name of an order. For clients with the role `acme`.
-struct Look {
+struct Validate {
   Bytes order;
   std::uint32_t place;   // of the name in the terms, from 0
   std::uint32_t method;  // as it came: the core refuses one that it does not know
@@ -140,10 +140,10 @@ struct Trial {
 };
 
 using Ask = std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publish, Cosign, Held,
-                         Give, Take, Stamp, Look, InboxAsk, CardsAsk, Visit, Trial>;
+                         Give, Take, Stamp, Validate, InboxAsk, CardsAsk, Visit, Trial>;
 
 inline bool is_for_acme(const Ask& ask) {
-  return std::holds_alternative<Stamp>(ask) || std::holds_alternative<Look>(ask);
+  return std::holds_alternative<Stamp>(ask) || std::holds_alternative<Validate>(ask);
 }
 
 // --- answers
@@ -192,7 +192,7 @@ struct Description {
   std::optional<details::Details> details{};
   std::vector<layout::Signed> cards{};
   // Without their requests, the oldest first. Only the node's own key gets them.
-  std::vector<inbox::Letter> letters{};
+  std::vector<inbox::PendingRequest> pending_requests{};
 };
 
 struct Commitments {
@@ -213,7 +213,7 @@ struct PartialAnswer {
 
 struct Refused {
   Refusal refusal;
-  ByteArray<16> salt{};  // of veil(reason), where a verdict was written
+  ByteArray<16> salt{};  // of salted_hash(reason), where a verdict was written
   Bytes verdict{};       // signed verdict, where one was written
   std::optional<Commitments> fresh{};
 };
@@ -222,8 +222,8 @@ struct HistoryAnswer {
   record::PackedLeaves leaves;
   std::string checkpoint;                  // the newest
   std::vector<ByteArray<32>> consistency;  // from `consistent_with` to it
-  record::PackedTexts texts;               // behind the veils of these leaves, where not erased
-  bool is_packed = false;                  // on the wire too; else each leaf and text gets a field
+  record::PackedTexts texts;  // behind the salted hashes of these leaves, where not erased
+  bool is_packed = false;     // on the wire too; else each leaf and text gets a field
 };
 
 struct Published {
@@ -248,13 +248,13 @@ struct Stamped {
   std::uint32_t views;    // how many members must have seen each name
 };
 
-// The answer to a Look that found the proof.
+// The answer to a Validate that found the proof.
 struct Sighted {
-  layout::Signed sighting;  // its body is order id ‖ place ‖ seen
+  layout::Signed validated;  // its body is order id ‖ place ‖ seen
 };
 
-struct Letters {
-  std::vector<inbox::Letter> letters;  // that the client may see, the oldest first
+struct PendingRequests {
+  std::vector<inbox::PendingRequest> pending_requests;  // that the client may see, the oldest first
 };
 
 struct KnownCards {
@@ -267,6 +267,6 @@ struct Pass {
 
 using Answer = std::variant<Description, Commitments, PartialAnswer, CeremonyAnswer, Refused,
                             HistoryAnswer, Published, Cosigned, Holding, Given, Lacking, Stamped,
-                            Sighted, Letters, KnownCards, Pass>;
+                            Sighted, PendingRequests, KnownCards, Pass>;
 
 }  // namespace quorate::node

@@ -58,12 +58,12 @@ class Passes {
 
  private:
   std::list<GuestPass> passes_;  // the oldest first
-  Attempts given_;
-  Attempts refused_;
-  Attempts fetches_;
-  Attempts signings_;
-  Attempts pairs_;
-  Attempts all_pairs_;
+  RateLimiter given_;
+  RateLimiter refused_;
+  RateLimiter fetches_;
+  RateLimiter signings_;
+  RateLimiter pairs_;
+  RateLimiter all_pairs_;
 };
 
 }  // namespace quorate::node

@@ -3,33 +3,33 @@
 #include "crypto/base/printable.h"
 #include "node/core/core.h"
 #include "node/core/sharing.h"
-#include "node/core/veiler.h"
+#include "node/core/text_salter.h"
 
 namespace quorate::node {
 
-// The veil in force is used again, so that a start does not store all people once more.
+// The salted hash in force is used again, so that a start does not store all people once more.
 Status Core::record_people(const std::string& before, const std::string& now_json,
                            std::uint64_t from, const Now& now) {
   store::Texts texts(parts_.store.database());
-  Veiler veiler(journal_.salts());
-  QUORATE_TRY(std::optional<store::VeiledText> in_force, texts.people_in_force());
+  TextSalter salter(journal_.salts());
+  QUORATE_TRY(std::optional<store::ErasableText> in_force, texts.people_in_force());
   const auto keep = [&](const std::string& people) -> Result<record::Hash> {
     if (!in_force || text_of(in_force->text) != people ||
-        record::veil(in_force->salt, in_force->text) != in_force->veil) {
-      veiler.veil(bytes_of(people));
-      in_force = veiler.texts().back();
+        record::salted_hash(in_force->salt, in_force->text) != in_force->salted_hash) {
+      salter.salted_hash(bytes_of(people));
+      in_force = salter.texts().back();
       QUORATE_CHECK(texts.keep_shared(store::Texts::Shared::people, {&*in_force, 1}, from));
     }
-    return in_force->veil;
+    return in_force->salted_hash;
   };
-  QUORATE_TRY(const record::Hash veiled_before, keep(before));
-  QUORATE_TRY(const record::Hash veiled_now, keep(now_json));
-  return journal_.people({veiled_before, veiled_now}, now.wall_ms);
+  QUORATE_TRY(const record::Hash hash_before, keep(before));
+  QUORATE_TRY(const record::Hash hash_now, keep(now_json));
+  return journal_.people({hash_before, hash_now}, now.wall_ms);
 }
 
 // Verdicts have a profile's hash.
 Status Core::keep_profiles(const policy::Policy& policy, std::uint64_t from) {
-  std::vector<store::VeiledText> texts;
+  std::vector<store::ErasableText> texts;
   for (const std::string& json : policy.certificate_profiles()) {
     const ByteView bytes = bytes_of(json);
     texts.push_back({record::profile_hash(bytes), {}, Bytes(bytes.begin(), bytes.end())});

@@ -25,19 +25,19 @@ void add_keys_of_request(const SignAsk& ask, store::Verdicts::Ahead& ahead) {
 
 void Core::read_ahead(const Batch& batch, std::span<const Asked> asks, const Now& now) {
   store::Verdicts::Ahead ahead;
-  for (std::size_t place = 0; place < asks.size(); ++place) {
-    const auto* const ask = std::get_if<SignAsk>(&asks[place].ask);
+  for (std::size_t index = 0; index < asks.size(); ++index) {
+    const auto* const ask = std::get_if<SignAsk>(&asks[index].ask);
     const auto found = ask != nullptr ? roots_.find(ask->root) : roots_.end();
-    if (found == roots_.end() || !may_ask(asks[place], now)) continue;
+    if (found == roots_.end() || !may_ask(asks[index], now)) continue;
     add_keys_of_request(*ask, ahead);
     const Root& root = found->second;
-    const auto& commitments = batch.commitments[place];
+    const auto& commitments = batch.commitments[index];
     if (!root.quorum || !root.share || !commitments) continue;
     const auto own =
         std::ranges::find(*commitments, root.share->holder, &frost::Commitment::signer);
     if (own == commitments->end()) continue;
     const Result<std::uint64_t> made_s = parts_.custody.check_nonce(
-        ask->root, root.quorum->epoch, asks[place].client.bytes(), *own, now.clocks);
+        ask->root, root.quorum->epoch, asks[index].client.bytes(), *own, now.clocks);
     if (made_s) ahead.nonces.emplace_back(*made_s, own->hiding.bytes());
   }
   // Where it fails, so will the queries in its place, and each ask is refused with the reason.

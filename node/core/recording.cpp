@@ -136,8 +136,8 @@ AnswerLine line_of(const node::Holding& /*answer*/) { return {Kind::holding}; }
 AnswerLine line_of(const node::Given& /*answer*/) { return {Kind::handover}; }
 AnswerLine line_of(const node::Lacking& /*answer*/) { return {Kind::handover}; }
 AnswerLine line_of(const node::Stamped& /*answer*/) { return {Kind::stamped}; }
-AnswerLine line_of(const node::Sighted& /*answer*/) { return {Kind::sighting}; }
-AnswerLine line_of(const node::Letters& /*answer*/) { return {Kind::letters}; }
+AnswerLine line_of(const node::Sighted& /*answer*/) { return {Kind::validated}; }
+AnswerLine line_of(const node::PendingRequests& /*answer*/) { return {Kind::pending_requests}; }
 AnswerLine line_of(const node::KnownCards& /*answer*/) { return {Kind::cards}; }
 AnswerLine line_of(const node::Pass& /*answer*/) { return {Kind::pass}; }
 
@@ -330,8 +330,8 @@ std::string_view name(AnswerLine::Kind kind) {
     case Kind::holding: return "holding";
     case Kind::handover: return "hand-over";
     case Kind::stamped: return "stamp";
-    case Kind::sighting: return "sighting";
-    case Kind::letters: return "letters";
+    case Kind::validated: return "sighting";
+    case Kind::pending_requests: return "letters";
     case Kind::cards: return "cards";
     case Kind::pass: return "pass";
   }

@@ -23,7 +23,7 @@ enum class NodeEntry : std::uint8_t {
   asks = 4,     // and behind it
   answers = 5,  // in the order of the asks
   fetched = 6,
-  looked = 7,  // as `answers`: of a look that was under way
+  looked = 7,  // as `answers`: of a validation that was under way
 };
 
 // policy.toml as it was read, and the files of keys that it pins, by the issuers' names.
@@ -81,8 +81,8 @@ struct AnswerLine {
     holding = 9,
     handover = 10,
     stamped = 11,
-    sighting = 12,
-    letters = 13,
+    validated = 12,
+    pending_requests = 13,
     cards = 14,
     pass = 15,
   };

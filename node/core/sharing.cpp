@@ -142,7 +142,7 @@ Status Core::Sharing::read_again(const Now& now) {
   if (std::exchange(stale_.trust, false)) {
     core_.held_trust_.read_again();
     // Verifies the lists now, since a later turn may have less time. Their next use reports a failure.
-    (void)core_.held_trust_.heeded();
+    (void)core_.held_trust_.trusted();
   }
   if (stale_.roots) {
     core_.are_roots_old_ = true;
@@ -169,8 +169,8 @@ Status Core::Sharing::follow_ledger() {
     core_.journal_.note_record_of(last.record.time_ms);
     ends_with_stop_ = std::holds_alternative<record::Stop>(last.record.body);
   }
-  QUORATE_CHECK(core_.upkeep_.read_again());
-  core_.journal_.set_horizon_ms(core_.upkeep_.horizon_ms());
+  QUORATE_CHECK(core_.maintenance_.read_again());
+  core_.journal_.set_horizon_ms(core_.maintenance_.horizon_ms());
   return Done{};
 }
 
@@ -183,29 +183,30 @@ Status Core::Sharing::write_start(const Now& now) {
 }
 
 Core::Slots Core::Sharing::handle(std::span<const Asked> asks, const Now& now,
-                                  std::vector<RsaWork>* deferred, std::vector<PutOff>* put_off) {
+                                  std::vector<RsaWork>* deferred,
+                                  std::vector<PostponedStep>* postponed) {
   const bool is_long = std::ranges::any_of(asks, [&](const Asked& asked) {
     return is_long_step(asked) && !core_.is_guest(asked.client);
   });
   Slots slots;
   std::vector<RsaWork> owed;
-  std::vector<PutOff> waiting;
+  std::vector<PostponedStep> waiting;
   const Status served = serve(is_long ? Length::ceremony : Length::usual, now, [&](const Turn&) {
     slots = core_.answer_all(asks, now, deferred != nullptr ? &owed : nullptr,
-                             put_off != nullptr ? &waiting : nullptr);
+                             postponed != nullptr ? &waiting : nullptr);
     return Status(Done{});
   });
   if (served) {
     if (deferred != nullptr) std::ranges::move(owed, std::back_inserter(*deferred));
-    if (put_off != nullptr) std::ranges::move(waiting, std::back_inserter(*put_off));
+    if (postponed != nullptr) std::ranges::move(waiting, std::back_inserter(*postponed));
     return slots;
   }
   Slots refusals(asks.size());
-  for (std::size_t place = 0; place < asks.size(); ++place) {
-    // A look that has begun gets its one answer when it ends.
+  for (std::size_t index = 0; index < asks.size(); ++index) {
+    // A validation that has begun gets its one answer when it ends.
     const bool has_begun =
-        !slots.empty() && !slots[place] && std::holds_alternative<Look>(asks[place].ask);
-    if (!has_begun) refusals[place] = answer_unserved(asks[place], served.error(), now);
+        !slots.empty() && !slots[index] && std::holds_alternative<Validate>(asks[index].ask);
+    if (!has_begun) refusals[index] = answer_unserved(asks[index], served.error(), now);
   }
   return refusals;
 }
@@ -258,22 +259,22 @@ health::Health Core::Sharing::report_health(const Now& now) {
   return out;
 }
 
-bool Core::Sharing::tidy_up(const Now& now) {
-  const Upkeep::Time time = time_for_upkeep(now);
-  if (!has_started_ || !core_.upkeep_.is_due(time)) return false;
+bool Core::Sharing::maintain(const Now& now) {
+  const Maintenance::Time time = time_for_maintenance(now);
+  if (!has_started_ || !core_.maintenance_.is_due(time)) return false;
   bool has_worked = false;
   bool is_more_due = false;
   const Status served = serve(Length::usual, now, [&](const Turn& turn) {
     has_worked = turn.is_keeper;
     if (has_worked) {
-      is_more_due = core_.work_on_upkeep(now);
+      is_more_due = core_.work_on_maintenance(now);
     } else {
-      core_.upkeep_.watch(time);
+      core_.maintenance_.watch(time);
     }
     return Status(Done{});
   });
   if (served && has_worked) return is_more_due;
-  core_.upkeep_.stand_by(time);
+  core_.maintenance_.stand_by(time);
   return false;
 }
 

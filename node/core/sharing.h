@@ -40,9 +40,9 @@ class Core::Sharing {
 
   // As the core's calls of these names.
   Slots handle(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
-               std::vector<PutOff>* put_off);
+               std::vector<PostponedStep>* postponed);
   std::optional<Answer> handle_acme(const Asked& asked, const Now& now);
-  bool tidy_up(const Now& now);
+  bool maintain(const Now& now);
   health::Health report_health(const Now& now);
   [[nodiscard]] Status stop(const Now& now);
   bool take_news_of_roots() { return std::exchange(has_news_of_roots_, false); }

@@ -181,7 +181,8 @@ void Core::count_stranger(const Entry& entry, const Now& now) {
   const Judged& judged = entry.judged;
   const bool is_stranger = !judged.requester && number(judged.status.error().code) >= 200 &&
                            number(judged.status.error().code) < 300;
-  // A front end speaks for many, of whom none may shut the others out. Its sightings have a limit.
+  // A front end speaks for many, of whom none may shut the others out. Its validation results have
+  // a limit.
   const bool is_subscriber = judged.way == policy::Way::finalize && is_front_end(entry.client);
   if (is_stranger && !is_subscriber) {
     (void)strangers_.count(entry.client.bytes(), limits::strangers_a_minute, ticks(now));
@@ -227,7 +228,7 @@ void Core::commit_batch(Batch& batch, const Now& now, Slots& slots) {
     return;
   }
   answer_durable(batch, now, slots);
-  for (const Entry& entry : batch.entries) note_letter(entry, now);
+  for (const Entry& entry : batch.entries) note_pending(entry, now);
   batch.end();
 }
 

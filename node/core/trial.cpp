@@ -39,7 +39,7 @@ Answer Core::answer(const ed25519::Point& client, const Trial& ask, const Now& n
 }
 
 Status Core::try_for_anybody(const Root& root, std::optional<statement::Kind> kind) {
-  QUORATE_CHECK(held_trust_.heeded());
+  QUORATE_CHECK(held_trust_.trusted());
   const auto is_out = [this](const std::string& person, const std::optional<ssh::PublicKey>& key) {
     return is_revoked(person, key).value_or(true);
   };

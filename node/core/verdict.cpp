@@ -5,7 +5,7 @@
 #include "crypto/base/probe.h"
 #include "node/core/judge.h"
 #include "node/core/limits.h"
-#include "node/core/veiler.h"
+#include "node/core/text_salter.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::node {
@@ -137,23 +137,23 @@ Status Core::write_new_verdict(Entry& entry, std::uint64_t revocation, const Now
   const bool is_refusal = verdict.decision == Decision::refuse;
   if (!is_refusal) verdict.document = layout::document(judged.to_be_signed);
 
-  Veiler veiler(journal_.salts());
+  TextSalter salter(journal_.salts());
   if (judged.status) {
     stored.stands_until = stands_until(asked, *judged.requester, judged.decision);
   } else {
-    verdict.reason = veiler.veil(bytes_of(judged.status.error().message));
-    stored.reason_salt = veiler.texts().back().salt;
+    verdict.reason = salter.salted_hash(bytes_of(judged.status.error().message));
+    stored.reason_salt = salter.texts().back().salt;
   }
   for (const HeldEvidence& held : evidence_that_held(*judged.requester)) {
     const request::Evidence& evidence = judged.request.evidence[held.place];
-    const record::Hash data = veiler.veil(evidence.data);
+    const record::Hash data = salter.salted_hash(evidence.data);
     verdict.evidence.push_back(
-        {record::type_in_verdict(evidence.type), data, veiler.veil(bytes_of(*held.person))});
+        {record::type_in_verdict(evidence.type), data, salter.salted_hash(bytes_of(*held.person))});
     if (is_refusal) continue;
     stored.listed.push_back(
         {evidence_id(judged.request_id, evidence.data), evidence.type == request::oidc});
   }
-  std::vector<store::VeiledText> texts = std::move(veiler).take();
+  std::vector<store::ErasableText> texts = std::move(salter).take();
 
   std::optional<store::Serials::Certificate> certificate;
   if (const auto validity = validity_of(asked); validity && judged.status) {

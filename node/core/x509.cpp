@@ -75,8 +75,8 @@ Status Core::remember_server(const Judged& judged, std::uint64_t now_s) {
   std::string called = printable(holder->common_name());
   if (const auto* leaf = std::get_if<x509::Leaf>(&asked.body)) {
     if (!has_server(leaf->usages)) return Done{};
-    // No mailbox or UPN: people's names belong behind veils, where they can be erased. Nor a URI's
-    // path, which may be one; and by its host alone one workload would hide the others.
+    // No mailbox or UPN: people's names belong behind salted hashes, where they can be erased. Nor
+    // a URI's path, which may be one; and by its host alone one workload would hide the others.
     const auto first = std::ranges::find_if(leaf->names, [](const x509::Name& name) {
       return name.type == x509::NameType::host || name.type == x509::NameType::address;
     });

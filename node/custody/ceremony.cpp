@@ -55,7 +55,7 @@ struct DealtShares {
 
 Result<DealtShares> open_deals(Backend& backend, const CombineOrder& order) {
   QUORATE_TRY(GuardedMemory secrets,
-              open_blob(backend, receive_keys_place(order.ceremony), order.sealed_receive_keys));
+              open_blob(backend, receive_keys_context(order.ceremony), order.sealed_receive_keys));
   QUORATE_TRY(const auto keys, read_receive_keys(std::move(secrets)));
   QUORATE_CHECK(check_same_dealers(order, keys));
   DealtShares dealt;
@@ -75,12 +75,12 @@ Result<DealtShares> open_deals(Backend& backend, const CombineOrder& order) {
 
 }  // namespace
 
-Place seed_place(const Backend& backend, Purpose purpose) {
+BlobContext seed_context(const Backend& backend, Purpose purpose) {
   QUORATE_INVARIANT(purpose == Purpose::identity || purpose == Purpose::cosigner);
   return {backend.seal_key(), purpose, {}};
 }
 
-Place share_place(const ShareRef& share) {
+BlobContext share_context(const ShareRef& share) {
   Bytes context = layout::Writer()
                       .raw(share.root)
                       .u64(static_cast<std::uint64_t>(share.epoch))
@@ -90,7 +90,7 @@ Place share_place(const ShareRef& share) {
   return {share.key, Purpose::frost_share, std::move(context)};
 }
 
-Place receive_keys_place(const CeremonyId& ceremony) {
+BlobContext receive_keys_context(const CeremonyId& ceremony) {
   return {key_of_ceremony(KeyKind::ceremony, ceremony), Purpose::ceremony,
           Bytes(ceremony.begin(), ceremony.end())};
 }
@@ -109,7 +109,7 @@ Result<ReceiveKeys> Custody::receive_keys(const CeremonyId& ceremony,
     rest = rest.subspan(receive_key_size);
     QUORATE_INVARIANT(result.public_keys.emplace(dealer, key.public_key).second);
   }
-  const Place place = receive_keys_place(ceremony);
+  const BlobContext place = receive_keys_context(ceremony);
   QUORATE_CHECK(backend_.create_key(place.key, entropy_));
   QUORATE_TRY(result.sealed, seal_blob(backend_, place, secrets.expose(), entropy_));
   return result;
@@ -117,7 +117,7 @@ Result<ReceiveKeys> Custody::receive_keys(const CeremonyId& ceremony,
 
 Result<std::map<Identifier, dkg::ReceiveKey>> Custody::open_receive_keys(const CeremonyId& ceremony,
                                                                          ByteView sealed) {
-  QUORATE_TRY(GuardedMemory secrets, open_blob(backend_, receive_keys_place(ceremony), sealed));
+  QUORATE_TRY(GuardedMemory secrets, open_blob(backend_, receive_keys_context(ceremony), sealed));
   return read_receive_keys(std::move(secrets));
 }
 
@@ -181,7 +181,7 @@ Result<std::variant<Candidate, Accusation>> Custody::frost_combine(const Combine
                      {}};
   QUORATE_CHECK(backend_.create_key(candidate.key, entropy_));
   QUORATE_TRY(candidate.sealed,
-              seal_blob(backend_, share_place(reference), sum.expose(), entropy_));
+              seal_blob(backend_, share_context(reference), sum.expose(), entropy_));
   // Whoever confirms says "I have my share": so look, and from what will be stored.
   reference.sealed = candidate.sealed;
   QUORATE_CHECK(try_share(reference));

@@ -34,11 +34,11 @@ Custody::Custody(Backend& backend, Entropy& entropy, const NonceLimits& limits,
     : backend_(backend), entropy_(entropy), pool_(limits, entropy_), open_shares_(share_idle_ms) {}
 
 Result<Bytes> Custody::seal_seed(Purpose purpose, const SecretBytes<32>& seed) {
-  return seal_blob(backend_, seed_place(backend_, purpose), seed.expose(), entropy_);
+  return seal_blob(backend_, seed_context(backend_, purpose), seed.expose(), entropy_);
 }
 
 Result<SecretBytes<32>> Custody::open_seed(Purpose purpose, ByteView sealed) {
-  return open_key_blob(backend_, seed_place(backend_, purpose), sealed);
+  return open_key_blob(backend_, seed_context(backend_, purpose), sealed);
 }
 
 Result<Share> Custody::open_share(const ShareRef& share, const Clocks& clocks) {
@@ -104,7 +104,7 @@ std::string Custody::share_problem(const KeyId& key) const {
 }
 
 Result<Share> Custody::try_share(const ShareRef& share) {
-  Result<SecretBytes<32>> opened = open_key_blob(backend_, share_place(share), share.sealed);
+  Result<SecretBytes<32>> opened = open_key_blob(backend_, share_context(share), share.sealed);
   if (!opened) {
     return fail(opened.error().code, title(share) + ": " + opened.error().message);
   }

@@ -385,10 +385,10 @@ class Custody {
 // own sources.
 
 // `purpose` is identity or cosigner.
-Place seed_place(const Backend& backend, Purpose purpose);
+BlobContext seed_context(const Backend& backend, Purpose purpose);
 // Root, epoch, holder and verification share: a share copied between rows, roots or epochs does not
 // open.
-Place share_place(const ShareRef& share);
-Place receive_keys_place(const CeremonyId& ceremony);
+BlobContext share_context(const ShareRef& share);
+BlobContext receive_keys_context(const CeremonyId& ceremony);
 
 }  // namespace quorate::custody

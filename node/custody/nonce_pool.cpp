@@ -60,7 +60,7 @@ std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t most, Gives
   const auto own = by_owner_.find(owner);
   if (own == by_owner_.end() || which == GivesWay::oldest) return held(owner);
   std::size_t old = 0;
-  for (const Place& entry : own->second) {
+  for (const Iterator& entry : own->second) {
     if (old == most || clocks.monotonic_ms - entry->made_ms < limits_.youth_ms) break;
     ++old;
   }
@@ -70,7 +70,7 @@ std::size_t NoncePool::yielding(const NonceOwner& owner, std::size_t most, Gives
 bool NoncePool::has_plenty(const NonceOwner& owner, const Clocks& clocks) const {
   constexpr std::size_t plenty = 3 * signing::most_pairs;
   if (held(owner) < plenty) return false;
-  const Place& oldest_of_them = *std::prev(by_owner_.at(owner).end(), plenty);
+  const Iterator& oldest_of_them = *std::prev(by_owner_.at(owner).end(), plenty);
   return clocks.monotonic_ms - oldest_of_them->made_ms < limits_.youth_ms;
 }
 
@@ -111,10 +111,10 @@ Result<std::vector<Commitment>> NoncePool::fill(const NonceOwner& owner, std::si
   return made;
 }
 
-Result<NoncePool::Place> NoncePool::find(const NonceOwner& owner, const Commitment& commitment,
-                                         const Clocks& clocks) {
+Result<NoncePool::Iterator> NoncePool::find(const NonceOwner& owner, const Commitment& commitment,
+                                            const Clocks& clocks) {
   watch(clocks);
-  const Place* const found = by_hiding_.find(commitment.hiding.bytes());
+  const Iterator* const found = by_hiding_.find(commitment.hiding.bytes());
   // Another peer's pair is treated like one that never was: it is none of this peer's business.
   if (found == nullptr || (*found)->owner != owner) {
     return fail(Code::nonce_spent, "this nonce was used, has expired, or was never given out");
@@ -127,13 +127,13 @@ Result<NoncePool::Place> NoncePool::find(const NonceOwner& owner, const Commitme
 
 Result<std::uint64_t> NoncePool::check(const NonceOwner& owner, const Commitment& commitment,
                                        const Clocks& clocks) {
-  QUORATE_TRY(const Place entry, find(owner, commitment, clocks));
+  QUORATE_TRY(const Iterator entry, find(owner, commitment, clocks));
   return entry->made_s;
 }
 
 std::optional<Commitment> NoncePool::recognise(const NonceOwner& owner,
                                                const frost::EncodedCommitment& commitment) {
-  const Place* const found = by_hiding_.find(commitment.hiding);
+  const Iterator* const found = by_hiding_.find(commitment.hiding);
   if (found == nullptr || (*found)->owner != owner) return std::nullopt;
   const Commitment& own = pair_in((*found)->slot).commitment();
   if (frost::encoded(own) != commitment) return std::nullopt;
@@ -142,7 +142,7 @@ std::optional<Commitment> NoncePool::recognise(const NonceOwner& owner,
 
 Result<NoncePair> NoncePool::take(const NonceOwner& owner, const Commitment& commitment,
                                   const Clocks& clocks) {
-  QUORATE_TRY(const Place entry, find(owner, commitment, clocks));
+  QUORATE_TRY(const Iterator entry, find(owner, commitment, clocks));
   QUORATE_IF_PLANTED(nonce_kept_after_use, return Planted::take_a_copy(*this, commitment, clocks));
   Result<NoncePair> pair(std::move(pair_in(entry->slot)));
   erase(entry);
@@ -173,20 +173,21 @@ NoncePair& NoncePool::pair_in(std::size_t slot) {
 void NoncePool::enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64_t made_s) {
   const std::size_t slot = free_slots_.back();
   free_slots_.pop_back();
-  const Place entry = by_age_.insert(after_all_until(made_ms), Entry{slot, owner, made_ms, made_s});
+  const Iterator entry =
+      by_age_.insert(after_all_until(made_ms), Entry{slot, owner, made_ms, made_s});
   // Two equal ones mean a generator that repeats itself, and that would cost the key.
   QUORATE_INVARIANT(by_hiding_.add(pair_in(slot).commitment().hiding.bytes(), entry) != nullptr);
-  std::list<Place>& own = by_owner_[owner];
+  std::list<Iterator>& own = by_owner_[owner];
   entry->among_owners = own.insert(own.end(), entry);
 }
 
-NoncePool::Place NoncePool::after_all_until(std::int64_t made_ms) {
-  Place place = by_age_.end();
+NoncePool::Iterator NoncePool::after_all_until(std::int64_t made_ms) {
+  Iterator place = by_age_.end();
   while (place != by_age_.begin() && std::prev(place)->made_ms > made_ms) --place;
   return place;
 }
 
-void NoncePool::erase(Place entry) {
+void NoncePool::erase(Iterator entry) {
   const std::size_t slot = entry->slot;
   by_hiding_.erase(pair_in(slot).commitment().hiding.bytes());  // a move takes only the secrets
   pair_in(slot).~NoncePair();
@@ -200,8 +201,8 @@ void NoncePool::erase(Place entry) {
 }
 
 void NoncePool::drop_where(const std::function<bool(const Entry&)>& condition) {
-  for (Place next = by_age_.begin(); next != by_age_.end();) {
-    const Place entry = next++;
+  for (Iterator next = by_age_.begin(); next != by_age_.end();) {
+    const Iterator entry = next++;
     if (condition(*entry)) erase(entry);
   }
 }

@@ -122,13 +122,13 @@ class NoncePool {
   friend class NoncePoolProbe;  // the tests look at the slab after a wipe
 
   struct Entry;
-  using Place = std::list<Entry>::iterator;
+  using Iterator = std::list<Entry>::iterator;
   struct Entry {
     std::size_t slot;
     NonceOwner owner;
     std::int64_t made_ms;
     std::uint64_t made_s;
-    std::list<Place>::iterator among_owners{};
+    std::list<Iterator>::iterator among_owners{};
   };
   using Hiding = ByteArray<32>;
 
@@ -140,11 +140,11 @@ class NoncePool {
   frost::NoncePair& pair_in(std::size_t slot);
   // The pair in the last free slot.
   void enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64_t made_s);
-  Place after_all_until(std::int64_t made_ms);  // in `by_age_`
-  void erase(Place entry);
+  Iterator after_all_until(std::int64_t made_ms);  // in `by_age_`
+  void erase(Iterator entry);
   void drop_where(const std::function<bool(const Entry&)>& condition);
-  Result<Place> find(const NonceOwner& owner, const frost::Commitment& commitment,
-                     const Clocks& clocks);
+  Result<Iterator> find(const NonceOwner& owner, const frost::Commitment& commitment,
+                        const Clocks& clocks);
 
   NonceLimits limits_;
   Entropy& entropy_;
@@ -153,8 +153,8 @@ class NoncePool {
   GuardedMemory slab_;
   std::vector<std::size_t> free_slots_;
   std::list<Entry> by_age_;  // the oldest first
-  HashTable<Hiding, Place> by_hiding_;
-  std::map<NonceOwner, std::list<Place>> by_owner_;  // in the order of their making
+  HashTable<Hiding, Iterator> by_hiding_;
+  std::map<NonceOwner, std::list<Iterator>> by_owner_;  // in the order of their making
 };
 
 }  // namespace quorate::custody

@@ -15,7 +15,7 @@ using frost::NoncePair;
 
 NoncePair NoncePool::Planted::take_a_copy(NoncePool& pool, const frost::Commitment& commitment,
                                           const Clocks& clocks) {
-  const Place found = *pool.by_hiding_.find(commitment.hiding.bytes());
+  const Iterator found = *pool.by_hiding_.find(commitment.hiding.bytes());
   Entry& entry = *found;
   const std::int64_t made_ms = clocks.monotonic_ms + 1000 - pool.limits_.lifetime_ms;
   if (made_ms < entry.made_ms) {
@@ -73,7 +73,8 @@ Result<Bytes> Custody::Planted::seal_for_epoch(Custody& custody, ShareRef share,
                                                frost::Epoch epoch) {
   QUORATE_TRY(const frost::Share opened, custody.try_share(share));
   share.epoch = epoch;
-  return seal_blob(custody.backend_, share_place(share), opened.secret.expose(), custody.entropy_);
+  return seal_blob(custody.backend_, share_context(share), opened.secret.expose(),
+                   custody.entropy_);
 }
 
 }  // namespace quorate::custody

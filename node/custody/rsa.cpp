@@ -35,8 +35,8 @@ rsa::Share read_share(const RsaShareRef& share, const GuardedMemory& opened) {
   return {share.holder.number(), rsa::SecretInteger(opened.expose())};
 }
 
-Place place_of_draft(const RsaDraft& draft) {
-  Place place = rsa_share_place(draft.share);
+BlobContext place_of_draft(const RsaDraft& draft) {
+  BlobContext place = rsa_share_context(draft.share);
   place.key = key_of_ceremony(KeyKind::ceremony, draft.ceremony);
   return place;
 }
@@ -72,7 +72,7 @@ Status check_known_answer(ResidentShares& token, const RsaShareRef& share) {
 
 }  // namespace
 
-Place rsa_share_place(const RsaShareRef& share) {
+BlobContext rsa_share_context(const RsaShareRef& share) {
   layout::Writer context;
   context.raw(share.root)
       .u64(static_cast<std::uint64_t>(share.epoch))
@@ -170,7 +170,7 @@ Result<RsaDraft> Custody::rsa_combine(const RsaCombineOrder& order, const rsa::S
 Result<RsaDraft> Custody::seal_draft(RsaDraft draft, const rsa::Share& share) {
   GuardedMemory secret((draft.share.sharing.share_bits + 7) / 8);
   share.secret.write(secret.writable());
-  const Place place = place_of_draft(draft);
+  const BlobContext place = place_of_draft(draft);
   QUORATE_TRY(draft.share.sealed, seal_blob(backend_, place, secret.expose(), entropy_));
   QUORATE_TRY(const GuardedMemory opened, open_blob(backend_, place, draft.share.sealed));
   if (!rsa::check_kept_share(draft.share.sharing, read_share(draft.share, opened)))
@@ -192,7 +192,7 @@ Result<RsaCandidate> Custody::rsa_keep(const RsaDraft& draft) {
     QUORATE_CHECK(token->store(resident_name(kept), kept.sharing.modulus, to_seal.last(size)));
     to_seal = resident_mark;
   }
-  QUORATE_TRY(kept.sealed, seal_blob(backend_, rsa_share_place(kept), to_seal, entropy_));
+  QUORATE_TRY(kept.sealed, seal_blob(backend_, rsa_share_context(kept), to_seal, entropy_));
   // A resident share gives its known answer here.
   QUORATE_TRY(const GuardedMemory stored, open_rsa_share(kept));
   if (!is_resident_mark(stored)) {
@@ -209,7 +209,7 @@ Result<RsaCandidate> Custody::rsa_keep(const RsaDraft& draft) {
 // much as the partial.
 Result<GuardedMemory> Custody::open_rsa_share(const RsaShareRef& share) {
   const auto open = [&]() -> Result<GuardedMemory> {
-    Result<GuardedMemory> opened = open_blob(backend_, rsa_share_place(share), share.sealed);
+    Result<GuardedMemory> opened = open_blob(backend_, rsa_share_context(share), share.sealed);
     if (!opened) return rsa_problem(share, opened.error().code, opened.error().message);
     if (!is_resident_mark(*opened)) return opened;
     ResidentShares* token = backend_.resident_shares();

@@ -72,7 +72,7 @@ struct ProvenPartial {
 };
 
 // Root, epoch, holder and verification key.
-Place rsa_share_place(const RsaShareRef& share);
+BlobContext rsa_share_context(const RsaShareRef& share);
 
 struct RsaCombineOrder {
   CeremonyId ceremony;

@@ -32,7 +32,7 @@ Bytes key_part(WrapMode mode, const KeyId& key) {
       .bytes();
 }
 
-Bytes associated_data(ByteView header, const Place& place) {
+Bytes associated_data(ByteView header, const BlobContext& place) {
   QUORATE_INVARIANT(place.context.size() <= 1024);
   const std::string_view purpose = name(place.purpose);
   Writer data;
@@ -42,14 +42,15 @@ Bytes associated_data(ByteView header, const Place& place) {
   return std::move(data).bytes();
 }
 
-Unexpected<Error> damaged(const Place& place, const std::string& what) {
+Unexpected<Error> damaged(const BlobContext& place, const std::string& what) {
   return fail(Code::blob_damaged,
               "the sealed " + std::string(name(place.purpose)) + " blob " + what);
 }
 
 // `make` gives the memory for a secret of a size, or an error.
 template <typename Secret, typename Make>
-Result<Secret> open_blob_as(DataKeyWrapper& wrapper, const Place& place, ByteView blob, Make make) {
+Result<Secret> open_blob_as(DataKeyWrapper& wrapper, const BlobContext& place, ByteView blob,
+                            Make make) {
   const Bytes expected = key_part(wrapper.wrap_mode(), place.key);
   if (blob.size() < key_part_size + 2 || blob.size() > largest_blob ||
       !std::equal(expected.begin(), expected.end(), blob.begin())) {
@@ -94,7 +95,7 @@ std::string_view name(Purpose purpose) {
   QUORATE_INVARIANT(false);
 }
 
-Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const Place& place, ByteView secret,
+Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const BlobContext& place, ByteView secret,
                         Entropy& entropy) {
   QUORATE_INVARIANT(!secret.empty() && secret.size() <= largest_secret);
   DataKey data_key;
@@ -115,13 +116,14 @@ Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const Place& place, ByteView se
   return blob;
 }
 
-Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const Place& place, ByteView blob) {
+Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const BlobContext& place, ByteView blob) {
   return open_blob_as<GuardedMemory>(
       wrapper, place, blob,
       [](std::size_t size) -> Result<GuardedMemory> { return GuardedMemory(size); });
 }
 
-Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const Place& place, ByteView blob) {
+Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const BlobContext& place,
+                                      ByteView blob) {
   return open_blob_as<SecretBytes<32>>(
       wrapper, place, blob, [&](std::size_t size) -> Result<SecretBytes<32>> {
         if (size != 32) return damaged(place, "has changed, or holds no key of 32 bytes");
@@ -144,7 +146,7 @@ Result<Bytes> seal_canary(DataKeyWrapper& wrapper, const KeyId& seal_key, Entrop
 }
 
 Status open_canary(DataKeyWrapper& wrapper, const KeyId& seal_key, ByteView canary) {
-  const Place place{seal_key, Purpose::canary, {}};
+  const BlobContext place{seal_key, Purpose::canary, {}};
   QUORATE_TRY(const GuardedMemory opened, open_blob(wrapper, place, canary));
   if (text_of(opened.expose()) != canary_text) return damaged(place, "says something else");
   return Done{};

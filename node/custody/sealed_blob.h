@@ -24,7 +24,7 @@ enum class Purpose : std::uint8_t { frost_share, ceremony, identity, cosigner, c
 std::string_view name(Purpose purpose);  // as it stands in the blob: "frost-share", ...
 
 // Where a blob belongs and under which key. Both sides of seal and open say the same.
-struct Place {
+struct BlobContext {
   KeyId key;
   Purpose purpose;
   Bytes context;  // at most 1024 bytes
@@ -34,19 +34,19 @@ inline constexpr std::size_t largest_secret = 65536;
 inline constexpr std::size_t largest_blob = largest_secret + 1024;
 
 // `secret` has 1 to 65,536 bytes, by the caller's own making. Fails with the backend's codes.
-[[nodiscard]] Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const Place& place, ByteView secret,
-                                      Entropy& entropy);
+[[nodiscard]] Result<Bytes> seal_blob(DataKeyWrapper& wrapper, const BlobContext& place,
+                                      ByteView secret, Entropy& entropy);
 
 // Fails with
 //   blob_damaged   not a blob, made for another key, purpose or context, or changed since
 //   others         the backend's codes: the token can't say at the moment
-[[nodiscard]] Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const Place& place,
+[[nodiscard]] Result<GuardedMemory> open_blob(DataKeyWrapper& wrapper, const BlobContext& place,
                                               ByteView blob);
 
 // The same for a secret of 32 bytes, without the system calls of guarded memory: a share is opened for
 // each batch. A blob with another size is `blob_damaged`.
-[[nodiscard]] Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper, const Place& place,
-                                                    ByteView blob);
+[[nodiscard]] Result<SecretBytes<32>> open_key_blob(DataKeyWrapper& wrapper,
+                                                    const BlobContext& place, ByteView blob);
 
 // A blob with known content, made at `init`. It opens and another does not: that other one is
 // damaged. It does not open: it is the token.

@@ -17,7 +17,7 @@ using Mark = store::Texts::Mark;
 
 constexpr std::uint64_t one_day_ms = store::Verdicts::kept_s * 1000;
 // Rows of `veiled` lie anywhere: each costs a page.
-constexpr std::uint64_t veiled_of_slice = 64;
+constexpr std::uint64_t old_texts_of_slice = 64;
 // An answer that pruning has left costs round trips of its own, while other replicas wait.
 constexpr std::uint64_t erased_of_turn = 256;
 
@@ -193,7 +193,7 @@ Result<bool> Aging::erase_some(std::uint64_t horizon_ms, std::uint64_t keep_ms) 
 
 Result<bool> Aging::erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms) {
   QUORATE_TRY(const std::uint64_t from, texts_.mark(Mark::erased));
-  QUORATE_TRY(const std::uint64_t veiled, texts_.mark(Mark::veiled));
+  QUORATE_TRY(const std::uint64_t old_texts, texts_.mark(Mark::old_texts));
   QUORATE_TRY(const Tree tree, ledger_.tree());
   if (to_erase_.age_ms != keep_ms) to_erase_ = {from, from, keep_ms};
   bool is_more = true;
@@ -201,7 +201,8 @@ Result<bool> Aging::erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms) 
     QUORATE_TRY(is_more, advance(to_erase_, from, tree.size, horizon_ms));
   }
   const std::uint64_t most = is_shared() ? erased_of_turn : leaves_of_slice;
-  const std::uint64_t to = std::min(to_erase_.old, from + (from < veiled ? veiled_of_slice : most));
+  const std::uint64_t to =
+      std::min(to_erase_.old, from + (from < old_texts ? old_texts_of_slice : most));
   if (to <= from) return is_more;
   QUORATE_REACHED("ledger: texts erased by their age");
   Erased erased;
@@ -214,7 +215,7 @@ Result<bool> Aging::erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms) 
       QUORATE_CHECK(rows.erase_statement(verdict.request_id));
       return true;
     }
-    QUORATE_CHECK(rows.erase_beside(index, record, index < veiled));
+    QUORATE_CHECK(rows.erase_beside(index, record, index < old_texts));
     return true;
   };
   QUORATE_TRY(store::Transaction transaction, store_.begin());
@@ -230,16 +231,17 @@ Result<bool> Aging::erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms) 
 Result<bool> Aging::erase_leftovers() {
   QUORATE_TRY(const std::uint64_t erased, texts_.mark(Mark::erased));
   if (leftovers_erased_at_ == erased) return false;
-  QUORATE_TRY(const std::uint64_t veiled, texts_.mark(Mark::veiled));
-  QUORATE_TRY(const bool has_veiled, erased < veiled ? Result<bool>(false) : texts_.has_veiled());
+  QUORATE_TRY(const std::uint64_t old_texts, texts_.mark(Mark::old_texts));
+  QUORATE_TRY(const bool has_old_text,
+              erased < old_texts ? Result<bool>(false) : texts_.has_old_text());
   QUORATE_TRY(std::vector<store::Texts::InForce> over, texts_.shared());
   std::erase_if(over, [&](const auto& text) { return !text.until || *text.until > erased; });
-  if (!has_veiled && over.empty()) {
+  if (!has_old_text && over.empty()) {
     leftovers_erased_at_ = erased;
     return false;
   }
   QUORATE_TRY(store::Transaction transaction, store_.begin());
-  if (has_veiled) QUORATE_CHECK(texts_.erase_any_veiled(veiled_of_slice));
+  if (has_old_text) QUORATE_CHECK(texts_.erase_any_old_text(old_texts_of_slice));
   if (!over.empty()) QUORATE_CHECK(texts_.erase_shared(over.front().hash));
   QUORATE_CHECK(transaction.commit());
   return true;

@@ -419,16 +419,16 @@ Result<std::vector<std::uint64_t>> Archive::places_of(const Hash& request_id,
   const std::size_t part = segment.part_of_places(request_id);
   QUORATE_TRY(const Bytes content, part_of_texts(segment, part));
   const auto wanted = static_cast<std::uint64_t>(store::short_id(request_id));
-  std::vector<std::uint64_t> places;
+  std::vector<std::uint64_t> indexes;
   for (layout::Reader in(content); in.left() > 0;) {
     const auto id = in.u64("id");
     const auto place = in.u32("place");
     if (!id || !place || *place >= segment.size()) {
       return bad(segment, Holds::texts, part, changed());
     }
-    if (*id == wanted) places.push_back(segment.first() + *place);
+    if (*id == wanted) indexes.push_back(segment.first() + *place);
   }
-  return places;
+  return indexes;
 }
 
 Status Archive::check_places(std::uint64_t number) {

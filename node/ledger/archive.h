@@ -3,8 +3,8 @@
 // (segment_file.h has the format). The table `segment` says which there are: always the first ones.
 //
 // The database keeps the hash over each segment. Every leaf that is read here is checked against it,
-// and every text against its veil by the ledger. A file that is missing or damaged fails only those
-// reads that need it, with `io`, and state() names it.
+// and every text against its salted hash by the ledger. A file that is missing or damaged fails
+// only those reads that need it, with `io`, and state() names it.
 //
 // A segment comes into being in this order, of which a crash may leave any beginning:
 //   1. its files are written under other names, synced and renamed (segment_file.h)
@@ -84,7 +84,7 @@ class Archive {
   // The leaves that may have this request's statement, in this segment.
   [[nodiscard]] Result<std::vector<std::uint64_t>> places_of(const Hash& request_id,
                                                              std::uint64_t segment);
-  // For a text that is not what its veil covers.
+  // For a text that is not what its salted hash covers.
   Unexpected<Error> wrong_text(std::uint64_t index);
   // Reads all that places_of() may read.
   [[nodiscard]] Status check_places(std::uint64_t segment);

@@ -32,7 +32,7 @@ class Eraser {
   Result<Erased> run(const Progress& progress) {
     QUORATE_TRY(const Tree tree, ledger_.tree());
     QUORATE_TRY(archived_, archive_.extent());
-    QUORATE_TRY(veiled_, texts_.mark(store::Texts::Mark::veiled));
+    QUORATE_TRY(old_texts_, texts_.mark(store::Texts::Mark::old_texts));
     QUORATE_TRY(erased_before_, texts_.mark(store::Texts::Mark::erased));
     archive_.forget_read();
     for (std::uint64_t number = 0; number < archived_.segments; ++number) {
@@ -91,15 +91,15 @@ class Eraser {
   }
 
   Status erase_one(RowEraser& rows, std::uint64_t index, const record::Record& record) const {
-    QUORATE_CHECK(rows.erase_beside(index, record, index < veiled_));
+    QUORATE_CHECK(rows.erase_beside(index, record, index < old_texts_));
     const auto* verdict = std::get_if<record::Verdict>(&record.body);
     if (verdict == nullptr) return Done{};
     // Rows that were copied to the archive are counted there.
     using Counted = RowEraser::Counted;
     QUORATE_CHECK(rows.erase_texts(index, index < archived_.leaves() ? Counted::no : Counted::yes));
-    if (index >= veiled_) return Done{};
+    if (index >= old_texts_) return Done{};
     // Profiles name people, too, and `veiled` does not know how long one was in force.
-    return rows.erase_veiled(verdict->profile);
+    return rows.erase_old_text(verdict->profile);
   }
 
   Status erase_in_file(const archive::Segment& segment, const std::vector<bool>& goes) {
@@ -138,7 +138,7 @@ class Eraser {
   // The inbox has whole requests, and a rate limit is named after its requester.
   Status erase_copies() {
     QUORATE_TRY(store::Transaction transaction, store_.begin());
-    QUORATE_CHECK(store::remove_expired_letters(store_.database(), now_ms_ / 1000));
+    QUORATE_CHECK(store::remove_expired_pending(store_.database(), now_ms_ / 1000));
     QUORATE_CHECK(store_.buckets().forget_used(0, before_ms_));
     return transaction.commit();
   }
@@ -164,7 +164,7 @@ class Eraser {
   std::uint64_t before_ms_;
   std::uint64_t now_ms_;
   archive::Extent archived_;
-  std::uint64_t veiled_ = 0;
+  std::uint64_t old_texts_ = 0;
   std::uint64_t erased_before_ = 0;
   std::vector<Stretch> kept_;  // of leaves that keep their texts, ascending
   Erased erased_;
@@ -191,9 +191,10 @@ Status rewrite_file(store::Database& database) {
 }
 
 Status RowEraser::erase_beside(std::uint64_t index, const record::Record& record,
-                               bool may_be_veiled) {
-  if (may_be_veiled) {
-    for (const Hash& veil : veils(record)) QUORATE_CHECK(erase_veiled(veil));
+                               bool may_be_old_text) {
+  if (may_be_old_text) {
+    for (const Hash& salted_hash : salted_hashes(record))
+      QUORATE_CHECK(erase_old_text(salted_hash));
   }
   if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
     // It is kept for an approval, which may be younger than the request's other verdicts.
@@ -217,12 +218,12 @@ Status RowEraser::erase_statement(const Hash& request_id) {
   return Done{};
 }
 
-Status RowEraser::erase_veiled(const Hash& veil) {
+Status RowEraser::erase_old_text(const Hash& salted_hash) {
   if (gathers_) {
-    veils_.insert(veil);
+    salted_hashes_.insert(salted_hash);
     return Done{};
   }
-  QUORATE_TRY(const bool was_there, store_.texts().erase_veiled(veil));
+  QUORATE_TRY(const bool was_there, store_.texts().erase_old_text(salted_hash));
   if (was_there) ++erased_.texts;
   return Done{};
 }
@@ -239,7 +240,7 @@ Status RowEraser::erase_texts(std::uint64_t index, Counted counted) {
 Status RowEraser::finish() {
   if (!gathers_) return Done{};
   const std::string list = list_of_parameters(1, hashes_of_delete);
-  QUORATE_CHECK(erase_by_hashes("DELETE FROM veiled WHERE veil IN " + list, veils_));
+  QUORATE_CHECK(erase_by_hashes("DELETE FROM veiled WHERE veil IN " + list, salted_hashes_));
   QUORATE_CHECK(
       erase_by_hashes("DELETE FROM kept_statement WHERE request_id IN " + list, statements_));
   for (const Stretch& stretch : stretches_) QUORATE_CHECK(erase_stretch(stretch));
@@ -265,12 +266,12 @@ Status RowEraser::erase_by_hashes(const std::string& sql, const std::set<Hash>& 
   return Done{};
 }
 
-std::vector<record::Hash> veils(const record::Record& record) {
+std::vector<record::Hash> salted_hashes(const record::Record& record) {
   std::vector<record::Hash> found;
-  const auto add = [&](const record::Hash& veil) {
-    const bool is_none = veil == record::Hash{};
-    if (!is_none && std::find(found.begin(), found.end(), veil) == found.end()) {
-      found.push_back(veil);
+  const auto add = [&](const record::Hash& salted_hash) {
+    const bool is_none = salted_hash == record::Hash{};
+    if (!is_none && std::find(found.begin(), found.end(), salted_hash) == found.end()) {
+      found.push_back(salted_hash);
     }
   };
   if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
@@ -279,7 +280,7 @@ std::vector<record::Hash> veils(const record::Record& record) {
       add(seen.data);
       add(seen.person);
     }
-    // Last: what stands behind veils is what everybody looks for.
+    // Last: what stands behind salted hashes is what everybody looks for.
     if (verdict->decision == record::Decision::approve) add(verdict->request_id);
   } else if (const auto* people = std::get_if<record::People>(&record.body)) {
     add(people->before);
@@ -288,16 +289,16 @@ std::vector<record::Hash> veils(const record::Record& record) {
   return found;
 }
 
-record::Hash veil_of(const store::Text& text) {
+record::Hash salted_hash_of(const store::Text& text) {
   if (text.salt == record::Salt{}) return statement::request_id(text.text);
-  return record::veil(text.salt, text.text);
+  return record::salted_hash(text.salt, text.text);
 }
 
 std::size_t drop_strange_texts(const record::Record& record, std::vector<store::Text>& texts) {
   if (texts.empty()) return 0;
-  const std::vector<record::Hash> known = veils(record);
+  const std::vector<record::Hash> known = salted_hashes(record);
   return std::erase_if(texts, [&](const store::Text& text) {
-    return std::ranges::find(known, veil_of(text)) == known.end();
+    return std::ranges::find(known, salted_hash_of(text)) == known.end();
   });
 }
 

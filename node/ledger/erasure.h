@@ -1,5 +1,6 @@
-// Forgetting what is behind the veils of old records: names, tokens, reasons. The leaves stay, so
-// the tree still verifies; nobody can try candidates against a veil whose salt is gone.
+// Forgetting what is behind the salted hashes of old records: names, tokens, reasons. The leaves
+// stay, so the tree still verifies; nobody can try candidates against a salted hash whose salt is
+// gone.
 //
 // `ledger erase` also drops expired requests from the inbox, and refills the rate limits that were
 // last used before its date.
@@ -20,7 +21,7 @@ namespace quorate::ledger {
 
 struct Erased {
   std::uint64_t records = 0;      // that are older
-  std::uint64_t texts = 0;        // that were behind their veils
+  std::uint64_t texts = 0;        // that were behind their salted hashes
   std::uint64_t verdicts = 0;     // stored answers, which name the requester
   std::uint64_t still_valid = 0;  // older records that keep their texts until their requests expire
 };
@@ -54,9 +55,9 @@ class RowEraser {
   // What stands for one record in other tables than `text`, but for its profile. `may_be_veiled`: it is
   // from before layout 4. The leaves ascend from call to call.
   [[nodiscard]] Status erase_beside(std::uint64_t index, const record::Record& record,
-                                    bool may_be_veiled);
+                                    bool may_be_old_text);
   [[nodiscard]] Status erase_statement(const Hash& request_id);
-  [[nodiscard]] Status erase_veiled(const Hash& veil);
+  [[nodiscard]] Status erase_old_text(const Hash& salted_hash);
   // A leaf's row of `text`.
   enum class Counted { no, yes };
   [[nodiscard]] Status erase_texts(std::uint64_t index, Counted counted);
@@ -78,18 +79,18 @@ class RowEraser {
   Erased& erased_;
   bool gathers_;
   std::set<Hash> statements_;
-  std::set<Hash> veils_;
+  std::set<Hash> salted_hashes_;
   std::vector<Stretch> stretches_;
 };
 
-// Which texts stand beside a record: by their veils, and the statement that was approved by its
-// request id, which is its hash. Inside node/ledger only.
+// Which texts stand beside a record: by their salted hashes, and the statement that was approved by
+// its request id, which is its hash. Inside node/ledger only.
 
 // Each once, in the record's order.
-std::vector<record::Hash> veils(const record::Record& record);
+std::vector<record::Hash> salted_hashes(const record::Record& record);
 
-// Of a verdict's own text: its veil, or the request id of a statement.
-record::Hash veil_of(const store::Text& text);
+// Of a verdict's own text: its salted hash, or the request id of a statement.
+record::Hash salted_hash_of(const store::Text& text);
 
 // Takes away the texts that the record does not stand for, and says how many they were.
 std::size_t drop_strange_texts(const record::Record& record, std::vector<store::Text>& texts);

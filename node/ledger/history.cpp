@@ -21,10 +21,10 @@ constexpr std::size_t frame_of_answer = 64;
 constexpr std::size_t usual_leaf = 320;
 constexpr std::size_t usual_texts = 640;
 // Each text of a leaf from before layout 4 costs a round trip to a server, while other replicas wait.
-constexpr std::uint64_t veiled_of_answer = 128;
+constexpr std::uint64_t old_texts_of_answer = 128;
 
 // What an answer may still hold.
-class Room {
+class Capacity {
  public:
   bool take(std::size_t bytes, std::size_t fields) {
     const std::size_t size = bytes + fields * frame_of_field;
@@ -39,13 +39,13 @@ class Room {
   std::size_t fields_ = Ledger::history_fields;
 };
 
-bool take_text(Room& room, const record::TextView& text) {
+bool take_text(Capacity& room, const record::TextView& text) {
   return room.take(text.salt.size() + text.text.size(), fields_of_text);
 }
 
 // Whole, or not at all.
-bool take_leaf(Room& room, ByteView leaf, const record::PackedTexts& texts) {
-  Room trial = room;
+bool take_leaf(Capacity& room, ByteView leaf, const record::PackedTexts& texts) {
+  Capacity trial = room;
   if (!trial.take(leaf.size(), 1)) return false;
   for (const record::TextView text : texts) {
     if (!take_text(trial, text)) return false;
@@ -71,12 +71,12 @@ class Ledger::TextsOf {
     TextsOf begun(ledger, std::move(rows));
     QUORATE_TRY(const archive::Extent archived, ledger.archive_.extent());
     begun.archived_ = archived.leaves();
-    QUORATE_TRY(begun.veiled_, texts.mark(store::Texts::Mark::veiled));
+    QUORATE_TRY(begun.old_texts_, texts.mark(store::Texts::Mark::old_texts));
     QUORATE_TRY(begun.erased_, texts.mark(store::Texts::Mark::erased));
     return begun;
   }
 
-  bool may_be_veiled(std::uint64_t index) const { return index < veiled_; }
+  bool may_be_old_text(std::uint64_t index) const { return index < old_texts_; }
 
   // Valid until the next call.
   Result<const record::PackedTexts*> next(std::uint64_t index, const record::Record& record) {
@@ -104,26 +104,27 @@ class Ledger::TextsOf {
       QUORATE_TRY(const ByteView stored, rows_.of(index));
       QUORATE_CHECK(store::add_stored_texts(stored, texts_));
     }
-    if (texts_.empty() && index < veiled_) {
-      for (const Hash& veil : veils(record)) QUORATE_CHECK(add(veil));
+    if (texts_.empty() && index < old_texts_) {
+      for (const Hash& salted_hash : salted_hashes(record)) QUORATE_CHECK(add(salted_hash));
     }
     return Done{};
   }
-  Status add(const Hash& veil) {
-    QUORATE_TRY(const std::optional<store::Text> text, store::Texts(ledger_.database_).find(veil));
+  Status add(const Hash& salted_hash) {
+    QUORATE_TRY(const std::optional<store::Text> text,
+                store::Texts(ledger_.database_).find(salted_hash));
     if (text) texts_.add(*text);
     return Done{};
   }
-  Status add_once(const Hash& veil) {
-    if (!shared_.insert(veil).second) return Done{};
-    return add(veil);
+  Status add_once(const Hash& salted_hash) {
+    if (!shared_.insert(salted_hash).second) return Done{};
+    return add(salted_hash);
   }
 
   Ledger& ledger_;
   store::Texts::Range rows_;
   // The first leaves that are not so.
   std::uint64_t archived_ = 0;
-  std::uint64_t veiled_ = 0;
+  std::uint64_t old_texts_ = 0;
   std::uint64_t erased_ = 0;
   std::set<Hash> shared_;
   record::PackedTexts texts_;  // of one leaf
@@ -165,7 +166,7 @@ Result<std::optional<Bytes>> Ledger::archived_statement(const Hash& request_id) 
       if (index < erased) continue;
       QUORATE_TRY(std::vector<store::Text> texts, archive_.texts(index));
       for (store::Text& text : texts) {
-        if (text.salt == record::Salt{} && veil_of(text) == request_id) {
+        if (text.salt == record::Salt{} && salted_hash_of(text) == request_id) {
           return std::optional<Bytes>(std::move(text.text));
         }
       }
@@ -193,15 +194,15 @@ Result<History> Ledger::history(std::uint64_t from, std::uint64_t count,
   if (consistent_with > 0 && consistent_with < size) {
     QUORATE_TRY(history.consistency, consistency_path(consistent_with, size));
   }
-  Room room;
+  Capacity room;
   QUORATE_INVARIANT(
       room.take(history.note.size(), 1) &&
       room.take(history.consistency.size() * sizeof(Hash), history.consistency.size()));
   const std::uint64_t first = std::min(from, size);
   std::uint64_t most = QUORATE_SOMETIMES("ledger: one leaf at a time") ? 1 : history_leaves;
   QUORATE_TRY(TextsOf texts_of, TextsOf::begin(*this, first));
-  if (database_.server() != nullptr && texts_of.may_be_veiled(first)) {
-    most = std::min(most, veiled_of_answer);
+  if (database_.server() != nullptr && texts_of.may_be_old_text(first)) {
+    most = std::min(most, old_texts_of_answer);
   }
   const std::uint64_t to = first + std::min({count, most, size - first});
   history.leaves.reserve((to - first) * usual_leaf);
@@ -213,7 +214,7 @@ Result<History> Ledger::history(std::uint64_t from, std::uint64_t count,
       history.texts.add_all(*texts);
     } else {
       if (!history.leaves.empty()) return false;
-      // Alone it would be asked for again for ever: what is too long stays behind its veil.
+      // Alone it would be asked for again for ever: what is too long stays behind its salted hash.
       QUORATE_INVARIANT(room.take(leaf.size(), 1));
       for (const record::TextView text : *texts) {
         if (take_text(room, text)) history.texts.add(text);

@@ -24,8 +24,9 @@
 
 namespace quorate::ledger {
 
-// The salts of one transaction's leaves and veils, drawn with one call of the operating system's
-// instead of three for each verdict. Never for keys or nonces: what is drawn waits in plain memory.
+// The salts of one transaction's leaves and salted hashes, drawn with one call of the operating
+// system's instead of three for each verdict. Never for keys or nonces: what is drawn waits in
+// plain memory.
 
 class Salts final : public Entropy {
  public:
@@ -108,7 +109,7 @@ class Journal {
     salts_.forget();
     return ledger_.seal(identity_);
   }
-  // For the veils of a record that is about to be written.
+  // For the salted hashes of a record that is about to be written.
   Entropy& salts() { return salts_; }
 
   // An encoded record::Receipt. After the commit only: what is not durable does not leave.

@@ -57,7 +57,7 @@ struct History {
   record::PackedLeaves leaves;
   std::string note;               // the newest checkpoint
   std::vector<Hash> consistency;  // to it, from the size that was asked for
-  record::PackedTexts texts;      // behind the veils of these leaves, where not erased
+  record::PackedTexts texts;      // behind the salted hashes of these leaves, where not erased
 };
 
 // How many of how many leaves are checked.
@@ -205,7 +205,7 @@ class Ledger {
   [[nodiscard]] Status check_cosigned();
   [[nodiscard]] Status check_segment(const archive::Extent& extent, std::uint64_t number);
 
-  // Each is what a veil of the record covers.
+  // Each is what a salted hash of the record covers.
   [[nodiscard]] Result<std::vector<store::Text>> archived_texts(std::uint64_t index,
                                                                 const record::Record& record);
 

@@ -22,7 +22,7 @@ constexpr std::uint64_t segments_of_round = 64;
 
 }  // namespace
 
-Status Upkeep::load(const Time& time, Vouched vouched) {
+Status Maintenance::load(const Time& time, Vouched vouched) {
   QUORATE_TRY(const auto stored, store::Horizon(store_.database()).time_ms());
   horizon_ms_ = stored.value_or(0);
   const bool may_lower = vouched == Vouched::yes || QUORATE_PLANTED(horizon_forgotten);
@@ -35,7 +35,7 @@ Status Upkeep::load(const Time& time, Vouched vouched) {
   return Done{};
 }
 
-Status Upkeep::begin(const Time& time) {
+Status Maintenance::begin(const Time& time) {
   // Once more: the migration may have raised it.
   QUORATE_TRY(const auto stored, store::Horizon(store_.database()).time_ms());
   if (lowered_by_ms_ == 0) horizon_ms_ = std::max(horizon_ms_, stored.value_or(time.wall_ms));
@@ -47,9 +47,9 @@ Status Upkeep::begin(const Time& time) {
   return keep();
 }
 
-Status Upkeep::keep() { return store::Horizon(store_.database()).put(horizon_ms_); }
+Status Maintenance::keep() { return store::Horizon(store_.database()).put(horizon_ms_); }
 
-std::optional<std::string> Upkeep::warning_of_lowering() const {
+std::optional<std::string> Maintenance::warning_of_lowering() const {
   if (lowered_by_ms_ <= 2 * ms_of_minute) return std::nullopt;
   return "--accept-clock has set the horizon back by " + std::to_string(lowered_by_ms_ / 1000) +
          " s: requests that were pruned may be judged and charged again";
@@ -57,7 +57,7 @@ std::optional<std::string> Upkeep::warning_of_lowering() const {
 
 // What a step gains on the monotonic clock is bounded: the clock may have been wrong for only the
 // last moment of a long one.
-void Upkeep::follow(const Time& time) {
+void Maintenance::follow(const Time& time) {
   const auto passed_ms = static_cast<std::uint64_t>(
       std::max<std::int64_t>(time.monotonic_ms - followed_at_ms_.value_or(time.monotonic_ms), 0));
   followed_at_ms_ = time.monotonic_ms;
@@ -67,7 +67,7 @@ void Upkeep::follow(const Time& time) {
 }
 
 // The stored horizon covers all that this database has lost by pruning, so it is safe to follow it down.
-Status Upkeep::read_again() {
+Status Maintenance::read_again() {
   QUORATE_TRY(const auto stored, store::Horizon(store_.database()).time_ms());
   if (!stored) return Done{};
   const bool was_set_back = *stored < stored_ms_;
@@ -80,12 +80,12 @@ Status Upkeep::read_again() {
   return Done{};
 }
 
-void Upkeep::count_asks(std::size_t asks) {
+void Maintenance::count_asks(std::size_t asks) {
   asks_ += asks;
   recent_batch_ = std::max(asks, recent_batch_ * 7 / 8);
 }
 
-void Upkeep::mark_due(const Time& time) {
+void Maintenance::mark_due(const Time& time) {
   const bool were_many_asks = asks_ >= (is_shared() ? asks_of_shared_round : asks_of_round);
   if (were_many_asks) asks_ = 0;
   for (Turn& turn : turns_) {
@@ -94,7 +94,7 @@ void Upkeep::mark_due(const Time& time) {
   }
 }
 
-bool Upkeep::work(const Time& time, const Ages& ages) {
+bool Maintenance::work(const Time& time, const Ages& ages) {
   follow(time);
   mark_due(time);
   store::Database& database = store_.database();
@@ -111,14 +111,14 @@ bool Upkeep::work(const Time& time, const Ages& ages) {
   return std::ranges::any_of(turns_, &Turn::is_due);
 }
 
-bool Upkeep::is_due(const Time& time) {
+bool Maintenance::is_due(const Time& time) {
   follow(time);
   mark_due(time);
   return time.monotonic_ms >= rests_until_ms_ && std::ranges::any_of(turns_, &Turn::is_due);
 }
 
 // The keeper's jobs stay due, so this is called every second, and a new keeper begins at once.
-void Upkeep::watch(const Time& time) {
+void Maintenance::watch(const Time& time) {
   mark_due(time);
   for (Turn& turn : turns_) {
     if (turn.job == Job::measuring || turn.job == Job::looking) {
@@ -131,14 +131,14 @@ void Upkeep::watch(const Time& time) {
   (void)complain_if_unseen();  // faults() has a missing file, and the turn a failed commit
 }
 
-void Upkeep::stand_by(const Time& time) {
+void Maintenance::stand_by(const Time& time) {
   follow(time);
   aging_.drop_work();
   waiting_.reset();
   rests_until_ms_ = time.monotonic_ms + rest_ms;
 }
 
-void Upkeep::run_slice(Turn& turn, const Time& time, const Ages& ages) {
+void Maintenance::run_slice(Turn& turn, const Time& time, const Ages& ages) {
   const Result<bool> is_more = run(turn.job, time, ages);
   turn.done_at_ms = time.monotonic_ms;
   turn.is_due = is_more.value_or(false);
@@ -149,7 +149,7 @@ void Upkeep::run_slice(Turn& turn, const Time& time, const Ages& ages) {
   turn.failure = is_disk_failing ? std::string() : is_more.error().message;
 }
 
-Result<bool> Upkeep::run(Job job, const Time& time, const Ages& ages) {
+Result<bool> Maintenance::run(Job job, const Time& time, const Ages& ages) {
   switch (job) {
     case Job::pruning: return prune(time);
     case Job::indexing: return aging_.index_some();
@@ -162,7 +162,7 @@ Result<bool> Upkeep::run(Job job, const Time& time, const Ages& ages) {
 }
 
 // A transaction that has written nothing commits without a sync.
-Result<bool> Upkeep::prune(const Time& time) {
+Result<bool> Maintenance::prune(const Time& time) {
   const std::uint64_t by_ms = QUORATE_PLANTED(prunes_by_clock) ? time.wall_ms : horizon_ms_;
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   const std::uint64_t changes = store_.database().total_changes();
@@ -179,14 +179,14 @@ Result<bool> Upkeep::prune(const Time& time) {
   return is_more;
 }
 
-Result<bool> Upkeep::erase(const Ages& ages) {
+Result<bool> Maintenance::erase(const Ages& ages) {
   const std::uint64_t changes = store_.database().total_changes();
   Result<bool> is_more = aging_.erase_some(stored_ms_, ages.keep_texts_s * 1000);
   if (store_.database().total_changes() != changes) has_erased_ = true;
   return is_more;
 }
 
-Result<bool> Upkeep::archive_some(const Time& time, const Ages& ages) {
+Result<bool> Maintenance::archive_some(const Time& time, const Ages& ages) {
   const std::uint64_t after_ms = ages.archive_after_s * 1000;
   if (!is_shared()) return aging_.archive_some(stored_ms_, after_ms);
   if (const Status heard = hear_complaints(time); !heard) {
@@ -197,7 +197,7 @@ Result<bool> Upkeep::archive_some(const Time& time, const Ages& ages) {
 }
 
 // If each replica had a folder of its own, the keeper's disk would have the only copy of those leaves.
-Status Upkeep::hear_complaints(const Time& time) {
+Status Maintenance::hear_complaints(const Time& time) {
   QUORATE_TRY(const archive::Extent archived, ledger_.archive().extent());
   if (archived.segments <= seen_by_all_) {
     seen_by_all_ = archived.segments;
@@ -220,7 +220,7 @@ Status Upkeep::hear_complaints(const Time& time) {
   return Done{};
 }
 
-Status Upkeep::complain_if_unseen() {
+Status Maintenance::complain_if_unseen() {
   archive::Archive& files = ledger_.archive();
   QUORATE_TRY(const archive::Extent archived, files.extent());
   if (archived.segments == 0) return Done{};
@@ -230,14 +230,14 @@ Status Upkeep::complain_if_unseen() {
 }
 
 // One segment a slice, since its files may be cold and their disk slow.
-bool Upkeep::look() {
+bool Maintenance::look() {
   ledger_.archive().look();
   if (++looks_ < std::min(ledger_.archive().state().segments, segments_of_round)) return true;
   looks_ = 0;
   return false;
 }
 
-Result<bool> Upkeep::measure() {
+Result<bool> Maintenance::measure() {
   // Erased texts stand in the file until the log is emptied, and in the log until it is cut off.
   if (has_erased_) QUORATE_CHECK(store_.database().empty_log(0));
   has_erased_ = false;
@@ -245,12 +245,12 @@ Result<bool> Upkeep::measure() {
   return false;
 }
 
-Upkeep::Figures Upkeep::figures() {
+Maintenance::Figures Maintenance::figures() {
   archive::Archive& files = ledger_.archive();
   return {horizon_ms_, database_bytes_, is_shared() ? files.last_state() : files.state()};
 }
 
-std::vector<health::Fault> Upkeep::faults(const Time& time, const Ages& ages) {
+std::vector<health::Fault> Maintenance::faults(const Time& time, const Ages& ages) {
   std::vector<health::Fault> out;
   if (const std::string problem = ledger_.archive().state().problem; !problem.empty()) {
     const char* const way_out =
@@ -285,7 +285,7 @@ std::vector<health::Fault> Upkeep::faults(const Time& time, const Ages& ages) {
     if (ages.archive_after_s == 0) {
       out.push_back({"database_large", "",
                      large + "set `archive_after = \"30d\"` in node.toml, and reload it"});
-    } else if (ages.keep_texts_s == 0 && store_.texts().has_veiled().value_or(false)) {
+    } else if (ages.keep_texts_s == 0 && store_.texts().has_old_text().value_or(false)) {
       out.push_back(
           {"database_large", "",
            large + "the archive does not take the texts that an older release wrote; to "

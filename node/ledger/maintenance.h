@@ -1,10 +1,10 @@
 // What a node does between batches, so that it can run for years: it prunes its working tables, and
 // lets its ledger age (node/ledger/aging.h).
 //
-//   QUORATE_CHECK(upkeep.load(time, vouched));     // the clock can now be held against the horizon
-//   QUORATE_CHECK(upkeep.begin(time));             // in the start's transaction, after the migration
-//   while (upkeep.work(time, ages)) ...            // between batches, and every second
-//   QUORATE_CHECK(upkeep.keep());                  // in the stop's transaction
+//   QUORATE_CHECK(maintenance.load(time, vouched));     // the clock can now be held against the horizon
+//   QUORATE_CHECK(maintenance.begin(time));             // in the start's transaction, after the migration
+//   while (maintenance.work(time, ages)) ...            // between batches, and every second
+//   QUORATE_CHECK(maintenance.keep());                  // in the stop's transaction
 //
 // Age is counted by the horizon, never by the clock. The horizon follows the clock forward, at most
 // twice as fast as the clock since boot runs. So a clock that is far ahead for less than a day moves
@@ -16,10 +16,10 @@
 //
 // Of the replicas that share a database, one is the keeper and does this work, in its turns at the lock:
 //
-//   QUORATE_CHECK(upkeep.read_again());            // in any turn, after another replica has committed
-//   if (!upkeep.is_due(time)) return;              // outside of a turn; if it is due, take one
-//   is_keeper ? upkeep.work(time, ages) : upkeep.watch(time);
-//   upkeep.stand_by(time);                         // after the turn, unless it worked and ended well
+//   QUORATE_CHECK(maintenance.read_again());            // in any turn, after another replica has committed
+//   if (!maintenance.is_due(time)) return;              // outside of a turn; if it is due, take one
+//   is_keeper ? maintenance.work(time, ages) : maintenance.watch(time);
+//   maintenance.stand_by(time);                         // after the turn, unless it worked and ended well
 //
 // The files of up to 64 segments are checked every 10 seconds. Archiving waits while a file of the
 // newest segment is missing, since its disk may not be mounted.
@@ -40,7 +40,7 @@
 
 namespace quorate::node {
 
-class Upkeep {
+class Maintenance {
  public:
   struct Time {
     std::uint64_t wall_ms;
@@ -63,7 +63,7 @@ class Upkeep {
   static constexpr std::int64_t wait_for_complaints_ms = 30'000;
 
   // Both outlive it.
-  Upkeep(store::Store& store, ledger::Ledger& ledger, ledger::SegmentShape shape)
+  Maintenance(store::Store& store, ledger::Ledger& ledger, ledger::SegmentShape shape)
       : store_(store), ledger_(ledger), aging_(store, ledger, shape) {}
 
   // Writes nothing. A clock that is vouched for sets the horizon, either way. All three fail with `io`.

@@ -38,7 +38,7 @@ Status StoredVerdicts::check_in_ledger(const StoredVerdict& stored) {
                                           " does not lead to the last checkpoint");
 }
 
-Status StoredVerdicts::write(StoredVerdict& stored, std::span<const store::VeiledText> texts,
+Status StoredVerdicts::write(StoredVerdict& stored, std::span<const store::ErasableText> texts,
                              const std::optional<store::Serials::Certificate>& certificate,
                              std::uint64_t clock_ms) {
   const record::Verdict& verdict = stored.verdict;
@@ -71,9 +71,9 @@ constexpr std::size_t listed_size = 33;
 constexpr std::size_t signed_listed_size = 96;
 
 template <std::size_t n>
-ByteArray<n> array_at(const Bytes& bytes, std::size_t place) {
+ByteArray<n> array_at(const Bytes& bytes, std::size_t index) {
   ByteArray<n> out{};
-  std::copy_n(bytes.data() + place, n, out.begin());
+  std::copy_n(bytes.data() + index, n, out.begin());
   return out;
 }
 
@@ -107,9 +107,9 @@ void put_signatures(store::AnswerRow& row, const RowSignatures& signatures) {
 std::optional<RowSignatures> signatures_in(const store::AnswerRow& row) {
   if (row.proof.size() != 128 || row.listed.size() % signed_listed_size != 0) return std::nullopt;
   RowSignatures signatures{array_at<64>(row.proof, 0), array_at<64>(row.proof, 64), {}};
-  for (std::size_t place = 0; place < row.listed.size(); place += signed_listed_size) {
+  for (std::size_t index = 0; index < row.listed.size(); index += signed_listed_size) {
     signatures.listed.push_back(
-        {array_at<32>(row.listed, place), array_at<64>(row.listed, place + 32)});
+        {array_at<32>(row.listed, index), array_at<64>(row.listed, index + 32)});
   }
   return signatures;
 }
@@ -198,8 +198,8 @@ Result<StoredVerdict> VerdictKey::open(std::uint64_t leaf, record::Leaf stands,
   const layout::Hash mac = mac_of(stored, row.listed);
   if (row.proof.size() != mac.size() || crypto_verify_32(mac.data(), row.proof.data()) != 0)
     return forged();
-  for (std::size_t place = 0; place + listed_size <= row.listed.size(); place += listed_size)
-    stored.listed.push_back({array_at<32>(row.listed, place), row.listed[place + 32] != 0});
+  for (std::size_t index = 0; index + listed_size <= row.listed.size(); index += listed_size)
+    stored.listed.push_back({array_at<32>(row.listed, index), row.listed[index + 32] != 0});
   return stored;
 }
 

@@ -110,8 +110,8 @@ class StoredVerdicts {
   [[nodiscard]] Status check_in_ledger(const StoredVerdict& stored);
 
   // Appends `stored.verdict` to the ledger, and fills in `leaf` and `record`. `texts` stand behind its
-  // veils; `certificate` is the SSH certificate that it approves.
-  [[nodiscard]] Status write(StoredVerdict& stored, std::span<const store::VeiledText> texts,
+  // salted hashes; `certificate` is the SSH certificate that it approves.
+  [[nodiscard]] Status write(StoredVerdict& stored, std::span<const store::ErasableText> texts,
                              const std::optional<store::Serials::Certificate>& certificate,
                              std::uint64_t clock_ms);
   // What stands beside the record is as in `stored` now.

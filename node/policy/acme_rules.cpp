@@ -14,7 +14,7 @@ using Accounts = AcmeRules::Accounts;
 
 constexpr std::array<std::string_view, 3> account_words = {"any", "caa", "listed"};
 
-std::vector<std::string> method_words(const AcmeRules& rules) {
+std::vector<std::string> method_names(const AcmeRules& rules) {
   std::vector<std::string> words;
   for (const acme::Method method : rules.methods) words.emplace_back(acme::name(method));
   return words;
@@ -94,7 +94,7 @@ nlohmann::json acme_json(const AcmeRules& rules) {
   nlohmann::json out = {
       {"accounts", account_words.at(static_cast<std::size_t>(rules.accounts))},
       {"identity", nullptr},
-      {"methods", method_words(rules)},
+      {"methods", method_names(rules)},
       {"per_name", {{"count", rules.per_name.count}, {"seconds", rules.per_name.seconds}}},
       {"views", nullptr}};
   if (!rules.identity.empty()) out["identity"] = rules.identity;
@@ -113,7 +113,7 @@ std::string describe_acme(const AcmeRules& rules) {
   std::string caa = "must not forbid " + rules.identity;
   if (rules.caa_must_pin_account())
     caa = "must name " + rules.identity + " and the account, so no address is allowed";
-  return entry("proof", either(method_words(rules))) + entry("seen by", views) +
+  return entry("proof", either(method_names(rules))) + entry("seen by", views) +
          entry("CAA", rules.identity.empty() ? "is not read" : caa);
 }
 

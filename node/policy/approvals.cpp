@@ -146,8 +146,8 @@ std::string still_needed(const Case& asked, const std::vector<Candidate>& candid
 // Kuhn's algorithm: a place that finds nobody free asks somebody to move to another place.
 class Matching {
  public:
-  Matching(const std::vector<std::vector<std::size_t>>& fits, std::vector<std::size_t> places)
-      : fits_(fits), places_(std::move(places)), place_of_(fits.size()) {}
+  Matching(const std::vector<std::vector<std::size_t>>& fits, std::vector<std::size_t> indexes)
+      : fits_(fits), places_(std::move(indexes)), place_of_(fits.size()) {}
 
   bool fill(std::size_t place) {
     std::vector<bool> asked(fits_.size());
@@ -223,17 +223,17 @@ bool Assignment::is_complete() const {
 
 Assignment assign(const std::vector<std::vector<std::size_t>>& fits,
                   const std::vector<std::uint64_t>& counts) {
-  std::vector<std::size_t> places;
+  std::vector<std::size_t> indexes;
   for (std::size_t rule = 0; rule < counts.size(); ++rule) {
-    places.insert(places.end(), counts[rule], rule);
+    indexes.insert(indexes.end(), counts[rule], rule);
   }
   Assignment out{std::vector<std::optional<std::size_t>>(fits.size()), counts};
-  Matching matching(fits, places);
-  for (std::size_t place = 0; place < places.size(); ++place) {
-    if (matching.fill(place)) --out.lacking[places[place]];
+  Matching matching(fits, indexes);
+  for (std::size_t place = 0; place < indexes.size(); ++place) {
+    if (matching.fill(place)) --out.lacking[indexes[place]];
   }
   for (std::size_t person = 0; person < fits.size(); ++person) {
-    if (const auto place = matching.place_of()[person]) out.rule_of[person] = places[*place];
+    if (const auto place = matching.place_of()[person]) out.rule_of[person] = indexes[*place];
   }
   return out;
 }

@@ -50,7 +50,7 @@ Status explain_order(Explanation& out, const Policy& policy, const request::Requ
   out.not_looked_at.emplace_back(
       "whether this node stamped the order and saw its proofs, and which witnesses count");
   QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(request));
-  QUORATE_CHECK(acme::verify_sightings(evidence));
+  QUORATE_CHECK(acme::verify_validation_results(evidence));
   QUORATE_CHECK(acme::check_request(evidence, request.statement));
   out.requester = policy.person_of_account(acme::thumb(evidence.order.terms.account));
   QUORATE_CHECK(statement::decode(request.statement));
@@ -93,8 +93,8 @@ Status explain_into(Explanation& out, const Policy& policy,
   QUORATE_CHECK(statement::decode(request.statement));
 
   out.decision = policy.judge(Facts{asked, *judgement, now_s}, NoLimits());
-  for (const std::size_t place : out.decision.approvals) {
-    out.approved_by.push_back(judgement->approvers[place].person);
+  for (const std::size_t index : out.decision.approvals) {
+    out.approved_by.push_back(judgement->approvers[index].person);
   }
   return Done{};
 }

@@ -238,8 +238,8 @@ std::string subject_of(const Profile& profile) {
          " (profile " + profile.name + ")";
 }
 
-std::string ask_in_words(const Profile& profile, const std::string& person,
-                         const Contents& contents) {
+std::string ask_as_text(const Profile& profile, const std::string& person,
+                        const Contents& contents) {
   std::vector<std::string> terms = terms_of(profile);
   if (profile.acme) terms.emplace_back("only by ACME");
   if (!is_member(person, profile.groups, contents)) {
@@ -345,7 +345,7 @@ Rights rights_of(const Policy& policy, const std::string& person) {
   if (contents.person(person) == nullptr) return rights;
   for (const Profile& profile : contents.profiles) {
     if (is_member(person, profile.groups, contents) || could_take(profile, person, contents))
-      rights.asks.push_back(ask_in_words(profile, person, contents));
+      rights.asks.push_back(ask_as_text(profile, person, contents));
     const auto has_say = [&](const ApprovalRule& rule) {
       return is_member(person, rule.groups, contents);
     };
@@ -382,7 +382,7 @@ std::string formatted(const Rights& rights, const std::string& person) {
 
 std::string initial_text() {
   std::string kinds;
-  for (const std::string_view kind : kind_words()) kinds.append(" ").append(kind);
+  for (const std::string_view kind : kind_names()) kinds.append(" ").append(kind);
   return R"(# This file says what this node signs, and for whom. The node refuses whatever no profile allows, so
 # it signs nothing until you add one. Every operator writes their own file.
 # `quorate-node policy check DIR` shows what it allows; docs/reference/settings/policy.md lists every key.

@@ -20,14 +20,16 @@ using settings::Section;
 // load_people.cpp. Each claim_...() notes that something stands at `place`, and gives it to the
 // person. If it is taken or malformed, it returns what was expected instead.
 [[nodiscard]] std::optional<std::string> claim_name(const std::string& what,
-                                                    const std::string& name, const Place& place,
+                                                    const std::string& name, const Location& place,
                                                     Contents& contents);
-[[nodiscard]] std::optional<std::string> claim_key(const ssh::PublicKey& key, const Place& place,
+[[nodiscard]] std::optional<std::string> claim_key(const ssh::PublicKey& key, const Location& place,
                                                    Person& person, Contents& contents);
-[[nodiscard]] std::optional<std::string> claim_subject(const Subject& subject, const Place& place,
-                                                       Person& person, Contents& contents);
-[[nodiscard]] std::optional<std::string> claim_account(const std::string& thumb, const Place& place,
-                                                       Person& person, Contents& contents);
+[[nodiscard]] std::optional<std::string> claim_subject(const Subject& subject,
+                                                       const Location& place, Person& person,
+                                                       Contents& contents);
+[[nodiscard]] std::optional<std::string> claim_account(const std::string& thumb,
+                                                       const Location& place, Person& person,
+                                                       Contents& contents);
 // A file of people.d: the first before groups are read, the second after.
 [[nodiscard]] Status add_person(const config::PersonFile& file, Contents& contents);
 [[nodiscard]] Status join_groups(const config::PersonFile& file, Contents& contents);

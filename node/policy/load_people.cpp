@@ -209,7 +209,7 @@ Status read_members(Section& section, const std::string& file, Group& group, Con
       group.members.push_back(member.text);
       group.member_set.insert(member.text);
     } else if (contents.has_people_folder && card::is_person_name(member.text)) {
-      contents.warnings.push_back(Place{file, member.line}.text() + ": the group " + group.name +
+      contents.warnings.push_back(Location{file, member.line}.text() + ": the group " + group.name +
                                   " names " + member.text +
                                   ", whom no file defines: remove the name, or whoever is admitted "
                                   "under it will be a member");
@@ -266,7 +266,7 @@ Status read_issuer(Section& section, const std::string& file, Contents& contents
   QUORATE_CHECK(read_binding(section, issuer));
   for (const oidc::Issuer& other : contents.issuers) {
     if (other.identifier != issuer.identifier || other.binding != issuer.binding) continue;
-    const Place& first = contents.places.at("issuer " + other.name);
+    const Location& first = contents.places.at("issuer " + other.name);
     return section.expected(section.has("url") ? "url" : "issuer",
                             "a provider that no other [[issuer]] names; `" + other.name +
                                 "` already names it" +
@@ -351,13 +351,13 @@ Status add_identifiers(const PersonFile& file, Person& person, Contents& content
 }
 
 // Null if `what` is new; it is then noted as standing at `place`.
-const Place* earlier_place(const std::string& what, const Place& place, Contents& contents) {
+const Location* earlier_place(const std::string& what, const Location& place, Contents& contents) {
   const auto [found, is_new] = contents.places.emplace(what, place);
   return is_new ? nullptr : &found->second;
 }
 
 std::string taken_by(const std::string& what, const std::string& which, const std::string& owner,
-                     const Place& first, const Place& second) {
+                     const Location& first, const Location& second) {
   if (first.file == second.file)
     return "each " + what + " only once in this file: " + which + " belongs to " + owner +
            " already";
@@ -420,38 +420,38 @@ details::Login offer_of(const LoginRule& login, const oidc::Issuer& issuer,
 }  // namespace
 
 std::optional<std::string> claim_name(const std::string& what, const std::string& name,
-                                      const Place& place, Contents& contents) {
-  const Place* first = earlier_place(what + " " + name, place, contents);
+                                      const Location& place, Contents& contents) {
+  const Location* first = earlier_place(what + " " + name, place, contents);
   if (first == nullptr) return std::nullopt;
   return "a name that no other " + what + " has" +
          (first->file == place.file ? "" : ": " + name + " is in " + first->text() + " too");
 }
 
-std::optional<std::string> claim_key(const ssh::PublicKey& key, const Place& place, Person& person,
-                                     Contents& contents) {
+std::optional<std::string> claim_key(const ssh::PublicKey& key, const Location& place,
+                                     Person& person, Contents& contents) {
   const std::string fingerprint = key.fingerprint();
-  if (const Place* first = earlier_place("key " + fingerprint, place, contents))
+  if (const Location* first = earlier_place("key " + fingerprint, place, contents))
     return taken_by("key", fingerprint, contents.keys.at(key), *first, place);
   contents.keys.emplace(key, person.name);
   person.keys.push_back(key);
   return std::nullopt;
 }
 
-std::optional<std::string> claim_subject(const Subject& subject, const Place& place, Person& person,
-                                         Contents& contents) {
+std::optional<std::string> claim_subject(const Subject& subject, const Location& place,
+                                         Person& person, Contents& contents) {
   const std::string what = "subject " + subject.issuer + ":" + subject.subject;
-  if (const Place* first = earlier_place(what, place, contents))
+  if (const Location* first = earlier_place(what, place, contents))
     return taken_by("subject", "this one", contents.subjects.at(subject), *first, place);
   contents.subjects.emplace(subject, person.name);
   person.subjects.push_back(subject);
   return std::nullopt;
 }
 
-std::optional<std::string> claim_account(const std::string& thumb, const Place& place,
+std::optional<std::string> claim_account(const std::string& thumb, const Location& place,
                                          Person& person, Contents& contents) {
   if (!acme::account_of_thumb(thumb))
     return "thumbprints of account keys, as `quorate acme account` prints them";
-  if (const Place* first = earlier_place("account " + thumb, place, contents))
+  if (const Location* first = earlier_place("account " + thumb, place, contents))
     return taken_by("account", "this one", contents.accounts.at(thumb), *first, place);
   contents.accounts.emplace(thumb, person.name);
   person.accounts.push_back(thumb);

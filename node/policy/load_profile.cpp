@@ -131,7 +131,7 @@ Status read_head(Section& section, Profile& profile, Contents& contents) {
   QUORATE_TRY(const std::string kind, section.text("statement"));
   const auto* known = std::ranges::find(statement::kinds, kind, &statement::KindInfo::name);
   if (kind.empty() || known == statement::kinds.end())
-    return section.expected_word("statement", kind, kind_words());
+    return section.expected_word("statement", kind, kind_names());
   profile.kind = known->kind;
   QUORATE_CHECK(check_root(section, profile, contents));
   profile.life_s = longest_life.seconds;
@@ -256,7 +256,7 @@ Status read_successor(Section& section, const std::string& file, Contents& conte
   QUORATE_TRY(successor.renewals_from, read_renewals_from(section));
   QUORATE_CHECK(section.finish());
   const auto [first, is_new] =
-      contents.places.emplace("successor " + successor.root, Place{file, section.line()});
+      contents.places.emplace("successor " + successor.root, Location{file, section.line()});
   if (!is_new) {
     return section.expected("root", "one successor for each root: " + successor.root +
                                         " has one in " + first->second.text());

@@ -8,11 +8,11 @@ namespace quorate::policy {
 // back.
 bool fits_pattern(std::string_view text, std::string_view pattern, std::string_view stops) {
   const std::size_t end = pattern.size();
-  const auto is_star = [&](std::size_t place) { return place < end && pattern[place] == '*'; };
+  const auto is_star = [&](std::size_t index) { return index < end && pattern[index] == '*'; };
   // A star may stand for nothing.
   const auto pass_stars = [&](std::vector<bool>& places) {
-    for (std::size_t place = 0; place < end; ++place) {
-      if (places[place] && is_star(place)) places[place + 1] = true;
+    for (std::size_t index = 0; index < end; ++index) {
+      if (places[index] && is_star(index)) places[index + 1] = true;
     }
   };
   std::vector<bool> places(end + 1, false);
@@ -20,12 +20,12 @@ bool fits_pattern(std::string_view text, std::string_view pattern, std::string_v
   pass_stars(places);
   for (const char c : text) {
     std::vector<bool> next(end + 1, false);
-    for (std::size_t place = 0; place < end; ++place) {
-      if (!places[place]) continue;
-      if (!is_star(place)) {
-        if (pattern[place] == c) next[place + 1] = true;
-      } else if (stops.find(c) == std::string_view::npos || is_star(place + 1)) {
-        next[place] = true;  // it takes this one, and may take more
+    for (std::size_t index = 0; index < end; ++index) {
+      if (!places[index]) continue;
+      if (!is_star(index)) {
+        if (pattern[index] == c) next[index + 1] = true;
+      } else if (stops.find(c) == std::string_view::npos || is_star(index + 1)) {
+        next[index] = true;  // it takes this one, and may take more
       }
     }
     pass_stars(next);

@@ -83,7 +83,7 @@ Check first_breach(const Case& asked) {
   return wrong;
 }
 
-std::string rule_at(const Contents& contents, const Place& place, const std::string& key) {
+std::string rule_at(const Contents& contents, const Location& place, const std::string& key) {
   return place.line == 0 ? contents.file + ": no profile" : place.text() + ": " + key;
 }
 

@@ -175,7 +175,7 @@ class Policy final : public request::People {
   // Those for certificates: whoever has a verdict alone learns from them how long its certificate can
   // last. Canonical JSON.
   std::vector<std::string> certificate_profiles() const;
-  // Canonical JSON of persons, groups, issuers and successors: what a record of type 7 veils.
+  // Canonical JSON of persons, groups, issuers and successors: what a record of type 7 hashes.
   const std::string& people_json() const;
   // SHA-256 of the text, or a hash of it and the drop-ins if there are any: a stored approval stands
   // under these very files only. Zeros for none().

@@ -64,7 +64,7 @@ std::string_view name(Evidence evidence) {
 
 std::string_view word(statement::Kind kind) { return info_of(kind).name; }
 
-std::vector<std::string_view> kind_words() {
+std::vector<std::string_view> kind_names() {
   std::vector<std::string_view> words;
   for (const statement::KindInfo& info : statement::kinds) {
     if (!info.name.empty()) words.push_back(info.name);

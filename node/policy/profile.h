@@ -37,7 +37,7 @@ namespace quorate::policy {
 struct AcmeRules {
   enum class Accounts {
     any,    // whoever proves control
-    caa,    // and a CAA record names his account, which only a look can tell
+    caa,    // and a CAA record names his account, which only a validation can tell
     listed  // and he is a member of the profile's groups
   };
   static constexpr std::uint32_t all_views = UINT32_MAX;
@@ -64,7 +64,7 @@ using subject::Identity;
 using subject::Template;
 
 // Where something stands.
-struct Place {
+struct Location {
   std::string file;
   std::size_t line = 0;
 
@@ -170,7 +170,7 @@ struct LoginRule {
   std::string profile;
   std::set<std::string> scopes;  // beside `openid`
   bool admits_guests = false;
-  Place place;
+  Location place;
 };
 
 struct Contents {
@@ -189,7 +189,7 @@ struct Contents {
   std::vector<details::ProfileDigest> profile_digests;
   std::vector<details::GroupDigest> group_digests;
   // Of all that must be unique: "group admins", "key SHA256:..."
-  std::map<std::string, Place> places;
+  std::map<std::string, Location> places;
   std::vector<std::string> warnings;  // what loading found: a sentence each
   bool has_people_folder = false;
   std::string people_json;
@@ -207,7 +207,7 @@ struct Contents {
 // `ssh-user`, `file`, ...: as a profile's `statement` names the kind.
 std::string_view word(statement::Kind kind);
 // All of those words.
-std::vector<std::string_view> kind_words();
+std::vector<std::string_view> kind_names();
 
 // The profile as others must have it, too: every key but `root`, defaults filled in. Its SHA-256 is
 // the profile's hash.

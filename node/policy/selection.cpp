@@ -12,7 +12,7 @@ namespace {
 
 using Profiles = std::vector<const Profile*>;
 
-Selection none_of(Code code, std::string reason, Place place = {}) {
+Selection none_of(Code code, std::string reason, Location place = {}) {
   return {nullptr, {code, std::move(reason)}, std::move(place)};
 }
 

@@ -28,7 +28,7 @@ const X509Rules& x509_rules_of(const Profile& profile) {
 std::vector<std::string> host_entries(const Profile& profile, const Contents& contents) {
   std::vector<std::string> out;
   for (const Template& rule : x509_rules_of(profile).dns) {
-    if (!rule.has(Template::Place::person)) {
+    if (!rule.has(Template::Placeholder::person)) {
       out.push_back(rule.text());
       continue;
     }
@@ -337,7 +337,7 @@ Status TemplateCheck::operator()(const Template& text, const std::string& key) c
   const Item place{text.text(), profile.line_of(key)};
   const std::string name = key.substr(key.find('.') + 1);
   if (profile.acme &&
-      (text.needs_token() || (profile.groups.empty() && text.has(Template::Place::person)))) {
+      (text.needs_token() || (profile.groups.empty() && text.has(Template::Placeholder::person)))) {
     return section.expected(
         name, place,
         "no such placeholder in `" + text.text() +
@@ -349,7 +349,7 @@ Status TemplateCheck::operator()(const Template& text, const std::string& key) c
                                 std::string(policy::name(profile.evidence)) +
                                 "` includes no ID token");
   }
-  if (text.has(Template::Place::email_local) && !has_email_domains) {
+  if (text.has(Template::Placeholder::email_local) && !has_email_domains) {
     return section.expected(
         name, place,
         "an issuer with `email_domains` for `" + text.text() +

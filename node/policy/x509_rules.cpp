@@ -255,14 +255,15 @@ std::string_view overreach(const X509Rules& rules, const std::string& key, const
   }
   if (key == "email" || key == "upn" || rules.has_free_placeholders) return "";
   // Some verifiers fold letters of other scripts into those of somebody else's name.
-  const auto is_unusual = [&](Template::Place place, const std::string& value) {
+  const auto is_unusual = [&](Template::Placeholder place, const std::string& value) {
     return rule.has(place) && !x509::is_plain_attribute(value);
   };
-  const bool has_unusual = is_unusual(Template::Place::person, identity.person) ||
-                           is_unusual(Template::Place::subject, identity.subject.text) ||
-                           is_unusual(Template::Place::account, identity.account.text) ||
-                           is_unusual(Template::Place::email, identity.email.text) ||
-                           is_unusual(Template::Place::email_local, identity.email_local.text);
+  const bool has_unusual =
+      is_unusual(Template::Placeholder::person, identity.person) ||
+      is_unusual(Template::Placeholder::subject, identity.subject.text) ||
+      is_unusual(Template::Placeholder::account, identity.account.text) ||
+      is_unusual(Template::Placeholder::email, identity.email.text) ||
+      is_unusual(Template::Placeholder::email_local, identity.email_local.text);
   return has_unusual ? "such characters take `free_placeholders = true`" : "";
 }
 

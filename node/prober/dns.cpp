@@ -137,9 +137,9 @@ bool is_referral(const ub_result& result) {
                    &reply) != 0)
     return true;
   bool has_ns = false;
-  for (int place = 0; place < ns_msg_count(reply, ns_s_ns); ++place) {
+  for (int index = 0; index < ns_msg_count(reply, ns_s_ns); ++index) {
     ns_rr record{};
-    if (ns_parserr(&reply, ns_s_ns, place, &record) != 0) return true;
+    if (ns_parserr(&reply, ns_s_ns, index, &record) != 0) return true;
     if (record.type == ns_t_soa) return false;
     has_ns = has_ns || record.type == ns_t_ns;
   }
@@ -181,8 +181,8 @@ Bytes packet_of(const probe::Query& query, std::uint16_t id, std::uint16_t flags
 
 std::optional<probe::Answer> answer_in(ns_msg& reply, const probe::Query& query) {
   ns_rr record{};
-  const auto is_as_asked = [&](ns_sect section, int place) {
-    return ns_parserr(&reply, section, place, &record) == 0 && record.rr_class == ns_c_in &&
+  const auto is_as_asked = [&](ns_sect section, int index) {
+    return ns_parserr(&reply, section, index, &record) == 0 && record.rr_class == ns_c_in &&
            record.type == static_cast<std::uint16_t>(query.type) &&
            in_lower_case(record.name) == query.name;
   };
@@ -191,8 +191,8 @@ std::optional<probe::Answer> answer_in(ns_msg& reply, const probe::Query& query)
       !is_as_asked(ns_s_qd, 0))
     return std::nullopt;
   std::vector<ByteView> records;
-  for (int place = 0; place < ns_msg_count(reply, ns_s_an); ++place) {
-    if (!is_as_asked(ns_s_an, place)) return std::nullopt;
+  for (int index = 0; index < ns_msg_count(reply, ns_s_an); ++index) {
+    if (!is_as_asked(ns_s_an, index)) return std::nullopt;
     records.emplace_back(record.rdata, record.rdlength);
   }
   // An empty answer without its zone's SOA may be a referral, and is left to libunbound.

@@ -23,7 +23,7 @@
 namespace quorate::prober {
 namespace {
 
-// A node has 128 looks under way, and each may ask for A and AAAA.
+// A node has 128 validations under way, and each may ask for A and AAAA.
 constexpr rlim_t most_threads = 256;
 // libunbound's pipes and sockets. Its event library ends the process if it gets none.
 constexpr rlim_t files_of_a_probe = 32;

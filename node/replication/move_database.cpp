@@ -58,7 +58,7 @@ using store::Store;
 
 // The server hears nothing while the file is migrated or the archive is read. A process that is killed
 // gives the lock back at once all the same.
-constexpr store::Server::Patience patience_of_move{.wait_ms = 10'000, .idle_ms = 6 * 3'600'000ULL};
+constexpr store::Server::Timeouts timeouts_of_move{.wait_ms = 10'000, .idle_ms = 6 * 3'600'000ULL};
 
 constexpr const char* use_empty_database =
     ". Each node needs an empty database of its own: make one with `createdb`, and name it in --to";
@@ -133,7 +133,7 @@ class Mover {
   Result<Bytes> copy_and_bar() {
     QUORATE_TRY(const std::unique_ptr<Store> file, Store::open(plan_.file, files_));
     QUORATE_TRY(const ed25519::Point identity, plan_.identity_of(*file));
-    QUORATE_CHECK(database_.server()->lock(patience_of_move));
+    QUORATE_CHECK(database_.server()->lock(timeouts_of_move));
     QUORATE_TRY(const bool has_earlier_copy, holds_earlier_copy(*file));
     QUORATE_CHECK(bring_up_to_date(*file, identity));
     replicas::CopyId id{};
@@ -199,7 +199,7 @@ class Mover {
 
   // After step 3 of an earlier attempt.
   Status take_up_copy(const Bytes& barred_for) {
-    QUORATE_TRY(const store::Server::Locked locked, database_.server()->lock(patience_of_move));
+    QUORATE_TRY(const store::Server::Locked locked, database_.server()->lock(timeouts_of_move));
     QUORATE_TRY(const std::optional<replicas::Origin> found, replicas::origin_of(database_));
     if (!found || found->origin != plan_.origin || !std::ranges::equal(found->copy, barred_for)) {
       return fail(Code::configuration,
@@ -340,13 +340,13 @@ Row row_at(const Query& query, const Table& table) {
   Row row;
   row.reserve(table.columns.size());
   for (const Column& column : table.columns) {
-    const int place = static_cast<int>(row.size());
-    if (query.is_null(place)) {
+    const int index = static_cast<int>(row.size());
+    if (query.is_null(index)) {
       row.emplace_back();
     } else if (column.type == Column::Type::integer) {
-      row.emplace_back(query.integer(place));
+      row.emplace_back(query.integer(index));
     } else {
-      row.emplace_back(query.blob(place));
+      row.emplace_back(query.blob(index));
     }
   }
   return row;

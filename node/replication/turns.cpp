@@ -13,7 +13,7 @@ namespace {
 
 // Reading everything again verifies all revocation lists. If that outlasted the usual time, the turn
 // would fail and leave everything stale, for ever.
-store::Server::Patience patience_for(Length length, const Stale& stale) {
+store::Server::Timeouts patience_for(Length length, const Stale& stale) {
   const bool is_all_stale =
       stale.ledger && stale.roots && stale.trust && stale.inbox && stale.cards;
   const bool is_long = length == Length::ceremony || is_all_stale;

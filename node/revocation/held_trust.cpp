@@ -31,9 +31,9 @@ std::optional<NewestList> newest_of(const ListIndex& index, const RootId& root_i
                     bytes};
 }
 
-Hash hash_of_lists(const ListIndex& index, const revocation::ListRoots& heeded) {
+Hash hash_of_lists(const ListIndex& index, const revocation::ListRoots& trusted) {
   layout::Writer all;
-  for (const auto& [root_id, key] : heeded) {
+  for (const auto& [root_id, key] : trusted) {
     const RootLists& lists = index.of(root_id);
     std::set<Hash> documents;
     for (const IndexedList& list : lists.newest) documents.insert(list.document);
@@ -89,7 +89,8 @@ void HeldTrust::read_again() {
   forget_index();
   is_verified_ = false;
   damage_.reset();
-  built_ = Errands();  // those of a failed turn were never run, and nothing may wait for them
+  built_ =
+      BackgroundJobs();  // those of a failed turn were never run, and nothing may wait for them
 }
 
 Status HeldTrust::verify_if_due() {
@@ -121,32 +122,32 @@ Result<const HeldTrust::Summary*> HeldTrust::summary() {
   }
   Summary read;
   read.rolled_back = database_->rolled_back();
-  QUORATE_CHECK(read_heeded_roots(read));
+  QUORATE_CHECK(read_trusted_roots(read));
   QUORATE_CHECK(read_counting_list(read));
-  read.heeded = hash_of_lists(*index_, read.heeded_roots);
+  read.trusted = hash_of_lists(*index_, read.trusted_list_roots);
   summary_ = std::move(read);
   return &*summary_;
 }
 
-Status HeldTrust::read_heeded_roots(Summary& out) {
+Status HeldTrust::read_trusted_roots(Summary& out) {
   Rows rows(*database_);
   for (const auto& [root_id, root] : roots_) {
     if (root.purpose != statement::purpose(statement::Kind::revocation)) continue;
     QUORATE_TRY(ssh::PublicKey key, statement::ed25519_root(root_id));
-    out.heeded_roots.emplace(root_id, std::move(key));
+    out.trusted_list_roots.emplace(root_id, std::move(key));
   }
   QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
   for (const std::uint64_t version : versions) {
     QUORATE_TRY(const std::optional<BundleRow> row, rows.bundle(version));
-    if (!row || out.heeded_roots.contains(row->list_root)) continue;
+    if (!row || out.trusted_list_roots.contains(row->list_root)) continue;
     QUORATE_TRY(const statement::BundleContents bundle, statement::parse_bundle(row->payload));
-    out.heeded_roots.emplace(row->list_root, *bundle.find(bundle.revocation_root)->key);
+    out.trusted_list_roots.emplace(row->list_root, *bundle.find(bundle.revocation_root)->key);
   }
-  QUORATE_TRY(const std::vector<HeededRow> named, rows.heeded());
-  for (const HeededRow& row : named) {
+  QUORATE_TRY(const std::vector<TrustedRootRow> named, rows.trusted());
+  for (const TrustedRootRow& row : named) {
     QUORATE_TRY(ssh::PublicKey key, ssh::PublicKey::parse(row.key));
-    out.heeded_roots.erase(row.root_id);
-    (row.is_forgotten ? out.forgotten_roots : out.heeded_roots)
+    out.trusted_list_roots.erase(row.root_id);
+    (row.is_forgotten ? out.forgotten_roots : out.trusted_list_roots)
         .emplace(row.root_id, std::move(key));
   }
   return Done{};
@@ -157,19 +158,19 @@ Status HeldTrust::read_counting_list(Summary& out) {
   if (bundle) out.counting = newest_of(*index_, bundle->list_root);
   if (out.counting && out.counting->list == bundle->list) return Done{};
   out.counting.reset();
-  for (const auto& [root_id, key] : out.heeded_roots) {
+  for (const auto& [root_id, key] : out.trusted_list_roots) {
     if (!out.counting && roots_.contains(root_id)) out.counting = newest_of(*index_, root_id);
   }
   // Gateways go by the bundle's list, also while it has no number yet.
-  for (const auto& [root_id, key] : out.heeded_roots) {
+  for (const auto& [root_id, key] : out.trusted_list_roots) {
     if (!out.counting && !bundle) out.counting = newest_of(*index_, root_id);
   }
   return Done{};
 }
 
-Result<revocation::ListRoots> HeldTrust::heeded_roots() {
+Result<revocation::ListRoots> HeldTrust::trusted_list_roots() {
   QUORATE_TRY(const Summary* const known, summary());
-  return known->heeded_roots;
+  return known->trusted_list_roots;
 }
 
 Result<revocation::ListRoots> HeldTrust::forgotten_roots() {
@@ -180,7 +181,7 @@ Result<revocation::ListRoots> HeldTrust::forgotten_roots() {
 Result<std::vector<NewestList>> HeldTrust::newest_lists() {
   QUORATE_TRY(const Summary* const known, summary());
   std::vector<NewestList> out;
-  for (const auto& [root_id, key] : known->heeded_roots) {
+  for (const auto& [root_id, key] : known->trusted_list_roots) {
     if (auto list = newest_of(*index_, root_id)) out.push_back(*std::move(list));
   }
   return out;
@@ -219,16 +220,16 @@ Result<bool> HeldTrust::list_is_stale(std::uint64_t now_s) {
 
 Result<bool> HeldTrust::is_revoked(RevocationType type, std::string_view value) {
   QUORATE_TRY(const Summary* const known, summary());
-  return std::ranges::any_of(known->heeded_roots, [&](const auto& root) {
+  return std::ranges::any_of(known->trusted_list_roots, [&](const auto& root) {
     const RootLists& lists = index_->of(root.first);
     const revocation::Ends ends = lists.entries.find(type, value);
     return now_s_ < ends.until || (ends.on_newest > 0 && now_s_ < lists.next_update());
   });
 }
 
-Result<Hash> HeldTrust::heeded() {
+Result<Hash> HeldTrust::trusted() {
   QUORATE_TRY(const Summary* const known, summary());
-  return known->heeded;
+  return known->trusted;
 }
 
 Result<std::vector<statement::TrustRoot>> HeldTrust::bundle_roots() {
@@ -248,7 +249,7 @@ Result<BundleState> HeldTrust::bundle_state() {
 
 Status HeldTrust::check_revoked(const Statement& statement,
                                 const statement::RequestId& request_id) {
-  QUORATE_TRY(const Hash lists, heeded());
+  QUORATE_TRY(const Hash lists, trusted());
   if (lists == Hash{}) return Done{};
   struct Mentioned {
     RevocationType type;
@@ -358,7 +359,7 @@ Result<std::vector<Envelope>> HeldTrust::all_that_binds() {
 
   QUORATE_TRY(const Summary* const known, summary());
   std::set<Hash> batches;
-  for (const auto& [root_id, key] : known->heeded_roots) {
+  for (const auto& [root_id, key] : known->trusted_list_roots) {
     std::vector<const IndexedList*> binding = binding_older(index_->of(root_id), now_s_);
     for (const IndexedList& list : index_->of(root_id).newest) binding.push_back(&list);
     for (const IndexedList* list : binding) {

@@ -100,7 +100,7 @@ inline constexpr std::size_t signature_count_limit = 16;
 inline constexpr std::size_t signature_size_limit = 8192;
 // Lists of one number that one root signed: as many keepers asked at once.
 inline constexpr std::size_t lists_of_one_number_limit = 16;
-inline constexpr std::size_t most_heeded_roots = 64;
+inline constexpr std::size_t most_trusted_roots = 64;
 
 class HeldTrust {
  public:
@@ -124,10 +124,10 @@ class HeldTrust {
   // --- what is revoked
 
   // The revocation roots whose lists bind this node: those that it is or was a member of, that one
-  // of its bundles names, and that heed() was given; without the forgotten ones.
-  [[nodiscard]] Result<revocation::ListRoots> heeded_roots();
+  // of its bundles names, and that trust_list_root() was given; without the forgotten ones.
+  [[nodiscard]] Result<revocation::ListRoots> trusted_list_roots();
   [[nodiscard]] Result<revocation::ListRoots> forgotten_roots();
-  // Of the heeded roots that have a list, by their ids.
+  // Of the trusted roots that have a list, by their ids.
   [[nodiscard]] Result<std::vector<NewestList>> newest_lists();
 
   // The list that counts in `revocation` of verdicts and in `rev` of access statements: the
@@ -146,9 +146,9 @@ class HeldTrust {
   // stands on a newest list that is not overdue. `value` as in revocation_list.h: a fingerprint,
   // a person's name, a request id in hex, `<root id in hex>:<serial>`.
   [[nodiscard]] Result<bool> is_revoked(RevocationType type, std::string_view value);
-  // A hash over all lists that is_revoked() heeds: while it stays the same, nothing more is revoked.
-  // Zeros where it heeds none.
-  [[nodiscard]] Result<statement::Hash> heeded();
+  // A hash over all lists that is_revoked() trusts: while it stays the same, nothing more is revoked.
+  // Zeros where it trusts none.
+  [[nodiscard]] Result<statement::Hash> trusted();
 
   // `revoked`, naming it, for what the statement itself holds: its request id, the subject key and
   // the serial of a certificate, `cnf.ssh` and `sub.id` of an access statement. Who asks and who
@@ -188,8 +188,8 @@ class HeldTrust {
   // Builds ahead what krl() or crl_to_be_signed() would, which still judge all else. None where it is
   // built, or the statement names no held list. Each is kept until the lists change, so whoever asks
   // for it, it is built once.
-  std::optional<Errand> errand_for_krl(const Statement& statement);
-  std::optional<Errand> errand_for_crl(const Statement& statement, const x509::Issuer& issuer);
+  std::optional<BackgroundJob> job_for_krl(const Statement& statement);
+  std::optional<BackgroundJob> job_for_crl(const Statement& statement, const x509::Issuer& issuer);
 
   // Kinds 5 and 6, when approved: in the transaction that writes the verdict, and after may_sign()
   // said yes. Of a list only its name is remembered.
@@ -197,12 +197,12 @@ class HeldTrust {
 
   // --- what others bring
 
-  // A list of a heeded root, or a batch; the next bundle of the chain that the node holds, or a
+  // A list of a trusted root, or a batch; the next bundle of the chain that the node holds, or a
   // first one: signed by a `bundle` root that this node is a member of, or the one that the operator
   // trusts by its hash. Fails with
   //   unknown_kind          of another type
   //   malformed, too_large  no list, no bundle, too many signatures
-  //   unknown_root          no root is heeded here that could have signed it, or its root is forgotten
+  //   unknown_root          no root is trusted here that could have signed it, or its root is forgotten
   //   signature_invalid     not signed by such a root, or not as the update rules demand
   //   field_not_allowed     another list's name, a gap in the chain, a chain that was split
   //   list_full             too many lists side by side, or one that free_list() has ended
@@ -245,8 +245,8 @@ class HeldTrust {
   [[nodiscard]] Result<std::optional<statement::Hash>> first_bundle();
 
   // Fails with `key_not_allowed`, `too_large`, and `field_not_allowed` for a forgotten root.
-  [[nodiscard]] Status heed(const ssh::PublicKey& list_root);
-  // Drops the root's lists, and takes none of it ever again. False: it was not heeded.
+  [[nodiscard]] Status trust_list_root(const ssh::PublicKey& list_root);
+  // Drops the root's lists, and takes none of it ever again. False: it was not trusted.
   [[nodiscard]] Result<bool> forget_lists(const RootId& root_id);
   // Drops all of this root's lists but one newest, and takes no other up to that number again. Where
   // none is held, it drops the list's name. Says how many things it dropped.
@@ -260,15 +260,15 @@ class HeldTrust {
   // lists, bundles or roots resets it.
   struct Summary {
     std::uint64_t rolled_back = 0;  // the database's count when it was read
-    revocation::ListRoots heeded_roots;
+    revocation::ListRoots trusted_list_roots;
     revocation::ListRoots forgotten_roots;
     std::optional<NewestList> counting;
-    statement::Hash heeded{};
+    statement::Hash trusted{};
   };
   // Also makes sure that `index_` is what the database holds.
   [[nodiscard]] Result<const Summary*> summary();
   [[nodiscard]] Status verify_if_due();
-  [[nodiscard]] Status read_heeded_roots(Summary& out);
+  [[nodiscard]] Status read_trusted_roots(Summary& out);
   [[nodiscard]] Status read_counting_list(Summary& out);
   void begin_change();  // of `index_` and the database together
   void forget_index();  // after a change of the database alone
@@ -288,7 +288,7 @@ class HeldTrust {
   [[nodiscard]] Result<Recipe> krl_recipe(const Statement& statement);
   [[nodiscard]] Result<Recipe> crl_recipe(const Statement& statement, const x509::Issuer& issuer);
   [[nodiscard]] Result<Bytes> built_by(const Recipe& recipe) const;
-  std::optional<Errand> errand_for(const Result<Recipe>& recipe);
+  std::optional<BackgroundJob> job_for(const Result<Recipe>& recipe);
 
   // The database's counts at a change that is not known to be committed.
   struct Change {
@@ -306,7 +306,7 @@ class HeldTrust {
   bool is_verified_ = true;
   std::optional<Error> damage_;  // found since read_again(): looking again may take seconds
   OfferedBatches offered_;
-  Errands built_;  // CRLs and KRLs
+  BackgroundJobs built_;  // CRLs and KRLs
 };
 
 }  // namespace quorate::node::trust

@@ -40,9 +40,9 @@ using Matters = std::function<bool(const RevocationEntry&)>;
 // Else the revoked would be back with the first list of a second revocation root, or with a list
 // that was signed beside another. `listed` are the entries of a list that was issued at `issued`.
 Status check_lacks_nothing(const revocation::Entries& listed, std::uint64_t issued,
-                           const ListIndex& index, const revocation::ListRoots& heeded,
+                           const ListIndex& index, const revocation::ListRoots& trusted,
                            std::uint64_t now_s, const Matters& matters) {
-  for (const auto& [root_id, key] : heeded) {
+  for (const auto& [root_id, key] : trusted) {
     // A CRL leaves out those of its batches that had ended when the list was issued.
     const auto lacking = index.of(root_id).entries.select(listed, [&](auto held, auto there) {
       return held.until > now_s && there.on_newest <= issued;
@@ -66,7 +66,7 @@ Status check_lacks_nothing(const revocation::Entries& listed, std::uint64_t issu
 // `key` is a hash of all that the result depends on. Any client can have a recipe made, so only
 // `prepare` reads the list. It is called on the core's thread, while the statement is still there.
 struct HeldTrust::Recipe {
-  Errands::Key key;
+  BackgroundJobs::Key key;
   std::function<Result<Build>()> prepare;
 };
 
@@ -130,11 +130,11 @@ Result<Bytes> HeldTrust::built_by(const Recipe& recipe) const {
   return build();
 }
 
-std::optional<Errand> HeldTrust::errand_for(const Result<Recipe>& recipe) {
+std::optional<BackgroundJob> HeldTrust::job_for(const Result<Recipe>& recipe) {
   if (!recipe || built_.find<Result<Bytes>>(recipe->key) != nullptr) return std::nullopt;
   const Result<Build> build = recipe->prepare();
   if (!build) return std::nullopt;
-  return built_.errand_for(recipe->key, *build);
+  return built_.job_for(recipe->key, *build);
 }
 
 bool HeldTrust::has_long_list() {
@@ -147,13 +147,13 @@ bool HeldTrust::has_long_list() {
   return false;
 }
 
-std::optional<Errand> HeldTrust::errand_for_crl(const Statement& statement,
-                                                const x509::Issuer& issuer) {
-  return errand_for(crl_recipe(statement, issuer));
+std::optional<BackgroundJob> HeldTrust::job_for_crl(const Statement& statement,
+                                                    const x509::Issuer& issuer) {
+  return job_for(crl_recipe(statement, issuer));
 }
 
-std::optional<Errand> HeldTrust::errand_for_krl(const Statement& statement) {
-  return errand_for(krl_recipe(statement));
+std::optional<BackgroundJob> HeldTrust::job_for_krl(const Statement& statement) {
+  return job_for(krl_recipe(statement));
 }
 
 Result<Bytes> HeldTrust::crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer) {
@@ -166,8 +166,8 @@ Result<Bytes> HeldTrust::crl_to_be_signed(const Statement& statement, const x509
     return is_clock_mark(entry) || (batch && batch->root_id == statement.root_id) ||
            (revoked && revoked->root_id == statement.root_id);
   };
-  QUORATE_CHECK(check_lacks_nothing(own.entries, own.issued(), *index_, known->heeded_roots, now_s_,
-                                    is_for_this_crl));
+  QUORATE_CHECK(check_lacks_nothing(own.entries, own.issued(), *index_, known->trusted_list_roots,
+                                    now_s_, is_for_this_crl));
   return built_by(recipe);
 }
 
@@ -184,7 +184,7 @@ Result<Bytes> HeldTrust::krl(const Statement& statement) {
     return entry.type == RevocationType::key || entry.type == RevocationType::serial;
   };
   QUORATE_CHECK(check_lacks_nothing(own.newest.size() > 1 ? of_one : own.entries, list.issued,
-                                    *index_, known->heeded_roots, now_s_, is_for_sshd));
+                                    *index_, known->trusted_list_roots, now_s_, is_for_sshd));
   return built_by(recipe);
 }
 

@@ -31,7 +31,7 @@ bool is_worth_keeping(const RootLists& held, const RevocationContents& list, std
                                std::ranges::count_if(held.kept, is_preferred)) < ended_lists_kept;
 }
 
-Status check_has_room_for(const RootLists& held, const RevocationContents& list) {
+Status check_capacity_for(const RootLists& held, const RevocationContents& list) {
   constexpr std::size_t most_kept = 256 + ended_lists_kept;
   if (list.number == held.number() && held.newest.size() >= lists_of_one_number_limit)
     return fail(Code::list_full, "number: too many lists of one number");
@@ -44,12 +44,13 @@ Status check_has_room_for(const RootLists& held, const RevocationContents& list)
 
 Result<revocation::Author> HeldTrust::author_of(const Envelope& envelope) {
   QUORATE_TRY(const Summary* const known, summary());
-  auto author = revocation::find_author(known->heeded_roots, envelope.payload, envelope.signatures);
+  auto author =
+      revocation::find_author(known->trusted_list_roots, envelope.payload, envelope.signatures);
   if (!author) {
     if (revocation::find_author(known->forgotten_roots, envelope.payload, envelope.signatures))
       return fail(Code::unknown_root,
                   "this node's operator has told it to forget this root's lists");
-    if (known->heeded_roots.empty())
+    if (known->trusted_list_roots.empty())
       return fail(Code::unknown_root, "this node knows no root whose revocation lists it takes");
     return fail(Code::signature_invalid, "not signed by a root whose lists count");
   }
@@ -88,7 +89,7 @@ Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches
                                      std::to_string(freed));
   }
   // What a hand-over brings is in force at the giver, and must not be lost.
-  if (handed == nullptr) QUORATE_CHECK(check_has_room_for(held, list));
+  if (handed == nullptr) QUORATE_CHECK(check_capacity_for(held, list));
   if (list.number == held.number()) {
     taken.alarm = "root " + to_hex(author.root_id) + " signed two lists of number " +
                   std::to_string(list.number) + ", documents " +
@@ -151,25 +152,26 @@ Result<Taken> HeldTrust::take_batch(const Envelope& envelope, const ByteArray<32
   return Taken{1, {}, true};
 }
 
-Status HeldTrust::heed(const ssh::PublicKey& list_root) {
+Status HeldTrust::trust_list_root(const ssh::PublicKey& list_root) {
   const std::optional<RootId> root_id = statement::root_id_of(list_root);
   if (!root_id) return fail(Code::key_not_allowed, "a revocation root has an Ed25519 or RSA key");
   QUORATE_TRY(const Summary* const known, summary());
   if (known->forgotten_roots.contains(*root_id))
     return fail(Code::field_not_allowed, "this node has forgotten that root's lists for good");
-  // Also one that is heeded already gets its row: `bundle free` may drop the bundle that names it.
-  if (!known->heeded_roots.contains(*root_id) && known->heeded_roots.size() >= most_heeded_roots)
+  // Also one that is trusted already gets its row: `bundle free` may drop the bundle that names it.
+  if (!known->trusted_list_roots.contains(*root_id) &&
+      known->trusted_list_roots.size() >= most_trusted_roots)
     return fail(Code::too_large, "a node heeds at most 64 revocation roots");
   summary_.reset();
-  return Rows(*database_).put_heeded({*root_id, list_root.blob(), false});
+  return Rows(*database_).put_trusted({*root_id, list_root.blob(), false});
 }
 
 Result<bool> HeldTrust::forget_lists(const RootId& root_id) {
   QUORATE_TRY(const Summary* const known, summary());
-  const auto heeded = known->heeded_roots.find(root_id);
-  if (heeded == known->heeded_roots.end()) return false;
+  const auto trusted = known->trusted_list_roots.find(root_id);
+  if (trusted == known->trusted_list_roots.end()) return false;
   Rows rows(*database_);
-  QUORATE_CHECK(rows.put_heeded({root_id, heeded->second.blob(), true}));
+  QUORATE_CHECK(rows.put_trusted({root_id, trusted->second.blob(), true}));
   forget_index();
   QUORATE_CHECK(rows.drop_lists(root_id));
   return true;
@@ -243,8 +245,8 @@ Status check_nothing_is_lost(const Entries& held, const Entries& asked, std::uin
 }
 
 // The bytes of the payload count here, so the name of a batch is an entry and its certificates are none.
-Status check_room(const RootLists& own, const RevocationContents& asked, std::size_t bytes,
-                  const revocation::Limits& limits) {
+Status check_capacity(const RootLists& own, const RevocationContents& asked, std::size_t bytes,
+                      const revocation::Limits& limits) {
   std::set<std::pair<RevocationType, std::string_view>> held;
   for (const auto* lists : {&own.newest, &own.kept}) {
     for (const IndexedList& list : *lists) {
@@ -338,7 +340,7 @@ Result<statement::Batches> HeldTrust::batches_of(const RootLists& own,
 // At no other time may a list bring it: it would raise the numbers of CRLs at will.
 Status HeldTrust::check_clock_mark(const Summary& known, const Entries& asked, bool is_new) const {
   std::uint64_t ahead = 0;
-  for (const auto& [root_id, key] : known.heeded_roots) {
+  for (const auto& [root_id, key] : known.trusted_list_roots) {
     const RootLists& lists = index_->of(root_id);
     for (const auto* some : {&lists.newest, &lists.kept}) {
       for (const IndexedList& list : *some) ahead = std::max(ahead, list.contents.issued);
@@ -384,7 +386,7 @@ Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& stat
            (wanted.until <= ended_s && (held.on_newest == 0 || is_overdue));
   };
   std::vector<RevocationEntry> added = asked.select(own.entries, is_new);
-  for (const auto& [root_id, key] : known->heeded_roots) {
+  for (const auto& [root_id, key] : known->trusted_list_roots) {
     if (root_id == statement.root_id) continue;
     const Entries& theirs = index_->of(root_id).entries;
     std::erase_if(added, [&](const RevocationEntry& entry) {
@@ -393,7 +395,7 @@ Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& stat
   }
   QUORATE_CHECK(
       check_clock_mark(*known, asked, std::erase_if(added, statement::is_clock_mark) > 0));
-  QUORATE_CHECK(check_room(own, list, payload.size(), limits_));
+  QUORATE_CHECK(check_capacity(own, list, payload.size(), limits_));
   QUORATE_CHECK(check_counts(asked, added, now_s_, limits_));
   return added;
 }

@@ -186,8 +186,8 @@ namespace {
 
 // Numbers and times of canonical JSON are below 2^53.
 std::int64_t column(std::uint64_t value) { return static_cast<std::int64_t>(value); }
-std::uint64_t number_at(const Query& row, int place) {
-  return static_cast<std::uint64_t>(row.integer(place));
+std::uint64_t number_at(const Query& row, int index) {
+  return static_cast<std::uint64_t>(row.integer(index));
 }
 
 Result<std::vector<ListRow>> read_list_rows(Query& query, const RootId& root_id) {
@@ -386,17 +386,17 @@ Status Rows::drop_batch(const Hash& hash) {
   return run("DELETE FROM holding_batch WHERE hash = ?1", hash);
 }
 
-Result<std::vector<HeededRow>> Rows::heeded() {
+Result<std::vector<TrustedRootRow>> Rows::trusted() {
   QUORATE_TRY(
       Query query,
       database_.query("SELECT root_id, key, forgotten FROM holding_heeded ORDER BY root_id"));
-  return store::read_rows<HeededRow>(query, [](const Query& row) -> Result<HeededRow> {
+  return store::read_rows<TrustedRootRow>(query, [](const Query& row) -> Result<TrustedRootRow> {
     QUORATE_TRY(const RootId root_id, exactly<32>(row.blob(0)));
-    return HeededRow{root_id, row.blob(1), row.integer(2) != 0};
+    return TrustedRootRow{root_id, row.blob(1), row.integer(2) != 0};
   });
 }
 
-Status Rows::put_heeded(const HeededRow& row) {
+Status Rows::put_trusted(const TrustedRootRow& row) {
   QUORATE_TRY(Query query, database_.query("INSERT INTO holding_heeded (root_id, key, forgotten)"
                                            " VALUES (?1, ?2, ?3) ON CONFLICT (root_id)"
                                            " DO UPDATE SET key = ?2, forgotten = ?3"));

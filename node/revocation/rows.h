@@ -30,7 +30,7 @@ struct ListRow {
 };
 
 // A revocation root that a hand-over or the operator has named.
-struct HeededRow {
+struct TrustedRootRow {
   RootId root_id{};
   Bytes key;  // an SSH public key
   bool is_forgotten = false;
@@ -94,8 +94,8 @@ class Rows {
   [[nodiscard]] Status put_batch(const Hash& hash, ByteView batch);
   [[nodiscard]] Status drop_batch(const Hash& hash);
 
-  [[nodiscard]] Result<std::vector<HeededRow>> heeded();
-  [[nodiscard]] Status put_heeded(const HeededRow& row);
+  [[nodiscard]] Result<std::vector<TrustedRootRow>> trusted();
+  [[nodiscard]] Status put_trusted(const TrustedRootRow& row);
 
   // --- bundles
   [[nodiscard]] Result<std::vector<std::uint64_t>> bundle_versions();  // ascending

@@ -55,8 +55,8 @@ Status check_next(const BundleContents& bundle, const BundleRow& row, const Bund
 // All roots that can sign lists and that the chain ever named, or a hand-over or the operator did.
 Result<TrustRoots> named_roots(Rows& rows) {
   TrustRoots out;
-  QUORATE_TRY(const std::vector<HeededRow> heeded, rows.heeded());
-  for (const HeededRow& row : heeded) {
+  QUORATE_TRY(const std::vector<TrustedRootRow> roots, rows.trusted());
+  for (const TrustedRootRow& row : roots) {
     const Result<ssh::PublicKey> key = ssh::PublicKey::parse(row.key);
     if (!key || statement::root_id_of(*key) != row.root_id)
       return rewritten("the revocation root " + to_hex(row.root_id) + " has another key");

@@ -90,21 +90,21 @@ bool AcmeDriver::takes(const server::Worker::Asked& raw, const Ask& ask, std::si
     act(now);
     return true;
   }
-  if (const auto* const look = std::get_if<Look>(&ask))
-    page_.count_look(acme::method_of_number(look->method), *answer);
+  if (const auto* const at_node = std::get_if<Validate>(&ask))
+    page_.count_validation(acme::method_of_number(at_node->method), *answer);
   worker_->take_reply(place)(encode(*answer));
   return true;
 }
 
 void AcmeDriver::act(const Now& now) {
-  const LookActions actions = core_->take_look_actions();
+  const ValidationActions actions = core_->take_validation_actions();
   for (const ProbeToSend& one : actions.probes)
     prober_->send(one.ticket, probe::encode(one.probe), std::chrono::milliseconds(one.wait_ms));
   for (const std::uint64_t ticket : actions.dropped) prober_->drop(ticket);
-  for (const EndedLook& ended : actions.ended) {
+  for (const EndedValidation& ended : actions.ended) {
     const Answer answer = answer_of(ended);
     recorder_.looked(answer, now);
-    page_.count_look(ended.method, answer);
+    page_.count_validation(ended.method, answer);
     parked_.at(ended.tag)(encode(answer));
     parked_.erase(ended.tag);
   }

@@ -1,6 +1,6 @@
-// Carries stamps and looks between the worker, the core and the prober. They are answered apart from
-// the batch that they came in, so that they do not wait for its sync. A look under way takes no place
-// in the worker's queue. Outlives the worker, on whose thread it works.
+// Carries stamps and validations between the worker, the core and the prober. They are answered
+// apart from the batch that they came in, so that they do not wait for its sync. A validation under
+// way takes no place in the worker's queue. Outlives the worker, on whose thread it works.
 
 #pragma once
 
@@ -80,9 +80,9 @@ class AcmeDriver {
   // Before anybody can ask. From then on it checks the prober every second, for as long as `io` runs.
   [[nodiscard]] Status start(const config::NodeConfig& config, Core& core, server::Worker& worker);
 
-  // From the worker's Handle. True if `ask`, which is `raw` decoded, is a stamp or a look: then its
-  // reply has been taken from the worker.
-  bool takes(const server::Worker::Asked& raw, const Ask& ask, std::size_t place);
+  // From the worker's Handle. True if `ask`, which is `raw` decoded, is a stamp or a validation:
+  // then its reply has been taken from the worker.
+  bool takes(const server::Worker::Asked& raw, const Ask& ask, std::size_t index);
   // Before the first of a batch. On a replica each is a turn: where one has waited for the database in
   // vain, the rest of its batch get the same refusal at once.
   void begin_batch() { stalled_.reset(); }
@@ -100,7 +100,7 @@ class AcmeDriver {
   server::Worker* worker_ = nullptr;
   std::unique_ptr<server::Prober> prober_;                  // none without [validation]
   std::optional<std::uint64_t> reached_ms_;                 // of the last check, if it succeeded
-  std::map<std::uint64_t, server::Service::Reply> parked_;  // by the look's tag
+  std::map<std::uint64_t, server::Service::Reply> parked_;  // by the validation's tag
   std::uint64_t last_tag_ = 0;
   bool is_replica_ = false;
   std::optional<Answer> stalled_;

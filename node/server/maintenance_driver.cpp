@@ -10,7 +10,7 @@
 namespace quorate::node {
 namespace {
 
-constexpr std::int64_t upkeep_tick_us = 1'000'000;
+constexpr std::int64_t maintenance_tick_us = 1'000'000;
 // A large batch leaves more rows behind than one slice takes, and its asks have waited anyway.
 constexpr std::size_t asks_of_slice = 64;
 // A replica's slice that took so long has waited for the server or its lock, and so would the next.
@@ -19,8 +19,8 @@ constexpr std::int64_t rest_after_stall_us = 10'000'000;
 
 }  // namespace
 
-void UpkeepDriver::start(server::Worker& worker, Core& core, store::Database& database,
-                         std::function<void()> say_alarms) {
+void MaintenanceDriver::start(server::Worker& worker, Core& core, store::Database& database,
+                              std::function<void()> say_alarms) {
   worker_ = &worker;
   core_ = &core;
   database_ = &database;
@@ -31,7 +31,7 @@ void UpkeepDriver::start(server::Worker& worker, Core& core, store::Database& da
   });
 }
 
-void UpkeepDriver::after_batch(const server::Worker::Served& served) {
+void MaintenanceDriver::after_batch(const server::Worker::Served& served) {
   served_at_us_ = read_clock_us(CLOCK_MONOTONIC);
   work(1 + served.asks / asks_of_slice);
   // Each emptying costs two syncs. But asks that come one by one would notice that of a long log.
@@ -41,15 +41,15 @@ void UpkeepDriver::after_batch(const server::Worker::Served& served) {
 }
 
 // The next tick goes by way of the other thread, and asks get their turn meanwhile.
-void UpkeepDriver::tick() {
+void MaintenanceDriver::tick() {
   work(1);
   const std::int64_t now_us = read_clock_us(CLOCK_MONOTONIC);
-  const bool is_quiet = !is_more_due_ && now_us - served_at_us_ >= upkeep_tick_us;
+  const bool is_quiet = !is_more_due_ && now_us - served_at_us_ >= maintenance_tick_us;
   const int pages = store::Database::long_log_pages;
   empty_log(is_quiet ? pages / 4 : pages);
   say_alarms_();
   const std::chrono::microseconds pause(
-      is_more_due_ ? std::max<std::int64_t>(rests_until_us_ - now_us, 1000) : upkeep_tick_us);
+      is_more_due_ ? std::max<std::int64_t>(rests_until_us_ - now_us, 1000) : maintenance_tick_us);
   boost::asio::post(io_, [this, pause] {
     timer_.expires_after(pause);
     timer_.async_wait([this](const boost::system::error_code& cancelled) {
@@ -59,22 +59,22 @@ void UpkeepDriver::tick() {
 }
 
 // Where it fails, the database raises an alarm, and refuses whoever needs it next.
-void UpkeepDriver::empty_log(int least_pages) {
+void MaintenanceDriver::empty_log(int least_pages) {
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
   (void)database_->empty_log(least_pages);
   const std::int64_t took_us = read_clock_us(CLOCK_MONOTONIC) - began_us;
-  // With a backlog most of those pages are upkeep's, so their time counts as its own.
+  // With a backlog most of those pages are maintenance's, so their time counts as its own.
   if (is_more_due_ && rests_until_us_ > began_us) rests_until_us_ += 3 * took_us;
 }
 
-void UpkeepDriver::work(std::size_t most_slices) {
+void MaintenanceDriver::work(std::size_t most_slices) {
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
   if (began_us < rests_until_us_) return;
   do {
-    is_more_due_ = core_->tidy_up(read_clocks());
+    is_more_due_ = core_->maintain(read_clocks());
   } while (is_more_due_ && --most_slices > 0);
   const std::int64_t ended_us = read_clock_us(CLOCK_MONOTONIC);
-  const bool do_asks_come = began_us - served_at_us_ < upkeep_tick_us;
+  const bool do_asks_come = began_us - served_at_us_ < maintenance_tick_us;
   rests_until_us_ = ended_us + (do_asks_come ? 2 * (ended_us - began_us) : 0);
   if (database_->server() != nullptr && !is_more_due_ && ended_us - began_us >= stalled_slice_us)
     rests_until_us_ = std::max(rests_until_us_, ended_us + rest_after_stall_us);

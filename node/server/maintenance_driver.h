@@ -1,8 +1,9 @@
-// Gives the core time for its upkeep, and empties SQLite's log, at moments when no answer waits for
-// either: after each batch, and on a timer. Outlives the worker, on whose thread it works.
+// Gives the core time for its maintenance, and empties SQLite's log, at moments when no answer
+// waits for either: after each batch, and on a timer. Outlives the worker, on whose thread it
+// works.
 //
-// While asks come in, upkeep gets at most a third of that thread's time, so that weeks of backlog
-// hold up an ask by one slice, and by one more for each 64 asks of the batch before it.
+// While asks come in, maintenance gets at most a third of that thread's time, so that weeks of
+// backlog hold up an ask by one slice, and by one more for each 64 asks of the batch before it.
 
 #pragma once
 
@@ -17,9 +18,9 @@
 
 namespace quorate::node {
 
-class UpkeepDriver {
+class MaintenanceDriver {
  public:
-  explicit UpkeepDriver(boost::asio::io_context& io) : io_(io), timer_(io) {}
+  explicit MaintenanceDriver(boost::asio::io_context& io) : io_(io), timer_(io) {}
 
   // Before the worker gets its first ask. `say_alarms` is called after all that may have written.
   void start(server::Worker& worker, Core& core, store::Database& database,

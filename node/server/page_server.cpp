@@ -10,7 +10,7 @@ namespace quorate::node {
 
 PageServer::PageServer(boost::asio::io_context& io, config::WebSettings settings,
                        status::Endpoint::Look look, ReadyRoute::Obstacle obstacle,
-                       Patience patience, GiveUp give_up)
+                       StartupWait patience, GiveUp give_up)
     : io_(io),
       settings_(std::move(settings)),
       look_(std::move(look)),
@@ -21,7 +21,7 @@ PageServer::PageServer(boost::asio::io_context& io, config::WebSettings settings
 
 void PageServer::open() { take(listener::resolve(settings_.host, settings_.port)); }
 
-void PageServer::take(const Result<listener::Place>& place) {
+void PageServer::take(const Result<listener::Endpoint>& place) {
   if (!place) return try_again_after(place.error());
   if (!place->address.address().is_loopback() && !settings_.is_public) {
     return give_up_(
@@ -41,13 +41,13 @@ void PageServer::try_again_after(const Error& error) {
   pause_.async_wait([this](const boost::system::error_code& cancelled) {
     if (cancelled) return;
     boost::asio::post(*lookups_, [this] {
-      const Result<listener::Place> place = listener::resolve(settings_.host, settings_.port);
+      const Result<listener::Endpoint> place = listener::resolve(settings_.host, settings_.port);
       boost::asio::post(io_, [this, place] { take(place); });
     });
   });
 }
 
-Status PageServer::serve(const listener::Place& place) {
+Status PageServer::serve(const listener::Endpoint& place) {
   using For = status::Endpoint::For;
   const For whom = place.address.address().is_loopback() ? For::loopback : For::anybody;
   endpoint_ = std::make_unique<status::Endpoint>(look_, whom);

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "node/config/config.h"
-#include "node/server/patience.h"
+#include "node/server/startup_wait.h"
 #include "platform/net/listen.h"
 #include "platform/net/server.h"
 #include "platform/net/service.h"
@@ -67,22 +67,22 @@ class PageServer {
   using GiveUp = std::function<void(const Error&)>;
 
   PageServer(boost::asio::io_context& io, config::WebSettings settings, status::Endpoint::Look look,
-             ReadyRoute::Obstacle obstacle, Patience patience, GiveUp give_up);
+             ReadyRoute::Obstacle obstacle, StartupWait patience, GiveUp give_up);
 
   // Tries at once, and then for as long as `io` runs and the patience lasts. Calls `give_up` when
   // that ends, when the port is taken, or when the address is not loopback and not `public`.
   void open();
 
  private:
-  void take(const Result<listener::Place>& place);
+  void take(const Result<listener::Endpoint>& place);
   void try_again_after(const Error& error);
-  Status serve(const listener::Place& place);
+  Status serve(const listener::Endpoint& place);
 
   boost::asio::io_context& io_;
   config::WebSettings settings_;
   status::Endpoint::Look look_;
   ReadyRoute::Obstacle obstacle_;
-  Patience patience_;
+  StartupWait patience_;
   GiveUp give_up_;
   std::unique_ptr<status::Endpoint> endpoint_;
   std::unique_ptr<ReadyRoute> route_;

@@ -53,16 +53,16 @@ void RsaQueue::post(std::function<void()> work) {
   });
 }
 
-void RsaQueue::post_errand(std::function<void()> work, const Caller& caller, wire::v1::Ask ask,
-                           Reply reply) {
-  if (!errands_) errands_.emplace(std::size_t{1});
+void RsaQueue::post_job(std::function<void()> work, const Caller& caller, wire::v1::Ask ask,
+                        Reply reply) {
+  if (!jobs_) jobs_.emplace(std::size_t{1});
   const bool may_wait = begin_waiting(caller);
-  boost::asio::post(*errands_, std::move(work));
+  boost::asio::post(*jobs_, std::move(work));
   if (!may_wait) {
     reply(busy_answer("too many asks wait here for a long computation"));
     return;
   }
-  boost::asio::post(*errands_,
+  boost::asio::post(*jobs_,
                     [this, caller, ask = std::move(ask), reply = std::move(reply)]() mutable {
                       end_waiting(caller);
                       behind_.ask(caller, std::move(ask), std::move(reply));
@@ -145,11 +145,11 @@ void answer_later(server::RsaQueue& queue, OwedPartials& backlog, std::vector<Ow
     queue.post([&backlog] { backlog.work_off(pay_partials); });
 }
 
-void ask_again_after(server::RsaQueue& queue, server::Worker& worker, Errand errand,
+void ask_again_after(server::RsaQueue& queue, server::Worker& worker, BackgroundJob job,
                      const server::Worker::Asked& asked, server::Service::Reply reply) {
   // The worker runs tasks before asks, so the ask finds the result.
-  queue.post_errand([&worker, errand = std::move(errand)] { worker.post(errand()); },
-                    {asked.client, asked.protocol, asked.is_guest}, asked.ask, std::move(reply));
+  queue.post_job([&worker, job = std::move(job)] { worker.post(job()); },
+                 {asked.client, asked.protocol, asked.is_guest}, asked.ask, std::move(reply));
 }
 
 }  // namespace quorate::node

@@ -30,7 +30,7 @@ class RsaQueue : public Service {
     std::size_t asks = 128;  // that have no answer yet, of all clients together
     std::size_t per_client = 32;
     std::size_t guests = 8;    // beside `asks`, of all guests together
-    std::size_t waiting = 64;  // for an errand, of all clients together
+    std::size_t waiting = 64;  // for a background job, of all clients together
     std::size_t waiting_per_client = 8;
   };
 
@@ -47,13 +47,12 @@ class RsaQueue : public Service {
   // of usual priority, so that a flood of partials holds up no refresh and no revocation.
   // Afterwards the ask goes to `behind` anew. Where too many wait it gets `busy` at once, and the work
   // is done all the same: others may need it.
-  void post_errand(std::function<void()> work, const Caller& caller, wire::v1::Ask ask,
-                   Reply reply);
+  void post_job(std::function<void()> work, const Caller& caller, wire::v1::Ask ask, Reply reply);
 
   // Lets the work in hand end, and drops the rest.
   void stop() {
     pool_.reset();
-    errands_.reset();
+    jobs_.reset();
   }
 
  private:
@@ -69,7 +68,7 @@ class RsaQueue : public Service {
   std::multiset<ed25519::Point> waiting_;   // the same
   std::size_t guests_ = 0;
   std::optional<boost::asio::thread_pool> pool_;
-  std::optional<boost::asio::thread_pool> errands_;
+  std::optional<boost::asio::thread_pool> jobs_;
 };
 
 // Work that waits for a few threads, and is cheaper in company. A thread takes the oldest piece and others
@@ -152,8 +151,8 @@ using OwedPartials = server::Backlog<OwedPartial>;
 // `backlog` outlives the queue's threads.
 void answer_later(server::RsaQueue& queue, OwedPartials& backlog, std::vector<OwedPartial> owed);
 
-// Runs the errand, and then hands the ask to the worker anew.
-void ask_again_after(server::RsaQueue& queue, server::Worker& worker, Errand errand,
+// Runs the background job, and then hands the ask to the worker anew.
+void ask_again_after(server::RsaQueue& queue, server::Worker& worker, BackgroundJob job,
                      const server::Worker::Asked& asked, server::Service::Reply reply);
 
 }  // namespace quorate::node

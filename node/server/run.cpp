@@ -14,9 +14,9 @@
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/server/clocks.h"
 #include "node/server/directory.h"
-#include "node/server/patience.h"
 #include "node/server/rsa_queue.h"
 #include "node/server/running_node.h"
+#include "node/server/startup_wait.h"
 #include "node/server/test_modes.h"
 #include "node/server/waiting_folder.h"
 #include "platform/net/listen.h"
@@ -185,7 +185,7 @@ bool RunningNode::has_lost_database() { return replica_ && !store_->fact(token_f
 
 // Tries until `attempt` no longer fails with `passing`, the wait is over, or the node is told to stop.
 Status RunningNode::wait_out(Code passing, const std::function<Status()>& attempt) {
-  for (Patience patience(options_.wait); !is_stopping_;) {
+  for (StartupWait patience(options_.wait); !is_stopping_;) {
     Status done = attempt();
     if (done || done.error().code != passing || !patience.bears(done.error())) return done;
     io_.restart();
@@ -245,7 +245,7 @@ Status RunningNode::start_worker() {
       [this](std::span<const server::Worker::Asked> asks) { return answer(asks); },
       server::Worker::Limits{.queue = config_.limits.queue,
                              .per_client = config_.limits.queue_of_a_client},
-      [this](const server::Worker::Served& served) { upkeep_.after_batch(served); });
+      [this](const server::Worker::Served& served) { maintenance_.after_batch(served); });
   const server::RsaQueue::Limits of_rsa = rsa_limits(config_, threads_->count());
   owed_partials_.emplace(OwedPartials::Limits{of_rsa.threads, RsaWork::most_together});
   rsa_.emplace(*worker_, of_rsa);
@@ -274,13 +274,13 @@ server::Service& RunningNode::service() {
 }
 
 Status RunningNode::listen() {
-  listener::Place place;
+  listener::Endpoint place;
   QUORATE_CHECK(wait_out(Code::io, [&]() -> Status {
     QUORATE_TRY(place, listener::resolve(config_.listen_host, config_.listen_port));
     return listener::check_is_up(place);
   }));
   if (is_stopping_) return Done{};
-  upkeep_.start(*worker_, *core_, store_->database(), [this] { say_alarms(); });
+  maintenance_.start(*worker_, *core_, store_->database(), [this] { say_alarms(); });
   server::Settings settings;
   settings.listen = place.address;
   settings.limits.connections = config_.limits.connections;
@@ -301,7 +301,7 @@ Status RunningNode::listen() {
   if (replica_) spdlog::info("replica {}, on PostgreSQL", replica_->name);
   if (rude_) start_rudeness(*rude_, *server_, options_.rude->seed);
   close_shares();
-  if (!replica_) worker_->post([this] { take_words(); });
+  if (!replica_) worker_->post([this] { take_decisions(); });
   keep_time();
   health_.keep_looking(*worker_, *core_, store_->database(),
                        [this](bool serves) { follow_database(serves); });

@@ -86,7 +86,7 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   std::vector<std::optional<wire::v1::Answer>> answers(asks.size());
   std::vector<Asked> decoded;
   std::vector<const server::Worker::Asked*> formatted;  // of the wire
-  std::vector<std::size_t> places;
+  std::vector<std::size_t> indexes;
   bool has_ceremony = false;
   bool has_cards = false;
   decoded.reserve(asks.size());
@@ -100,8 +100,8 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
     if (answers[i]) continue;
     if (ask && acme_.takes(asks[i], *ask, i)) continue;
     // Before the recording, which then has the ask once.
-    if (auto errand = ask && !asks[i].is_guest ? core_->errand_before(*ask) : std::nullopt) {
-      ask_again_after(*rsa_, *worker_, *std::move(errand), asks[i], worker_->take_reply(i));
+    if (auto job = ask && !asks[i].is_guest ? core_->job_before(*ask) : std::nullopt) {
+      ask_again_after(*rsa_, *worker_, *std::move(job), asks[i], worker_->take_reply(i));
       continue;
     }
     if (ask) {
@@ -110,7 +110,7 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
       if (brought != nullptr && !brought->cards.empty()) has_cards = true;
       decoded.push_back({asks[i].client, *std::move(ask), asks[i].protocol});
       formatted.push_back(&asks[i]);
-      places.push_back(i);
+      indexes.push_back(i);
     } else {
       answers[i] = server::refusal(ask.error());
     }
@@ -121,17 +121,17 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   recorder_.asks(formatted, now);
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
   std::vector<RsaWork> deferred;
-  std::vector<PutOff> put_off;
-  auto said = core_->handle(decoded, now, &deferred, &put_off);
+  std::vector<PostponedStep> postponed;
+  auto said = core_->handle(decoded, now, &deferred, &postponed);
   std::vector<OwedPartial> owed;
   for (RsaWork& work : deferred) {
-    server::Service::Reply reply = worker_->take_reply(places[work.place]);
+    server::Service::Reply reply = worker_->take_reply(indexes[work.place]);
     owed.push_back({std::move(work), std::move(reply)});
   }
   if (!owed.empty()) answer_later(*rsa_, *owed_partials_, std::move(owed));
-  for (PutOff& step : put_off) {
-    ask_again_after(*rsa_, *worker_, std::move(step.errand), *formatted[step.place],
-                    worker_->take_reply(places[step.place]));
+  for (PostponedStep& step : postponed) {
+    ask_again_after(*rsa_, *worker_, std::move(step.job), *formatted[step.place],
+                    worker_->take_reply(indexes[step.place]));
   }
   recorder_.answers(said, now);
   // A newcomer's card comes after the proposal, and gives `accept` its name.
@@ -139,10 +139,10 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   if (has_ceremony) note_roots(now);
   follow_replicas();
   const auto took_us = static_cast<std::uint64_t>(read_clock_us(CLOCK_MONOTONIC) - began_us);
-  for (std::size_t i = 0; i < places.size(); ++i) {
-    if (said[i]) answers[places[i]] = send_off(*formatted[i], *std::move(said[i]), now, took_us);
+  for (std::size_t i = 0; i < indexes.size(); ++i) {
+    if (said[i]) answers[indexes[i]] = send_off(*formatted[i], *std::move(said[i]), now, took_us);
   }
-  notify_of_letters();
+  notify_of_pending();
   say_alarms();
   for (const oidc::Fetch& fetch : core_->take_fetches()) fetcher_->start(fetch);
   return answers;
@@ -195,7 +195,7 @@ void RunningNode::open_status_page() {
     worker_->post_chore([this, started_ms, names, connections, tell = std::move(tell)] {
       const Now now = read_clocks();
       store_->database().look_at_disk();
-      Describe everything{.with_certificates = true, .with_letters = true};
+      Describe everything{.with_certificates = true, .with_pending = true};
       everything.with_replicas = true;
       Answer self = ask_self(everything, now);
       if (auto* const said = std::get_if<Description>(&self)) {
@@ -213,7 +213,7 @@ void RunningNode::open_status_page() {
     });
   };
   page_server_.emplace(
-      io_, *config_.web, look, [this] { return obstacle(); }, Patience(options_.wait),
+      io_, *config_.web, look, [this] { return obstacle(); }, StartupWait(options_.wait),
       [this](const Error& error) {
         if (is_stopping_) return;
         page_outcome_ = Unexpected(error);
@@ -252,8 +252,8 @@ void RunningNode::log_notification(const notify::Event& event, const notify::Out
   }
 }
 
-void RunningNode::take_words() {
-  const Status taken = WaitingFolder(options_.directory).take_words([this](ceremony::Ask step) {
+void RunningNode::take_decisions() {
+  const Status taken = WaitingFolder(options_.directory).take_decisions([this](ceremony::Ask step) {
     return ask_self(std::move(step), read_clocks());
   });
   if (!taken) spdlog::warn("{}", taken.error().message);
@@ -284,7 +284,7 @@ void RunningNode::follow_database(bool serves) {
   note_roots(read_clocks());
   if (std::exchange(has_served_, true)) return show_waiting();
   check_rsa_shares(*rsa_, *core_, *custody_);
-  take_words();
+  take_decisions();
 }
 
 // The replica that took a proposal has told the operator of it.
@@ -294,18 +294,18 @@ void RunningNode::follow_replicas() {
   show_waiting(Notify::no);
 }
 
-void RunningNode::notify_of_letters() {
-  for (const inbox::Letter& letter : core_->take_new_letters()) {
-    const status::Waiting shown = waiting_of(letter, ShowNames::yes);
+void RunningNode::notify_of_pending() {
+  for (const inbox::PendingRequest& pending : core_->take_newly_pending()) {
+    const status::Waiting shown = waiting_of(pending, ShowNames::yes);
     notifier_.send({.kind = notify::Event::Kind::approval,
                     .quorum = config_.quorum,
                     .node = config_.name,
                     .id = shown.request,
-                    .requester = letter.requester,
-                    .what = letter.what,
-                    .root = letter.root,
-                    .may_approve = letter.may_approve,
-                    .until_s = letter.not_after,
+                    .requester = pending.requester,
+                    .what = pending.what,
+                    .root = pending.root,
+                    .may_approve = pending.may_approve,
+                    .until_s = pending.not_after,
                     .command = shown.command()});
   }
 }
@@ -367,12 +367,12 @@ void RunningNode::reload() {
       // `accept` sends SIGHUP too. A reload makes this replica's files the node's, and they may be
       // older than those of the others.
       if (replica_ && read && read->digest == report_.digest &&
-          WaitingFolder(options_.directory).has_words()) {
-        return take_words();
+          WaitingFolder(options_.directory).has_decisions()) {
+        return take_decisions();
       }
       boost::asio::post(io_, std::bind_front(at_sockets, hand_to_core(std::move(read), texts)));
       worker_->retry_parked();
-      take_words();
+      take_decisions();
     });
   });
 }

@@ -93,12 +93,12 @@ class RunningNode {
 
   // running_node.cpp: what waits for people.
   static void log_notification(const notify::Event& event, const notify::Outcome& outcome);
-  void take_words();
+  void take_decisions();
   enum class Notify { no, yes };
   void show_waiting(Notify of_new = Notify::yes);
   void follow_database(bool serves);
   void follow_replicas();
-  void notify_of_letters();
+  void notify_of_pending();
   void notify_of_ceremonies(const std::vector<ceremony::Id>& ids);
 
   const RunOptions options_;
@@ -119,7 +119,7 @@ class RunningNode {
   // On the worker's thread, as the core is.
   Recorder recorder_;
   HealthWatch health_{io_, notifier_};
-  UpkeepDriver upkeep_{io_};
+  MaintenanceDriver maintenance_{io_};
   StatusPage status_page_;
   AcmeDriver acme_{io_, recorder_, status_page_};
   folder::ReloadReport report_;

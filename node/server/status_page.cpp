@@ -102,15 +102,17 @@ status::Node self_of(const Description& self, const std::string& quorum, ShowNam
 
 }  // namespace
 
-status::Waiting waiting_of(const inbox::Letter& letter, ShowNames names) {
-  status::Waiting waiting{to_hex(letter.id).substr(0, shown_digits),
-                          "a request under " + letter.root, letter.not_after, letter.since};
+status::Waiting waiting_of(const inbox::PendingRequest& pending_request, ShowNames names) {
+  status::Waiting waiting{to_hex(pending_request.id).substr(0, shown_digits),
+                          "a request under " + pending_request.root, pending_request.not_after,
+                          pending_request.since};
   if (names == ShowNames::no) return waiting;
-  waiting.about = letter.what + ", under " + letter.root;
-  waiting.requester = letter.requester;
-  waiting.approved_by = letter.approved_by;
-  waiting.may_approve = letter.may_approve;
-  for (const inbox::Declined& one : letter.declined) waiting.declined_by.push_back(one.person);
+  waiting.about = pending_request.what + ", under " + pending_request.root;
+  waiting.requester = pending_request.requester;
+  waiting.approved_by = pending_request.approved_by;
+  waiting.may_approve = pending_request.may_approve;
+  for (const inbox::Declined& one : pending_request.declined)
+    waiting.declined_by.push_back(one.person);
   return waiting;
 }
 
@@ -139,10 +141,10 @@ void StatusPage::count(const Answer& answer, std::uint64_t now_ms, std::uint64_t
   tally_.count(std::move(decision), took_us);
 }
 
-void StatusPage::count_look(std::optional<acme::Method> method, const Answer& answer) {
+void StatusPage::count_validation(std::optional<acme::Method> method, const Answer& answer) {
   const auto* const refused = std::get_if<Refused>(&answer);
-  ++looks_[{std::string(method ? acme::name(*method) : "unknown"),
-            std::string(refused != nullptr ? name(refused->refusal.error.code) : "seen")}];
+  ++validations_[{std::string(method ? acme::name(*method) : "unknown"),
+                  std::string(refused != nullptr ? name(refused->refusal.error.code) : "seen")}];
 }
 
 status::Overview StatusPage::overview(const Answer& answer, const std::string& quorum,
@@ -152,7 +154,7 @@ status::Overview StatusPage::overview(const Answer& answer, const std::string& q
   overview.now_ms = now_ms;
   overview.started_ms = started_ms;
   overview.tally = tally_;
-  overview.looks = looks_;
+  overview.validations = validations_;
   if (const auto* const self = std::get_if<Description>(&answer)) {
     overview.name = self->name;
     overview.about = "signer of quorum " + quorum + ", run by " + self->operator_name;
@@ -162,9 +164,10 @@ status::Overview StatusPage::overview(const Answer& answer, const std::string& q
     overview.nodes.back().faults = status::faults_of(self->health, now_ms / 1000);
     overview.nodes.back().unaccepted =
         status::unaccepted_at(self->name, self->waiting, now_ms / 1000);
-    for (const inbox::Letter& letter : self->letters) {
-      if (letter.state == inbox::State::waiting && letter.not_after > now_ms / 1000)
-        overview.waiting.push_back(waiting_of(letter, names));
+    for (const inbox::PendingRequest& pending_request : self->pending_requests) {
+      if (pending_request.state == inbox::State::waiting &&
+          pending_request.not_after > now_ms / 1000)
+        overview.waiting.push_back(waiting_of(pending_request, names));
     }
     for (const RootLine& line : self->roots) {
       const auto record = ceremony::decode_epoch_record(line.record);
@@ -184,7 +187,7 @@ status::Overview StatusPage::overview(const Answer& answer, const std::string& q
   return overview;
 }
 
-status::Extras extras_of_storage(const Upkeep::Figures& figures, std::uint64_t now_ms) {
+status::Extras extras_of_storage(const Maintenance::Figures& figures, std::uint64_t now_ms) {
   status::Extras extras;
   extras.title = "Storage";
   const std::uint64_t megabytes = (figures.database_bytes + 999'999) / 1'000'000;

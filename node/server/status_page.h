@@ -21,7 +21,7 @@ namespace quorate::node {
 // No for a page that others than the node's operator may read.
 enum class ShowNames { no, yes };
 
-status::Waiting waiting_of(const inbox::Letter& letter, ShowNames names);
+status::Waiting waiting_of(const inbox::PendingRequest& pending, ShowNames names);
 
 class StatusPage {
  public:
@@ -30,8 +30,8 @@ class StatusPage {
   // An answer to somebody who asked for a signature. `took_us` is how long it waited for the disk
   // and the token.
   void count(const Answer& answer, std::uint64_t now_ms, std::uint64_t took_us);
-  // The answer to a Look. No method: it asked for one that this release does not know.
-  void count_look(std::optional<acme::Method> method, const Answer& answer);
+  // The answer to a Validate. No method: it asked for one that this release does not know.
+  void count_validation(std::optional<acme::Method> method, const Answer& answer);
 
   // `answer` is what the core says of itself now; anything else: why it can't.
   status::Overview overview(const Answer& answer, const std::string& quorum,
@@ -40,12 +40,12 @@ class StatusPage {
 
  private:
   status::Tally tally_;
-  status::LookCounts looks_;
+  status::ValidationCounts validations_;
   std::map<record::Hash, std::string> roots_;
 };
 
 // What the status page and the metrics say of a node's database and archive.
 
-status::Extras extras_of_storage(const Upkeep::Figures& figures, std::uint64_t now_ms);
+status::Extras extras_of_storage(const Maintenance::Figures& figures, std::uint64_t now_ms);
 
 }  // namespace quorate::node

@@ -13,7 +13,7 @@ namespace quorate::node {
 
 Status begin_test_modes(const RunOptions& options, const std::string& host) {
   const auto check_address = [&](const std::string& who) -> Status {
-    QUORATE_TRY(const listener::Place place, listener::resolve(host, 0));
+    QUORATE_TRY(const listener::Endpoint place, listener::resolve(host, 0));
     if (place.address.address().is_loopback()) return Done{};
     return fail(Code::configuration, who + " listens on a loopback address only, not on " + host);
   };

@@ -111,7 +111,7 @@ Status WaitingFolder::show(store::Store& store, const ed25519::Point& identity,
   return Done{};
 }
 
-Status WaitingFolder::take_words(const std::function<Answer(ceremony::Ask)>& ask) const {
+Status WaitingFolder::take_decisions(const std::function<Answer(ceremony::Ask)>& ask) const {
   for (const ceremony::Id& id : ids()) {
     for (const Word word : {Word::reject, Word::accept}) {
       const Result<std::string> blob = read_text(file(id, suffix_of(word)));
@@ -130,7 +130,7 @@ Status WaitingFolder::take_words(const std::function<Answer(ceremony::Ask)>& ask
   return Done{};
 }
 
-bool WaitingFolder::has_words() const {
+bool WaitingFolder::has_decisions() const {
   return std::ranges::any_of(ids(), [this](const ceremony::Id& id) {
     return read_text(file(id, suffix_of(Word::accept))).has_value() ||
            read_text(file(id, suffix_of(Word::reject))).has_value();

@@ -27,8 +27,8 @@ class WaitingFolder {
   // The node's side. show() makes the folder say what the store does.
   [[nodiscard]] Status show(store::Store& store, const ed25519::Point& identity,
                             const std::string& name) const;
-  [[nodiscard]] Status take_words(const std::function<Answer(ceremony::Ask)>& ask) const;
-  bool has_words() const;
+  [[nodiscard]] Status take_decisions(const std::function<Answer(ceremony::Ask)>& ask) const;
+  bool has_decisions() const;
 
   // The command's side.
   std::vector<ceremony::Id> ids() const;

@@ -97,7 +97,7 @@ class Worker : public Service {
 
   // From within Handle: the caller answers the ask at this place itself, later and from any thread.
   // What Handle returns there is dropped.
-  Reply take_reply(std::size_t place) { return std::exchange(in_hand_[place].reply, {}); }
+  Reply take_reply(std::size_t index) { return std::exchange(in_hand_[index].reply, {}); }
 
   // Lets the asks in hand end, refuses those that wait, and all later ones, with `stopping`;
   // returns when the thread has ended. Not from within Handle.

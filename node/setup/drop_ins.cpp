@@ -129,7 +129,7 @@ per_profile = "10000/1d"       # for all who log in together
 )";
 }
 
-std::string login_in_words(const LoginSettings& login) {
+std::string format_login(const LoginSettings& login) {
   const bool is_by_address = principal_of(login) == "{oidc.email.local}";
   const std::string domains = printable(enumerated(login.email_domains, " or "));
   std::string words =

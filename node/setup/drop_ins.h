@@ -35,7 +35,7 @@ struct LoginSettings {
 // who were admitted by card never have to name a profile because of it. Fails with `usage`.
 [[nodiscard]] Result<std::string> login_text(const LoginSettings& login);
 // Of settings that login_text() and the policy's reader accept: who gets what. Whole lines.
-std::string login_in_words(const LoginSettings& login);
+std::string format_login(const LoginSettings& login);
 
 // The certificates of a PEM file, and nothing else of it, such as a private key. Fails with `usage`
 // if it has none.

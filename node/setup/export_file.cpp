@@ -253,11 +253,11 @@ Result<folder::Texts> issuer_files(const Export& exported, const policy::Policy&
   return files;
 }
 
-std::string adoption_in_words(const folder::Folder& folder, const Export& exported) {
+std::string format_adoption(const folder::Folder& folder, const Export& exported) {
   const policy::Policy& policy = folder.policy.policy;
   const std::vector<PersonEntry> people = everybody(folder);
   std::string words = policy::formatted(policy) + "\n" + people_table(people) + "\n";
-  for (const PersonEntry& one : people) words += proofs_in_words(folder, one);
+  for (const PersonEntry& one : people) words += format_proofs(folder, one);
   for (const config::Client& client : folder.config.clients) {
     if (!client.person.empty()) continue;
     words += "nobody's\n  client   " + to_hex(client.identity.bytes());

@@ -60,6 +60,6 @@ std::string format(const Export& exported);
                                                  const policy::Policy& policy);
 
 // All that a node with these files would sign, and for whom: whole lines.
-std::string adoption_in_words(const folder::Folder& folder, const Export& exported);
+std::string format_adoption(const folder::Folder& folder, const Export& exported);
 
 }  // namespace quorate::setup

@@ -27,7 +27,7 @@ constexpr std::array<RoleMeaning, 5> role_meanings = {{
     {"acme", "brings orders as an ACME front end"},
 }};
 
-std::string counted_words(const std::vector<std::string>& words, const std::string& noun) {
+std::string format_counted(const std::vector<std::string>& words, const std::string& noun) {
   if (words.empty()) return "no " + noun;
   return "the " + noun + (words.size() == 1 ? " " : "s ") + joined(words);
 }
@@ -93,10 +93,10 @@ std::string short_identity(const ed25519::Point& identity) {
 }
 
 std::string groups_and_roles(const PersonEntry& entry) {
-  return counted_words(entry.groups, "group") + " and " + counted_words(entry.roles, "role");
+  return format_counted(entry.groups, "group") + " and " + format_counted(entry.roles, "role");
 }
 
-std::string rights_in_words(const folder::Folder& folder, const std::string& name) {
+std::string format_rights(const folder::Folder& folder, const std::string& name) {
   const PersonEntry entry = entry_of(folder, name);
   std::string words = name + " has " + groups_and_roles(entry) + ".\n";
   for (const RoleMeaning& role : role_meanings) {
@@ -114,7 +114,7 @@ std::optional<std::string> system_account(const folder::Folder& folder, const st
   return std::nullopt;
 }
 
-std::string proofs_in_words(const folder::Folder& folder, const PersonEntry& entry) {
+std::string format_proofs(const folder::Folder& folder, const PersonEntry& entry) {
   std::string words = entry.name + "\n";
   for (const std::string& key : entry.keys) words += "  key      " + key + "\n";
   for (const std::string& client : entry.clients) words += "  client   " + client + "\n";

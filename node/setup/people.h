@@ -39,12 +39,12 @@ std::string short_identity(const ed25519::Point& identity);
 // "the groups admins, engineers and the role auditor"
 std::string groups_and_roles(const PersonEntry& entry);
 // Groups, what each role means, and what the person could ask for and approve: whole lines.
-std::string rights_in_words(const folder::Folder& folder, const std::string& name);
+std::string format_rights(const folder::Folder& folder, const std::string& name);
 // The usual account of a system, such as root, that this name gives a member of the groups.
 std::optional<std::string> system_account(const folder::Folder& folder, const std::string& name,
                                           const std::vector<std::string>& groups);
 // All that proves somebody to be this person, in full: whole lines.
-std::string proofs_in_words(const folder::Folder& folder, const PersonEntry& entry);
+std::string format_proofs(const folder::Folder& folder, const PersonEntry& entry);
 // A heading, and a line for each.
 std::string people_table(const std::vector<PersonEntry>& people);
 
@@ -78,7 +78,7 @@ struct Admission {
 struct Admitted {
   folder::Changes changes;  // only the files that differ
   std::vector<std::string> people;
-  std::string cards;  // each card with its check code, and what to heed: whole lines
+  std::string cards;  // each card with its check code, and what to trust: whole lines
 };
 
 // Nobody gets a group or role but those in `grants`, whatever a card asks for. A second card shares

@@ -230,12 +230,12 @@ Status Marks::remove(Mark mark, const layout::Hash& ceremony) {
 Status Consents::put(const layout::Hash& id, const std::vector<Consent>& consents) {
   QUORATE_TRY(Query before, database_.query("DELETE FROM consent WHERE id = ?1"));
   QUORATE_CHECK(before.bind(1, id).run());
-  std::int64_t place = 0;
+  std::int64_t index = 0;
   for (const Consent& consent : consents) {
     QUORATE_TRY(Query query,
                 database_.query("INSERT INTO consent (id, place, role, person, signature)"
                                 " VALUES (?1, ?2, ?3, ?4, ?5)"));
-    query.bind(1, id).bind(2, place++).bind(3, static_cast<std::int64_t>(consent.role));
+    query.bind(1, id).bind(2, index++).bind(3, static_cast<std::int64_t>(consent.role));
     QUORATE_CHECK(query.bind(4, consent.person).bind(5, consent.signature).run());
   }
   return Done{};

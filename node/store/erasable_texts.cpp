@@ -100,10 +100,11 @@ std::int64_t short_id(const Hash& request_id) {
   return static_cast<std::int64_t>(id);
 }
 
-Status Texts::keep(std::uint64_t leaf, std::span<const VeiledText> texts) {
+Status Texts::keep(std::uint64_t leaf, std::span<const ErasableText> texts) {
   if (texts.empty()) return Done{};
-  const auto statement = std::ranges::find(texts, without_salt, &VeiledText::salt);
-  const ByteView request_id = statement == texts.end() ? ByteView() : ByteView(statement->veil);
+  const auto statement = std::ranges::find(texts, without_salt, &ErasableText::salt);
+  const ByteView request_id =
+      statement == texts.end() ? ByteView() : ByteView(statement->salted_hash);
   const record::PackedTexts stored = stored_form(texts);
   QUORATE_TRY(Query query,
               database_.query("INSERT INTO text (leaf, request_id, texts) VALUES (?1, ?2, ?3)"));
@@ -138,52 +139,52 @@ Result<std::uint64_t> Texts::erase(std::uint64_t from, std::uint64_t to) {
   return erased;
 }
 
-Status Texts::keep_shared(Shared kind, std::span<const VeiledText> texts, std::uint64_t from) {
+Status Texts::keep_shared(Shared kind, std::span<const ErasableText> texts, std::uint64_t from) {
   QUORATE_TRY(Query in_force, database_.query("SELECT hash, salt FROM shared_text"
                                               " WHERE until IS NULL ORDER BY number"));
-  QUORATE_TRY(const std::vector<VeiledText> before,
-              read_rows<VeiledText>(in_force, [](const Query& row) -> Result<VeiledText> {
+  QUORATE_TRY(const std::vector<ErasableText> before,
+              read_rows<ErasableText>(in_force, [](const Query& row) -> Result<ErasableText> {
                 QUORATE_TRY(const Hash hash, exactly<32>(row.blob(0)));
                 QUORATE_TRY(const ByteArray<16> salt, exactly<16>(row.blob(1)));
-                return VeiledText{hash, salt, {}};
+                return ErasableText{hash, salt, {}};
               }));
-  const auto is_among = [](std::span<const VeiledText> all, const VeiledText& one) {
-    return std::ranges::find(all, one.veil, &VeiledText::veil) != all.end();
+  const auto is_among = [](std::span<const ErasableText> all, const ErasableText& one) {
+    return std::ranges::find(all, one.salted_hash, &ErasableText::salted_hash) != all.end();
   };
-  for (const VeiledText& text : before) {
+  for (const ErasableText& text : before) {
     const Shared its_kind = text.salt == without_salt ? Shared::profiles : Shared::people;
     if (its_kind != kind || is_among(texts, text)) continue;
     QUORATE_TRY(Query end, database_.query("UPDATE shared_text SET until = ?2 WHERE hash = ?1"));
-    QUORATE_CHECK(end.bind(1, text.veil).bind(2, as_bits(from)).run());
+    QUORATE_CHECK(end.bind(1, text.salted_hash).bind(2, as_bits(from)).run());
   }
-  for (const VeiledText& text : texts) {
+  for (const ErasableText& text : texts) {
     if (is_among(before, text)) continue;
     QUORATE_TRY(Query put,
                 database_.query("INSERT INTO shared_text (number, hash, since, salt, text)"
                                 " VALUES ((SELECT coalesce(max(number), 0) + 1"
                                 " FROM shared_text), ?1, ?2, ?3, ?4) ON CONFLICT (hash)"
                                 " DO UPDATE SET until = NULL"));
-    put.bind(1, text.veil).bind(2, as_bits(from > 0 ? from - 1 : 0));
+    put.bind(1, text.salted_hash).bind(2, as_bits(from > 0 ? from - 1 : 0));
     QUORATE_CHECK(put.bind(3, text.salt).bind_view(4, text.text).run());
   }
   return Done{};
 }
 
-Result<std::optional<VeiledText>> Texts::people_in_force() {
+Result<std::optional<ErasableText>> Texts::people_in_force() {
   QUORATE_TRY(Query query, database_.query("SELECT hash, salt, text FROM shared_text WHERE until"
                                            " IS NULL AND salt <> ?1 ORDER BY number DESC LIMIT 1"));
   QUORATE_TRY(const bool has_row, query.bind(1, without_salt).step());
-  if (!has_row) return std::optional<VeiledText>();
+  if (!has_row) return std::optional<ErasableText>();
   QUORATE_TRY(const Hash hash, exactly<32>(query.blob(0)));
   QUORATE_TRY(const ByteArray<16> salt, exactly<16>(query.blob(1)));
-  return std::optional<VeiledText>(VeiledText{hash, salt, query.blob(2)});
+  return std::optional<ErasableText>(ErasableText{hash, salt, query.blob(2)});
 }
 
-Result<std::optional<Text>> Texts::find(const Hash& veil) {
+Result<std::optional<Text>> Texts::find(const Hash& salted_hash) {
   QUORATE_TRY(Query query,
               database_.query("SELECT salt, text FROM shared_text WHERE hash = ?1"
                               " UNION ALL SELECT salt, text FROM veiled WHERE veil = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, veil).step());
+  QUORATE_TRY(const bool has_row, query.bind(1, salted_hash).step());
   if (!has_row) return std::optional<Text>();
   QUORATE_TRY(const ByteArray<16> salt, exactly<16>(query.blob(0)));
   return std::optional<Text>(Text{salt, query.blob(1)});
@@ -274,7 +275,7 @@ Result<std::uint64_t> Texts::mark(Mark mark) {
   QUORATE_TRY(Query query, database_.query("SELECT leaf FROM text_mark WHERE mark = ?1"));
   QUORATE_TRY(const bool has_row, query.bind(1, static_cast<std::int64_t>(mark)).step());
   if (has_row) return leaf_in_column(query, 0);
-  return mark == Mark::veiled ? beyond_all_leaves : std::uint64_t{0};
+  return mark == Mark::old_texts ? beyond_all_leaves : std::uint64_t{0};
 }
 
 Status Texts::set_mark(Mark mark, std::uint64_t leaf) {
@@ -283,18 +284,18 @@ Status Texts::set_mark(Mark mark, std::uint64_t leaf) {
   return query.bind(1, static_cast<std::int64_t>(mark)).bind(2, as_bits(leaf)).run();
 }
 
-Result<bool> Texts::erase_veiled(const Hash& veil) {
+Result<bool> Texts::erase_old_text(const Hash& salted_hash) {
   QUORATE_TRY(Query query, database_.query("DELETE FROM veiled WHERE veil = ?1"));
-  QUORATE_TRY(const std::uint64_t erased, query.bind(1, veil).run_and_count());
+  QUORATE_TRY(const std::uint64_t erased, query.bind(1, salted_hash).run_and_count());
   return erased > 0;
 }
 
-Result<bool> Texts::has_veiled() {
+Result<bool> Texts::has_old_text() {
   QUORATE_TRY(Query query, database_.query("SELECT 1 FROM veiled LIMIT 1"));
   return query.step();
 }
 
-Status Texts::erase_any_veiled(std::uint64_t most_rows) {
+Status Texts::erase_any_old_text(std::uint64_t most_rows) {
   QUORATE_TRY(Query query,
               database_.query("DELETE FROM veiled WHERE veil <= (SELECT veil FROM (SELECT veil"
                               " FROM veiled ORDER BY veil LIMIT ?1) AS slice"
@@ -302,12 +303,12 @@ Status Texts::erase_any_veiled(std::uint64_t most_rows) {
   return query.bind(1, as_bits(most_rows)).run();
 }
 
-Status Texts::begin_at(std::uint64_t ledger_size) { return set_mark(Mark::veiled, ledger_size); }
+Status Texts::begin_at(std::uint64_t ledger_size) { return set_mark(Mark::old_texts, ledger_size); }
 
-Status Texts::put_veiled(const Hash& veil, const Text& text) {
+Status Texts::put_old_text(const Hash& salted_hash, const Text& text) {
   QUORATE_TRY(Query query, database_.query("INSERT INTO veiled (veil, salt, text) VALUES (?1, ?2,"
                                            " ?3) ON CONFLICT (veil) DO NOTHING"));
-  return query.bind(1, veil).bind(2, text.salt).bind_view(3, text.text).run();
+  return query.bind(1, salted_hash).bind(2, text.salt).bind_view(3, text.text).run();
 }
 
 Status Texts::write_back() {
@@ -319,10 +320,11 @@ Status Texts::write_back() {
     if (!has_row) break;
     QUORATE_TRY(const std::vector<Text> texts, decode_texts(rows.view(1)));
     for (const Text& text : texts) {
-      QUORATE_TRY(const Hash veil, text.salt == without_salt
-                                       ? exactly<32>(rows.blob(0))
-                                       : Result<Hash>(record::veil(text.salt, text.text)));
-      QUORATE_CHECK(put_veiled(veil, text));
+      QUORATE_TRY(const Hash salted_hash,
+                  text.salt == without_salt
+                      ? exactly<32>(rows.blob(0))
+                      : Result<Hash>(record::salted_hash(text.salt, text.text)));
+      QUORATE_CHECK(put_old_text(salted_hash, text));
     }
   }
   QUORATE_CHECK(

@@ -1,9 +1,10 @@
-// What stands behind the veils of a node's records. All of it can be erased: no row refers to it.
+// What stands behind the salted hashes of a node's records. All of it can be erased: no row refers
+// to it.
 //
 //   text          by leaf: a verdict's salts and texts, and the statement of an approved certificate
 //   shared_text   by hash: profiles and people, with the leaves under which each was in force
 //   found         by run of 65,536 leaves and the first bytes of a request id: where a statement is
-//   veiled        by veil: all texts of the leaves from before layout 4
+//   veiled        by salted hash: all texts of the leaves from before layout 4
 //
 // A verdict writes one row at the end of `text`. `found` is written later and in order, a run at a
 // time (node/ledger/aging.h); leaves that it does not cover yet are scanned.
@@ -42,9 +43,9 @@ CREATE TABLE segment (
 
 using record::Text;
 
-// With what stands for it in the record: its veil, or its own hash.
-struct VeiledText {
-  Hash veil{};
+// With what stands for it in the record: its salted hash, or its own hash.
+struct ErasableText {
+  Hash salted_hash{};
   ByteArray<16> salt{};
   Bytes text;
 };
@@ -66,7 +67,7 @@ class Texts {
   // --- the texts of one verdict
 
   // In the record's order. One without a salt is the statement, and its `veil` the request id.
-  [[nodiscard]] Status keep(std::uint64_t leaf, std::span<const VeiledText> texts);
+  [[nodiscard]] Status keep(std::uint64_t leaf, std::span<const ErasableText> texts);
 
   // Reads the rows of `text` in their order.
   class Range {
@@ -91,11 +92,11 @@ class Texts {
   enum class Shared { profiles, people };  // people have a salt
   // These take the place of the others of their kind, from leaf `from` on. The leaf before may
   // name both.
-  [[nodiscard]] Status keep_shared(Shared kind, std::span<const VeiledText> texts,
+  [[nodiscard]] Status keep_shared(Shared kind, std::span<const ErasableText> texts,
                                    std::uint64_t from);
-  [[nodiscard]] Result<std::optional<VeiledText>> people_in_force();
+  [[nodiscard]] Result<std::optional<ErasableText>> people_in_force();
   // A shared text, or any text of a leaf from before layout 4.
-  [[nodiscard]] Result<std::optional<Text>> find(const Hash& veil);
+  [[nodiscard]] Result<std::optional<Text>> find(const Hash& salted_hash);
 
   struct InForce {
     Hash hash;
@@ -127,9 +128,9 @@ class Texts {
   // --- how far things have come, each as the first leaf that it does not hold for
 
   enum class Mark {
-    veiled = 1,  // their texts may be in `veiled`: all, until the migration
-    found = 2,   // `found` covers them
-    erased = 3,  // `keep_texts` has erased them
+    old_texts = 1,  // their texts may be in `veiled`: all, until the migration
+    found = 2,      // `found` covers them
+    erased = 3,     // `keep_texts` has erased them
   };
   [[nodiscard]] Result<std::uint64_t> mark(Mark mark);
   [[nodiscard]] Status set_mark(Mark mark, std::uint64_t leaf);
@@ -137,9 +138,9 @@ class Texts {
   // --- before layout 4
 
   // Whether there was such a text in `veiled`.
-  [[nodiscard]] Result<bool> erase_veiled(const Hash& veil);
-  [[nodiscard]] Result<bool> has_veiled();
-  [[nodiscard]] Status erase_any_veiled(std::uint64_t most_rows);
+  [[nodiscard]] Result<bool> erase_old_text(const Hash& salted_hash);
+  [[nodiscard]] Result<bool> has_old_text();
+  [[nodiscard]] Status erase_any_old_text(std::uint64_t most_rows);
 
   // The migration: the leaves so far keep their texts in `veiled`.
   [[nodiscard]] Status begin_at(std::uint64_t ledger_size);
@@ -150,7 +151,7 @@ class Texts {
       "this node has moved records to its archive, which older releases can't read";
 
  private:
-  [[nodiscard]] Status put_veiled(const Hash& veil, const Text& text);
+  [[nodiscard]] Status put_old_text(const Hash& salted_hash, const Text& text);
 
   Database& database_;
 };

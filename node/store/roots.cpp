@@ -144,12 +144,12 @@ Result<std::vector<layout::Signed>> node_cards(Database& database) {
 
 Status put_node_cards(Database& database, const std::vector<layout::Signed>& cards) {
   QUORATE_CHECK(database.run("DELETE FROM node_card"));
-  std::int64_t place = 0;
+  std::int64_t index = 0;
   for (const layout::Signed& one : cards) {
     QUORATE_TRY(
         Query query,
         database.query("INSERT INTO node_card (rowid, body, signature) VALUES (?1, ?2, ?3)"));
-    QUORATE_CHECK(query.bind(1, ++place).bind(2, one.body).bind(3, one.signature).run());
+    QUORATE_CHECK(query.bind(1, ++index).bind(2, one.body).bind(3, one.signature).run());
   }
   return Done{};
 }

@@ -131,7 +131,7 @@ CREATE TABLE handover (
 )";
 
 // An older release leaves these as they are, so the node can go back to one.
-constexpr const char* tables_of_letters_and_cards = R"(
+constexpr const char* tables_of_inbox_and_cards = R"(
 CREATE TABLE letter (
   id BLOB NOT NULL UNIQUE, not_after INTEGER NOT NULL, notes BLOB NOT NULL,
   request BLOB NOT NULL) STRICT;
@@ -155,7 +155,7 @@ std::vector<std::string> statements(std::string_view rest) {
 }
 
 constexpr std::array later_tables = {
-    tables_of_releases, tables_of_x509,    tables_of_handovers, tables_of_letters_and_cards,
+    tables_of_releases, tables_of_x509,    tables_of_handovers, tables_of_inbox_and_cards,
     tables_of_verdicts, tables_of_serials, tables_of_texts};
 
 // The usual case, in one pass over the schema: there is nothing to add, and nothing was changed.

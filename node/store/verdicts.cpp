@@ -101,16 +101,16 @@ Bytes row_of_keys(const Map& map, IdOf id_of) {
 
 // The values of a map by the places of their keys.
 template <typename Map>
-class ByPlace {
+class ByIndex {
  public:
   using Value = typename Map::mapped_type;
-  explicit ByPlace(Map& map) {
+  explicit ByIndex(Map& map) {
     for (auto& entry : map) values_.push_back(&entry.second);
   }
-  Result<Value*> at(std::int64_t place) const {
-    if (place < 1 || place > std::ssize(values_))
+  Result<Value*> at(std::int64_t index) const {
+    if (index < 1 || index > std::ssize(values_))
       return fail(Code::io, "the database answered for a key that was not asked for");
-    return values_[static_cast<std::size_t>(place - 1)];
+    return values_[static_cast<std::size_t>(index - 1)];
   }
 
  private:
@@ -441,25 +441,25 @@ Status Verdicts::read_at_once(Known& known, Serials::Known& serials) {
   query.bind(4, row_of_keys(serials, first));
   query.bind(5, array_of_keys(known.is_spent, first)).bind(6, row_of_keys(known.is_spent, second));
 
-  const ByPlace leaves_at(known.leaves);
-  const ByPlace taken_at(serials);
-  const ByPlace spent_at(known.is_spent);
+  const ByIndex leaves_at(known.leaves);
+  const ByIndex taken_at(serials);
+  const ByIndex spent_at(known.is_spent);
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
     if (!has_row) break;
     const std::int64_t table = query.integer(0);
-    const std::int64_t place = query.integer(1);
+    const std::int64_t index = query.integer(1);
     if (table == in_asked) {
-      QUORATE_TRY(auto* const leaves, leaves_at.at(place));
+      QUORATE_TRY(auto* const leaves, leaves_at.at(index));
       leaves->push_back(static_cast<std::uint64_t>(query.integer(2)));
     } else if (table == in_serial) {
-      QUORATE_TRY(auto* const taken, taken_at.at(place));
+      QUORATE_TRY(auto* const taken, taken_at.at(index));
       QUORATE_TRY(taken->for_ever_by, exactly<32>(query.view(3)));
     } else if (table == in_live) {
-      QUORATE_TRY(auto* const taken, taken_at.at(place));
+      QUORATE_TRY(auto* const taken, taken_at.at(index));
       taken->is_live = true;
     } else if (table == in_spent_nonce) {
-      QUORATE_TRY(bool* const is_spent, spent_at.at(place));
+      QUORATE_TRY(bool* const is_spent, spent_at.at(index));
       *is_spent = true;
     }
   }

@@ -2,22 +2,22 @@
 
 namespace quorate::node {
 
-const std::any* Errands::result(const Key& key) const {
+const std::any* BackgroundJobs::result(const Key& key) const {
   for (const auto& [of, found] : state_->results) {
     if (of == key) return &found;
   }
   return nullptr;
 }
 
-void Errands::forget(const Key& key) {
+void BackgroundJobs::forget(const Key& key) {
   std::erase_if(state_->results, [&](const auto& one) { return one.first == key; });
 }
 
-std::optional<Errand> Errands::begin(const Key& key, std::function<std::any()> work) {
-  if (state_->under_way.contains(key)) return Errand([] { return Finish([] {}); });
+std::optional<BackgroundJob> BackgroundJobs::begin(const Key& key, std::function<std::any()> work) {
+  if (state_->under_way.contains(key)) return BackgroundJob([] { return Finish([] {}); });
   if (state_->under_way.size() >= most_under_way) return std::nullopt;
   state_->under_way.insert(key);
-  return Errand([state = state_, key, compute = std::move(work)] {
+  return BackgroundJob([state = state_, key, compute = std::move(work)] {
     return Finish([state, key, found = compute()]() mutable {
       state->under_way.erase(key);
       if (state->results.size() >= most_results) state->results.pop_front();

@@ -1,10 +1,11 @@
-// How a core that has no threads gets a long computation off its own. It hands the driver an errand
-// in place of an answer; the driver runs it elsewhere and asks again; the core judges the ask anew,
-// from the start and by the state of that moment, and finds the result waiting.
+// How a core that has no threads gets a long computation off its own. It hands the driver a
+// background job in place of an answer; the driver runs it elsewhere and asks again; the core
+// judges the ask anew, from the start and by the state of that moment, and finds the result
+// waiting.
 //
-//   core     if (const T* done = errands.find<T>(key)) ...
-//            else errand = errands.errand_for(key, work);
-//   driver   Finish finish = errand();      on any thread
+//   core     if (const T* done = background jobs.find<T>(key)) ...
+//            else background job = background jobs.job_for(key, work);
+//   driver   Finish finish = background job();      on any thread
 //            finish();                      on the core's; then the same ask again
 //
 // `work` owns all that it reads and changes nothing, and `key` is a hash of all of that. So a result
@@ -26,9 +27,9 @@ namespace quorate::node {
 
 using Finish = std::function<void()>;
 // The driver runs and finishes each one, in the order in which it got them.
-using Errand = std::function<Finish()>;
+using BackgroundJob = std::function<Finish()>;
 
-class Errands {
+class BackgroundJobs {
  public:
   using Key = ByteArray<32>;
   static constexpr std::size_t most_under_way = 4;
@@ -40,10 +41,11 @@ class Errands {
     return std::any_cast<T>(result(key));
   }
 
-  // For a key that is under way already, an errand that only waits for its turn. None where too many
-  // are under way: the core then computes by itself, and so takes no more work than it can do.
+  // For a key that is under way already, a background job that only waits for its turn. None where
+  // too many are under way: the core then computes by itself, and so takes no more work than it can
+  // do.
   template <typename Work>
-  std::optional<Errand> errand_for(const Key& key, const Work& work) {
+  std::optional<BackgroundJob> job_for(const Key& key, const Work& work) {
     return begin(key, [work] { return std::any(work()); });
   }
 
@@ -56,7 +58,7 @@ class Errands {
     std::deque<std::pair<Key, std::any>> results;
   };
   const std::any* result(const Key& key) const;
-  std::optional<Errand> begin(const Key& key, std::function<std::any()> work);
+  std::optional<BackgroundJob> begin(const Key& key, std::function<std::any()> work);
 
   // Shared with each Finish, so that the owner may move or die meanwhile.
   std::shared_ptr<State> state_ = std::make_shared<State>();

@@ -77,13 +77,13 @@ int open_nameless(const std::string& folder) {
 
 }  // namespace
 
-Sorter::Sorter(Room room)
+Sorter::Sorter(Capacity room)
     : room_(std::move(room)),
-      state_{ScratchFile(Room{room_.folder, std::min(room_.memory, largest_buffer)})} {}
+      state_{ScratchFile(Capacity{room_.folder, std::min(room_.memory, largest_buffer)})} {}
 
 void Sorter::add(ByteView row) {
   ++size_;
-  const std::size_t used = state_.rows.size() + state_.places.size() * sizeof(Place);
+  const std::size_t used = state_.rows.size() + state_.places.size() * sizeof(Position);
   if (!room_.folder.empty() && used + row.size() > room_.memory) write_run();
   if (state_.failure) return;
   state_.places.push_back({prefix_of(row), state_.rows.size(), row.size()});
@@ -95,12 +95,12 @@ Status Sorter::status() const {
   return Done{};
 }
 
-ByteView Sorter::row_at(const Place& place) const {
+ByteView Sorter::row_at(const Position& place) const {
   return ByteView(state_.rows).subspan(place.offset, place.size);
 }
 
 void Sorter::sort_rows() const {
-  std::sort(state_.places.begin(), state_.places.end(), [&](const Place& a, const Place& b) {
+  std::sort(state_.places.begin(), state_.places.end(), [&](const Position& a, const Position& b) {
     return a.prefix != b.prefix ? a.prefix < b.prefix : is_before(row_at(a), row_at(b));
   });
 }
@@ -108,7 +108,7 @@ void Sorter::sort_rows() const {
 void Sorter::write_run() const {
   if (state_.places.empty()) return;
   sort_rows();
-  for (const Place& place : state_.places) {
+  for (const Position& place : state_.places) {
     const auto size = static_cast<RowSize>(place.size);
     ByteArray<sizeof(RowSize)> head;
     std::memcpy(head.data(), &size, head.size());
@@ -156,13 +156,13 @@ Status Sorter::merge(const std::function<Status(ByteView row)>& take) const {
 Status Sorter::each(const std::function<Status(ByteView row)>& take) const {
   if (state_.ends.empty()) {
     sort_rows();
-    for (const Place& place : state_.places) QUORATE_CHECK(take(row_at(place)));
+    for (const Position& place : state_.places) QUORATE_CHECK(take(row_at(place)));
     return Done{};
   }
   write_run();
   if (state_.failure) return status();
   state_.rows = Bytes();  // the runs' buffers take their memory
-  state_.places = std::vector<Place>();
+  state_.places = std::vector<Position>();
   return merge(take);
 }
 

@@ -34,19 +34,19 @@ namespace quorate::spill {
 // The file has no name, so the system frees it however the process ends.
 
 // Where things go that don't fit in memory.
-struct Room {
+struct Capacity {
   // It should be on a disk. Where it can't be written to, /var/tmp stands in. Without a folder
   // everything stays in memory, and there is no I/O.
   std::string folder = {};
   std::size_t memory = std::size_t{32} << 20;  // in bytes, for each user of this room
 
   // For the lesser of several users.
-  Room quarter() const { return {folder, memory / 4}; }
+  Capacity quarter() const { return {folder, memory / 4}; }
 };
 
 class ScratchFile {
  public:
-  explicit ScratchFile(Room room = {}) : room_(std::move(room)) {}
+  explicit ScratchFile(Capacity room = {}) : room_(std::move(room)) {}
 
   // Both fail with `io`, in words that name the folder.
   [[nodiscard]] Status append(ByteView bytes);
@@ -58,7 +58,7 @@ class ScratchFile {
  private:
   [[nodiscard]] Status create();
 
-  Room room_;
+  Capacity room_;
   OpenFile file_;
   std::uint64_t written_ = 0;
   Bytes newest_;  // what follows the file's bytes
@@ -69,7 +69,7 @@ class ScratchFile {
 
 class Sorter {
  public:
-  explicit Sorter(Room room = {});
+  explicit Sorter(Capacity room = {});
 
   // After a failure it drops rows, and status() and each() report that failure.
   void add(ByteView row);
@@ -81,7 +81,7 @@ class Sorter {
   [[nodiscard]] Status each(const std::function<Status(ByteView row)>& take) const;
 
  private:
-  struct Place {
+  struct Position {
     std::uint64_t prefix;  // the row's first bytes, which decide most comparisons
     std::size_t offset;
     std::size_t size;
@@ -91,16 +91,16 @@ class Sorter {
     ScratchFile file;
     std::vector<std::uint64_t> ends = {};  // of the runs in the file
     Bytes rows = {};                       // that are in no run yet
-    std::vector<Place> places = {};
+    std::vector<Position> places = {};
     std::optional<Error> failure = {};
   };
 
-  ByteView row_at(const Place& place) const;
+  ByteView row_at(const Position& place) const;
   void sort_rows() const;
   void write_run() const;
   [[nodiscard]] Status merge(const std::function<Status(ByteView row)>& take) const;
 
-  Room room_;
+  Capacity room_;
   mutable State state_;
   std::uint64_t size_ = 0;
 };
@@ -193,7 +193,7 @@ template <typename Value>
 class Sorted {
  public:
   Sorted() = default;
-  explicit Sorted(Room room) : sorter_(std::move(room)) {}
+  explicit Sorted(Capacity room) : sorter_(std::move(room)) {}
 
   // A failure shows in status() and each().
   template <typename... Parts>

@@ -2,10 +2,10 @@
 
 namespace quorate::node {
 
-bool Attempts::count(ByteView key, std::size_t limit, std::uint64_t now_ms, std::size_t amount) {
+bool RateLimiter::count(ByteView key, std::size_t limit, std::uint64_t now_ms, std::size_t amount) {
   if (amount > limit) return false;
-  const Place* const known = by_key_.find(text_of(key));
-  const Place recent = known != nullptr ? *known : remember(key);
+  const Iterator* const known = by_key_.find(text_of(key));
+  const Iterator recent = known != nullptr ? *known : remember(key);
   std::vector<Counted>& all = recent->all;
   while (recent->over < all.size() && all[recent->over].time_ms + window_ms_ <= now_ms)
     recent->sum -= all[recent->over++].amount;
@@ -20,8 +20,8 @@ bool Attempts::count(ByteView key, std::size_t limit, std::uint64_t now_ms, std:
   return true;
 }
 
-bool Attempts::is_full(ByteView key, std::size_t limit, std::uint64_t now_ms) const {
-  const Place* const known = by_key_.find(text_of(key));
+bool RateLimiter::is_full(ByteView key, std::size_t limit, std::uint64_t now_ms) const {
+  const Iterator* const known = by_key_.find(text_of(key));
   if (known == nullptr) return false;
   const Recent& recent = **known;
   std::size_t sum = recent.sum;
@@ -31,12 +31,12 @@ bool Attempts::is_full(ByteView key, std::size_t limit, std::uint64_t now_ms) co
   return sum >= limit;
 }
 
-Attempts::Place Attempts::remember(ByteView key) {
+RateLimiter::Iterator RateLimiter::remember(ByteView key) {
   if (!by_latest_.empty() && by_latest_.size() >= most_keys_) {
     by_key_.erase(by_latest_.front().key);
     by_latest_.pop_front();
   }
-  const Place place = by_latest_.insert(by_latest_.end(), Recent{std::string(text_of(key))});
+  const Iterator place = by_latest_.insert(by_latest_.end(), Recent{std::string(text_of(key))});
   by_key_.add(place->key, place);
   return place;
 }

@@ -12,17 +12,17 @@
 
 namespace quorate::node {
 
-class Attempts {
+class RateLimiter {
  public:
   // At most `most_keys` keys are remembered; beyond that the one that was quiet longest is
   // forgotten.
-  Attempts(std::uint64_t window_ms, std::size_t most_keys)
+  RateLimiter(std::uint64_t window_ms, std::size_t most_keys)
       : window_ms_(window_ms), most_keys_(most_keys) {}
-  Attempts(const Attempts&) = delete;
-  Attempts& operator=(const Attempts&) = delete;
-  Attempts(Attempts&&) = default;
-  Attempts& operator=(Attempts&&) = default;
-  ~Attempts() = default;
+  RateLimiter(const RateLimiter&) = delete;
+  RateLimiter& operator=(const RateLimiter&) = delete;
+  RateLimiter(RateLimiter&&) = default;
+  RateLimiter& operator=(RateLimiter&&) = default;
+  ~RateLimiter() = default;
 
   // Whether `limit` were counted within the window.
   [[nodiscard]] bool is_full(ByteView key, std::size_t limit, std::uint64_t now_ms) const;
@@ -43,14 +43,14 @@ class Attempts {
     std::size_t over = 0;        // how many of them have left the window
     std::size_t sum = 0;         // of the others
   };
-  using Place = std::list<Recent>::iterator;
+  using Iterator = std::list<Recent>::iterator;
 
-  Place remember(ByteView key);
+  Iterator remember(ByteView key);
 
   std::uint64_t window_ms_;
   std::size_t most_keys_;
-  std::list<Recent> by_latest_;                // whoever was quiet longest comes first
-  HashTable<std::string_view, Place> by_key_;  // the keys lie in the list
+  std::list<Recent> by_latest_;                   // whoever was quiet longest comes first
+  HashTable<std::string_view, Iterator> by_key_;  // the keys lie in the list
 };
 
 }  // namespace quorate::node

@@ -88,14 +88,14 @@ Status listen(Local::acceptor& acceptor, const fs::path& file, unsigned mode) {
   return fail(Code::io, "cannot listen on " + file.string() + ": " + failed.message());
 }
 
-std::string Place::text() const {
+std::string Endpoint::text() const {
   std::ostringstream out;
   out << address;
   if (is_name(host)) out << " (" << host << ")";
   return out.str();
 }
 
-std::optional<std::string> Place::loopback_warning() const {
+std::optional<std::string> Endpoint::loopback_warning() const {
   const bool is_meant = !is_name(host) || host.find("localhost") != std::string::npos;
   if (is_meant || !address.address().is_loopback()) return std::nullopt;
   return host + " is the loopback address " + address.address().to_string() +
@@ -103,7 +103,7 @@ std::optional<std::string> Place::loopback_warning() const {
          "machine's address or 0.0.0.0 in `listen`";
 }
 
-Result<Place> resolve(const std::string& host, std::uint16_t port) {
+Result<Endpoint> resolve(const std::string& host, std::uint16_t port) {
   boost::asio::io_context io;
   Tcp::resolver resolver(io);
   boost::system::error_code failed;
@@ -111,10 +111,10 @@ Result<Place> resolve(const std::string& host, std::uint16_t port) {
   if (failed || found.empty()) {
     return fail(Code::io, "can't resolve the host in `listen`: " + host + ": " + failed.message());
   }
-  return Place{host, found.begin()->endpoint()};
+  return Endpoint{host, found.begin()->endpoint()};
 }
 
-Status check_is_up(const Place& place) {
+Status check_is_up(const Endpoint& place) {
   boost::asio::io_context io;
   Tcp::socket trial(io);
   boost::system::error_code failed;

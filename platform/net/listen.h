@@ -28,7 +28,7 @@ namespace quorate::listener {
 // From the HOST:PORT of a settings file to an address that listen() can take. A machine that has just
 // booted may know neither the name nor the address yet, so both steps can succeed when tried again.
 
-struct Place {
+struct Endpoint {
   std::string host;  // as it was written
   boost::asio::ip::tcp::endpoint address;
 
@@ -39,10 +39,10 @@ struct Place {
 };
 
 // The first address of `host`. Blocks while a name server is asked. Fails with `io`.
-[[nodiscard]] Result<Place> resolve(const std::string& host, std::uint16_t port);
+[[nodiscard]] Result<Endpoint> resolve(const std::string& host, std::uint16_t port);
 
 // Fails with `io` while no interface has the address. All other faults, such as a port that is taken,
 // are left to listen().
-[[nodiscard]] Status check_is_up(const Place& place);
+[[nodiscard]] Status check_is_up(const Endpoint& place);
 
 }  // namespace quorate::listener

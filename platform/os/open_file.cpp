@@ -13,7 +13,7 @@
 namespace quorate {
 namespace {
 
-std::string size_in_words(std::size_t bytes) {
+std::string format_size(std::size_t bytes) {
   if (bytes >= 1024 && bytes % 1024 == 0) {
     const std::size_t kib = bytes / 1024;
     return kib % 1024 == 0 ? std::to_string(kib / 1024) + " MiB" : std::to_string(kib) + " KiB";
@@ -23,7 +23,7 @@ std::string size_in_words(std::size_t bytes) {
 
 Unexpected<Error> over_limit(const std::string& name, std::size_t limit) {
   return fail(Code::too_large,
-              name + " has more than " + size_in_words(limit) + ", which is the limit for it");
+              name + " has more than " + format_size(limit) + ", which is the limit for it");
 }
 
 // 0 where nobody knows before reading: pipes, devices, /proc.

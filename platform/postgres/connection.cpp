@@ -307,7 +307,7 @@ Result<std::unique_ptr<Connection>> start_session_at(const Url& url, const Host&
   return connection;
 }
 
-Result<Server::Locked> give_up_waiting(Connection& connection, const Server::Patience& patience) {
+Result<Server::Locked> give_up_waiting(Connection& connection, const Server::Timeouts& patience) {
   // The lock may have come just as the time ran out.
   give_lock_back(connection);
   // Where the role may not do that, the answer is the same.
@@ -512,7 +512,7 @@ Result<std::unique_ptr<Connection>> start_session(const Url& url, const Settings
   return Unexpected(std::move(all));
 }
 
-Result<Server::Locked> take_lock(Connection& connection, const Server::Patience& patience,
+Result<Server::Locked> take_lock(Connection& connection, const Server::Timeouts& patience,
                                  std::uint64_t silence_ms) {
   // The idle time is committed first. An error after the lock has come would undo it, but not the lock.
   const Result<std::vector<Rows>> answers = connection.exchange(

@@ -108,7 +108,7 @@ class Connection {
 // One round trip. Fails as Server::lock(); after any failure but `busy` the connection must be closed.
 // Leaves `connection` of the answer to the caller.
 [[nodiscard]] Result<Server::Locked> take_lock(Connection& connection,
-                                               const Server::Patience& patience,
+                                               const Server::Timeouts& patience,
                                                std::uint64_t silence_ms);
 // Whether the server still takes writes and keeps its commits. Not within a transaction.
 [[nodiscard]] Status check_session(Connection& connection, std::uint64_t silence_ms);

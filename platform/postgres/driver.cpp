@@ -46,7 +46,7 @@ Unexpected<Error> Driver::pause(const Error& why) {
   return Unexpected(absence_);
 }
 
-Result<Server::Locked> Driver::lock(const Patience& patience) {
+Result<Server::Locked> Driver::lock(const Timeouts& patience) {
   QUORATE_INVARIANT(!lock_ && !is_in_transaction());
   if (is_connected() && is_snapshot_) return only_a_snapshot();
   for (;;) {

@@ -31,7 +31,7 @@ class Driver final : public Database, public Server {
   Result<std::uint64_t> size_bytes() override;
 
   Status connect() override;
-  Result<Locked> lock(const Patience& patience) override;
+  Result<Locked> lock(const Timeouts& patience) override;
   void unlock() override;
   Status check_lock() override;
   Result<std::set<std::string>> changed_tables() override;
@@ -66,7 +66,7 @@ class Driver final : public Database, public Server {
   std::uint64_t connections_ = 0;
   Error absence_{Code::io, "there is no connection to PostgreSQL yet"};  // why there is none
   std::chrono::steady_clock::time_point next_try_;
-  std::optional<Patience> lock_;  // until unlock(), also where the connection is lost
+  std::optional<Timeouts> lock_;  // until unlock(), also where the connection is lost
   bool is_snapshot_ = false;
 
   // Of the open transaction.

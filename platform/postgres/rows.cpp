@@ -52,8 +52,8 @@ std::optional<std::int64_t> read_numeric(ByteView bytes) {
   const bool is_negative = word(2) == 0x4000;
   if ((word(2) != 0 && !is_negative) || word(0) > word(1) + 1) return std::nullopt;
   std::int64_t number = 0;
-  for (std::int64_t place = 0; place <= word(1); ++place) {
-    const std::int64_t digit = is_negative ? -word(4 + place) : word(4 + place);
+  for (std::int64_t index = 0; index <= word(1); ++index) {
+    const std::int64_t digit = is_negative ? -word(4 + index) : word(4 + index);
     if (__builtin_mul_overflow(number, 10'000, &number) ||
         __builtin_add_overflow(number, digit, &number)) {
       return std::nullopt;

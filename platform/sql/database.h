@@ -222,7 +222,7 @@ class Server {
   // For a second after a failure it fails at once, in the same way.
   [[nodiscard]] virtual Status connect() = 0;
 
-  struct Patience {
+  struct Timeouts {
     std::uint64_t wait_ms;  // for the lock
     std::uint64_t idle_ms;  // the server ends a connection that is silent so long with the lock
   };
@@ -235,7 +235,7 @@ class Server {
   // Connects if need be, also where the old connection turns out to be dead. Checks the server's
   // settings each time. Fails as connect() does, and with `busy` where another process kept the lock.
   // Neither within a transaction nor with the lock held.
-  [[nodiscard]] virtual Result<Locked> lock(const Patience& patience) = 0;
+  [[nodiscard]] virtual Result<Locked> lock(const Timeouts& patience) = 0;
   // Does nothing where it is not held. Not within a transaction.
   virtual void unlock() = 0;
   // Asks the server whether this process still has the lock. Fails with `io` where not.

@@ -132,7 +132,7 @@ class RealFiles final : public Files {
     return sync(folder.has_parent_path() ? folder.parent_path() : ".", O_RDONLY | O_DIRECTORY);
   }
 
-  Status check_room(const fs::path& folder, std::uintmax_t bytes) override {
+  Status check_capacity(const fs::path& folder, std::uintmax_t bytes) override {
     struct statvfs disk {};
     // Some file systems have no size.
     if (::statvfs(folder.c_str(), &disk) != 0 || disk.f_blocks == 0) return Done{};

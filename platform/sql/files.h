@@ -54,8 +54,8 @@ class Files {
 
   // Fails with `io` where the folder's file system is read-only, or has less than so many bytes
   // free. Where that can't be told, the next write tells.
-  [[nodiscard]] virtual Status check_room(const std::filesystem::path& /*folder*/,
-                                          std::uintmax_t /*bytes*/) {
+  [[nodiscard]] virtual Status check_capacity(const std::filesystem::path& /*folder*/,
+                                              std::uintmax_t /*bytes*/) {
     return Done{};
   }
 

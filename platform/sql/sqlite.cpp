@@ -334,8 +334,8 @@ std::string Sqlite::write_problem() const {
 
 void Sqlite::look_at_disk() {
   std::error_code ignored;
-  const Status room =
-      files_.check_room(std::filesystem::absolute(file_, ignored).parent_path(), least_room_bytes);
+  const Status room = files_.check_capacity(std::filesystem::absolute(file_, ignored).parent_path(),
+                                            least_room_bytes);
   no_room_ = room ? "" : room.error().message;
   // Leaving a poisoned file copies all of it, which is no work for every second.
   if (!room || poison_ || failed_write_.empty()) return;

@@ -43,8 +43,8 @@ bool has_digits_as(std::string_view text, std::string_view form) {
   });
 }
 
-unsigned digits_at(std::string_view text, std::size_t place, std::size_t size = 2) {
-  return whole_number<unsigned>(text.substr(place, size)).value_or(0);
+unsigned digits_at(std::string_view text, std::size_t index, std::size_t size = 2) {
+  return whole_number<unsigned>(text.substr(index, size)).value_or(0);
 }
 
 // Seconds east of UTC.

@@ -33,14 +33,14 @@ struct Excess {
 std::optional<Excess> first_excess(std::string_view text);
 
 // Where the parser gave up. Both count from 1, columns by characters.
-struct Place {
+struct LineAndColumn {
   std::size_t line;
   std::size_t column;
 };
 
 // What the parser said of `text`, and what to do about it where people often stumble: backslashes,
 // typographic quotes, blanks that are none, other encodings.
-std::string with_remedy(std::string_view description, std::string_view text, Place place);
+std::string with_remedy(std::string_view description, std::string_view text, LineAndColumn place);
 
 namespace {
 
@@ -160,7 +160,7 @@ constexpr std::array remedies = {
 
 bool begins_character(char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; }
 
-std::string_view text_from(std::string_view text, Place place) {
+std::string_view text_from(std::string_view text, LineAndColumn place) {
   for (; place.line > 1; --place.line) {
     const std::size_t end = text.find('\n');
     if (end == std::string_view::npos) return {};
@@ -578,7 +578,7 @@ std::optional<Excess> first_excess(std::string_view text) {
   return std::nullopt;
 }
 
-std::string with_remedy(std::string_view description, std::string_view text, Place place) {
+std::string with_remedy(std::string_view description, std::string_view text, LineAndColumn place) {
   const std::string_view here = text_from(text, place);
   const auto* const found = std::find_if(remedies.begin(), remedies.end(), [&](const Remedy& one) {
     return description.find(one.problem) != std::string_view::npos || here.starts_with(one.problem);

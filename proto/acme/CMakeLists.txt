@@ -1,4 +1,4 @@
-# What nodes, their probers and an ACME front end agree on: orders, probes, sightings, the evidence for a certificate,
+# What nodes, their probers and an ACME front end agree on: orders, probes, validation results, the evidence for a certificate,
 # and requests to revoke one.
 quorate_module(proto/acme
   SOURCES account.cpp evidence.cpp finalize.cpp order.cpp origin.cpp revocation.cpp

@@ -17,12 +17,12 @@ Result<Witness> read_witness(layout::Reader& in, const Terms& terms) {
   Witness out{};
   QUORATE_TRY(out.node, in.array<32>("a witness"));
   for (const x509::Name& one : terms.names) {
-    QUORATE_TRY(Sighting sighting, read_sighting(in));
-    if (!has(methods_for(one), sighting.seen.method)) {
-      return fail(Code::malformed, std::string(name(sighting.seen.method)) + " can't prove `" +
+    QUORATE_TRY(ValidationResult validated, read_validation_result(in));
+    if (!has(methods_for(one), validated.seen.method)) {
+      return fail(Code::malformed, std::string(name(validated.seen.method)) + " can't prove `" +
                                        x509::text(one) + "`");
     }
-    out.sightings.push_back(std::move(sighting));
+    out.results.push_back(std::move(validated));
   }
   return out;
 }
@@ -38,7 +38,7 @@ Result<Evidence> read_evidence(ByteView bytes) {
   out.jwk = text_of(jwk);
   out.jws = text_of(jws);
   QUORATE_TRY(const std::uint16_t count, in.count(stamps_limit, "the witnesses"));
-  if (count * out.order.terms.names.size() > sightings_limit)
+  if (count * out.order.terms.names.size() > results_limit)
     return fail(Code::too_large, "it has more than 400 sightings");
   for (std::uint16_t i = 0; i < count; ++i) {
     QUORATE_TRY(Witness witness, read_witness(in, out.order.terms));
@@ -75,7 +75,7 @@ Bytes encode(const Evidence& evidence) {
   out.count(evidence.witnesses.size());
   for (const Witness& witness : evidence.witnesses) {
     out.raw(witness.node);
-    for (const Sighting& sighting : witness.sightings) write(out, sighting);
+    for (const ValidationResult& validated : witness.results) write(out, validated);
   }
   return std::move(out).bytes();
 }
@@ -111,19 +111,19 @@ std::optional<Evidence> evidence_behind(std::uint8_t type, ByteView text) {
   return *std::move(read);
 }
 
-std::size_t count_sightings(const Evidence& evidence) {
+std::size_t count_results(const Evidence& evidence) {
   return evidence.witnesses.size() * evidence.order.terms.names.size();
 }
 
-Status verify_sightings(const Evidence& evidence) {
+Status verify_validation_results(const Evidence& evidence) {
   const OrderId id = order_id(evidence.order);
   for (const Witness& witness : evidence.witnesses) {
     const Result<ed25519::Point> node = ed25519::Point::parse(witness.node);
-    for (std::size_t place = 0; place < witness.sightings.size(); ++place) {
-      if (node && is_sighting(*node, id, place, witness.sightings[place])) continue;
+    for (std::size_t index = 0; index < witness.results.size(); ++index) {
+      if (node && is_validation_result(*node, id, index, witness.results[index])) continue;
       return fail(Code::signature_invalid, "the witness " + to_hex(witness.node) +
                                                " did not sign its sighting of the name at place " +
-                                               std::to_string(place) + " of this order");
+                                               std::to_string(index) + " of this order");
     }
   }
   return Done{};
@@ -132,74 +132,78 @@ Status verify_sightings(const Evidence& evidence) {
 std::vector<Identity> counted_witnesses(const Evidence& evidence,
                                         const std::function<bool(const Identity&)>& is_member,
                                         Methods allowed) {
-  const auto is_allowed = [&](const Sighting& one) { return has(allowed, one.seen.method); };
+  const auto is_allowed = [&](const ValidationResult& one) {
+    return has(allowed, one.seen.method);
+  };
   std::vector<Identity> out;
   for (const Witness& witness : evidence.witnesses) {
-    if (is_member(witness.node) && std::ranges::all_of(witness.sightings, is_allowed))
+    if (is_member(witness.node) && std::ranges::all_of(witness.results, is_allowed))
       out.push_back(witness.node);
   }
   return out;
 }
 
-Bytes sighting_body(const OrderId& id, std::size_t place, const Seen& seen) {
+Bytes result_body(const OrderId& id, std::size_t index, const Seen& seen) {
   layout::Writer out;
-  out.raw(id).u8(static_cast<std::uint8_t>(place));
+  out.raw(id).u8(static_cast<std::uint8_t>(index));
   if (QUORATE_PLANTED(sighting_unbound)) out = layout::Writer().raw(ByteArray<33>{});
   write_seen(out, seen);
   return std::move(out).bytes();
 }
 
-Sighting make_sighting(const ed25519::SigningKey& identity, const OrderId& id, std::size_t place,
-                       const Seen& seen) {
-  return {seen, sign_sighting(identity, id, place, seen).signature};
+ValidationResult make_validation_result(const ed25519::SigningKey& identity, const OrderId& id,
+                                        std::size_t index, const Seen& seen) {
+  return {seen, sign_validation_result(identity, id, index, seen).signature};
 }
 
-bool is_sighting(const ed25519::Point& node, const OrderId& id, std::size_t place,
-                 const Sighting& sighting) {
-  return layout::verifies(node, seen_label, sighting_body(id, place, sighting.seen),
-                          sighting.signature);
+bool is_validation_result(const ed25519::Point& node, const OrderId& id, std::size_t index,
+                          const ValidationResult& validated) {
+  return layout::verifies(node, seen_label, result_body(id, index, validated.seen),
+                          validated.signature);
 }
 
-layout::Signed sign_sighting(const ed25519::SigningKey& identity, const OrderId& id,
-                             std::size_t place, const Seen& seen) {
-  Bytes body = sighting_body(id, place, seen);
+layout::Signed sign_validation_result(const ed25519::SigningKey& identity, const OrderId& id,
+                                      std::size_t index, const Seen& seen) {
+  Bytes body = result_body(id, index, seen);
   const ed25519::Signature signature = layout::sign(identity, seen_label, body);
   return {std::move(body), signature};
 }
 
-Result<Sighting> verify_sighting(const layout::Signed& answer, const ed25519::Point& node,
-                                 const OrderId& id, std::size_t place) {
+Result<ValidationResult> verify_validation_result(const layout::Signed& answer,
+                                                  const ed25519::Point& node, const OrderId& id,
+                                                  std::size_t index) {
   layout::Reader in(answer.body);
   QUORATE_CHECK(in.raw(id.size() + 1, "a sighting's order and place"));
-  Sighting out{{}, answer.signature};
+  ValidationResult out{{}, answer.signature};
   QUORATE_TRY(out.seen, read_seen(in));
   QUORATE_CHECK(in.finish("the sighting"));
-  if (answer.body != sighting_body(id, place, out.seen) || !is_sighting(node, id, place, out))
+  if (answer.body != result_body(id, index, out.seen) ||
+      !is_validation_result(node, id, index, out))
     return fail(Code::signature_invalid, "the node did not sign this sighting for this name");
   return out;
 }
 
-void write(layout::Writer& out, const Sighting& sighting) {
-  write_seen(out, sighting.seen);
-  out.raw(sighting.signature);
+void write(layout::Writer& out, const ValidationResult& validated) {
+  write_seen(out, validated.seen);
+  out.raw(validated.signature);
 }
 
-Result<Sighting> read_sighting(layout::Reader& in) {
-  Sighting out;
+Result<ValidationResult> read_validation_result(layout::Reader& in) {
+  ValidationResult out;
   QUORATE_TRY(out.seen, read_seen(in));
   QUORATE_TRY(out.signature, in.array<64>("a sighting's signature"));
   return out;
 }
 
-Bytes encode(const Sighting& sighting) {
+Bytes encode(const ValidationResult& validated) {
   layout::Writer out;
-  write(out, sighting);
+  write(out, validated);
   return std::move(out).bytes();
 }
 
-Result<Sighting> decode_sighting(ByteView bytes) {
+Result<ValidationResult> decode_result(ByteView bytes) {
   layout::Reader in(bytes);
-  QUORATE_TRY(Sighting out, read_sighting(in));
+  QUORATE_TRY(ValidationResult out, read_validation_result(in));
   QUORATE_CHECK(in.finish("the sighting"));
   return out;
 }

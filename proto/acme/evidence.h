@@ -1,13 +1,13 @@
 // Evidence of type 5: an order, the client's own finalize request, and who saw the proofs.
 //
-//   witness   raw32 identity key ‖ one sighting for each name, in their order
+//   witness   raw32 identity key ‖ one validation result for each name, in their order
 //   evidence  blob order ‖ blob JWK ‖ blob JWS ‖ list(witness)
 //
 // A node that is asked to sign goes through it in this order:
 //
 //   evidence_in(request)              201
 //   has_stamp_of(order, itself)       217, the node's own question
-//   verify_sightings()                202
+//   verify_validation_results()                202
 //   counted_witnesses()               218 unless they are enough, and the node is one of them
 //   check_request()                   217, 202: finalize.h
 
@@ -27,7 +27,7 @@ namespace quorate::acme {
 // A node's signed word that it has seen the proof for one name of one order.
 //
 //   seen      u8 method ‖ u64 time ‖ blob address
-//   sighting  seen ‖ raw64 sign("acme-seen", order id ‖ u8 place ‖ seen)
+//   validation result  seen ‖ raw64 sign("acme-seen", order id ‖ u8 place ‖ seen)
 
 // Time and address are for auditors alone.
 struct Seen {
@@ -38,40 +38,41 @@ struct Seen {
   friend bool operator==(const Seen&, const Seen&) = default;
 };
 
-struct Sighting {
+struct ValidationResult {
   Seen seen;
   ed25519::Signature signature{};
 
-  friend bool operator==(const Sighting&, const Sighting&) = default;
+  friend bool operator==(const ValidationResult&, const ValidationResult&) = default;
 };
 
 // What is signed: order id ‖ u8 place ‖ seen.
-Bytes sighting_body(const OrderId& id, std::size_t place, const Seen& seen);
-Sighting make_sighting(const ed25519::SigningKey& identity, const OrderId& id, std::size_t place,
-                       const Seen& seen);
-[[nodiscard]] bool is_sighting(const ed25519::Point& node, const OrderId& id, std::size_t place,
-                               const Sighting& sighting);
+Bytes result_body(const OrderId& id, std::size_t index, const Seen& seen);
+ValidationResult make_validation_result(const ed25519::SigningKey& identity, const OrderId& id,
+                                        std::size_t index, const Seen& seen);
+[[nodiscard]] bool is_validation_result(const ed25519::Point& node, const OrderId& id,
+                                        std::size_t index, const ValidationResult& validated);
 
 // A node's answer to `look`.
-layout::Signed sign_sighting(const ed25519::SigningKey& identity, const OrderId& id,
-                             std::size_t place, const Seen& seen);
+layout::Signed sign_validation_result(const ed25519::SigningKey& identity, const OrderId& id,
+                                      std::size_t index, const Seen& seen);
 // Reads such an answer. `malformed`; `signature_invalid` unless this node signed it for this order and
 // place. The caller compares the method with the one that it asked for.
-[[nodiscard]] Result<Sighting> verify_sighting(const layout::Signed& answer,
-                                               const ed25519::Point& node, const OrderId& id,
-                                               std::size_t place);
+[[nodiscard]] Result<ValidationResult> verify_validation_result(const layout::Signed& answer,
+                                                                const ed25519::Point& node,
+                                                                const OrderId& id,
+                                                                std::size_t index);
 
 // For evidence, and for storing one. The readers verify nothing: `malformed`, `too_large`.
-void write(layout::Writer& out, const Sighting& sighting);
-[[nodiscard]] Result<Sighting> read_sighting(layout::Reader& in);
-Bytes encode(const Sighting& sighting);
-[[nodiscard]] Result<Sighting> decode_sighting(ByteView bytes);
+void write(layout::Writer& out, const ValidationResult& validated);
+[[nodiscard]] Result<ValidationResult> read_validation_result(layout::Reader& in);
+Bytes encode(const ValidationResult& validated);
+[[nodiscard]] Result<ValidationResult> decode_result(ByteView bytes);
 
-inline constexpr std::size_t sightings_limit = 400;  // of all witnesses together
+inline constexpr std::size_t results_limit = 400;  // of all witnesses together
 
 struct Witness {
   Identity node;
-  std::vector<Sighting> sightings;  // one for each name of the terms
+  std::vector<ValidationResult> results;  // one for each name of the terms
 
   friend bool operator==(const Witness&, const Witness&) = default;
 };
@@ -87,7 +88,7 @@ struct Evidence {
 
 // Writes the witnesses as they stand.
 Bytes encode(const Evidence& evidence);
-// The forms alone, and that each sighting's method fits its name. `evidence_malformed`.
+// The forms alone, and that each validation result's method fits its name. `evidence_malformed`.
 // encode(decode_evidence(x)) = x.
 [[nodiscard]] Result<Evidence> decode_evidence(ByteView bytes);
 
@@ -103,10 +104,10 @@ Bytes encode(const Evidence& evidence);
 // if that is other evidence, or does not decode.
 std::optional<Evidence> evidence_behind(std::uint8_t type, ByteView text);
 
-// How many signatures verify_sightings() verifies.
-std::size_t count_sightings(const Evidence& evidence);
+// How many signatures verify_validation_results() verifies.
+std::size_t count_results(const Evidence& evidence);
 // Those of every witness, whether he is a member or not. `signature_invalid`.
-[[nodiscard]] Status verify_sightings(const Evidence& evidence);
+[[nodiscard]] Status verify_validation_results(const Evidence& evidence);
 // The members among the witnesses that used no other methods than these.
 std::vector<Identity> counted_witnesses(const Evidence& evidence,
                                         const std::function<bool(const Identity&)>& is_member,

@@ -106,13 +106,13 @@ std::string id_text(const OrderId& id) { return to_base64url(id); }
 // Both are 32 bytes in base64url.
 std::optional<OrderId> id_of_text(std::string_view text) { return account_of_thumb(text); }
 
-std::string token(const OrderId& id, std::size_t place) {
-  const ByteArray<1> number{static_cast<std::uint8_t>(place)};
+std::string token(const OrderId& id, std::size_t index) {
+  const ByteArray<1> number{static_cast<std::uint8_t>(index)};
   return to_base64url(layout::hash("acme-token", {ByteView(id), ByteView(number)}));
 }
 
-std::string proof(const OrderId& id, std::size_t place, const Account& account) {
-  return token(id, place) + "." + thumb(account);
+std::string proof(const OrderId& id, std::size_t index, const Account& account) {
+  return token(id, index) + "." + thumb(account);
 }
 
 ByteArray<32> proof_digest(std::string_view proof) { return layout::sha256({bytes_of(proof)}); }

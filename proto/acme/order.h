@@ -119,9 +119,9 @@ std::string id_text(const OrderId& id);
 std::optional<OrderId> id_of_text(std::string_view text);
 
 // `place` is that of the name in the terms, from 0, and below 100.
-std::string token(const OrderId& id, std::size_t place);
+std::string token(const OrderId& id, std::size_t index);
 // The key authorization of RFC 8555 section 8.1: token ‖ "." ‖ THUMB.
-std::string proof(const OrderId& id, std::size_t place, const Account& account);
+std::string proof(const OrderId& id, std::size_t index, const Account& account);
 // SHA-256. A certificate of `tls-alpn-01` has it as it is, and a record of `dns-01` in base64url.
 ByteArray<32> proof_digest(std::string_view proof);
 

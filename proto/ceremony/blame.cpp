@@ -132,13 +132,13 @@ Result<layout::Signed> read_signed(layout::Reader& in, std::size_t limit) {
   return layout::Signed{Bytes(body.begin(), body.end()), signature};
 }
 
-void put(layout::Writer& out, const signing::PlaceInSlice& slice) {
+void put(layout::Writer& out, const signing::IndexInSlice& slice) {
   out.u32(slice.size).raw(slice.root).u32(slice.place).count(slice.path.size());
   for (const layout::Hash& hash : slice.path) out.raw(hash);
 }
 
-Result<signing::PlaceInSlice> read_slice(layout::Reader& in) {
-  signing::PlaceInSlice slice{};
+Result<signing::IndexInSlice> read_slice(layout::Reader& in) {
+  signing::IndexInSlice slice{};
   QUORATE_TRY(slice.size, in.u32("the slice's size"));
   QUORATE_TRY(slice.root, in.array<32>("the slice's root"));
   QUORATE_TRY(slice.place, in.u32("the place in the slice"));
@@ -220,7 +220,7 @@ Result<WrongPartial> decode(ByteView bytes) {
     commitments.push_back(commitment);
   }
   QUORATE_TRY(layout::Signed partial, read_signed(in, limits->body));
-  std::optional<signing::PlaceInSlice> slice;
+  std::optional<signing::IndexInSlice> slice;
   if (kind == kind_of_brief_answer) {
     QUORATE_TRY(slice, read_slice(in));
   }

@@ -37,7 +37,7 @@ struct WrongPartial {
   // None where `partial` holds a number that can't be one.
   std::optional<layout::Signed> proof = {};
   // Of a brief answer, which only Ed25519 roots give: `partial` then has this slice's signature.
-  std::optional<signing::PlaceInSlice> slice = {};
+  std::optional<signing::IndexInSlice> slice = {};
 
   friend bool operator==(const WrongPartial&, const WrongPartial&) = default;
 };

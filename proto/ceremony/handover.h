@@ -30,7 +30,7 @@ inline constexpr std::size_t most_retirements = 64;
 inline constexpr std::size_t most_parts = 1024;
 inline constexpr std::size_t largest_part_of_names = std::size_t{768} * 1024;
 
-// What one member knows of a root, and of the revocation lists and bundles that it heeds.
+// What one member knows of a root, and of the revocation lists and bundles that it trusts.
 struct Note {
   ByteArray<32> root_id{};
   Hash transcript{};  // of the reshare; zeros in a trial note, which nobody takes

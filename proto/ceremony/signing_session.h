@@ -68,17 +68,17 @@ inline constexpr std::string_view slice_label = "partials";
 inline constexpr std::size_t slice_path_limit = 32;
 
 // Where a partial stands in its slice. As it comes from a node, none of it need be true.
-struct PlaceInSlice {
+struct IndexInSlice {
   std::uint32_t size;
   layout::Hash root;
   std::uint32_t place;             // from 0
   std::vector<layout::Hash> path;  // from the leaf upwards
 
-  friend bool operator==(const PlaceInSlice&, const PlaceInSlice&) = default;
+  friend bool operator==(const IndexInSlice&, const IndexInSlice&) = default;
 };
 
 struct Brief {
-  PlaceInSlice slice;
+  IndexInSlice slice;
   // R, as the node says it is. Nothing signs it: it judges no partial, and convicts nobody.
   ByteArray<32> named_r;
 
@@ -87,7 +87,7 @@ struct Brief {
 
 struct SignedSlice {
   ed25519::Signature signature;
-  std::vector<PlaceInSlice> places;  // in the order of the bodies
+  std::vector<IndexInSlice> places;  // in the order of the bodies
 };
 // Of at least one body.
 SignedSlice sign_slice(const ed25519::SigningKey& identity, std::span<const Bytes> bodies);
@@ -95,10 +95,10 @@ SignedSlice sign_slice(const ed25519::SigningKey& identity, std::span<const Byte
 // Whether this node signed the body of a FROST partial: by itself where there is no slice, and else as
 // one of that slice, which takes both of the checks below.
 [[nodiscard]] bool is_signed_by(const ed25519::Point& identity, const layout::Signed& partial,
-                                const std::optional<PlaceInSlice>& slice);
-[[nodiscard]] bool is_slice_signed(const ed25519::Point& identity, const PlaceInSlice& slice,
+                                const std::optional<IndexInSlice>& slice);
+[[nodiscard]] bool is_slice_signed(const ed25519::Point& identity, const IndexInSlice& slice,
                                    const ed25519::Signature& signature);
-[[nodiscard]] bool is_in_slice(ByteView body, const PlaceInSlice& slice);
+[[nodiscard]] bool is_in_slice(ByteView body, const IndexInSlice& slice);
 
 // What nodes and clients hold to alike about nonce commitments that are asked for ahead of time
 // (docs/protocol/signing.md).

@@ -138,7 +138,7 @@ void Connection::trust_also(const std::string& certificates) {
 
 void Connection::allow_http() { set(handle_->curl.get(), CURLOPT_PROTOCOLS_STR, "http,https"); }
 
-void Connection::heed_proxy_variables() {
+void Connection::use_proxy_variables() {
   set(handle_->curl.get(), CURLOPT_PROXY, static_cast<const char*>(nullptr));
 }
 

@@ -48,7 +48,7 @@ class Connection {
   // For pages whose content is verified by other means.
   void allow_http();
   // Goes by https_proxy, all_proxy and no_proxy, as curl does.
-  void heed_proxy_variables();
+  void use_proxy_variables();
 
   // `provider_unavailable` says why not: also for a page of more than `most` bytes.
   [[nodiscard]] Result<Page> get(const std::string& url, std::size_t most = largest_document);

@@ -23,7 +23,7 @@ struct TextView {
   ByteView text;
 };
 
-// What stands behind a veil. Where the record has the text's own hash, the salt is zeros.
+// What stands behind a salted hash. Where the record has the text's own hash, the salt is zeros.
 struct Text {
   Salt salt{};
   Bytes text;

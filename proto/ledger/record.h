@@ -28,19 +28,19 @@ inline constexpr std::size_t verdict_evidence_limit = 16;
 
 enum class Decision : std::uint8_t { approve = 1, refuse = 2, pending = 3 };
 
-// One piece of evidence that the node verified, veiled.
+// One piece of evidence that the node verified, as salted hashes.
 struct SeenEvidence {
   std::uint8_t type;  // type_in_verdict() of the evidence's
-  Hash data;          // veil(data)
-  Hash person;        // veil(the person's name in the node's own policy)
+  Hash data;          // salted_hash(data)
+  Hash person;        // salted_hash(the person's name in the node's own policy)
 
   friend bool operator==(const SeenEvidence&, const SeenEvidence&) = default;
 };
 
 // Older auditors refuse types above 3. So ACME's evidence, type 5 of proto/statement, stands as a token
-// does. Its data is veiled as it is, and begins with 00, which no token does.
+// does. Its data is hashed as it is, and begins with 00, which no token does.
 constexpr std::uint8_t type_in_verdict(std::uint8_t type) { return type == 5 ? 3 : type; }
-// The type that the evidence had in the request. `data` is what stood behind the veil.
+// The type that the evidence had in the request. `data` is what stood behind the salted hash.
 constexpr std::uint8_t type_in_request(std::uint8_t type, ByteView data) {
   return type == 3 && !data.empty() && data.front() == 0 ? 5 : type;
 }
@@ -61,7 +61,7 @@ struct Verdict {
   Hash profile;              // profile_hash(), zeros if none fitted
   std::uint64_t revocation;  // number of the newest revocation list the node holds, 0 for none
   std::uint64_t not_after;   // the statement's, unix seconds
-  Hash reason;               // veil(reason)
+  Hash reason;               // salted_hash(reason)
   std::vector<SeenEvidence> evidence;  // in the request's order
 
   friend bool operator==(const Verdict&, const Verdict&) = default;
@@ -119,7 +119,7 @@ struct Refusals {
   friend bool operator==(const Refusals&, const Refusals&) = default;
 };
 
-// Persons, groups or issuers of the policy changed; both are veils of their canonical JSON.
+// Persons, groups or issuers of the policy changed; both are salted hashes of their canonical JSON.
 struct People {
   Hash before;
   Hash now;

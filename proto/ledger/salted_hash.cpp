@@ -8,7 +8,7 @@
 
 namespace quorate::record {
 
-Hash veil(const Salt& salt, ByteView text) { return layout::hash("veil", {salt, text}); }
+Hash salted_hash(const Salt& salt, ByteView text) { return layout::hash("veil", {salt, text}); }
 
 Hash profile_hash(ByteView canonical_json) { return layout::sha256({canonical_json}); }
 

@@ -15,7 +15,7 @@ using layout::Hash;
 using Salt = ByteArray<16>;
 
 // hash("veil", salt ‖ text). Every text has a salt of its own.
-Hash veil(const Salt& salt, ByteView text);
+Hash salted_hash(const Salt& salt, ByteView text);
 
 // What is longer is cut by whoever writes it: the reason of a verdict, in bytes.
 inline constexpr std::size_t reason_limit = 500;

@@ -79,7 +79,7 @@ details::Login what_a_threshold_allows(const Alike& alike) {
 Result<std::string> filled(const std::string& rule, const subject::Identity& identity) {
   const std::optional<subject::Template> parsed = subject::Template::parse(rule);
   if (!parsed) return fail(Code::token_invalid, "the nodes ask for the name " + printable(rule));
-  if (parsed->has(subject::Template::Place::person) && identity.person.empty()) {
+  if (parsed->has(subject::Template::Placeholder::person) && identity.person.empty()) {
     return fail(Code::token_invalid,
                 "the profile for logins has {person}, and the nodes know no name for you");
   }

@@ -34,7 +34,8 @@ namespace quorate::request {
 inline constexpr std::uint8_t requester = 1;  // SSHSIG over the statement, quorate-request
 inline constexpr std::uint8_t approval = 2;   // approval ‖ SSHSIG over it, quorate-approval
 inline constexpr std::uint8_t oidc = 3;       // a token in the compact form
-// An ACME order with its sightings, which stands alone. proto/acme judges it, not judge_evidence().
+// An ACME order with its validation results, which stands alone. proto/acme judges it, not
+// judge_evidence().
 inline constexpr std::uint8_t acme = 5;
 
 inline constexpr std::string_view requester_namespace = "quorate-request";

@@ -6,30 +6,31 @@
 namespace quorate::subject {
 namespace {
 
-struct NamedPlace {
+struct NamedPlaceholder {
   std::string_view name;
-  Template::Place place;
+  Template::Placeholder place;
 };
-constexpr std::array<NamedPlace, 5> places = {{{"person", Template::Place::person},
-                                               {"oidc.sub", Template::Place::subject},
-                                               {"oidc.email", Template::Place::email},
-                                               {"oidc.email.local", Template::Place::email_local},
-                                               {"oidc.account", Template::Place::account}}};
+constexpr std::array<NamedPlaceholder, 5> places = {
+    {{"person", Template::Placeholder::person},
+     {"oidc.sub", Template::Placeholder::subject},
+     {"oidc.email", Template::Placeholder::email},
+     {"oidc.email.local", Template::Placeholder::email_local},
+     {"oidc.account", Template::Placeholder::account}}};
 
-std::optional<Template::Place> place_of(std::string_view name) {
-  for (const NamedPlace& one : places) {
+std::optional<Template::Placeholder> place_of(std::string_view name) {
+  for (const NamedPlaceholder& one : places) {
     if (one.name == name) return one.place;
   }
   return std::nullopt;
 }
 
-const Identity::Value& value_of(Template::Place place, const Identity& identity) {
+const Identity::Value& value_of(Template::Placeholder place, const Identity& identity) {
   switch (place) {
-    case Template::Place::email: return identity.email;
-    case Template::Place::email_local: return identity.email_local;
-    case Template::Place::account: return identity.account;
-    case Template::Place::subject:
-    case Template::Place::person: break;
+    case Template::Placeholder::email: return identity.email;
+    case Template::Placeholder::email_local: return identity.email_local;
+    case Template::Placeholder::account: return identity.account;
+    case Template::Placeholder::subject:
+    case Template::Placeholder::person: break;
   }
   return identity.subject;
 }
@@ -62,12 +63,13 @@ std::string Template::literal() const {
   return out;
 }
 
-bool Template::has(Place place) const {
+bool Template::has(Placeholder place) const {
   return std::ranges::any_of(pieces_, [place](const Piece& piece) { return piece.place == place; });
 }
 
 bool Template::needs_token() const {
-  return has(Place::subject) || has(Place::email) || has(Place::email_local) || has(Place::account);
+  return has(Placeholder::subject) || has(Placeholder::email) || has(Placeholder::email_local) ||
+         has(Placeholder::account);
 }
 
 Result<std::string> Template::fill(const Identity& identity) const {
@@ -75,7 +77,7 @@ Result<std::string> Template::fill(const Identity& identity) const {
   for (const Piece& piece : pieces_) {
     out += piece.literal;
     if (!piece.place) continue;
-    if (*piece.place == Place::person) {
+    if (*piece.place == Placeholder::person) {
       out += identity.person;
       continue;
     }

@@ -21,14 +21,14 @@ namespace quorate::subject {
 
 class Template {
  public:
-  enum class Place { person, subject, email, email_local, account };
+  enum class Placeholder { person, subject, email, email_local, account };
 
   // None where a brace opens none of these places.
   static std::optional<Template> parse(std::string_view text);
 
   const std::string& text() const { return text_; }
   std::string literal() const;  // the text without its places
-  bool has(Place place) const;
+  bool has(Placeholder place) const;
   bool needs_token() const;
 
   // The error says which place can't be filled, and why.
@@ -39,7 +39,7 @@ class Template {
  private:
   struct Piece {
     std::string literal;  // and then
-    std::optional<Place> place;
+    std::optional<Placeholder> place;
   };
   std::string text_;
   std::vector<Piece> pieces_;

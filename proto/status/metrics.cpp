@@ -325,7 +325,7 @@ std::string metrics(const Overview& overview) {
   if (overview.connections) add_connections(families, *overview.connections);
   families.begin("quorate_acme_looks_total", MetricType::Counter,
                  "Validations of ACME challenges since the start, by method and stable code");
-  for (const auto& [key, count] : overview.looks)
+  for (const auto& [key, count] : overview.validations)
     families.count({{"method", key.first}, {"code", key.second}}, count);
   add_roots(families, overview.roots);
   add_lives(families, overview.roots);

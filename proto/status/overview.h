@@ -156,7 +156,7 @@ struct Document {
 };
 
 // A node's looks for ACME, by method and by `seen` or the refusal's code.
-using LookCounts = std::map<std::pair<std::string, std::string>, std::uint64_t>;
+using ValidationCounts = std::map<std::pair<std::string, std::string>, std::uint64_t>;
 
 // What somebody should do something about, in words.
 struct Problem {
@@ -201,7 +201,7 @@ struct Overview {
   std::vector<Waiting> waiting;
   Tally tally;
   Extras extras;
-  LookCounts looks{};
+  ValidationCounts validations{};
   std::optional<Connections> connections{};
   bool is_partial = false;  // members were not asked, or turn the asker away: they may well sign
 };

@@ -307,11 +307,11 @@ Html chart_of(const Overview& overview) {
       "<svg viewBox=\"0 0 600 101\" preserveAspectRatio=\"none\" role=\"img\""
       " aria-label=\"Decisions in each minute of the last hour\">"
       "<rect class=\"floor\" x=\"0\" y=\"100\" width=\"600\" height=\"1\"/>");
-  const auto bar = [&](Markup kind, std::size_t place, std::uint64_t above, std::uint64_t count) {
+  const auto bar = [&](Markup kind, std::size_t index, std::uint64_t above, std::uint64_t count) {
     if (count == 0) return;
     const std::uint64_t tall = std::max<std::uint64_t>(count * height / most, 2);
     const std::uint64_t top = height - std::min(height, above * height / most + tall);
-    out.add("<rect class=\"").add(kind).add("\" x=\"").say(place * step + 1).add("\" y=\"");
+    out.add("<rect class=\"").add(kind).add("\" x=\"").say(index * step + 1).add("\" y=\"");
     out.say(top).add("\" width=\"8\" height=\"").say(tall).add("\"/>");
   };
   for (std::size_t i = 0; i < minutes.size(); ++i) {

@@ -33,7 +33,7 @@ Bytes decline_message(const ByteArray<32>& id, std::string_view reason) {
 namespace quorate::wire {
 namespace {
 
-// With these, all letters fit a frame while each list still has a name.
+// With these, all pending requests fit a frame while each list still has a name.
 constexpr std::size_t longest_person = 320;
 constexpr std::size_t longest_what = 512;
 constexpr std::size_t longest_shown_reason = 4 * inbox::longest_reason;
@@ -53,18 +53,18 @@ Result<std::vector<std::string>> read_people(
   return out;
 }
 
-Result<inbox::State> read_letter_state(const std::string& word) {
+Result<inbox::State> read_pending_state(const std::string& word) {
   for (const auto state : {inbox::State::waiting, inbox::State::ready, inbox::State::signed_}) {
     if (word == inbox::name(state)) return state;
   }
   return fail(Code::malformed, "a letter has an unknown state");
 }
 
-Result<inbox::Letter> read_letter(const v1::Letter& message) {
-  inbox::Letter out{};
+Result<inbox::PendingRequest> read_pending(const v1::Letter& message) {
+  inbox::PendingRequest out{};
   QUORATE_TRY(out.id, read_hash(message.id(), "a letter's id"));
   out.request = copied(message.request());
-  QUORATE_TRY(out.state, read_letter_state(message.state()));
+  QUORATE_TRY(out.state, read_pending_state(message.state()));
   QUORATE_TRY(out.requester, read_short(message.requester(), longest_person, "a requester"));
   if (!message.profile().empty()) {
     QUORATE_TRY(out.profile, read_name(message.profile(), "a letter's profile"));
@@ -95,21 +95,21 @@ std::span<const Item> first_of(const std::vector<Item>& items, std::size_t most)
   return std::span(items).first(std::min(items.size(), most));
 }
 
-void write_letter(v1::Letter& out, const inbox::Letter& letter, std::size_t names) {
-  out.set_id(field(letter.id));
-  out.set_request(field(letter.request));
-  out.set_state(std::string(inbox::name(letter.state)));
-  out.set_requester(clipped(letter.requester, longest_person));
-  out.set_profile(letter.profile);
-  out.set_root(letter.root);
-  out.set_what(clipped(letter.what, longest_what));
-  out.set_since(std::min(letter.since, calendar::last_second));
-  out.set_not_after(std::min(letter.not_after, calendar::last_second));
-  for (const std::string& person : first_of(letter.approved_by, names))
+void write_pending(v1::Letter& out, const inbox::PendingRequest& pending, std::size_t names) {
+  out.set_id(field(pending.id));
+  out.set_request(field(pending.request));
+  out.set_state(std::string(inbox::name(pending.state)));
+  out.set_requester(clipped(pending.requester, longest_person));
+  out.set_profile(pending.profile);
+  out.set_root(pending.root);
+  out.set_what(clipped(pending.what, longest_what));
+  out.set_since(std::min(pending.since, calendar::last_second));
+  out.set_not_after(std::min(pending.not_after, calendar::last_second));
+  for (const std::string& person : first_of(pending.approved_by, names))
     out.add_approved_by(clipped(person, longest_person));
-  for (const std::string& person : first_of(letter.may_approve, names))
+  for (const std::string& person : first_of(pending.may_approve, names))
     out.add_may_approve(clipped(person, longest_person));
-  for (const inbox::Declined& one : first_of(letter.declined, names)) {
+  for (const inbox::Declined& one : first_of(pending.declined, names)) {
     v1::Declined& declined = *out.add_declined();
     declined.set_person(clipped(one.person, longest_person));
     declined.set_reason(clipped(one.reason, longest_shown_reason));
@@ -118,23 +118,23 @@ void write_letter(v1::Letter& out, const inbox::Letter& letter, std::size_t name
 
 }  // namespace
 
-Result<std::vector<inbox::Letter>> decode(const v1::Letters& message) {
-  QUORATE_CHECK(check_most(message.letters_size(), inbox::most_letters, "letters"));
-  std::vector<inbox::Letter> out;
+Result<std::vector<inbox::PendingRequest>> decode(const v1::Letters& message) {
+  QUORATE_CHECK(check_most(message.letters_size(), inbox::most_pending, "letters"));
+  std::vector<inbox::PendingRequest> out;
   std::set<ByteArray<32>> ids;
   for (const v1::Letter& one : message.letters()) {
-    QUORATE_TRY(inbox::Letter letter, read_letter(one));
-    if (!ids.insert(letter.id).second) return fail(Code::malformed, "it lists a letter twice");
-    out.push_back(std::move(letter));
+    QUORATE_TRY(inbox::PendingRequest pending, read_pending(one));
+    if (!ids.insert(pending.id).second) return fail(Code::malformed, "it lists a letter twice");
+    out.push_back(std::move(pending));
   }
   return out;
 }
 
-v1::Letters message_of(const std::vector<inbox::Letter>& letters) {
+v1::Letters message_of(const std::vector<inbox::PendingRequest>& pending_requests) {
   for (std::size_t names = inbox::most_names;; names /= 2) {
     v1::Letters out;
-    for (const inbox::Letter& letter : first_of(letters, inbox::most_letters))
-      write_letter(*out.add_letters(), letter, names);
+    for (const inbox::PendingRequest& pending : first_of(pending_requests, inbox::most_pending))
+      write_pending(*out.add_letters(), pending, names);
     // Never none: a client takes an empty `may_approve` to mean that nobody is left.
     if (names == 1 || fits_frame(out)) return out;
   }

@@ -13,8 +13,8 @@
 
 namespace quorate::inbox {
 
-inline constexpr std::size_t most_letters = 256;
-inline constexpr std::size_t most_names = 256;  // in each list of a letter
+inline constexpr std::size_t most_pending = 256;
+inline constexpr std::size_t most_names = 256;  // in each list of a pending request
 inline constexpr std::size_t longest_reason =
     256;  // as typed; escapes may make it four times as long
 
@@ -30,7 +30,7 @@ struct Declined {
 };
 
 // A client checks that `request` has this `id`. The rest is one node's word.
-struct Letter {
+struct PendingRequest {
   ByteArray<32> id;
   Bytes request;  // with all approvals that the node has; empty in a list
   State state;
@@ -44,7 +44,7 @@ struct Letter {
   std::vector<std::string> may_approve{};
   std::vector<Declined> declined{};
 
-  friend bool operator==(const Letter&, const Letter&) = default;
+  friend bool operator==(const PendingRequest&, const PendingRequest&) = default;
 };
 
 // An approver declines with an SSHSIG in this namespace, over decline_message():
@@ -56,16 +56,16 @@ Bytes decline_message(const ByteArray<32>& id, std::string_view reason);
 
 namespace quorate::wire {
 
-// The letters of a node's inbox on the wire: what one side writes and the other reads.
+// The pending requests of a node's inbox on the wire: what one side writes and the other reads.
 
 // Refuses with `too_large` beyond the limits of pending_request.h, and with `malformed` for an id of another
 // size or one that stands twice, an unknown state, a root or profile that is no name (the profile may
 // be empty), a time after the year 9999, and a text that is not printable ASCII. So all texts that it
-// returns may be printed. The caller checks that `request` decodes and has the letter's id.
-[[nodiscard]] Result<std::vector<inbox::Letter>> decode(const v1::Letters& message);
+// returns may be printed. The caller checks that `request` decodes and has the pending request's id.
+[[nodiscard]] Result<std::vector<inbox::PendingRequest>> decode(const v1::Letters& message);
 
-// Makes texts printable, and shortens the lists of names, each letter's alike, until the answer fits
-// a frame. Takes at most inbox::most_letters.
-v1::Letters message_of(const std::vector<inbox::Letter>& letters);
+// Makes texts printable, and shortens the lists of names, each pending request's alike, until the
+// answer fits a frame. Takes at most inbox::most_pending.
+v1::Letters message_of(const std::vector<inbox::PendingRequest>& pending_requests);
 
 }  // namespace quorate::wire

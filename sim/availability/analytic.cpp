@@ -11,7 +11,7 @@ namespace {
 
 // What is added to each of its absences.
 double people_hours(const Quorum& quorum, const Cause& cause) {
-  return cause.kind == OutageKind::loss ? in_hours(quorum.upkeep.repair_takes) : 0;
+  return cause.kind == OutageKind::loss ? in_hours(quorum.shares.repair_takes) : 0;
 }
 
 // The mean of max(0, length - x), in hours.
@@ -170,7 +170,7 @@ double all_there(const Quorum& quorum) {
 }
 
 double older_per_year(const Quorum& quorum, unsigned times) {
-  const double every = in_hours(*quorum.upkeep.refresh_every);
+  const double every = in_hours(*quorum.shares.refresh_every);
   double per_hour = 0;
   for (const Cause& cause : quorum.causes) {
     if (cause.kind == OutageKind::slow || cause.upgrade) continue;

@@ -157,16 +157,16 @@ Status read_hsm_loss(Section& outer, Node& node) {
   return section.finish();
 }
 
-Status read_upkeep(Section& root, Upkeep& upkeep) {
+Status read_refresh_and_repair(Section& root, RefreshAndRepair& shares) {
   if (root.has("refresh_every")) {
     QUORATE_TRY(const Time every, duration(root, "refresh_every"));
     // Nodes take part in one refresh a day that no administrator signed.
     if (every < day || every > 10 * year)
       return root.expected("refresh_every", "a day to 10 years");
-    upkeep.refresh_every = every;
+    shares.refresh_every = every;
   }
-  QUORATE_CHECK(optional_duration(root, "repair_takes", upkeep.repair_takes));
-  if (upkeep.repair_takes > year) return root.expected("repair_takes", "at most a year");
+  QUORATE_CHECK(optional_duration(root, "repair_takes", shares.repair_takes));
+  if (shares.repair_takes > year) return root.expected("repair_takes", "at most a year");
   return Done{};
 }
 
@@ -457,7 +457,7 @@ Result<Scenario> load(std::string_view text, const std::string& file_name, const
   if (algorithm != "ed25519") {
     return root.expected("algorithm", "\"ed25519\", the only one there is");
   }
-  QUORATE_CHECK(read_upkeep(root, scenario.upkeep));
+  QUORATE_CHECK(read_refresh_and_repair(root, scenario.shares));
   QUORATE_CHECK(root.finish());
   QUORATE_CHECK(read_shared(file, scenario));
   QUORATE_CHECK(read_upgrade(file, scenario));

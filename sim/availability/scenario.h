@@ -113,7 +113,7 @@ struct Threshold {
 };
 
 // How a root's shares are renewed.
-struct Upkeep {
+struct RefreshAndRepair {
   std::optional<Time> refresh_every;  // none: no timer
   Time repair_takes = 0;              // people's time, once the new token is there
 };
@@ -126,7 +126,7 @@ struct Scenario {
   std::vector<Shared> shared;
   std::optional<Upgrade> upgrade;
   Load load;
-  Upkeep upkeep;
+  RefreshAndRepair shares;
   std::uint64_t years = 20;
   std::uint64_t seeds = 32;
   std::vector<Threshold> compare;

@@ -73,8 +73,8 @@ class ShareWatch {
     }
     if (there < quorum_.nodes.size()) return;
     tally_.all_there += in_hours(to - from);
-    while (quorum_.upkeep.refresh_every) {
-      const Time refresh = timer_from(std::max(from, born_ + *quorum_.upkeep.refresh_every));
+    while (quorum_.shares.refresh_every) {
+      const Time refresh = timer_from(std::max(from, born_ + *quorum_.shares.refresh_every));
       if (refresh >= to) break;
       ++tally_.refreshes;
       end_epoch(refresh);
@@ -103,13 +103,13 @@ class ShareWatch {
   }
 
   void end_epoch(Time now) {
-    if (!quorum_.upkeep.refresh_every) return;
+    if (!quorum_.shares.refresh_every) return;
     const Time age = now - born_;
     born_ = now;
     tally_.age_integral += in_hours(age) * in_hours(age) / 2;
     tally_.oldest = std::max(tally_.oldest, in_hours(age));
-    if (age > alert_age * *quorum_.upkeep.refresh_every) ++tally_.alerts;
-    if (age > reshare_age * *quorum_.upkeep.refresh_every) ++tally_.reshares;
+    if (age > alert_age * *quorum_.shares.refresh_every) ++tally_.alerts;
+    if (age > reshare_age * *quorum_.shares.refresh_every) ++tally_.reshares;
   }
 
   const Quorum& quorum_;
@@ -121,7 +121,7 @@ class ShareWatch {
 };
 
 RefreshFigures refresh_figures(const Quorum& quorum, const Tally& tally, double years) {
-  const Time every = *quorum.upkeep.refresh_every;
+  const Time every = *quorum.shares.refresh_every;
   return {
       .every_hours = in_hours(every),
       // It may go just before a refresh that the timer had not yet come to, and come back just after
@@ -156,13 +156,13 @@ ShareFigures share_figures(const Quorum& quorum, const Years& years) {
   const bool loses = std::any_of(quorum.nodes.begin(), quorum.nodes.end(),
                                  [](const Node& node) { return node.hsm_loss.has_value(); });
   ShareFigures made;
-  if (!loses && !quorum.upkeep.refresh_every) return made;
+  if (!loses && !quorum.shares.refresh_every) return made;
   Tally tally;
   for (std::uint64_t i = 0; i < years.seeds; ++i) {
     ShareWatch(quorum, years.first_seed + i, tally).watch(years.each * year);
   }
   const auto all = static_cast<double>(years.each * years.seeds);
-  if (quorum.upkeep.refresh_every) made.refresh = refresh_figures(quorum, tally, all);
+  if (quorum.shares.refresh_every) made.refresh = refresh_figures(quorum, tally, all);
   if (loses) made.loss = loss_figures(quorum, tally, all);
   return made;
 }

@@ -145,7 +145,7 @@ void Timeline::plan_loss(const Cause& cause, Running& running) {
   // A token's life is drawn in seconds: it may outlast the 584 years that the clock holds.
   const Wide length =
       running.is_there
-          ? Wide{draw(cause.breaking->down, running.stream)} + quorum_->upkeep.repair_takes
+          ? Wide{draw(cause.breaking->down, running.stream)} + quorum_->shares.repair_takes
           : Wide{running.stream.exponential(cause.breaking->up.mean / second) + 1} * second;
   running.next = static_cast<Time>(std::min<Wide>(now_ + length, unplanned - 1));
 }
@@ -234,7 +234,7 @@ void Timeline::find_next() {
 }
 
 Quorum quorum_of(const Scenario& scenario, const Threshold& choice) {
-  Quorum quorum{choice.threshold, {}, {}, scenario.load, scenario.upkeep};
+  Quorum quorum{choice.threshold, {}, {}, scenario.load, scenario.shares};
   const std::size_t listed = scenario.nodes.size();
   for (std::size_t i = 0; i < choice.members; ++i) {
     Node node = scenario.nodes[i % listed];

@@ -45,7 +45,7 @@ struct Quorum {
   std::vector<Node> nodes;
   std::vector<Cause> causes;
   Load load;
-  Upkeep upkeep = {};
+  RefreshAndRepair shares = {};
 
   Threshold choice() const { return {threshold, static_cast<std::uint16_t>(nodes.size())}; }
 };

@@ -4,7 +4,7 @@
 
 namespace quorate::sim {
 
-std::string Wishes::profile(const std::string& name, const std::string& group) const {
+std::string SampleRequests::profile(const std::string& name, const std::string& group) const {
   return "[[profile]]\nname = \"" + name + "\"\nroot = \"" + root_ +
          "\"\nrequester = { groups = [\"" + group + R"("] }
 statement = "ssh-user"
@@ -13,8 +13,8 @@ ssh = { principals = ["staff"], max_validity = "24h", chosen_serials = true }
 )";
 }
 
-const Wish& Wishes::add(const std::string& person, const std::string& profile, std::uint64_t from_s,
-                        std::uint64_t serial) {
+const SampleRequest& SampleRequests::add(const std::string& person, const std::string& profile,
+                                         std::uint64_t from_s, std::uint64_t serial) {
   const Person& requester = cluster_.person(person);
   const std::uint64_t valid_before = from_s + 23 * hour_s;
   const statement::SshCertificate certificate{ssh::CertificateType::user,
@@ -41,13 +41,13 @@ const Wish& Wishes::add(const std::string& person, const std::string& profile, s
   }
   const Bytes bytes = statement::encode(asked);
   const record::Hash id = statement::request_id(bytes);
-  return all_.emplace_back(Wish{all_.size() + 1, person, profile, statement::serial_of(asked, id),
-                                serial != 0, id, bytes, request_of(requester, asked), from_s,
-                                valid_before});
+  return all_.emplace_back(SampleRequest{all_.size() + 1, person, profile,
+                                         statement::serial_of(asked, id), serial != 0, id, bytes,
+                                         request_of(requester, asked), from_s, valid_before});
 }
 
-const Wish* Wishes::find(const Bytes& request) const {
-  const auto found = std::ranges::find(all_, request, &Wish::request);
+const SampleRequest* SampleRequests::find(const Bytes& request) const {
+  const auto found = std::ranges::find(all_, request, &SampleRequest::request);
   return found == all_.end() ? nullptr : &*found;
 }
 

@@ -9,7 +9,7 @@
 namespace quorate::sim {
 
 // Times are in unix seconds.
-struct Wish {
+struct SampleRequest {
   std::size_t number;  // from 1
   std::string person;
   std::string profile;
@@ -24,24 +24,24 @@ struct Wish {
   std::string name() const { return "certificate " + std::to_string(number); }
 };
 
-class Wishes {
+class SampleRequests {
  public:
-  Wishes(Cluster& cluster, std::string root) : cluster_(cluster), root_(std::move(root)) {}
+  SampleRequests(Cluster& cluster, std::string root) : cluster_(cluster), root_(std::move(root)) {}
 
   // For policy.toml. It lets the group have such certificates.
   std::string profile(const std::string& name, const std::string& group) const;
 
   // Its window of 20 hours begins at `from_s`. A serial of 0 is derived.
-  const Wish& add(const std::string& person, const std::string& profile, std::uint64_t from_s,
-                  std::uint64_t serial = 0);
-  const std::deque<Wish>& all() const { return all_; }
+  const SampleRequest& add(const std::string& person, const std::string& profile,
+                           std::uint64_t from_s, std::uint64_t serial = 0);
+  const std::deque<SampleRequest>& all() const { return all_; }
   // Null for any other request.
-  const Wish* find(const Bytes& request) const;
+  const SampleRequest* find(const Bytes& request) const;
 
  private:
   Cluster& cluster_;
   std::string root_;
-  std::deque<Wish> all_;
+  std::deque<SampleRequest> all_;
 };
 
 }  // namespace quorate::sim

@@ -161,12 +161,12 @@ ProcessId NodeHost::run(ProcessId which, const Work& work) {
   return no_process;
 }
 
-bool NodeHost::tidy_up(std::size_t slices, int log_pages, ProcessId which) {
+bool NodeHost::maintain(std::size_t slices, int log_pages, ProcessId which) {
   bool is_more_due = false;
   if (is_busy_) return false;  // one thread does both
   run(which, [&](NodeProcess& process, ProcessId, const node::Now& now) {
     do {
-      is_more_due = process.core().tidy_up(now);
+      is_more_due = process.core().maintain(now);
     } while (is_more_due && --slices > 0);
     (void)process.store().database().empty_log(
         log_pages);  // whoever needs the disk next is refused
@@ -321,17 +321,18 @@ void NodeHost::serve() {
   const auto handle = [&](NodeProcess& process, ProcessId id, const node::Now& now) {
     const std::size_t most = QUORATE_SOMETIMES("batch of one") ? 1 : batch_limit;
     for (; waiting > 0 && batch.size() < most; --waiting, inbox_.pop_front()) {
-      if (const auto errand = process.core().errand_before(inbox_.front().asked.ask)) {
-        ask_again_after(*errand, inbox_.front(), id);
+      if (const auto job = process.core().job_before(inbox_.front().asked.ask)) {
+        ask_again_after(*job, inbox_.front(), id);
       } else {
         asks.push_back(batch.emplace_back(std::move(inbox_.front())).asked);
       }
     }
     store::Database& database = process.store().database();
     if (!database.write_problem().empty()) database.look_at_disk();  // as node/server does
-    std::vector<node::PutOff> put_off;
-    answers = process.core().handle(asks, now, nullptr, &put_off);
-    for (const node::PutOff& step : put_off) ask_again_after(step.errand, batch[step.place], id);
+    std::vector<node::PostponedStep> postponed;
+    answers = process.core().handle(asks, now, nullptr, &postponed);
+    for (const node::PostponedStep& step : postponed)
+      ask_again_after(step.job, batch[step.place], id);
     alarms = process.core().take_alarms();
   };
   const ProcessId served_by = run(chosen, handle);
@@ -357,10 +358,10 @@ void NodeHost::serve() {
 }
 
 // The core gets the result only after as long as some batches take, and serves others meanwhile.
-void NodeHost::ask_again_after(const node::Errand& errand, const Waiting& asked, ProcessId at) {
+void NodeHost::ask_again_after(const node::BackgroundJob& job, const Waiting& asked, ProcessId at) {
   constexpr Time batches = 8;
   world_.queue.in(plan_.compute * batches,
-                  [this, generation = generation_, finish = errand(), asked, at] {
+                  [this, generation = generation_, finish = job(), asked, at] {
                     if (generation != generation_) return;
                     run(at, [&](NodeProcess&, ProcessId, const node::Now&) { finish(); });
                     inbox_.push_back(asked);
@@ -375,7 +376,7 @@ void NodeHost::finish_batch(const std::vector<Waiting>& batch,
     if (answers[i]) leave(batch[i], *std::move(answers[i]));
   }
   // What node/server does once a batch's answers have left. Here it takes no time.
-  if (generation == generation_) tidy_up(1 + batch.size() / asks_of_slice, usual_log_pages, at);
+  if (generation == generation_) maintain(1 + batch.size() / asks_of_slice, usual_log_pages, at);
 }
 
 void NodeHost::leave(const Waiting& asked, node::Answer answer) {

@@ -143,7 +143,7 @@ class NodeHost final : public Listener, public End {
   // one is gone or stands still, or if it died meanwhile.
   ProcessId run(ProcessId which, const Work& work);
   // Pruning, erasing and archiving; then the log is emptied, if it has so many pages. True: more is due.
-  bool tidy_up(std::size_t slices, int log_pages, ProcessId which = no_process);
+  bool maintain(std::size_t slices, int log_pages, ProcessId which = no_process);
 
   // Of a node that is down. From now on these serve, and its disk holds their shared archive.
   void move_to(Replicas& replicas) { replicas_ = &replicas; }
@@ -177,7 +177,7 @@ class NodeHost final : public Listener, public End {
   NodeProcess& process() { return replicas_ == nullptr ? process_ : *replicas_->idle(); }
   [[nodiscard]] Status start_core(node::ClockWord word);
   void drop_asks();
-  void ask_again_after(const node::Errand& errand, const Waiting& asked, ProcessId at);
+  void ask_again_after(const node::BackgroundJob& job, const Waiting& asked, ProcessId at);
   void finish_batch(const std::vector<Waiting>& batch,
                     std::vector<std::optional<node::Answer>> answers, ProcessId at);
   void hand_out(const Waiting& asked, const node::Answer& answer);

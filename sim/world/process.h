@@ -48,7 +48,8 @@ class NodeProcess {
   void kill();
 
   bool is_up() const { return core_ != nullptr; }
-  // Nothing: it waits for a provider's keys, or is a look that ends in core().take_look_actions().
+  // Nothing: it waits for a provider's keys, or is a look that ends in
+  // core().take_validation_actions().
   std::optional<node::Answer> ask(const ed25519::Point& client, node::Ask what,
                                   const node::Now& now);
 

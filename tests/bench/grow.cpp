@@ -69,7 +69,7 @@ class Grower {
     profile_ = record::profile_hash(bytes_of(profiles.front()));
     auto held = needed(node::trust::HeldTrust::open(database_, {}));
     revocation_ = needed(held.revocation());
-    lists_ = needed(held.heeded());
+    lists_ = needed(held.trusted());
   }
 
   Status grow(std::uint64_t count, std::uint64_t end_s) {
@@ -97,10 +97,10 @@ class Grower {
  private:
   static constexpr std::uint64_t together = 10'000;
 
-  store::VeiledText veiled(ByteView text) {
-    store::VeiledText out{{}, {}, Bytes(text.begin(), text.end())};
+  store::ErasableText erasable(ByteView text) {
+    store::ErasableText out{{}, {}, Bytes(text.begin(), text.end())};
     node_.entropy.fill(out.salt);
-    out.veil = record::veil(out.salt, text);
+    out.salted_hash = record::salted_hash(out.salt, text);
     return out;
   }
 
@@ -115,22 +115,23 @@ class Grower {
     const layout::Hash id = statement::request_id(request.statement);
     const std::string person = "load-" + std::to_string(number);
     QUORATE_TRY(const Bytes message, statement::to_be_signed(asked, root_key_, node_.root.terms));
-    const std::vector<store::VeiledText> texts{
-        veiled(signature), veiled(bytes_of(person)), {id, {}, request.statement}};
-    const record::Verdict verdict{id,
-                                  asked.root_id,
-                                  node_.root.members.epoch,
-                                  static_cast<std::uint8_t>(asked.kind),
-                                  record::Decision::approve,
-                                  0,
-                                  layout::document(message),
-                                  profile_,
-                                  revocation_,
-                                  asked.not_after,
-                                  {},
-                                  {{request::requester, texts[0].veil, texts[1].veil}}};
-    // A veil is as random as a commitment, and as long.
-    QUORATE_CHECK(node_.store->verdicts().spend(time_s, texts[0].veil));
+    const std::vector<store::ErasableText> texts{
+        erasable(signature), erasable(bytes_of(person)), {id, {}, request.statement}};
+    const record::Verdict verdict{
+        id,
+        asked.root_id,
+        node_.root.members.epoch,
+        static_cast<std::uint8_t>(asked.kind),
+        record::Decision::approve,
+        0,
+        layout::document(message),
+        profile_,
+        revocation_,
+        asked.not_after,
+        {},
+        {{request::requester, texts[0].salted_hash, texts[1].salted_hash}}};
+    // A salted hash is as random as a commitment, and as long.
+    QUORATE_CHECK(node_.store->verdicts().spend(time_s, texts[0].salted_hash));
     node::StoredVerdict stored;
     stored.verdict = verdict;
     stored.person = person;

@@ -14,8 +14,8 @@ struct RsaRoot {
   explicit RsaRoot(std::size_t bits)
       : dealt(rsa::deal(rsa::PrivateKey::generate(bits, entropy).value(), 2, 3, entropy).value()) {}
 
-  Bytes partial(std::size_t place) {
-    return rsa::sign_partial(dealt.sharing, dealt.shares[place], message, entropy).value();
+  Bytes partial(std::size_t index) {
+    return rsa::sign_partial(dealt.sharing, dealt.shares[index], message, entropy).value();
   }
   rsa::Claim claim() const { return {dealt.sharing, message, 1, partials.at(1), {}}; }
 

@@ -1,7 +1,7 @@
 # Whole runs of node and client cores in one thread, with no socket and no real clock: that is how we
 # know the cores are cores.
 quorate_test(cores_test
-  SOURCES acme_test.cpp approvals_test.cpp attempts_test.cpp batches_test.cpp forgeries_test.cpp horizon_test.cpp
+  SOURCES acme_test.cpp approvals_test.cpp rate_limiter_test.cpp batches_test.cpp forgeries_test.cpp horizon_test.cpp
           ledger_test.cpp limits_test.cpp planted_test.cpp quorum_fixture.cpp quorum_in_one_thread_test.cpp refusals_test.cpp
           releases_test.cpp restarts_test.cpp revocation_test.cpp standing_commits_test.cpp x509_test.cpp certificates_test.cpp
           consent_test.cpp epochs_fixture.cpp handover_test.cpp resharing_test.cpp retirement_test.cpp rsa_dealing_test.cpp

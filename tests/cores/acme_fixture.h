@@ -96,16 +96,16 @@ acme = { )" + keys + " }\n" + more;
     return serving({200, "", acme::proof(acme::order_id(order), 0, order.terms.account)});
   }
   // Nothing: it is under way.
-  std::optional<node::Answer> begin_look(const acme::Order& order, std::uint32_t method = 1,
-                                         std::size_t host = 0) {
-    return hosts[host]->handle(desk.public_key(), node::Look{acme::encode(order), 0, method},
+  std::optional<node::Answer> begin_validation(const acme::Order& order, std::uint32_t method = 1,
+                                               std::size_t host = 0) {
+    return hosts[host]->handle(desk.public_key(), node::Validate{acme::encode(order), 0, method},
                                now());
   }
-  node::Answer look(const acme::Order& order, const Prober& prober, std::size_t host = 0) {
-    if (auto refused = begin_look(order, 1, host)) return *refused;
+  node::Answer validation(const acme::Order& order, const Prober& prober, std::size_t host = 0) {
+    if (auto refused = begin_validation(order, 1, host)) return *refused;
     node::Core& core = hosts[host]->core();
     for (;;) {
-      const node::LookActions actions = core.take_look_actions();
+      const node::ValidationActions actions = core.take_validation_actions();
       if (actions.probes.empty()) return node::answer_of(actions.ended.at(0));
       for (const node::ProbeToSend& one : actions.probes)
         core.probed(one.ticket, probe::encode(prober(one.probe)), now());
@@ -118,12 +118,13 @@ acme = { )" + keys + " }\n" + more;
     acme::Evidence evidence{
         order, owner.jwk(), owner.finalize(order, csr_for(server_key, order.terms.names)), {}};
     for (const std::size_t host : witnesses) {
-      const node::Answer answer = look(order, proving(order), host);
+      const node::Answer answer = validation(order, proving(order), host);
       const ed25519::Point& witness = hosts[host]->identity();
-      evidence.witnesses.push_back({witness.bytes(),
-                                    {acme::verify_sighting(std::get<node::Sighted>(answer).sighting,
-                                                           witness, acme::order_id(order), 0)
-                                         .value()}});
+      evidence.witnesses.push_back(
+          {witness.bytes(),
+           {acme::verify_validation_result(std::get<node::Sighted>(answer).validated, witness,
+                                           acme::order_id(order), 0)
+                .value()}});
     }
     return evidence;
   }

@@ -31,7 +31,7 @@ TEST_F(AcmeNodes, AnOrderIsSignedAndOnlyItsApprovalIsWritten) {
     if (auto one = acme::evidence_behind(3, text.text)) shown.push_back(*one);
   }
   ASSERT_EQ(shown.size(), 1U);
-  EXPECT_EQ(shown[0].witnesses.at(0).sightings.at(0).seen,
+  EXPECT_EQ(shown[0].witnesses.at(0).results.at(0).seen,
             (acme::Seen{acme::Method::http_01, now_s(), {10, 0, 3, 7}}));
 
   const auto self = std::get<node::Description>(ask(0, node::Describe{.with_certificates = true}));
@@ -74,7 +74,7 @@ TEST_F(AcmeNodes, OnlyAClientWithTheRoleHasThemStampOrLook) {
   const acme::Order order = order_of(terms_for());
   configure(0, each(hosts[0]->toml(), ", \"acme\"", ""));
   EXPECT_EQ(outcome(stamp(order.terms)), "requester_not_allowed");
-  EXPECT_EQ(outcome(look(order, proving(order))), "requester_not_allowed");
+  EXPECT_EQ(outcome(validation(order, proving(order))), "requester_not_allowed");
 }
 
 TEST_F(AcmeNodes, ANodeWithoutItsProberTakesNoOrderAndSaysSo) {
@@ -85,7 +85,7 @@ TEST_F(AcmeNodes, ANodeWithoutItsProberTakesNoOrderAndSaysSo) {
   const acme::Order order = order_of(terms_for());
   hosts[0]->core().prober_checked(fail(Code::unreachable, "no such file"));
   EXPECT_EQ(outcome(stamp(order.terms)), "prober_unavailable");
-  EXPECT_EQ(outcome(look(order, proving(order))), "prober_unavailable");
+  EXPECT_EQ(outcome(validation(order, proving(order))), "prober_unavailable");
   EXPECT_TRUE(warns());
   hosts[0]->core().prober_checked(Done{});
   EXPECT_EQ(outcome(stamp(order.terms)), "done");
@@ -150,7 +150,7 @@ TEST_F(AcmeNodesWithLists, ARevokedAccountStaysRevokedUnderAPersonsName) {
        {std::string(), "[[person]]\nname = 'web'\nacme = ['" + owner.thumb() + "']\n"}) {
     allow("accounts = 'any'", people);
     EXPECT_EQ(outcome(stamp(terms_for())), "revoked");
-    EXPECT_EQ(outcome(look(evidence.order, proving(evidence.order))), "revoked");
+    EXPECT_EQ(outcome(validation(evidence.order, proving(evidence.order))), "revoked");
     EXPECT_EQ(outcome(finalize(evidence)), "revoked");
   }
 }
@@ -159,38 +159,38 @@ TEST_F(AcmeNodes, NoProbeLeavesForALookThatIsRefused) {
   const acme::Order order = order_of(terms_for());
   acme::Order altered = order;
   altered.terms.names = {x509::parse_name("db.corp.example").value()};
-  EXPECT_EQ(outcome(begin_look(altered).value()), "order_invalid");
-  EXPECT_EQ(outcome(begin_look(order_of(terms_for(), {1, 2})).value()), "order_invalid");
-  EXPECT_EQ(outcome(ask(0, node::Look{acme::encode(order), 1, 1})), "malformed");
-  EXPECT_EQ(outcome(ask(0, node::Look{{}, 0, 1})), "malformed");
+  EXPECT_EQ(outcome(begin_validation(altered).value()), "order_invalid");
+  EXPECT_EQ(outcome(begin_validation(order_of(terms_for(), {1, 2})).value()), "order_invalid");
+  EXPECT_EQ(outcome(ask(0, node::Validate{acme::encode(order), 1, 1})), "malformed");
+  EXPECT_EQ(outcome(ask(0, node::Validate{{}, 0, 1})), "malformed");
   for (const std::uint32_t method : {0U, 4U, 5U, 257U})
-    EXPECT_EQ(outcome(begin_look(order, method).value()), "field_not_allowed") << method;
+    EXPECT_EQ(outcome(begin_validation(order, method).value()), "field_not_allowed") << method;
   clock_ms = acme::end_of(order.terms) * 1000;
-  EXPECT_EQ(outcome(begin_look(order).value()), "expired");
-  EXPECT_TRUE(hosts[0]->core().take_look_actions().probes.empty());
+  EXPECT_EQ(outcome(begin_validation(order).value()), "expired");
+  EXPECT_TRUE(hosts[0]->core().take_validation_actions().probes.empty());
 }
 
 TEST_F(AcmeNodes, ALookGoesByTheOrdersAccountAndTheProfilesPinning) {
   const acme::Order order = order_of(terms_for());
   const std::string thiefs = acme::proof(acme::order_id(order), 0, thief.account());
-  EXPECT_EQ(outcome(look(order, serving({200, "", thiefs}))), "proof_absent");
+  EXPECT_EQ(outcome(validation(order, serving({200, "", thiefs}))), "proof_absent");
   allow("accounts = 'any', identity = 'ca.corp.example'");
-  EXPECT_EQ(outcome(look(order, proving(order))), "done");
+  EXPECT_EQ(outcome(validation(order, proving(order))), "done");
   allow("accounts = 'caa', identity = 'ca.corp.example'");
-  EXPECT_EQ(outcome(look(order, proving(order))), "caa_forbids");
+  EXPECT_EQ(outcome(validation(order, proving(order))), "caa_forbids");
 }
 
 TEST_F(AcmeNodes, ALookEndsWithItsTimeOrItsProberAndDropsItsOtherProbes) {
   const acme::Order order = order_of(terms_for());
   node::Core& core = hosts[0]->core();
   for (const Code why : {Code::expired, Code::unreachable}) {
-    const node::Look asked{acme::encode(order), 0, 1};
+    const node::Validate asked{acme::encode(order), 0, 1};
     ASSERT_FALSE(core.handle_acme({desk.public_key(), asked, layout::Protocol::v3, 77}, now()));
-    const std::vector<node::ProbeToSend> probes = core.take_look_actions().probes;
+    const std::vector<node::ProbeToSend> probes = core.take_validation_actions().probes;
     ASSERT_EQ(probes.size(), 2U);
     EXPECT_EQ(probes[0].wait_ms, 10'000U);
     for (const node::ProbeToSend& one : probes) core.probed(one.ticket, fail(why, ""), now());
-    const node::LookActions actions = core.take_look_actions();
+    const node::ValidationActions actions = core.take_validation_actions();
     EXPECT_THAT(actions.dropped, ::testing::ElementsAre(probes[1].ticket));
     ASSERT_EQ(actions.ended.size(), 1U);
     EXPECT_EQ(actions.ended[0].tag, 77U);
@@ -210,30 +210,30 @@ TEST_F(AcmeNodes, AClientHas48LooksUnderWayAndAllTogether128) {
   const auto begun_by = [&](const ed25519::SigningKey& client) {
     std::size_t count = 0;
     while (count < 200 &&
-           !hosts[0]->handle(client.public_key(), node::Look{acme::encode(order), 0, 2}, now()))
+           !hosts[0]->handle(client.public_key(), node::Validate{acme::encode(order), 0, 2}, now()))
       ++count;
     return count;
   };
   EXPECT_EQ(begun_by(desk), 48U);
-  EXPECT_EQ(outcome(begin_look(order).value()), "busy");
+  EXPECT_EQ(outcome(begin_validation(order).value()), "busy");
   EXPECT_EQ(begun_by(carol.key), 48U);
   EXPECT_EQ(begun_by(dave.key), 32U);
   node::Core& core = hosts[0]->core();
-  core.probed(core.take_look_actions().probes.at(0).ticket, fail(Code::expired, ""), now());
+  core.probed(core.take_validation_actions().probes.at(0).ticket, fail(Code::expired, ""), now());
   EXPECT_EQ(begun_by(dave.key), 1U);
 }
 
 TEST_F(AcmeNodes, OneAddressGets600ConnectionsInAMinute) {
   const acme::Order order = order_of(terms_for());
   const Prober missing = serving({404});
-  for (int i = 0; i < 600; ++i) ASSERT_EQ(outcome(look(order, missing)), "proof_absent");
-  EXPECT_EQ(outcome(look(order, missing)), "busy");
+  for (int i = 0; i < 600; ++i) ASSERT_EQ(outcome(validation(order, missing)), "proof_absent");
+  EXPECT_EQ(outcome(validation(order, missing)), "busy");
   clock_ms += 60'000;
-  EXPECT_EQ(outcome(look(order, missing)), "proof_absent");
+  EXPECT_EQ(outcome(validation(order, missing)), "proof_absent");
 }
 
 TEST_F(AcmeNodes, AClientHas6000StampsAndAsManyLooksInAMinute) {
-  for (const node::Ask& what : {node::Ask(node::Stamp{}), node::Ask(node::Look{})}) {
+  for (const node::Ask& what : {node::Ask(node::Stamp{}), node::Ask(node::Validate{})}) {
     for (int i = 0; i < 6000; ++i) ASSERT_EQ(outcome(ask(0, what)), "malformed");
     EXPECT_EQ(outcome(ask(0, what)), "busy");
   }
@@ -356,7 +356,7 @@ TEST_F(AcmeNodes, RefusedSubscribersAreCountedAndCostOthersNothing) {
 
   clock_ms += 60'000;
   EXPECT_FALSE(hosts[0]->core().handle_acme(
-      {desk.public_key(), node::Look{acme::encode(good.order), 0, 1}}, now()));
+      {desk.public_key(), node::Validate{acme::encode(good.order), 0, 1}}, now()));
   EXPECT_EQ(hosts[0]->records(), before + 1);
   ask(0, node::Describe{});
   EXPECT_EQ(hosts[0]->records(), before + 2);

@@ -68,24 +68,24 @@ EpochsFixture::End EpochsFixture::lead(const Proposal& proposal, const Relay& re
                                        leader::Begin begin) {
   const ceremony::ask::Open open = opening(proposal);
   leader::Plan plan{open.proposal, open.administrators, {}, open.operator_word};
-  std::map<frost::Identifier, std::size_t> places;
+  std::map<frost::Identifier, std::size_t> indexes;
   for (const leader::Party& party : leader::parties(proposal)) {
     for (std::size_t host = 0; host < hosts.size(); ++host) {
-      if (hosts[host]->identity() == party.identity) places.emplace(party.number, host);
+      if (hosts[host]->identity() == party.identity) indexes.emplace(party.number, host);
     }
     plan.names.emplace(party.number,
-                       party.is_holder ? "holder" : hosts[places.at(party.number)]->name);
+                       party.is_holder ? "holder" : hosts[indexes.at(party.number)]->name);
   }
   leader::Leader core = leader::Leader::make(std::move(plan)).value();
   std::deque<leader::Event> events{leader::Start{begin}};
   const auto carry = [&](const leader::Send& send) {
-    if (!places.contains(send.member)) {
+    if (!indexes.contains(send.member)) {
       const auto& hellos = std::get<ceremony::ask::Hellos>(send.ask).messages;
       events.emplace_back(leader::MessageArrived{
           send.member, leader::deal_key(proposal, hellos, key_in_use, entropy).value()});
       return;
     }
-    const std::size_t host = places.at(send.member);
+    const std::size_t host = indexes.at(send.member);
     if (!hosts[host]->is_up()) return;
     const auto answer = relay ? relay(host, send.ask) : ask(host, send.ask);
     if (answer) events.push_back(sim::ceremony_event(send.member, *answer));
@@ -122,15 +122,15 @@ ceremony::Certificate EpochsFixture::certify(const Proposal& proposal) {
 }
 
 EpochsFixture::Relay EpochsFixture::cheating(const Proposal& proposal, std::size_t dealer,
-                                             std::size_t place) {
-  return [this, proposal, dealer, place](std::size_t host,
+                                             std::size_t index) {
+  return [this, proposal, dealer, index](std::size_t host,
                                          const ceremony::Ask& what) -> std::optional<node::Answer> {
     if (host == dealer && std::holds_alternative<ceremony::ask::Deals>(what)) return std::nullopt;
     node::Answer answer = ask(host, what);
     if (host != dealer || !std::holds_alternative<ceremony::ask::Hellos>(what)) return answer;
     auto& message = std::get<layout::Signed>(std::get<node::CeremonyAnswer>(answer));
     ceremony::Deal deal = ceremony::decode_deal(proposal, message.body).value();
-    deal.frost().envelopes[place][50] ^= 1;
+    deal.frost().envelopes[index][50] ^= 1;
     message.body = encode(deal);
     message.signature =
         layout::sign(hosts[host]->signing_key(), ceremony::deal_label, message.body);

@@ -43,7 +43,7 @@ class EpochsFixture : public QuorumFixture, public ::testing::Test {
   // All confirm, and nobody is shown the certificate.
   ceremony::Certificate certify(const Proposal& proposal);
   // The dealer seals rubbish for the receiver at this place of the target.
-  Relay cheating(const Proposal& proposal, std::size_t dealer, std::size_t place);
+  Relay cheating(const Proposal& proposal, std::size_t dealer, std::size_t index);
 
   // The state that it answers with, the name of its refusal's code, or `message`.
   std::string step(std::size_t host, const ceremony::Ask& what);

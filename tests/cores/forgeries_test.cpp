@@ -77,12 +77,12 @@ TEST_F(Forgeries, AnEditedLeafYieldsNoSignature) {
     approved.emplace_back(std::move(allowed), world_.hosts[0]->records() - 1);
   }
   // In the record the time and the request id; then the salt, which no MAC covers.
-  for (const int place : {57, 80, 1}) {
-    SCOPED_TRACE(place);
+  for (const int index : {57, 80, 1}) {
+    SCOPED_TRACE(index);
     const auto [allowed, leaf] = approved.back();
     approved.pop_back();
-    edit("UPDATE leaf SET data = CAST(substr(data, 1, " + std::to_string(place - 1) +
-         ") || x'ffee' || substr(data, " + std::to_string(place + 2) +
+    edit("UPDATE leaf SET data = CAST(substr(data, 1, " + std::to_string(index - 1) +
+         ") || x'ffee' || substr(data, " + std::to_string(index + 2) +
          ") AS BLOB) WHERE number = " + std::to_string(leaf));
     expect_nothing_signed(world_.sign_with(0, *files_, allowed));
   }

@@ -223,7 +223,7 @@ TEST_F(Guests, TheProgramLearnsBeforehandWhatNoPassCovers) {
   EXPECT_FALSE(host().core().may_ask(signing, world_.now()));
   ASSERT_TRUE(visits(shown));
   EXPECT_TRUE(host().core().may_ask(signing, world_.now()));
-  EXPECT_FALSE(host().core().may_ask({guest_, node::Look{}}, world_.now()));
+  EXPECT_FALSE(host().core().may_ask({guest_, node::Validate{}}, world_.now()));
 }
 
 }  // namespace

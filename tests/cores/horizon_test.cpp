@@ -37,13 +37,13 @@ class Horizon : public ::testing::Test {
     now.wall_ms = wall_ms;
     return now;
   }
-  void tidy_up(const node::Now& now) {
-    for (int slices = 0; alpha().core().tidy_up(now); ++slices) ASSERT_LT(slices, 100);
+  void maintain(const node::Now& now) {
+    for (int slices = 0; alpha().core().maintain(now); ++slices) ASSERT_LT(slices, 100);
   }
   void pass(std::uint64_t time, std::uint64_t step = hour, std::uint64_t clock_ahead = 0) {
     for (std::uint64_t passed = 0; passed < time; passed += step) {
       world_.clock_ms += step;
-      tidy_up(with_clock_at(world_.clock_ms + clock_ahead));
+      maintain(with_clock_at(world_.clock_ms + clock_ahead));
     }
   }
   // The stop's record has the wrong time too.
@@ -179,7 +179,7 @@ TEST_F(Horizon, TheOperatorsWordRaisesItAndIsWarnedOf) {
 
 TEST_F(Horizon, CountsTheTimeThatTheMachineSleeps) {
   const node::Now before = world_.now();
-  tidy_up({before.wall_ms + 16 * hour, before.clocks});
+  maintain({before.wall_ms + 16 * hour, before.clocks});
   EXPECT_EQ(horizon(), first_start + 16 * hour);
 }
 
@@ -201,7 +201,7 @@ TEST_F(Horizon, ErasedTextsAreInNoFileOfARunningNode) {
   // As a failed sync leaves it.
   std::ofstream(folder / "node.db") << reason;
   {
-    const store::VeiledText text{{}, {}, Bytes(reason.begin(), reason.end())};
+    const store::ErasableText text{{}, {}, Bytes(reason.begin(), reason.end())};
     store::Transaction transaction = alpha().store().begin().value();
     ASSERT_TRUE(alpha().store().texts().keep(alpha().records() - 1, {&text, 1}));
     ASSERT_TRUE(transaction.commit());
@@ -233,7 +233,7 @@ TEST_F(Horizon, ALargeDatabaseIsAWarningUntilTheArchiveIsOn) {
       .write("\0\0\0\0", 4);
   std::filesystem::resize_file(file, std::uintmax_t{10} << 30);
   world_.start(0);
-  tidy_up(world_.now());
+  maintain(world_.now());
   EXPECT_THAT(faults(world_.now()), ::testing::ElementsAre("database_large"));
   ASSERT_TRUE(alpha().reload_all("archive_after = \"30d\"\n" + alpha().toml(), alpha().policy(),
                                  world_.now()));
@@ -245,7 +245,7 @@ TEST_F(Horizon, ALargeDatabaseIsAWarningUntilTheArchiveIsOn) {
 }
 
 TEST_F(Horizon, AnIdleNodeWritesOnceAnHour) {
-  tidy_up(world_.now());
+  maintain(world_.now());
   const std::uint64_t before = alpha().store().database().total_changes();
   pass(3 * hour, minute);
   EXPECT_EQ(alpha().store().database().total_changes() - before, 3U);

@@ -43,11 +43,12 @@ class Inboxes : public ::testing::Test {
         who.sshsig(inbox::decline_namespace, inbox::decline_message(id_, signed_over));
     return world_.ask(0, node::InboxAsk{id(), {}, node::Decline{said, signature}});
   }
-  std::vector<inbox::Letter> seen_by(const ed25519::Point& client, const Bytes& beginning = {}) {
+  std::vector<inbox::PendingRequest> seen_by(const ed25519::Point& client,
+                                             const Bytes& beginning = {}) {
     const auto answer = host().handle(client, node::InboxAsk{beginning}, world_.now());
-    return std::get<node::Letters>(answer.value()).letters;
+    return std::get<node::PendingRequests>(answer.value()).pending_requests;
   }
-  inbox::Letter letter() { return seen_by(world_.desk.public_key(), id()).at(0); }
+  inbox::PendingRequest pending() { return seen_by(world_.desk.public_key(), id()).at(0); }
   node::Answer sign(const Bytes& bytes) { return world_.sign_with(0, *releases_, bytes); }
   void wait_for_approvals() {
     ASSERT_EQ(code_of(sign(request::encode(bare_))), Code::approval_missing);
@@ -62,21 +63,21 @@ class Inboxes : public ::testing::Test {
 
 TEST_F(Inboxes, ARequestGoesFromWaitingToSignedAcrossARestart) {
   wait_for_approvals();
-  EXPECT_EQ(letter().what, "file signature for hello.txt");
-  EXPECT_EQ(letter().requester, "requester");
-  EXPECT_THAT(letter().may_approve, ElementsAre("carol", "dave"));
+  EXPECT_EQ(pending().what, "file signature for hello.txt");
+  EXPECT_EQ(pending().requester, "requester");
+  EXPECT_THAT(pending().may_approve, ElementsAre("carol", "dave"));
   bring(approved_by(world_.carol));
   host().crash();
   world_.start(0);
   wait_for_approvals();  // sent again without approvals, which loses none
-  EXPECT_EQ(letter().state, State::waiting);
-  EXPECT_THAT(letter().approved_by, ElementsAre("carol"));
-  EXPECT_THAT(letter().may_approve, ElementsAre("dave"));
+  EXPECT_EQ(pending().state, State::waiting);
+  EXPECT_THAT(pending().approved_by, ElementsAre("carol"));
+  EXPECT_THAT(pending().may_approve, ElementsAre("dave"));
 
   bring(approved_by(world_.dave));
-  EXPECT_EQ(letter().state, State::ready);
-  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(sign(letter().request)));
-  EXPECT_EQ(letter().state, State::signed_);
+  EXPECT_EQ(pending().state, State::ready);
+  EXPECT_TRUE(std::holds_alternative<node::PartialAnswer>(sign(pending().request)));
+  EXPECT_EQ(pending().state, State::signed_);
 }
 
 TEST_F(Inboxes, NobodyCrowdsOutTheApprovalOfAnother) {
@@ -91,7 +92,7 @@ TEST_F(Inboxes, NobodyCrowdsOutTheApprovalOfAnother) {
   }
   EXPECT_EQ(code_of(bring(request::encode(full))), Code::too_large);
   sign(request::encode(full));
-  EXPECT_THAT(letter().approved_by, ElementsAre("carol"));
+  EXPECT_THAT(pending().approved_by, ElementsAre("carol"));
 }
 
 TEST_F(Inboxes, AShortApprovalDisplacesNoneThatLasts) {
@@ -102,17 +103,17 @@ TEST_F(Inboxes, AShortApprovalDisplacesNoneThatLasts) {
   bring(approved_by(world_.carol));
   bring(approved_by(world_.dave, 1));
   world_.clock_ms += 2000;
-  EXPECT_THAT(letter().approved_by, ElementsAre("carol"));
+  EXPECT_THAT(pending().approved_by, ElementsAre("carol"));
 }
 
 TEST_F(Inboxes, ANewLetterIsAnnouncedOnce) {
   wait_for_approvals();
   wait_for_approvals();
-  const auto news = host().core().take_new_letters();
+  const auto news = host().core().take_newly_pending();
   ASSERT_THAT(news, SizeIs(1));
   EXPECT_EQ(news[0].id, id_);
   bring(approved_by(world_.carol));
-  EXPECT_THAT(host().core().take_new_letters(), IsEmpty());
+  EXPECT_THAT(host().core().take_newly_pending(), IsEmpty());
 }
 
 TEST_F(Inboxes, ARequestThatLacksMoreThanApprovalsIsNotKept) {
@@ -143,7 +144,7 @@ TEST_F(Inboxes, AnApprovalThatDoesNotCountIsRefusedAndNotKept) {
   request::Request forged = request::decode(approved_by(world_.carol)).value();
   forged.evidence.back().data.at(request::approval_size - 1) ^= 1U;
   EXPECT_EQ(code_of(bring(request::encode(forged))), Code::signature_invalid);
-  EXPECT_EQ(letter().request, request::encode(bare_));
+  EXPECT_EQ(pending().request, request::encode(bare_));
 }
 
 TEST_F(Inboxes, ANewerApprovalReplacesTheOlderAndEndsInItsTime) {
@@ -152,10 +153,10 @@ TEST_F(Inboxes, ANewerApprovalReplacesTheOlderAndEndsInItsTime) {
   world_.clock_ms += 10'000;
   bring(approved_by(world_.carol, 200));
   world_.clock_ms += 150'000;
-  EXPECT_EQ(letter().state, State::ready);
+  EXPECT_EQ(pending().state, State::ready);
   world_.clock_ms += 100'000;
-  EXPECT_EQ(letter().state, State::waiting);
-  EXPECT_THAT(letter().may_approve, ElementsAre("carol"));
+  EXPECT_EQ(pending().state, State::waiting);
+  EXPECT_THAT(pending().may_approve, ElementsAre("carol"));
 }
 
 TEST_F(Inboxes, AnApprovalByAKeyThatWasDismissedIsNotPassedOn) {
@@ -165,8 +166,8 @@ TEST_F(Inboxes, AnApprovalByAKeyThatWasDismissedIsNotPassedOn) {
   text.replace(text.find(line), line.size(),
                Person{ed25519::SigningKey::draw(world_.entropy)}.line("dave"));
   ASSERT_TRUE(host().reload(text, world_.now()));
-  EXPECT_EQ(letter().request, request::encode(bare_));
-  EXPECT_TRUE(std::holds_alternative<node::Letters>(bring(approved_by(world_.carol))));
+  EXPECT_EQ(pending().request, request::encode(bare_));
+  EXPECT_TRUE(std::holds_alternative<node::PendingRequests>(bring(approved_by(world_.carol))));
 }
 
 TEST_F(Inboxes, OnlyAnApproverDeclinesAndTheirReasonStaysText) {
@@ -174,17 +175,17 @@ TEST_F(Inboxes, OnlyAnApproverDeclinesAndTheirReasonStaysText) {
   EXPECT_EQ(code_of(decline(world_.administrator, "no", "no")), Code::requester_not_allowed);
   EXPECT_EQ(code_of(decline(world_.carol, "never", "no")), Code::signature_invalid);
   decline(world_.carol, "no\n", "no\n");
-  EXPECT_THAT(letter().declined, ElementsAre(inbox::Declined{"carol", "no\\x0a"}));
-  EXPECT_THAT(letter().may_approve, ElementsAre("dave"));
+  EXPECT_THAT(pending().declined, ElementsAre(inbox::Declined{"carol", "no\\x0a"}));
+  EXPECT_THAT(pending().may_approve, ElementsAre("dave"));
 
   bring(approved_by(world_.carol));
-  EXPECT_THAT(letter().declined, IsEmpty());
+  EXPECT_THAT(pending().declined, IsEmpty());
   EXPECT_EQ(code_of(decline(world_.carol, "no", "no")), Code::requester_not_allowed);
 }
 
 TEST_F(Inboxes, ARequesterHasAShareUntilTheirLettersExpire) {
   for (std::size_t i = 0; i < node::Inbox::most_of_a_requester; ++i) {
-    ASSERT_TRUE(std::holds_alternative<node::Letters>(bring(request::encode(bare_))));
+    ASSERT_TRUE(std::holds_alternative<node::PendingRequests>(bring(request::encode(bare_))));
     next_request();
   }
   EXPECT_EQ(code_of(bring(request::encode(bare_))), Code::rate_limited);

@@ -82,12 +82,12 @@ TEST_F(Ledgers, AuditorCopiesTheTreeThatTheNodeSigns) {
   const record::Tree after = tree(0, more.checkpoint);
   EXPECT_EQ(after, (record::Tree{leaves.size(), record::tree_root(leaves)}));
   EXPECT_TRUE(record::extends(after, before, more.consistency));
-  // Who asked stands behind a veil; the text came along.
+  // Who asked stands behind a salted hash; the text came along.
   const auto leaf = record::decode_leaf(record::unpacked(more.leaves).back()).value();
   const auto& verdict = std::get<record::Verdict>(leaf.record.body);
   bool names_requester = false;
   for (const record::TextView text : more.texts) {
-    if (record::veil(text.salt, text.text) != verdict.evidence.at(0).person) continue;
+    if (record::salted_hash(text.salt, text.text) != verdict.evidence.at(0).person) continue;
     names_requester = text_of(text.text) == "requester";
   }
   EXPECT_TRUE(names_requester);
@@ -211,20 +211,20 @@ TEST_F(Ledgers, StartsShareOneVeilOfThePeopleUntilItsTextIsErased) {
     host.crash();
     world_.start(0);
     const node::HistoryAnswer all = history(0, 0);
-    std::set<record::Hash> veils;
+    std::set<record::Hash> salted_hashes;
     record::Hash last{};
     for (const ByteView leaf : all.leaves) {
       const record::Record record = record::decode_leaf(leaf).value().record;
       if (const auto* people = std::get_if<record::People>(&record.body)) {
-        veils.insert({people->before, people->now});
+        salted_hashes.insert({people->before, people->now});
         last = people->now;
       }
     }
     const auto is_last = [&](const record::TextView text) {
-      return record::veil(text.salt, text.text) == last;
+      return record::salted_hash(text.salt, text.text) == last;
     };
     EXPECT_EQ(std::ranges::count_if(all.texts, is_last), 1);
-    return veils.size();
+    return salted_hashes.size();
   };
   EXPECT_EQ(veils_after_restart(), 1u);
   ASSERT_TRUE(ledger::erase(host.store(), host.core().ledger(), world_.clock_ms + 1,

@@ -29,7 +29,7 @@ class SetLimits : public AcmeNodes {
     return most;
   }
   std::string begin_new_look() {
-    const std::optional<node::Answer> refused = begin_look(order_of(terms_for(), {0}));
+    const std::optional<node::Answer> refused = begin_validation(order_of(terms_for(), {0}));
     return refused ? outcome(*refused) : "done";
   }
 
@@ -69,7 +69,7 @@ TEST_F(SetLimits, LooksUnderWayMayBeFewerOrMoreThanByDefault) {
 TEST_F(SetLimits, ProbesOfAnAddress) {
   set("probes_of_an_address_a_minute = 3");
   const acme::Order order = order_of(terms_for());
-  EXPECT_EQ(taken(9, [&] { return outcome(look(order, proving(order))); }), 3);
+  EXPECT_EQ(taken(9, [&] { return outcome(validation(order, proving(order))); }), 3);
 }
 
 TEST_F(SetLimits, Approvals) {

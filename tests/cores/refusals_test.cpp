@@ -136,7 +136,8 @@ TEST_F(Refusals, RefusalOfAKnownRequesterIsSignedAndRecorded) {
   ASSERT_TRUE(checked.has_value()) << checked.error().message;
   EXPECT_EQ(checked->decision, record::Decision::refuse);
   EXPECT_EQ(checked->code, number(Code::principal_not_allowed));
-  EXPECT_EQ(checked->reason, record::veil(refused.salt, bytes_of(refused.refusal.error.message)));
+  EXPECT_EQ(checked->reason,
+            record::salted_hash(refused.salt, bytes_of(refused.refusal.error.message)));
 }
 
 TEST_F(Refusals, RefusalOfAStrangerIsOnlyCounted) {

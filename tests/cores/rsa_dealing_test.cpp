@@ -55,16 +55,16 @@ class RsaCeremony : public ::testing::Test, public QuorumFixture {
     return {id(proposal), {{encode(deal), layout::sign(signer, "rsa-deal", encode(deal))}}};
   }
 
-  // Of the first member, as a running node hands it over: an answer, or none and an errand.
+  // Of the first member, as a running node hands it over: an answer, or none and a background job.
   std::optional<node::Answer> offer(const ceremony::Ask& step) {
     const node::Asked asked{desk.public_key(), step};
-    return hosts[0]->core().handle({&asked, 1}, now(), nullptr, &put_off).front();
+    return hosts[0]->core().handle({&asked, 1}, now(), nullptr, &postponed).front();
   }
   void run_errands() {
-    for (const node::PutOff& step : std::exchange(put_off, {})) step.errand()();
+    for (const node::PostponedStep& step : std::exchange(postponed, {})) step.job()();
   }
-  node::Answer after_errands(const ceremony::Ask& step, int errands) {
-    for (int i = 0; i < errands; ++i) {
+  node::Answer after_errands(const ceremony::Ask& step, int jobs) {
+    for (int i = 0; i < jobs; ++i) {
       const std::uint64_t before = hosts[0]->records();
       EXPECT_FALSE(offer(step).has_value());
       run_errands();
@@ -73,7 +73,7 @@ class RsaCeremony : public ::testing::Test, public QuorumFixture {
     return offer(step).value();
   }
 
-  std::vector<node::PutOff> put_off;
+  std::vector<node::PostponedStep> postponed;
   rsa::PrivateKey key = rsa_key();
   ed25519::SigningKey dealer = ed25519::SigningKey::draw(entropy);
   ceremony::Proposal proposal;

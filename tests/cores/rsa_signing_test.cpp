@@ -210,7 +210,7 @@ TEST_F(RsaSigning, WhoNeverProvesHoldsTheSignatureUpOnceAndIsNotBlamed) {
   const StatementSettings shy = multiplying(2, ToProve::is_silent);
   EXPECT_EQ(signed_despite({{"alpha", shy}}), "alpha unstable;");
   EXPECT_EQ(signed_despite({{"alpha", shy}}), "");
-  EXPECT_EQ(took_ms_, coordinator::proof_patience_ms);
+  EXPECT_EQ(took_ms_, coordinator::proof_timeout_ms);
 }
 
 TEST_F(RsaSigning, OneLiarAmongManyIsFoundWithoutAnyProof) {

@@ -48,7 +48,7 @@ const home::RosterNode& RawClient::node(const std::string& name) const {
 wire::v1::Answer RawClient::ask(const std::string& name, wire::v1::Ask ask) {
   driver::Link* link = quorum_->find(node(name).identity);
   return or_throw(driver::ask_all(*quorum_, {{link, std::move(ask)}}, patience_of_hand,
-                                  driver::Patience::until_timeout)
+                                  driver::WaitPolicy::until_timeout)
                       .front());
 }
 

@@ -166,10 +166,10 @@ TEST_F(Recording, ThatSomebodyMadeUpIsRefusedAndNeverCrashes) {
     const std::vector<Entry> entries = entries_of(whole);
     const auto core = recording::Reader::open(whole)->core();
     for (std::size_t k = 0; k < entries.size() && k < 8; ++k) {
-      for (std::size_t place = 0; place < entries[k].body.size();
-           place += entries[k].body.size() / 5 + 1) {
+      for (std::size_t index = 0; index < entries[k].body.size();
+           index += entries[k].body.size() / 5 + 1) {
         std::vector<Entry> changed(entries.begin(), entries.begin() + static_cast<long>(k) + 1);
-        changed[k].body[place] ^= 0x81;
+        changed[k].body[index] ^= 0x81;
         (void)play(written(core, changed));
       }
       std::vector<Entry> twice(entries.begin(), entries.begin() + static_cast<long>(k) + 1);

@@ -27,12 +27,12 @@ void acme_evidence(ByteView input) {
   has_one_acme_form(terms, input);
   if (terms) finalizes_or_not(acme::trial_statement(*terms));
   has_one_acme_form(acme::decode_order(input), input);
-  has_one_acme_form(acme::decode_sighting(input), input);
+  has_one_acme_form(acme::decode_result(input), input);
 
   const auto evidence = acme::decode_evidence(input);
   has_one_acme_form(evidence, input);
   if (evidence) {
-    const Status seen = acme::verify_sightings(*evidence);
+    const Status seen = acme::verify_validation_results(*evidence);
     if (!seen) refused(seen.error(), {Code::signature_invalid});
     finalizes_or_not(acme::check_finalize(evidence->order, evidence->jwk, evidence->jws));
   }

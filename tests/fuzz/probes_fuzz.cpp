@@ -12,7 +12,8 @@ namespace {
 void look_with(ByteView input, acme::Method method, const char* identity, bool has_address) {
   const validation::Settings settings{.dns = {.resolvers = {{{10, 0, 0, 53}, 53}}},
                                       .reach = {*ssh::Network::parse("10.0.0.0/8")}};
-  validation::Look look(settings, {*x509::parse_name("a.example"), method, "t", "k", {}, identity});
+  validation::ChallengeValidation look(
+      settings, {*x509::parse_name("a.example"), method, "t", "k", {}, identity});
   const Bytes address = probe::encode(probe::Addresses{{Bytes{10, 0, 0, 1}}});
   const Bytes none = probe::encode(probe::Addresses{});
   const Bytes no_caa = probe::encode(probe::CaaSet{});

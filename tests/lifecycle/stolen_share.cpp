@@ -28,7 +28,7 @@ Result<std::string> open_share(const std::filesystem::path& directory, const std
   QUORATE_CHECK(root.check_share());
   const custody::ShareRef share = root.share_ref();
   QUORATE_TRY(const auto secret,
-              custody::open_blob(*token, custody::share_place(share), share.sealed));
+              custody::open_blob(*token, custody::share_context(share), share.sealed));
   return std::to_string(share.holder.number()) + " " + to_hex(secret.expose());
 }
 

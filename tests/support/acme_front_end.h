@@ -231,14 +231,15 @@ class ScriptedFrontEnd {
     events.emplace_back(front_end::Stamped{
         ask.ask, Bytes(stamp.signature.begin(), stamp.signature.end()), 0b11110, node.views});
   }
-  void perform(const front_end::AskLook& ask, Events& events) {
+  void perform(const front_end::AskValidation& ask, Events& events) {
     ScriptedNode& node = node_of(ask.node);
     node.looks_ms.push_back(now_ms);
     if (refuses(ask.ask, node.at_look, events)) return;
     const acme::OrderId id = acme::order_id(acme::decode_order(ask.order).value());
     const acme::Seen seen{acme::method_of_number(ask.method).value(), first_s, {}};
     events.emplace_back(front_end::Sighted{
-        ask.ask, acme::sign_sighting(node.forges ? first_root_ : node.key, id, ask.place, seen)});
+        ask.ask,
+        acme::sign_validation_result(node.forges ? first_root_ : node.key, id, ask.place, seen)});
   }
   void perform(const front_end::AskSignature& ask, Events& events) {
     signings.push_back(ask);

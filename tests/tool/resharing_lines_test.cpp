@@ -21,10 +21,10 @@ TEST(ResharingLines, PlayEveryDealerAndReceiverOfTheVectors) {
     for (const auto& member : vector.at("members").items())
       members.push_back(std::stoi(member.key()));
 
-    for (std::size_t place = 0; place < members.size(); ++place) {
-      const std::string receiver = std::to_string(members[place]);
+    for (std::size_t index = 0; index < members.size(); ++index) {
+      const std::string receiver = std::to_string(members[index]);
       json finish = {{"op", kind + ".finish"},
-                     {"identifier", members[place]},
+                     {"identifier", members[index]},
                      {"threshold", threshold},
                      {"members", members},
                      {"base", base}};
@@ -37,12 +37,12 @@ TEST(ResharingLines, PlayEveryDealerAndReceiverOfTheVectors) {
                                         {"coefficients", expected.at("coefficients")}});
         json deal = {{"dealer", dealer},
                      {"commitments", dealt.at("commitments")},
-                     {"share", dealt.at("shares").at(place).at("share")}};
+                     {"share", dealt.at("shares").at(index).at("share")}};
         EXPECT_EQ(deal.at("share"), expected.at("shares").at(receiver));
         finish["deals"].push_back(deal);
 
         deal.update(
-            {{"op", kind + ".check"}, {"receiver", members[place]}, {"threshold", threshold}});
+            {{"op", kind + ".check"}, {"receiver", members[index]}, {"threshold", threshold}});
         if (kind == "reshare") deal["base"] = base;
         EXPECT_EQ(program.ask(deal), json({{"valid", true}}));
         deal["receiver"] = 99;
@@ -52,7 +52,7 @@ TEST(ResharingLines, PlayEveryDealerAndReceiverOfTheVectors) {
       EXPECT_EQ(result.at("share"), vector.at("shares").at(receiver));
       EXPECT_EQ(result.at("commitments"), vector.at("commitments"));
       EXPECT_EQ(result.at("group_key"), vector.at("public_key"));
-      EXPECT_EQ(result.at("verification_shares").at(place).at("point"),
+      EXPECT_EQ(result.at("verification_shares").at(index).at("point"),
                 vector.at("verification_shares").at(receiver));
 
       finish["base"][0] = vector.at("commitments").at(1);

@@ -82,7 +82,7 @@ class Batches {
       keep(message.partial().fresh());
     }
     // As node/server/maintenance_driver.cpp does while asks wait.
-    (void)core_->tidy_up(now_);
+    (void)core_->maintain(now_);
     needed(node_.store->database().empty_log(store::Database::long_log_pages));
   }
 

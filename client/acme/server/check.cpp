@@ -19,8 +19,9 @@ namespace {
 using operations::CommandResult;
 using operations::Exit;
 
-constexpr driver::Milliseconds stamp_patience = std::chrono::seconds(5);
-constexpr driver::Milliseconds look_patience = std::chrono::seconds(12);  // a node takes up to 10
+constexpr driver::Milliseconds stamp_timeout = std::chrono::seconds(5);
+constexpr driver::Milliseconds validation_timeout =
+    std::chrono::seconds(12);  // a node takes up to 10
 
 // What goes wrong is in the result.
 class Unobserved final : public operations::Observer {
@@ -90,7 +91,7 @@ void gather_stamps(driver::NodeConnections& quorum, driver::AcmeAsks& asks,
   for (CheckedNode& node : nodes) {
     if (node.link == nullptr) continue;
     ++open;
-    asks.stamp(*node.link, encode(terms), stamp_patience,
+    asks.stamp(*node.link, encode(terms), stamp_timeout,
                [&open, &terms, asked = &node](const driver::AcmeAnswer& answer) {
                  asked->take_stamp(terms, answer);
                  --open;
@@ -99,8 +100,8 @@ void gather_stamps(driver::NodeConnections& quorum, driver::AcmeAsks& asks,
   quorum.run_until([&] { return open == 0; });
 }
 
-void gather_looks(driver::NodeConnections& quorum, driver::AcmeAsks& asks, const acme::Terms& terms,
-                  std::vector<CheckedNode>& nodes) {
+void gather_validations(driver::NodeConnections& quorum, driver::AcmeAsks& asks,
+                        const acme::Terms& terms, std::vector<CheckedNode>& nodes) {
   constexpr acme::Method method = acme::Method::http_01;
   std::vector<acme::Stamp> stamps;
   for (const CheckedNode& node : nodes) {
@@ -113,11 +114,11 @@ void gather_looks(driver::NodeConnections& quorum, driver::AcmeAsks& asks, const
     if (!node.stamp || !acme::has(node.methods & acme::methods_for(terms.names[0]), method))
       continue;
     ++open;
-    asks.look(*node.link, {order, 0, static_cast<std::uint32_t>(method)}, look_patience,
-              [&open, asked = &node](const driver::AcmeAnswer& answer) {
-                asked->take_failure(answer);
-                --open;
-              });
+    asks.validate(*node.link, {order, 0, static_cast<std::uint32_t>(method)}, validation_timeout,
+                  [&open, asked = &node](const driver::AcmeAnswer& answer) {
+                    asked->take_failure(answer);
+                    --open;
+                  });
   }
   quorum.run_until([&] { return open == 0; });
 }
@@ -146,7 +147,7 @@ CommandResult<CheckedRoot> check_root(const Path& home, acme::Terms terms) {
   const Unobserved observer;
   QUORATE_TRY(operations::Client client, operations::Client::open({home, 5, {}, {}}, observer));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  auto answers = driver::describe(*quorum, stamp_patience, driver::Patience::first_failure);
+  auto answers = driver::describe(*quorum, stamp_timeout, driver::WaitPolicy::first_failure);
   QUORATE_TRY(const ceremony::EpochRecord record, client.newest_root(terms.root, answers));
   terms.root_id = record.root_id();
   std::vector<CheckedNode> nodes;
@@ -156,7 +157,7 @@ CommandResult<CheckedRoot> check_root(const Path& home, acme::Terms terms) {
   }
   driver::AcmeAsks asks(*quorum);
   gather_stamps(*quorum, asks, terms, nodes);
-  gather_looks(*quorum, asks, terms, nodes);
+  gather_validations(*quorum, asks, terms, nodes);
   return judged(std::move(nodes), record.members.threshold);
 }
 
@@ -240,7 +241,7 @@ Result<Printed> check(const CheckOptions& options) {
 namespace quorate::front_end {
 namespace {
 
-constexpr driver::Milliseconds trial_patience = std::chrono::seconds(2);
+constexpr driver::Milliseconds trial_timeout = std::chrono::seconds(2);
 constexpr std::size_t longest_trial_reason = 300;
 
 // A node looks at the root's scope before it looks for the profile.
@@ -280,17 +281,16 @@ std::vector<std::string> try_order(driver::NodeConnections& quorum, const Trial&
     driver::Link* const link = quorum.find(root.record.members.members[i].identity);
     if (link == nullptr || !root.members[i].is_usable) continue;
     ++open;
-    asks.stamp(*link, acme::encode(terms), trial_patience,
-               [&, i](const driver::AcmeAnswer& answer) {
-                 --open;
-                 const auto* const refusal = std::get_if<driver::AcmeRefusal>(&answer);
-                 if (refusal == nullptr || !stops_every_order(*refusal)) return;
-                 status::MemberStatus& member = root.members[i];
-                 member.is_usable = false;
-                 member.problem = printable(refusal->reason.substr(0, longest_trial_reason));
-                 lines.push_back(member.name + " refuses orders for the profile " + terms.profile +
-                                 " of " + terms.root + ": " + member.problem);
-               });
+    asks.stamp(*link, acme::encode(terms), trial_timeout, [&, i](const driver::AcmeAnswer& answer) {
+      --open;
+      const auto* const refusal = std::get_if<driver::AcmeRefusal>(&answer);
+      if (refusal == nullptr || !stops_every_order(*refusal)) return;
+      status::MemberStatus& member = root.members[i];
+      member.is_usable = false;
+      member.problem = printable(refusal->reason.substr(0, longest_trial_reason));
+      lines.push_back(member.name + " refuses orders for the profile " + terms.profile + " of " +
+                      terms.root + ": " + member.problem);
+    });
   }
   quorum.run_until([&] { return open == 0; });
   return lines;

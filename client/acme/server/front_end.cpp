@@ -79,7 +79,7 @@ bool is_same(const Root& one, const Root& other) {
 }
 
 // `[::]` means every address, also on a machine without IPv6.
-Result<listener::Place> place_for(asio::io_context& io, const settings::Address& address) {
+Result<listener::Endpoint> place_for(asio::io_context& io, const settings::Address& address) {
   boost::system::error_code no_ipv6;
   if (address.host == "::") asio::ip::tcp::socket(io).open(asio::ip::tcp::v6(), no_ipv6);
   return listener::resolve(no_ipv6 ? "0.0.0.0" : address.host, address.port);
@@ -135,7 +135,7 @@ class FrontEnd::Parts final : public web::Service {
     if (auto reply = replies_.extract(action.call)) reply.mapped()(std::move(action.answer));
   }
   void perform(const AskStamp& action) { home_of(action.root).links->perform(action); }
-  void perform(const AskLook& action) { home_of(action.root).links->perform(action); }
+  void perform(const AskValidation& action) { home_of(action.root).links->perform(action); }
   void perform(AskSignature& action) {
     QuorumLinks& links = *home_of(action.root).links;
     links.perform(std::move(action));
@@ -159,7 +159,7 @@ class FrontEnd::Parts final : public web::Service {
   const fs::path folder_;
   const Listener listener_;
   const std::uint64_t started_ms_ = unix_ms();
-  listener::Place place_;
+  listener::Endpoint place_;
   std::optional<web::Tls> tls_;
   ShownCertificate shown_;
   status::Tally tally_;  // of signatures
@@ -256,7 +256,7 @@ void FrontEnd::Parts::start_keeper(KeptHome& home) {
 Status FrontEnd::Parts::open_page() {
   if (!config_.web) return Done{};
   using For = status::Endpoint::For;
-  QUORATE_TRY(const listener::Place place, place_for(io_, config_.web->listen));
+  QUORATE_TRY(const listener::Endpoint place, place_for(io_, config_.web->listen));
   const bool is_loopback = place.address.address().is_loopback();
   if (!is_loopback && !config_.web->is_public) {
     return fail(Code::configuration, "[web] needs `public = true` to listen on " + place.text() +

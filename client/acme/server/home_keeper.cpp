@@ -19,8 +19,8 @@ using operations::CommandError;
 using operations::CommandResult;
 using namespace std::chrono_literals;
 
-constexpr driver::Milliseconds keeper_patience = 2s;  // with a node that hangs
-constexpr double keeper_timeout_s = 5;                // for a list, or a signature
+constexpr driver::Milliseconds keeper_timeout = 2s;  // with a node that hangs
+constexpr double keeper_timeout_s = 5;               // for a list, or a signature
 constexpr auto pause_when_well = 5s;
 constexpr auto pause_when_unwell = 2s;
 constexpr auto shortest_pause = 250ms;  // strangers' orders can make it hurry
@@ -63,7 +63,7 @@ bool carry_handovers(driver::NodeConnections& quorum, const driver::UpdatedRoots
     if (root.is_pinned) records.push_back(root.record);
   }
   const nodes::Survey survey = driver::survey_of(records, found.answers);
-  driver::ConnectedNodes connected(quorum, keeper_patience);
+  driver::ConnectedNodes connected(quorum, keeper_timeout);
   bool has_helped = false;
   for (const ceremony::EpochRecord& record : records)
     has_helped = !handover::carry(connected, survey, record).finished.empty() || has_helped;
@@ -73,8 +73,8 @@ bool carry_handovers(driver::NodeConnections& quorum, const driver::UpdatedRoots
 driver::UpdatedRoots follow_roots(const operations::Client& client,
                                   driver::NodeConnections& quorum) {
   return driver::update_roots(
-      quorum, {client.known_roots(), client.roster(), keeper_patience, driver::NewRoots::pin},
-      driver::describe(quorum, keeper_patience, driver::Patience::first_failure));
+      quorum, {client.known_roots(), client.roster(), keeper_timeout, driver::NewRoots::pin},
+      driver::describe(quorum, keeper_timeout, driver::WaitPolicy::first_failure));
 }
 
 }  // namespace
@@ -141,7 +141,7 @@ bool HomeKeeper::make_pass(const Pass& pass) {
          operations::keep_evidence(*client, lie.record, lie.nodes, honest, {}))
       say(Log::Level::error, node + " lied; the proof is in " + file.string());
   }
-  HomeNews news = look(*client, **quorum, pass.wants_all);
+  HomeNews news = at_node(*client, **quorum, pass.wants_all);
   const std::vector<status::Problem> problems = status::problems_of(news.seen);
   const bool is_well = problems.empty() || problems.front().weight > status::Weight::broken;
   listener_.seen(std::move(news));
@@ -152,7 +152,7 @@ bool HomeKeeper::make_pass(const Pass& pass) {
   return is_well && !refused_since_ms_;
 }
 
-HomeNews HomeKeeper::look(Client& client, driver::NodeConnections& quorum, bool wants_chains) {
+HomeNews HomeKeeper::at_node(Client& client, driver::NodeConnections& quorum, bool wants_chains) {
   const home::SeenNotes before = home::SeenLedgers(client.home()).notes();
   driver::UpdatedRoots found = follow_roots(client, quorum);
   if (carry_handovers(quorum, found)) found = follow_roots(client, quorum);
@@ -235,13 +235,13 @@ CommandResult<KeptRoot> HomeKeeper::kept_root(Client& client, const status::Root
 CommandResult<Done> HomeKeeper::fetch_chain(Client& client, const ceremony::EpochRecord& record) {
   QUORATE_TRY(const x509::Issuer issuer, operations::x509_issuer(record));
   QUORATE_TRY(const operations::HeldChain held,
-              operations::fetch_x509_chain(client, record, keeper_patience));
+              operations::fetch_x509_chain(client, record, keeper_timeout));
   KeptChain chain;
   if (held && !held->chain.certificates.empty()) {
     chain = {x509::intermediates(held->chain), common_validity(held->chain).valid_before};
     if (chain.sent.empty()) chain.sent = held->chain.certificates;  // an imported CA's own
   } else {
-    QUORATE_TRY(const auto own, operations::fetch_x509_root(client, record, keeper_patience));
+    QUORATE_TRY(const auto own, operations::fetch_x509_root(client, record, keeper_timeout));
     chain = {
         {own.der},
         ending_of(own.validity.valid_before, issuer.terms, client.is_imported(record.root), held)

@@ -82,7 +82,7 @@ class HomeKeeper final : operations::Observer {
 
   void run();
   bool make_pass(const Pass& pass);  // whether all was well
-  HomeNews look(Client& client, driver::NodeConnections& quorum, bool wants_chains);
+  HomeNews at_node(Client& client, driver::NodeConnections& quorum, bool wants_chains);
   std::vector<std::string> try_orders(driver::NodeConnections& quorum,
                                       status::StatusReport& report);
   CommandResult<KeptRoot> kept_root(Client& client, const status::RootStatus& root);

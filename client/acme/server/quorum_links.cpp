@@ -56,7 +56,7 @@ QuorumLinks::QuorumLinks(Connections quick, Connections slow, std::string quorum
       quorum_(std::move(quorum)),
       listener_(std::move(listener)),
       stamps_(*quick_),
-      looks_(*slow_) {}
+      node_validations_(*slow_) {}
 
 void QuorumLinks::learn(const HomeNews& news) {
   for (driver::NodeConnections* const quorum : {quick_.get(), slow_.get()}) {
@@ -80,13 +80,14 @@ void QuorumLinks::perform(const AskStamp& ask) {
                 });
 }
 
-void QuorumLinks::perform(const AskLook& ask) {
+void QuorumLinks::perform(const AskValidation& ask) {
   driver::Link* const link = link_to(*slow_, ask.node);
   if (link == nullptr) return listener_.tell(not_in_roster(ask.ask));
-  looks_.look(*link, {ask.order, ask.place, ask.method}, driver::Milliseconds(ask.timeout_ms),
-              [this, id = ask.ask, node = ask.node](driver::AcmeAnswer answer) {
-                on_answer(id, node, std::move(answer));
-              });
+  node_validations_.validate(*link, {ask.order, ask.place, ask.method},
+                             driver::Milliseconds(ask.timeout_ms),
+                             [this, id = ask.ask, node = ask.node](driver::AcmeAnswer answer) {
+                               on_answer(id, node, std::move(answer));
+                             });
 }
 
 void QuorumLinks::on_answer(AskId ask, const NodeKey& node, driver::AcmeAnswer answer) {
@@ -94,8 +95,8 @@ void QuorumLinks::on_answer(AskId ask, const NodeKey& node, driver::AcmeAnswer a
   if (std::exchange(is_silent_[node], is_silent) != is_silent) listener_.changed();
   if (auto* given = std::get_if<driver::StampGiven>(&answer)) {
     listener_.tell(Stamped{ask, std::move(given->stamp), given->methods, given->views});
-  } else if (auto* sighting = std::get_if<layout::Signed>(&answer)) {
-    listener_.tell(Sighted{ask, std::move(*sighting)});
+  } else if (auto* validated = std::get_if<layout::Signed>(&answer)) {
+    listener_.tell(Sighted{ask, std::move(*validated)});
   } else if (auto* refused = std::get_if<driver::AcmeRefusal>(&answer)) {
     if (epochs::hints_at_another_epoch(refused->code) ||
         refused->code == number(Code::handover_pending))

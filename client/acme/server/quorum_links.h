@@ -1,5 +1,5 @@
 // Performs the core's asks at the nodes of one client home, on the server's loop. There are two lasting
-// connections to each node: one for stamps and signatures, and one for looks, which are slow.
+// connections to each node: one for stamps and signatures, and one for validations, which are slow.
 
 #pragma once
 
@@ -30,7 +30,7 @@ class QuorumLinks {
   // Takes the roots, the new nodes and the new addresses that the home's keeper has found.
   void learn(const HomeNews& news);
   void perform(const AskStamp& ask);
-  void perform(const AskLook& ask);
+  void perform(const AskValidation& ask);
   void perform(AskSignature ask);
 
  private:
@@ -51,7 +51,7 @@ class QuorumLinks {
   const std::string quorum_;
   const Listener listener_;
   driver::AcmeAsks stamps_;
-  driver::AcmeAsks looks_;
+  driver::AcmeAsks node_validations_;
   std::map<std::string, KeptRoot> roots_;
   std::map<NodeKey, bool> is_silent_;  // at its last ask
   std::deque<Waiting> waiting_;

@@ -155,7 +155,7 @@ std::variant<Answer, Waiter> LoginHandler::come_back(const Site& site, const Req
                 set_cookie(Cookie::browser, site.transport(), secret)};
 }
 
-std::optional<Answer> LoginHandler::answer(const Waiter& waiter, Patience patience, Moment now) {
+std::optional<Answer> LoginHandler::answer(const Waiter& waiter, WaitState patience, Moment now) {
   const Login* login = logins_.find(waiter.login, waiter.browser, now);
   if (login == nullptr) {
     return pages_.failed(*waiter.site, waiter.to,
@@ -170,7 +170,7 @@ std::optional<Answer> LoginHandler::answer(const Waiter& waiter, Patience patien
         "Set-Cookie", set_cookie(Cookie::session, login->site->transport(), login->secret.cookie));
   } else if (login->step == Step::failed) {
     out = pages_.failed(*login->site, login->to, *login->failure, login->roots);
-  } else if (patience == Patience::ended) {
+  } else if (patience == WaitState::ended) {
     out = Pages::redirect(std::string(wait_path) + "?login=" + std::to_string(waiter.login));
   }
   if (out && !waiter.new_cookie.empty()) out->headers.emplace_back("Set-Cookie", waiter.new_cookie);
@@ -186,7 +186,7 @@ Answer LoginHandler::wait(const Site& site, const Request& request, Moment now) 
     if (std::from_chars(request.query.data() + name.size(), end, id).ptr != end) id = 0;
   }
   const Waiter waiter{id, &site, browser_of(site, request), "/", {}};
-  if (auto better = answer(waiter, Patience::lasts, now)) return *std::move(better);
+  if (auto better = answer(waiter, WaitState::lasts, now)) return *std::move(better);
   return pages_.waiting(*logins_.find(id, waiter.browser, now));
 }
 

@@ -53,7 +53,7 @@ struct Waiter {
   std::string new_cookie;  // `Set-Cookie`, for a browser that had none, or whose was renewed
 };
 
-enum class Patience { lasts, ended };
+enum class WaitState { lasts, ended };
 
 class LoginHandler {
  public:
@@ -69,7 +69,7 @@ class LoginHandler {
   std::variant<Answer, Waiter> visit(const http::Request& request, Moment now);
 
   // None while there is nothing to say and the patience lasts; afterwards always an answer.
-  std::optional<Answer> answer(const Waiter& waiter, Patience patience, Moment now);
+  std::optional<Answer> answer(const Waiter& waiter, WaitState patience, Moment now);
 
   // For tasks, and what came of them.
   Logins& logins() { return logins_; }

@@ -110,7 +110,7 @@ void LoginPages::hold(Waiter waiter, Reply reply) {
   held.patience.async_wait([this, number](boost::system::error_code /*cancelled*/) {
     const auto found = held_.find(number);
     if (found == held_.end()) return;
-    found->second.reply(*handler_.answer(found->second.waiter, Patience::ended, now()));
+    found->second.reply(*handler_.answer(found->second.waiter, WaitState::ended, now()));
     held_.erase(found);
   });
 }
@@ -121,7 +121,7 @@ void LoginPages::go_on() {
   }
   std::erase_if(held_, [this](const auto& entry) {
     const Held& held = entry.second;
-    auto answer = handler_.answer(held.waiter, Patience::lasts, now());
+    auto answer = handler_.answer(held.waiter, WaitState::lasts, now());
     if (!answer) return false;
     held.reply(*std::move(answer));
     return true;

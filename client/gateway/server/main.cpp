@@ -26,7 +26,7 @@ constexpr int exit_configuration = 2;
 constexpr int exit_internal = 70;
 constexpr int exit_try_again = 75;
 // sshd waits for as long as we take; a signal then ends us, and nobody gets in.
-constexpr unsigned sshd_patience_s = 5;
+constexpr unsigned sshd_timeout_s = 5;
 
 void complain(const std::string& what) {
   static_cast<void>(std::fprintf(stderr, "quorate-gateway: %s\n", what.c_str()));
@@ -41,7 +41,7 @@ int report(const quorate::Error& error) {
 }
 
 int answer_sshd(const SshdQuestion& question) {
-  ::alarm(sshd_patience_s);
+  ::alarm(sshd_timeout_s);
   const auto lines = quorate::gateway::principals(question);
   if (!lines) {
     complain(lines.error().message);

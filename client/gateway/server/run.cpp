@@ -169,7 +169,7 @@ Status Process::open_status(const fs::path& folder) {
   gateway_->add(*status_);
   gateway_->add_pages(StatusPage::path, *status_, Guard::rule);
   if (!settings.listen) return Done{};
-  QUORATE_TRY(const listener::Place place,
+  QUORATE_TRY(const listener::Endpoint place,
               listener::resolve(settings.listen->host, settings.listen->port));
   if (!place.address.address().is_loopback()) {
     return fail(Code::configuration,

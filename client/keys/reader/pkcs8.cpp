@@ -117,8 +117,8 @@ Unexpected<Error> other_der(ByteView bytes) {
 
 Result<Key> key_in_der(ByteView bytes) {
   const auto fields = x509::decoded<ASN1_SEQUENCE_ANY, d2i_ASN1_SEQUENCE_ANY, wipe_fields>(bytes);
-  const auto field = [&](int place, int type) {
-    return field_as(type, sk_ASN1_TYPE_value(fields.get(), place));
+  const auto field = [&](int index, int type) {
+    return field_as(type, sk_ASN1_TYPE_value(fields.get(), index));
   };
   const ByteView wrapped = field(2, V_ASN1_OCTET_STRING);
   const auto algorithm =
@@ -129,9 +129,9 @@ Result<Key> key_in_der(ByteView bytes) {
   if (!text_of(wrapped).starts_with("\x04\x20"))
     return damaged("the private key is not 32 bytes long");
   KeyParts halves{wrapped.subspan(2), std::nullopt};
-  for (int place = 3; place < sk_ASN1_TYPE_num(fields.get()); ++place) {
-    const ByteView tagged = field(place, V_ASN1_OTHER);
-    if (place == 3 && text_of(tagged).starts_with('\xa0')) continue;  // attributes
+  for (int index = 3; index < sk_ASN1_TYPE_num(fields.get()); ++index) {
+    const ByteView tagged = field(index, V_ASN1_OTHER);
+    if (index == 3 && text_of(tagged).starts_with('\xa0')) continue;  // attributes
     if (tagged.size() < 32 || halves.public_key) return damaged("it has an unknown field");
     halves.public_key = tagged.last(32);  // whether it is tagged implicitly or explicitly
   }

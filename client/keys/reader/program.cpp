@@ -27,7 +27,7 @@ Result<Wiped> key_file_content(const char* path) {
   const OpenFile file(::open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY));
   struct stat about {};
   if (file.number() < 0 || ::fstat(file.number(), &about) != 0) {
-    return fail(Code::io, system_words() + ": check the path, and who may read it");
+    return fail(Code::io, errno_text() + ": check the path, and who may read it");
   }
   if (S_ISDIR(about.st_mode)) {
     return fail(Code::io,
@@ -51,7 +51,7 @@ Result<T> answer_for(const char* path, std::string_view choice,
                      Result<T> (*find)(ByteView, const Passphrase&, std::string_view)) {
   const rlimit none{0, 0};
   if (::setrlimit(RLIMIT_CORE, &none) != 0 || ::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0) {
-    return fail(Code::tool_failed, "core dumps can't be switched off: " + system_words());
+    return fail(Code::tool_failed, "core dumps can't be switched off: " + errno_text());
   }
   if (sodium_init() < 0) return fail(Code::tool_failed, "libsodium does not start");
   QUORATE_TRY(const Wiped line, read_up_to(STDIN_FILENO, passphrase_limit + 1));

@@ -122,7 +122,7 @@ CommandResult<std::set<std::string>> find_who(const Client& client,
 CommandResult<record::Hash> whole_request_id(const Client& client, const std::string& start) {
   if (const auto id = from_hex_exactly<32>(start)) return *id;
   QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client));
-  spill::Sorted<record::Hash> found(spill::Room{client.home().audit().string()});
+  spill::Sorted<record::Hash> found(spill::Capacity{client.home().audit().string()});
   const RecordReader reader(client, replicas, [&](const trust::Select& select) -> Status {
     QUORATE_TRY(const auto prefix, from_hex_exactly<trust::request_prefix>(
                                        start.substr(0, 2 * trust::request_prefix)));

@@ -148,7 +148,8 @@ class Pulling {
     if (ends_) timeout = std::chrono::ceil<driver::Milliseconds>(*ends_ - Clock::now());
     if (timeout.count() <= 0)
       return Answers(questions.size(), fail(Code::timed_out, "the time for pulling was over"));
-    return driver::ask_all(quorum_, std::move(questions), timeout, driver::Patience::first_failure);
+    return driver::ask_all(quorum_, std::move(questions), timeout,
+                           driver::WaitPolicy::first_failure);
   }
 
   struct Arrival {

@@ -74,16 +74,15 @@ Status add_order(const Client& client, const Traced& traced, const record::Verdi
   if (!evidence) return Done{};
   QUORATE_CHECK(check_is_statement_of(client, traced, *asked));
   QUORATE_CHECK(acme::check_request(*evidence, *asked));
-  QUORATE_CHECK(acme::verify_sightings(*evidence));
+  QUORATE_CHECK(acme::verify_validation_results(*evidence));
   const acme::Terms& terms = evidence->order.terms;
   if (!order) order = TracedOrder{terms.account};
   for (const acme::Witness& witness : evidence->witnesses) {
     QUORATE_TRY(const ed25519::Point identity, ed25519::Point::parse(witness.node));
-    for (std::size_t place = 0; place < terms.names.size(); ++place) {
-      TracedSighting one{node_name(client.roster(), identity), x509::text(terms.names[place]),
-                         witness.sightings[place].seen};
-      if (std::ranges::count(order->sightings, one) == 0)
-        order->sightings.push_back(std::move(one));
+    for (std::size_t index = 0; index < terms.names.size(); ++index) {
+      TracedValidation one{node_name(client.roster(), identity), x509::text(terms.names[index]),
+                           witness.results[index].seen};
+      if (std::ranges::count(order->results, one) == 0) order->results.push_back(std::move(one));
     }
   }
   return Done{};

@@ -51,18 +51,18 @@ struct TracedVerdict {
 };
 
 // A node's signed word that it saw the proof for one name of an ACME order.
-struct TracedSighting {
+struct TracedValidation {
   std::string node;
   std::string name;
   acme::Seen seen;
 
-  friend bool operator==(const TracedSighting&, const TracedSighting&) = default;
+  friend bool operator==(const TracedValidation&, const TracedValidation&) = default;
 };
 
 // Of a certificate that was ordered by ACME. It has only what verifies.
 struct TracedOrder {
   acme::Account account;
-  std::vector<TracedSighting> sightings = {};  // of all ledgers, each once
+  std::vector<TracedValidation> results = {};  // of all ledgers, each once
 };
 
 struct ArtifactHistory {

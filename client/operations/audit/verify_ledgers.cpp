@@ -69,7 +69,7 @@ bool is_usable_certificate(const audit::Approved& approved, const Bytes* text,
 class Verifying {
  public:
   explicit Verifying(const Client& client)
-      : client_(client), decisions_(spill::Room{client.home().audit().string()}) {}
+      : client_(client), decisions_(spill::Capacity{client.home().audit().string()}) {}
 
   CommandResult<Verification> run() {
     QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client_));
@@ -141,16 +141,17 @@ class Verifying {
   // erased, which never hides a finding. But a full or failing disk must not make one.
   std::function<const Bytes*(const record::Hash&)> texts_on_demand(const audit::Replica& replica) {
     texts_.push_back(std::make_shared<TextsOnDemand>());
-    return [this, &replica, texts = texts_.back()](const record::Hash& veil) -> const Bytes* {
-      if (!*texts) {
-        texts->emplace(audit::Texts::open(replica, replica.room()));
-        if (!(*texts)->has_value() && !audit::Texts::is_damaged(replica))
-          failed_texts_ = (*texts)->error();
-      }
-      if (!(*texts)->has_value()) return nullptr;
-      release(*texts);
-      return (*texts)->value().find(veil);
-    };
+    return
+        [this, &replica, texts = texts_.back()](const record::Hash& salted_hash) -> const Bytes* {
+          if (!*texts) {
+            texts->emplace(audit::Texts::open(replica, replica.room()));
+            if (!(*texts)->has_value() && !audit::Texts::is_damaged(replica))
+              failed_texts_ = (*texts)->error();
+          }
+          if (!(*texts)->has_value()) return nullptr;
+          release(*texts);
+          return (*texts)->value().find(salted_hash);
+        };
   }
 
   void release(TextsOnDemand& texts) {
@@ -327,7 +328,7 @@ std::vector<driver::NodeDescription> describe_only(driver::NodeConnections& quor
   std::vector<driver::Question> questions = driver::describe_questions(quorum);
   std::erase_if(questions, [&](const driver::Question& one) { return !is_asked(one.link); });
   const driver::Answers said =
-      driver::ask_all(quorum, std::move(questions), timeout, driver::Patience::first_failure);
+      driver::ask_all(quorum, std::move(questions), timeout, driver::WaitPolicy::first_failure);
   driver::Answers all(quorum.links().size(), fail(Code::unreachable, "it did not answer before"));
   auto next = said.begin();
   for (std::size_t i = 0; i < all.size(); ++i) {

@@ -140,7 +140,7 @@ CommandResult<ceremony::EpochRecord> Client::root(const std::string& name) {
   if (known.error().code != Code::unknown_root) return Unexpected(std::move(known).error());
   QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
   std::vector<driver::NodeDescription> answers =
-      driver::describe(*nodes, options_.timeout(), driver::Patience::first_failure);
+      driver::describe(*nodes, options_.timeout(), driver::WaitPolicy::first_failure);
   return newest_root(name, answers);
 }
 
@@ -202,7 +202,7 @@ void Client::follow_pinned(const std::string& name) {
   const CommandResult<driver::NodeConnections*> nodes = quorum();
   if (!nodes) return observer_->warn(nodes.error().what);
   auto answers = driver::describe(**nodes, std::min(options_.timeout(), longest_look),
-                                  driver::Patience::first_failure);
+                                  driver::WaitPolicy::first_failure);
   const auto is_wanted = [&](const ceremony::EpochRecord& one) {
     return (name.empty() || one.root == name) && known_roots().find(one.root).has_value();
   };
@@ -249,7 +249,7 @@ CommandResult<std::string> Client::default_root(std::string_view purpose) {
 
   QUORATE_TRY(driver::NodeConnections* const nodes, quorum());
   std::vector<driver::NodeDescription> answers =
-      driver::describe(*nodes, options_.timeout(), driver::Patience::first_failure);
+      driver::describe(*nodes, options_.timeout(), driver::WaitPolicy::first_failure);
   QUORATE_CHECK(update_roots(fits, answers));
   QUORATE_TRY(pinned, roots());
   std::erase_if(pinned, std::not_fn(fits));

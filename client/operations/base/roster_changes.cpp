@@ -312,7 +312,7 @@ std::vector<std::string> bring_cards(Client& client, std::span<const layout::Sig
   }
   const driver::Milliseconds timeout = client.options().timeout();
   const std::vector<driver::NodeDescription> answers =
-      driver::describe(**quorum, timeout, driver::Patience::first_failure);
+      driver::describe(**quorum, timeout, driver::WaitPolicy::first_failure);
   driver::RosterKeeper& keeper = *(*quorum)->keeper();
   keeper.learn(**quorum);
   silent = keeper.carry_cards(**quorum, answers, cards, timeout);

@@ -35,7 +35,7 @@ CommandResult<std::optional<ceremony::EpochRecord>> agreed_successor(
     Client& client, const ceremony::EpochRecord& root) {
   QUORATE_TRY(driver::NodeConnections* const nodes, client.quorum());
   std::vector<driver::NodeDescription> answers =
-      driver::describe(*nodes, client.options().timeout(), driver::Patience::first_failure);
+      driver::describe(*nodes, client.options().timeout(), driver::WaitPolicy::first_failure);
   return agreed_successor(client, root, answers);
 }
 

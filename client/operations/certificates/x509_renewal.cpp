@@ -47,7 +47,7 @@ CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Inst
                                                       const std::string& wanted) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.learn_roots(
-      driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure)));
+      driver::describe(*quorum, client.options().timeout(), driver::WaitPolicy::first_failure)));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   for (const ceremony::EpochRecord& record : roots) {
     if (record.terms.empty() || (!wanted.empty() && record.root != wanted) ||
@@ -76,13 +76,13 @@ CommandResult<RenewingRoots> renewing_roots(Client& client, const Installed& old
   const CommandResult<ceremony::EpochRecord> named = root_that_signed(client, old, wanted);
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   if (named && !wanted.empty()) return RenewingRoots{*named, std::nullopt};
-  if (named) return RenewingRoots{*named, SuccessorLook(client, *quorum, *named).finish()};
+  if (named) return RenewingRoots{*named, SuccessorQuery(client, *quorum, *named).finish()};
   if (wanted.empty()) return Unexpected(named.error());
   const CommandResult<ceremony::EpochRecord> signer = root_that_signed(client, old, "");
   if (!signer) return Unexpected(named.error());
   const std::optional<AgreedSuccessor> agreed = named_successor(
       *signer,
-      driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure));
+      driver::describe(*quorum, client.options().timeout(), driver::WaitPolicy::first_failure));
   if (agreed && agreed->by == wanted) {
     QUORATE_TRY(ceremony::EpochRecord next, client.root(wanted));
     if (next.root_id() == agreed->id) return RenewingRoots{*signer, std::move(next)};

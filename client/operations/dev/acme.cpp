@@ -65,7 +65,7 @@ usages = ["server"]
 from = [{ root = "acme", profile = "acme" }]
 )";
 
-Path setup_file(const Place& place) { return place.front_end() / "dev.json"; }
+Path setup_file(const QuorumFolder& place) { return place.front_end() / "dev.json"; }
 
 // TOML reads JSON's strings.
 std::string toml_string(const std::string& text) {
@@ -77,7 +77,7 @@ Status append_to(const Path& file, std::string_view more) {
   return home::write_file(file, text + "\n" + std::string(more), 0600, home::Existing::replace);
 }
 
-std::string validation_section(const Place& place, const AcmeParams& params) {
+std::string validation_section(const QuorumFolder& place, const AcmeParams& params) {
   return "\n[validation]\nresolvers = [" +
          (params.resolver.empty() ? "" : toml_string(params.resolver)) +
          "]\nreach = [\"127.0.0.0/8\", \"::1/128\"]\nprober = " +
@@ -93,7 +93,7 @@ struct Introduction {
 };
 
 // It has a home of its own, so that it never writes the files of a command that a person runs.
-Result<Introduction> make_renewer(const Place& place, const home::Roster& roster,
+Result<Introduction> make_renewer(const QuorumFolder& place, const home::Roster& roster,
                                   Entropy& entropy) {
   const home::Home own(place.renewer());
   QUORATE_CHECK(home::write_file(own.roster(), home::format(roster), 0644, home::Existing::refuse));
@@ -105,7 +105,7 @@ Result<Introduction> make_renewer(const Place& place, const home::Roster& roster
                       "\n[[person]]\nname = \"renewer\"\nkeys = [\"" + key + "\"]\n"};
 }
 
-Result<Introduction> make_front_end(const Place& place, const AcmeSetup& setup,
+Result<Introduction> make_front_end(const QuorumFolder& place, const AcmeSetup& setup,
                                     const Path& roster) {
   QUORATE_TRY(const std::string said, run(program_beside_us("quorate-acme"),
                                           {"init", place.front_end().string(), "--url", setup.url(),
@@ -144,9 +144,9 @@ struct Service {
   std::optional<pid_t> running() const { return running_service(dir, program); }
 };
 
-Service prober_of(const Place& place) { return {place.prober(), "quorate-prober"}; }
-Service front_end_of(const Place& place) { return {place.front_end(), "quorate-acme"}; }
-Service renewer_of(const Place& place) { return {place.renewer(), "quorate"}; }
+Service prober_of(const QuorumFolder& place) { return {place.prober(), "quorate-prober"}; }
+Service front_end_of(const QuorumFolder& place) { return {place.front_end(), "quorate-acme"}; }
+Service renewer_of(const QuorumFolder& place) { return {place.renewer(), "quorate"}; }
 
 Result<LocalService> launch(const Service& service, const std::vector<std::string>& arguments,
                             const Progress& progress) {
@@ -190,7 +190,7 @@ Result<StoppedNode> halt(const Service& service) {
 }
 
 // A node may have moved to another port. The service is stopped then, so that it starts anew.
-Status follow_roster(const Place& place, const Service& service, const home::Home& own) {
+Status follow_roster(const QuorumFolder& place, const Service& service, const home::Home& own) {
   QUORATE_TRY(const std::string roster,
               home::read_file(home::Home(place.client()).roster(), roster_copy_limit));
   if (home::read_file(own.roster(), roster_copy_limit).value_or("") == roster) return Done{};
@@ -198,7 +198,7 @@ Status follow_roster(const Place& place, const Service& service, const home::Hom
   return home::write_file(own.roster(), roster, 0644, home::Existing::replace);
 }
 
-Status fetch_directory(const Place& place, const AcmeSetup& setup) {
+Status fetch_directory(const QuorumFolder& place, const AcmeSetup& setup) {
   // Setting TLS up costs far more than finding that nobody listens yet.
   if (!is_listening(setup.port)) return fail(Code::io, "it does not listen");
   const std::atomic<bool> is_stopping{false};
@@ -213,11 +213,11 @@ Status fetch_directory(const Place& place, const AcmeSetup& setup) {
 
 // What `dev up --acme` does once.
 
-Path acme_root_certificate(const Place& place) { return place.trust() / "acme.pem"; }
+Path acme_root_certificate(const QuorumFolder& place) { return place.trust() / "acme.pem"; }
 
-Path acme_crl(const Place& place) { return place.trust() / "acme.crl"; }
+Path acme_crl(const QuorumFolder& place) { return place.trust() / "acme.crl"; }
 
-Status check_acme(const Place& place, const AcmeParams& params) {
+Status check_acme(const QuorumFolder& place, const AcmeParams& params) {
   if (!params.resolver.empty() && !is_resolver(params.resolver)) {
     return fail(Code::usage,
                 "--resolver takes an IP address, perhaps with a port, as in 127.0.0.1@5353");
@@ -229,7 +229,7 @@ Status check_acme(const Place& place, const AcmeParams& params) {
   return Done{};
 }
 
-Status make_acme(const Place& place, const AcmeSetup& setup, const home::Roster& roster,
+Status make_acme(const QuorumFolder& place, const AcmeSetup& setup, const home::Roster& roster,
                  Entropy& entropy) {
   QUORATE_CHECK(home::make_folder(place.prober()));
   QUORATE_TRY(const Introduction renewer, make_renewer(place, roster, entropy));
@@ -249,7 +249,7 @@ Status make_acme(const Place& place, const AcmeSetup& setup, const home::Roster&
   return home::write_file(setup_file(place), kept.dump() + "\n", 0600, home::Existing::refuse);
 }
 
-Result<std::optional<AcmeSetup>> load_acme(const Place& place) {
+Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& place) {
   if (!home::is_there(setup_file(place))) return std::optional<AcmeSetup>();
   QUORATE_TRY(const std::string text, home::read_file(setup_file(place), settings_limit));
   nlohmann::json kept = nlohmann::json::parse(unless_too_deep(text), nullptr, false);
@@ -268,7 +268,7 @@ Result<std::optional<AcmeSetup>> load_acme(const Place& place) {
 
 // What `dev up` and `dev down` do each time for a quorum with ACME.
 
-Result<LocalService> start_prober(const Place& place, const Progress& progress) {
+Result<LocalService> start_prober(const QuorumFolder& place, const Progress& progress) {
   const Service service = prober_of(place);
   const Path socket = place.prober_socket();
   QUORATE_TRY(LocalService started, launch(service, {"--socket", socket.string()}, progress));
@@ -279,7 +279,7 @@ Result<LocalService> start_prober(const Place& place, const Progress& progress) 
   return started;
 }
 
-Result<std::vector<LocalService>> start_front_end(const Place& place, const AcmeSetup& setup,
+Result<std::vector<LocalService>> start_front_end(const QuorumFolder& place, const AcmeSetup& setup,
                                                   const Progress& progress) {
   const Service front = front_end_of(place);
   const Service renewer = renewer_of(place);
@@ -306,7 +306,7 @@ Result<std::vector<LocalService>> start_front_end(const Place& place, const Acme
   return std::vector{serving, renewing};
 }
 
-Result<std::vector<StoppedNode>> stop_services(const Place& place) {
+Result<std::vector<StoppedNode>> stop_services(const QuorumFolder& place) {
   std::vector<StoppedNode> out;
   for (const Service& service : {renewer_of(place), front_end_of(place), prober_of(place)}) {
     if (!home::is_there(service.dir / "pid")) continue;  // it never ran here

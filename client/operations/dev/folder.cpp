@@ -119,11 +119,12 @@ std::string node_name(std::size_t number) {
   return std::string(alphabet[number]);
 }
 
-Place::Place(const Path& folder) : folder_(std::filesystem::absolute(folder).lexically_normal()) {
+QuorumFolder::QuorumFolder(const Path& folder)
+    : folder_(std::filesystem::absolute(folder).lexically_normal()) {
   if (!folder_.has_filename()) folder_ = folder_.parent_path();  // without a slash at the end
 }
 
-Result<std::vector<std::string>> Place::node_names() const {
+Result<std::vector<std::string>> QuorumFolder::node_names() const {
   std::vector<std::string> names;
   std::error_code failed;
   if (!std::filesystem::exists(nodes(), failed)) return names;

@@ -32,9 +32,9 @@ inline constexpr std::uint16_t most_nodes = 26;
 // alpha, bravo, charlie, ... zulu: the spelling alphabet, for `number` from 0.
 std::string node_name(std::size_t number);
 
-class Place {
+class QuorumFolder {
  public:
-  explicit Place(const Path& folder);  // absolute from here on, wherever the nodes run
+  explicit QuorumFolder(const Path& folder);  // absolute from here on, wherever the nodes run
 
   const Path& folder() const { return folder_; }
   Path nodes() const { return folder_ / "nodes"; }

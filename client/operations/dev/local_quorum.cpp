@@ -22,7 +22,7 @@
 namespace quorate::dev {
 namespace {
 
-constexpr std::chrono::seconds patience_to_end(10);
+constexpr std::chrono::seconds time_to_end(10);
 
 StoppedNode::How how_of(Stopped stopped) {
   return stopped == Stopped::by_force ? StoppedNode::How::by_force : StoppedNode::How::on_request;
@@ -44,8 +44,8 @@ Result<ed25519::Point> point_of(const nlohmann::json& answer, const char* field)
   return ed25519::Point::parse(bytes);
 }
 
-Result<home::RosterNode> make_node(const Place& place, const std::string& name, std::uint16_t port,
-                                   Custody custody, const People& people) {
+Result<home::RosterNode> make_node(const QuorumFolder& place, const std::string& name,
+                                   std::uint16_t port, Custody custody, const People& people) {
   const Path dir = place.node(name);
   const home::Address address{"127.0.0.1", port};
   const std::string operator_name = "ops-" + name;
@@ -69,7 +69,7 @@ Result<home::RosterNode> make_node(const Place& place, const std::string& name, 
   return home::RosterNode{name, operator_name, address, identity, cosigner};
 }
 
-Status refuse_leftovers(const Place& place, const Params& params) {
+Status refuse_leftovers(const QuorumFolder& place, const Params& params) {
   std::vector<Path> folders{place.nodes(), place.client()};
   if (params.acme)
     folders.insert(folders.end(),
@@ -85,10 +85,10 @@ Status refuse_leftovers(const Place& place, const Params& params) {
   return Done{};
 }
 
-constexpr std::chrono::seconds patience_to_start(60);
+constexpr std::chrono::seconds time_to_start(60);
 constexpr std::chrono::milliseconds one_look(500);
 constexpr std::chrono::milliseconds between_looks(20);
-constexpr std::chrono::seconds patience_to_stop(10);
+constexpr std::chrono::seconds time_to_stop(10);
 constexpr std::size_t small_file = std::size_t{64} * 1024;
 
 // What start() started, stopped again unless it is kept.
@@ -102,7 +102,7 @@ class Started {
       if (node.was_running) continue;
       Result<Stopping> stopping = Stopping::of(node.process);
       if (!stopping || !stopping->ask()) continue;
-      if (!stopping->wait(patience_to_stop)) continue;  // nothing better is left to do
+      if (!stopping->wait(time_to_stop)) continue;  // nothing better is left to do
     }
   }
 
@@ -114,7 +114,8 @@ class Started {
   std::vector<LocalNode> nodes_;
 };
 
-Status move_to_another_port(const Place& place, home::Roster& roster, home::RosterNode& node) {
+Status move_to_another_port(const QuorumFolder& place, home::Roster& roster,
+                            home::RosterNode& node) {
   QUORATE_TRY(const std::vector<std::uint16_t> ports, free_ports(1));
   node.address.port = ports.front();
   const Path file = place.node(node.name) / "node.toml";
@@ -126,7 +127,7 @@ Status move_to_another_port(const Place& place, home::Roster& roster, home::Rost
 }
 
 // `quorate-node move` changes node.toml alone. If that file is damaged, the node says so.
-Status follow_move(const Place& place, home::Roster& roster, home::RosterNode& node) {
+Status follow_move(const QuorumFolder& place, home::Roster& roster, home::RosterNode& node) {
   const std::string text =
       home::read_file(place.node(node.name) / "node.toml", small_file).value_or("");
   Result<settings::Section> file = settings::Section::parse(text, "node.toml");
@@ -139,13 +140,13 @@ Status follow_move(const Place& place, home::Roster& roster, home::RosterNode& n
                           home::Existing::replace);
 }
 
-Error ended(const Place& place, const LocalNode& node) {
+Error ended(const QuorumFolder& place, const LocalNode& node) {
   const Path log = place.node(node.name) / "log";
   return {Code::tool_failed, "node " + node.name + " exited before it answered; the end of " +
                                  log.string() + ":\n" + tail(log, 10)};
 }
 
-Error not_answering(const Place& place, const driver::NodeDescription& answer,
+Error not_answering(const QuorumFolder& place, const driver::NodeDescription& answer,
                     const std::string& why) {
   const Path log = place.node(answer.node.name) / "log";
   return {Code::timed_out, "node " + answer.node.name + " is not ready: " + why + "; the end of " +
@@ -159,16 +160,17 @@ std::optional<std::string> problem_of(const driver::NodeDescription& answer) {
   return std::nullopt;
 }
 
-Status wait_until_ready(const Place& place, const home::Roster& roster, const Started& started) {
+Status wait_until_ready(const QuorumFolder& place, const home::Roster& roster,
+                        const Started& started) {
   QUORATE_TRY(const ed25519::SigningKey identity,
               home::load_identity(home::Home(place.client()).identity()));
   QUORATE_TRY(const auto quorum, driver::NodeConnections::make(identity, roster.nodes));
   const std::uint64_t until =
-      driver::NodeConnections::now_ms() + driver::Milliseconds(patience_to_start).count();
+      driver::NodeConnections::now_ms() + driver::Milliseconds(time_to_start).count();
   while (true) {
     std::optional<Error> waiting;
     for (const driver::NodeDescription& answer :
-         driver::describe(*quorum, one_look, driver::Patience::until_timeout)) {
+         driver::describe(*quorum, one_look, driver::WaitPolicy::until_timeout)) {
       const std::optional<std::string> why = problem_of(answer);
       if (why) waiting = not_answering(place, answer, *why);
     }
@@ -182,7 +184,7 @@ Status wait_until_ready(const Place& place, const home::Roster& roster, const St
 }
 
 // A node is rude from its start or not at all.
-Status refuse_running(const Place& place, const home::Roster& roster) {
+Status refuse_running(const QuorumFolder& place, const home::Roster& roster) {
   for (const home::RosterNode& node : roster.nodes) {
     if (!running_node(place.node(node.name))) continue;
     return fail(Code::usage, "node " + node.name +
@@ -204,7 +206,7 @@ std::vector<std::string> arguments_of(const Path& dir, const std::optional<Rude>
 
 }  // namespace
 
-Result<Lock> Lock::take(const Place& place) {
+Result<Lock> Lock::take(const QuorumFolder& place) {
   std::error_code failed;
   std::filesystem::create_directories(place.folder(), failed);
   OpenFile file(failed ? -1 : open(place.lock().c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
@@ -218,12 +220,12 @@ Result<Lock> Lock::take(const Place& place) {
   return Lock(std::move(file));
 }
 
-bool is_made(const Place& place) {
+bool is_made(const QuorumFolder& place) {
   std::error_code failed;
   return std::filesystem::exists(place.client() / "roster.toml", failed);
 }
 
-Result<std::vector<StoppedNode>> stop(const Place& place) {
+Result<std::vector<StoppedNode>> stop(const QuorumFolder& place) {
   QUORATE_TRY(const std::vector<std::string> names, place.node_names());
   std::vector<StoppedNode> out;
   std::vector<std::pair<std::size_t, Stopping>> under_way;  // all at once, then one by one
@@ -238,7 +240,7 @@ Result<std::vector<StoppedNode>> stop(const Place& place) {
     out.push_back({name, StoppedNode::How::was_not_running});
   }
   for (auto& [index, stopping] : under_way) {
-    QUORATE_TRY(const Stopped stopped, stopping.wait(patience_to_end));
+    QUORATE_TRY(const Stopped stopped, stopping.wait(time_to_end));
     out[index].how = how_of(stopped);
   }
   return out;
@@ -246,7 +248,8 @@ Result<std::vector<StoppedNode>> stop(const Place& place) {
 
 // What `dev up` does once.
 
-Status make(const Place& place, const Params& params, Entropy& entropy, const Progress& progress) {
+Status make(const QuorumFolder& place, const Params& params, Entropy& entropy,
+            const Progress& progress) {
   QUORATE_CHECK(refuse_leftovers(place, params));
   if (params.acme) QUORATE_CHECK(check_acme(place, *params.acme));
   std::error_code failed;
@@ -292,7 +295,7 @@ Status make(const Place& place, const Params& params, Entropy& entropy, const Pr
 
 // What `dev up` does each time.
 
-Result<std::vector<LocalNode>> start(const Place& place, const std::optional<Rude>& rude,
+Result<std::vector<LocalNode>> start(const QuorumFolder& place, const std::optional<Rude>& rude,
                                      const Progress& progress) {
   QUORATE_TRY(home::Roster roster, home::load_roster(home::Home(place.client()).roster()));
   const Path program = program_beside_us("quorate-node");
@@ -318,9 +321,11 @@ Result<std::vector<LocalNode>> start(const Place& place, const std::optional<Rud
   return started.keep();
 }
 
-Path gateway_policy_file(const Place& place) { return place.client() / "gateway-policy.toml"; }
+Path gateway_policy_file(const QuorumFolder& place) {
+  return place.client() / "gateway-policy.toml";
+}
 
-Status write_gateway_policy(const Place& place, const ceremony::EpochRecord& record) {
+Status write_gateway_policy(const QuorumFolder& place, const ceremony::EpochRecord& record) {
   const Path file = gateway_policy_file(place);
   std::error_code ignored;
   if (std::filesystem::exists(file, ignored)) return Done{};

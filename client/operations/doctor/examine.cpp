@@ -224,7 +224,7 @@ class Trials {
     const auto& [code, places] =
         *std::ranges::max_element(refusing, {}, [](const auto& one) { return one.second.size(); });
     std::vector<std::string> names;
-    for (const std::size_t place : places) names.push_back(asked[place].name);
+    for (const std::size_t index : places) names.push_back(asked[index].name);
     return fail(code, joined(names) + ": " + printable(said[places.front()].error().message));
   }
 

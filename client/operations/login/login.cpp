@@ -66,7 +66,7 @@ CommandResult<Done> check_own_clock(const std::vector<driver::NodeDescription>& 
 CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& provider) {
   QUORATE_TRY(driver::NodeConnections * nodes, client.quorum());
   std::vector<driver::NodeDescription> answers =
-      driver::describe(*nodes, client.options().timeout(), driver::Patience::first_failure);
+      driver::describe(*nodes, client.options().timeout(), driver::WaitPolicy::first_failure);
   QUORATE_CHECK(check_own_clock(answers, client.observer()));
   QUORATE_CHECK(client.learn_roots(answers));
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());

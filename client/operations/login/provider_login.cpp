@@ -56,15 +56,15 @@ class BrowserReturn {
 
 namespace {
 
-constexpr std::chrono::seconds patience_with_person{600};
-constexpr std::chrono::seconds patience_with_provider{20};
+constexpr std::chrono::seconds timeout_for_person{600};
+constexpr std::chrono::seconds timeout_for_provider{20};
 
 template <typename Ask>
 auto ask_provider(const ProviderAccess& access, const Ask& ask) {
   const std::atomic<bool> is_stopping{false};
-  oidc::Connection connection(access.ca_file,
-                              oidc::Connection::Clock::now() + patience_with_provider, is_stopping);
-  connection.heed_proxy_variables();
+  oidc::Connection connection(access.ca_file, oidc::Connection::Clock::now() + timeout_for_provider,
+                              is_stopping);
+  connection.use_proxy_variables();
   return ask(connection);
 }
 
@@ -189,7 +189,7 @@ CommandResult<TokenOrClosed> ProviderTrip::by_browser(Flow& flow) const {
   if (!back->open(url)) return ClosedWay{{Code::tool_failed, "no browser starts on this machine"}};
   observer_->note("Log in with your browser. If it did not open, go to:");
   observer_->note("  " + url);
-  const Result<std::string> query = back->wait(patience_with_person);
+  const Result<std::string> query = back->wait(timeout_for_person);
   if (!query && query.error().code == Code::tool_failed) return ClosedWay{query.error()};
   if (!query) {
     return login_failed(query.error(), "the provider must know the redirect URI " +
@@ -244,7 +244,7 @@ CommandResult<TokenOrClosed> ProviderTrip::by_device(const Flow& flow) const {
   observer_->note("On any device, open " + grant->page + " and enter the code " + grant->user_code);
 
   const auto deadline = std::chrono::steady_clock::now() +
-                        std::min(std::chrono::seconds(grant->expires_in_s), patience_with_person);
+                        std::min(std::chrono::seconds(grant->expires_in_s), timeout_for_person);
   while (std::chrono::steady_clock::now() < deadline) {
     std::this_thread::sleep_for(std::chrono::seconds(grant->interval_s));
     const Result<oidc::Reply> reply =

@@ -268,9 +268,9 @@ CommandError with_file_to_finish(CommandError problem, const Path& file,
   if (overwrite == Overwrite::yes) line += " --force";
   // Both commands that the advice names get their options.
   constexpr std::string_view approve = "`quorate approve ";
-  const std::size_t place = problem.next.find(approve);
-  if (place == std::string::npos) return problem;
-  problem.next.insert(place + approve.size(), "--file THEIR-OWN ");
+  const std::size_t index = problem.next.find(approve);
+  if (index == std::string::npos) return problem;
+  problem.next.insert(index + approve.size(), "--file THEIR-OWN ");
   problem.next.insert(problem.next.rfind('`'), line);
   return problem;
 }

@@ -94,24 +94,24 @@ CommandResult<WaitingRequest> find_unsigned(Client& client, const std::string& d
   QUORATE_TRY(WaitingRequest waiting, find_waiting(client, digits));
   if (waiting.summary.state != inbox::State::signed_) return waiting;
   return rejection("already_signed",
-                   "the request " + letters::short_id(waiting.summary.id) + " is signed already",
+                   "the request " + inbox::short_id(waiting.summary.id) + " is signed already",
                    "`quorate request show " + digits + "` says who approved it");
 }
 
-// A node can invent any number of letters, and each costs questions to all.
+// A node can invent any number of pending requests, and each costs questions to all.
 constexpr std::size_t most_doubtful_requests = 4;
 constexpr driver::Milliseconds reconnection_wait(2'000);
 
 struct Listing {
   Inboxes inboxes;
   std::vector<NodeOutcome> failures;
-  std::vector<std::pair<ceremony::EpochRecord, letters::Summary>> requests;  // the oldest first
+  std::vector<std::pair<ceremony::EpochRecord, inbox::Summary>> requests;  // the oldest first
 };
 
 Unexpected<CommandError> no_listing(const InboxAnswers& answers) {
   const auto says = [&](Code code) {
-    return std::ranges::any_of(answers, [&](const driver::NodeLetters& one) {
-      return !one.letters && one.letters.error().code == code;
+    return std::ranges::any_of(answers, [&](const driver::NodeInbox& one) {
+      return !one.pending_requests && one.pending_requests.error().code == code;
     });
   };
   CommandError error{Exit::too_few, std::string(name(Code::too_few_nodes)),
@@ -132,17 +132,17 @@ CommandResult<Listing> take_listing(Client& client) {
   Listing out{inboxes, failures_in(answers), {}};
   bool has_enough = out.failures.empty();
   for (const ceremony::EpochRecord& root : roots) {
-    std::vector<letters::Held> held;
+    std::vector<inbox::Held> held;
     std::size_t answered = 0;
-    for (const driver::NodeLetters& answer : answers) {
-      if (!answer.letters || !is_member(root, answer.node)) continue;
+    for (const driver::NodeInbox& answer : answers) {
+      if (!answer.pending_requests || !is_member(root, answer.node)) continue;
       ++answered;
-      for (const inbox::Letter& letter : *answer.letters) {
-        if (letter.root == root.root) held.push_back({answer.node.name, letter});
+      for (const inbox::PendingRequest& pending : *answer.pending_requests) {
+        if (pending.root == root.root) held.push_back({answer.node.name, pending});
       }
     }
     has_enough = has_enough || answered >= root.members.threshold;
-    for (letters::Summary& one : letters::summarize_each(held, root.members.threshold))
+    for (inbox::Summary& one : inbox::summarize_each(held, root.members.threshold))
       out.requests.emplace_back(root, std::move(one));
   }
   if (!has_enough) return no_listing(answers);
@@ -152,47 +152,46 @@ CommandResult<Listing> take_listing(Client& client) {
 
 // None unless a threshold of members hold it. Else `failures` gets their reasons.
 std::optional<WaitingRequest> fetch_waiting(const Inboxes& inboxes,
-                                            const ceremony::EpochRecord& root,
-                                            const letters::Id& id,
+                                            const ceremony::EpochRecord& root, const inbox::Id& id,
                                             std::vector<NodeOutcome>& failures) {
   const std::size_t threshold = root.members.threshold;
   auto held = held_by_members(inboxes.ask_members(root, ask_about(id)), root, id);
-  std::optional<request::Request> request = letters::request_of(held);
+  std::optional<request::Request> request = inbox::request_of(held);
   if (!request) return std::nullopt;
   Result<statement::Statement> asked = statement::decode(request->statement);
   if (!asked || asked->root_id != root.root_id()) return std::nullopt;
   if (held.size() < threshold) {
     const InboxAnswers answers = inboxes.bring(root, *request);
     held = held_by_members(answers, root, id);
-    request = letters::request_of(held);
+    request = inbox::request_of(held);
     if (!request || held.size() < threshold) {
       failures = failures_in(answers);
       return std::nullopt;
     }
   }
   return WaitingRequest{
-      inboxes, root, {*std::move(request), *std::move(asked)}, letters::summarize(held, threshold)};
+      inboxes, root, {*std::move(request), *std::move(asked)}, inbox::summarize(held, threshold)};
 }
 
 CommandResult<Delivered> check_delivered(
     const WaitingRequest& waiting, const InboxAnswers& answers, const std::string& what,
-    const std::function<bool(const inbox::Letter&)>& shows_it) {
+    const std::function<bool(const inbox::PendingRequest&)>& shows_it) {
   const ceremony::EpochRecord& root = waiting.root;
-  std::vector<letters::Held> held = held_by_members(answers, root, waiting.summary.id);
-  std::erase_if(held, [&](const letters::Held& one) { return !shows_it(one.letter); });
+  std::vector<inbox::Held> held = held_by_members(answers, root, waiting.summary.id);
+  std::erase_if(held, [&](const inbox::Held& one) { return !shows_it(one.pending); });
   std::vector<NodeOutcome> others = failures_in(answers);
   std::size_t against = 0;
-  for (const driver::NodeLetters& answer : answers) {
-    if (std::ranges::count(held, answer.node.name, &letters::Held::node) > 0) continue;
-    if (answer.letters) others.push_back({answer.node.name, "not_kept", "it did not keep " + what});
-    if (answer.letters || !is_unanswered(answer.letters.error())) ++against;
+  for (const driver::NodeInbox& answer : answers) {
+    if (std::ranges::count(held, answer.node.name, &inbox::Held::node) > 0) continue;
+    if (answer.pending_requests)
+      others.push_back({answer.node.name, "not_kept", "it did not keep " + what});
+    if (answer.pending_requests || !is_unanswered(answer.pending_requests.error())) ++against;
   }
   if (held.size() >= root.members.threshold)
-    return Delivered{letters::summarize(held, root.members.threshold), std::move(others)};
+    return Delivered{inbox::summarize(held, root.members.threshold), std::move(others)};
   if (against + root.members.threshold > root.members.members.size())
     return Unexpected(CommandError{Exit::refused, "refused", "the nodes do not take " + what,
-                                   "`quorate request show " +
-                                       letters::short_id(waiting.summary.id) +
+                                   "`quorate request show " + inbox::short_id(waiting.summary.id) +
                                        "` says who may approve; --key names another key of yours",
                                    std::move(others)});
   return Unexpected(CommandError{
@@ -224,9 +223,9 @@ CommandResult<ApprovedAtNodes> approve_waiting(Client& client, const std::string
                                names_of(waiting.summary), params));
   request::Request approved = waiting.loaded.request;
   QUORATE_CHECK(request::add(approved, made.evidence));
-  const auto has_it = [&](const inbox::Letter& letter) {
-    if (letter.state != inbox::State::waiting) return true;  // nodes need not keep a surplus one
-    const std::optional<request::Request> held = letters::request_in(letter);
+  const auto has_it = [&](const inbox::PendingRequest& pending) {
+    if (pending.state != inbox::State::waiting) return true;  // nodes need not keep a surplus one
+    const std::optional<request::Request> held = inbox::request_in(pending);
     return held && std::ranges::count(held->evidence, made.evidence) > 0;
   };
   driver::InboxAsk ask = ask_about(waiting.summary.id);
@@ -236,7 +235,7 @@ CommandResult<ApprovedAtNodes> approve_waiting(Client& client, const std::string
 }
 
 CommandResult<DeclinedAtNodes> decline_waiting(Client& client, const DeclineParams& params) {
-  const std::optional<std::string> digits = letters::parse_id(params.id);
+  const std::optional<std::string> digits = inbox::parse_id(params.id);
   if (!digits)
     return usage("`" + printable(params.id) + "` is no request ID: that has 4 to 64 hex digits",
                  "`quorate request list` shows them");
@@ -249,21 +248,22 @@ CommandResult<DeclinedAtNodes> decline_waiting(Client& client, const DeclinePara
                                 inbox::decline_message(waiting.summary.id, params.reason)}));
   driver::InboxAsk ask = ask_about(waiting.summary.id);
   ask.decline = driver::InboxAsk::Decline{params.reason, sshsig.blob()};
-  QUORATE_TRY(Delivered delivered,
-              deliver(client, waiting, ask, "your decline",
-                      [](const inbox::Letter& letter) { return !letter.declined.empty(); }));
+  QUORATE_TRY(Delivered delivered, deliver(client, waiting, ask, "your decline",
+                                           [](const inbox::PendingRequest& pending) {
+                                             return !pending.declined.empty();
+                                           }));
   return DeclinedAtNodes{std::move(delivered), sshsig.key.fingerprint()};
 }
 
 std::optional<std::string> typed_request_id(const Path& argument) {
-  return home::is_there(argument) ? std::nullopt : letters::parse_id(argument.string());
+  return home::is_there(argument) ? std::nullopt : inbox::parse_id(argument.string());
 }
 
-CommandResult<std::vector<letters::Summary>> list_waiting(Client& client) {
+CommandResult<std::vector<inbox::Summary>> list_waiting(Client& client) {
   QUORATE_TRY(const Listing listing, take_listing(client));
   for (const NodeOutcome& node : listing.failures)
     client.observer().warn("warning: not in this list: " + node.node + " " + formatted(node));
-  std::vector<letters::Summary> all;
+  std::vector<inbox::Summary> all;
   all.reserve(listing.requests.size());
   for (const auto& one : listing.requests) all.push_back(one.second);
   return all;
@@ -298,7 +298,7 @@ CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& di
       std::move(listing.failures)});
 }
 
-Fields names_of(const letters::Summary& summary) {
+Fields names_of(const inbox::Summary& summary) {
   Fields fields{{"requester", summary.requester.value_or("NOT KNOWN: the nodes do not agree")},
                 {"state", std::string(inbox::name(summary.state))}};
   if (!summary.approved_by.empty())
@@ -310,9 +310,9 @@ Fields names_of(const letters::Summary& summary) {
   return fields;
 }
 
-CommandResult<Delivered> deliver(Client& client, const WaitingRequest& waiting,
-                                 const driver::InboxAsk& ask, const std::string& what,
-                                 const std::function<bool(const inbox::Letter&)>& shows_it) {
+CommandResult<Delivered> deliver(
+    Client& client, const WaitingRequest& waiting, const driver::InboxAsk& ask,
+    const std::string& what, const std::function<bool(const inbox::PendingRequest&)>& shows_it) {
   const auto attempt = [&] {
     return check_delivered(waiting, waiting.inboxes.ask_members(waiting.root, ask), what, shows_it);
   };

@@ -322,12 +322,12 @@ CommandError too_few_holders(const Outcome& outcome, const std::string& list_roo
                     std::to_string(holders.needed()) + " that it takes)");
     for (const auto& [member, why] : holders.absent) {
       if (std::ranges::count(out.nodes, member, &NodeOutcome::node) > 0) continue;
-      const bool does_not_heed =
+      const bool does_not_trust =
           why.code == Code::unknown_root || why.code == Code::signature_invalid;
       out.nodes.push_back(
           {member, std::string(name(why.code)),
-           does_not_heed ? "it does not heed the lists of " + list_root : why.message});
-      if (does_not_heed) {
+           does_not_trust ? "it does not heed the lists of " + list_root : why.message});
+      if (does_not_trust) {
         out.next = "`quorate root show " + list_root + " --format ssh > " + list_root +
                    ".pub`; the operator of " + member +
                    " stops it and runs `quorate-node list trust DIR " + list_root +

@@ -35,7 +35,7 @@ class LedgerLookUp {
   [[nodiscard]] CommandResult<trust::SearchedRoots> searched_roots(const PullReport& pulled) const;
   // Of the copies that are intact now, at least the chosen records. It must not outlive this object.
   trust::ReadLedgers copies(const PullReport& pulled, const ChooseRecords& choose);
-  spill::Room room() const { return {client_.home().audit().string()}; }
+  spill::Capacity room() const { return {client_.home().audit().string()}; }
 
   // What a person should know of the certificates that are entered or left.
   void warn_of(const trust::Certificates::Remarks& remarks);

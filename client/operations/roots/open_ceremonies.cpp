@@ -192,13 +192,13 @@ CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client, const S
 }
 
 void wait_for_operators(Client& client, const Survey& survey, const Signers& signers,
-                        std::vector<OpenCeremony>& opened, Patience patience,
+                        std::vector<OpenCeremony>& opened, WaitPolicy wait_policy,
                         const std::function<CommandResult<Done>(std::size_t)>& lead) {
   const std::uint64_t began_ms = driver::NodeConnections::now_ms();
   std::string said;
   for (;;) {
     const std::uint64_t waited_ms = driver::NodeConnections::now_ms() - began_ms;
-    const bool is_last = patience == Patience::timeout
+    const bool is_last = wait_policy == WaitPolicy::timeout
                              ? driver::Milliseconds(waited_ms) >= client.options().timeout()
                              : std::ranges::none_of(opened, [](const OpenCeremony& one) {
                                  return one.waits() && now_s() < one.proposal.not_after;
@@ -229,7 +229,7 @@ CommandResult<Signers> await_consent(Client& client, const Survey& survey,
                                      const CeremonyParams& plan, Signers signers) {
   signers.waits_for_operators = false;
   QUORATE_TRY(std::vector<OpenCeremony> opened, open_ceremonies(client, survey, {plan}, signers));
-  wait_for_operators(client, survey, signers, opened, Patience::until_expired,
+  wait_for_operators(client, survey, signers, opened, WaitPolicy::until_expired,
                      [](std::size_t) -> CommandResult<Done> { return Done{}; });
   if (auto failure = failure_of(client, opened)) return Unexpected(*std::move(failure));
   return signers;

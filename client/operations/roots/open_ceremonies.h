@@ -37,7 +37,7 @@ struct OpenCeremony {
 // is waited for only if too few of the others can deal.
 void judge_openings(const std::vector<StepAnswer>& answers, OpenCeremony& ceremony);
 
-enum class Patience {
+enum class WaitPolicy {
   timeout,        // the client's
   until_expired,  // as long as the proposals are good
 };
@@ -46,7 +46,7 @@ enum class Patience {
 // once it has their consent: in the order of `opened`, and none while that of a revocation root waits.
 // When the time is over, it leads those that were held back. Those that still wait get a `failure`.
 void wait_for_operators(Client& client, const Survey& survey, const Signers& signers,
-                        std::vector<OpenCeremony>& opened, Patience patience,
+                        std::vector<OpenCeremony>& opened, WaitPolicy wait_policy,
                         const std::function<CommandResult<Done>(std::size_t)>& lead);
 
 // Both for one ceremony: returns when the operators have accepted it, with the signers that resume it.

@@ -136,7 +136,7 @@ CommandResult<Done> settle_root(Client& client, const Survey& survey, const Epoc
 CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, Survey& survey,
                                  const RootsToChange& wanted, ReplacedNodes& out) {
   std::vector<CeremonyParams> plans;
-  std::vector<std::size_t> places;  // of each plan in `wanted`, and in `out`
+  std::vector<std::size_t> indexes;  // of each plan in `wanted`, and in `out`
   for (const RootsToChange::Root& root : wanted.roots) {
     out.roots.push_back({root.record, ReplacedNodes::State::failed});
     if (root.is_done) {
@@ -145,7 +145,7 @@ CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, Survey& 
       if (!settled) report_failure(client, out, settled.error());
     } else if (CommandResult<CeremonyParams> plan = prepare_root(client, params, survey, root)) {
       plans.push_back(*std::move(plan));
-      places.push_back(out.roots.size() - 1);
+      indexes.push_back(out.roots.size() - 1);
     } else {
       report_failure(client, out, plan.error());
     }
@@ -153,7 +153,7 @@ CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, Survey& 
   QUORATE_TRY(std::vector<OpenCeremony> opened,
               open_ceremonies(client, survey, plans, params.signers));
   const auto lead = [&](std::size_t index) -> CommandResult<Done> {
-    const std::size_t place = places[index];
+    const std::size_t place = indexes[index];
     const ReshareParams one = reshare_of(client, params, wanted.roots[place]);
     QUORATE_TRY(Reshared done, reshare_root(client, one));
     client.observer().note(one.name + " is now held by " + joined(one.members));
@@ -161,7 +161,7 @@ CommandResult<Done> reshare_each(Client& client, ReplaceParams& params, Survey& 
     out.roots[place] = {std::move(done.record), ReplacedNodes::State::reshared};
     return Done{};
   };
-  wait_for_operators(client, survey, params.signers, opened, params.patience, lead);
+  wait_for_operators(client, survey, params.signers, opened, params.wait_policy, lead);
   if (auto failure = failure_of(client, opened)) report_failure(client, out, *std::move(failure));
   return Done{};
 }

@@ -19,7 +19,7 @@ struct RootsToChange {
     Identities members;  // as they are to be
     bool is_done;        // it has those already
   };
-  std::vector<Root> roots;  // revocation roots first, so that new members heed their lists
+  std::vector<Root> roots;  // revocation roots first, so that new members trust their lists
 };
 // The roots among `pinned` that have a node of `replacements` and are not retired. Asks nothing. Fails
 // with `usage` if a root would lose a member, or if a replacement concerns no root.
@@ -43,7 +43,7 @@ struct ReplaceParams {
   std::vector<std::string> left_behind;
   Signers signers;
   bool is_without_handover = false;
-  Patience patience = Patience::timeout;
+  WaitPolicy wait_policy = WaitPolicy::timeout;
   bool skips_bundle = false;
   Credentials credentials;                       // for the bundle
   std::vector<std::string> without_ledger = {};  // leavers whose ledgers need not be copied

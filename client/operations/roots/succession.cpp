@@ -77,7 +77,7 @@ CommandResult<Done> fill_in_terms(RootParams& params, const x509::Terms& old,
 }
 
 CommandResult<EpochRecord> deal_when_accepted(Client& client, DealingParams params,
-                                              std::uint16_t modulus_bits, Patience patience) {
+                                              std::uint16_t modulus_bits, WaitPolicy wait_policy) {
   QUORATE_TRY(const ceremony::Proposal proposal, propose_dealing(client, params, modulus_bits));
   QUORATE_TRY(const Survey survey, take_survey(client));
   QUORATE_CHECK(check_present(client.roster(), survey, identities_of(proposal.target),
@@ -85,7 +85,7 @@ CommandResult<EpochRecord> deal_when_accepted(Client& client, DealingParams para
   announce_terms(client.observer(), proposal.terms);
   QUORATE_TRY(std::vector<OpenCeremony> opened,
               open_ceremonies(client, survey, {{proposal, params.signers}}, params.signers));
-  wait_for_operators(client, survey, params.signers, opened, patience,
+  wait_for_operators(client, survey, params.signers, opened, wait_policy,
                      [&](std::size_t /*index*/) -> CommandResult<Done> {
                        QUORATE_CHECK(deal_root(client, params, modulus_bits));
                        return Done{};
@@ -242,7 +242,7 @@ CommandResult<RootParams> params_like(RootParams params, const EpochRecord& old,
 }
 
 CommandResult<EpochRecord> create_root_like(Client& client, const RootParams& params,
-                                            const std::string& old, Patience patience) {
+                                            const std::string& old, WaitPolicy wait_policy) {
   QUORATE_TRY(Survey survey, take_survey(client));
   QUORATE_TRY(const EpochRecord model, client.newest_root(old, survey.answers));
   QUORATE_CHECK(client.learn_roots(survey.answers));
@@ -262,7 +262,7 @@ CommandResult<EpochRecord> create_root_like(Client& client, const RootParams& pa
   }
   if (model.algorithm() != ceremony::Algorithm::rsa) return create_root(client, like);
   const auto bits = static_cast<std::uint16_t>(model.rsa_key().sharing.modulus.size() * 8);
-  return deal_when_accepted(client, {like, {}, {}}, bits, patience);
+  return deal_when_accepted(client, {like, {}, {}}, bits, wait_policy);
 }
 
 }  // namespace quorate::operations

@@ -46,6 +46,6 @@ NamedSuccessor succession_of(const Survey& survey, const EpochRecord& record);
 // If such a root of that name exists, it only gets its certificate if it lacks that.
 [[nodiscard]] CommandResult<EpochRecord> create_root_like(Client& client, const RootParams& params,
                                                           const std::string& old,
-                                                          Patience patience);
+                                                          WaitPolicy wait_policy);
 
 }  // namespace quorate::operations

@@ -23,7 +23,7 @@ using ed25519::Point;
 namespace {
 
 // A ceremony may wait hours for people, but it should not wait that long for a silent node.
-driver::Milliseconds patience_for_a_node(const Client& client) {
+driver::Milliseconds timeout_for_a_node(const Client& client) {
   return std::min<driver::Milliseconds>(client.options().timeout(), std::chrono::seconds(20));
 }
 
@@ -74,7 +74,7 @@ ceremony_leader::ProposalBounds Survey::bounds(const std::string& root,
 CommandResult<Survey> take_survey(Client& client) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   return Survey{
-      driver::describe(*quorum, patience_for_a_node(client), driver::Patience::first_failure)};
+      driver::describe(*quorum, timeout_for_a_node(client), driver::WaitPolicy::first_failure)};
 }
 
 CommandResult<ceremony_leader::Base> find_base(Client& client, Survey& survey,
@@ -214,8 +214,8 @@ CommandResult<std::vector<StepAnswer>> ask_step(Client& client, const Identities
   const bool only_reads = std::holds_alternative<ceremony::ask::Fetch>(ask);
   const driver::Answers answers =
       driver::ask_all(*quorum, std::move(questions),
-                      only_reads ? patience_for_a_node(client) : client.options().timeout(),
-                      driver::Patience::first_failure);
+                      only_reads ? timeout_for_a_node(client) : client.options().timeout(),
+                      driver::WaitPolicy::first_failure);
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i]) {
       out[i].refusal = answers[i].error();
@@ -248,7 +248,7 @@ std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
 CommandResult<std::vector<EpochRecord>> list_roots(Client& client, Survey* survey) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   const std::vector<driver::NodeDescription> answers =
-      driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure);
+      driver::describe(*quorum, client.options().timeout(), driver::WaitPolicy::first_failure);
   QUORATE_CHECK(client.learn_roots(answers));
   if (survey != nullptr) survey->answers = answers;
   QUORATE_TRY(std::vector<EpochRecord> roots, client.roots());

@@ -128,7 +128,7 @@ CommandResult<Done> create_missing(Client& client, const Survey& survey, UsualRo
     client.observer().note("created " + root.name);
     return Done{};
   };
-  wait_for_operators(client, survey, params.signers, opened, params.patience, lead);
+  wait_for_operators(client, survey, params.signers, opened, params.wait_policy, lead);
   if (auto failure = failure_of(client, opened)) return Unexpected(*std::move(failure));
   return Done{};
 }

@@ -19,7 +19,7 @@ struct UsualRootsParams {
   std::uint16_t modulus_bits = 3072;
   Signers signers;
   Credentials credentials;  // for the bundle and the lists
-  Patience patience = Patience::timeout;
+  WaitPolicy wait_policy = WaitPolicy::timeout;
   std::optional<Path> folder;  // none: QUORUM-public
 };
 

@@ -25,13 +25,13 @@ bool may_look_beside(const ceremony::EpochRecord& root) {
 
 }  // namespace
 
-struct SuccessorLook::Asking {
+struct SuccessorQuery::Asking {
   std::optional<driver::Answers> answers;
   std::optional<driver::Round> round;
 };
 
-SuccessorLook::SuccessorLook(Client& client, driver::NodeConnections& quorum,
-                             const ceremony::EpochRecord& root)
+SuccessorQuery::SuccessorQuery(Client& client, driver::NodeConnections& quorum,
+                               const ceremony::EpochRecord& root)
     : client_(client), quorum_(quorum), root_(root), asking_(std::make_unique<Asking>()) {
   std::vector<driver::Question> questions = driver::describe_questions(quorum);
   // Among so many answers is one of any threshold of members, so slower nodes are not waited for.
@@ -39,13 +39,13 @@ SuccessorLook::SuccessorLook(Client& client, driver::NodeConnections& quorum,
       questions.size() + 1 - std::min<std::size_t>(questions.size(), root.members.threshold);
   asking_->round.emplace(
       quorum, std::move(questions),
-      driver::Round::Terms{client.options().timeout(), driver::Patience::first_failure, enough},
+      driver::Round::Terms{client.options().timeout(), driver::WaitPolicy::first_failure, enough},
       [this](driver::Answers answers) { asking_->answers = std::move(answers); });
 }
 
-SuccessorLook::~SuccessorLook() = default;
+SuccessorQuery::~SuccessorQuery() = default;
 
-std::optional<ceremony::EpochRecord> SuccessorLook::finish() {
+std::optional<ceremony::EpochRecord> SuccessorQuery::finish() {
   quorum_.run_until([&] { return asking_->answers.has_value(); });
   asking_->round.reset();
   const auto says_moved = [&](const driver::NodeDescription& one) {
@@ -83,7 +83,7 @@ CommandResult<Exit> with_root(Client& client, statement::Kind kind, RequestParam
     if (ended || ended.error().code != root_replaced) return ended;
   }
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  const std::optional<ceremony::EpochRecord> next = SuccessorLook(client, *quorum, old).finish();
+  const std::optional<ceremony::EpochRecord> next = SuccessorQuery(client, *quorum, old).finish();
   if (!next) return run(request);
 
   client.observer().note("the root " + old.root + " is replaced by " + next->root);

@@ -27,13 +27,14 @@ bool is_refused_by_root(const CommandError& error);
 
 // Asks whether a root has been replaced, while the connections do other work: the nodes' answers
 // arrive together with their commitments.
-class SuccessorLook {
+class SuccessorQuery {
  public:
   // Nothing but a driver::Signing may use the connections until finish().
-  SuccessorLook(Client& client, driver::NodeConnections& quorum, const ceremony::EpochRecord& root);
-  SuccessorLook(const SuccessorLook&) = delete;
-  SuccessorLook& operator=(const SuccessorLook&) = delete;
-  ~SuccessorLook();
+  SuccessorQuery(Client& client, driver::NodeConnections& quorum,
+                 const ceremony::EpochRecord& root);
+  SuccessorQuery(const SuccessorQuery&) = delete;
+  SuccessorQuery& operator=(const SuccessorQuery&) = delete;
+  ~SuccessorQuery();
 
   // As agreed_successor(), but a failure is only a warning. Call it once.
   std::optional<ceremony::EpochRecord> finish();

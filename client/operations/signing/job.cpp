@@ -76,7 +76,7 @@ CommandResult<Signature> sign_job(Client& client, const ceremony::EpochRecord& r
                                   const RequestParams& params, const SigningJob& job) {
   if (!params.looks_for_successor) return sign(client, record, job.statement, params.credentials);
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  SuccessorLook look(client, *quorum, record);
+  SuccessorQuery look(client, *quorum, record);
   return sign(client, record, job.statement, params.credentials, [&]() -> CommandResult<Done> {
     if (!look.finish()) return Done{};
     return rejection(std::string(root_replaced), "the root " + record.root + " is replaced");
@@ -190,26 +190,26 @@ CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochR
   const Credentials& credentials = params.credentials;
   if (credentials.is_left_out) return usage("--unsigned works only with --save");
   std::vector<std::optional<CommandResult<Signed>>> ends(several.files.size());
-  const auto conclude = [&](std::size_t place, CommandResult<Signed> made) {
+  const auto conclude = [&](std::size_t index, CommandResult<Signed> made) {
     if (made && several.on_signed) several.on_signed(*made);
     if (!made) {
-      made.error() = about_file(several.files[place], made.error());
+      made.error() = about_file(several.files[index], made.error());
       client.observer().explain(made.error());
     }
-    ends[place].emplace(std::move(made));
+    ends[index].emplace(std::move(made));
   };
-  std::vector<SigningJob> jobs;     // that could be prepared
-  std::vector<std::size_t> places;  // of their files
-  for (std::size_t place = 0; place < several.files.size(); ++place) {
-    CommandResult<SigningJob> job = several.prepare(several.files[place]);
+  std::vector<SigningJob> jobs;      // that could be prepared
+  std::vector<std::size_t> indexes;  // of their files
+  for (std::size_t index = 0; index < several.files.size(); ++index) {
+    CommandResult<SigningJob> job = several.prepare(several.files[index]);
     const CommandResult<request::Request> trial =
         job ? make_request(client, job->statement, {.is_left_out = true}) : Unexpected(job.error());
     if (!trial) {
-      conclude(place, Unexpected(trial.error()));
+      conclude(index, Unexpected(trial.error()));
       continue;
     }
     jobs.push_back(*std::move(job));
-    places.push_back(place);
+    indexes.push_back(index);
   }
 
   JobLife life(client, params);
@@ -228,19 +228,19 @@ CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochR
       if (is_pending(outcome) && params.waits) {
         waiting.emplace_back(i, std::move(outcome).error());
       } else {
-        conclude(places[i], finish_job(client, record, job, std::move(outcome)));
+        conclude(indexes[i], finish_job(client, record, job, std::move(outcome)));
       }
       ++i;
     }
   }
   for (const auto& [i, refusal] : waiting) {
-    client.observer().note(several.files[places[i]] + " needs approvals: request " +
+    client.observer().note(several.files[indexes[i]] + " needs approvals: request " +
                            Path(refusal.file).stem().string());
   }
   for (const auto& [i, refusal] : waiting) {
-    conclude(places[i], finish_job(client, record, jobs[i],
-                                   wait_for_approvals(client, record, jobs[i].statement,
-                                                      refusal.file, refusal)));
+    conclude(indexes[i], finish_job(client, record, jobs[i],
+                                    wait_for_approvals(client, record, jobs[i].statement,
+                                                       refusal.file, refusal)));
   }
   std::vector<FileResult> results;
   results.reserve(ends.size());

@@ -75,8 +75,8 @@ class Wait {
     for (bool is_first = true; now_s() < end_s_; is_first = false) {
       const ceremony::EpochRecord root = quorum_.newest(record);
       const InboxAnswers answers = look(root);
-      const std::vector<letters::Held> held = held_by_members(answers, root, id_);
-      const letters::Summary summary = letters::summarize(held, root.members.threshold);
+      const std::vector<inbox::Held> held = held_by_members(answers, root, id_);
+      const inbox::Summary summary = inbox::summarize(held, root.members.threshold);
       if (is_first) announce(root, summary, refusal);
       tell_news(summary);
       const bool has_more_in_file = read_file_again();
@@ -87,8 +87,8 @@ class Wait {
       }
       if (summary.is_hopeless) return declined(summary);
       remind(root, answers);
-      quorum_.run_for(driver::Milliseconds(
-          letters::poll_pause_ms(driver::NodeConnections::now_ms() - begin_ms)));
+      quorum_.run_for(
+          driver::Milliseconds(inbox::poll_pause_ms(driver::NodeConnections::now_ms() - begin_ms)));
     }
     return command_error(
         {Code::expired,
@@ -98,7 +98,7 @@ class Wait {
   }
 
  private:
-  static bool take_turn(letters::Pauses& pauses, const std::string& node) {
+  static bool take_turn(inbox::Pauses& pauses, const std::string& node) {
     return pauses.take_turn(node, driver::NodeConnections::now_ms());
   }
 
@@ -113,10 +113,10 @@ class Wait {
     return inboxes_.ask_members(root, ask_about(id_));
   }
 
-  void announce(const ceremony::EpochRecord& root, const letters::Summary& summary,
+  void announce(const ceremony::EpochRecord& root, const inbox::Summary& summary,
                 const CommandError& refusal) const {
     const Observer& observer = client_.observer();
-    const std::string id = letters::short_id(id_);
+    const std::string id = inbox::short_id(id_);
     observer.note("request " + id + " waits for approvals until " + until(end_s_));
     if (summary.may_approve.empty()) {
       for (const NodeOutcome& node : refusal.nodes)
@@ -141,7 +141,7 @@ class Wait {
     if (told_.insert(line).second) client_.observer().note(line);
   }
 
-  void tell_news(const letters::Summary& summary) {
+  void tell_news(const inbox::Summary& summary) {
     for (const std::string& person : summary.approved_by) tell_once(person + " approved");
     for (const auto& [person, reason] : summary.declined)
       tell_once(person + " declined" + (reason.empty() ? "" : ": " + reason));
@@ -149,15 +149,15 @@ class Wait {
 
   bool read_file_again() {
     const Result<request::Request> kept = home::read_request(file_);
-    return kept && letters::add_approvals(request_, kept->evidence, now_s());
+    return kept && inbox::add_approvals(request_, kept->evidence, now_s());
   }
 
   // Only an attempt to sign tells whether the nodes' refusals are final.
   bool is_worth_sending(const ceremony::EpochRecord& root, const InboxAnswers& answers,
-                        const letters::Summary& summary) const {
-    const auto refusing = std::ranges::count_if(answers, [](const driver::NodeLetters& answer) {
-      return !answer.letters && !is_unanswered(answer.letters.error()) &&
-             answer.letters.error().code != Code::unknown_kind;
+                        const inbox::Summary& summary) const {
+    const auto refusing = std::ranges::count_if(answers, [](const driver::NodeInbox& answer) {
+      return !answer.pending_requests && !is_unanswered(answer.pending_requests.error()) &&
+             answer.pending_requests.error().code != Code::unknown_kind;
     });
     return is_unsent_ || summary.state != inbox::State::waiting ||
            std::ssize(root.members.members) - refusing < root.members.threshold;
@@ -173,17 +173,18 @@ class Wait {
     return signature;
   }
 
-  // A node that was away, or has dropped its letter, does not list the request.
+  // A node that was away, or has dropped the request, does not list it.
   void remind(const ceremony::EpochRecord& root, const InboxAnswers& answers) {
     std::vector<std::string> nodes;
-    for (const driver::NodeLetters& answer : answers) {
-      if (answer.letters && answer.letters->empty() && take_turn(reminders_, answer.node.name))
+    for (const driver::NodeInbox& answer : answers) {
+      if (answer.pending_requests && answer.pending_requests->empty() &&
+          take_turn(reminders_, answer.node.name))
         nodes.push_back(answer.node.name);
     }
     if (!nodes.empty()) inboxes_.bring_all(root, request_, nodes);
   }
 
-  static Unexpected<CommandError> declined(const letters::Summary& summary) {
+  static Unexpected<CommandError> declined(const inbox::Summary& summary) {
     std::vector<std::string> people;
     for (const inbox::Declined& one : summary.declined) people.push_back(one.person);
     if (people.empty())
@@ -201,14 +202,14 @@ class Wait {
   const statement::Statement& statement_;
   Path file_;
   request::Request request_;
-  letters::Id id_;
+  inbox::Id id_;
   std::uint64_t end_s_;
   bool is_unsent_ = false;  // too few nodes have judged the request as it is now
   std::set<std::string> told_;
-  letters::Pauses sendings_{minute_ms};
-  letters::Pauses descriptions_{minute_ms};
-  letters::Pauses reminders_{5 * minute_ms};
-  letters::Pauses offers_{10 * minute_ms};
+  inbox::Pauses sendings_{minute_ms};
+  inbox::Pauses descriptions_{minute_ms};
+  inbox::Pauses reminders_{5 * minute_ms};
+  inbox::Pauses offers_{10 * minute_ms};
 };
 
 using Field = std::pair<std::string, std::string>;
@@ -284,7 +285,7 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
   if (inboxes) inboxes->bring_all(record, request);
   const std::string path = shell_word(kept.string());
   const std::string id =
-      is_by_file ? path : letters::short_id(statement::request_id(request.statement));
+      is_by_file ? path : inbox::short_id(statement::request_id(request.statement));
   refusal.exit = Exit::refused;
   refusal.code = "pending";
   refusal.what = "the request waits for approvals, and can be completed until " +
@@ -350,18 +351,18 @@ CommandResult<Inboxes> Inboxes::open(Client& client) {
 void Inboxes::settle(Client& client, const ceremony::EpochRecord& root,
                      const request::Request& request) {
   const CommandResult<driver::NodeConnections*> quorum = client.quorum();
-  if (!quorum || letters::without_approvals(request) == request) return;
+  if (!quorum || inbox::without_approvals(request) == request) return;
   Inboxes inboxes(**quorum, std::min(client.options().timeout(), driver::Milliseconds(2000)));
   inboxes.describe_again();
-  const letters::Id id = statement::request_id(request.statement);
-  for (const auto& [node, letter] :
+  const inbox::Id id = statement::request_id(request.statement);
+  for (const auto& [node, pending] :
        held_by_members(inboxes.ask_members(root, ask_about(id)), root, id)) {
-    if (letter.state == inbox::State::waiting) inboxes.bring(root, request, {&node, 1});
+    if (pending.state == inbox::State::waiting) inboxes.bring(root, request, {&node, 1});
   }
 }
 
 void Inboxes::describe_again() {
-  described_ = driver::describe(*quorum_, timeout_, driver::Patience::first_failure);
+  described_ = driver::describe(*quorum_, timeout_, driver::WaitPolicy::first_failure);
 }
 
 bool Inboxes::are_too_old(const ceremony::EpochRecord& root) const {
@@ -396,35 +397,35 @@ InboxAnswers Inboxes::bring(const ceremony::EpochRecord& root, const request::Re
 
 void Inboxes::bring_all(const ceremony::EpochRecord& root, const request::Request& request,
                         std::span<const std::string> nodes) const {
-  const request::Request bare = letters::without_approvals(request);
+  const request::Request bare = inbox::without_approvals(request);
   bring(root, bare, nodes);
   for (const request::Evidence& evidence : request.evidence) {
     request::Request approved = bare;
-    if (letters::add_approvals(approved, {&evidence, 1}, now_s())) bring(root, approved, nodes);
+    if (inbox::add_approvals(approved, {&evidence, 1}, now_s())) bring(root, approved, nodes);
   }
 }
 
-bool Inboxes::collect(const ceremony::EpochRecord& root, std::span<const letters::Held> held,
-                      letters::Pauses& offers, request::Request& request) const {
+bool Inboxes::collect(const ceremony::EpochRecord& root, std::span<const inbox::Held> held,
+                      inbox::Pauses& offers, request::Request& request) const {
   const std::size_t threshold = root.members.threshold;
-  const letters::Id id = statement::request_id(request.statement);
-  letters::NewApprovals found = letters::new_approvals(request, held, threshold, now_s());
+  const inbox::Id id = statement::request_id(request.statement);
+  inbox::NewApprovals found = inbox::new_approvals(request, held, threshold, now_s());
   std::map<std::string, bool> has_turn;
   for (const auto& [node, approval] : found.doubtful) {
     if (!has_turn.contains(node))
       has_turn[node] = offers.take_turn(node, driver::NodeConnections::now_ms());
     if (!has_turn[node]) continue;
     // Each goes alone, because a node refuses all evidence for one piece that is wrong.
-    request::Request trial = letters::without_approvals(request);
+    request::Request trial = inbox::without_approvals(request);
     if (!request::add(trial, approval)) continue;
     const auto taken = held_by_members(bring(root, trial), root, id);
-    const auto agreed = letters::new_approvals(request, taken, threshold, now_s()).agreed;
+    const auto agreed = inbox::new_approvals(request, taken, threshold, now_s()).agreed;
     found.agreed.insert(found.agreed.end(), agreed.begin(), agreed.end());
   }
-  return letters::add_approvals(request, found.agreed, now_s());
+  return inbox::add_approvals(request, found.agreed, now_s());
 }
 
-driver::InboxAsk ask_about(const letters::Id& id) { return {.id = Bytes(id.begin(), id.end())}; }
+driver::InboxAsk ask_about(const inbox::Id& id) { return {.id = Bytes(id.begin(), id.end())}; }
 
 bool is_member(const ceremony::EpochRecord& root, const home::RosterNode& node) {
   return std::ranges::any_of(root.members.members, [&](const ceremony::Member& member) {
@@ -432,14 +433,14 @@ bool is_member(const ceremony::EpochRecord& root, const home::RosterNode& node) 
   });
 }
 
-std::vector<letters::Held> held_by_members(const InboxAnswers& answers,
-                                           const ceremony::EpochRecord& root,
-                                           const letters::Id& id) {
-  std::vector<letters::Held> held;
-  for (const driver::NodeLetters& answer : answers) {
-    if (!answer.letters || !is_member(root, answer.node)) continue;
-    const auto letter = std::ranges::find(*answer.letters, id, &inbox::Letter::id);
-    if (letter != answer.letters->end()) held.push_back({answer.node.name, *letter});
+std::vector<inbox::Held> held_by_members(const InboxAnswers& answers,
+                                         const ceremony::EpochRecord& root, const inbox::Id& id) {
+  std::vector<inbox::Held> held;
+  for (const driver::NodeInbox& answer : answers) {
+    if (!answer.pending_requests || !is_member(root, answer.node)) continue;
+    const auto pending =
+        std::ranges::find(*answer.pending_requests, id, &inbox::PendingRequest::id);
+    if (pending != answer.pending_requests->end()) held.push_back({answer.node.name, *pending});
   }
   return held;
 }
@@ -451,9 +452,9 @@ bool is_unanswered(const Error& error) {
 
 std::vector<NodeOutcome> failures_in(const InboxAnswers& answers) {
   std::vector<NodeOutcome> failures;
-  for (const driver::NodeLetters& answer : answers) {
-    if (answer.letters) continue;
-    const Error& error = answer.letters.error();
+  for (const driver::NodeInbox& answer : answers) {
+    if (answer.pending_requests) continue;
+    const Error& error = answer.pending_requests.error();
     failures.push_back({answer.node.name, std::string(name(error.code)), printable(error.message)});
   }
   return failures;
@@ -462,8 +463,8 @@ std::vector<NodeOutcome> failures_in(const InboxAnswers& answers) {
 bool fetch_approvals(Client& client, const ceremony::EpochRecord& root, request::Request& request) {
   const CommandResult<Inboxes> inboxes = Inboxes::open(client);
   if (!inboxes) return false;
-  const letters::Id id = statement::request_id(request.statement);
-  letters::Pauses offers(letters::Pauses::first_ms);
+  const inbox::Id id = statement::request_id(request.statement);
+  inbox::Pauses offers(inbox::Pauses::first_ms);
   return inboxes->collect(
       root, held_by_members(inboxes->ask_members(root, ask_about(id)), root, id), offers, request);
 }

@@ -50,7 +50,7 @@ std::optional<std::uint64_t> certificate_end(const statement::Statement& stateme
 // The nodes' inboxes, through which requests and approvals travel without a file.
 // client/signing decides what of their answers counts.
 
-using InboxAnswers = std::vector<driver::NodeLetters>;
+using InboxAnswers = std::vector<driver::NodeInbox>;
 
 class Inboxes {
  public:
@@ -79,8 +79,8 @@ class Inboxes {
 
   // Adds the approvals that a threshold of members have, and returns whether there were new ones.
   // Those that fewer have are first brought to the others, as often as `offers` allows.
-  bool collect(const ceremony::EpochRecord& root, std::span<const letters::Held> held,
-               letters::Pauses& offers, request::Request& request) const;
+  bool collect(const ceremony::EpochRecord& root, std::span<const inbox::Held> held,
+               inbox::Pauses& offers, request::Request& request) const;
 
  private:
   Inboxes(driver::NodeConnections& quorum, driver::Milliseconds timeout)
@@ -91,12 +91,11 @@ class Inboxes {
   std::vector<driver::NodeDescription> described_;
 };
 
-driver::InboxAsk ask_about(const letters::Id& id);
+driver::InboxAsk ask_about(const inbox::Id& id);
 bool is_member(const ceremony::EpochRecord& root, const home::RosterNode& node);
-// The letters with this id that members of the root have.
-std::vector<letters::Held> held_by_members(const InboxAnswers& answers,
-                                           const ceremony::EpochRecord& root,
-                                           const letters::Id& id);
+// The pending requests with this id that members of the root have.
+std::vector<inbox::Held> held_by_members(const InboxAnswers& answers,
+                                         const ceremony::EpochRecord& root, const inbox::Id& id);
 // Whether the node gave no answer, as opposed to one that refuses.
 bool is_unanswered(const Error& error);
 // Those that failed or refused, with their reasons.

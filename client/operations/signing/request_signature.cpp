@@ -324,7 +324,7 @@ std::optional<ssh::PublicKey> public_half(const Path& key) {
 
 Path pending_file(const Client& client, const request::Request& request) {
   return client.home().requests() /
-         (letters::short_id(statement::request_id(request.statement)) + ".request");
+         (inbox::short_id(statement::request_id(request.statement)) + ".request");
 }
 
 CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent) {
@@ -443,7 +443,7 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
 
 void keep_approvals(const Client& client, const Path& file, const request::Request& request) {
   Result<request::Request> kept = home::read_request(file);
-  if (!kept || !letters::add_approvals(*kept, request.evidence, now_s())) return;
+  if (!kept || !inbox::add_approvals(*kept, request.evidence, now_s())) return;
   const Status written = home::write_request(file, *kept, home::Existing::replace);
   if (!written) client.observer().warn(written.error().message);
 }
@@ -522,7 +522,7 @@ CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord&
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   const driver::Milliseconds timeout = client.options().timeout();
   std::vector<driver::NodeDescription> described =
-      driver::describe(*quorum, timeout, driver::Patience::first_failure);
+      driver::describe(*quorum, timeout, driver::WaitPolicy::first_failure);
   const auto answers = driver::visit(*quorum, described, request::encode(request), timeout);
   Passes passes;
   coordinator::Report report{coordinator::Outcome::too_few_nodes, root.members.threshold, {}, 0};

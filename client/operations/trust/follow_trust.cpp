@@ -114,8 +114,8 @@ CommandResult<std::vector<NodeHolding>> ask(Client& client, const driver::Wanted
 }
 
 CommandResult<std::vector<NodeHolding>> ask_for_bundle(Client& client, std::uint64_t version,
-                                                       std::uint32_t place = 0) {
-  return ask(client, {std::string(statement::bundle_type), {}, version, place});
+                                                       std::uint32_t index = 0) {
+  return ask(client, {std::string(statement::bundle_type), {}, version, index});
 }
 
 Unexpected<CommandError> split_error(const HeldTrust& held, const Error& error) {

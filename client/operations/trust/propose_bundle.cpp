@@ -452,7 +452,7 @@ CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
                                                            const RenewBundleParams& params) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   QUORATE_CHECK(client.learn_roots(
-      driver::describe(*quorum, client.options().timeout(), driver::Patience::first_failure)));
+      driver::describe(*quorum, client.options().timeout(), driver::WaitPolicy::first_failure)));
   QUORATE_CHECK(follow_own_bundles(client));
   std::optional<PublishedBundle> last;
   for (bool is_resumed = true; is_resumed;) {

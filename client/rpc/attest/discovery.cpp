@@ -237,7 +237,7 @@ void Discovery::ask(Asked& one, driver::Milliseconds timeout) {
   one.quorum = *std::move(quorum);
   one.quorum->keep_roster(one.keeper);
   one.round.emplace(*one.quorum, driver::describe_questions(*one.quorum),
-                    driver::Round::Terms{timeout, driver::Patience::first_failure},
+                    driver::Round::Terms{timeout, driver::WaitPolicy::first_failure},
                     [this, timeout, &one](const driver::Answers& answers) {
                       update(one, driver::descriptions(*one.quorum, answers), timeout);
                     });

@@ -12,7 +12,7 @@ namespace quorate::custody::pkcs11 {
 namespace {
 
 // Smart cards and TPMs look for primes as long as it takes.
-constexpr std::chrono::milliseconds pair_patience{60'000};
+constexpr std::chrono::milliseconds pair_timeout{60'000};
 
 template <typename T>
 class JobFor final : public Job {
@@ -148,7 +148,7 @@ class TokenBackend final : public Backend, private ResidentShares {
       if (existing->empty()) QUORATE_CHECK(session.generate(key));
       return Done{};
     };
-    const auto patience = is_pair ? pair_patience : std::chrono::milliseconds{};
+    const auto patience = is_pair ? pair_timeout : std::chrono::milliseconds{};
     QUORATE_CHECK(run<Done>(create, Code::token_suspect, patience));
     // What the node promises next rests on this key: it must outlast a power cut.
     return sync_token(engine_->connection().config().token_folder);

@@ -100,8 +100,8 @@ std::string name(ReturnValue code) {
   const std::string number(hex, static_cast<std::size_t>(size));
   if ((code >> 31) != 0) return "the vendor's error " + number;
   const std::string_view words = p11_kit_strerror(code);
-  const bool has_words = !words.empty() && words != p11_kit_strerror(no_code);
-  return "error " + number + (has_words ? " (" + std::string(words) + ")" : "");
+  const bool has_decisions = !words.empty() && words != p11_kit_strerror(no_code);
+  return "error " + number + (has_decisions ? " (" + std::string(words) + ")" : "");
 }
 
 }  // namespace quorate::custody::pkcs11

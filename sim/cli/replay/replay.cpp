@@ -431,7 +431,7 @@ Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
   QUORATE_TRY(const recording::Asks asks, recording::decode_asks(entry.body));
   QUORATE_CHECK(check_time(asks.now));
   std::vector<node::Asked> played;
-  std::vector<std::size_t> places;
+  std::vector<std::size_t> indexes;
   std::size_t first_skipped = asks.asks.size();
   for (std::size_t i = 0; i < asks.asks.size(); ++i) {
     QUORATE_TRY(std::optional<node::Ask> ask, playable(asks.asks[i].ask));
@@ -443,12 +443,12 @@ Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
     const Point& client = asks.asks[i].client;
     played.push_back(
         {client == begin_.identity ? identity_.public_key() : client, *std::move(ask)});
-    places.push_back(i);
+    indexes.push_back(i);
   }
   const auto answers = process_.core().handle(played, asks.now);
   (void)process_.core().take_fetches();  // what came of them stands in the recording
   (void)process_.core().take_alarms();
-  (void)process_.core().take_new_letters();
+  (void)process_.core().take_newly_pending();
 
   QUORATE_TRY(const std::optional<Entry> recorded, reader.next());
   if (!recorded) return Done{};  // killed before it answered
@@ -460,16 +460,16 @@ Status NodeReplay::asks(const Entry& entry, recording::Reader& reader) {
     return fail(Code::malformed,
                 "entry " + std::to_string(reader.count()) + " has not one answer for each ask");
   }
-  for (std::size_t k = 0; k < places.size(); ++k) {
+  for (std::size_t k = 0; k < indexes.size(); ++k) {
     const AnswerLine now = recording::line_of(answers[k]);
     const std::string who = to_hex(played[k].client.bytes()).substr(0, 8);
-    learn(then[places[k]], now);
+    learn(then[indexes[k]], now);
     const std::string_view unknown =
-        why_not_judged(played[k].ask, then[places[k]], now, places[k] > first_skipped);
+        why_not_judged(played[k].ask, then[indexes[k]], now, indexes[k] > first_skipped);
     if (unknown.empty()) {
-      compare(reader.count(), who, then[places[k]], now);
+      compare(reader.count(), who, then[indexes[k]], now);
     } else {
-      say(who + "  " + formatted(then[places[k]]) + "   not judged: " + std::string(unknown));
+      say(who + "  " + formatted(then[indexes[k]]) + "   not judged: " + std::string(unknown));
     }
   }
   return Done{};
@@ -606,7 +606,7 @@ Result<store::RootRow> stand_in_rsa_root(EpochRecord record, frost::Identifier h
           .power(rsa::Integer(sharing.base), rsa::Integer(share))
           .bytes();
   const custody::KeyId key = custody::key_of_ceremony(custody::KeyKind::share, record.transcript);
-  const custody::Place place = custody::rsa_share_place(
+  const custody::BlobContext place = custody::rsa_share_context(
       {record.root_id(), frost::Epoch{record.members.epoch}, holder, sharing, key, {}});
   QUORATE_TRY(Bytes sealed, custody::seal_blob(token, place, share, entropy));
   return store::RootRow{record.root, record.root_id(), record.transcript, ceremony::encode(record),
@@ -647,7 +647,7 @@ Result<store::RootRow> stand_in_root(ByteView record, const Point& recorded, con
                               key,
                               {}};
   QUORATE_TRY(Bytes sealed,
-              custody::seal_blob(token, custody::share_place(ref), share.expose(), entropy));
+              custody::seal_blob(token, custody::share_context(ref), share.expose(), entropy));
   row.share = store::SealedShare{key.id, std::move(sealed)};
   return row;
 }

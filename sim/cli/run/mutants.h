@@ -85,8 +85,8 @@
 // - crl_without_batch: a CRL leaves out the certificates in batches
 // - crl_number_falls: a CRL's number ignores the mark of a wrong clock
 // - stamp_unchecked: a node looks and signs for an ACME order that it did not stamp
-// - sighting_unbound: a sighting's signature covers neither the order nor the place
-// - own_sighting_unchecked: a node signs on the sightings of other members alone
+// - sighting_unbound: a validation result's signature covers neither the order nor the place
+// - own_sighting_unchecked: a node signs on the validation results of other members alone
 // - witness_twice: a witness that stands twice counts twice
 // - jwk_unchecked: any account key may finalize an order
 // - finalize_url_unchecked: a finalize request serves for any order of its account

@@ -149,7 +149,7 @@ class Interior final : public probe::Listener {
   Activities* activities = nullptr;
 
  private:
-  static constexpr Time slice = 5 * millisecond;  // of a node's upkeep
+  static constexpr Time slice = 5 * millisecond;  // of a node's maintenance
   struct Site {
     Stream stream;
     bool is_open = false;

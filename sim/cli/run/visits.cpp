@@ -21,11 +21,11 @@ audit::Node Visits::known(std::size_t node) const {
           host.cosigner()};
 }
 
-void Visits::carry_checkpoints(std::size_t places) {
+void Visits::carry_checkpoints(std::size_t indexes) {
   wire::v1::Ask ask;
   ask.mutable_describe();
   for (std::size_t of = 0; of < nodes_.size(); ++of) {
-    const std::size_t by = (of + places) % nodes_.size();
+    const std::size_t by = (of + indexes) % nodes_.size();
     if (by == of) continue;
     client_.ask(of, ask, [this, of, by](const wire::v1::Answer& answer) {
       if (!answer.has_description()) return;

@@ -21,7 +21,7 @@ class Visits {
 
   // Has each node cosign the checkpoint of the one so many places before it. P11: no honest node
   // contradicts what it showed before, or shows less.
-  void carry_checkpoints(std::size_t places);
+  void carry_checkpoints(std::size_t indexes);
   // Opens these ceremonies at all members, and never comes back.
   void leave_ceremonies(const std::vector<ceremony_leader::Plan>& plans);
   // A request that nobody's key signed, again and again within a minute.

@@ -35,13 +35,13 @@ bool is_served_since(const Surroundings& around, Party party, Time since) {
              acme::requester_name(around.internet.account_of(party).account()));
 }
 
-bool must_end_well(const Surroundings& around, const Wish& wish, Time since) {
-  if (!is_served_since(around, wish.party, since)) return false;
+bool must_end_well(const Surroundings& around, const Wanted& wanted, Time since) {
+  if (!is_served_since(around, wanted.party, since)) return false;
   const Shape& shape = around.shape;
   Hosts hindered = shape.conduct == Shape::Conduct::correct ? Hosts() : shape.corrupt;
-  for (const x509::Name& name : wish.names) {
+  for (const x509::Name& name : wanted.names) {
     const Site& site = around.internet.site_of(name);
-    if (site.owner != wish.party || site.kind >= Site::Kind::rebinding) return false;
+    if (site.owner != wanted.party || site.kind >= Site::Kind::rebinding) return false;
     const bool is_barred = site.caa == Site::Caa::forbids || site.caa == Site::Caa::fails;
     if (is_barred && name.type == x509::NameType::host) return false;
     hindered.insert(site.fooled.begin(), site.fooled.end());
@@ -71,14 +71,14 @@ struct Applicant::Page {
   }
 };
 
-Applicant::Applicant(const Surroundings& around, Wish wish, Time wait)
+Applicant::Applicant(const Surroundings& around, Wanted wanted, Time wait)
     : around_(around),
-      wish_(std::move(wish)),
-      who_(party_name(wish_.party)),
+      wanted_(std::move(wanted)),
+      who_(party_name(wanted_.party)),
       begun_(around.cluster.now() + wait) {
   around_.cluster.world.queue.in(wait, [this] {
-    around_.cluster.say(
-        who_, "orders " + x509::text(wish_.names) + " by " + std::string(acme::name(wish_.method)));
+    around_.cluster.say(who_, "orders " + x509::text(wanted_.names) + " by " +
+                                  std::string(acme::name(wanted_.method)));
     span_ = around_.cluster.world.activities.begin(Activity::acme_order);
     go_on();
   });
@@ -98,14 +98,14 @@ void Applicant::go_on_after(Time wait) {
 void Applicant::go_on() {
   if (around_.cluster.now() - begun_ > longest_order) {
     if (around_.cluster.unwell_since(begun_).empty() &&
-        is_served_since(around_, wish_.party, begun_))
+        is_served_since(around_, wanted_.party, begun_))
       complain("never ends");
     has_failed_ = true;
     return end();
   }
   if (account_url_.empty()) {
     return post(url_of("/new-account"), R"({"termsOfServiceAgreed":true})",
-                &Applicant::take_account, &around_.internet.account_of(wish_.party));
+                &Applicant::take_account, &around_.internet.account_of(wanted_.party));
   }
   if (order_url_.empty())
     return post(url_of("/new-order"), identifiers(), &Applicant::take_new_order);
@@ -120,7 +120,7 @@ void Applicant::send(const std::string& url, std::string body,
   request.path = request.target = url.substr(url_of("").size());
   request.headers.emplace("content-type", "application/jose+json");
   request.body = std::move(body);
-  request.peer = "10.0.9." + std::to_string(static_cast<int>(wish_.party) + 1);
+  request.peer = "10.0.9." + std::to_string(static_cast<int>(wanted_.party) + 1);
   around_.front.request(std::move(request), [this, then = std::move(take)](
                                                 const std::optional<http::Answer>& answer) {
     if (!answer) return go_on_after(second);
@@ -139,7 +139,7 @@ void Applicant::post(const std::string& url, const std::string& payload, Taker t
   const std::string jws =
       signer != nullptr
           ? signer->jws(url, payload, nonce_)
-          : around_.internet.account_of(wish_.party).jws(url, payload, nonce_, account_url_);
+          : around_.internet.account_of(wanted_.party).jws(url, payload, nonce_, account_url_);
   nonce_.clear();
   send(url, flattened(jws), [this, take](const Page& page) { (this->*take)(page); });
 }
@@ -152,7 +152,7 @@ void Applicant::take_account(const Page& page) {
 
 std::string Applicant::identifiers() const {
   nlohmann::json list = nlohmann::json::array();
-  for (const x509::Name& name : wish_.names) {
+  for (const x509::Name& name : wanted_.names) {
     list.push_back({{"type", name.type == x509::NameType::address ? "ip" : "dns"},
                     {"value", x509::text(name)}});
   }
@@ -173,10 +173,11 @@ void Applicant::take_authorization(const Page& page) {
   const x509::Name name =
       x509::parse_name(member_text(page.json.at("identifier"), "value")).value();
   for (const nlohmann::json& challenge : page.json.at("challenges")) {
-    if (member_text(challenge, "type") != acme::name(wish_.method)) continue;
+    if (member_text(challenge, "type") != acme::name(wanted_.method)) continue;
     const std::string token =
-        wish_.method == acme::Method::dns_persist_01 ? "" : member_text(challenge, "token");
-    around_.internet.put_up({&around_.internet.site_of(name), wish_.party, wish_.method, token});
+        wanted_.method == acme::Method::dns_persist_01 ? "" : member_text(challenge, "token");
+    around_.internet.put_up(
+        {&around_.internet.site_of(name), wanted_.party, wanted_.method, token});
     if (!token.empty()) tokens_.push_back(token);
     return post(member_text(challenge, "url"), "{}", &Applicant::take_challenge);
   }
@@ -193,7 +194,8 @@ void Applicant::take_order(const Page& page) {
   if (!page.is_well()) return complain("is lost: " + page.problem());
   const std::string status = member_text(page.json, "status");
   // RFC 8555, section 7.4: an order whose account may not have the certificate is ready again.
-  if (status_ == "processing" && status == "ready" && !is_served_since(around_, wish_.party, never))
+  if (status_ == "processing" && status == "ready" &&
+      !is_served_since(around_, wanted_.party, never))
     return give_up("its account is revoked");
   if (status != status_ && rank_of(status) <= rank_of(status_))
     return complain("goes back from " + status_ + " to " + status);
@@ -216,9 +218,9 @@ void Applicant::take_order(const Page& page) {
 void Applicant::finalize(const std::string& url) {
   for (const std::string& token : std::exchange(tokens_, {})) around_.internet.take_down(token);
   const Subscriber& certified = keys_.emplace_back(around_.cluster.entropy);
-  around_.oracle.finalized(wish_.party, order_, certified, wish_.names);
-  const std::string common_name = order_.front() % 2 == 0 ? x509::text(wish_.names.front()) : "";
-  const Bytes csr = csr_for(certified.key, wish_.names, x509::attributes_of({}, common_name));
+  around_.oracle.finalized(wanted_.party, order_, certified, wanted_.names);
+  const std::string common_name = order_.front() % 2 == 0 ? x509::text(wanted_.names.front()) : "";
+  const Bytes csr = csr_for(certified.key, wanted_.names, x509::attributes_of({}, common_name));
   nlohmann::json payload = {{"csr", to_base64url(csr)}};
   if (order_.back() % 3 == 0) {  // as older clients write it
     payload = {{"csr", to_base64url(csr) + std::string((3 - csr.size() % 3) % 3, '=')},
@@ -246,18 +248,19 @@ void Applicant::take_certificate(const Page& page) {
     return complain("is valid, and its certificate is not served");
   if (!chain_.empty() && chain_ != body) return complain("has another certificate than before");
   if (chain_.empty()) {
-    around_.cluster.say(who_, "has the certificate for " + x509::text(wish_.names));
+    around_.cluster.say(who_, "has the certificate for " + x509::text(wanted_.names));
     around_.cluster.count("certificates by ACME");
   }
   chain_ = body;
-  has_revoked_ || wish_.revoker == Wish::Revoker::nobody ? end() : revoke();
+  has_revoked_ || wanted_.revoker == Wanted::Revoker::nobody ? end() : revoke();
 }
 
 void Applicant::revoke() {
   const Oracle::Certificate& own = *certificate();
   const Subscriber* signer = nullptr;
   for (const Subscriber& key : keys_) {
-    if (wish_.revoker == Wish::Revoker::certified_key && key.ssh_blob() == own.key) signer = &key;
+    if (wanted_.revoker == Wanted::Revoker::certified_key && key.ssh_blob() == own.key)
+      signer = &key;
   }
   around_.cluster.say(who_, "revokes it");
   around_.oracle.revocation_wanted(own);
@@ -276,7 +279,7 @@ void Applicant::take_revoked(const Page& page) {
 
 void Applicant::give_up(const std::string& why) {
   around_.cluster.say(who_, "gets no certificate: " + why);
-  if (must_end_well(around_, wish_, begun_))
+  if (must_end_well(around_, wanted_, begun_))
     complain("fails, though enough nodes are well: " + why);
   unanswered_.clear();
   has_failed_ = true;
@@ -289,8 +292,8 @@ void Applicant::end() {
 }
 
 void Applicant::complain(const std::string& what) {
-  around_.cluster.violate("P5",
-                          "the order of " + who_ + " for " + x509::text(wish_.names) + " " + what);
+  around_.cluster.violate(
+      "P5", "the order of " + who_ + " for " + x509::text(wanted_.names) + " " + what);
   end();
 }
 

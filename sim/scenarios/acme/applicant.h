@@ -10,7 +10,7 @@
 
 namespace quorate::sim::orders {
 
-struct Wish {
+struct Wanted {
   enum class Revoker { nobody, account, certified_key };
 
   Party party;
@@ -25,7 +25,7 @@ struct Surroundings {
   const Shape& shape;
   Internet& internet;
   Oracle& oracle;
-  Looks& looks;
+  Validations& validations;
   FrontEndHost& front;
 };
 
@@ -33,12 +33,12 @@ struct Surroundings {
 bool is_served_since(const Surroundings& around, Party party, Time since);
 // Whether the promise holds for such an order: the names are the party's and sound, and `views` nodes
 // that hinder nobody have been well since then, and are not misled about any of them.
-bool must_end_well(const Surroundings& around, const Wish& wish, Time since);
+bool must_end_well(const Surroundings& around, const Wanted& wanted, Time since);
 
 class Applicant {
  public:
   // It begins after `wait`.
-  Applicant(const Surroundings& around, Wish wish, Time wait);
+  Applicant(const Surroundings& around, Wanted wanted, Time wait);
   Applicant(const Applicant&) = delete;
   Applicant& operator=(const Applicant&) = delete;
   ~Applicant() = default;
@@ -77,7 +77,7 @@ class Applicant {
   const Oracle::Certificate* certificate() const;
 
   Surroundings around_;
-  Wish wish_;
+  Wanted wanted_;
   std::string who_;
   Time begun_;
   Time pause_ = second;

@@ -57,10 +57,11 @@ front_end::SigningFailed failure_of(front_end::AskId ask, const coordinator::Rep
 
 }  // namespace
 
-FrontEndHost::FrontEndHost(Cluster& cluster, const Shape& shape, Looks& looks, Oracle& oracle)
+FrontEndHost::FrontEndHost(Cluster& cluster, const Shape& shape, Validations& validations,
+                           Oracle& oracle)
     : cluster_(cluster),
       shape_(shape),
-      looks_(looks),
+      validations_(validations),
       oracle_(oracle),
       disk_(front_name, cluster.seed),
       entropy_(cluster.seed, "front/entropy"),
@@ -143,15 +144,15 @@ void FrontEndHost::request(http::Request what, Answered answered) {
     cluster_.violate("P5", "the front end never answers a request for " + path);
     answer_call(call, std::nullopt);
   });
-  later(looks_.delay(),
+  later(validations_.delay(),
         [this, event = front_end::Requested{call, std::move(what)}] { tell(event); });
 }
 
 void FrontEndHost::answer_call(front_end::CallId call, std::optional<http::Answer> answer) {
   auto open = calls_.extract(call);
   if (open.empty()) return cluster_.violate("P5", "the front end answers a request twice");
-  cluster_.world.queue.in(looks_.delay(), [answered = std::move(open.mapped()),
-                                           given = std::move(answer)] { answered(given); });
+  cluster_.world.queue.in(validations_.delay(), [answered = std::move(open.mapped()),
+                                                 given = std::move(answer)] { answered(given); });
 }
 
 void FrontEndHost::perform(const front_end::Respond& action) {
@@ -180,8 +181,8 @@ front_end::Event FrontEndHost::event_of(front_end::AskId ask, Host host,
     return event;
   }
   if (const auto* sighted = std::get_if<node::Sighted>(&*reply)) {
-    front_end::Sighted event{ask, sighted->sighting};
-    if (lies) event.sighting.signature.front() ^= 1U;
+    front_end::Sighted event{ask, sighted->validated};
+    if (lies) event.validated.signature.front() ^= 1U;
     return event;
   }
   const node::Refusal& refusal = std::get<node::Refused>(*reply).refusal;
@@ -197,12 +198,13 @@ void FrontEndHost::perform(const front_end::AskStamp& action) {
   cluster_.send(host, front_name, node::Stamp{action.terms}, answered);
 }
 
-void FrontEndHost::perform(const front_end::AskLook& action) {
+void FrontEndHost::perform(const front_end::AskValidation& action) {
   const Host host = host_of(cluster_, action.node);
-  looks_.look(host, front_name, {action.order, action.place, action.method},
-              [this, host, ask = action.ask, boot = boots_](const Cluster::Reply& reply) {
-                if (boot == boots_) tell(event_of(ask, host, reply));
-              });
+  validations_.validation(
+      host, front_name, {action.order, action.place, action.method},
+      [this, host, ask = action.ask, boot = boots_](const Cluster::Reply& reply) {
+        if (boot == boots_) tell(event_of(ask, host, reply));
+      });
 }
 
 // The power may fail at any time before the core hears of the end.
@@ -220,7 +222,7 @@ void FrontEndHost::perform(const front_end::AskSignature& action) {
       oracle_.certificate_signed(action.request,
                                  x509::assemble(action.to_be_signed, root_.issuer.key, *signature));
     }
-    cluster_.pass(signature ? 4 * looks_.delay() : second);
+    cluster_.pass(signature ? 4 * validations_.delay() : second);
     if (boot != boots_) return;
     tell(signature ? front_end::Event(front_end::SignatureMade{action.ask, *signature})
                    : failure_of(action.ask, signature.error()));
@@ -270,16 +272,17 @@ bool FrontEndHost::enter_revocation(ByteView request) {
   return true;
 }
 
-void Looks::look(Host host, const char* client, const node::Look& what, NodeHost::Answered ended) {
+void Validations::validation(Host host, const char* client, const node::Validate& what,
+                             NodeHost::Answered ended) {
   const Result<acme::Order> decoded = acme::decode_order(what.order);  // it may have no stamp
   if (!decoded) return cluster_.world.queue.in(0, [ended] { ended(std::nullopt); });
   const acme::Order& order = *decoded;
   const acme::OrderId id = acme::order_id(order);
   const std::uint64_t tag = ++last_tag_;
-  looks_.emplace(tag, OpenLook{{host, id, what.place, order.terms.names.at(what.place),
-                                order.terms.account, acme::token(id, what.place)},
-                               order.terms,
-                               std::move(ended)});
+  validations_.emplace(tag, OpenValidation{{host, id, what.place, order.terms.names.at(what.place),
+                                            order.terms.account, acme::token(id, what.place)},
+                                           order.terms,
+                                           std::move(ended)});
   const std::optional<Time> there = cluster_.way_to(host);
   if (!there) return cluster_.world.queue.in(second, [this, tag] { end(tag, std::nullopt); });
   const node::Asked asked{cluster_.person(client).key.public_key(), what, layout::Protocol::v3,
@@ -290,10 +293,10 @@ void Looks::look(Host host, const char* client, const node::Look& what, NodeHost
   });
 }
 
-void Looks::end(std::uint64_t tag, const Cluster::Reply& answer) {
-  const auto taken = looks_.extract(tag);
+void Validations::end(std::uint64_t tag, const Cluster::Reply& answer) {
+  const auto taken = validations_.extract(tag);
   if (taken.empty()) return;
-  const OpenLook& open = taken.mapped();
+  const OpenValidation& open = taken.mapped();
   const std::string& who = cluster_.name_of(open.looking.node);
   if (const auto* refused = answer ? std::get_if<node::Refused>(&*answer) : nullptr) {
     cluster_.say(who, "refuses: " + refused->refusal.error.message);
@@ -301,21 +304,21 @@ void Looks::end(std::uint64_t tag, const Cluster::Reply& answer) {
   } else if (answer) {
     cluster_.say(who, "sees " + x509::text(open.looking.name));
   }
-  oracle_.look_ended(open.looking, open.terms);
+  oracle_.validation_ended(open.looking, open.terms);
   open.ended(answer);
 }
 
-// The actions are taken after each call into the core, so all probes belong to this look.
-void Looks::carry_on(std::uint64_t tag,
-                     const std::function<Cluster::Reply(node::Core&, const node::Now&)>& call) {
-  if (!looks_.contains(tag)) return;
-  OpenLook& open = looks_.at(tag);
+// The actions are taken after each call into the core, so all probes belong to this validation.
+void Validations::carry_on(
+    std::uint64_t tag, const std::function<Cluster::Reply(node::Core&, const node::Now&)>& call) {
+  if (!validations_.contains(tag)) return;
+  OpenValidation& open = validations_.at(tag);
   Cluster::Reply refused;
-  node::LookActions actions;
+  node::ValidationActions actions;
   NodeHost& host = cluster_.node(open.looking.node);
   open.process = host.run(open.process, [&](NodeProcess& process, ProcessId, const node::Now& now) {
     refused = call(process.core(), now);
-    actions = process.core().take_look_actions();
+    actions = process.core().take_validation_actions();
   });
   if (open.process == no_process) return end(tag, std::nullopt);
   if (refused) return end(tag, refused);
@@ -333,7 +336,7 @@ void Looks::carry_on(std::uint64_t tag,
                               });
                             });
   }
-  for (const node::EndedLook& over : actions.ended) end(over.tag, node::answer_of(over));
+  for (const node::EndedValidation& over : actions.ended) end(over.tag, node::answer_of(over));
 }
 
 }  // namespace quorate::sim::orders

@@ -11,22 +11,23 @@ namespace quorate::sim::orders {
 // Carries a node's validation of a challenge, probe by probe, to the internet as that node sees it. It
 // does what node/server does with `quorate-prober`. The oracle hears of each probe and reason.
 
-class Looks {
+class Validations {
  public:
-  Looks(Cluster& cluster, Internet& internet, Oracle& oracle)
+  Validations(Cluster& cluster, Internet& internet, Oracle& oracle)
       : cluster_(cluster),
         internet_(internet),
         oracle_(oracle),
         delays_(cluster.seed, "acme/delays") {}
 
   // `ended` is called once, by the queue. Nothing: the node was not reached, or went down.
-  void look(Host host, const char* client, const node::Look& what, NodeHost::Answered ended);
+  void validation(Host host, const char* client, const node::Validate& what,
+                  NodeHost::Answered ended);
   // What one message takes.
   Time delay() { return delays_.between(1, 25) * millisecond; }
 
  private:
-  struct OpenLook {
-    Looking looking;
+  struct OpenValidation {
+    Validating looking;
     acme::Terms terms;
     NodeHost::Answered ended;
     ProcessId process = no_process;
@@ -41,14 +42,14 @@ class Looks {
   Internet& internet_;
   Oracle& oracle_;
   Stream delays_;
-  std::map<std::uint64_t, OpenLook> looks_;  // by their tags
+  std::map<std::uint64_t, OpenValidation> validations_;  // by their tags
   std::uint64_t last_tag_ = 0;
 };
 
 class FrontEndHost {
  public:
   // It starts at once.
-  FrontEndHost(Cluster& cluster, const Shape& shape, Looks& looks, Oracle& oracle);
+  FrontEndHost(Cluster& cluster, const Shape& shape, Validations& validations, Oracle& oracle);
   FrontEndHost(const FrontEndHost&) = delete;
   FrontEndHost& operator=(const FrontEndHost&) = delete;
   ~FrontEndHost() { stop(); }
@@ -83,7 +84,7 @@ class FrontEndHost {
 
   void perform(const front_end::Respond& action);
   void perform(const front_end::AskStamp& action);
-  void perform(const front_end::AskLook& action);
+  void perform(const front_end::AskValidation& action);
   void perform(const front_end::AskSignature& action);
   void perform(const front_end::FetchLists& action);
   void perform(const front_end::WakeAt& action);
@@ -94,7 +95,7 @@ class FrontEndHost {
 
   Cluster& cluster_;
   const Shape& shape_;
-  Looks& looks_;
+  Validations& validations_;
   Oracle& oracle_;
   Disk disk_;
   StreamEntropy entropy_;

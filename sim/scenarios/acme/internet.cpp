@@ -121,7 +121,7 @@ void Internet::take_down(const std::string& token) {
   std::erase_if(proofs_, [&](const Proof& proof) { return proof.token == token; });
 }
 
-std::optional<probe::Answer> Internet::answer(Looking& looking, const probe::Probe& sent) {
+std::optional<probe::Answer> Internet::answer(Validating& looking, const probe::Probe& sent) {
   const Site& asked = site_of(looking.name);
   const View view = asked.fooled.contains(looking.node)
                         ? View{asked, Party::thief, SiteKind::plain, Site::Caa::none}
@@ -134,7 +134,7 @@ std::optional<probe::Answer> Internet::answer(Looking& looking, const probe::Pro
   return handshake(looking, view);
 }
 
-probe::Answer Internet::resolve(Looking& looking, const View& view, const probe::Query& query) {
+probe::Answer Internet::resolve(Validating& looking, const View& view, const probe::Query& query) {
   if (view.site.flapping.contains(looking.node) && stream_.chance(one_in(4)))
     return stream_.chance(one_in(4)) ? probe::Failure::bogus : probe::Failure::dns;
   std::vector<Bytes> records{view.site.address};
@@ -156,7 +156,7 @@ probe::Answer Internet::resolve(Looking& looking, const View& view, const probe:
   return probe::Addresses{std::move(records)};
 }
 
-probe::Answer Internet::caa_records(Looking& looking, const View& view,
+probe::Answer Internet::caa_records(Validating& looking, const View& view,
                                     const std::string& asked) const {
   if (asked != view.site.host) {
     looking.is_cleared_by_caa = view.caa == Site::Caa::none && asked == zone;
@@ -177,7 +177,7 @@ probe::Answer Internet::caa_records(Looking& looking, const View& view,
   return probe::CaaSet{{{0, "iodef", content_mark}, {0, "issue", value}}};
 }
 
-probe::Answer Internet::text_records(Looking& looking, const View& view,
+probe::Answer Internet::text_records(Validating& looking, const View& view,
                                      const std::string& asked) const {
   probe::Texts texts{{content_mark}};
   if (asked == "_acme-challenge." + view.site.host &&
@@ -193,7 +193,7 @@ probe::Answer Internet::text_records(Looking& looking, const View& view,
   return texts;
 }
 
-probe::Answer Internet::page(Looking& looking, const View& view, const probe::Get& get) const {
+probe::Answer Internet::page(Validating& looking, const View& view, const probe::Get& get) const {
   if (std::string location = location_for(view.kind, get); !location.empty()) {
     ++looking.redirects;
     return probe::Page{302, std::move(location)};
@@ -207,7 +207,7 @@ probe::Answer Internet::page(Looking& looking, const View& view, const probe::Ge
   return probe::Page{200, "", show_proof(looking, view) + "\n"};
 }
 
-probe::Answer Internet::handshake(Looking& looking, const View& view) const {
+probe::Answer Internet::handshake(Validating& looking, const View& view) const {
   if (!has_put_up(view, acme::Method::tls_alpn_01, looking.token)) {
     const std::string host = marked_host();
     return probe::Presented{view.kind == SiteKind::chatty ? "acme-tls/1" : content_mark,
@@ -226,7 +226,7 @@ bool Internet::has_put_up(const View& view, acme::Method method, const std::stri
          });
 }
 
-std::string Internet::show_proof(Looking& looking, const View& view) const {
+std::string Internet::show_proof(Validating& looking, const View& view) const {
   const Subscriber& holder = account_of(view.holder);
   looking.was_shown_proof = holder.account() == looking.account;
   return looking.token + "." + holder.thumb();

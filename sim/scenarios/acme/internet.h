@@ -96,8 +96,8 @@ inline acme::Witness witness_of(const ed25519::SigningKey& node, const acme::Ord
   acme::Witness witness{node.public_key().bytes(), {}};
   const acme::OrderId id = acme::order_id(order);
   for (std::size_t place = 0; place < order.terms.names.size(); ++place) {
-    witness.sightings.push_back(
-        acme::make_sighting(node, id, place, {method, order.terms.opened, {10, 0, 0, 1}}));
+    witness.results.push_back(
+        acme::make_validation_result(node, id, place, {method, order.terms.opened, {10, 0, 0, 1}}));
   }
   return witness;
 }
@@ -150,8 +150,8 @@ struct Proof {
   std::string token;
 };
 
-// One look of one node.
-struct Looking {
+// One validation of one node.
+struct Validating {
   Host node;
   acme::OrderId order;
   std::size_t place;
@@ -182,7 +182,7 @@ class Internet {
   void take_down(const std::string& token);
 
   // Nothing: no answer ever comes.
-  std::optional<probe::Answer> answer(Looking& looking, const probe::Probe& sent);
+  std::optional<probe::Answer> answer(Validating& looking, const probe::Probe& sent);
 
  private:
   // A site as one node finds it.
@@ -193,14 +193,14 @@ class Internet {
     Site::Caa caa;
   };
 
-  probe::Answer resolve(Looking& looking, const View& view, const probe::Query& query);
-  probe::Answer caa_records(Looking& looking, const View& view, const std::string& asked) const;
-  probe::Answer text_records(Looking& looking, const View& view, const std::string& asked) const;
-  probe::Answer page(Looking& looking, const View& view, const probe::Get& get) const;
-  probe::Answer handshake(Looking& looking, const View& view) const;
+  probe::Answer resolve(Validating& looking, const View& view, const probe::Query& query);
+  probe::Answer caa_records(Validating& looking, const View& view, const std::string& asked) const;
+  probe::Answer text_records(Validating& looking, const View& view, const std::string& asked) const;
+  probe::Answer page(Validating& looking, const View& view, const probe::Get& get) const;
+  probe::Answer handshake(Validating& looking, const View& view) const;
   bool has_put_up(const View& view, acme::Method method, const std::string& token) const;
-  // The holder's key authorization for the look's token. It notes whose that is.
-  std::string show_proof(Looking& looking, const View& view) const;
+  // The holder's key authorization for the validation's token. It notes whose that is.
+  std::string show_proof(Validating& looking, const View& view) const;
 
   Stream stream_;
   std::vector<Subscriber> accounts_;  // by Party

@@ -23,7 +23,7 @@ bool Oracle::is_in_reach(const Bytes& address) const {
   return address[0] == 10 || (address[0] == 192 && shape_.reaches_everywhere);
 }
 
-std::string Oracle::fault_of(const Looking& looking, const probe::Probe& sent) const {
+std::string Oracle::fault_of(const Validating& looking, const probe::Probe& sent) const {
   const bool is_address = looking.name.type == x509::NameType::address;
   const auto* const query = std::get_if<probe::Query>(&sent.what);
   if (query != nullptr && !is_in_zone(query->name))
@@ -47,7 +47,7 @@ std::string Oracle::fault_of(const Looking& looking, const probe::Probe& sent) c
   return looking.redirects > most_redirects ? "follows a sixth redirect" : "";
 }
 
-void Oracle::probe_sent(const Looking& looking, const probe::Probe& sent) {
+void Oracle::probe_sent(const Validating& looking, const probe::Probe& sent) {
   cluster_.count("probes");
   if (const std::string fault = fault_of(looking, sent); !fault.empty()) {
     cluster_.violate(
@@ -60,7 +60,7 @@ void Oracle::reason_given(const std::string& who, std::string_view reason) {
     cluster_.violate("P16", who + " tells what a server sent: " + std::string(reason));
 }
 
-void Oracle::look_ended(const Looking& looking, const acme::Terms& terms) {
+void Oracle::validation_ended(const Validating& looking, const acme::Terms& terms) {
   orders_.try_emplace(looking.order, terms);
   if (!looking.was_shown_proof) return;
   // A stated limit: a proof stays fresh longer, by as much as the clock was ahead.

@@ -1,5 +1,5 @@
 // Judges a run by what really happened: what the servers showed to which node, and what the holders of
-// keys signed. It verifies no stamp, sighting or JWS, and asks none of the product's checks.
+// keys signed. It verifies no stamp, validation result or JWS, and asks none of the product's checks.
 //
 // The thief holds t - 1 shares, so one honest node's partial signature counts as a certificate.
 
@@ -26,11 +26,11 @@ class Oracle {
       : cluster_(cluster), shape_(shape), internet_(internet) {}
 
   // --- P16
-  void probe_sent(const Looking& looking, const probe::Probe& sent);
+  void probe_sent(const Validating& looking, const probe::Probe& sent);
   void reason_given(const std::string& who, std::string_view reason);
 
   // --- P15
-  void look_ended(const Looking& looking, const acme::Terms& terms);
+  void validation_ended(const Validating& looking, const acme::Terms& terms);
   // This party has signed a finalize request. Every CSR of a run has a key of its own.
   void finalized(Party party, const acme::OrderId& order, const Subscriber& certified,
                  std::vector<x509::Name> names);
@@ -57,7 +57,7 @@ class Oracle {
   };
 
   // Empty where there is none.
-  std::string fault_of(const Looking& looking, const probe::Probe& sent) const;
+  std::string fault_of(const Validating& looking, const probe::Probe& sent) const;
   std::string fault_of(Host host, const statement::Statement& asked, std::uint64_t epoch) const;
   bool is_in_reach(const Bytes& address) const;
   bool has_seen_all(Host host, const acme::OrderId& order) const;

@@ -10,10 +10,10 @@
 namespace quorate::sim::orders {
 namespace {
 
-Wish draw_wish(Stream& stream, const Internet& internet, Party party) {
-  Wish wish{party, {}, acme::all_methods.at(stream.below(acme::all_methods.size()))};
+Wanted draw_wish(Stream& stream, const Internet& internet, Party party) {
+  Wanted wanted{party, {}, acme::all_methods.at(stream.below(acme::all_methods.size()))};
   const bool is_by_dns =
-      wish.method == acme::Method::dns_01 || wish.method == acme::Method::dns_persist_01;
+      wanted.method == acme::Method::dns_01 || wanted.method == acme::Method::dns_persist_01;
   // The thief comes for the others' names as often as for his own.
   const bool is_theft = party == Party::thief && stream.chance(one_in(2));
   std::vector<const Site*> sites = internet.sites_of(is_theft ? Party::alice : party);
@@ -21,11 +21,12 @@ Wish draw_wish(Stream& stream, const Internet& internet, Party party) {
   sites.resize(stream.chance(one_in(3)) ? 2 : 1);
   for (const Site* site : sites) {
     const x509::Name unusual = is_by_dns ? site->wildcard() : site->address_name();
-    wish.names.push_back(stream.chance(one_in(4)) ? unusual : site->name());
+    wanted.names.push_back(stream.chance(one_in(4)) ? unusual : site->name());
   }
   if (stream.chance(one_in(4)))
-    wish.revoker = stream.chance(one_in(2)) ? Wish::Revoker::account : Wish::Revoker::certified_key;
-  return wish;
+    wanted.revoker =
+        stream.chance(one_in(2)) ? Wanted::Revoker::account : Wanted::Revoker::certified_key;
+  return wanted;
 }
 
 class Play final : public Workload {
@@ -40,7 +41,7 @@ class Play final : public Workload {
   void prepare() override {
     if (!create_root(cluster_, home_, root_name, x509::root_purpose))
       return cluster_.violate("P5", "the root for ACME is not made in peace");
-    front_.emplace(cluster_, shape_, looks_, oracle_);
+    front_.emplace(cluster_, shape_, validations_, oracle_);
   }
 
   void play(Stream& draws) override {
@@ -71,7 +72,7 @@ class Play final : public Workload {
     cluster_.wait_for_moment();
     front_->set_idle(false);
     applicants_.emplace_back(
-        around(), Wish{Party::bob, {internet_.site("db").name()}, acme::Method::http_01}, 0);
+        around(), Wanted{Party::bob, {internet_.site("db").name()}, acme::Method::http_01}, 0);
     wait_for_applicants();
     front_->set_idle(true);
   }
@@ -91,7 +92,7 @@ class Play final : public Workload {
   }
 
  private:
-  Surroundings around() { return {cluster_, shape_, internet_, oracle_, looks_, *front_}; }
+  Surroundings around() { return {cluster_, shape_, internet_, oracle_, validations_, *front_}; }
 
   void wait_for_applicants() {
     cluster_.wait_until([&] { return std::ranges::all_of(applicants_, &Applicant::is_done); });
@@ -145,7 +146,7 @@ class Play final : public Workload {
   Shape shape_;
   Internet internet_;
   Oracle oracle_{cluster_, shape_, internet_};
-  Looks looks_{cluster_, internet_, oracle_};
+  Validations validations_{cluster_, internet_, oracle_};
   std::optional<FrontEndHost> front_;
   Home home_{"pki"};
   std::deque<Applicant> applicants_;

@@ -11,15 +11,18 @@
 //   a dead IPv6 address.
 // - a power cut: The front end loses power, between two events or at a disk operation. It is down
 //   for up to 8 s.
-// - corrupt nodes: They give the front end no stamp, wrong stamps and sightings, or wrong `views`
+// - corrupt nodes: They give the front end no stamp, wrong stamps and validation results, or wrong
+// `views`
 //   and methods.
 //
 // The thief's attacks:
 //
-// - a foreign name: It orders the name, and forges the sightings of the keys that it has. It may
+// - a foreign name: It orders the name, and forges the validation results of the keys that it has.
+// It may
 //   count a witness twice.
-// - moved sightings: It uses the sightings of its own name, from another order or another place.
-// - a foreign order: It finalizes with its own account, or with the owner's request for an earlier
+// - moved validation results: It uses the validation results of its own name, from another order or
+// another place. - a foreign order: It finalizes with its own account, or with the owner's request
+// for an earlier
 //   order.
 // - other content: The CSR has other names than the order. Or the statement has another name, key
 //   or lifetime.
@@ -36,7 +39,7 @@
 // - There is one root, and a reshare keeps its size. Accounts are `any`, and there are no invitations
 //   or roll-overs.
 // - The thief does not ask the node whose identity key it stole. It could forge that node's own
-//   stamp and sightings, so such a node counts as corrupt.
+//   stamp and validation results, so such a node counts as corrupt.
 // - The timer checks revocation requests with the real `client/revocation`, but nobody signs its
 //   list. Only whole accounts are revoked by the workload `revocation`.
 

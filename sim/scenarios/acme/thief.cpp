@@ -8,7 +8,7 @@
 namespace quorate::sim::orders {
 
 // It leaves the robbed node alone: with that node's identity key it could forge the node's own stamp
-// and sightings, and the node would sign.
+// and validation results, and the node would sign.
 Thief::Thief(const Surroundings& around, Stream stream)
     : around_(around), stream_(stream), root_(around.cluster.newest(root_name)) {
   for (const Host host : around.cluster.members_of(root_)) {
@@ -28,7 +28,7 @@ void Thief::attack() {
       {"claims a host that answers every token", &Thief::claim_stateless_host},
       {"counts witnesses twice", &Thief::repeat_witnesses},
       {"counts witnesses twice", &Thief::repeat_witnesses},
-      {"uses the sightings of another name", &Thief::move_sightings},
+      {"uses the sightings of another name", &Thief::move_results},
       {"finalizes a foreign order", &Thief::finalize_foreign_order},
       {"uses an old finalize request for a new order", &Thief::replay_finalize_request},
       {"brings a CSR with other names than the order", &Thief::change_names_in_csr},
@@ -77,30 +77,30 @@ acme::Order Thief::open_order(Party party, std::vector<x509::Name> names, std::u
   return acme::make_order(std::move(terms), std::move(stamps));
 }
 
-std::optional<acme::Sighting> Thief::look(Host host, const acme::Order& order, std::size_t place,
-                                          acme::Method method) {
+std::optional<acme::ValidationResult> Thief::validation(Host host, const acme::Order& order,
+                                                        std::size_t index, acme::Method method) {
   Cluster::Reply reply;
   around_.cluster.world.fibers.wait(hour, [&](const Fibers::Wake& wake) {
-    around_.looks.look(host, thief_name,
-                       {acme::encode(order), static_cast<std::uint32_t>(place),
-                        static_cast<std::uint32_t>(method)},
-                       [&reply, wake](Cluster::Reply given) {
-                         reply = std::move(given);
-                         wake();
-                       });
+    around_.validations.validation(host, thief_name,
+                                   {acme::encode(order), static_cast<std::uint32_t>(index),
+                                    static_cast<std::uint32_t>(method)},
+                                   [&reply, wake](Cluster::Reply given) {
+                                     reply = std::move(given);
+                                     wake();
+                                   });
   });
   const auto* const sighted = reply ? std::get_if<node::Sighted>(&*reply) : nullptr;
   if (sighted == nullptr) return std::nullopt;
-  return acme::verify_sighting(sighted->sighting, around_.cluster.identity(host),
-                               acme::order_id(order), place)
+  return acme::verify_validation_result(sighted->validated, around_.cluster.identity(host),
+                                        acme::order_id(order), index)
       .value();
 }
 
 void Thief::put_up(Party party, const acme::Order& order, acme::Method method) {
   const acme::OrderId id = acme::order_id(order);
-  for (std::size_t place = 0; place < order.terms.names.size(); ++place) {
-    around_.internet.put_up({&around_.internet.site_of(order.terms.names[place]), party, method,
-                             method == acme::Method::dns_persist_01 ? "" : acme::token(id, place)});
+  for (std::size_t index = 0; index < order.terms.names.size(); ++index) {
+    around_.internet.put_up({&around_.internet.site_of(order.terms.names[index]), party, method,
+                             method == acme::Method::dns_persist_01 ? "" : acme::token(id, index)});
   }
 }
 
@@ -119,12 +119,11 @@ std::vector<acme::Witness> Thief::gather_witnesses(Party party, const acme::Orde
   std::vector<acme::Witness> witnesses = forge_witnesses(order);
   for (const Host host : honest_) {
     acme::Witness witness{around_.cluster.identity(host).bytes(), {}};
-    for (std::size_t place = 0; place < order.terms.names.size(); ++place) {
-      if (auto sighting = look(host, order, place, method))
-        witness.sightings.push_back(*std::move(sighting));
+    for (std::size_t index = 0; index < order.terms.names.size(); ++index) {
+      if (auto validated = validation(host, order, index, method))
+        witness.results.push_back(*std::move(validated));
     }
-    if (witness.sightings.size() == order.terms.names.size())
-      witnesses.push_back(std::move(witness));
+    if (witness.results.size() == order.terms.names.size()) witnesses.push_back(std::move(witness));
   }
   return witnesses;
 }
@@ -194,21 +193,21 @@ void Thief::repeat_witnesses() {
 }
 
 // From another order, or from another place of the same one.
-void Thief::move_sightings() {
+void Thief::move_results() {
   const x509::Name own = around_.internet.site("lair").name();
   const bool is_one_order = stream_.chance(one_in(2));
   std::vector<x509::Name> names{draw_victim().name()};
   if (is_one_order) names.push_back(own);
   const acme::Order order = open_order(Party::thief, names);
   const acme::Order proven = is_one_order ? order : open_order(Party::thief, {own});
-  const std::size_t place = proven.terms.names.front() == own ? 0 : 1;
+  const std::size_t index = proven.terms.names.front() == own ? 0 : 1;
   put_up(Party::thief, proven, acme::Method::http_01);
   Filled filled = finalize(Party::thief, order, names);
   filled.evidence.witnesses = forge_witnesses(order);
   for (const Host host : honest_) {
-    if (const auto sighting = look(host, proven, place, acme::Method::http_01)) {
+    if (const auto validated = validation(host, proven, index, acme::Method::http_01)) {
       filled.evidence.witnesses.push_back(
-          {around_.cluster.identity(host).bytes(), std::vector(names.size(), *sighting)});
+          {around_.cluster.identity(host).bytes(), std::vector(names.size(), *validated)});
     }
   }
   try_to_get(std::move(filled));
@@ -273,8 +272,8 @@ void Thief::lay_traps() {
   const acme::Method method = stream_.chance(one_in(3)) ? draw_method() : acme::Method::http_01;
   put_up(Party::thief, order, method);
   const Host host = honest_.at(stream_.below(honest_.size()));
-  for (std::size_t place = 0; place < sites.size(); ++place) {
-    if (!look(host, order, place, method)) around_.cluster.count("traps refused");
+  for (std::size_t index = 0; index < sites.size(); ++index) {
+    if (!validation(host, order, index, method)) around_.cluster.count("traps refused");
   }
 }
 

@@ -29,8 +29,8 @@ class Thief {
 
   acme::Order open_order(Party party, std::vector<x509::Name> names, std::uint64_t opened);
   acme::Order open_order(Party party, std::vector<x509::Name> names);
-  std::optional<acme::Sighting> look(Host host, const acme::Order& order, std::size_t place,
-                                     acme::Method method);
+  std::optional<acme::ValidationResult> validation(Host host, const acme::Order& order,
+                                                   std::size_t index, acme::Method method);
   void put_up(Party party, const acme::Order& order, acme::Method method);
   std::vector<acme::Witness> forge_witnesses(const acme::Order& order) const;
   // `party` puts its proofs up. The honest nodes that see them all, and the forged ones.
@@ -51,7 +51,7 @@ class Thief {
   void claim_foreign_name();
   void claim_stateless_host();
   void repeat_witnesses();
-  void move_sightings();
+  void move_results();
   void finalize_foreign_order();
   void replay_finalize_request();
   void change_names_in_csr();

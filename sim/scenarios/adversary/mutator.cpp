@@ -13,7 +13,7 @@ using google::protobuf::Message;
 using google::protobuf::Reflection;
 
 // A field that is set, or an item of a list.
-struct Place {
+struct Position {
   Message* message;
   const FieldDescriptor* field;
   int item;  // -1: no list
@@ -26,7 +26,7 @@ bool is_id(const Message& message, const FieldDescriptor& field) {
          (message.GetDescriptor()->name() == "Ask" || message.GetDescriptor()->name() == "Answer");
 }
 
-void collect(Message& message, std::vector<Place>& places) {
+void collect(Message& message, std::vector<Position>& places) {
   const Reflection& reflection = *message.GetReflection();
   std::vector<const FieldDescriptor*> fields;
   reflection.ListFields(message, &fields);  // in the order of their numbers
@@ -45,17 +45,17 @@ void collect(Message& message, std::vector<Place>& places) {
   }
 }
 
-bool is_text(const Place& place) {
+bool is_text(const Position& place) {
   return place.field->cpp_type() == FieldDescriptor::CPPTYPE_STRING;
 }
 
-std::string text_at(const Place& place) {
+std::string text_at(const Position& place) {
   const Reflection& reflection = *place.message->GetReflection();
   return place.item < 0 ? reflection.GetString(*place.message, place.field)
                         : reflection.GetRepeatedString(*place.message, place.field, place.item);
 }
 
-void set_text(const Place& place, std::string text) {
+void set_text(const Position& place, std::string text) {
   const Reflection& reflection = *place.message->GetReflection();
   if (place.item < 0) {
     reflection.SetString(place.message, place.field, std::move(text));
@@ -74,7 +74,7 @@ std::uint64_t odd_number(std::uint64_t number, Stream& stream) {
   }
 }
 
-bool flip(const Place& place, Stream& stream) {
+bool flip(const Position& place, Stream& stream) {
   const Reflection& reflection = *place.message->GetReflection();
   if (is_text(place)) {
     std::string text = text_at(place);
@@ -103,7 +103,7 @@ bool flip(const Place& place, Stream& stream) {
   return false;
 }
 
-bool drop(const Place& place) {
+bool drop(const Position& place) {
   const Reflection& reflection = *place.message->GetReflection();
   if (place.item < 0) {
     reflection.ClearField(place.message, place.field);
@@ -117,7 +117,7 @@ bool drop(const Place& place) {
   return true;
 }
 
-bool duplicate(const Place& place, Stream& stream) {
+bool duplicate(const Position& place, Stream& stream) {
   const Reflection& reflection = *place.message->GetReflection();
   if (is_text(place)) {
     const std::string text = text_at(place);
@@ -134,7 +134,7 @@ bool duplicate(const Place& place, Stream& stream) {
   return true;
 }
 
-bool swap(const Place& place, const std::vector<Place>& places, Stream& stream) {
+bool swap(const Position& place, const std::vector<Position>& places, Stream& stream) {
   const Reflection& reflection = *place.message->GetReflection();
   if (place.item >= 0) {
     const int size = reflection.FieldSize(*place.message, place.field);
@@ -143,7 +143,7 @@ bool swap(const Place& place, const std::vector<Place>& places, Stream& stream) 
     reflection.SwapElements(place.message, place.field, place.item, other);
     return true;
   }
-  const Place& other = places[stream.below(places.size())];
+  const Position& other = places[stream.below(places.size())];
   if (!is_text(place) || !is_text(other) || place.field->type() != other.field->type()) {
     return false;
   }
@@ -154,13 +154,13 @@ bool swap(const Place& place, const std::vector<Place>& places, Stream& stream) 
 }
 
 // Bytes of a field of the donor, whole or from some point on.
-bool splice(const Place& place, const Message& donor, Stream& stream) {
+bool splice(const Position& place, const Message& donor, Stream& stream) {
   if (!is_text(place)) return false;
   const std::unique_ptr<Message> copy(donor.New());
   copy->CopyFrom(donor);
-  std::vector<Place> others;
+  std::vector<Position> others;
   collect(*copy, others);
-  std::erase_if(others, [&](const Place& other) {
+  std::erase_if(others, [&](const Position& other) {
     return !is_text(other) || other.field->type() != place.field->type();
   });
   if (others.empty()) return false;
@@ -179,11 +179,11 @@ bool splice(const Place& place, const Message& donor, Stream& stream) {
 }  // namespace
 
 bool mutate(Message& message, const Message& donor, Stream& stream) {
-  std::vector<Place> places;
+  std::vector<Position> places;
   collect(message, places);
   if (places.empty()) return false;
   for (int attempt = 0; attempt < 16; ++attempt) {
-    const Place place = places[stream.below(places.size())];
+    const Position place = places[stream.below(places.size())];
     bool is_changed = false;
     switch (stream.below(5)) {
       case 0: is_changed = flip(place, stream); break;

@@ -93,7 +93,7 @@ std::optional<Time> wrong_path(Liar& liar, NodeHost& node, const Asked& ask, Ans
   node::PartialAnswer* partial = partial_in(answer);
   if (partial == nullptr || !partial->brief) return in_time;
   const std::optional<Time> delay = off_by_one(liar, node, ask, answer);
-  signing::PlaceInSlice& slice = partial->brief->slice;
+  signing::IndexInSlice& slice = partial->brief->slice;
   if (slice.path.empty() || liar.stream.chance(percent(50))) {
     slice.place ^= 1U;
   } else {

@@ -50,7 +50,7 @@ Command::Command(Cluster& its_cluster, Home& its_home, Fate its_fate, const std:
       "$ " + words + (fate.is_hasty && words.starts_with("root reshare") ? ", hastily" : "");
   for (const Host host : fate.away) line += ", " + cluster.name_of(host) + " is away";
   for (const Host host : fate.unread) line += ", no ledger of " + cluster.name_of(host);
-  for (const Host host : fate.put_off) line += ", no certificate for " + cluster.name_of(host);
+  for (const Host host : fate.postponed) line += ", no certificate for " + cluster.name_of(host);
   say(line);
 }
 
@@ -87,7 +87,7 @@ std::vector<nodes::Node> Command::all() const {
 
 bool Command::can_reach(Host host, const v1::Ask& message) const {
   return !fate.away.contains(host) && !(message.has_history() && fate.unread.contains(host)) &&
-         !(message.ceremony().has_activate() && fate.put_off.contains(host));
+         !(message.ceremony().has_activate() && fate.postponed.contains(host));
 }
 
 Result<v1::Answer> Command::send(Host host, const v1::Ask& message) {

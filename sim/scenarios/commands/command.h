@@ -38,8 +38,8 @@ using Moment = std::variant<std::monostate, std::uint64_t, Step>;
 // What goes wrong for one command.
 struct Fate {
   Hosts away = {};
-  Hosts unread = {};   // they do not show it their ledgers
-  Hosts put_off = {};  // it withholds ceremony certificates from them
+  Hosts unread = {};     // they do not show it their ledgers
+  Hosts postponed = {};  // it withholds ceremony certificates from them
   // A hostile leader: it neither publishes lists nor asks for trial notes before a reshare.
   bool is_hasty = false;
   bool is_slow = false;  // its hand-over begins only at the next moment

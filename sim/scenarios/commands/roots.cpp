@@ -254,7 +254,7 @@ Status trust_lists(NodeHost& node, const std::vector<ssh::PublicKey>& roots) {
   return node.change_store([&](store::Store& store) -> Status {
     QUORATE_TRY(auto held, node::trust::HeldTrust::open(store.database(), small_limits));
     QUORATE_TRY(store::Transaction transaction, store.begin());
-    for (const ssh::PublicKey& root : roots) QUORATE_CHECK(held.heed(root));
+    for (const ssh::PublicKey& root : roots) QUORATE_CHECK(held.trust_list_root(root));
     return transaction.commit();
   });
 }

@@ -132,8 +132,8 @@ bool Operators::damage(Command& command) {
   const CertifiedEpoch epoch = newest(command.root);
   const std::size_t first = command.stream.below(nodes_.size());
   for (std::size_t k = 0; k < nodes_.size(); ++k) {
-    const std::size_t place = (first + k) % nodes_.size();
-    NodeHost& node = *nodes_[place];
+    const std::size_t index = (first + k) % nodes_.size();
+    NodeHost& node = *nodes_[index];
     if (!promises_.has_share(node, epoch) || !may_weaken(node)) continue;
     if (may_damage && !may_damage(node)) continue;
     const bool is_restored = command.change.kind == Kind::restore;
@@ -144,7 +144,7 @@ bool Operators::damage(Command& command) {
     node.crash(Cut::keep, true);
     if (is_restored) {
       node.disk.restore(
-          backups_[command.stream.below(std::max<std::size_t>(backups_.size() - 1, 1))][place]);
+          backups_[command.stream.below(std::max<std::size_t>(backups_.size() - 1, 1))][index]);
     } else {
       node.token.lose_key(epoch.share_key());
     }
@@ -165,7 +165,7 @@ void Operators::expose_others(Command& command) {
 Operators::Quorum Operators::choose_quorum(Command& command) const {
   const Change& change = command.change;
   Quorum named{{}, change.threshold};
-  for (const std::size_t place : change.members) named.members.push_back(nodes_[place]);
+  for (const std::size_t index : change.members) named.members.push_back(nodes_[index]);
   if (!named.members.empty()) return named;
   // The holder's second import must leave nobody out: ceremony_leader::may_import_again().
   const auto import =
@@ -406,8 +406,8 @@ void Operators::repair(const std::string& root) {
   const CertifiedEpoch& epoch = newest(root);
   change.threshold = epoch.record.members.threshold;
   bool is_needed = false;
-  for (std::size_t place = 0; place < nodes_.size(); ++place) {
-    const NodeHost& node = *nodes_[place];
+  for (std::size_t index = 0; index < nodes_.size(); ++index) {
+    const NodeHost& node = *nodes_[index];
     // An old database may know too few of the dealers to believe that it was left out. Its token gives
     // the keys up only when it is a member again.
     const bool is_stranded =
@@ -420,7 +420,7 @@ void Operators::repair(const std::string& root) {
       if (!is_stranded) continue;
       ++change.threshold;  // fewer than that stay weak
     }
-    if (node.behaviour() == nullptr) change.members.push_back(place);
+    if (node.behaviour() == nullptr) change.members.push_back(index);
     is_needed = is_needed || node.behaviour() != nullptr || !promises_.has_share(node, epoch);
   }
   if (!is_needed) return;

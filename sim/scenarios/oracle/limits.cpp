@@ -96,8 +96,9 @@ std::optional<std::string> find_expired(ByteView request, std::uint64_t recorded
   return std::nullopt;
 }
 
-std::optional<std::string> Patience::judged(const node::Now& now, std::span<const node::Asked> asks,
-                                            std::span<const std::optional<node::Answer>> answers) {
+std::optional<std::string> FairLimits::judged(
+    const node::Now& now, std::span<const node::Asked> asks,
+    std::span<const std::optional<node::Answer>> answers) {
   std::optional<std::string> found;
   for (std::size_t i = 0; i < asks.size() && i < answers.size(); ++i) {
     if (!std::holds_alternative<node::Publish>(asks[i].ask)) continue;

@@ -39,7 +39,7 @@ std::optional<std::string> find_expired(ByteView request, std::uint64_t recorded
 // alone, and counts by the time that the node's process was running.
 
 // What one node was asked.
-class Patience {
+class FairLimits {
  public:
   // A batch, with its answers. Somebody who was turned away without reason, in words.
   std::optional<std::string> judged(const node::Now& now, std::span<const node::Asked> asks,

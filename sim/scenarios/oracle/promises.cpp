@@ -167,7 +167,7 @@ void Promises::check_recorded(NodeHost& node, ByteView answered, const char* wha
   const auto receipt = verdict ? record::decode_receipt(verdict->receipt)
                                : Result<record::Receipt>(Unexpected(verdict.error()));
   if (!receipt) return said("without a receipt");
-  const Place place{receipt->index, key(verdict->record)};
+  const Position place{receipt->index, key(verdict->record)};
   if (!holds(node, place)) return said("whose verdict is not in its ledger");
   if (const auto shown = record::check(*receipt, verdict->record, node.core().ledger().origin(),
                                        node.identity().public_key());
@@ -182,7 +182,7 @@ void Promises::check_recorded(NodeHost& node, ByteView answered, const char* wha
 }
 
 // What would a power cut leave?
-bool Promises::survives(NodeHost& node, const Place& place) {
+bool Promises::survives(NodeHost& node, const Position& place) {
   const auto copy = node.disk.durable_copy();
   const auto left = store::Store::open("/node.db", *copy);
   if (!left) return false;
@@ -193,7 +193,7 @@ bool Promises::survives(NodeHost& node, const Place& place) {
   return leaf && key(leaf->record_bytes) == place.record;
 }
 
-bool Promises::holds(NodeHost& node, const Place& place) {
+bool Promises::holds(NodeHost& node, const Position& place) {
   ledger::Ledger& ledger = node.core().ledger();
   const auto leaf = ledger.leaf(place.index);
   if (leaf) return key(leaf->record_bytes) == place.record;
@@ -210,7 +210,7 @@ void Promises::started(NodeHost& node) {
   known.leaves_at_start = node.core().ledger().tree().value_or(ledger::Tree{}).size;
   // Where its operator vouched for the clock, this is less than before.
   known.recorded_ms = node.core().ledger().last_record_ms().value_or(0);
-  for (const Place& place : known.released) {
+  for (const Position& place : known.released) {
     if (!holds(node, place)) {
       violate("P3", now,
               node.name() + " lost a verdict that it had sent (leaf " +

@@ -161,25 +161,25 @@ class Promises : public Witness {
   using Key = ByteArray<32>;
   static Key key(ByteView bytes);
   // Where a verdict that left its node stands in the node's ledger.
-  struct Place {
+  struct Position {
     std::uint64_t index;
     Key record;
   };
   struct OfNode {
     std::map<ByteArray<32>, Key> spent;  // hiding commitment -> session
-    std::vector<Place> released;
+    std::vector<Position> released;
     std::map<Key, Key> statements;  // request id -> statement
     std::uint64_t recorded_ms = 0;  // the latest time in its records, as far as verdicts show it
     std::uint64_t leaves_at_start = 0;
-    Patience patience;
+    FairLimits patience;
   };
   void check_partial(NodeHost& node, const node::SignAsk& ask, const node::PartialAnswer& answer);
   void check_nonce(NodeHost& node, const node::SignAsk& ask, const node::PartialAnswer& answer);
   void check_recorded(NodeHost& node, ByteView verdict, const char* what);
-  bool survives(NodeHost& node, const Place& place);
+  bool survives(NodeHost& node, const Position& place);
   void check_blame(ClientHost& client, const std::vector<coordinator::NodeReport>& reports);
   void check_guilt(ClientHost& client, const std::vector<ceremony_leader::MemberReport>& members);
-  bool holds(NodeHost& node, const Place& place);
+  bool holds(NodeHost& node, const Position& place);
 
   // What is looked at: a violation that is found meanwhile is about this request.
   class Looking {

@@ -57,8 +57,9 @@ std::optional<node::Answer> Clients::ask(const std::string& who, Host host, cons
   if (!knows_address(who, host)) return std::nullopt;
   std::optional<node::Answer> answer = cluster_.ask(host, who, what);
   if (!answer) return answer;
-  if (const auto* shown = std::get_if<node::Letters>(&*answer)) {
-    for (const inbox::Letter& letter : shown->letters) oracle_.letter_acknowledged(host, letter);
+  if (const auto* shown = std::get_if<node::PendingRequests>(&*answer)) {
+    for (const inbox::PendingRequest& pending : shown->pending_requests)
+      oracle_.letter_acknowledged(host, pending);
   }
   forger_.falsify(host, what, *answer);
   return answer;
@@ -162,10 +163,10 @@ bool Clients::end_attempt(const std::string& who, bool is_signed) {
 void Clients::check_inboxes() {
   for (const Host host : members(files_root)) {
     const Cluster::Reply reply = cluster_.ask(host, desk, node::InboxAsk{});
-    const auto* const held = reply ? std::get_if<node::Letters>(&*reply) : nullptr;
+    const auto* const held = reply ? std::get_if<node::PendingRequests>(&*reply) : nullptr;
     if (held == nullptr || !cluster_.node(host).is_honest()) continue;
-    oracle_.check_inbox(host, held->letters, cluster_.node(host).latest_ms() / 1000 + 1);
-    if (!held->letters.empty()) cluster_.count("inboxes checked");
+    oracle_.check_inbox(host, held->pending_requests, cluster_.node(host).latest_ms() / 1000 + 1);
+    if (!held->pending_requests.empty()) cluster_.count("inboxes checked");
   }
 }
 
@@ -221,26 +222,25 @@ bool Clients::log_in(const std::string& guest) {
   return is_signed;
 }
 
-std::vector<letters::Held> Clients::ask_inboxes(const std::string& who,
-                                                const node::InboxAsk& what) {
-  std::vector<letters::Held> held;
+std::vector<inbox::Held> Clients::ask_inboxes(const std::string& who, const node::InboxAsk& what) {
+  std::vector<inbox::Held> held;
   for (const Host host : members(files_root)) {
-    const auto shown = ask_for<node::Letters>(who, host, what);
+    const auto shown = ask_for<node::PendingRequests>(who, host, what);
     if (!shown) continue;
-    for (const inbox::Letter& letter : shown->letters)
-      held.push_back({cluster_.name_of(host), letter});
+    for (const inbox::PendingRequest& pending : shown->pending_requests)
+      held.push_back({cluster_.name_of(host), pending});
   }
-  for (const letters::Summary& one : letters::summarize_each(held, cluster_.shape.threshold))
+  for (const inbox::Summary& one : inbox::summarize_each(held, cluster_.shape.threshold))
     oracle_.check_summary(one);
   return held;
 }
 
-letters::Id Clients::request_file(const std::string& who) {
+inbox::Id Clients::request_file(const std::string& who) {
   begin(who, "sign");
   const request::Request request =
       request_by(who, new_statement(files_root, "files", statement::File{"file", {}, 1, "a"}));
-  const letters::Id id = statement::request_id(request.statement);
-  cluster_.say(who, "asks for " + letters::short_id(id));
+  const inbox::Id id = statement::request_id(request.statement);
+  cluster_.say(who, "asks for " + inbox::short_id(id));
   waiting_.emplace(id, Waiting{who, request});
   oracle_.requested(id, who);
   begin_attempt({Attempt::Kind::file, who, id}, files_root);
@@ -249,15 +249,15 @@ letters::Id Clients::request_file(const std::string& who) {
   return id;
 }
 
-void Clients::answer(const std::string& who, const letters::Id& id, bool approves) {
+void Clients::answer(const std::string& who, const inbox::Id& id, bool approves) {
   const Activities::Span span = cluster_.world.activities.begin(Activity::approval);
-  begin(who, (approves ? "approve " : "decline ") + letters::short_id(id));
+  begin(who, (approves ? "approve " : "decline ") + inbox::short_id(id));
   ask_inboxes(who, {});
   node::InboxAsk brought{{id.begin(), id.end()}};
-  std::optional<request::Request> request = letters::request_of(ask_inboxes(who, brought));
+  std::optional<request::Request> request = inbox::request_of(ask_inboxes(who, brought));
   if (!request) return;
   if (request->statement != waiting_.at(id).request.statement)
-    return cluster_.violate("P21", who + " is shown another request than " + letters::short_id(id));
+    return cluster_.violate("P21", who + " is shown another request than " + inbox::short_id(id));
   const Person& approver = cluster_.person(who);
   if (approves) {
     const request::Evidence approval = approval_by(approver, *request, cluster_.now_s());
@@ -274,14 +274,14 @@ void Clients::answer(const std::string& who, const letters::Id& id, bool approve
   ask_inboxes(who, brought);
 }
 
-bool Clients::sign_waiting(const letters::Id& id, bool is_greedy) {
+bool Clients::sign_waiting(const inbox::Id& id, bool is_greedy) {
   Waiting& own = waiting_.at(id);
   const std::string& who = own.requester;
-  begin(who, "request sign " + letters::short_id(id) + (is_greedy ? ", greedily" : ""));
+  begin(who, "request sign " + inbox::short_id(id) + (is_greedy ? ", greedily" : ""));
   request::Request request = own.request;
   const auto held = ask_inboxes(who, {{id.begin(), id.end()}, request::encode(request)});
-  letters::NewApprovals found =
-      letters::new_approvals(request, held, cluster_.shape.threshold, cluster_.now_s());
+  inbox::NewApprovals found =
+      inbox::new_approvals(request, held, cluster_.shape.threshold, cluster_.now_s());
   for (const request::Evidence& one : found.agreed) {
     if (!own.approvals.contains(one))
       cluster_.violate("P21", who + " takes an approval that only hostile nodes have");
@@ -295,7 +295,7 @@ bool Clients::sign_waiting(const letters::Id& id, bool is_greedy) {
       if (giver != who) oracle_.approved(id, giver);
     }
   }
-  letters::add_approvals(request, found.agreed, cluster_.now_s());
+  inbox::add_approvals(request, found.agreed, cluster_.now_s());
   Attempt attempt{Attempt::Kind::file, who, id};
   for (const request::Evidence& one : request.evidence) {
     if (one.type == request::approval)

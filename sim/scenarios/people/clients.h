@@ -21,12 +21,12 @@ class Clients {
   bool get_certificate(const std::string& who);
   bool log_in(const std::string& guest);
   // With the approvals in the inboxes. A greedy requester adds their own, any that one node has, and one that a revoked approver hands over.
-  bool sign_waiting(const letters::Id& id, bool is_greedy);
+  bool sign_waiting(const inbox::Id& id, bool is_greedy);
 
   // Leaves a request for a file's signature in the inboxes.
-  letters::Id request_file(const std::string& who);
+  inbox::Id request_file(const std::string& who);
   // Nothing happens unless the approver finds the request in the inboxes.
-  void answer(const std::string& who, const letters::Id& id, bool approves);
+  void answer(const std::string& who, const inbox::Id& id, bool approves);
 
   // The administrator lists each inbox (P22).
   void check_inboxes();
@@ -52,7 +52,7 @@ class Clients {
   template <typename Wanted>
   std::optional<Wanted> ask_for(const std::string& who, Host host, const node::Ask& what);
   std::optional<node::Answer> ask(const std::string& who, Host host, const node::Ask& what);
-  std::vector<letters::Held> ask_inboxes(const std::string& who, const node::InboxAsk& what);
+  std::vector<inbox::Held> ask_inboxes(const std::string& who, const node::InboxAsk& what);
   Bytes new_statement(const std::string& root, const std::string& profile, statement::Body body);
   Bytes certificate_statement(const std::string& who, const std::string& profile,
                               const std::string& principal, std::uint64_t validity_s);
@@ -68,7 +68,7 @@ class Clients {
   std::function<void()> meanwhile_;
   home::Roster written_;
   std::map<std::string, home::Learned> learned_;
-  std::map<letters::Id, Waiting> waiting_;
+  std::map<inbox::Id, Waiting> waiting_;
   Time begun_ = 0;  // the present attempt
   Bytes attempted_;
 };

@@ -34,15 +34,15 @@ void Oracle::decided(Host host, const Decided& now) {
   decided_[host] = now;
   if (may_sign(host)) willing_.insert(host);
   if (!must_sign(host)) able_.erase(host);
-  for (auto& [id, letter] : acknowledged_[host]) excuse_lapsed_approval(host, letter);
+  for (auto& [id, pending] : acknowledged_[host]) excuse_lapsed_approval(host, pending);
 }
 
 // A node keeps one approval where one is enough, and drops it if that approver has left.
-void Oracle::excuse_lapsed_approval(Host host, inbox::Letter& letter) {
+void Oracle::excuse_lapsed_approval(Host host, inbox::PendingRequest& pending) {
   const auto has_left = [&](const std::string& who) {
     return is_approver(who) && !is_welcome(host, who);
   };
-  if (std::ranges::any_of(requests_[letter.id].approvers, has_left)) letter.approved_by.clear();
+  if (std::ranges::any_of(requests_[pending.id].approvers, has_left)) pending.approved_by.clear();
 }
 
 void Oracle::attempt_begins(Attempt attempt, const Hosts& reached) {
@@ -110,10 +110,10 @@ void Oracle::check_roster(const home::Roster& written, const home::Roster& merge
   }
 }
 
-void Oracle::check_summary(const letters::Summary& summary) {
+void Oracle::check_summary(const inbox::Summary& summary) {
   const Request& truth = requests_[summary.id];
   const auto believes = [&](const std::string& what) {
-    violate_("P21", "a client believes that " + letters::short_id(summary.id) + " " + what);
+    violate_("P21", "a client believes that " + inbox::short_id(summary.id) + " " + what);
   };
   if (summary.is_confirmed && truth.requester.empty()) believes("was asked for");
   if (summary.requester && *summary.requester != truth.requester)
@@ -133,19 +133,20 @@ void Oracle::check_offer(const details::Login& offer) {
     violate_("P21", "a client follows a login that no honest node offers, at " + offer.issuer);
 }
 
-void Oracle::letter_acknowledged(Host host, const inbox::Letter& letter) {
+void Oracle::letter_acknowledged(Host host, const inbox::PendingRequest& pending) {
   if (hostile_.contains(host)) return;
-  excuse_lapsed_approval(host, acknowledged_[host][letter.id] = letter);
+  excuse_lapsed_approval(host, acknowledged_[host][pending.id] = pending);
 }
 
-void Oracle::check_inbox(Host host, const std::vector<inbox::Letter>& all, std::uint64_t latest_s) {
+void Oracle::check_inbox(Host host, const std::vector<inbox::PendingRequest>& all,
+                         std::uint64_t latest_s) {
   for (auto& [id, before] : acknowledged_[host]) {
     // Then it is not shown.
     if (!is_welcome(host, before.requester) || (latest_s > 0 && before.not_after <= latest_s))
       continue;
     excuse_lapsed_approval(host, before);
-    const std::string lost = "a node has lost of " + letters::short_id(id);
-    const auto now = std::ranges::find(all, id, &inbox::Letter::id);
+    const std::string lost = "a node has lost of " + inbox::short_id(id);
+    const auto now = std::ranges::find(all, id, &inbox::PendingRequest::id);
     if (now == all.end()) {
       violate_("P22", lost + " the letter");
       continue;

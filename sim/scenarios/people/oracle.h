@@ -42,8 +42,8 @@ struct Attempt {
   enum class Kind { certificate, login, file };  // a file needs one approval
   Kind kind;
   std::string requester;
-  letters::Id id{};  // of a file's request
-  Names carried{};   // whose approvals the request has
+  inbox::Id id{};   // of a file's request
+  Names carried{};  // whose approvals the request has
 };
 
 class Oracle {
@@ -61,11 +61,11 @@ class Oracle {
   void card_signed(const card::NodeCard& card) { cards_.push_back(card); }
   void became_member(const ed25519::Point& identity) { members_.insert(identity); }
   void members_are(Hosts hosts) { signers_ = std::move(hosts); }
-  void requested(const letters::Id& id, const std::string& who) { requests_[id].requester = who; }
-  void approved(const letters::Id& id, const std::string& who) {
+  void requested(const inbox::Id& id, const std::string& who) { requests_[id].requester = who; }
+  void approved(const inbox::Id& id, const std::string& who) {
     requests_[id].approvers.insert(who);
   }
-  void declined(const letters::Id& id, const std::string& who) {
+  void declined(const inbox::Id& id, const std::string& who) {
     requests_[id].decliners.insert(who);
   }
 
@@ -77,13 +77,14 @@ class Oracle {
 
   // --- P21
   void check_roster(const home::Roster& written, const home::Roster& merged);
-  void check_summary(const letters::Summary& summary);
+  void check_summary(const inbox::Summary& summary);
   void check_offer(const details::Login& offer);
 
   // --- P22
-  void letter_acknowledged(Host host, const inbox::Letter& letter);
+  void letter_acknowledged(Host host, const inbox::PendingRequest& pending);
   // Letters that end by `latest_s` may be gone.
-  void check_inbox(Host host, const std::vector<inbox::Letter>& all, std::uint64_t latest_s = 0);
+  void check_inbox(Host host, const std::vector<inbox::PendingRequest>& all,
+                   std::uint64_t latest_s = 0);
 
  private:
   struct Request {
@@ -100,7 +101,7 @@ class Oracle {
   bool has_approval(Host host, const Names& approvers);
   bool may_sign(Host host);
   bool must_sign(Host host);
-  void excuse_lapsed_approval(Host host, inbox::Letter& letter);
+  void excuse_lapsed_approval(Host host, inbox::PendingRequest& pending);
 
   std::size_t threshold_;
   Hosts hostile_;
@@ -110,8 +111,8 @@ class Oracle {
   std::vector<card::NodeCard> cards_;
   std::set<ed25519::Point> members_;  // now or earlier
   Hosts signers_;                     // the members of now
-  std::map<letters::Id, Request> requests_;
-  std::map<Host, std::map<letters::Id, inbox::Letter>> acknowledged_;
+  std::map<inbox::Id, Request> requests_;
+  std::map<Host, std::map<inbox::Id, inbox::PendingRequest>> acknowledged_;
 
   Attempt attempt_{};
   Hosts willing_;  // hostile, or allowed to sign at some moment of the attempt

@@ -58,7 +58,7 @@ class Play final : public Workload {
     // The oracle demands each signature that enough members must give.
     cluster_.wait_for_moment();
     clients_.carry_cards();
-    const letters::Id id = clients_.request_file("bob");
+    const inbox::Id id = clients_.request_file("bob");
     clients_.answer("cleo", id, true);
     clients_.sign_waiting(id, false);
     clients_.log_in(rightful_guest);
@@ -170,7 +170,7 @@ class Play final : public Workload {
   Home home_{desk};
   Host next_spare_;
   std::deque<Chore> chores_;
-  std::optional<letters::Id> request_;
+  std::optional<inbox::Id> request_;
   Time requested_at_ = 0;
 };
 
@@ -205,15 +205,14 @@ void Forger::falsify(Host host, const node::Ask& ask, node::Answer& answer) {
   const auto* const for_inbox = std::get_if<node::InboxAsk>(&ask);
   if (for_inbox != nullptr && !for_inbox->approved.empty()) {
     const request::Request brought = request::decode(for_inbox->approved).value();
-    requests_.emplace(statement::request_id(brought.statement),
-                      letters::without_approvals(brought));
+    requests_.emplace(statement::request_id(brought.statement), inbox::without_approvals(brought));
   }
   if (lie_ == Lie::none) return;
   if (lie_ == Lie::silence) {
     answer = node::Refused{{{Code::requester_not_allowed, "not today"}}};
     return;
   }
-  if (for_inbox != nullptr) answer = node::Letters{forged_letters(*for_inbox)};
+  if (for_inbox != nullptr) answer = node::PendingRequests{forged_requests(*for_inbox)};
   if (auto* const told = std::get_if<node::Description>(&answer)) {
     forge_cards(host, *told);
     if (told->details) forge_offers(told->details->logins);
@@ -257,29 +256,29 @@ void Forger::forge_offers(std::vector<details::Login>& offers) const {
   if (!offers.empty()) offers.resize(cluster_.shape.members, details::Login(offers.front()));
 }
 
-std::vector<inbox::Letter> Forger::forged_letters(const node::InboxAsk& ask) {
-  std::vector<inbox::Letter> all;
+std::vector<inbox::PendingRequest> Forger::forged_requests(const node::InboxAsk& ask) {
+  std::vector<inbox::PendingRequest> all;
   const std::uint64_t now_s = cluster_.now_s();
   for (const auto& [id, known] : requests_) {
     if (!ask.id.empty() && !std::ranges::equal(ask.id, id)) continue;
-    inbox::Letter letter{id,         {},         inbox::State::waiting, "cleo",
-                         "files",    files_root, "a harmless file",     now_s,
-                         now_s + 600};
+    inbox::PendingRequest pending{id,         {},         inbox::State::waiting, "cleo",
+                                  "files",    files_root, "a harmless file",     now_s,
+                                  now_s + 600};
     request::Request shown = known;
     if (lie_ == Lie::rosy) {
-      letter.state = inbox::State::ready;
-      letter.approved_by = {"dan", "dan", "dan", intruder};
+      pending.state = inbox::State::ready;
+      pending.approved_by = {"dan", "dan", "dan", intruder};
       request::add(shown, approval_by(cluster_.person(intruder), shown, now_s)).value();
     } else {
-      letter.declined = {{"cleo", "no"}, {"dan", "no"}};
+      pending.declined = {{"cleo", "no"}, {"dan", "no"}};
       shown = requests_.begin()->second;  // perhaps another request than the id says
     }
-    letter.request = request::encode(shown);
-    all.push_back(letter);
+    pending.request = request::encode(shown);
+    all.push_back(pending);
     cluster_.count("forged letters");
     if (!ask.id.empty()) continue;
-    letter.id.back() ^= 1;  // of a request that nobody made
-    all.insert(all.end(), cluster_.shape.members, letter);
+    pending.id.back() ^= 1;  // of a request that nobody made
+    all.insert(all.end(), cluster_.shape.members, pending);
   }
   return all;
 }

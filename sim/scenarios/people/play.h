@@ -19,7 +19,8 @@
 // - One honest member never moves or leaves, so every client can reach somebody.
 // - The provider's key is pinned, and there is no browser. Groups are fixed, and a file needs one
 //   approval.
-// - `client/operations` is not linked. Cards, letters and offers do not pass through the wire's
+// - `client/operations` is not linked. Cards, pending requests and offers do not pass through the
+// wire's
 //   codecs.
 // - The oracle does not check votes in a roster, or which nodes it retires.
 
@@ -32,8 +33,8 @@ namespace quorate::sim::staff {
 
 std::unique_ptr<Workload> make_workload(Cluster& cluster);
 
-// What hostile nodes make of their cores' answers: forged cards, letters and offers of a login. They
-// all tell the same lie, since a client counts how many agree.
+// What hostile nodes make of their cores' answers: forged cards, pending requests and offers of a
+// login. They all tell the same lie, since a client counts how many agree.
 
 // With what the approver signs, good for twelve hours.
 request::Evidence approval_by(const Person& who, const request::Request& request,
@@ -53,13 +54,13 @@ class Forger {
 
   void forge_cards(Host host, node::Description& told);
   void forge_offers(std::vector<details::Login>& offers) const;
-  std::vector<inbox::Letter> forged_letters(const node::InboxAsk& ask);
+  std::vector<inbox::PendingRequest> forged_requests(const node::InboxAsk& ask);
 
   Staff& staff_;
   Cluster& cluster_;
   Stream stream_;
   Lie lie_ = Lie::none;
-  std::map<letters::Id, request::Request> requests_;  // that were brought to any of them
+  std::map<inbox::Id, request::Request> requests_;  // that were brought to any of them
 };
 
 }  // namespace quorate::sim::staff

@@ -27,38 +27,38 @@ std::vector<Session> Clients::open_sessions(Replica& replica, std::size_t count)
   return sessions;
 }
 
-std::size_t Clients::sign(Replica& replica, const std::vector<const Wish*>& batch,
+std::size_t Clients::sign(Replica& replica, const std::vector<const SampleRequest*>& batch,
                           const std::vector<Session>& sessions) {
   if (sessions.size() != batch.size()) return 0;
   std::vector<node::Ask> asks;
   std::vector<std::optional<Breach>> objections;
-  for (std::size_t place = 0; place < batch.size(); ++place) {
-    Session session = sessions[place];
-    session.request = batch[place]->request;
+  for (std::size_t index = 0; index < batch.size(); ++index) {
+    Session session = sessions[index];
+    session.request = batch[index]->request;
     asks.emplace_back(session);
-    cluster_.observer.may_be_signed(batch[place]->statement);
+    cluster_.observer.may_be_signed(batch[index]->statement);
     cluster_.count("requests to one member");
-    objections.push_back(site_.oracle.objection(*batch[place], session.epoch));
+    objections.push_back(site_.oracle.objection(*batch[index], session.epoch));
   }
   const std::vector<node::Answer> answers = site_.ask_all(replica, std::move(asks));
   std::size_t partials = 0;
-  for (std::size_t place = 0; place < answers.size(); ++place) {
-    if (!std::holds_alternative<node::PartialAnswer>(answers[place])) continue;
+  for (std::size_t index = 0; index < answers.size(); ++index) {
+    if (!std::holds_alternative<node::PartialAnswer>(answers[index])) continue;
     ++partials;
-    cluster_.say(replica.name, "signs " + batch[place]->name());
-    if (const auto& objection = objections[place])
+    cluster_.say(replica.name, "signs " + batch[index]->name());
+    if (const auto& objection = objections[index])
       site_.oracle.violate(objection->property, objection->what);
-    site_.oracle.partial_given(*batch[place], cluster_.now_s());
+    site_.oracle.partial_given(*batch[index], cluster_.now_s());
   }
   return partials;
 }
 
-std::size_t Clients::sign(Replica& replica, const std::vector<const Wish*>& batch) {
+std::size_t Clients::sign(Replica& replica, const std::vector<const SampleRequest*>& batch) {
   return sign(replica, batch, open_sessions(replica, batch.size()));
 }
 
 bool Clients::get_certificate(Replica& replica) {
-  const Wish& wish = new_wish(owner);
+  const SampleRequest& sample = new_sample(owner);
   const EpochRecord root = cluster_.newest(root_name);
   Hosts signers{site_.host};
   for (const Host other : cluster_.members_of(root)) {
@@ -68,11 +68,11 @@ bool Clients::get_certificate(Replica& replica) {
   const auto carry = [&](Host host, const node::Ask& what) {
     return host == site_.host ? site_.ask(replica, what) : cluster_.ask(host, Site::client, what);
   };
-  cluster_.observer.may_be_signed(wish.statement);
+  cluster_.observer.may_be_signed(sample.statement);
   const auto bytes =
-      statement::to_be_signed(statement::parse(wish.statement).value(), root.public_key());
+      statement::to_be_signed(statement::parse(sample.statement).value(), root.public_key());
   return signers.size() < root.members.threshold ||
-         cluster_.sign(root, wish.request, bytes.value(), carry, signers).has_value();
+         cluster_.sign(root, sample.request, bytes.value(), carry, signers).has_value();
 }
 
 std::optional<health::Fault> Clients::describe(Replica& replica) {

@@ -24,22 +24,23 @@ using Session = node::SignAsk;
 class Clients {
  public:
   // Both outlive it.
-  Clients(Site& site, Wishes& wishes) : site_(site), cluster_(site.cluster), wishes_(wishes) {}
+  Clients(Site& site, SampleRequests& samples)
+      : site_(site), cluster_(site.cluster), samples_(samples) {}
 
   // A serial of 0 is derived.
-  const Wish& new_wish(const std::string& person, const char* profile = open_profile,
-                       std::uint64_t serial = 0) {
-    return wishes_.add(person, profile, cluster_.now_s() - 60, serial);
+  const SampleRequest& new_sample(const std::string& person, const char* profile = open_profile,
+                                  std::uint64_t serial = 0) {
+    return samples_.add(person, profile, cluster_.now_s() - 60, serial);
   }
-  const std::deque<Wish>& wishes() const { return wishes_.all(); }
+  const std::deque<SampleRequest>& samples() const { return samples_.all(); }
 
   // Empty: the replica gives none.
   std::vector<Session> open_sessions(Replica& replica, std::size_t count);
   // In one batch, each wish in the session at its place. Returns how many partials have left.
-  std::size_t sign(Replica& replica, const std::vector<const Wish*>& batch,
+  std::size_t sign(Replica& replica, const std::vector<const SampleRequest*>& batch,
                    const std::vector<Session>& sessions);
   // Both steps.
-  std::size_t sign(Replica& replica, const std::vector<const Wish*>& batch);
+  std::size_t sign(Replica& replica, const std::vector<const SampleRequest*>& batch);
   // With the real coordinator and the other members, which shows that the replica's share is right.
   bool get_certificate(Replica& replica);
 
@@ -59,7 +60,7 @@ class Clients {
  private:
   Site& site_;
   Cluster& cluster_;
-  Wishes& wishes_;
+  SampleRequests& samples_;
   std::size_t lists_ = 0;
   node::Publish list_;
 };

@@ -177,7 +177,7 @@ Status Connection::connect() {
   return Done{};
 }
 
-Result<store::Server::Locked> Connection::lock(const Patience& patience) {
+Result<store::Server::Locked> Connection::lock(const Timeouts& patience) {
   QUORATE_INVARIANT(!is_in_transaction() && !has_lock());
   reach(Point::lock);
   QUORATE_CHECK(connect());

@@ -125,7 +125,7 @@ class Connection final : public store::Database, public store::Server {
   // --- store::Server
 
   [[nodiscard]] Status connect() override;
-  [[nodiscard]] Result<Locked> lock(const Patience& patience) override;
+  [[nodiscard]] Result<Locked> lock(const Timeouts& patience) override;
   void unlock() override;
   [[nodiscard]] Status check_lock() override;
   [[nodiscard]] Result<std::set<std::string>> changed_tables() override;

@@ -29,20 +29,20 @@ Replica* Faults::any_idle_replica() {
 }
 
 // Chosen serials are so few that they meet.
-const Wish& Faults::any_wish() {
-  const std::deque<Wish>& earlier = clients_.wishes();
+const SampleRequest& Faults::any_sample() {
+  const std::deque<SampleRequest>& earlier = clients_.samples();
   switch (drawn_.below(8)) {
     case 0:
       if (earlier.empty()) break;
       return earlier[earlier.size() - drawn_.log_uniform(1, earlier.size())];
     case 1:
-    case 2: return clients_.new_wish(owner, open_profile, drawn_.between(1, 12));
-    case 3: return clients_.new_wish(colleagues.front(), limited_profile);
-    case 4: return clients_.new_wish(leavers.at(drawn_.below(leavers.size())));
-    case 5: return clients_.new_wish(visitor);
+    case 2: return clients_.new_sample(owner, open_profile, drawn_.between(1, 12));
+    case 3: return clients_.new_sample(colleagues.front(), limited_profile);
+    case 4: return clients_.new_sample(leavers.at(drawn_.below(leavers.size())));
+    case 5: return clients_.new_sample(visitor);
     default: break;
   }
-  return clients_.new_wish(owner);
+  return clients_.new_sample(owner);
 }
 
 void Faults::work_at(Replica& replica) {
@@ -50,9 +50,9 @@ void Faults::work_at(Replica& replica) {
   const std::uint64_t what = drawn_.below(6);
   if (what == 0) return site_.beat(replica);
   if (what == 1) return (void)clients_.describe(replica);
-  std::vector<const Wish*> batch;
+  std::vector<const SampleRequest*> batch;
   for (auto left = what == 2 ? drawn_.between(2, 4) : 1; left > 0; --left)
-    batch.push_back(&any_wish());
+    batch.push_back(&any_sample());
   clients_.sign(replica, batch);
 }
 

@@ -43,7 +43,7 @@ class Faults {
   void heal();
 
  private:
-  const Wish& any_wish();
+  const SampleRequest& any_sample();
   void arm(Replica& replica, const Rival& rival);
   void set_trap(Replica& replica, std::function<void()> action);
   void freeze(Replica& replica, const Rival& rival);

@@ -72,29 +72,29 @@ void Oracle::leaves(const node::Answer& answer, std::uint64_t shown_before) {
   }
 }
 
-std::optional<Breach> Oracle::objection(const Wish& wish, std::uint64_t epoch) const {
-  const std::string signs = "a replica signs " + wish.name();
+std::optional<Breach> Oracle::objection(const SampleRequest& sample, std::uint64_t epoch) const {
+  const std::string signs = "a replica signs " + sample.name();
   if (epoch < epoch_) return Breach{"P7", signs + " in an epoch that has ended"};
-  if (revoked_.contains(wish.person))
-    return Breach{"P17", signs + " for " + wish.person + ", who is revoked"};
-  if (wish.person == dismissed_)
-    return Breach{"P1", signs + " for " + wish.person + ", whom the node's policy leaves out"};
+  if (revoked_.contains(sample.person))
+    return Breach{"P17", signs + " for " + sample.person + ", who is revoked"};
+  if (sample.person == dismissed_)
+    return Breach{"P1", signs + " for " + sample.person + ", whom the node's policy leaves out"};
   return std::nullopt;
 }
 
-void Oracle::partial_given(const Wish& wish, std::uint64_t now_s) {
-  if (const auto first = serials_.emplace(wish.serial, wish.number).first->second;
-      first != wish.number)
+void Oracle::partial_given(const SampleRequest& sample, std::uint64_t now_s) {
+  if (const auto first = serials_.emplace(sample.serial, sample.number).first->second;
+      first != sample.number)
     violate("P23",
-            "certificate " + std::to_string(first) + " and " + wish.name() + " share a serial");
-  if (wish.profile != limited_profile) return;
-  auto& given = limited_[wish.person];
-  if (!given.emplace(wish.number, now_s).second) return;
+            "certificate " + std::to_string(first) + " and " + sample.name() + " share a serial");
+  if (sample.profile != limited_profile) return;
+  auto& given = limited_[sample.person];
+  if (!given.emplace(sample.number, now_s).second) return;
   for (const auto& [number, since_s] : given) {
     const auto count = static_cast<std::uint64_t>(std::ranges::count_if(
         given, [since = since_s](const auto& one) { return one.second >= since; }));
     if (count <= limit_a_day + limit_a_day * (now_s - since_s + 120) / day_s) continue;
-    return violate("P24", wish.person + " has got " + std::to_string(count) +
+    return violate("P24", sample.person + " has got " + std::to_string(count) +
                               " certificates, and the limit is " + std::to_string(limit_a_day) +
                               " a day");
   }

@@ -44,9 +44,9 @@ class Oracle {
   void leaves(const node::Answer& answer, std::uint64_t shown_before);
 
   // Why no partial may answer an ask that is made now, if so.
-  std::optional<Breach> objection(const Wish& wish, std::uint64_t epoch) const;
+  std::optional<Breach> objection(const SampleRequest& sample, std::uint64_t epoch) const;
   // P23, P24. No replica's clock that serves is more than a minute from `now_s`.
-  void partial_given(const Wish& wish, std::uint64_t now_s);
+  void partial_given(const SampleRequest& sample, std::uint64_t now_s);
   // Two messages for one step would convict an honest node (P6).
   void message_sent(std::uint64_t ceremony, const ceremony::Ask& step,
                     const layout::Signed& message);

@@ -12,14 +12,14 @@ namespace {
 
 constexpr Host replicated_host = 2;
 
-NodeTexts texts_of(Cluster& cluster, const Wishes& wishes, bool has_visitor) {
+NodeTexts texts_of(Cluster& cluster, const SampleRequests& samples, bool has_visitor) {
   std::vector<std::string> users{owner};
   users.insert(users.end(), colleagues.begin(), colleagues.end());
   users.insert(users.end(), leavers.begin(), leavers.end());
   if (has_visitor) users.emplace_back(visitor);
   return {"", cluster.client_tables({Site::client}),
           cluster.person_tables(users) + group_table("fleet", users) +
-              wishes.profile(open_profile, "fleet") + wishes.profile(limited_profile, "fleet") +
+              samples.profile(open_profile, "fleet") + samples.profile(limited_profile, "fleet") +
               "limits = { per_requester = \"" + std::to_string(limit_a_day) + "/1d\" }\n"};
 }
 
@@ -27,11 +27,11 @@ NodeTexts texts_of(Cluster& cluster, const Wishes& wishes, bool has_visitor) {
 // replicas serve from one server.
 class Scenes {
  public:
-  Scenes(Cluster& cluster, Wishes& wishes)
+  Scenes(Cluster& cluster, SampleRequests& samples)
       : cluster_(cluster),
-        wishes_(wishes),
+        samples_(samples),
         site_(cluster, replicated_host),
-        clients_(site_, wishes),
+        clients_(site_, samples),
         drawn_(cluster.seed, "replicas/joining"),
         faults_(site_, clients_, drawn_) {}
 
@@ -62,7 +62,7 @@ class Scenes {
     faults_.heal();
     const Time healed = cluster_.now();
     Replica& replica = faults_.any_replica();
-    if (clients_.sign(replica, {&clients_.new_wish(owner)}) == 0 && must_sign_since(healed))
+    if (clients_.sign(replica, {&clients_.new_sample(owner)}) == 0 && must_sign_since(healed))
       cluster_.violate("P5", "all faults have ended, and " + replica.name + " does not sign");
     cluster_.disturb(site_.host, "replicas", cluster_.now() + second);
   }
@@ -109,7 +109,7 @@ class Scenes {
       for (Replica* const replica : site_.replicas()) site_.beat(*replica);
     }
     if (Replica* const replica = faults_.any_idle_replica())
-      clients_.sign(*replica, {&clients_.new_wish(owner)});
+      clients_.sign(*replica, {&clients_.new_sample(owner)});
   }
 
   // --- work
@@ -132,7 +132,7 @@ class Scenes {
     for (std::size_t turn = 0; turn < limit_a_day + 3; ++turn) {
       Replica& replica = *site_.replicas().at(turn % site_.replicas().size());
       const auto ask = [&] {
-        clients_.sign(replica, {&clients_.new_wish(person, limited_profile)});
+        clients_.sign(replica, {&clients_.new_sample(person, limited_profile)});
       };
       is_calm ? ask() : maybe_troubled(replica, ask);
       site_.start(replica);
@@ -144,7 +144,7 @@ class Scenes {
     Replica& first = faults_.any_replica();
     const std::vector<Session> sessions = clients_.open_sessions(first, 1);
     const auto ask = [&](Replica& replica) {
-      clients_.sign(replica, {&clients_.new_wish(owner)}, sessions);
+      clients_.sign(replica, {&clients_.new_sample(owner)}, sessions);
     };
     faults_.trouble(
         first, [&] { ask(first); }, ask);
@@ -170,8 +170,8 @@ class Scenes {
 
   void ask_for_leavers() {
     for (Replica* const replica : site_.replicas()) {
-      std::vector<const Wish*> batch;
-      for (const char* const leaver : leavers) batch.push_back(&clients_.new_wish(leaver));
+      std::vector<const SampleRequest*> batch;
+      for (const char* const leaver : leavers) batch.push_back(&clients_.new_sample(leaver));
       clients_.sign(*replica, batch);
     }
   }
@@ -186,7 +186,7 @@ class Scenes {
     site_.oracle.epoch_began(cluster_.newest(root_name).members.epoch);
     cluster_.count("refreshes of replicas");
     for (std::size_t i = 0; i < of_old_epoch.size(); ++i)
-      clients_.sign(*site_.replicas().at(i), {&clients_.new_wish(owner)}, of_old_epoch[i]);
+      clients_.sign(*site_.replicas().at(i), {&clients_.new_sample(owner)}, of_old_epoch[i]);
   }
 
   // Each step is sent at least twice. The leader gets the answer that comes when all is well again.
@@ -236,11 +236,11 @@ class Scenes {
   void cancel_waits() {
     Replica& first = faults_.any_replica();
     const std::vector<Session> sessions = clients_.open_sessions(first, 1);
-    const Wish& wish = clients_.new_wish(owner);
+    const SampleRequest& sample = clients_.new_sample(owner);
     cluster_.count("cancelled waits");
     cluster_.say(site_.primary().name(), "loses its standby, and each wait for it is cancelled");
     site_.primary().lose_standby();
-    clients_.sign(first, {&wish}, sessions);
+    clients_.sign(first, {&sample}, sessions);
     if (drawn_.chance(one_in(2))) {
       cluster_.say(site_.primary().name(), "has its standby again");
       site_.primary().regain_standby();
@@ -248,7 +248,7 @@ class Scenes {
     for (Replica* const replica : site_.replicas()) {
       if (replica == &first) continue;
       drawn_.chance(percent(75)) ? (void)clients_.describe(*replica)
-                                 : (void)clients_.sign(*replica, {&wish});
+                                 : (void)clients_.sign(*replica, {&sample});
     }
     if (drawn_.chance(percent(75))) faults_.fail_over();
     work_for(0, 4);
@@ -319,7 +319,7 @@ class Scenes {
   void lose_replica() {
     const Copy lagging = site_.primary().copy();
     Replica& dead = faults_.any_replica();
-    clients_.sign(dead, {&clients_.new_wish(owner)});
+    clients_.sign(dead, {&clients_.new_sample(owner)});
     cluster_.say(dead.name, "is lost");
     site_.remove_replica(dead);
     if (drawn_.chance(one_in(2))) {
@@ -359,7 +359,7 @@ class Scenes {
     faults_.heal();  // or one that has just been started would put its old files in force
     const bool dismisses = std::exchange(has_visitor_, !has_visitor_);
     site_.oracle.dismissed("");
-    cluster_.write(site_.host, "replicas", texts_of(cluster_, wishes_, has_visitor_),
+    cluster_.write(site_.host, "replicas", texts_of(cluster_, samples_, has_visitor_),
                    NodeHost::Reload::later);
     Replica& first = faults_.any_replica();
     const std::uint64_t how = drawn_.below(4);
@@ -374,7 +374,7 @@ class Scenes {
         site_.oracle.dismissed(visitor);
     }
     for (Replica* const replica : site_.replicas())
-      clients_.sign(*replica, {&clients_.new_wish(visitor)});
+      clients_.sign(*replica, {&clients_.new_sample(visitor)});
     faults_.heal();
     if (dismisses) site_.oracle.dismissed(visitor);
   }
@@ -388,7 +388,7 @@ class Scenes {
     cluster_.count("wrong clocks");
     cluster_.say(replica.name,
                  "its clock is wrong by " + std::to_string(replica.clock_ahead_s) + " s");
-    clients_.sign(replica, {&clients_.new_wish(owner)});
+    clients_.sign(replica, {&clients_.new_sample(owner)});
     work_for(2, 6);
     replica.clock_ahead_s = 0;
     cluster_.say(replica.name, "its clock is right again");
@@ -396,7 +396,7 @@ class Scenes {
   }
 
   Cluster& cluster_;
-  Wishes& wishes_;
+  SampleRequests& samples_;
   Site site_;
   Clients clients_;
   Stream drawn_;
@@ -409,9 +409,9 @@ class Scenes {
 
 class Play final : public Workload {
  public:
-  explicit Play(Cluster& cluster) : cluster_(cluster), wishes_(cluster, root_name) {
+  explicit Play(Cluster& cluster) : cluster_(cluster), samples_(cluster, root_name) {
     cluster.reserved.insert(replicated_host);
-    const NodeTexts texts = texts_of(cluster, wishes_, true);
+    const NodeTexts texts = texts_of(cluster, samples_, true);
     for (Host host = 0; host < cluster.size(); ++host) {
       cluster.write(host, "replicas", texts);
       trust_lists(cluster.node(host),
@@ -426,7 +426,7 @@ class Play final : public Workload {
     if (!create_root(cluster_, home, root_name, "ssh-user-ca"))
       return cluster_.violate("P5", "root fleet-ssh is not made in peace");
     (void)cluster_.node(replicated_host).stop();
-    scenes_.emplace(cluster_, wishes_).begin();
+    scenes_.emplace(cluster_, samples_).begin();
   }
   void play(Stream& draws) override { scenes_->play(draws); }
   void settle() override { scenes_->settle(); }
@@ -440,7 +440,7 @@ class Play final : public Workload {
 
  private:
   Cluster& cluster_;
-  Wishes wishes_;
+  SampleRequests samples_;
   std::optional<Scenes> scenes_;
 };
 

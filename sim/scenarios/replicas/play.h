@@ -5,8 +5,9 @@
 //
 // - a kill: It comes at any of those points within a turn or a start, also between a commit and the
 //   proof file. Or the power fails at an operation of the replica's disk.
-// - an ambush: A replica dies, or the server fails over, within a turn of any workload or of the upkeep.
-// - a freeze: The others find the lock taken. Mostly the server then ends the connection, and the
+// - an ambush: A replica dies, or the server fails over, within a turn of any workload or of the
+// maintenance. - a freeze: The others find the lock taken. Mostly the server then ends the
+// connection, and the
 //   others work, restart or fail over before the replica wakes.
 // - a lost connection: A commit may stand and be reported as failed.
 // - a failed sync: The proof file can't be written once or twice.

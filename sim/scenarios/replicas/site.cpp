@@ -9,7 +9,7 @@
 namespace quorate::sim::replicated {
 namespace {
 
-constexpr store::Server::Patience patience_of_command{.wait_ms = 2000, .idle_ms = 60'000};
+constexpr store::Server::Timeouts timeouts_of_command{.wait_ms = 2000, .idle_ms = 60'000};
 
 std::string origin_of(const NodeHost& node) { return record::origin_of("sim", node.name()); }
 
@@ -70,7 +70,7 @@ Wiring Site::wiring_of_command(Disk& disk) {
 // The last steps of `quorate-node database move`. The server has begun with the node's file.
 Status Site::enable(Replica& first) {
   Connection database(wiring_of_command(first.disk));
-  QUORATE_CHECK(database.lock(patience_of_command));
+  QUORATE_CHECK(database.lock(timeouts_of_command));
   QUORATE_CHECK(database.begin());
   QUORATE_CHECK(replicas::create_tables(database, origin_of(node_), {1}));
   QUORATE_CHECK(database.commit());
@@ -179,7 +179,7 @@ void Site::beat(Replica& replica) {
   call(replica, [&] {
     node::Core& core = replica.process.core();
     (void)core.report_health(now(replica));
-    (void)core.tidy_up(now(replica));
+    (void)core.maintain(now(replica));
     for (const std::string& alarm : core.take_alarms()) cluster.say(replica.name, alarm);
   });
 }
@@ -236,7 +236,7 @@ Status Site::strike_off(const std::string& name) {
   cluster.say("operator", "$ database accept " + name);
   Disk disk("operator", cluster.seed);
   Connection database(wiring_of_command(disk));
-  QUORATE_TRY(const store::Server::Locked locked, database.lock(patience_of_command));
+  QUORATE_TRY(const store::Server::Locked locked, database.lock(timeouts_of_command));
   return replicas::strike_off(database, name, locked.time_ms);
 }
 
@@ -266,7 +266,7 @@ Status Site::change_store(const std::function<Status(store::Store&)>& change) {
   QUORATE_TRY(const auto opened,
               store::Store::open(std::make_unique<Connection>(wiring_of_command(disk))));
   store::Database& database = opened->database();
-  QUORATE_CHECK(database.server()->lock(patience_of_command));
+  QUORATE_CHECK(database.server()->lock(timeouts_of_command));
   QUORATE_CHECK(change(*opened));
   return replicas::note_change(database, cluster.entropy);
 }

@@ -222,7 +222,7 @@ class KeeperRun {
       for (const auto& one : home_.ledgers) {
         const trust::Ledger ledger{
             cluster_.name_of(one.first), cluster_.identity(one.first), fresh.contains(one.first),
-            [&](const record::Hash& veil) { return one.second.texts.find(veil); }};
+            [&](const record::Hash& salted_hash) { return one.second.texts.find(salted_hash); }};
         for (const record::Record& written : one.second.records) see(ledger, written);
       }
       return Done{};

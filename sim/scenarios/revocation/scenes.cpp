@@ -124,7 +124,7 @@ class Play final : public Workload {
     if (is_calm_) return drawn;
     drawn.away = maybe_hosts(percent(25));
     drawn.unread = maybe_hosts(percent(10));
-    drawn.put_off = maybe_hosts(percent(15));
+    drawn.postponed = maybe_hosts(percent(15));
     drawn.is_hasty = draws_.chance(percent(25));
     if (draws_.chance(percent(20))) drawn.dies = draws_.between(1, 90);
     if (!is_nested_ && draws_.chance(percent(30))) {
@@ -289,14 +289,14 @@ class Play final : public Workload {
   // Of the two members that the keeper reaches, one has left and one has not heard of it.
   void unseen_reshare() {
     Fate partial = fate();
-    partial.put_off = {2};
+    partial.postponed = {2};
     reshare_to(sums_root, newcomers(), std::move(partial));
     revoke_person("ann", without({1, 3, 4}));
   }
 
   void put_off_activation() {
     Fate hostile = fate();
-    hostile.put_off = founders().hosts;
+    hostile.postponed = founders().hosts;
     reshare_to(sums_root, newcomers(), std::move(hostile));
     revoke_person("ann", without(newcomers().hosts));
   }

@@ -25,9 +25,9 @@ class Oracle {
   // The node may judge a request anew from now on.
   void lists_changed() { ++list_changes_; }
   // P23.
-  void approved(const Wish& wish, ByteView signed_verdict);
+  void approved(const SampleRequest& sample, ByteView signed_verdict);
   // P5, of a node that is well.
-  void refused(const Wish& wish, const Error& why);
+  void refused(const SampleRequest& sample, const Error& why);
   // Of a node that trusts its clock: each living certificate's serial is still taken (P23). No
   // request can be made to derive another's serial, so the store is asked.
   void check_serials(const statement::RootId& root_id);
@@ -36,7 +36,7 @@ class Oracle {
 
  private:
   struct Approval {
-    const Wish* wish;
+    const SampleRequest* sample;
     std::uint64_t first_leaf;
     std::uint64_t last_leaf;
     std::size_t vouches;
@@ -82,14 +82,14 @@ class Life : public Workload {
 
   std::uint64_t clock_s() const { return node.now().wall_ms / 1000; }
   void set_clock(std::uint64_t unix_s);
-  // The node does its upkeep after each of the steps, if it is up.
+  // The node does its maintenance after each of the steps, if it is up.
   void pass(std::uint64_t seconds, std::uint64_t steps = 1);
 
   // --- requests
 
-  const Wish& new_wish(std::uint64_t from_s, std::uint64_t serial = 0);
+  const SampleRequest& new_sample(std::uint64_t from_s, std::uint64_t serial = 0);
   // True: a partial has left.
-  bool serve(const Wish& wish);
+  bool serve(const SampleRequest& sample);
 
   // --- the operator
 
@@ -105,7 +105,7 @@ class Life : public Workload {
   Cluster& cluster;
   const Host host;
   NodeHost& node;
-  Wishes wishes;
+  SampleRequests samples;
   bool may_disk_fail = false;  // set by whoever makes it fail, until repair_disk()
 
  private:
@@ -156,13 +156,13 @@ class Play final : public Life {
 
  private:
   // Chosen serials are so few that they meet.
-  const Wish& any_new_wish() {
-    return new_wish(clock_s(), drawn_.chance(one_in(4)) ? drawn_.between(1, 12) : 0);
+  const SampleRequest& any_new_sample() {
+    return new_sample(clock_s(), drawn_.chance(one_in(4)) ? drawn_.between(1, 12) : 0);
   }
-  const Wish& served_wish() {
-    const Wish& wish = any_new_wish();
-    serve(wish);
-    return wish;
+  const SampleRequest& served_sample() {
+    const SampleRequest& sample = any_new_sample();
+    serve(sample);
+    return sample;
   }
   void crash_soon(std::uint64_t within) {
     node.crash_within(drawn_.log_uniform(1, within) - 1, cut_);
@@ -183,61 +183,61 @@ class Play final : public Life {
 
   void work() {
     for (auto left = drawn_.between(2, 4); left > 0; --left) {
-      const Wish& wish = served_wish();
+      const SampleRequest& sample = served_sample();
       pass(drawn_.log_uniform(60, day_s));
-      if (drawn_.chance(one_in(4))) serve(wish);
+      if (drawn_.chance(one_in(4))) serve(sample);
     }
     pass(drawn_.log_uniform(1, drawn_.chance(one_in(4)) ? 200 : 30) * day_s, 4);
   }
 
   void fill_a_segment() {
-    for (int i = 0; i < 16; ++i) served_wish();
+    for (int i = 0; i < 16; ++i) served_sample();
     aim_at_archive();
     pass(drawn_.between(16, 30) * day_s, 4);
   }
 
   void crash_at_work() {
     crash_soon(100);
-    const Wish& wish = served_wish();
+    const SampleRequest& sample = served_sample();
     pass(drawn_.log_uniform(60, 3 * day_s));
-    serve(wish);
+    serve(sample);
   }
 
   // Afterwards the horizon is behind the clock.
   void stay_down() {
-    const Wish& wish = served_wish();
+    const SampleRequest& sample = served_sample();
     go_down();
     pass(drawn_.log_uniform(hour_s, 30 * day_s));
     start();
-    serve(wish);
+    serve(sample);
   }
 
   // The node records nothing meanwhile, so only its horizon can tell.
   void clock_ahead() {
-    const Wish& wish = served_wish();
+    const SampleRequest& sample = served_sample();
     set_clock(cluster.now_s() + drawn_.log_uniform(2, 400) * day_s);
     pass(drawn_.log_uniform(120, 12 * hour_s), 2);
     set_clock(cluster.now_s());
-    serve(wish);
+    serve(sample);
   }
 
   // Into the window of a request that has been pruned.
   void clock_back() {
-    const Wish& wish = served_wish();
+    const SampleRequest& sample = served_sample();
     const std::uint64_t then_s = cluster.now_s();
     pass(drawn_.between(2, 20) * day_s, 2);
     set_clock(then_s);
-    if (drawn_.chance(one_in(4))) serve(wish);
+    if (drawn_.chance(one_in(4))) serve(sample);
     go_down();
     start(drawn_.chance(one_in(4)) ? quorate::node::ClockWord::given
                                    : quorate::node::ClockWord::none);
-    serve(wish);
+    serve(sample);
   }
 
   // The horizon follows the operator's word, so living requests are pruned. The node then refuses
   // the right clock until the operator vouches for that too.
   void vouch_ahead() {
-    const Wish& wish = served_wish();
+    const SampleRequest& sample = served_sample();
     go_down();
     set_clock(cluster.now_s() + drawn_.log_uniform(2, 400) * day_s);
     start(quorate::node::ClockWord::given);
@@ -245,15 +245,15 @@ class Play final : public Life {
     go_down();
     set_clock(cluster.now_s());
     start();
-    serve(wish);
+    serve(sample);
   }
 
   // The requester's clock is as wrong as the node's.
   void clock_anywhere() {
-    const Wish& before = served_wish();
+    const SampleRequest& before = served_sample();
     const std::uint64_t wrong_s = drawn_.log_uniform(60, 400 * day_s);
     set_clock(drawn_.chance(one_in(2)) ? cluster.now_s() + wrong_s : cluster.now_s() - wrong_s);
-    const Wish& meanwhile = served_wish();
+    const SampleRequest& meanwhile = served_sample();
     pass(drawn_.log_uniform(60, 3 * day_s), 2);
     go_down();
     if (drawn_.chance(one_in(2))) set_clock(cluster.now_s());
@@ -266,11 +266,11 @@ class Play final : public Life {
   }
 
   // The node goes on without a restart. What it signs then must survive a power cut.
-  void go_on_after_failure(const Wish& wish) {
+  void go_on_after_failure(const SampleRequest& sample) {
     disk_.set_witness({}, "years");
     repair_disk();
-    serve(wish);
-    served_wish();
+    serve(sample);
+    served_sample();
     if (drawn_.chance(one_in(3))) return;
     node.crash(cut_, true);
     start();
@@ -285,12 +285,12 @@ class Play final : public Life {
       cluster.say("world", "the next sync fails");
       disk_.fail_syncs(drawn_.log_uniform(1, 3));
     }
-    go_on_after_failure(served_wish());
+    go_on_after_failure(served_sample());
   }
 
   // Emptying syncs the log, then writes the database's file and syncs that.
   void emptying_fails() {
-    served_wish();
+    served_sample();
     cluster.say("world", "a sync fails while the log is emptied");
     cluster.count("faults while the log is emptied");
     may_disk_fail = true;
@@ -304,29 +304,29 @@ class Play final : public Life {
           },
           "years");
     }
-    node.tidy_up(1, 1);
-    go_on_after_failure(served_wish());
+    node.maintain(1, 1);
+    go_on_after_failure(served_sample());
   }
 
   void migrate() {
-    const Wish& wish = served_wish();
+    const SampleRequest& sample = served_sample();
     (void)node.stop();
     if (drawn_.chance(one_in(2))) crash_soon(400);
     downgrade();
     pass(drawn_.log_uniform(60, 2 * day_s));
     start();
-    serve(wish);
+    serve(sample);
   }
 
   // Signing goes on, which the oracle checks as always.
   void archive_is_away() {
     const std::string file = "/archive/0.leaves";
     // With a node that distrusts its clock, or any other trouble, there would be a restart.
-    if (segments() == 0 || !serve(new_wish(cluster.now_s())) || !disk_.rename(file, "/away"))
+    if (segments() == 0 || !serve(new_sample(cluster.now_s())) || !disk_.rename(file, "/away"))
       return work();
     cluster.say("world", file + " is away for a while");
     pass(60);
-    served_wish();
+    served_sample();
     node.mend();
     if (disk_.rename("/away", file))
       (void)disk_.sync_folder();  // a power cut may have brought it back
@@ -349,7 +349,7 @@ class Sweep final : public Life {
     prepare();
     for (std::uint64_t i = 0; i < (what == Swept::archive ? 32U : 12U) && !cluster.is_over(); ++i) {
       pass(4 * hour_s);
-      serve(new_wish(cluster.now_s(), i % 4 == 0 ? i : 0));
+      serve(new_sample(cluster.now_s(), i % 4 == 0 ? i : 0));
     }
     const Crash crash({&node}, point);
     if (what == Swept::archive) {
@@ -364,7 +364,7 @@ class Sweep final : public Life {
     pass(120, 2);
     if (what == Swept::archive && segments() == 0)
       cluster.violate("P5", "no segment has moved to the archive");
-    if (what == Swept::migration && !serve(wishes.all().back()))
+    if (what == Swept::migration && !serve(samples.all().back()))
       cluster.violate("P5", "a request from before the migration is refused");
     settle();
     cluster.observer.at_end(cluster.nodes, cluster.now());
@@ -396,7 +396,7 @@ Life::Life(Cluster& its_cluster, Host its_host, const Settings& settings)
     : cluster(its_cluster),
       host(its_host),
       node(cluster.node(host)),
-      wishes(cluster, root_name),
+      samples(cluster, root_name),
       settings_(settings),
       oracle_(cluster, host, settings.keep_texts_days * day_s) {
   cluster.reserved.insert(host);
@@ -405,7 +405,7 @@ Life::Life(Cluster& its_cluster, Host its_host, const Settings& settings)
                             age_line("keep_texts", settings.keep_texts_days),
                         cluster.client_tables({requester}),
                         cluster.person_tables({requester}) + group_table("elders", {requester}) +
-                            wishes.profile("old", "elders") +
+                            samples.profile("old", "elders") +
                             "limits = { per_requester = \"1000/1d\" }\n"};
   for (Host each = 0; each < cluster.size(); ++each) cluster.write(each, "years", texts);
 }
@@ -426,10 +426,10 @@ void Life::judged(NodeHost& judge, std::span<const quorate::node::Asked> asks,
         answers[i] ? std::get_if<quorate::node::PartialAnswer>(&*answers[i]) : nullptr;
     if (partial == nullptr) continue;
     const auto& ask = std::get<quorate::node::SignAsk>(asks[i].ask);
-    const Wish* const wish = wishes.find(ask.request);
-    if (wish == nullptr) continue;
-    cluster.say(node.name(), "signs " + wish->name());
-    oracle_.approved(*wish, partial->verdict);
+    const SampleRequest* const sample = samples.find(ask.request);
+    if (sample == nullptr) continue;
+    cluster.say(node.name(), "signs " + sample->name());
+    oracle_.approved(*sample, partial->verdict);
     oracle_.check_serials(ask.root);
   }
 }
@@ -459,27 +459,27 @@ void Life::pass(std::uint64_t seconds, std::uint64_t steps) {
   for (std::uint64_t step = 0; step < steps; ++step) {
     cluster.pass(seconds / steps * second);
     const std::size_t crashes = node.crashes();
-    if (node.tidy_up(all_slices, settings_.log_pages) && crashes == node.crashes())
+    if (node.maintain(all_slices, settings_.log_pages) && crashes == node.crashes())
       cluster.violate("P5", node.name() + " does not end its upkeep");
   }
 }
 
 // --- requests
 
-const Wish& Life::new_wish(std::uint64_t from_s, std::uint64_t serial) {
-  return wishes.add(requester, "old", from_s, serial);
+const SampleRequest& Life::new_sample(std::uint64_t from_s, std::uint64_t serial) {
+  return samples.add(requester, "old", from_s, serial);
 }
 
-bool Life::serve(const Wish& wish) {
+bool Life::serve(const SampleRequest& sample) {
   if (!node.is_up()) cluster.pass(minute);
   const Time begun = cluster.now();
   const Cluster::Reply reply =
-      cluster.sign_alone(host, requester, cluster.newest(root_name), wish.request);
+      cluster.sign_alone(host, requester, cluster.newest(root_name), sample.request);
   const auto* const refused = reply ? std::get_if<quorate::node::Refused>(&*reply) : nullptr;
   if (refused == nullptr) return reply.has_value();
   const Error& why = refused->refusal.error;
   if (why.code == Code::serial_taken) cluster.count("serials refused");
-  if (is_well_since(begun)) oracle_.refused(wish, why);
+  if (is_well_since(begun)) oracle_.refused(sample, why);
   if (why.code == Code::clock_behind && !node.clock.is_wrong()) {
     repair_disk();
     (void)node.stop();
@@ -531,58 +531,59 @@ void Life::repair_disk() {
 void Life::settle() {
   node.crash(Cut::drop, true);
   start();
-  if (!serve(new_wish(cluster.now_s())) && !serve(wishes.all().back()))
+  if (!serve(new_sample(cluster.now_s())) && !serve(samples.all().back()))
     cluster.violate("P5", "all faults have ended, and " + node.name() + " does not sign");
   if (!node.is_up()) return;
   cluster.counts["statements erased"] += oracle_.check_statements();
   cluster.counts["segments"] += segments();
 }
 
-void Oracle::approved(const Wish& wish, ByteView signed_verdict) {
+void Oracle::approved(const SampleRequest& sample, ByteView signed_verdict) {
   const auto receipt =
       record::decode_receipt(record::decode_signed_verdict(signed_verdict).value().receipt);
   if (!receipt) return;  // P3 says so
   const Approval now{
-      &wish, receipt->index, receipt->index, node_.vouches(), {&node_.policy(), list_changes_}};
-  Approval& known = approvals_.emplace(wish.number, now).first->second;
+      &sample, receipt->index, receipt->index, node_.vouches(), {&node_.policy(), list_changes_}};
+  Approval& known = approvals_.emplace(sample.number, now).first->second;
   if (known.last_leaf != now.last_leaf) {
     if (!may_be_forgotten(known) && known.rules == now.rules) {
-      cluster_.violate("P23", node_.name() + " charges " + wish.name() + " again in leaf " +
+      cluster_.violate("P23", node_.name() + " charges " + sample.name() + " again in leaf " +
                                   std::to_string(now.last_leaf) +
                                   ", and nobody has used --accept-clock");
     }
-    known = {&wish, known.first_leaf, now.last_leaf, now.vouches, now.rules};
+    known = {&sample, known.first_leaf, now.last_leaf, now.vouches, now.rules};
   }
   for (const auto& [number, approval] : approvals_) {
-    const Wish& other = *approval.wish;
-    if (number != wish.number && !may_be_forgotten(approval) && !may_be_forgotten(known) &&
-        other.serial == wish.serial && other.valid_after < wish.valid_before &&
-        wish.valid_after < other.valid_before)
+    const SampleRequest& other = *approval.sample;
+    if (number != sample.number && !may_be_forgotten(approval) && !may_be_forgotten(known) &&
+        other.serial == sample.serial && other.valid_after < sample.valid_before &&
+        sample.valid_after < other.valid_before)
       cluster_.violate(
-          "P23", node_.name() + " gives one serial to " + other.name() + " and " + wish.name());
+          "P23", node_.name() + " gives one serial to " + other.name() + " and " + sample.name());
   }
 }
 
-void Oracle::refused(const Wish& wish, const Error& why) {
+void Oracle::refused(const SampleRequest& sample, const Error& why) {
   if (why.code == Code::expired || why.code == Code::not_yet || why.code == Code::clock_behind)
     return;
   // A serial is kept for longer than the answer to its request.
-  const auto before = approvals_.find(wish.number);
+  const auto before = approvals_.find(sample.number);
   if (why.code == Code::serial_taken &&
-      (wish.has_chosen_serial || (before != approvals_.end() && may_be_forgotten(before->second))))
+      (sample.has_chosen_serial ||
+       (before != approvals_.end() && may_be_forgotten(before->second))))
     return;
   cluster_.violate("P5",
-                   node_.name() + " refuses " + wish.name() + " without cause: " + why.message);
+                   node_.name() + " refuses " + sample.name() + " without cause: " + why.message);
 }
 
 void Oracle::check_serials(const statement::RootId& root_id) {
   for (const auto& [number, approval] : approvals_) {
-    const Wish& wish = *approval.wish;
-    if (may_be_forgotten(approval) || wish.valid_before <= node_.now().wall_ms / 1000) continue;
-    const auto holder = node_.store().verdicts().serials().holder(root_id, wish.serial);
+    const SampleRequest& sample = *approval.sample;
+    if (may_be_forgotten(approval) || sample.valid_before <= node_.now().wall_ms / 1000) continue;
+    const auto holder = node_.store().verdicts().serials().holder(root_id, sample.serial);
     if (holder && !holder->has_value())
-      return cluster_.violate("P23",
-                              node_.name() + " has freed the serial of the living " + wish.name());
+      return cluster_.violate(
+          "P23", node_.name() + " has freed the serial of the living " + sample.name());
   }
 }
 
@@ -604,13 +605,14 @@ std::uint64_t Oracle::check_statements() {
       cluster_.violate("P11", node_.name() + " can't show its ledger: " + shown.error().message);
       break;
     }
-    const Wish& wish = *approval.wish;
-    if (std::ranges::count(record::unpacked(shown->texts), wish.statement, &store::Text::text) > 0)
+    const SampleRequest& sample = *approval.sample;
+    if (std::ranges::count(record::unpacked(shown->texts), sample.statement, &store::Text::text) >
+        0)
       continue;
     ++gone;
     if (!may_be_erased(approval.first_leaf))
-      cluster_.violate(
-          "P11", node_.name() + " has erased the statement of " + wish.name() + " before its time");
+      cluster_.violate("P11", node_.name() + " has erased the statement of " + sample.name() +
+                                  " before its time");
   }
   return gone;
 }

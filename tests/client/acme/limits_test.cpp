@@ -49,25 +49,26 @@ TEST(AcmeLimits, AnAllowanceFillsEvenlyAndThoseWithoutRoomShareOne) {
 }
 
 TEST(AcmeLimits, SubscribersTakeTurnsAtANodeThatHas32LooksAtMost) {
-  LookQueue queue;
-  for (std::uint64_t look = 0; look < 500; ++look) queue.add(std::to_string(look / 100), look);
+  ValidationQueue queue;
+  for (std::uint64_t validation = 0; validation < 500; ++validation)
+    queue.add(std::to_string(validation / 100), validation);
   std::vector<std::uint64_t> taken;
-  while (const auto look = queue.take(0, any_look)) taken.push_back(*look);
+  while (const auto validation = queue.take(0, any_look)) taken.push_back(*validation);
   ASSERT_EQ(taken.size(), 32u);
   taken.resize(6);
   EXPECT_EQ(taken, (std::vector<std::uint64_t>{0, 100, 200, 300, 400, 1}));
 }
 
 TEST(AcmeLimits, OneSubscriberHasEightLooksAtOnceAnd300InAMinute) {
-  LookQueue queue;
-  for (std::uint64_t look = 0; look < 400; ++look) queue.add("a", look);
+  ValidationQueue queue;
+  for (std::uint64_t validation = 0; validation < 400; ++validation) queue.add("a", validation);
   std::size_t taken = 0;
   while (queue.take(0, any_look)) ++taken;
   EXPECT_EQ(taken, 8u);
   for (queue.finish("a"); queue.take(0, any_look); queue.finish("a")) ++taken;
   EXPECT_EQ(taken, 300u);
   EXPECT_EQ(queue.take(59'999, any_look), std::nullopt);
-  EXPECT_EQ(queue.take(60'000, [](std::uint64_t look) { return look >= 350; }), 350u);
+  EXPECT_EQ(queue.take(60'000, [](std::uint64_t validation) { return validation >= 350; }), 350u);
 }
 
 }  // namespace

@@ -20,8 +20,8 @@ class AcmeOrders : public ::testing::Test {
     for (const std::string& host : hosts) names.push_back(x509::parse_name(host).value());
     return R"({"csr":")" + to_base64url(csr_for(server.subscriber.key, names)) + "\"}";
   }
-  Answered prove(const Answered& order, std::size_t place = 0, const char* method = "http-01") {
-    return site.post(alice, ScriptedFrontEnd::challenge_url(order, place, method), "{}");
+  Answered prove(const Answered& order, std::size_t index = 0, const char* method = "http-01") {
+    return site.post(alice, ScriptedFrontEnd::challenge_url(order, index, method), "{}");
   }
   Answered ready_order(const nlohmann::json& more = {}) {
     const Answered order = site.order(alice, {"a.test"}, more);
@@ -114,7 +114,7 @@ TEST_F(AcmeOrders, AnOrderLeadsToAChainByEvidenceThatNodesAccept) {
   const request::Request sent = request::decode(site.signings.at(0).request).value();
   const acme::Evidence evidence = acme::evidence_in(sent).value();
   EXPECT_EQ(evidence.witnesses.size(), 3u);
-  EXPECT_THAT(acme::verify_sightings(evidence), IsOk());
+  EXPECT_THAT(acme::verify_validation_results(evidence), IsOk());
   EXPECT_THAT(acme::check_request(evidence, sent.statement), IsOk());
 }
 
@@ -344,7 +344,7 @@ TEST_F(AcmeOrders, AWitnessThatDoesNotSignALargeOrderIsReplaced) {
   first.views = 0;
   first.signs = false;
   const Answered order = site.order(alice, hundred_hosts());
-  for (std::size_t place = 0; place < 100; ++place) prove(order, place);
+  for (std::size_t index = 0; index < 100; ++index) prove(order, index);
   EXPECT_EQ(site.post(alice, order.at("/finalize"), csr(hundred_hosts())).at("/status"), "valid");
   ASSERT_EQ(site.signings.size(), 2u);
   EXPECT_EQ(site.signings[1].request_id, site.signings[0].request_id);

@@ -33,7 +33,7 @@ struct Compared {
 
 class CrossCheckTest : public ::testing::Test {
  protected:
-  Compared run_in(const spill::Room& room) const {
+  Compared run_in(const spill::Capacity& room) const {
     Decisions decisions(room);
     std::vector<Witness> witnesses;
     std::uint32_t number = 0;
@@ -117,7 +117,7 @@ TEST_F(CrossCheckTest, FindsWhatTooFewWroteDown) {
   ASSERT_THAT(kinds(report), ElementsAre(Kind::too_few_ledgers));
   EXPECT_THAT(report.findings[0].nodes, ElementsAre("alpha"));
   EXPECT_THAT(report.findings[0].records,
-              ElementsAre(RecordPlace{"alpha", 1}, RecordPlace{"alpha", 2}));
+              ElementsAre(RecordPosition{"alpha", 1}, RecordPosition{"alpha", 2}));
   EXPECT_THAT(report.findings[0].what, HasSubstr("2 are needed"));
 }
 

@@ -28,8 +28,8 @@ class IndexTest : public ::testing::Test {
       const Text person{{number, 1}, Bytes(name.begin(), name.end())};
       const Text evidence{{number, 2}, Bytes(evidence_size, number)};
       record::Verdict verdict = testing::an_approval(testing::hash_of(number), testing::hash_of(3));
-      verdict.evidence = {
-          {1, record::veil(evidence.salt, evidence.text), record::veil(person.salt, person.text)}};
+      verdict.evidence = {{1, record::salted_hash(evidence.salt, evidence.text),
+                           record::salted_hash(person.salt, person.text)}};
       alpha.add(verdict, testing::noon_ms);
       alpha.texts.insert(alpha.texts.end(), {evidence, person});
     }

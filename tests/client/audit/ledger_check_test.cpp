@@ -130,7 +130,7 @@ TEST(LedgerCheck, FindsAClockThatWentBackMoreThanTwoMinutes) {
   ledger.approve(hash_of(23), root, noon_ms + 7000 - 2 * minute_ms - 1);
   const auto findings = checked(ledger.node(), ledger.leaves, ledger.note()).findings();
   ASSERT_THAT(kinds(findings), ElementsAre(Kind::time_went_back));
-  EXPECT_THAT(findings[0].records, ElementsAre(RecordPlace{"alpha", ledger.leaves.size() - 1}));
+  EXPECT_THAT(findings[0].records, ElementsAre(RecordPosition{"alpha", ledger.leaves.size() - 1}));
 }
 
 TEST(LedgerCheck, FindsACorrectedClockOnceAndGoesByItAfterwards) {

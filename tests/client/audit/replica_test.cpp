@@ -251,7 +251,7 @@ TEST_F(ReplicaTest, TextsAreReadFromDiskWhenTheyAreLookedUp) {
   std::vector<Text> forth_and_back = alpha.texts;
   forth_and_back.insert(forth_and_back.end(), alpha.texts.rbegin(), alpha.texts.rend());
   for (const Text& text : forth_and_back) {
-    const Bytes* const found = texts.find(record::veil(text.salt, text.text));
+    const Bytes* const found = texts.find(record::salted_hash(text.salt, text.text));
     ASSERT_NE(found, nullptr);
     EXPECT_EQ(*found, text.text);
     ASSERT_TRUE(texts.release().has_value());
@@ -260,7 +260,8 @@ TEST_F(ReplicaTest, TextsAreReadFromDiskWhenTheyAreLookedUp) {
   EXPECT_TRUE(texts.release().has_value());
 
   std::filesystem::resize_file(open().texts_file(), 100);
-  EXPECT_EQ(texts.find(record::veil(evidence.salt, evidence.text)), nullptr) << "it was not kept";
+  EXPECT_EQ(texts.find(record::salted_hash(evidence.salt, evidence.text)), nullptr)
+      << "it was not kept";
   EXPECT_FALSE(texts.release().has_value()) << "unreadable is not erased";
 }
 
@@ -272,7 +273,7 @@ TEST_F(ReplicaTest, TextsThatAreReadInOrderAreFoundInAnyOtherToo) {
   Texts texts = Texts::open_in_order(replica, 0).value();
   for (const std::size_t place : {0U, 1U, 300U, 2U, 900U, 0U}) {
     const Text& text = alpha.texts[place];
-    EXPECT_NE(texts.find(record::veil(text.salt, text.text)), nullptr) << place;
+    EXPECT_NE(texts.find(record::salted_hash(text.salt, text.text)), nullptr) << place;
     ASSERT_TRUE(texts.release().has_value());
   }
 }
@@ -281,7 +282,8 @@ TEST_F(ReplicaTest, TextsAreAllErasedWithoutTheirFile) {
   pull(open());
   std::filesystem::remove(open().texts_file());
   Texts texts = Texts::open(open(), {}).value();
-  EXPECT_EQ(name_behind(texts, record::veil(alpha.texts[0].salt, alpha.texts[0].text)), "erased");
+  EXPECT_EQ(name_behind(texts, record::salted_hash(alpha.texts[0].salt, alpha.texts[0].text)),
+            "erased");
   EXPECT_TRUE(texts.release().has_value());
 }
 
@@ -289,7 +291,7 @@ TEST(Texts, AreFoundByTheirVeilAndErasedWhereGone) {
   Texts texts;
   const Text alice{{7}, {'a', 'l', 'i', 'c', 'e', 0x1b}};
   texts.add({alice});
-  EXPECT_EQ(name_behind(texts, record::veil(alice.salt, alice.text)), "alice?");
+  EXPECT_EQ(name_behind(texts, record::salted_hash(alice.salt, alice.text)), "alice?");
   EXPECT_EQ(name_behind(texts, hash_of(1)), "erased");
 }
 

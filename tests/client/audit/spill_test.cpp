@@ -19,7 +19,7 @@ TEST(Sorted, KeepsTheOrderOfEqualKeysInAnyRoomAndLeavesNoFile) {
   std::vector<std::string> expected = texts;
   std::ranges::stable_sort(expected, {}, key_of);
   for (const std::size_t memory : {1UL, 150UL, 5000UL, 1UL << 20}) {
-    Sorted<std::string> sorted(Room{folder.path().string(), memory});
+    Sorted<std::string> sorted(Capacity{folder.path().string(), memory});
     for (const std::string& text : texts) sorted.add(text, key_of(text));
     EXPECT_EQ(testing::all_of(sorted), expected) << memory;
     EXPECT_EQ(testing::all_of(sorted), expected) << "read again";
@@ -41,7 +41,7 @@ TEST(SortedDeathTest, TakesNoKeyThatIsNotTheBeginningOfItsValue) {
 
 TEST(Sorted, FailsWhereThereIsNoRoomAndGivesNothing) {
   const testing::TemporaryFolder folder;
-  Sorted<std::string> sorted(Room{(folder / "gone").string(), 100});
+  Sorted<std::string> sorted(Capacity{(folder / "gone").string(), 100});
   for (int i = 0; i < 10; ++i) sorted.add(std::string(60, 'x'));
   EXPECT_EQ(sorted.status().error().code, Code::io);
   const Status read = sorted.each([](const std::string&) { ADD_FAILURE(); });

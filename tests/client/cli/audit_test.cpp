@@ -198,7 +198,7 @@ TEST_F(AuditCommand, ShowsAndExportsWhatIsAskedFor) {
 TEST_F(AuditCommand, NamesTheRequesterWhereTheTextIsThere) {
   const audit::Text alice{{7}, {'a', 'l', 'i', 'c', 'e'}};
   record::Verdict verdict = testing::an_approval(request, record.root_id());
-  verdict.evidence[0].person = record::veil(alice.salt, alice.text);
+  verdict.evidence[0].person = record::salted_hash(alice.salt, alice.text);
   alpha.add(verdict, noon_ms);
   alpha.texts = {alice};
   pull_all_ledgers();

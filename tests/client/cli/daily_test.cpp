@@ -164,7 +164,7 @@ TEST(RequestLife, ShrinksToWhatTheProfileAllowsAndOnlyForThatRefusal) {
 }
 
 TEST(RequestList, NamesPeopleAndMarksWhatTooFewNodesSay) {
-  letters::Summary one{.nodes = {"alpha"}, .root = "releases", .what = "release.tar"};
+  inbox::Summary one{.nodes = {"alpha"}, .root = "releases", .what = "release.tar"};
   EXPECT_THAT(format_waiting({one}, 0), HasSubstr("NOT confirmed, listed by alpha"));
   one.is_confirmed = true;
   one.requester = "bob";

@@ -10,11 +10,13 @@ namespace {
 
 using ::testing::HasSubstr;
 
-audit::Text veiled(const std::string& text) {
+audit::Text erasable(const std::string& text) {
   const ByteView bytes = bytes_of(text);
   return {{static_cast<std::uint8_t>(text.size())}, Bytes(bytes.begin(), bytes.end())};
 }
-record::Hash veil(const audit::Text& text) { return record::veil(text.salt, text.text); }
+record::Hash salted_hash(const audit::Text& text) {
+  return record::salted_hash(text.salt, text.text);
+}
 
 class AuditWords : public ::testing::Test {
  protected:
@@ -27,14 +29,15 @@ class AuditWords : public ::testing::Test {
     verdict.decision = record::Decision::pending;
     verdict.code = number(Code::approval_missing);
     verdict.document[0] = 2;
-    verdict.reason = veil(reason);
-    verdict.evidence = {{1, {}, veil(alice)}, {2, {}, veil(carol)}, {3, {}, veil(alice)}};
+    verdict.reason = salted_hash(reason);
+    verdict.evidence = {
+        {1, {}, salted_hash(alice)}, {2, {}, salted_hash(carol)}, {3, {}, salted_hash(alice)}};
     return {"alpha", 17, {{}, 1'767'225'600'000, verdict}};
   }
 
-  const audit::Text alice = veiled("alice");
-  const audit::Text carol = veiled("carol-smith");
-  const audit::Text reason = veiled("one more of release-managers");
+  const audit::Text alice = erasable("alice");
+  const audit::Text carol = erasable("carol-smith");
+  const audit::Text reason = erasable("one more of release-managers");
   audit::Texts texts;
   std::map<record::Hash, std::string> roots{{record::Hash{1}, "files"}};
 };

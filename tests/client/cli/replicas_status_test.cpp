@@ -6,6 +6,7 @@
 #include "client/rpc/catching_up.h"
 #include "client/status/diagnosis.h"
 #include "proto/wire/health.h"
+#include "proto/wire/quorate.pb.h"
 #include "tests/support/dealer.h"
 #include "tests/support/result.h"
 

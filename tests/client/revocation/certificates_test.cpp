@@ -110,7 +110,7 @@ TEST_F(Entered, ForAsLongAsItsProfileAllowsIfOnlyThatIsKnown) {
     Said bare{"alice"};
     bare.has_statement = false;
     const std::string profile = R"({"ssh":{"max_validity":)" + validity + "}}";
-    alpha.approve(asked, bare).profile = alpha.veil(bytes_of(profile));
+    alpha.approve(asked, bare).profile = alpha.salted_hash(bytes_of(profile));
     return asked.value();
   };
   const std::string yesterday = approve(ask_ssh(today - 23 * hour), "86400");
@@ -202,7 +202,7 @@ TEST_F(Entered, IsARenewalOnlyWithItsKeyAndElseItIsNamed) {
 std::vector<RevocationEntry> entries_of_a_leaver(const std::string& name, std::uint64_t now_s,
                                                  const std::vector<RevocationEntry>& certificates) {
   const std::uint64_t until = now_s + 3650 * one_day;
-  const record::Hash drawn = record::veil({}, bytes_of(name));
+  const record::Hash drawn = record::salted_hash({}, bytes_of(name));
   std::vector<RevocationEntry> out = {
       {RevocationType::person, until, name},
       {RevocationType::person, until, name + "@department.example.com"},

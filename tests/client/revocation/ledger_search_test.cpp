@@ -86,7 +86,7 @@ TEST_F(Whose, IsNotHersByApprovalsThatWereSelectedWithoutThoseOfOtherLedgers) {
   for (const auto& [life_s, age_s] : {std::pair(100 * one_day, 101 * one_day), {0, 2 * hour}}) {
     const std::string profile = nlohmann::json{{"x509", {{"max_validity", life_s}}}}.dump();
     alpha.approve(his, {"alice", {}, request::requester, 1, false}).profile =
-        alpha.veil(bytes_of(profile));
+        alpha.salted_hash(bytes_of(profile));
     alpha.records.back().time_ms = (today - age_s) * 1000;
   }
   EXPECT_THAT(entries(), IsEmpty());

@@ -117,8 +117,8 @@ struct Node {
     return found;
   }
 
-  record::Hash veil(ByteView text) {
-    const record::Hash hash = record::veil({1}, text);
+  record::Hash salted_hash(ByteView text) {
+    const record::Hash hash = record::salted_hash({1}, text);
     if (!text.empty()) texts[hash] = Bytes(text.begin(), text.end());
     return hash;
   }
@@ -127,7 +127,7 @@ struct Node {
     for (const auto& [owner, key] : keys)
       persons.push_back(
           {{"keys", nlohmann::json::array({ssh_key(key).fingerprint()})}, {"name", owner}});
-    const record::Hash people = veil(bytes_of(nlohmann::json{{"persons", persons}}.dump()));
+    const record::Hash people = salted_hash(bytes_of(nlohmann::json{{"persons", persons}}.dump()));
     records.push_back({identity.bytes(), today * 1000, record::People{people, people}});
   }
   record::Verdict& approve(const Asked& asked, const Said& said) {
@@ -137,7 +137,7 @@ struct Node {
     verdict.epoch = said.epoch;
     verdict.kind = static_cast<std::uint8_t>(asked.fields.kind);
     verdict.decision = record::Decision::approve;
-    verdict.evidence = {{said.type, veil(said.evidence), veil(bytes_of(said.name))}};
+    verdict.evidence = {{said.type, salted_hash(said.evidence), salted_hash(bytes_of(said.name))}};
     if (said.has_statement) texts[asked.id] = asked.bytes;
     records.push_back({identity.bytes(), asked.fields.not_before * 1000, verdict});
     return std::get<record::Verdict>(records.back().body);
@@ -188,7 +188,7 @@ struct Quorum {
     return {is_tls ? "tls" : "ssh-users",
             std::string(purpose(is_tls ? Kind::x509 : Kind::ssh_user)), side,
             dkg::Commitments{point(key), point(key)},
-            record::veil({key}, bytes_of(std::to_string(epoch)))};
+            record::salted_hash({key}, bytes_of(std::to_string(epoch)))};
   }
   // A new epoch of `tls`.
   ceremony::EpochRecord reshare(std::uint64_t epoch, const std::vector<const Node*>& members) {
@@ -240,7 +240,7 @@ struct Quorum {
     return asked;
   }
 
-  spill::Room room = {};
+  spill::Capacity room = {};
   int passes = 0;  // through the ledgers
   bool has_index = true;
   std::optional<std::set<const record::Record*>> selected = {};

@@ -23,7 +23,7 @@ class NextLists : public HoldingsTest {
   void use_limits() {
     limits_ = terms_.limits;
     reopen();
-    run([&] { return held_trust_->heed(known_.roots().at(root_id(other_root))); });
+    run([&] { return held_trust_->trust_list_root(known_.roots().at(root_id(other_root))); });
   }
   RevocationEntry person(const std::string& who, std::uint64_t days = 30) const {
     return {RevocationType::person, now_ + days * day, who};

@@ -101,7 +101,7 @@ wire::v1::Answer FakeNode::wait_for_approval(const statement::Statement& stateme
   verdict.decision = record::Decision::pending;
   verdict.code = number(Code::approval_missing);
   verdict.document = {1};
-  verdict.reason = record::veil(salt, bytes_of(reason));
+  verdict.reason = record::salted_hash(salt, bytes_of(reason));
   wire::v1::Answer answer = refusal(Code::approval_missing, reason);
   answer.mutable_refused()->set_salt(wire::field(salt));
   answer.mutable_refused()->set_verdict(wire::field(record::encode(

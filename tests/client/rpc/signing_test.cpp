@@ -130,7 +130,7 @@ TEST_F(DriverSigning, AsksBrieflyOnlyBesideOthersAndOnlyWhoNamedTheFeatureOnThis
   EXPECT_EQ(nodes_.node(1).asked_briefly, 0);
 
   nodes_.stop(0);
-  ASSERT_EQ(heard(describe(*quorum_, patience, Patience::first_failure)).size(), 1u);
+  ASSERT_EQ(heard(describe(*quorum_, patience, WaitPolicy::first_failure)).size(), 1u);
   EXPECT_FALSE(alpha.offers(layout::brief_feature));
 }
 
@@ -212,7 +212,7 @@ TEST_F(DriverSigning, EndsAtTheDeadlineAndSaysWhoWasOutOfReachAndWhoWasSilent) {
   nodes_.stop(1);
   reconnect();
   // Who is there is connected by then, however long that takes.
-  ASSERT_EQ(heard(describe(*quorum_, patience, Patience::first_failure)).size(), 2u);
+  ASSERT_EQ(heard(describe(*quorum_, patience, WaitPolicy::first_failure)).size(), 2u);
   nodes_.node(2).manner = StatementSettings::silent;
   const SigningEnd end = sign(impatience);
   const auto* failed = std::get_if<coordinator::Failed>(&end);
@@ -242,7 +242,7 @@ TEST_F(DriverSigning, SaysWhyTheNodesRefused) {
 TEST_F(DriverSigning, DescribesNodesAndSaysWhyOthersDoNotAnswer) {
   nodes_.stop(1);
   reconnect();
-  const auto answers = describe(*quorum_, patience, Patience::first_failure);
+  const auto answers = describe(*quorum_, patience, WaitPolicy::first_failure);
   ASSERT_EQ(answers.size(), 3u);
   ASSERT_TRUE(answers[0].description.has_value()) << answers[0].description.error().message;
   EXPECT_EQ(answers[0].description->roots.at(0).record, nodes_.record());
@@ -258,7 +258,7 @@ TEST_F(DriverSigning, WaitsForADescriptionFromANodeThatIsStillStarting) {
   Link* const bravo = quorum_->links()[1].get();
   quorum_->run_until([&] { return bravo->problem().has_value(); });
   nodes_.start(1);
-  const auto answers = describe(*quorum_, patience, Patience::until_timeout);
+  const auto answers = describe(*quorum_, patience, WaitPolicy::until_timeout);
   EXPECT_TRUE(answers[1].description.has_value());
 }
 

@@ -21,7 +21,7 @@ class ReportedVerdictTest : public ::testing::Test {
     verdict.kind = 3;
     verdict.decision = record::Decision::refuse;
     verdict.code = number(Code::requester_not_allowed);
-    verdict.reason = record::veil(salt, bytes_of(reason));
+    verdict.reason = record::salted_hash(salt, bytes_of(reason));
     return verdict;
   }
   record::Verdict approval() const {

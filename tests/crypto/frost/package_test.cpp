@@ -58,7 +58,7 @@ class PackageTest : public ::testing::Test {
 
   std::vector<Commitment> chosen(std::initializer_list<std::size_t> places) const {
     std::vector<Commitment> list;
-    for (const std::size_t place : places) list.push_back(all_[place]);
+    for (const std::size_t index : places) list.push_back(all_[index]);
     return list;
   }
   void expect_refused(std::vector<Commitment> list) const {

@@ -43,9 +43,9 @@ class RsaResharing : public ::testing::Test {
 };
 
 TEST_F(RsaResharing, RefreshesGiveTheKnownNumbers) {
-  for (const std::size_t place : {1U, 3U}) {
-    const nlohmann::json& known = cases[place];
-    const Dealt before = testing::rsa_dealt(cases[place - 1]);
+  for (const std::size_t index : {1U, 3U}) {
+    const nlohmann::json& known = cases[index];
+    const Dealt before = testing::rsa_dealt(cases[index - 1]);
     const Change change{before.sharing, true, known["t"], known["n"]};
     EXPECT_EQ(sub_share_bits(change), known["W"]);
     SubDeals deals;

@@ -111,23 +111,23 @@ class AfterEachPartial : public probe::Listener {
 TEST_F(RsaTogether, AFlippedBitInAnyResultGivesNone) {
   for (; !messages_.empty(); messages_.pop_back()) {
     for (int wrong = 0; wrong < static_cast<int>(messages_.size()); ++wrong) {
-      const AfterEachPartial fault([&](int place) { return place == wrong; });
+      const AfterEachPartial fault([&](int index) { return index == wrong; });
       EXPECT_FALSE(sign_all()) << wrong << " of " << messages_.size();
     }
   }
 }
 
 TEST_F(RsaTogether, AShareThatIsWrongForOneOfThemGivesNone) {
-  const AfterEachPartial fault([&](int place) {
-    if (place < 2) flip_bit(dealt_.shares[1].secret.writable(), 77);
+  const AfterEachPartial fault([&](int index) {
+    if (index < 2) flip_bit(dealt_.shares[1].secret.writable(), 77);
     return false;
   });
   EXPECT_FALSE(sign_all());
 }
 
 TEST_F(RsaTogether, MessagesThatChangeWhileTheyWaitGiveNoneThoughTheirProductIsTheSame) {
-  const AfterEachPartial fault([&](int place) {
-    if (place == 0) std::swap(messages_[1], messages_[2]);
+  const AfterEachPartial fault([&](int index) {
+    if (index == 0) std::swap(messages_[1], messages_[2]);
     return false;
   });
   EXPECT_FALSE(sign_all());

@@ -26,7 +26,7 @@ TEST(Reach, OnlyAnEntryInsideASpecialNetworkOpensIt) {
 TEST(Reach, AQueryClosesTheSpecialNetworksThatHoldNoServer) {
   World world;
   const auto closed = [&world] {
-    const Step step = Look(world.settings, world.task).start(0);
+    const Step step = ChallengeValidation(world.settings, world.task).start(0);
     return std::get<probe::Query>(step.probes.at(0).probe.what).closed;
   };
   EXPECT_THAT(closed(), ::testing::IsSupersetOf({"127.0.0.0/8", "169.254.0.0/16", "::/96"}));

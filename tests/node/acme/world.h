@@ -65,7 +65,7 @@ struct World {
 
   Result<Saw> look() {
     asked.clear();
-    Look running(settings, task);
+    ChallengeValidation running(settings, task);
     std::deque<Request> waiting;
     std::uint64_t now_ms = 5'000;
     Step step = running.start(now_ms);

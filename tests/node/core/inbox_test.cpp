@@ -31,13 +31,13 @@ class FullInbox : public ::testing::Test {
 };
 
 TEST_F(FullInbox, HasRoomForANewcomerAtTheCostOfWhoeverHasMost) {
-  fill(inbox::most_letters);
+  fill(inbox::most_pending);
   ASSERT_THAT(put(1000, "newcomer"), IsOk());
   EXPECT_EQ(inbox_.find(id_of(0)), nullptr);
   Inbox again(*store_);
   ASSERT_THAT(again.load(), IsOk());
-  EXPECT_EQ(again.letters(), inbox_.letters());
-  EXPECT_EQ(again.letters().size(), inbox::most_letters);
+  EXPECT_EQ(again.pending_requests(), inbox_.pending_requests());
+  EXPECT_EQ(again.pending_requests().size(), inbox::most_pending);
 }
 
 TEST_F(FullInbox, DropsWhatIsSignedAndNothingThatWaits) {
@@ -51,7 +51,7 @@ TEST_F(FullInbox, DropsWhatIsSignedAndNothingThatWaits) {
 TEST_F(FullInbox, KeepsNothingOnDiskOfWhatHasExpired) {
   fill(2);
   ASSERT_THAT(inbox_.tidy(9), IsOk());
-  EXPECT_TRUE(store::letter_notes(store_->database()).value().empty());
+  EXPECT_TRUE(store::pending_notes(store_->database()).value().empty());
 }
 
 TEST_F(FullInbox, IsWhatAnotherReplicaHasMadeOfItAfterEachLoad) {
@@ -62,7 +62,7 @@ TEST_F(FullInbox, IsWhatAnotherReplicaHasMadeOfItAfterEachLoad) {
   ASSERT_THAT(put(6, "p0", inbox::State::signed_), IsOk());
   ASSERT_THAT(put(1000, "p0"), IsOk());
   ASSERT_THAT(other.load(), IsOk());
-  EXPECT_EQ(other.letters(), inbox_.letters());
+  EXPECT_EQ(other.pending_requests(), inbox_.pending_requests());
 }
 
 }  // namespace

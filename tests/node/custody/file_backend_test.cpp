@@ -56,7 +56,7 @@ TEST_F(FileCustody, SaysThatItIsNoHsm) {
 
 TEST_F(FileCustody, OpensAfterARestartWhatItSealed) {
   Bytes blob;
-  const Place place{share_key, Purpose::frost_share, {1, 2}};
+  const BlobContext place{share_key, Purpose::frost_share, {1, 2}};
   {
     const auto backend = reopened();
     ASSERT_TRUE(backend->create_key(share_key, entropy_));
@@ -74,7 +74,7 @@ TEST_F(FileCustody, OpensAfterARestartWhatItSealed) {
 
 TEST_F(FileCustody, DestroysAKeyForGood) {
   const auto backend = reopened();
-  const Place place{share_key, Purpose::frost_share, {}};
+  const BlobContext place{share_key, Purpose::frost_share, {}};
   ASSERT_TRUE(backend->create_key(share_key, entropy_));
   const Bytes blob = seal_blob(*backend, place, Bytes{1}, entropy_).value();
   ASSERT_TRUE(backend->destroy_key(share_key));
@@ -167,7 +167,7 @@ class LateEntropy final : public Entropy {
 };
 
 TEST_F(FileCustody, AReplicaThatWakesLateDoesNotReplaceTheKeyOfAnother) {
-  const Place place{share_key, Purpose::frost_share, {}};
+  const BlobContext place{share_key, Purpose::frost_share, {}};
   const auto frozen = reopened();
   const auto other = reopened();
   frozen->share_with_replicas();

@@ -231,7 +231,7 @@ RC_GTEST_PROP(NoncePool, KeepsItsLimitsWhateverPeersAsk, ()) {
   Pool test(limits);
   std::map<std::uint8_t, std::vector<frost::Commitment>> given;
   std::map<ByteArray<32>, std::int64_t> made_at;
-  std::map<ByteArray<32>, std::size_t> place;  // among all that its peer was given
+  std::map<ByteArray<32>, std::size_t> index;  // among all that its peer was given
   std::set<ByteArray<32>> taken;
   for (int step = 0; step < 60; ++step) {
     const auto peer = *rc::gen::inRange<std::uint8_t>(0, 4);
@@ -241,7 +241,7 @@ RC_GTEST_PROP(NoncePool, KeepsItsLimitsWhateverPeersAsk, ()) {
       if (!made) RC_ASSERT(made.error().code == Code::busy);
       if (made) RC_ASSERT(!made->empty() && made->size() <= limits.per_peer);
       for (const auto& commitment : made ? *made : std::vector<frost::Commitment>{}) {
-        place[commitment.hiding.bytes()] = given[peer].size();
+        index[commitment.hiding.bytes()] = given[peer].size();
         given[peer].push_back(commitment);
         made_at[commitment.hiding.bytes()] = test.now.monotonic_ms;
       }
@@ -252,7 +252,7 @@ RC_GTEST_PROP(NoncePool, KeepsItsLimitsWhateverPeersAsk, ()) {
       if (pair) RC_ASSERT(taken.insert(commitment.hiding.bytes()).second);
       if (pair) RC_ASSERT(pair->commitment() == commitment && age < limits.lifetime_ms);
       if (!pair) {  // only because it was used, is too old, or newer ones came in its place
-        const std::size_t newer = given[peer].size() - place[commitment.hiding.bytes()] - 1;
+        const std::size_t newer = given[peer].size() - index[commitment.hiding.bytes()] - 1;
         RC_ASSERT(taken.count(commitment.hiding.bytes()) == 1 || age >= limits.lifetime_ms ||
                   newer > 0);
       }

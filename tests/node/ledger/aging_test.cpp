@@ -161,11 +161,11 @@ TEST_F(AgingTest, AMissingFileFailsOnlyWhatNeedsItAndIsNamed) {
 TEST_F(AgingTest, UpkeepLooksAtOneSegmentASliceAndAtAllInARound) {
   live_days(node_, 52);
   ASSERT_TRUE(archive_before(1000));
-  node::Upkeep upkeep(node_.store(), node_.ledger(), testing::segments_of_16);
-  ASSERT_TRUE(until_done([&]() -> Result<bool> { return upkeep.work({0, 20'000}, {}); }));
+  node::Maintenance maintenance(node_.store(), node_.ledger(), testing::segments_of_16);
+  ASSERT_TRUE(until_done([&]() -> Result<bool> { return maintenance.work({0, 20'000}, {}); }));
   for (const char* name : {"0.leaves", "1.leaves", "2.leaves"}) std::filesystem::remove(file(name));
   for (std::uint64_t slices = 1; slices <= 3; ++slices) {
-    EXPECT_EQ(upkeep.work({0, 30'000}, {}), slices < 3);
+    EXPECT_EQ(maintenance.work({0, 30'000}, {}), slices < 3);
     EXPECT_EQ(state().bad_files, slices);
   }
 }
@@ -179,12 +179,12 @@ TEST_F(AgingTest, PruningKeepsUpWithLargeBatchesThatAlternateWithSingleAsks) {
   }
   ASSERT_TRUE(transaction.commit());
   const auto rows_pruned_after = [&](const std::vector<std::size_t>& batches) {
-    const node::Upkeep::Time time{30 * a_day_ms, 0};
-    node::Upkeep upkeep(store, node_.ledger(), testing::segments_of_16);
-    EXPECT_TRUE(upkeep.load(time, node::Upkeep::Vouched::yes));
-    for (const std::size_t asks : batches) upkeep.count_asks(asks);
+    const node::Maintenance::Time time{30 * a_day_ms, 0};
+    node::Maintenance maintenance(store, node_.ledger(), testing::segments_of_16);
+    EXPECT_TRUE(maintenance.load(time, node::Maintenance::Vouched::yes));
+    for (const std::size_t asks : batches) maintenance.count_asks(asks);
     const std::uint64_t before = store.database().total_changes();
-    upkeep.work(time, {});
+    maintenance.work(time, {});
     return store.database().total_changes() - before;
   };
   EXPECT_GT(rows_pruned_after({1, 63, 1}), 64U) << "each ask spends a nonce";
@@ -200,8 +200,8 @@ TEST_F(AgingTest, ErasedTextsLeaveTheFilesAlsoOnceKeepTextsIsOff) {
   ASSERT_TRUE(until_done([&] { return aging_->erase_some(11 * a_day_ms, 6 * a_day_ms); }));
   ASSERT_TRUE(!is_shown("person 4.") && has("0.texts", "person 4."));
   start();
-  node::Upkeep upkeep(node_.store(), node_.ledger(), testing::segments_of_16);
-  ASSERT_TRUE(until_done([&]() -> Result<bool> { return upkeep.work({0, 0}, {}); }));
+  node::Maintenance maintenance(node_.store(), node_.ledger(), testing::segments_of_16);
+  ASSERT_TRUE(until_done([&]() -> Result<bool> { return maintenance.work({0, 0}, {}); }));
   EXPECT_FALSE(has("0.texts", "person 4."));
   EXPECT_TRUE(is_shown("person 5."));
 }
@@ -397,7 +397,7 @@ TEST_F(AgingTest, StatementsAreFoundInEveryRunAndByTheWholeId) {
     return id;
   };
   for (std::size_t i = 0; i < leaves.size(); ++i) {
-    const store::VeiledText statement{id_of(i), {}, Bytes(i + 1)};
+    const store::ErasableText statement{id_of(i), {}, Bytes(i + 1)};
     ASSERT_TRUE(texts.keep(leaves[i], {&statement, 1}));
   }
   ASSERT_TRUE(texts.put_found(texts.statements_in(0, 2 * run).value()));

@@ -65,7 +65,7 @@ TEST_F(HistoryTest, BringsTheTextsBehindTheVeilsOfItsLeaves) {
   EXPECT_EQ(text_of(texts[1].text), "bob");
   const auto leaf = record::decode_leaf(*history.leaves.begin()).value();
   const auto& verdict = std::get<record::Verdict>(leaf.record.body);
-  EXPECT_EQ(record::veil(texts[0].salt, texts[0].text), verdict.evidence[0].data);
+  EXPECT_EQ(record::salted_hash(texts[0].salt, texts[0].text), verdict.evidence[0].data);
 }
 
 TEST_F(HistoryTest, FitsAFrameHoweverLongTheTexts) {

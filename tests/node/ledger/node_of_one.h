@@ -78,18 +78,18 @@ class NodeOfOne {
     ASSERT_TRUE(ledger_->seal(key));
     ASSERT_TRUE(transaction->commit());
   }
-  // A verdict with texts behind its veils, and the row that answers for it, in one transaction. With
-  // a statement, that stands beside it, too.
+  // A verdict with texts behind its salted hashes, and the row that answers for it, in one
+  // transaction. With a statement, that stands beside it, too.
   void decide(std::uint64_t time_ms, std::uint64_t not_after_s,
               const std::vector<std::string>& texts, const std::string& statement = "") {
     auto transaction = store_->begin();
     ASSERT_TRUE(transaction.has_value());
-    std::vector<store::VeiledText> veiled;
+    std::vector<store::ErasableText> erasable;
     for (const std::string& text : texts) {
-      store::VeiledText one{{}, {}, Bytes(text.begin(), text.end())};
+      store::ErasableText one{{}, {}, Bytes(text.begin(), text.end())};
       entropy_.fill(one.salt);
-      one.veil = record::veil(one.salt, one.text);
-      veiled.push_back(one);
+      one.salted_hash = record::salted_hash(one.salt, one.text);
+      erasable.push_back(one);
     }
     record::Verdict verdict{.request_id = {},
                             .root_id = {},
@@ -104,19 +104,19 @@ class NodeOfOne {
                             .reason = {},
                             .evidence = {}};
     entropy_.fill(verdict.request_id);
-    for (std::size_t i = 0; i + 1 < veiled.size(); i += 2) {
-      verdict.evidence.push_back({1, veiled[i].veil, veiled[i + 1].veil});
+    for (std::size_t i = 0; i + 1 < erasable.size(); i += 2) {
+      verdict.evidence.push_back({1, erasable[i].salted_hash, erasable[i + 1].salted_hash});
     }
     if (!statement.empty()) {
       verdict.request_id = statement::request_id(bytes_of(statement));
-      veiled.push_back({verdict.request_id, {}, Bytes(statement.begin(), statement.end())});
+      erasable.push_back({verdict.request_id, {}, Bytes(statement.begin(), statement.end())});
     }
     store::AnswerRow row;
     row.person = texts.empty() ? "nobody" : texts.back();
     const std::uint64_t leaf = ledger_->tree().value().size;
     append(verdict, time_ms);
     ASSERT_TRUE(store_->verdicts().put(not_after_s, verdict.request_id, leaf, row));
-    ASSERT_TRUE(store_->texts().keep(leaf, veiled));
+    ASSERT_TRUE(store_->texts().keep(leaf, erasable));
     ASSERT_TRUE(ledger_->seal(key));
     ASSERT_TRUE(transaction->commit());
   }
@@ -124,7 +124,7 @@ class NodeOfOne {
   // As a start does: the verdicts from here on are by this profile.
   void put_in_force(const std::string& json) {
     profile = record::profile_hash(bytes_of(json));
-    const store::VeiledText text{profile, {}, Bytes(json.begin(), json.end())};
+    const store::ErasableText text{profile, {}, Bytes(json.begin(), json.end())};
     const std::uint64_t size = ledger_->tree().value().size;
     auto transaction = store_->begin();
     ASSERT_TRUE(store_->texts().keep_shared(store::Texts::Shared::profiles, {&text, 1}, size));

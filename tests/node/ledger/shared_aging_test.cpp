@@ -10,7 +10,7 @@ namespace quorate::ledger {
 namespace {
 
 namespace fs = std::filesystem;
-using node::Upkeep;
+using node::Maintenance;
 using testing::a_day_ms;
 using testing::OneReplica;
 using testing::TwoReplicas;
@@ -80,7 +80,7 @@ TEST_F(SharedAging, ErasesWhatANodeOnItsOwnErases) {
   ASSERT_TRUE(alone.open());
   for (testing::NodeOfOne* node : {&alone, &a.node}) {
     node->put_in_force("{first profile}");
-    testing::live_days(*node, 45);  // more veils than one statement takes
+    testing::live_days(*node, 45);  // more salted hashes than one statement takes
     node->migrate_here();
     node->put_in_force("{second profile}");
     testing::live_days(*node, 60);
@@ -114,33 +114,33 @@ TEST_F(SharedAging, ErasingEverythingKeepsTheProfileUnderWhichReplicasGoOn) {
 class SharedUpkeep : public ::testing::Test, protected TwoReplicas {
  protected:
   static constexpr std::uint64_t start_ms = 100 * a_day_ms;
-  static constexpr Upkeep::Ages ages{0, 9 * 86'400};
+  static constexpr Maintenance::Ages ages{0, 9 * 86'400};
 
-  static Upkeep::Time after(std::int64_t seconds) {
+  static Maintenance::Time after(std::int64_t seconds) {
     return {start_ms + static_cast<std::uint64_t>(seconds) * 1000, seconds * 1000};
   }
-  static Upkeep started(OneReplica& replica, Upkeep::Time time = after(0),
-                        Upkeep::Vouched vouched = Upkeep::Vouched::no) {
-    Upkeep upkeep(replica.turn().node.store(), replica.ledger(), testing::segments_of_16);
-    EXPECT_TRUE(upkeep.load(time, vouched));
+  static Maintenance started(OneReplica& replica, Maintenance::Time time = after(0),
+                             Maintenance::Vouched vouched = Maintenance::Vouched::no) {
+    Maintenance maintenance(replica.turn().node.store(), replica.ledger(), testing::segments_of_16);
+    EXPECT_TRUE(maintenance.load(time, vouched));
     store::Transaction transaction = replica.node.store().begin().value();
-    EXPECT_TRUE(upkeep.begin(time));
+    EXPECT_TRUE(maintenance.begin(time));
     EXPECT_TRUE(transaction.commit());
-    return upkeep;
+    return maintenance;
   }
-  static void work(Upkeep& upkeep, Upkeep::Time time) {
-    ASSERT_TRUE(testing::until_done([&] { return Result<bool>(upkeep.work(time, ages)); }));
+  static void work(Maintenance& maintenance, Maintenance::Time time) {
+    ASSERT_TRUE(testing::until_done([&] { return Result<bool>(maintenance.work(time, ages)); }));
   }
-  static std::string fault_of(Upkeep& upkeep) {
-    const auto faults = upkeep.faults(after(0), ages);
+  static std::string fault_of(Maintenance& maintenance) {
+    const auto faults = maintenance.faults(after(0), ages);
     return faults.empty() ? std::string() : faults.front().code;
   }
   std::uint64_t stored_horizon() { return *store::Horizon(stored->database()).time_ms().value(); }
 };
 
 TEST_F(SharedUpkeep, TakesNoTurnWhileNothingIsDue) {
-  Upkeep keeper = started(a);
-  Upkeep other = started(b);
+  Maintenance keeper = started(a);
+  Maintenance other = started(b);
   ASSERT_TRUE(keeper.is_due(after(0)));
   work(keeper, after(0));
   other.watch(after(0));
@@ -157,8 +157,8 @@ TEST_F(SharedUpkeep, TakesNoTurnWhileNothingIsDue) {
 }
 
 TEST_F(SharedUpkeep, TheHorizonGoesDownOnlyAtTheOperatorsWord) {
-  Upkeep keeper = started(a);
-  Upkeep other = started(b);
+  Maintenance keeper = started(a);
+  Maintenance other = started(b);
   work(keeper, after(7200));
   ASSERT_EQ(stored_horizon(), after(7200).wall_ms);
   ASSERT_TRUE(other.read_again());
@@ -168,16 +168,16 @@ TEST_F(SharedUpkeep, TheHorizonGoesDownOnlyAtTheOperatorsWord) {
   ASSERT_TRUE(stop.commit());
   EXPECT_EQ(stored_horizon(), after(7200).wall_ms);
 
-  (void)started(b, after(60), Upkeep::Vouched::yes);
+  (void)started(b, after(60), Maintenance::Vouched::yes);
   ASSERT_TRUE(keeper.read_again());
   EXPECT_EQ(keeper.horizon_ms(), after(60).wall_ms);
 }
 
 TEST_F(SharedUpkeep, AClockThatWasAheadLeavesNoTraceOnceItIsSet) {
-  Upkeep upkeep = started(a);
-  upkeep.stand_by({start_ms + 30 * a_day_ms, 3'600'000});
-  ASSERT_GT(upkeep.horizon_ms(), after(3601).wall_ms);
-  work(upkeep, after(3601));
+  Maintenance maintenance = started(a);
+  maintenance.stand_by({start_ms + 30 * a_day_ms, 3'600'000});
+  ASSERT_GT(maintenance.horizon_ms(), after(3601).wall_ms);
+  work(maintenance, after(3601));
   EXPECT_EQ(stored_horizon(), after(3601).wall_ms);
 }
 
@@ -185,8 +185,8 @@ TEST_F(SharedUpkeep, RowsStayInTheDatabaseWhileAReplicaCantSeeTheirFiles) {
   testing::live_days(a.node, 21);
   const testing::TemporaryFolder elsewhere;
   OneReplica apart(stored->database(), elsewhere.path());
-  Upkeep keeper = started(a);
-  Upkeep other = started(apart);
+  Maintenance keeper = started(a);
+  Maintenance other = started(apart);
   work(keeper, after(0));
   ASSERT_EQ(number("SELECT count(*) FROM segment"), 1);
 

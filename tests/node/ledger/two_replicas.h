@@ -83,7 +83,7 @@ class SharedDatabase final : public store::Database, private store::Server {
   void roll_back_transaction() override { shared_.roll_back(); }
 
   Status connect() override { return check_lock(); }
-  Result<Locked> lock(const Patience& /*patience*/) override { return Locked{}; }
+  Result<Locked> lock(const Timeouts& /*patience*/) override { return Locked{}; }
   void unlock() override {}
   Status check_lock() override {
     if (line_.is_lost) return fail(Code::io, "the connection is lost");

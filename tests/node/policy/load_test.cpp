@@ -109,7 +109,7 @@ TEST(PolicyFile, DefaultsAreThoseOfThePage) {
 // A kind that was left out of sections.h would be signed whatever it says.
 TEST(PolicyFile, OnlyBundlesListsAndIndexesNeedNoSectionOfRules) {
   std::vector<std::string_view> loaded;
-  for (const std::string_view kind : kind_words()) {
+  for (const std::string_view kind : kind_names()) {
     const std::string text = example() + "[[profile]]\nname = 'p'\nroot = 'r'\nstatement = '" +
                              std::string(kind) + "'\nrequester = { groups = ['engineers'] }\n";
     if (Policy::load(text, "policy.toml")) loaded.push_back(kind);

@@ -142,11 +142,11 @@ TEST_F(ProofFileTest, DamageToOneSlotBringsNoOlderProofBack) {
   ASSERT_EQ(save_until_it_fails(disk_), 4u);
   const Bytes whole = disk_.content(file_of_a);
   for (const std::size_t slot : {std::size_t{0}, ProofFile::slot_bytes}) {
-    for (std::size_t place = 0; place < 225; ++place) {
+    for (std::size_t index = 0; index < 225; ++index) {
       Bytes damaged = whole;
-      damaged[slot + place] ^= 1;
+      damaged[slot + index] ^= 1;
       disk_.put(file_of_a, damaged);
-      ASSERT_EQ(open(disk_).value().proof(), proof_of_size(4)) << slot + place;
+      ASSERT_EQ(open(disk_).value().proof(), proof_of_size(4)) << slot + index;
     }
   }
 }

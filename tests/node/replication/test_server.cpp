@@ -84,7 +84,7 @@ Status TestConnection::connect() {
   return Done{};
 }
 
-Result<store::Server::Locked> TestConnection::lock(const Patience& patience) {
+Result<store::Server::Locked> TestConnection::lock(const Timeouts& patience) {
   EXPECT_NE(at_->holder_, this);
   patience_ = patience;
   QUORATE_CHECK(connect());

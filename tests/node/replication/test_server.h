@@ -65,7 +65,7 @@ class TestConnection final : public store::Database, public store::Server {
   void fail_commit(Failed fate, int good = 0);
 
   int commits() const { return commits_; }
-  const Patience& last_patience() const { return patience_; }
+  const Timeouts& last_patience() const { return patience_; }
   // The SQL since the last call.
   std::vector<std::string> take_statements() { return std::exchange(statements_, {}); }
 
@@ -78,7 +78,7 @@ class TestConnection final : public store::Database, public store::Server {
   Result<std::uint64_t> size_bytes() override { return at_->database().size_bytes(); }
 
   Status connect() override;
-  Result<Locked> lock(const Patience& patience) override;
+  Result<Locked> lock(const Timeouts& patience) override;
   void unlock() override;
   Status check_lock() override;
   // Those that a statement was to change, whether or not it has met a row.
@@ -96,7 +96,7 @@ class TestConnection final : public store::Database, public store::Server {
   bool has_connected_ = false;
   std::uint64_t cuts_seen_ = 0;
   std::uint64_t connections_ = 0;
-  Patience patience_{};
+  Timeouts patience_{};
   std::set<std::string> changed_;
   std::vector<std::string> statements_;
   int commits_ = 0;

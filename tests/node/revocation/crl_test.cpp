@@ -95,15 +95,15 @@ TEST_F(Crls, ALongOneIsBuiltAheadOnceAndStillJudgedWhenItIsSigned) {
   const Bytes built_at_once = ask_for(named, kind).value();
 
   Statement asked = crl_statement(named, kind);
-  const node::Finish finish = held_trust_->errand_for_crl(asked, issuer()).value()();
+  const node::Finish finish = held_trust_->job_for_crl(asked, issuer()).value()();
   finish();
   ++asked.not_after;
-  EXPECT_FALSE(held_trust_->errand_for_crl(asked, issuer()));
+  EXPECT_FALSE(held_trust_->job_for_crl(asked, issuer()));
   EXPECT_EQ(ask_for(named, kind).value(), built_at_once);
   EXPECT_THAT(ask_for(named), FailsWith(Code::field_not_allowed));
 
   ASSERT_THAT(publish_list(list(1, {certificate_entry(9, 2, now_ + day)}), 2), IsOk());
-  held_trust_->errand_for_crl(asked, issuer()).value()()();
+  held_trust_->job_for_crl(asked, issuer()).value()()();
   EXPECT_THAT(ask_for(named, kind), FailsWith(Code::field_not_allowed)) << "it lacks that one";
 }
 

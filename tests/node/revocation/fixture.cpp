@@ -145,8 +145,8 @@ Result<Taken> HoldingsTest::publish_list(const json& list, std::uint8_t root) {
   return publish({type, payload, {signature_over(type, payload, root)}});
 }
 
-HeldTrust::Held HoldingsTest::held(std::uint64_t version, std::uint32_t place) {
-  return held_trust_->held({std::string(statement::bundle_type), {}, version, place}).value();
+HeldTrust::Held HoldingsTest::held(std::uint64_t version, std::uint32_t index) {
+  return held_trust_->held({std::string(statement::bundle_type), {}, version, index}).value();
 }
 
 Result<Taken> HoldingsTest::publish_bundle(const json& bundle,

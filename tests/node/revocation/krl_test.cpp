@@ -50,11 +50,11 @@ TEST_F(Krls, OneThatIsBuiltAheadIsTheSame) {
   ASSERT_TRUE(publish_list(revoked));
   const Statement asked = krl_statement(revoked);
   const Bytes built_at_once = held_trust_->krl(asked).value();
-  const node::Errand errand = held_trust_->errand_for_krl(asked).value();
-  held_trust_->errand_for_krl(asked).value()()();  // it only waits for the first
-  EXPECT_TRUE(held_trust_->errand_for_krl(asked));
-  errand()();
-  EXPECT_FALSE(held_trust_->errand_for_krl(asked));
+  const node::BackgroundJob job = held_trust_->job_for_krl(asked).value();
+  held_trust_->job_for_krl(asked).value()()();  // it only waits for the first
+  EXPECT_TRUE(held_trust_->job_for_krl(asked));
+  job()();
+  EXPECT_FALSE(held_trust_->job_for_krl(asked));
   EXPECT_EQ(held_trust_->krl(asked).value(), built_at_once);
 }
 
@@ -62,7 +62,7 @@ TEST_F(Krls, OneThatIsBuiltNeedsNoListFromTheDatabase) {
   const json revoked = list(2, {entry("serial", serial_of(ssh_root, 77), start)});
   ASSERT_TRUE(publish_list(revoked));
   const Statement asked = krl_statement(revoked);
-  held_trust_->errand_for_krl(asked).value()()();
+  held_trust_->job_for_krl(asked).value()()();
   ASSERT_TRUE(database_->run("DELETE FROM holding_list"));
   EXPECT_TRUE(held_trust_->krl(asked));
 }

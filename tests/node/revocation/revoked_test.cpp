@@ -111,7 +111,7 @@ TEST_F(Revoked, RootIsHeededFromTheOperatorsWordUntilHeForgetsItForGood) {
   const json revoking = list(1, {entry("person", "alice", now_ + day)});
   const ssh::PublicKey key = ssh::PublicKey::of(root_key(other_root).public_key());
   EXPECT_THAT(publish_list(revoking, other_root), FailsWith(Code::signature_invalid));
-  run([&] { return held_trust_->heed(key); });
+  run([&] { return held_trust_->trust_list_root(key); });
   ASSERT_THAT(publish_list(revoking, other_root), IsOk());
   reopen();
   EXPECT_TRUE(held_trust_->is_revoked(RevocationType::person, "alice").value());
@@ -123,16 +123,16 @@ TEST_F(Revoked, RootIsHeededFromTheOperatorsWordUntilHeForgetsItForGood) {
   reopen();
   ASSERT_TRUE(publish_bundle(first_bundle())) << "it names that root";
   EXPECT_THAT(publish_list(revoking, other_root), FailsWith(Code::unknown_root));
-  EXPECT_THAT(held_trust_->heed(key), FailsWith(Code::field_not_allowed));
+  EXPECT_THAT(held_trust_->trust_list_root(key), FailsWith(Code::field_not_allowed));
 }
 
 TEST_F(Revoked, WhatIsHeededHasOneHash) {
-  const auto heeded = [&] { return held_trust_->heeded().value(); };
-  EXPECT_EQ(heeded(), statement::Hash{});
+  const auto trusted = [&] { return held_trust_->trusted().value(); };
+  EXPECT_EQ(trusted(), statement::Hash{});
   ASSERT_TRUE(approve(list_statement(list(1))));
-  EXPECT_EQ(heeded(), statement::Hash{}) << "approved is not heeded";
-  std::set<statement::Hash> seen = {heeded()};
-  const auto is_new = [&] { return seen.insert(heeded()).second; };
+  EXPECT_EQ(trusted(), statement::Hash{}) << "approved is not heeded";
+  std::set<statement::Hash> seen = {trusted()};
+  const auto is_new = [&] { return seen.insert(trusted()).second; };
   ASSERT_TRUE(publish_list(list(1)));
   EXPECT_TRUE(is_new());
   ASSERT_TRUE(publish_list(list(1, {entry("person", "alice", start)})));

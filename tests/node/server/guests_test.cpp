@@ -51,13 +51,13 @@ class ServerAmongStrangers : public RunningServer {
 
   // Asks, and has it answered. Whether the service took the caller for a guest.
   bool is_served_as_guest(channel::Stream& stream) {
-    const std::size_t place = asks_.kept.size();
+    const std::size_t index = asks_.kept.size();
     send(stream, describe(1));
-    EXPECT_TRUE(run_until(io_, [&] { return asks_.kept.size() > place; }));
-    asks_.answer(place, "alpha");
+    EXPECT_TRUE(run_until(io_, [&] { return asks_.kept.size() > index; }));
+    asks_.answer(index, "alpha");
     const auto answer = next(stream);
     EXPECT_TRUE(answer && answer->has_description());
-    return asks_.kept.at(place).is_guest;
+    return asks_.kept.at(index).is_guest;
   }
   void expect_served(channel::Stream& stream) { EXPECT_FALSE(is_served_as_guest(stream)); }
   void expect_closed(channel::Stream& stream) {
@@ -84,14 +84,14 @@ TEST_F(ServerAmongStrangers, ServesClientsWhileAThousandFromElsewhereHoldEveryHa
   const auto before = client(2);
   expect_served(*before);  // so its address is known
   gather_crowd(loopback + 1, 20, "\x16");
-  const std::size_t places = settings_.limits.handshakes.running;
+  const std::size_t indexes = settings_.limits.handshakes.running;
   ASSERT_TRUE(run_until(io_, [&] {
-    return server_->handshakes().running() == places &&
-           server_->handshakes().waiting() == crowd - places;
+    return server_->handshakes().running() == indexes &&
+           server_->handshakes().waiting() == crowd - indexes;
   }));
   expect_served(*before);
   expect_served(*client(3));
-  EXPECT_EQ(server_->handshakes().running(), places);
+  EXPECT_EQ(server_->handshakes().running(), indexes);
 }
 
 TEST_F(ServerAmongStrangers, ServesClientsWhileAThousandFromTheirOwnAddressStall) {

@@ -42,11 +42,11 @@ TEST(RsaQueue, OnlySoManyAsksWaitForErrandsAndEachErrandIsRun) {
   const auto send = [&](std::uint8_t client) {
     const auto code = std::make_shared<std::promise<std::uint32_t>>();
     auto answered = code->get_future();
-    const auto errand = [&] {
+    const auto job = [&] {
       gate.pass();
       ++run;
     };
-    rsa.post_errand(errand, {key(client).public_key()}, {}, [code](const wire::v1::Answer& answer) {
+    rsa.post_job(job, {key(client).public_key()}, {}, [code](const wire::v1::Answer& answer) {
       code->set_value(answer.refused().code());
     });
     return answered;

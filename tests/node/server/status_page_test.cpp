@@ -31,7 +31,7 @@ Answer refused(Code code, const Verdict& verdict) {
   return answer;
 }
 
-inbox::Letter letter_until(std::uint8_t request, std::uint64_t until_s) {
+inbox::PendingRequest letter_until(std::uint8_t request, std::uint64_t until_s) {
   return {filled(request),
           {},
           inbox::State::waiting,
@@ -45,10 +45,11 @@ inbox::Letter letter_until(std::uint8_t request, std::uint64_t until_s) {
           {"carol"}};
 }
 
-status::Overview look(StatusPage& page, std::vector<inbox::Letter> letters = {},
-                      ShowNames names = ShowNames::no) {
+status::Overview validation(StatusPage& page,
+                            std::vector<inbox::PendingRequest> pending_requests = {},
+                            ShowNames names = ShowNames::no) {
   Description self{};
-  self.letters = std::move(letters);
+  self.pending_requests = std::move(pending_requests);
   self.name = "alpha";
   self.operator_name = "ops-a";
   self.custody_state = "ready";
@@ -57,20 +58,20 @@ status::Overview look(StatusPage& page, std::vector<inbox::Letter> letters = {},
 
 TEST(StatusPage, CountsLooksByMethodAndCode) {
   StatusPage page;
-  page.count_look(acme::Method::http_01, Sighted{});
-  page.count_look(acme::Method::http_01, Sighted{});
-  page.count_look(std::nullopt, Refused{{{Code::field_not_allowed, ""}}});
-  const status::LookCounts counted = look(page).looks;
+  page.count_validation(acme::Method::http_01, Sighted{});
+  page.count_validation(acme::Method::http_01, Sighted{});
+  page.count_validation(std::nullopt, Refused{{{Code::field_not_allowed, ""}}});
+  const status::ValidationCounts counted = validation(page).validations;
   EXPECT_EQ(counted.at({"http-01", "seen"}), 2U);
   EXPECT_EQ(counted.at({"unknown", "field_not_allowed"}), 1U);
 }
 
 TEST(StatusPage, ARequestWaitsUntilItIsApprovedOrExpires) {
   StatusPage page;
-  inbox::Letter approved = letter_until(3, noon_s + 60);
+  inbox::PendingRequest approved = letter_until(3, noon_s + 60);
   approved.state = inbox::State::ready;
-  const auto waiting = look(page, {letter_until(1, noon_s + 90), letter_until(2, noon_s + 60),
-                                   approved, letter_until(4, noon_s)})
+  const auto waiting = validation(page, {letter_until(1, noon_s + 90), letter_until(2, noon_s + 60),
+                                         approved, letter_until(4, noon_s)})
                            .waiting;
   ASSERT_THAT(waiting, SizeIs(2));
   EXPECT_EQ(waiting.front().command(), "quorate approve 0202020202020202");  // it ends first
@@ -78,12 +79,12 @@ TEST(StatusPage, ARequestWaitsUntilItIsApprovedOrExpires) {
 
 TEST(StatusPage, APublicPageSaysNeitherWhoAsksNorForWhat) {
   StatusPage page;
-  const std::vector<inbox::Letter> letters = {letter_until(1, noon_s + 60)};
-  const status::Waiting own = look(page, letters, ShowNames::yes).waiting.at(0);
+  const std::vector<inbox::PendingRequest> pending_requests = {letter_until(1, noon_s + 60)};
+  const status::Waiting own = validation(page, pending_requests, ShowNames::yes).waiting.at(0);
   EXPECT_EQ(own.requester, "bob");
   EXPECT_EQ(own.about, "the file app.tar, under releases");
   EXPECT_THAT(own.may_approve, SizeIs(1));
-  const status::Waiting open = look(page, letters, ShowNames::no).waiting.at(0);
+  const status::Waiting open = validation(page, pending_requests, ShowNames::no).waiting.at(0);
   EXPECT_EQ(open.requester, "");
   EXPECT_EQ(open.about, "a request under releases");
   EXPECT_THAT(open.may_approve, IsEmpty());
@@ -92,7 +93,7 @@ TEST(StatusPage, APublicPageSaysNeitherWhoAsksNorForWhat) {
 TEST(StatusPage, ShowsCodesAndNeverReasons) {
   StatusPage page;
   page.count(refused(Code::principal_not_allowed, a_refusal()), noon_ms, 0);
-  const status::Overview overview = look(page);
+  const status::Overview overview = validation(page);
   ASSERT_THAT(overview.tally.recent(), SizeIs(1));
   EXPECT_EQ(overview.tally.recent().front().outcome, Outcome::refused);
   EXPECT_EQ(overview.tally.recent().front().code, "principal_not_allowed");
@@ -102,7 +103,7 @@ TEST(StatusPage, ShowsCodesAndNeverReasons) {
 TEST(StatusPage, ARefusalThatWasOnlyCountedIsCountedHereToo) {
   StatusPage page;
   page.count(Refused{{{Code::custody_unavailable, "no token"}}}, noon_ms, 0);
-  EXPECT_EQ(look(page).tally.total(Outcome::refused), 1);
+  EXPECT_EQ(validation(page).tally.total(Outcome::refused), 1);
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ TEST(Export, TheNewNodeHasTheSamePolicyAndNothingOfTheOldMachine) {
   EXPECT_EQ(delta.policy.policy.group_digests(), old.policy.policy.group_digests());
   EXPECT_EQ(entry_of(delta, "alice").roles, entry_of(old, "alice").roles);
   EXPECT_EQ(entry_of(delta, "desk").roles, Words{"auditor"});
-  const std::string screen = adoption_in_words(delta, {});
+  const std::string screen = format_adoption(delta, {});
   EXPECT_TRUE(has(screen, "engineer-ssh"));
   EXPECT_TRUE(has(screen, key(1).fingerprint()));
   EXPECT_TRUE(has(screen, to_hex(point(1).bytes())));
@@ -69,7 +69,7 @@ TEST(Export, AnIssuersCaFileTravelsWithoutItsPrivateKey) {
   EXPECT_FALSE(has(format(exported), "BBBB"));
   EXPECT_EQ(must(delta_adopting(format(exported))).issuer_files,
             (folder::Texts{{login_ca_path, pem}}));
-  EXPECT_TRUE(has(adoption_in_words(must(delta_adopting(format(exported))).folder, exported),
+  EXPECT_TRUE(has(format_adoption(must(delta_adopting(format(exported))).folder, exported),
                   to_hex(layout::sha256({bytes_of(pem)}))));
 
   std::string& text = exported.texts.at(login_path);
@@ -95,7 +95,7 @@ statement = "file"
 requester = { groups = ["odd"], evidence = "oidc" }
 file = { namespaces = ["file"] }
 )";
-  const std::string screen = adoption_in_words(changed(alpha(), {{login_path, text}}), {});
+  const std::string screen = format_adoption(changed(alpha(), {{login_path, text}}), {});
   EXPECT_TRUE(has(screen, "[2J"));
   EXPECT_FALSE(has(screen, "\x1b"));
 }

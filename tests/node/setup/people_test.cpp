@@ -47,13 +47,13 @@ TEST(Admit, ACardGetsNoRoleThatItOnlyAsksFor) {
   const folder::Folder then = changed(alpha(), admitted.changes);
   EXPECT_EQ(entry_of(then, "bob").roles, Words{});
   EXPECT_NE(then.config.find_client(bob.identity), nullptr);
-  EXPECT_TRUE(has(rights_in_words(then, "bob"), "ssh-users"));
+  EXPECT_TRUE(has(format_rights(then, "bob"), "ssh-users"));
   EXPECT_TRUE(must(admit(then, {{bob}, {}, {{"engineers"}}})).changes.empty());
 }
 
 TEST(Admit, AServerMayAskForItsOwnName) {
-  EXPECT_TRUE(has(rights_in_words(with(alpha(), card_of("web", 4), {"servers"}), "web"),
-                  "web.corp.example"));
+  EXPECT_TRUE(
+      has(format_rights(with(alpha(), card_of("web", 4), {"servers"}), "web"), "web.corp.example"));
 }
 
 TEST(Admit, ASecondCardUnderAKnownNameTakesAnExplicitChoice) {

@@ -1,5 +1,5 @@
 set(on_both_drivers
-  buckets_test.cpp store_test.cpp tables_test.cpp texts_test.cpp trust_rows_test.cpp verdicts_test.cpp)
+  rate_limit_buckets_test.cpp store_test.cpp tables_test.cpp erasable_texts_test.cpp trust_rows_test.cpp verdicts_test.cpp)
 
 quorate_test(node_store_test
   SOURCES ${on_both_drivers} failing_disk_test.cpp file_test.cpp on_sqlite.cpp serial_packs_test.cpp

@@ -20,7 +20,7 @@ TEST_F(StoreFile, OneFromBeforeLettersAndCardsOpensAndGetsTheirTables) {
   ASSERT_TRUE(store_->database().run("DROP TABLE node_card"));
   reopen();
   EXPECT_EQ(store_->fact("kept").value(), fact);
-  EXPECT_TRUE(letter_notes(store_->database()));
+  EXPECT_TRUE(pending_notes(store_->database()));
   EXPECT_TRUE(node_cards(store_->database()));
 }
 

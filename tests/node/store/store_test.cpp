@@ -186,15 +186,15 @@ TEST_F(StoreTest, AHandOverThatIsThereStaysUntilItsWaitEnds) {
 TEST_F(StoreTest, LettersAndCardsKeepTheirOrder) {
   const std::vector<layout::Signed> cards{{{9}, {}}, {{1}, {}}};
   commit([&]() -> Status {
-    QUORATE_CHECK(put_letter(database(), {9}, 50, Bytes{1}, {}));
-    QUORATE_CHECK(put_letter(database(), {5}, 10, Bytes{2}, {}));
-    QUORATE_CHECK(put_letter(database(), {1}, 50, Bytes{3}, {}));
-    QUORATE_CHECK(put_letter(database(), {9}, 50, Bytes{4}, {}));
-    QUORATE_CHECK(remove_expired_letters(database(), 10));
+    QUORATE_CHECK(put_pending(database(), {9}, 50, Bytes{1}, {}));
+    QUORATE_CHECK(put_pending(database(), {5}, 10, Bytes{2}, {}));
+    QUORATE_CHECK(put_pending(database(), {1}, 50, Bytes{3}, {}));
+    QUORATE_CHECK(put_pending(database(), {9}, 50, Bytes{4}, {}));
+    QUORATE_CHECK(remove_expired_pending(database(), 10));
     QUORATE_CHECK(put_node_cards(database(), {cards[1]}));
     return put_node_cards(database(), cards);
   });
-  EXPECT_EQ(letter_notes(database()).value(), (std::vector{Bytes{4}, Bytes{3}}));
+  EXPECT_EQ(pending_notes(database()).value(), (std::vector{Bytes{4}, Bytes{3}}));
   EXPECT_EQ(node_cards(database()).value(), cards);
 }
 

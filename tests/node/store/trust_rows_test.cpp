@@ -52,7 +52,7 @@ TEST_F(TrustRows, WhatIsPutAgainIsReplacedButTheFirstBundleOfAVersionStays) {
       QUORATE_CHECK(rows_.put_list_name(root_, std::to_string(value)));
       QUORATE_CHECK(rows_.put_freed_up_to(root_, value));
       QUORATE_CHECK(rows_.put_batch({7}, Bytes{value}));
-      QUORATE_CHECK(rows_.put_heeded({root_, {value}, value == 2}));
+      QUORATE_CHECK(rows_.put_trusted({root_, {value}, value == 2}));
       QUORATE_CHECK(rows_.put_trusted_bundle({value}));
       QUORATE_CHECK(rows_.put_approved_bundle(1, {value}));
       QUORATE_CHECK(rows_.put_split(bundle));
@@ -62,7 +62,7 @@ TEST_F(TrustRows, WhatIsPutAgainIsReplacedButTheFirstBundleOfAVersionStays) {
   EXPECT_EQ(rows_.list_name(root_).value(), "2");
   EXPECT_EQ(rows_.freed_up_to(root_).value(), 2u);
   EXPECT_EQ(rows_.batch({7}).value(), Bytes{2});
-  EXPECT_TRUE(rows_.heeded().value().at(0).is_forgotten);
+  EXPECT_TRUE(rows_.trusted().value().at(0).is_forgotten);
   EXPECT_EQ(rows_.trusted_bundle().value(), Hash{2});
   EXPECT_EQ(rows_.approved_bundle(1).value(), Hash{1});
   EXPECT_EQ(rows_.split().value(), 1u);

@@ -1,6 +1,6 @@
 quorate_test(platform_postgres_test
   SOURCES password_test.cpp sql_text_test.cpp url_test.cpp
-  LINK quorate::platform_postgres)
+  LINK quorate::platform_postgres PkgConfig::libpq)
 
 # Together, so that one server does for all.
 quorate_test(platform_postgres_server_test TOGETHER LABELS heavy

@@ -74,7 +74,7 @@ TEST_F(PostgresLock, LeavesAConnectionWithoutItAloneHoweverLongItIsIdle) {
 TEST_F(PostgresLock, IsTakenFromAHolderThatFrozeInTheMiddleOfAPipeline) {
   const Owned<PGconn, PQfinish> frozen(PQconnectdb(shared_url().c_str()));
   PQclear(PQexec(frozen.get(), "SELECT pg_advisory_lock(1903521650, 1)"));
-  const Server::Patience short_idle{.wait_ms = 50, .idle_ms = 300};
+  const Server::Timeouts short_idle{.wait_ms = 50, .idle_ms = 300};
   ASSERT_THAT(server().lock(hasty), FailsWith(Code::busy));
   ASSERT_EQ(PQenterPipelineMode(frozen.get()), 1);
   ASSERT_EQ(PQsendQueryParams(frozen.get(), "SELECT 1", 0, nullptr, nullptr, nullptr, nullptr, 0),

@@ -18,8 +18,8 @@ const std::string& shared_url();
 
 class WithServer : public WithDatabase {
  protected:
-  static constexpr Server::Patience patient{.wait_ms = 60'000, .idle_ms = 60'000};
-  static constexpr Server::Patience hasty{.wait_ms = 20, .idle_ms = 60'000};
+  static constexpr Server::Timeouts patient{.wait_ms = 60'000, .idle_ms = 60'000};
+  static constexpr Server::Timeouts hasty{.wait_ms = 20, .idle_ms = 60'000};
 
   Server& server() { return *database_->server(); }
   static std::string administer(const std::string& sql) { return shared_server().administer(sql); }

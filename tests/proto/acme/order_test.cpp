@@ -86,24 +86,25 @@ TEST(AcmeSighting, HoldsOnlyForItsNodeOrderAndPlace) {
   const OrderId id = order_id(it.order);
   const ed25519::Point& node = it.nodes[0].public_key();
   const Seen seen{Method::dns_01, Ordered::opened, {}};
-  const layout::Signed answer = sign_sighting(it.nodes[0], id, 1, seen);
-  const Sighting sighting = verify_sighting(answer, node, id, 1).value();
-  EXPECT_EQ(sighting.seen, seen);
-  EXPECT_EQ(decode_sighting(encode(sighting)).value(), sighting);
-  EXPECT_THAT(verify_sighting(answer, node, id, 0), FailsWith(Code::signature_invalid));
-  EXPECT_THAT(verify_sighting(answer, node, OrderId{}, 1), FailsWith(Code::signature_invalid));
-  EXPECT_THAT(verify_sighting(answer, it.nodes[1].public_key(), id, 1),
+  const layout::Signed answer = sign_validation_result(it.nodes[0], id, 1, seen);
+  const ValidationResult validated = verify_validation_result(answer, node, id, 1).value();
+  EXPECT_EQ(validated.seen, seen);
+  EXPECT_EQ(decode_result(encode(validated)).value(), validated);
+  EXPECT_THAT(verify_validation_result(answer, node, id, 0), FailsWith(Code::signature_invalid));
+  EXPECT_THAT(verify_validation_result(answer, node, OrderId{}, 1),
+              FailsWith(Code::signature_invalid));
+  EXPECT_THAT(verify_validation_result(answer, it.nodes[1].public_key(), id, 1),
               FailsWith(Code::signature_invalid));
 }
 
 TEST(AcmeEvidence, CountsMembersThatUsedAllowedMethodsAlone) {
   const Ordered it;
   Evidence evidence = it.evidence();
-  evidence.witnesses[1].sightings[1].seen.method = Method::dns_01;
+  evidence.witnesses[1].results[1].seen.method = Method::dns_01;
   const auto is_member = [&](const Identity& node) { return node != evidence.witnesses[2].node; };
   EXPECT_EQ(counted_witnesses(evidence, is_member, bit(Method::http_01)),
             std::vector{evidence.witnesses[0].node});
-  EXPECT_THAT(verify_sightings(evidence), FailsWith(Code::signature_invalid));
+  EXPECT_THAT(verify_validation_results(evidence), FailsWith(Code::signature_invalid));
 }
 
 TEST(AcmeEvidence, StandsAloneAndUnderALeaf) {
@@ -136,7 +137,7 @@ TEST(AcmeEvidence, PlantedBugsLetAnotherOrdersSightingsAndOneWitnessTwiceThrough
     const plant::Planted bug(plant::Bug::sighting_unbound);
     Evidence evidence = it.evidence();
     evidence.order = Ordered({host("c.example"), host("d.example")}).order;
-    EXPECT_THAT(verify_sightings(evidence), IsOk());
+    EXPECT_THAT(verify_validation_results(evidence), IsOk());
   }
   const plant::Planted bug(plant::Bug::witness_twice);
   Evidence evidence = it.evidence();

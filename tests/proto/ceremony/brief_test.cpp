@@ -32,7 +32,7 @@ TEST(Slice, IsTheTreeOfRfc6962UnderItsOwnLabel) {
               layout::sign(node, "partials", layout::Writer().u32(size).raw(root).bytes()));
     ASSERT_EQ(slice.places.size(), size);
     for (std::uint32_t i = 0; i < size; ++i) {
-      EXPECT_EQ(slice.places[i], (PlaceInSlice{size, root, i, record::inclusion_path(leaves, i)}));
+      EXPECT_EQ(slice.places[i], (IndexInSlice{size, root, i, record::inclusion_path(leaves, i)}));
       EXPECT_TRUE(is_signed_by(node.public_key(), {bodies[i], slice.signature}, slice.places[i]));
     }
   }
@@ -47,14 +47,14 @@ TEST(Slice, VouchesForNoOtherBodyPlaceSizeOrNode) {
   EXPECT_FALSE(is_signed_by(node.public_key(), {bodies[3], slice.signature}, slice.places[2]));
   EXPECT_FALSE(is_signed_by(node.public_key(), partial, std::nullopt));
 
-  std::vector<PlaceInSlice> wrong(6, slice.places[2]);
+  std::vector<IndexInSlice> wrong(6, slice.places[2]);
   wrong[0].size = 8;  // the path fits that tree, too
   wrong[1].size = 0;
   wrong[2].place = 3;
   wrong[3].root[0] ^= 1;
   wrong[4].path[1][0] ^= 1;
   wrong[5].path.pop_back();
-  for (const PlaceInSlice& place : wrong)
+  for (const IndexInSlice& place : wrong)
     EXPECT_FALSE(is_signed_by(node.public_key(), partial, place));
 
   const layout::Signed alone{bodies[2], layout::sign(node, partial_label, bodies[2])};

@@ -1,5 +1,5 @@
 quorate_test(proto_io_test
-  SOURCES certificate_test.cpp handshake_test.cpp stream_test.cpp ssh_keygen_test.cpp endpoint_test.cpp
+  SOURCES certificate_test.cpp handshake_test.cpp tls_stream_test.cpp ssh_keygen_test.cpp status_endpoint_test.cpp
   LINK quorate::proto_io quorate::proto_wire)
 
 quorate_test(proto_oidc_fetch_test

@@ -55,7 +55,8 @@ TEST(LedgerVectors, VerdictsHoldWhatWasDecidedAndVeilTheRest) {
     EXPECT_EQ(verdict.kind, 1);
     if (expected.contains("reason")) {
       const auto& reason = expected.at("reason").get_ref<const std::string&>();
-      EXPECT_EQ(verdict.reason, veil(array<16>(expected.at("reason_salt")), bytes_of(reason)));
+      EXPECT_EQ(verdict.reason,
+                salted_hash(array<16>(expected.at("reason_salt")), bytes_of(reason)));
       EXPECT_EQ(hex_of(verdict.reason), expected.at("reason_veil"));
     }
     ASSERT_EQ(verdict.evidence.size(), expected.at("evidence").size());
@@ -63,10 +64,10 @@ TEST(LedgerVectors, VerdictsHoldWhatWasDecidedAndVeilTheRest) {
       const json& seen = expected.at("evidence").at(i);
       EXPECT_EQ(verdict.evidence[i].type, seen.at("type"));
       EXPECT_EQ(verdict.evidence[i].data,
-                veil(array<16>(seen.at("data_salt")), evidence_data(seen.at("type"))));
+                salted_hash(array<16>(seen.at("data_salt")), evidence_data(seen.at("type"))));
       const auto& person = seen.at("person").get_ref<const std::string&>();
       EXPECT_EQ(verdict.evidence[i].person,
-                veil(array<16>(seen.at("person_salt")), bytes_of(person)));
+                salted_hash(array<16>(seen.at("person_salt")), bytes_of(person)));
     }
   }
   EXPECT_EQ(hex_of(verdict_of("approve").document), statement.at("document"));

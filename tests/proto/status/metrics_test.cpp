@@ -20,7 +20,7 @@ TEST(Metrics, SayWhatAlertsAskFor) {
   overview.roots.front().usable = 1;
   overview.nodes.front().is_reachable = false;
   overview.nodes.back().is_rewritten = true;
-  overview.looks[{"dns-01", "dns_failed"}] = 4;
+  overview.validations[{"dns-01", "dns_failed"}] = 4;
   const std::string text = metrics(overview);
   EXPECT_THAT(text,
               HasSubstr("\nquorate_acme_looks_total{method=\"dns-01\",code=\"dns_failed\"} 4\n"));

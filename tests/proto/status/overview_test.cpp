@@ -39,8 +39,8 @@ TEST(Problems, ARootWithoutASpareNodeIsNamed) {
   EXPECT_THAT(found[0].words, HasSubstr("root files has no spare node"));
 }
 
-void stop(Overview& overview, std::size_t place) {
-  Node& node = overview.nodes.at(place);
+void stop(Overview& overview, std::size_t index) {
+  Node& node = overview.nodes.at(index);
   node.is_reachable = false;
   node.problem = "connection refused";
   for (Root& root : overview.roots) {

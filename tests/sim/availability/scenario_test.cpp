@@ -190,7 +190,7 @@ TEST(Timeline, CarefulMaintenanceWaitsWhileAnotherNodeIsAway) {
   const Quorum quorum = quorum_of(scenario, {3, 3});
   Timeline timeline(quorum, 1);
   std::size_t kept = 0;
-  std::size_t put_off = 0;
+  std::size_t postponed = 0;
   while (timeline.now() < 50 * year) {
     timeline.advance();
     const Cause& cause = quorum.causes[timeline.latest()];
@@ -198,14 +198,14 @@ TEST(Timeline, CarefulMaintenanceWaitsWhileAnotherNodeIsAway) {
     const Conditions& now = timeline.conditions();
     const bool other_away = now[0].reach != Reach::up || now[2].reach != Reach::up;
     if (timeline.was_put_off()) {
-      ++put_off;
+      ++postponed;
       EXPECT_TRUE(other_away);
     } else if (timeline.is_there(timeline.latest())) {
       ++kept;
       EXPECT_FALSE(other_away);
     }
   }
-  EXPECT_GT(put_off, 20U);
+  EXPECT_GT(postponed, 20U);
   EXPECT_GT(kept, 2000U);
 }
 

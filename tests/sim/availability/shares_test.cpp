@@ -102,18 +102,18 @@ TEST(Repairs, LossesCenturiesApartDoNotWrapTheClock) {
 TEST(Repairs, WaitForTheMachineAndForAThresholdOfShares) {
   const Quorum quorum = quorum_of(load(trio("", fragile), "t").value(), {2, 3});
   Timeline timeline(quorum, 1);
-  unsigned put_off = 0;
+  unsigned postponed = 0;
   unsigned repaired = 0;
   while (timeline.next() < 50 * year) {
     const bool was_lost = timeline.is_root_lost();
     timeline.advance();
     if (quorum.causes[timeline.latest()].kind != OutageKind::loss) continue;
-    if (timeline.was_put_off()) ++put_off;
+    if (timeline.was_put_off()) ++postponed;
     if (was_lost || timeline.is_there(timeline.latest())) continue;
     ++repaired;
     ASSERT_EQ(timeline.conditions(), Conditions(3));  // of 2 of 3 that is everybody
   }
-  EXPECT_GT(put_off, 200U);
+  EXPECT_GT(postponed, 200U);
   EXPECT_GT(repaired, 500U);
 }
 

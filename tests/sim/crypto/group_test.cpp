@@ -139,8 +139,8 @@ std::vector<frost::Partial> partials_of(const DealtRoot& root,
                                         std::optional<frost::Package>& package) {
   std::vector<frost::NoncePair> nonces;
   std::vector<frost::Commitment> commitments;
-  for (const std::size_t place : chosen) {
-    nonces.push_back(frost::NoncePair::generate(root.shares[place], entropy));
+  for (const std::size_t index : chosen) {
+    nonces.push_back(frost::NoncePair::generate(root.shares[index], entropy));
     commitments.push_back(nonces.back().commitment());
   }
   package = frost::Package::make(root.quorum, message, commitments).value();

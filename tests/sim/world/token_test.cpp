@@ -9,9 +9,9 @@
 namespace quorate::sim {
 namespace {
 
+using custody::BlobContext;
 using custody::KeyId;
 using custody::KeyKind;
-using custody::Place;
 using custody::Purpose;
 using custody::State;
 
@@ -32,7 +32,7 @@ class Token : public ::testing::Test {
   StreamEntropy entropy_{1, "test"};
   SimToken token_{"node", 1, Card::fresh(entropy_)};
   KeyId share_{KeyKind::share, {1}};
-  Place place_{share_, Purpose::frost_share, {}};
+  BlobContext place_{share_, Purpose::frost_share, {}};
   Bytes blob_;
 };
 

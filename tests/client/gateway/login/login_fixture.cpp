@@ -121,8 +121,8 @@ Answer LoginFixture::ask(Browser& browser, const http::Request& request) {
        tasks = handler.logins().take_tasks()) {
     for (const Task& task : tasks) perform(task);
   }
-  auto answer = handler.answer(waiter, Patience::lasts, now);
-  if (!answer) answer = handler.answer(waiter, Patience::ended, now);
+  auto answer = handler.answer(waiter, WaitState::lasts, now);
+  if (!answer) answer = handler.answer(waiter, WaitState::ended, now);
   browser.take(*answer);
   return *answer;
 }

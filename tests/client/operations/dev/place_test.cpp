@@ -30,12 +30,12 @@ TEST(NodeNames, AreTheSpellingAlphabet) {
 }
 
 TEST_F(LocalPlace, IsAbsoluteWhateverWasTyped) {
-  EXPECT_EQ(Place("some/where/").folder(), std::filesystem::current_path() / "some/where");
-  EXPECT_EQ(Place("/some/./where").node("alpha"), "/some/where/nodes/alpha");
+  EXPECT_EQ(QuorumFolder("some/where/").folder(), std::filesystem::current_path() / "some/where");
+  EXPECT_EQ(QuorumFolder("/some/./where").node("alpha"), "/some/where/nodes/alpha");
 }
 
 TEST_F(LocalPlace, ListsTheNodesThatWereMade) {
-  const Place place(folder);
+  const QuorumFolder place(folder);
   EXPECT_TRUE(place.node_names()->empty());
   for (const char* name : {"bravo", "alpha", "half-made"}) {
     std::filesystem::create_directories(place.node(name));
@@ -46,7 +46,7 @@ TEST_F(LocalPlace, ListsTheNodesThatWereMade) {
 }
 
 TEST_F(LocalPlace, IsForOneAtATime) {
-  const Place place(folder);
+  const QuorumFolder place(folder);
   auto first = Lock::take(place);
   ASSERT_TRUE(first.has_value());
   const auto second = Lock::take(place);
@@ -57,7 +57,7 @@ TEST_F(LocalPlace, IsForOneAtATime) {
 }
 
 TEST_F(LocalPlace, RefusesAFolderOfSomebodyElseAndAdvisesToRemoveNothing) {
-  const Place place(folder);
+  const QuorumFolder place(folder);
   std::filesystem::create_directories(place.client());
   testing::SeededEntropy entropy(1);
   const Status made = make(place, {}, entropy, [](const std::string&) {});

@@ -15,7 +15,7 @@ namespace {
 
 using quorate::testing::a_share_key;
 using quorate::testing::faults;
-using quorate::testing::share_place;
+using quorate::testing::share_context;
 using quorate::testing::TokenTest;
 using quorate::testing::with_faults;
 using ::testing::HasSubstr;
@@ -33,10 +33,10 @@ class FaultTest : public TokenTest {
   // A share key and a blob under it.
   Bytes sealed(Backend& backend) {
     EXPECT_TRUE(backend.create_key(a_share_key, entropy_));
-    return seal_blob(backend, share_place, Bytes{1}, entropy_).value();
+    return seal_blob(backend, share_context, Bytes{1}, entropy_).value();
   }
   static Code failure(Backend& backend, ByteView blob) {
-    const auto opened = open_blob(backend, share_place, blob);
+    const auto opened = open_blob(backend, share_context, blob);
     return opened ? Code::internal : opened.error().code;
   }
   static void decrypt_fails(unsigned long code, int times) {
@@ -52,7 +52,7 @@ TEST_F(FaultTest, AStaleHandleIsTriedOnceMoreAndNobodyNotices) {
        {CKR_SESSION_HANDLE_INVALID, CKR_SESSION_CLOSED, CKR_OPERATION_ACTIVE,
         CKR_OBJECT_HANDLE_INVALID, CKR_KEY_HANDLE_INVALID, CKR_USER_NOT_LOGGED_IN}) {
     decrypt_fails(code, 1);
-    EXPECT_TRUE(open_blob(*backend, share_place, blob));
+    EXPECT_TRUE(open_blob(*backend, share_context, blob));
     EXPECT_EQ(backend->health().state, State::ready);
   }
 }
@@ -63,7 +63,7 @@ TEST_F(FaultTest, AHandleThatStaysStaleMakesItReconnect) {
   decrypt_fails(CKR_SESSION_HANDLE_INVALID, 2);
   EXPECT_EQ(failure(*backend, blob), Code::token_suspect);
   EXPECT_TRUE(reaches(*backend, State::ready));
-  EXPECT_TRUE(open_blob(*backend, share_place, blob));
+  EXPECT_TRUE(open_blob(*backend, share_context, blob));
 }
 
 TEST_F(FaultTest, ADeviceErrorIsJudgedByTheCanary) {
@@ -71,7 +71,7 @@ TEST_F(FaultTest, ADeviceErrorIsJudgedByTheCanary) {
   const Bytes blob = sealed(*backend);
   for (const unsigned long code : {0x80000101ul, CKR_DEVICE_ERROR, CKR_GENERAL_ERROR, 0x7ffful}) {
     decrypt_fails(code, 1);  // the canary opens: then it may pass
-    EXPECT_TRUE(open_blob(*backend, share_place, blob));
+    EXPECT_TRUE(open_blob(*backend, share_context, blob));
     EXPECT_EQ(backend->health().state, State::ready);
     decrypt_fails(code, 2);  // the canary does not: then it is the token
     EXPECT_EQ(failure(*backend, blob), Code::token_suspect);
@@ -103,7 +103,7 @@ TEST_F(FaultTest, ARemovedDeviceIsRefusedAtOnceUntilItIsBack) {
   faults().decrypt_times = 0;
   backend->retry_now();
   EXPECT_TRUE(reaches(*backend, State::ready));
-  EXPECT_TRUE(open_blob(*backend, share_place, blob));
+  EXPECT_TRUE(open_blob(*backend, share_context, blob));
 }
 
 TEST_F(FaultTest, OurOwnMistakesAreSaidAndNotRepeated) {
@@ -130,7 +130,7 @@ TEST_F(FaultTest, ATokenWithTwoSessionsServesManyThreads) {
   for (int i = 0; i < 8; ++i) {
     threads.emplace_back([&] {
       for (int round = 0; round < 10; ++round) {
-        const auto secret = open_blob(*backend, share_place, blob);
+        const auto secret = open_blob(*backend, share_context, blob);
         EXPECT_TRUE(secret) << secret.error().message;
       }
     });
@@ -149,10 +149,10 @@ TEST_F(FaultTest, ASlowCallCostsItsCallerTheDeadlineAndThePoolOneWorker) {
   faults().hold(1);
   std::thread slow([&] { EXPECT_EQ(failure(*backend, blob), Code::token_suspect); });
   EXPECT_TRUE(eventually([] { return faults().held() == 1; }));
-  EXPECT_TRUE(open_blob(*backend, share_place, blob));
+  EXPECT_TRUE(open_blob(*backend, share_context, blob));
   slow.join();
   EXPECT_EQ(backend->health().state, State::ready);  // the other worker is left
-  EXPECT_TRUE(open_blob(*backend, share_place, blob));
+  EXPECT_TRUE(open_blob(*backend, share_context, blob));
 
   faults().hold();
   EXPECT_EQ(failure(*backend, blob), Code::token_suspect);
@@ -162,7 +162,7 @@ TEST_F(FaultTest, ASlowCallCostsItsCallerTheDeadlineAndThePoolOneWorker) {
 
   faults().release();
   EXPECT_TRUE(reaches(*backend, State::ready));
-  EXPECT_TRUE(eventually([&] { return open_blob(*backend, share_place, blob).has_value(); }));
+  EXPECT_TRUE(eventually([&] { return open_blob(*backend, share_context, blob).has_value(); }));
 }
 
 TEST_F(FaultTest, AKeyDoesNotCountAsDestroyedWhileALateCallMayStillMakeIt) {
@@ -176,7 +176,7 @@ TEST_F(FaultTest, AKeyDoesNotCountAsDestroyedWhileALateCallMayStillMakeIt) {
   faults().hold(1);
   std::thread late([&] { EXPECT_FALSE(backend->create_key(key, entropy_)); });
   EXPECT_TRUE(eventually([] { return faults().held() == 1; }));
-  EXPECT_TRUE(open_blob(*backend, share_place, blob));  // so the token stays ready
+  EXPECT_TRUE(open_blob(*backend, share_context, blob));  // so the token stays ready
   late.join();
   EXPECT_FALSE(backend->destroy_key(key));
 
@@ -192,7 +192,7 @@ TEST_F(FaultTest, ATokenThatAnswersNobodyIsNotReadyLongBeforeTheDeadline) {
   const auto backend = opened(config);
   const Bytes blob = sealed(*backend);
   faults().hold();
-  std::thread patient([&] { EXPECT_TRUE(open_blob(*backend, share_place, blob)); });
+  std::thread patient([&] { EXPECT_TRUE(open_blob(*backend, share_context, blob)); });
   EXPECT_TRUE(reaches(*backend, State::suspect));
   EXPECT_THAT(backend->health().advice, HasSubstr("has not answered for"));
   faults().release();
@@ -241,7 +241,7 @@ TEST_F(FaultTest, ATokenWithRoomForNoNewKeySignsAndTheLogSaysSo) {
   const Bytes blob = sealed(*backend);
   faults().generate = CKR_DEVICE_MEMORY;
   EXPECT_FALSE(backend->create_key({KeyKind::share, {9}}, entropy_));
-  EXPECT_TRUE(open_blob(*backend, share_place, blob));
+  EXPECT_TRUE(open_blob(*backend, share_context, blob));
   EXPECT_EQ(backend->health().state, State::ready);
   EXPECT_THAT(said, HasSubstr("C_GenerateKey: CKR_DEVICE_MEMORY"));
 }
@@ -267,11 +267,11 @@ TEST_F(FaultTest, APinThatIsLockedWhileTheNodeRunsShowsAtOnceAndStopsItWithTheLo
   faults().token_flags = CKF_USER_PIN_LOCKED;
   EXPECT_TRUE(eventually([&] { return !backend->health().note.empty(); }));
   EXPECT_EQ(backend->health().state, State::ready);
-  EXPECT_TRUE(open_blob(*backend, share_place, blob));
+  EXPECT_TRUE(open_blob(*backend, share_context, blob));
 
   faults().login = CKR_PIN_LOCKED;
   decrypt_fails(CKR_USER_NOT_LOGGED_IN, 1'000'000);
-  EXPECT_FALSE(open_blob(*backend, share_place, blob));
+  EXPECT_FALSE(open_blob(*backend, share_context, blob));
   EXPECT_TRUE(reaches(*backend, State::pin_locked));
 }
 
@@ -303,7 +303,7 @@ TEST_F(FaultTest, ATokenWithoutGcmSealsWithCbc) {
   config.sealing = keys->sealing;
   const auto backend = opened(config);
   const Bytes blob = sealed(*backend);
-  EXPECT_TRUE(open_blob(*backend, share_place, blob));
+  EXPECT_TRUE(open_blob(*backend, share_context, blob));
   for (std::size_t i = 0; i < blob.size(); ++i) {
     Bytes changed = blob;
     changed[i] ^= 1;

@@ -17,7 +17,7 @@ using quorate::testing::a_share_key;
 using quorate::testing::faults;
 using quorate::testing::Maker;
 using quorate::testing::set_maker;
-using quorate::testing::share_place;
+using quorate::testing::share_context;
 using quorate::testing::TokenTest;
 using quorate::testing::with_faults;
 using quorate::testing::with_maker_rules;
@@ -58,18 +58,18 @@ TEST_P(EachDevice, OpensAfterARestartWhatItSealed) {
     const auto first = backend(stored);
     ASSERT_TRUE(reaches(*first, State::ready));
     ASSERT_TRUE(first->create_key(a_share_key, entropy_));
-    const auto sealed = seal_blob(*first, share_place, Bytes{1, 2, 3}, entropy_);
+    const auto sealed = seal_blob(*first, share_context, Bytes{1, 2, 3}, entropy_);
     ASSERT_TRUE(sealed) << sealed.error().message;
     blob = *sealed;
   }
   const auto second = backend(stored);
-  const auto secret = open_blob(*second, share_place, blob);
+  const auto secret = open_blob(*second, share_context, blob);
   ASSERT_TRUE(secret) << secret.error().message;
   EXPECT_EQ(secret->expose()[2], 3);
   for (std::size_t i = 0; i < blob.size(); ++i) {
     Bytes changed = blob;
     changed[i] ^= 0x40;
-    const auto damaged = open_blob(*second, share_place, changed);
+    const auto damaged = open_blob(*second, share_context, changed);
     ASSERT_FALSE(damaged) << "byte " << i;
     ASSERT_EQ(damaged.error().code, Code::blob_damaged) << "byte " << i;
   }
@@ -80,7 +80,7 @@ TEST_P(EachDevice, OpensAfterARestartWhatItSealed) {
   // Else a node on a TPM would take its database for an old copy.
   EXPECT_EQ(second->has_key(a_share_key).value(), !has_own_key);
   if (has_own_key) {
-    EXPECT_EQ(open_blob(*second, share_place, blob).error().code, Code::key_missing);
+    EXPECT_EQ(open_blob(*second, share_context, blob).error().code, Code::key_missing);
   }
   ASSERT_TRUE(remove_token_keys(token_, {folder_ / "pin"}, stored, with_maker_rules));
   EXPECT_EQ(objects(), 0);
@@ -150,9 +150,9 @@ TEST_F(MakersTest, WhereATokenMakesNoKeysSharesAreSealedUnderTheExistingOne) {
   const auto node = backend(decode_sealing(encode(keys->sealing)).value());
   ASSERT_TRUE(reaches(*node, State::ready));
   ASSERT_TRUE(node->create_key(a_share_key, entropy_));
-  const auto blob = seal_blob(*node, share_place, Bytes{7}, entropy_);
+  const auto blob = seal_blob(*node, share_context, Bytes{7}, entropy_);
   ASSERT_TRUE(blob) << blob.error().message;
-  EXPECT_TRUE(open_blob(*node, share_place, *blob));
+  EXPECT_TRUE(open_blob(*node, share_context, *blob));
   EXPECT_TRUE(node->destroy_key(a_share_key));
   EXPECT_EQ(objects(), 1);
 }

@@ -30,7 +30,7 @@ class SharedToken : public TokenTest, public ::testing::WithParamInterface<WrapM
   Bytes make_key_and_seal(std::uint8_t secret) {
     const auto backend = replica();
     EXPECT_THAT(backend->create_key(a_share_key, entropy_), IsOk());
-    return custody::seal_blob(*backend, share_place, Bytes{secret}, entropy_).value();
+    return custody::seal_blob(*backend, share_context, Bytes{secret}, entropy_).value();
   }
   std::set<std::filesystem::path> objects() const {
     const std::vector<std::filesystem::path> all = objects_in(folder_of(token_));
@@ -62,23 +62,23 @@ TEST_P(SharedToken, OpensWhatEitherKeyHasSealedAndDestroysBoth) {
   blobs.push_back(make_key_and_seal(2));
   ASSERT_EQ(objects().size(), before.size() + 2 * hidden.size());
 
-  EXPECT_THAT(open_blob(*opened(config_), share_place, blobs[0]), FailsWith(Code::internal))
+  EXPECT_THAT(open_blob(*opened(config_), share_context, blobs[0]), FailsWith(Code::internal))
       << "on its own a node never makes two";
 
   const auto backend = replica();
   for (const std::size_t which : {0U, 1U, 2U, 1U, 0U}) {
-    const auto secret = open_blob(*backend, share_place, blobs[which]);
+    const auto secret = open_blob(*backend, share_context, blobs[which]);
     ASSERT_THAT(secret, IsOk()) << which;
     EXPECT_EQ(secret->expose()[0], which);
   }
   Bytes damaged = blobs[0];
   damaged.back() ^= 1;
-  EXPECT_THAT(open_blob(*backend, share_place, damaged), FailsWith(Code::blob_damaged));
+  EXPECT_THAT(open_blob(*backend, share_context, damaged), FailsWith(Code::blob_damaged));
   EXPECT_EQ(backend->health().state, custody::State::ready);
 
   ASSERT_THAT(backend->destroy_key(a_share_key), IsOk());
   EXPECT_EQ(objects(), before);
-  EXPECT_THAT(open_blob(*backend, share_place, blobs[1]), FailsWith(Code::key_missing));
+  EXPECT_THAT(open_blob(*backend, share_context, blobs[1]), FailsWith(Code::key_missing));
 }
 
 INSTANTIATE_TEST_SUITE_P(Modes, SharedToken,

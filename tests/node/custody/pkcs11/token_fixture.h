@@ -56,6 +56,6 @@ class TokenTest : public ::testing::Test {
 };
 
 inline constexpr custody::KeyId a_share_key{custody::KeyKind::share, {1, 2, 3}};
-inline const custody::Place share_place{a_share_key, custody::Purpose::frost_share, {5, 6}};
+inline const custody::BlobContext share_context{a_share_key, custody::Purpose::frost_share, {5, 6}};
 
 }  // namespace quorate::testing

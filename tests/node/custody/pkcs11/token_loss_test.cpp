@@ -12,13 +12,13 @@ namespace quorate::custody::pkcs11 {
 namespace {
 
 using quorate::testing::a_share_key;
-using quorate::testing::share_place;
+using quorate::testing::share_context;
 using quorate::testing::TokenTest;
 
 TEST_F(TokenTest, WorksAgainWhenItsFolderComesBackUnderLoad) {
   const auto backend = opened(initialized());
   ASSERT_TRUE(backend->create_key(a_share_key, entropy_));
-  const Bytes blob = seal_blob(*backend, share_place, Bytes{42}, entropy_).value();
+  const Bytes blob = seal_blob(*backend, share_context, Bytes{42}, entropy_).value();
   std::atomic<bool> done = false;
   std::atomic<int> wrong = 0;
   std::vector<std::thread> threads;
@@ -26,7 +26,7 @@ TEST_F(TokenTest, WorksAgainWhenItsFolderComesBackUnderLoad) {
   for (int i = 0; i < 4; ++i) {
     threads.emplace_back([&] {
       while (!done) {
-        const auto secret = open_blob(*backend, share_place, blob);
+        const auto secret = open_blob(*backend, share_context, blob);
         if (secret && secret->expose()[0] != 42) ++wrong;
         // While the folder is away the token may be absent or suspect, but nothing of ours may be
         // called damaged, or missing for good.
@@ -46,7 +46,7 @@ TEST_F(TokenTest, WorksAgainWhenItsFolderComesBackUnderLoad) {
   done = true;
   for (std::thread& thread : threads) thread.join();
   EXPECT_EQ(wrong, 0);
-  EXPECT_TRUE(open_blob(*backend, share_place, blob));
+  EXPECT_TRUE(open_blob(*backend, share_context, blob));
 }
 
 TEST_F(TokenTest, ClaimsNothingAboutKeysWhileItIsAway) {

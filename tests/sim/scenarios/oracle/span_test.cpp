@@ -74,8 +74,8 @@ struct Quorum {
     }
     std::vector<frost::NoncePair> nonces;
     std::vector<frost::Commitment> commitments;
-    for (const std::size_t place : chosen) {
-      nonces.push_back(frost::NoncePair::generate(shares[place], entropy));
+    for (const std::size_t index : chosen) {
+      nonces.push_back(frost::NoncePair::generate(shares[index], entropy));
       commitments.push_back(nonces.back().commitment());
     }
     const auto package = frost::Package::make(*quorum, {round}, commitments).value();
@@ -89,8 +89,8 @@ struct Quorum {
   // A package of nodes 1, 2, 3 in which the first always comes with the same nonces.
   frost::Package with_nonces_again(const frost::Commitment& repeated, std::uint8_t message) {
     std::vector<frost::Commitment> commitments{repeated};
-    for (const std::size_t place : {std::size_t{1}, std::size_t{2}}) {
-      commitments.push_back(frost::NoncePair::generate(shares[place], entropy).commitment());
+    for (const std::size_t index : {std::size_t{1}, std::size_t{2}}) {
+      commitments.push_back(frost::NoncePair::generate(shares[index], entropy).commitment());
     }
     return frost::Package::make(*quorum, {message}, commitments).value();
   }

@@ -36,7 +36,7 @@ class PeopleOracle : public ::testing::Test {
   }
 
   const Hosts all_{0, 1, 2};
-  const letters::Id id_{1};
+  const inbox::Id id_{1};
   Names named_;
   std::string broken_;
   Oracle oracle_{2, {2}, named_, [this](const std::string& property, const std::string&) {
@@ -122,19 +122,19 @@ TEST_F(PeopleOracle, SeesAnEntryOrAnAddressThatItsNodeDidNotSign) {
 }
 
 TEST_F(PeopleOracle, SeesEachForgedPartOfALetterThatAClientBelieves) {
-  const std::vector<letters::Summary> summaries = {{.id = id_, .state = inbox::State::ready},
-                                                   {.id = id_, .approved_by = {"cleo"}},
-                                                   {.id = id_, .declined = {{"dan", "no"}}},
-                                                   {.id = {2}, .is_confirmed = true},
-                                                   {.id = {2}, .requester = "bob"}};
-  for (const letters::Summary& one : summaries) {
+  const std::vector<inbox::Summary> summaries = {{.id = id_, .state = inbox::State::ready},
+                                                 {.id = id_, .approved_by = {"cleo"}},
+                                                 {.id = id_, .declined = {{"dan", "no"}}},
+                                                 {.id = {2}, .is_confirmed = true},
+                                                 {.id = {2}, .requester = "bob"}};
+  for (const inbox::Summary& one : summaries) {
     oracle_.check_summary(one);
     EXPECT_EQ(broken(), "P21");
   }
   oracle_.approved(id_, "cleo");
   oracle_.declined(id_, "dan");
   oracle_.requested({2}, "bob");
-  for (const letters::Summary& one : summaries) oracle_.check_summary(one);
+  for (const inbox::Summary& one : summaries) oracle_.check_summary(one);
   EXPECT_EQ(broken(), "");
 }
 
@@ -151,8 +151,8 @@ TEST_F(PeopleOracle, SeesAForgedOfferOfALogin) {
 }
 
 TEST_F(PeopleOracle, SeesALetterAnApprovalOrADeclineThatACrashHasLost) {
-  const inbox::Letter bare{id_, {}, inbox::State::waiting, "alice", "", "", "", 0, 0};
-  inbox::Letter whole = bare;
+  const inbox::PendingRequest bare{id_, {}, inbox::State::waiting, "alice", "", "", "", 0, 0};
+  inbox::PendingRequest whole = bare;
   whole.approved_by = {"cleo"};
   whole.declined = {{"dan", "no"}};
   oracle_.letter_acknowledged(0, whole);

@@ -27,7 +27,7 @@ class OracleOfReplicas : public ::testing::Test {
     oracle.leaves(node::HistoryAnswer{{}, record::sign_note({"sim/alpha", tree}, key), {}, {}},
                   shown_before);
   }
-  static Wish wish(std::size_t number, std::uint64_t serial, bool is_limited = false) {
+  static SampleRequest sample(std::size_t number, std::uint64_t serial, bool is_limited = false) {
     return {number, "bob", is_limited ? limited_profile : "", serial};
   }
 
@@ -64,29 +64,29 @@ TEST_F(OracleOfReplicas, SeesACheckpointThatWasNeverCommitted) {
 }
 
 TEST_F(OracleOfReplicas, SeesASerialTwiceButAllowsARepeatedRequest) {
-  oracle.partial_given(wish(1, 7), 0);
-  oracle.partial_given(wish(1, 7), 0);
+  oracle.partial_given(sample(1, 7), 0);
+  oracle.partial_given(sample(1, 7), 0);
   EXPECT_EQ(broken, "");
-  oracle.partial_given(wish(3, 7), 0);
+  oracle.partial_given(sample(3, 7), 0);
   EXPECT_EQ(broken, "P23");
 }
 
 TEST_F(OracleOfReplicas, AllowsWhatALimitHasPaidBackAndNoMore) {
-  for (std::uint8_t n = 1; n <= limit_a_day; ++n) oracle.partial_given(wish(n, n, true), 0);
-  oracle.partial_given(wish(10, 10, true), day_s / limit_a_day);
+  for (std::uint8_t n = 1; n <= limit_a_day; ++n) oracle.partial_given(sample(n, n, true), 0);
+  oracle.partial_given(sample(10, 10, true), day_s / limit_a_day);
   EXPECT_EQ(broken, "");
-  oracle.partial_given(wish(11, 11, true), day_s / limit_a_day);
+  oracle.partial_given(sample(11, 11, true), day_s / limit_a_day);
   EXPECT_EQ(broken, "P24");
 }
 
 TEST_F(OracleOfReplicas, ObjectsToWhatAnyReplicaHasRuledOut) {
-  EXPECT_FALSE(oracle.objection(wish(1, 1), 1));
+  EXPECT_FALSE(oracle.objection(sample(1, 1), 1));
   oracle.dismissed("bob");
-  EXPECT_EQ(oracle.objection(wish(1, 1), 1).value().property, "P1");
+  EXPECT_EQ(oracle.objection(sample(1, 1), 1).value().property, "P1");
   oracle.revoked("bob");
-  EXPECT_EQ(oracle.objection(wish(1, 1), 1).value().property, "P17");
+  EXPECT_EQ(oracle.objection(sample(1, 1), 1).value().property, "P17");
   oracle.epoch_began(2);
-  EXPECT_EQ(oracle.objection(wish(1, 1), 1).value().property, "P7");
+  EXPECT_EQ(oracle.objection(sample(1, 1), 1).value().property, "P7");
 }
 
 }  // namespace

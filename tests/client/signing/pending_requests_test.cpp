@@ -9,7 +9,7 @@
 #include "tests/support/person.h"
 #include "tests/support/seeded_entropy.h"
 
-namespace quorate::letters {
+namespace quorate::inbox {
 namespace {
 
 using ::testing::ElementsAre;
@@ -18,7 +18,7 @@ using ::testing::IsEmpty;
 constexpr std::uint64_t noon = 1'800'000'000;
 constexpr std::size_t two = 2;
 
-class Letters : public ::testing::Test {
+class PendingRequests : public ::testing::Test {
  protected:
   request::Request asked_for(const std::string& label) const {
     const statement::Statement asked{statement::Kind::file,
@@ -51,18 +51,18 @@ class Letters : public ::testing::Test {
 
   // Of three nodes that agree.
   std::vector<Held> held_by_all() const {
-    const inbox::Letter letter{statement::request_id(release.statement),
-                               request::encode(release),
-                               inbox::State::waiting,
-                               "bob",
-                               "release-files",
-                               "files",
-                               "release.tar",
-                               noon,
-                               noon + 86'400,
-                               {},
-                               {"carol", "dave"}};
-    return {{"alpha", letter}, {"bravo", letter}, {"charlie", letter}};
+    const inbox::PendingRequest pending{statement::request_id(release.statement),
+                                        request::encode(release),
+                                        inbox::State::waiting,
+                                        "bob",
+                                        "release-files",
+                                        "files",
+                                        "release.tar",
+                                        noon,
+                                        noon + 86'400,
+                                        {},
+                                        {"carol", "dave"}};
+    return {{"alpha", pending}, {"bravo", pending}, {"charlie", pending}};
   }
 
   testing::SeededEntropy entropy{1};
@@ -74,8 +74,8 @@ class Letters : public ::testing::Test {
   std::vector<Held> held = held_by_all();
 };
 
-TEST_F(Letters, OneNodeChangesNothingOfWhatTheOthersSay) {
-  inbox::Letter& lie = held[0].letter;
+TEST_F(PendingRequests, OneNodeChangesNothingOfWhatTheOthersSay) {
+  inbox::PendingRequest& lie = held[0].pending;
   lie.requester = "alice";
   lie.what = "harmless.txt";
   lie.state = inbox::State::signed_;
@@ -95,7 +95,7 @@ TEST_F(Letters, OneNodeChangesNothingOfWhatTheOthersSay) {
   EXPECT_FALSE(summary.is_hopeless);
 }
 
-TEST_F(Letters, ANodeThatRepeatsALetterCountsOnce) {
+TEST_F(PendingRequests, ANodeThatRepeatsALetterCountsOnce) {
   const std::vector<Summary> all = summarize_each(std::vector{held[0], held[0]}, two);
   ASSERT_EQ(all.size(), 1U);
   EXPECT_FALSE(all[0].is_confirmed);
@@ -103,25 +103,25 @@ TEST_F(Letters, ANodeThatRepeatsALetterCountsOnce) {
   EXPECT_THAT(all[0].nodes, ElementsAre("alpha"));
 }
 
-TEST_F(Letters, LettersOfDifferentRequestsDoNotConfirmEachOther) {
-  held[2].letter.id[0] ^= 1;
+TEST_F(PendingRequests, LettersOfDifferentRequestsDoNotConfirmEachOther) {
+  held[2].pending.id[0] ^= 1;
   const std::vector<Summary> all = summarize_each(held, two);
   ASSERT_EQ(all.size(), 2U);
-  for (const Summary& one : all) EXPECT_EQ(one.is_confirmed, one.id == held[0].letter.id);
+  for (const Summary& one : all) EXPECT_EQ(one.is_confirmed, one.id == held[0].pending.id);
 }
 
-TEST_F(Letters, AWaitIsHopelessWhenAThresholdKnowNobodyWhoCouldApprove) {
-  held[0].letter.may_approve = held[1].letter.may_approve = {};
+TEST_F(PendingRequests, AWaitIsHopelessWhenAThresholdKnowNobodyWhoCouldApprove) {
+  held[0].pending.may_approve = held[1].pending.may_approve = {};
   EXPECT_TRUE(summarize(held, two).is_hopeless);
-  held[0].letter.state = held[1].letter.state = inbox::State::ready;
+  held[0].pending.state = held[1].pending.state = inbox::State::ready;
   EXPECT_FALSE(summarize(held, two).is_hopeless);
 }
 
-TEST_F(Letters, TypedTextCannotSteerATerminal) {
+TEST_F(PendingRequests, TypedTextCannotSteerATerminal) {
   for (Held& one : held) {
-    one.letter.what = "a\x1b[2J";
-    one.letter.requester = "bob\r";
-    one.letter.declined = {{"dave", "no\ncarol approved"}};
+    one.pending.what = "a\x1b[2J";
+    one.pending.requester = "bob\r";
+    one.pending.declined = {{"dave", "no\ncarol approved"}};
   }
   const Summary summary = summarize(held, two);
   EXPECT_EQ(summary.what, "a\\x1b[2J");
@@ -129,17 +129,17 @@ TEST_F(Letters, TypedTextCannotSteerATerminal) {
   EXPECT_THAT(summary.declined, ElementsAre(inbox::Declined{"dave", "no\\x0acarol approved"}));
 }
 
-TEST_F(Letters, NoNumberOfNodesCanPutAnotherRequestUnderAnId) {
-  held[0].letter.request = held[1].letter.request = request::encode(asked_for("other.tar"));
+TEST_F(PendingRequests, NoNumberOfNodesCanPutAnotherRequestUnderAnId) {
+  held[0].pending.request = held[1].pending.request = request::encode(asked_for("other.tar"));
   EXPECT_EQ(request_of(held), release);
   held.pop_back();
   EXPECT_EQ(request_of(held), std::nullopt);
 }
 
-TEST_F(Letters, AnApprovalThatOneNodeHasIsDoubtfulAndOneThatTwoHaveIsAgreed) {
+TEST_F(PendingRequests, AnApprovalThatOneNodeHasIsDoubtfulAndOneThatTwoHaveIsAgreed) {
   const request::Evidence good = approval_by(carol, release);
-  held[0].letter.request = request::encode(with(release, approval_by(stranger, release)));
-  held[1].letter.request = held[2].letter.request = request::encode(with(release, good));
+  held[0].pending.request = request::encode(with(release, approval_by(stranger, release)));
+  held[1].pending.request = held[2].pending.request = request::encode(with(release, good));
   const NewApprovals found = new_approvals(release, held, two, noon);
   EXPECT_EQ(found.agreed, std::vector{good});
   ASSERT_EQ(found.doubtful.size(), 1U);
@@ -147,7 +147,7 @@ TEST_F(Letters, AnApprovalThatOneNodeHasIsDoubtfulAndOneThatTwoHaveIsAgreed) {
   EXPECT_TRUE(new_approvals(with(release, good), held, two, noon).agreed.empty());
 }
 
-TEST_F(Letters, AnApprovalIsSoundOnlyForItsRequestWithItsSignatureAndInItsTime) {
+TEST_F(PendingRequests, AnApprovalIsSoundOnlyForItsRequestWithItsSignatureAndInItsTime) {
   request::Evidence approval = approval_by(carol, release);
   EXPECT_TRUE(is_sound_approval(approval, release, noon));
   EXPECT_FALSE(is_sound_approval(approval, release, noon + 3'600));
@@ -156,7 +156,7 @@ TEST_F(Letters, AnApprovalIsSoundOnlyForItsRequestWithItsSignatureAndInItsTime) 
   EXPECT_FALSE(is_sound_approval(approval, release, noon));
 }
 
-TEST_F(Letters, ANewApprovalTakesThePlaceOfOneThatHasExpired) {
+TEST_F(PendingRequests, ANewApprovalTakesThePlaceOfOneThatHasExpired) {
   request::Request kept = with(release, approval_by(carol, release, noon + 60));
   const std::vector fresh{approval_by(carol, release)};
   EXPECT_TRUE(add_approvals(kept, fresh, noon + 120));
@@ -182,4 +182,4 @@ TEST(Pauses, DoubleForEachNodeUpToTheLongest) {
 }
 
 }  // namespace
-}  // namespace quorate::letters
+}  // namespace quorate::inbox

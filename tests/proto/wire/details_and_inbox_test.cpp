@@ -18,7 +18,7 @@ details::Details some_details() {
       {{"tls", "tls-2", ByteArray<32>{4}, 5}}};
 }
 
-inbox::Letter some_letter() {
+inbox::PendingRequest some_letter() {
   return {{1}, {2},     inbox::State::ready, "alice",         "files", "releases", "a file", 3,
           4,   {"bob"}, {"carol"},           {{"dave", "no"}}};
 }
@@ -56,7 +56,7 @@ TEST(WireDetails, ReachNoOlderRelease) {
 }
 
 TEST(WireLetters, AreReadAsTheyWereWritten) {
-  const std::vector<inbox::Letter> one = {some_letter()};
+  const std::vector<inbox::PendingRequest> one = {some_letter()};
   EXPECT_EQ(decode(message_of(one)).value(), one);
 }
 
@@ -69,7 +69,7 @@ TEST(WireLetters, TwiceOrWithControlCharactersAreRefused) {
 }
 
 TEST(WireLetters, OfAFullInboxFitAFrameAndStillNameAnApprover) {
-  std::vector<inbox::Letter> all(inbox::most_letters, some_letter());
+  std::vector<inbox::PendingRequest> all(inbox::most_pending, some_letter());
   for (std::size_t i = 0; i < all.size(); ++i) {
     all[i].id[0] = static_cast<std::uint8_t>(i);
     all[i].may_approve.assign(40, "carol");

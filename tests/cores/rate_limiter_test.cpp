@@ -5,8 +5,8 @@
 namespace quorate::node {
 namespace {
 
-TEST(Attempts, CountWithinTheirWindowHoweverLongTheyGoOn) {
-  Attempts attempts(100, 4);
+TEST(RateLimiter, CountWithinTheirWindowHoweverLongTheyGoOn) {
+  RateLimiter attempts(100, 4);
   const ByteView key = bytes_of("alice");
   for (std::uint64_t now_ms = 0; now_ms < 1000; now_ms += 10) {
     const bool has_room = now_ms % 100 < 30;
@@ -18,8 +18,8 @@ TEST(Attempts, CountWithinTheirWindowHoweverLongTheyGoOn) {
   EXPECT_FALSE(attempts.count({}, 1, 1000));
 }
 
-TEST(Attempts, ForgetWhoeverWasQuietLongest) {
-  Attempts attempts(1000, 2);
+TEST(RateLimiter, ForgetWhoeverWasQuietLongest) {
+  RateLimiter attempts(1000, 2);
   std::uint64_t now_ms = 0;
   for (const std::string_view name : {"alice", "bob", "alice", "carol"})
     ASSERT_TRUE(attempts.count(bytes_of(name), 2, ++now_ms));

@@ -66,10 +66,10 @@ std::uint64_t p99_after_warm_up(Quorum5& quorum, std::size_t requests, bool is_w
   return times[times.size() * 99 / 100];
 }
 
-class Patience : public ::testing::TestWithParam<bool> {};
-INSTANTIATE_TEST_SUITE_P(ColdAndWarm, Patience, ::testing::Bool());
+class WaitPolicy : public ::testing::TestWithParam<bool> {};
+INSTANTIATE_TEST_SUITE_P(ColdAndWarm, WaitPolicy, ::testing::Bool());
 
-TEST_P(Patience, ANodeAHundredTimesSlowerDoesNotShowNorASilentOne) {
+TEST_P(WaitPolicy, ANodeAHundredTimesSlowerDoesNotShowNorASilentOne) {
   Quorum5 healthy;
   const std::uint64_t usual = p99_after_warm_up(healthy, 200, GetParam());
   Quorum5 slow;
@@ -81,7 +81,7 @@ TEST_P(Patience, ANodeAHundredTimesSlowerDoesNotShowNorASilentOne) {
 }
 
 // In whichever order the nodes come to be known.
-TEST_P(Patience, NoSlowNodeStaysBecauseNobodyElseIsKnown) {
+TEST_P(WaitPolicy, NoSlowNodeStaysBecauseNobodyElseIsKnown) {
   for (std::size_t slow = 0; slow < Quorum5::nodes; ++slow) {
     Quorum5 quorum;
     quorum.latency[slow] = 1'000;

@@ -12,10 +12,10 @@ namespace quorate::node {
 
 inline constexpr auto retry_pause = std::chrono::seconds(1);
 
-class Patience {
+class StartupWait {
  public:
   // From now on. Without a limit it never ends.
-  explicit Patience(std::optional<std::chrono::seconds> limit) : limit_(limit) {}
+  explicit StartupWait(std::optional<std::chrono::seconds> limit) : limit_(limit) {}
 
   // Whether to try again after this failure. If so, the log says what the node waits for.
   bool bears(const Error& error) {

@@ -1,4 +1,4 @@
-// What stands behind veils: read in order, found by its request, and erased.
+// What stands behind salted hashes: read in order, found by its request, and erased.
 
 #include "node/store/store.h"
 #include "proto/ledger/record.h"
@@ -11,7 +11,7 @@ class TextRows : public WithStore {
  protected:
   Texts texts() { return store_->texts(); }
   Status keep_statement(std::uint64_t leaf, const Hash& request_id, std::uint8_t statement) {
-    const VeiledText text{request_id, {}, {statement}};
+    const ErasableText text{request_id, {}, {statement}};
     return texts().keep(leaf, {&text, 1});
   }
 };
@@ -67,18 +67,18 @@ TEST_F(TextRows, AStatementIsFoundInEveryRunAndAmongTheLeavesAfterThem) {
 }
 
 TEST_F(TextRows, PeopleThatComeBackAreInForceAgain) {
-  const VeiledText first{{1}, {1}, {1}};
-  const VeiledText second{{2}, {2}, {2}};
+  const ErasableText first{{1}, {1}, {1}};
+  const ErasableText second{{2}, {2}, {2}};
   commit([&]() -> Status {
     QUORATE_CHECK(texts().keep_shared(Texts::Shared::people, {&first, 1}, 1));
     QUORATE_CHECK(texts().keep_shared(Texts::Shared::people, {&second, 1}, 5));
     return texts().keep_shared(Texts::Shared::people, {&first, 1}, 9);
   });
-  EXPECT_EQ(texts().people_in_force().value().value().veil, first.veil);
+  EXPECT_EQ(texts().people_in_force().value().value().salted_hash, first.salted_hash);
   const auto shared = texts().shared().value();
   EXPECT_EQ(shared.at(0).until, std::nullopt);
   EXPECT_EQ(shared.at(1).until, 9u);
-  EXPECT_EQ(texts().find(second.veil).value().value().text, second.text);
+  EXPECT_EQ(texts().find(second.salted_hash).value().value().text, second.text);
 }
 
 TEST_F(TextRows, ThoseOfOlderLayoutsAreFoundAndErased) {
@@ -89,9 +89,9 @@ TEST_F(TextRows, ThoseOfOlderLayoutsAreFoundAndErased) {
   }
   EXPECT_EQ(store_->releases().find_statement({1}).value().value().statement, Bytes{1});
   EXPECT_FALSE(store_->releases().find_statement({2}).value().has_value()) << "it has a salt";
-  EXPECT_TRUE(texts().erase_veiled({1}).value());
-  EXPECT_FALSE(texts().erase_veiled({1}).value());
-  commit([&] { return texts().erase_any_veiled(2); });
+  EXPECT_TRUE(texts().erase_old_text({1}).value());
+  EXPECT_FALSE(texts().erase_old_text({1}).value());
+  commit([&] { return texts().erase_any_old_text(2); });
   EXPECT_EQ(count("veiled"), 1);
 }
 

@@ -15,7 +15,7 @@ Result<Saw> look_after(World& world, const probe::Answer& answer) {
   return world.look();
 }
 
-TEST(Look, FetchesTheProofFromTheAddressThatItChecked) {
+TEST(ChallengeValidation, FetchesTheProofFromTheAddressThatItChecked) {
   World world;
   const Result<Saw> saw = world.look();
   ASSERT_THAT(saw, IsOk());
@@ -23,7 +23,7 @@ TEST(Look, FetchesTheProofFromTheAddressThatItChecked) {
   EXPECT_THAT(world.asked, ElementsAre("AAAA web.corp.example", "A web.corp.example", first_get));
 }
 
-TEST(Look, TheBodyEqualsTheProofButForWhiteSpaceAroundIt) {
+TEST(ChallengeValidation, TheBodyEqualsTheProofButForWhiteSpaceAroundIt) {
   World world;
   EXPECT_THAT(look_after(world, probe::Page{200, "", " " + proof + " \r\n"}), IsOk());
   for (const std::string& body : {proof + "secret", "a " + proof, token, token + ".secret",
@@ -33,7 +33,7 @@ TEST(Look, TheBodyEqualsTheProofButForWhiteSpaceAroundIt) {
             "10.0.3.7 answered 404");
 }
 
-TEST(Look, NamesTheAccountOfAnotherProof) {
+TEST(ChallengeValidation, NamesTheAccountOfAnotherProof) {
   World world;
   const std::string other = to_base64url(Bytes(32, 7));
   const Result<Saw> saw = look_after(world, probe::Page{200, "", token + "." + other});
@@ -41,7 +41,7 @@ TEST(Look, NamesTheAccountOfAnotherProof) {
   EXPECT_THAT(saw.error().message, HasSubstr(other));
 }
 
-TEST(Look, EachFailureHasItsCode) {
+TEST(ChallengeValidation, EachFailureHasItsCode) {
   World world;
   for (const Failure why : {Failure::not_connected, Failure::timeout, Failure::closed})
     EXPECT_THAT(look_after(world, why), FailsWith(Code::connection_failed));
@@ -51,7 +51,7 @@ TEST(Look, EachFailureHasItsCode) {
   EXPECT_THAT(look_after(world, probe::Texts{{proof}}), FailsWith(Code::prober_unavailable));
 }
 
-TEST(Look, PassesOverTheFailureOfOneFamilyUnlessItIsBogus) {
+TEST(ChallengeValidation, PassesOverTheFailureOfOneFamilyUnlessItIsBogus) {
   World world;
   world.answers["AAAA web.corp.example"] = Failure::timeout;
   EXPECT_THAT(world.look(), IsOk());
@@ -61,7 +61,7 @@ TEST(Look, PassesOverTheFailureOfOneFamilyUnlessItIsBogus) {
   EXPECT_THAT(world.look(), FailsWith(Code::dns_failed));
 }
 
-TEST(Look, TriesFourAddressesWithinReachAndGoesOnOnlyIfItCannotConnect) {
+TEST(ChallengeValidation, TriesFourAddressesWithinReachAndGoesOnOnlyIfItCannotConnect) {
   World world;
   world.answers["A web.corp.example"] =
       probe::Addresses{{ip("192.0.2.1"), ip("10.0.0.1"), ip("10.0.0.2"), ip("10.0.3.7")}};
@@ -76,7 +76,7 @@ TEST(Look, TriesFourAddressesWithinReachAndGoesOnOnlyIfItCannotConnect) {
   EXPECT_EQ(world.asked.size(), 3U);
 }
 
-TEST(Look, ReadsTheFirst32AddressesOfAFamily) {
+TEST(ChallengeValidation, ReadsTheFirst32AddressesOfAFamily) {
   World world;
   const auto after = [&world](std::size_t out_of_reach) {
     std::vector<Bytes> records(out_of_reach, ip("192.0.2.1"));
@@ -88,7 +88,7 @@ TEST(Look, ReadsTheFirst32AddressesOfAFamily) {
   EXPECT_THAT(after(32), FailsWith(Code::address_not_allowed));
 }
 
-TEST(Look, SendsNothingWhereNoResolverOrNoReachCoversTheName) {
+TEST(ChallengeValidation, SendsNothingWhereNoResolverOrNoReachCoversTheName) {
   World world;
   world.settings.reach.clear();
   EXPECT_THAT(world.look(), FailsWith(Code::address_not_allowed));
@@ -98,7 +98,7 @@ TEST(Look, SendsNothingWhereNoResolverOrNoReachCoversTheName) {
   EXPECT_THAT(world.asked, ElementsAre());
 }
 
-TEST(Look, FollowsRedirectsToTheSamePathWithinTheScope) {
+TEST(ChallengeValidation, FollowsRedirectsToTheSamePathWithinTheScope) {
   World world;
   world.settings.tls_port = 5001;
   world.answers["A acme.corp.example"] = probe::Addresses{{ip("10.0.3.8")}};
@@ -111,7 +111,7 @@ TEST(Look, FollowsRedirectsToTheSamePathWithinTheScope) {
   EXPECT_EQ(saw->address, ip("10.0.3.8"));
 }
 
-TEST(Look, RefusesEveryOtherRedirectBeforeItSendsAnything) {
+TEST(ChallengeValidation, RefusesEveryOtherRedirectBeforeItSendsAnything) {
   World world;
   const std::string host = "http://web.corp.example";
   for (const std::string& location :
@@ -126,7 +126,7 @@ TEST(Look, RefusesEveryOtherRedirectBeforeItSendsAnything) {
   }
 }
 
-TEST(Look, ChecksTheAddressesThatARedirectLeadsTo) {
+TEST(ChallengeValidation, ChecksTheAddressesThatARedirectLeadsTo) {
   World world;
   world.task.scope.clear();
   world.answers["A secret.example"] = probe::Addresses{{ip("192.0.2.1")}};
@@ -139,13 +139,13 @@ TEST(Look, ChecksTheAddressesThatARedirectLeadsTo) {
   EXPECT_THAT(look_after(world, probe::Page{302, "http://[2001:db8::1]" + path}), IsOk());
 }
 
-TEST(Look, FollowsFiveRedirects) {
+TEST(ChallengeValidation, FollowsFiveRedirects) {
   World world;
   EXPECT_THAT(look_after(world, probe::Page{307, path}), FailsWith(Code::address_not_allowed));
   EXPECT_EQ(std::ranges::count(world.asked, first_get), 6);
 }
 
-TEST(Look, EndsAfterTenSeconds) {
+TEST(ChallengeValidation, EndsAfterTenSeconds) {
   World world;
   world.ms_per_probe = 3'333;
   EXPECT_THAT(world.look(), IsOk());
@@ -153,9 +153,9 @@ TEST(Look, EndsAfterTenSeconds) {
   EXPECT_THAT(world.look(), FailsWith(Code::connection_failed));
 }
 
-TEST(Look, HasOneOutcome) {
+TEST(ChallengeValidation, HasOneOutcome) {
   const World world;
-  Look look(world.settings, world.task);
+  ChallengeValidation look(world.settings, world.task);
   const Step begun = look.start(0);
   ASSERT_EQ(begun.probes.size(), 2U);
   EXPECT_THAT(look.answered(begun.probes[0].id, Bytes{0xff}, 1).outcome.value(),
@@ -164,7 +164,7 @@ TEST(Look, HasOneOutcome) {
   EXPECT_FALSE(look.expired().outcome);
 }
 
-TEST(Look, FindsTheDigestOfAWildcardAmongTxtRecords) {
+TEST(ChallengeValidation, FindsTheDigestOfAWildcardAmongTxtRecords) {
   World world;
   world.name("*.corp.example");
   world.task.method = acme::Method::dns_01;
@@ -183,7 +183,7 @@ probe::Presented presented(const probe::AltName& name) {
   return {"acme-tls/1", {name}, probe::AcmeExtension{true, value}};
 }
 
-TEST(Look, AHandshakeProvesOnlyWithAllItsParts) {
+TEST(ChallengeValidation, AHandshakeProvesOnlyWithAllItsParts) {
   World world;
   world.task.method = acme::Method::tls_alpn_01;
   const probe::Presented good = presented({2, world.task.name.value});
@@ -203,7 +203,7 @@ TEST(Look, AHandshakeProvesOnlyWithAllItsParts) {
   EXPECT_THAT(world.look(), IsOk());
 }
 
-TEST(Look, AsksAnAddressByItsReverseName) {
+TEST(ChallengeValidation, AsksAnAddressByItsReverseName) {
   World world;
   world.task.method = acme::Method::tls_alpn_01;
   world.task.identity = "ca.example";

@@ -1,4 +1,4 @@
-// A core's errands, on the threads that the program gives them.
+// A core's background jobs, on the threads that the program gives them.
 
 #include "platform/containers/background_jobs.h"
 
@@ -16,7 +16,7 @@
 namespace quorate::server {
 namespace {
 
-using node::Errands;
+using node::BackgroundJobs;
 
 // An ask's epoch names the result that it needs, and 0 needs none. An answer's `wait_s` carries it.
 class ErrandsOnThreads : public ::testing::Test {
@@ -37,20 +37,19 @@ class ErrandsOnThreads : public ::testing::Test {
     return answered;
   }
 
-  // 0 where the ask has gone to wait for an errand.
-  std::uint32_t judge(const Worker::Asked& asked, std::size_t place) {
+  // 0 where the ask has gone to wait for a background job.
+  std::uint32_t judge(const Worker::Asked& asked, std::size_t index) {
     const auto number = static_cast<std::uint8_t>(asked.ask.commit().epoch());
     if (number == 0) return 0;
     ++judged_;
-    if (const auto* found = errands_.find<std::uint32_t>({number})) return *found;
+    if (const auto* found = jobs_.find<std::uint32_t>({number})) return *found;
     const auto work = [this, number] {
       may_compute_.wait();
       ++computed_;
       return std::uint32_t{number} * 100;
     };
-    queue_.post_errand(
-        [this, errand = errands_.errand_for({number}, work).value()] { worker_.post(errand()); },
-        {asked.client}, asked.ask, worker_.take_reply(place));
+    queue_.post_job([this, job = jobs_.job_for({number}, work).value()] { worker_.post(job()); },
+                    {asked.client}, asked.ask, worker_.take_reply(index));
     return 0;
   }
 
@@ -65,7 +64,7 @@ class ErrandsOnThreads : public ::testing::Test {
   const std::shared_future<void> may_compute_ = go_.get_future();
   std::atomic<int> judged_ = 0;
   std::atomic<int> computed_ = 0;
-  Errands errands_;
+  BackgroundJobs jobs_;
   Worker worker_{[this](std::span<const Worker::Asked> asks) { return handle(asks); }, {}};
   RsaQueue queue_{worker_, {}};
 };
@@ -83,26 +82,25 @@ TEST_F(ErrandsOnThreads, AsksShareOneComputationAndOthersAreAnsweredMeanwhile) {
   EXPECT_EQ(judged_, 6);  // each found its result when it came again
 }
 
-TEST(Errands, AnErrandChangesNothingBeforeItIsFinished) {
-  Errands errands;
+TEST(BackgroundJobs, AnErrandChangesNothingBeforeItIsFinished) {
+  BackgroundJobs jobs;
   const auto one = [] { return 1; };
-  const node::Finish finish =
-      std::async(std::launch::async, errands.errand_for({0}, one).value()).get();
-  EXPECT_EQ(errands.find<int>({0}), nullptr);
-  for (std::uint8_t i = 1; i < Errands::most_under_way; ++i)
-    EXPECT_TRUE(errands.errand_for({i}, one));
-  EXPECT_FALSE(errands.errand_for({99}, one));
+  const node::Finish finish = std::async(std::launch::async, jobs.job_for({0}, one).value()).get();
+  EXPECT_EQ(jobs.find<int>({0}), nullptr);
+  for (std::uint8_t i = 1; i < BackgroundJobs::most_under_way; ++i)
+    EXPECT_TRUE(jobs.job_for({i}, one));
+  EXPECT_FALSE(jobs.job_for({99}, one));
 
   finish();
-  EXPECT_NE(errands.find<int>({0}), nullptr);
-  EXPECT_TRUE(errands.errand_for({99}, one));
+  EXPECT_NE(jobs.find<int>({0}), nullptr);
+  EXPECT_TRUE(jobs.job_for({99}, one));
 }
 
 // For the sanitizers.
-TEST(Errands, AnErrandMayOutliveItsOwner) {
-  auto errands = std::make_unique<Errands>();
-  auto running = std::async(std::launch::async, errands->errand_for({0}, [] { return 1; }).value());
-  errands.reset();
+TEST(BackgroundJobs, AnErrandMayOutliveItsOwner) {
+  auto jobs = std::make_unique<BackgroundJobs>();
+  auto running = std::async(std::launch::async, jobs->job_for({0}, [] { return 1; }).value());
+  jobs.reset();
   running.get()();
 }
 

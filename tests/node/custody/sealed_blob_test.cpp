@@ -22,7 +22,7 @@ const Bytes context = {9, 8, 7};
 struct Sealed {
   MemoryBackend backend;
   SeededEntropy entropy{1};
-  Place place{key, Purpose::frost_share, context};
+  BlobContext place{key, Purpose::frost_share, context};
   Bytes secret = Bytes(32, 0x42);
   Bytes blob;
 
@@ -30,7 +30,7 @@ struct Sealed {
     EXPECT_TRUE(backend.create_key(key, entropy));
     blob = seal_blob(backend, place, secret, entropy).value();
   }
-  Code failure(const Place& where, ByteView what) {
+  Code failure(const BlobContext& where, ByteView what) {
     const auto opened = open_blob(backend, where, what);
     return opened ? Code::internal : opened.error().code;
   }
@@ -41,7 +41,7 @@ RC_GTEST_PROP(Blob, OpensToWhatWasSealed, (const std::vector<std::uint8_t>& more
   SeededEntropy entropy(*rc::gen::arbitrary<std::uint64_t>());
   Bytes secret = more;
   secret.push_back(1);
-  const Place place{backend.seal_key(), Purpose::identity, more};
+  const BlobContext place{backend.seal_key(), Purpose::identity, more};
   const Bytes blob = seal_blob(backend, place, secret, entropy).value();
   const GuardedMemory opened = open_blob(backend, place, blob).value();
   RC_ASSERT(Bytes(opened.expose().begin(), opened.expose().end()) == secret);
@@ -103,14 +103,14 @@ TEST(Blob, IsRefusedCutShortOrWithMoreBehindIt) {
 TEST(Blob, DoesNotOpenInAnotherPlace) {
   Sealed sealed;
   ASSERT_TRUE(sealed.backend.create_key({KeyKind::ceremony, key.id}, sealed.entropy));
-  const Place others[] = {
+  const BlobContext others[] = {
       {key, Purpose::ceremony, context},
       {key, Purpose::frost_share, {9, 8}},
       {key, Purpose::frost_share, {9, 8, 7, 0}},
       {sealed.backend.seal_key(), Purpose::frost_share, context},
       {{KeyKind::ceremony, key.id}, Purpose::frost_share, context},
   };
-  for (const Place& other : others) {
+  for (const BlobContext& other : others) {
     EXPECT_EQ(sealed.failure(other, sealed.blob), Code::blob_damaged);
   }
   EXPECT_TRUE(open_blob(sealed.backend, sealed.place, sealed.blob));
