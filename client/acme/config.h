@@ -79,6 +79,6 @@ struct Config {
 };
 
 // `configuration`, with the line. `file` is what messages call it.
-[[nodiscard]] Result<Config> parse_config(std::string_view text, const std::string& file);
+Result<Config> parse_config(std::string_view text, const std::string& file);
 
 }  // namespace quorate::front_end

@@ -31,8 +31,8 @@ struct Invitation {
 
 // `folder` is that of acme.db. It is durable when this returns, and a running front end takes it
 // at once. `usage` for such a name or no uses; `io`.
-[[nodiscard]] Result<Invitation> add_invitation(const std::filesystem::path& folder,
-                                                InvitationTerms terms, Entropy& entropy);
+Result<Invitation> add_invitation(const std::filesystem::path& folder, InvitationTerms terms,
+                                  Entropy& entropy);
 
 // `id` may be any text. None where there is no such file, or it is damaged.
 std::optional<Invitation> find_invitation(const std::filesystem::path& folder, std::string_view id);

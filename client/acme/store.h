@@ -110,11 +110,11 @@ class Store {
  public:
   // Creates FOLDER/acme.db where there is none. `io`, also where another process has it open;
   // `configuration` where a later release wrote it. `files` outlives the store.
-  [[nodiscard]] static Result<std::unique_ptr<Store>> open(
-      const std::filesystem::path& folder, store::Files& files = store::real_files());
+  static Result<std::unique_ptr<Store>> open(const std::filesystem::path& folder,
+                                             store::Files& files = store::real_files());
 
   // `io`: nothing that was written since the last call stands.
-  [[nodiscard]] Status commit();
+  Status commit();
   store::Database& database() { return *database_; }
   // Of the file, without the pages that are free again.
   std::uint64_t used_bytes();

@@ -39,8 +39,8 @@ struct Identity {
 };
 
 // Both fail with `malformed` or `too_large`.
-[[nodiscard]] Result<Message> decode(ByteView message);
-[[nodiscard]] Result<std::vector<Identity>> decode_identities(ByteView answer);
+Result<Message> decode(ByteView message);
+Result<std::vector<Identity>> decode_identities(ByteView answer);
 
 Bytes encode(const Sign& sign);
 Bytes identities_answer(const std::vector<Identity>& identities);
@@ -68,7 +68,7 @@ using Params = std::variant<LoginParams, FileParams, CertificateParams>;
 
 // A FileParams or CertificateParams from which exactly `data` follows. Else `malformed`, with words for
 // whoever ran ssh-keygen.
-[[nodiscard]] Result<Params> read_params(ByteView data, const ssh::PublicKey& root);
+Result<Params> read_params(ByteView data, const ssh::PublicKey& root);
 
 // An SSHSIG in a namespace by which people ask, approve or administer: `quorate-…`.
 bool is_evidence(ByteView data);

@@ -31,7 +31,7 @@ class Decisions {
   // For the LedgerCheck of the ledger with this number. This object must stay where it is.
   TellDecision of_ledger(std::uint32_t ledger);
   // Fails with `io` once there was no room for one.
-  [[nodiscard]] Status status() const { return all_.status(); }
+  Status status() const { return all_.status(); }
 
   struct One {
     Hash request_id;
@@ -106,11 +106,10 @@ using IsUsable = std::function<bool(const Approved& approved, const Bytes* state
 // `roots`: those that this auditor trusts, a record for each epoch; of others nobody knows the threshold.
 // `retired`: nodes whose ledgers may never be pulled again, so that no request waits for them.
 // Decisions of a ledger that is no witness are passed over. Fails with `io` if there is no room.
-[[nodiscard]] Result<CrossReport> cross_check(const std::vector<Witness>& witnesses,
-                                              const Decisions& decisions,
-                                              const std::vector<ceremony::EpochRecord>& roots,
-                                              const std::set<ed25519::Point>& retired = {},
-                                              const IsUsable& is_usable = {});
+Result<CrossReport> cross_check(const std::vector<Witness>& witnesses, const Decisions& decisions,
+                                const std::vector<ceremony::EpochRecord>& roots,
+                                const std::set<ed25519::Point>& retired = {},
+                                const IsUsable& is_usable = {});
 
 // Counts the approvals of one request by the members and the threshold of their epoch.
 //

@@ -28,11 +28,11 @@ class Texts {
  public:
   // Reads through the replica's file once. Fails with `io` and `malformed`; is_damaged() tells
   // whether that was the file's fault, or there was no room for the index.
-  [[nodiscard]] static Result<Texts> open(const Replica& replica, const spill::Capacity& room);
+  static Result<Texts> open(const Replica& replica, const spill::Capacity& room);
   static bool is_damaged(const Replica& replica);
   // For whoever looks them up in the order of the file, from this offset on. It makes the index only once
   // a text is not among the next ones. The replica must outlive it.
-  [[nodiscard]] static Result<Texts> open_in_order(const Replica& replica, std::uint64_t offset);
+  static Result<Texts> open_in_order(const Replica& replica, std::uint64_t offset);
 
   // These stay in memory.
   void add(const std::vector<Text>& texts);
@@ -52,7 +52,7 @@ class Texts {
   std::vector<Stretch> stretches_found() const;
 
   // Frees what find() has read. Fails with `io` if it could not read one, and so took it for erased.
-  [[nodiscard]] Status release();
+  Status release();
 
  private:
   // The index has one row for each text, ascending: the beginning of its hash ‖ u64 offset.
@@ -78,11 +78,11 @@ class Texts {
     std::uint64_t offset;  // of its entry
   };
 
-  [[nodiscard]] Status make_index(const spill::Capacity& room) const;
-  [[nodiscard]] Result<std::optional<std::uint64_t>> offset_of(const Hash& salted_hash) const;
-  [[nodiscard]] Status move_window(std::uint64_t offset) const;
+  Status make_index(const spill::Capacity& room) const;
+  Result<std::optional<std::uint64_t>> offset_of(const Hash& salted_hash) const;
+  Status move_window(std::uint64_t offset) const;
   std::optional<Found> in_window(const Hash& salted_hash) const;
-  [[nodiscard]] Result<std::optional<Found>> read(const Hash& salted_hash) const;
+  Result<std::optional<Found>> read(const Hash& salted_hash) const;
 
   std::map<Hash, Bytes> added_;
   std::optional<home::FileReader> file_;        // none without texts

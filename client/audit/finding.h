@@ -115,13 +115,13 @@ class Explanations {
       : folder_(audit_folder / "explained") {}
 
   // Fails with `io`, `too_large`, and `malformed` for a damaged file.
-  [[nodiscard]] Result<std::optional<Explanation>> find(const Finding& finding) const;
+  Result<std::optional<Explanation>> find(const Finding& finding) const;
   // Replaces an earlier one. Its texts are valid UTF-8. Fails with `io`.
-  [[nodiscard]] Status keep(const Finding& finding, const Explanation& explanation) const;
+  Status keep(const Finding& finding, const Explanation& explanation) const;
 
   // The digests, in hex, that have an explanation and begin with `id`.
   std::vector<std::string> beginning_with(std::string_view id) const;
-  [[nodiscard]] Status remove(const std::string& digest) const;
+  Status remove(const std::string& digest) const;
 
  private:
   std::filesystem::path folder_;

@@ -50,7 +50,7 @@ struct Mark {
 
 std::string format(const Mark& mark);
 // `malformed`. Whether the note holds is verify's to say.
-[[nodiscard]] Result<Mark> parse_mark(std::string_view text);
+Result<Mark> parse_mark(std::string_view text);
 
 // An entry of NODE.texts. Its bytes are valid during the call that gives it.
 struct StoredText {
@@ -65,7 +65,7 @@ struct StoredText {
 // The leaves in their order, or none any more.
 class Leaves {
  public:
-  [[nodiscard]] Result<std::optional<Bytes>> next();
+  Result<std::optional<Bytes>> next();
 
  private:
   friend class Replica;
@@ -78,17 +78,17 @@ class Replica {
  public:
   // Reads the mark; without the file nothing was pulled yet. Fails with `configuration` where it is
   // damaged, and `io`.
-  [[nodiscard]] static Result<Replica> open(const Path& folder, const std::string& node);
+  static Result<Replica> open(const Path& folder, const std::string& node);
 
   const std::string& node() const { return node_; }
   bool is_pulled() const { return !mark_.held.note.empty(); }
   const Mark& mark() const { return mark_; }
 
   // From the record `first` on, which begins at this offset.
-  [[nodiscard]] Result<Leaves> leaves(std::uint64_t first = 0, std::uint64_t offset = 0) const;
+  Result<Leaves> leaves(std::uint64_t first = 0, std::uint64_t offset = 0) const;
   // Calls `take` with every text that is still there. Fails with `io` and `malformed`.
-  [[nodiscard]] Status read_texts(const std::function<void(const StoredText&)>& take,
-                                  std::uint64_t offset = 0) const;
+  Status read_texts(const std::function<void(const StoredText&)>& take,
+                    std::uint64_t offset = 0) const;
   // In bytes: less than the mark says if they were deleted.
   std::uint64_t texts_size() const;
   Path texts_file() const { return file("texts"); }
@@ -101,24 +101,24 @@ class Replica {
   // returns the tree with those leaves. None if there is no such rest, or it has changed since.
   std::optional<Frontier> resume();
   // The first call cuts off what was not resumed.
-  [[nodiscard]] Status append(const NewLeaves& grown);
+  Status append(const NewLeaves& grown);
   // Makes what append() has taken whole durable, for resume(). Also after append() has failed.
-  [[nodiscard]] Status note_progress();
+  Status note_progress();
   // Cuts off all that lies behind the checkpoint.
-  [[nodiscard]] Status drop_progress();
+  Status drop_progress();
   // Makes what was appended durable, and then part of the replica.
-  [[nodiscard]] Status keep(const Held& held, std::uint64_t now_s);
+  Status keep(const Held& held, std::uint64_t now_s);
 
-  [[nodiscard]] Status keep_cosigned(const std::string& other, const std::string& note) const;
-  [[nodiscard]] Result<std::optional<std::string>> cosigned(const std::string& other) const;
+  Status keep_cosigned(const std::string& other, const std::string& note) const;
+  Result<std::optional<std::string>> cosigned(const std::string& other) const;
   // Beside those that are there, contradictions_limit at most: a node that goes on with a rewritten
   // ledger contradicts itself at every pull.
-  [[nodiscard]] Status keep_contradiction(const Finding& finding) const;
-  [[nodiscard]] Result<std::vector<Finding>> contradictions() const;
+  Status keep_contradiction(const Finding& finding) const;
+  Result<std::vector<Finding>> contradictions() const;
 
   // Moves its files, and the checkpoints of others that this node cosigned, to another folder. If
   // that is cut off, the copy still opens here, and can be moved again. Fails with `io`.
-  [[nodiscard]] Status move_to(const Path& target) const;
+  Status move_to(const Path& target) const;
 
  private:
   Replica(Path folder, std::string node, Mark mark)
@@ -132,11 +132,11 @@ class Replica {
     friend bool operator==(const Ends&, const Ends&) = default;
   };
   void unlink_moved_leaves() const;
-  [[nodiscard]] Status open_at(const Ends& ends);
-  [[nodiscard]] Status open_for_appending();
-  [[nodiscard]] Status sync();
-  [[nodiscard]] Result<std::string> progress_text(const Ends& ends) const;
-  [[nodiscard]] Result<Frontier> read_progress();
+  Status open_at(const Ends& ends);
+  Status open_for_appending();
+  Status sync();
+  Result<std::string> progress_text(const Ends& ends) const;
+  Result<Frontier> read_progress();
 
   Path folder_;
   std::string node_;
@@ -167,7 +167,7 @@ class Receipts {
 
   void want(const Finding& finding);
   // Reads the leaves once, if any is wanted. After a failure there are no proofs.
-  [[nodiscard]] Status read();
+  Status read();
   // Adds `record NODE INDEX` and `receipt NODE INDEX`, in hex, for those of its records that were read.
   void add_to(Finding& finding) const;
 

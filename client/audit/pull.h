@@ -43,7 +43,7 @@ class Frontier {
  public:
   Frontier() = default;
   // `malformed` where a tree of that size has another number of complete subtrees.
-  [[nodiscard]] static Result<Frontier> make(std::uint64_t size, std::vector<Hash> subtrees);
+  static Result<Frontier> make(std::uint64_t size, std::vector<Hash> subtrees);
 
   void add(const Hash& leaf);
 
@@ -107,7 +107,7 @@ class Pull {
 
   // The answer to an ask of next(). Fails, and ends the pull, with `malformed`, `too_large`,
   // `signature_invalid` where it can't be read: that proves nothing, and the next pull may try again.
-  [[nodiscard]] Result<NewLeaves> take(const HistoryAsk& ask, Page page);
+  Result<NewLeaves> take(const HistoryAsk& ask, Page page);
   // The node refused what next() said. It may be that its ledger does not reach so far any more:
   // then it is asked for its checkpoint alone. False: there is nothing more to ask.
   bool is_refused();
@@ -129,8 +129,8 @@ class Pull {
     std::optional<Page> answer = {};
   };
 
-  [[nodiscard]] Status look_at(const Page& page);
-  [[nodiscard]] Status take_first_part(NewLeaves& grown);
+  Status look_at(const Page& page);
+  Status take_first_part(NewLeaves& grown);
   NewLeaves begin_again();
   NewLeaves conclude(NewLeaves grown);
   void contradict(Kind kind, std::string what, const std::string& note);
@@ -181,9 +181,9 @@ class Cosigning {
   // The page that `NeedsProof` asked for: it brings the newest checkpoint and the proof to it. A
   // finding where that is smaller than a checkpoint that was cosigned before, and shown here.
   // `malformed`, `signature_invalid`.
-  [[nodiscard]] Result<std::optional<Finding>> prove(const Page& page);
+  Result<std::optional<Finding>> prove(const Page& page);
   // Fails where the answer proves nothing: `malformed`, `signature_invalid`.
-  [[nodiscard]] Result<CosignOutcome> judge(const CosignAnswer& answer);
+  Result<CosignOutcome> judge(const CosignAnswer& answer);
 
  private:
   struct Earlier {
@@ -204,7 +204,6 @@ struct OpenedCosigned {
   record::Checkpoint checkpoint;
   std::uint64_t time_s;
 };
-[[nodiscard]] Result<OpenedCosigned> open_cosigned(const std::string& note, const Node& of,
-                                                   const Node& by);
+Result<OpenedCosigned> open_cosigned(const std::string& note, const Node& of, const Node& by);
 
 }  // namespace quorate::audit

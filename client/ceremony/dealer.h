@@ -24,8 +24,8 @@ struct RsaDealer {
 // and of the members' openings together. As with deal_key(), every call gives another deal: store it before it is
 // sent. Fails as check_hellos() and check_opening() do, and with `base_differs` where the
 // proposal names another dealer or key.
-[[nodiscard]] Result<layout::Signed> deal_rsa(const ceremony::ToDealer& asked,
-                                              const RsaDealer& dealer, Entropy& own);
+Result<layout::Signed> deal_rsa(const ceremony::ToDealer& asked, const RsaDealer& dealer,
+                                Entropy& own);
 
 // What the holder of a key does in its import.
 
@@ -33,9 +33,8 @@ struct RsaDealer {
 // call gives another, and two are evidence against him: store it durably before it is sent, and
 // answer with the stored one from then on. Fails as check_hellos() does, and with `base_differs`
 // where the proposal is not the import of this key.
-[[nodiscard]] Result<Signed> deal_key(const ceremony::Proposal& proposal,
-                                      const std::vector<Signed>& hellos,
-                                      const ed25519::SigningKey& key, Entropy& entropy);
+Result<Signed> deal_key(const ceremony::Proposal& proposal, const std::vector<Signed>& hellos,
+                        const ed25519::SigningKey& key, Entropy& entropy);
 
 // Only when every member has said on its own channel that the root is active. The certificate is not
 // enough: a member that lies can withhold its confirm from the others later, and the key is lost.

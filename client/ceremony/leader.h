@@ -148,7 +148,7 @@ class Leader {
  public:
   // Fails as decode_proposal() and check() do, and with `not_a_member` where a party has no
   // name in the plan.
-  [[nodiscard]] static Result<Leader> make(Plan plan);
+  static Result<Leader> make(Plan plan);
 
   // The first event is Start. After Finished or Failed there are no more actions. `now_ms` never
   // goes back.

@@ -33,8 +33,7 @@ struct NewRoot {
 // A proposal of kind `create`, epoch 1, with a random nonce: encode() of it is what administrators
 // sign in namespace ceremony::proposal_namespace. Fails with `limits` (sizes, a node twice),
 // `outside_window`, and `usage` for a name or purpose of another form.
-[[nodiscard]] Result<ceremony::Proposal> propose(const NewRoot& root, std::uint64_t now_s,
-                                                 Entropy& entropy);
+Result<ceremony::Proposal> propose(const NewRoot& root, std::uint64_t now_s, Entropy& entropy);
 
 // What the members have said that a proposal must lie beyond.
 struct ProposalBounds {
@@ -50,16 +49,14 @@ struct Base {
 
 // Their epoch is their time, and at least 2 above the base's: so the later proposal is the newer one
 // whoever makes it, and a timer never outruns it. They fail as propose() does.
-[[nodiscard]] Result<ceremony::Proposal> propose_import(const NewRoot& root,
-                                                        const ed25519::Point& key,
-                                                        const ProposalBounds& beyond,
-                                                        std::uint64_t now_s, Entropy& entropy);
-[[nodiscard]] Result<ceremony::Proposal> propose_refresh(const Base& base, std::uint64_t now_s,
-                                                         Entropy& entropy);
+Result<ceremony::Proposal> propose_import(const NewRoot& root, const ed25519::Point& key,
+                                          const ProposalBounds& beyond, std::uint64_t now_s,
+                                          Entropy& entropy);
+Result<ceremony::Proposal> propose_refresh(const Base& base, std::uint64_t now_s, Entropy& entropy);
 // Who stays keeps its index, unless the root is RSA.
-[[nodiscard]] Result<ceremony::Proposal> propose_reshare(const Base& base, std::uint16_t threshold,
-                                                         const std::vector<ed25519::Point>& members,
-                                                         std::uint64_t now_s, Entropy& entropy);
+Result<ceremony::Proposal> propose_reshare(const Base& base, std::uint16_t threshold,
+                                           const std::vector<ed25519::Point>& members,
+                                           std::uint64_t now_s, Entropy& entropy);
 
 // Of an RSA root with terms: kind `deal`, or `import` where the key exists.
 struct RsaSource {
@@ -67,14 +64,13 @@ struct RsaSource {
   ed25519::Point dealer;  // the key that he signs his deal with
   std::optional<ByteArray<32>> imported_id{};
 };
-[[nodiscard]] Result<ceremony::Proposal> propose_rsa(const NewRoot& root, const RsaSource& source,
-                                                     const ProposalBounds& beyond,
-                                                     std::uint64_t now_s, Entropy& entropy);
+Result<ceremony::Proposal> propose_rsa(const NewRoot& root, const RsaSource& source,
+                                       const ProposalBounds& beyond, std::uint64_t now_s,
+                                       Entropy& entropy);
 
 // A refresh for no administrator to sign: of the next epoch, and good for a day.
-[[nodiscard]] Result<ceremony::Proposal> propose_timed_refresh(const Base& base,
-                                                               std::uint64_t now_s,
-                                                               Entropy& entropy);
+Result<ceremony::Proposal> propose_timed_refresh(const Base& base, std::uint64_t now_s,
+                                                 Entropy& entropy);
 
 // Who takes part in a ceremony, and in which roles. One identity key is one party.
 

@@ -106,7 +106,7 @@ struct Listening {
 };
 
 // For this user alone. `configuration` where an agent runs there; else as listener::listen().
-[[nodiscard]] Result<Listening> listen_at(const std::filesystem::path& path);
+Result<Listening> listen_at(const std::filesystem::path& path);
 
 // No file where nobody listens.
 OpenFile connect_to(const std::filesystem::path& path);

@@ -22,6 +22,6 @@ struct ServerOptions {
 };
 
 // Until SIGTERM, SIGINT or SIGHUP; then the socket is removed. Fails as listen_at().
-[[nodiscard]] Status serve(Agent& agent, const ServerOptions& surroundings);
+Status serve(Agent& agent, const ServerOptions& surroundings);
 
 }  // namespace quorate::agent

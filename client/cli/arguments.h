@@ -109,6 +109,6 @@ std::shared_ptr<const std::set<std::string>> watch_for_empty(CLI::App& command,
                                                              const std::vector<std::string>& flags);
 
 // Fails with `usage` unless there are none.
-[[nodiscard]] CommandResult<Done> refuse_empty(const std::set<std::string>& flags);
+CommandResult<Done> refuse_empty(const std::set<std::string>& flags);
 
 }  // namespace quorate::cli

@@ -8,7 +8,6 @@ namespace quorate::cli {
 
 // The file alone is enough. If there is a home, the output also has the node's name in the roster,
 // and says whether the root is the one that is pinned here.
-[[nodiscard]] CommandResult<Exit> verify_blame(const Path& file, const Common& common,
-                                               const Console& console);
+CommandResult<Exit> verify_blame(const Path& file, const Common& common, const Console& console);
 
 }  // namespace quorate::cli

@@ -20,8 +20,7 @@ namespace quorate::cli {
 // Certificates as a table, and as JSON.
 
 // The table, with a line of headings unless it is empty; or the member `certificates`. Fails with `io`.
-[[nodiscard]] Status write_certificates(const spill::Sorted<certs::Certificate>& certificates,
-                                        LongResult& out);
+Status write_certificates(const spill::Sorted<certs::Certificate>& certificates, LongResult& out);
 
 namespace {
 

@@ -26,16 +26,15 @@ struct AcmeArguments {
 };
 
 void add_acme_options(CLI::App& command, AcmeArguments& arguments);
-[[nodiscard]] CommandResult<Done> check_acme_options(const AcmeArguments& arguments);
+CommandResult<Done> check_acme_options(const AcmeArguments& arguments);
 
 // What the quorum was made with. Fails with `usage` if the arguments ask for something else.
-[[nodiscard]] CommandResult<std::optional<dev::AcmeSetup>> acme_of(const AcmeArguments& arguments,
-                                                                   const dev::QuorumFolder& place);
+CommandResult<std::optional<dev::AcmeSetup>> acme_of(const AcmeArguments& arguments,
+                                                     const dev::QuorumFolder& place);
 
 // The root `acme`, which is dealt to all nodes unless it exists.
-[[nodiscard]] CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client,
-                                                                  const dev::QuorumFolder& place,
-                                                                  std::uint16_t threshold);
+CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client, const dev::QuorumFolder& place,
+                                                    std::uint16_t threshold);
 
 std::string format_acme(const dev::QuorumFolder& place, const dev::AcmeSetup& setup,
                         const std::vector<dev::LocalService>& services);

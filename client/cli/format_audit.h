@@ -22,7 +22,7 @@ std::string formatted(const std::vector<ExplainedFinding>& explained);
 Json json_of(const std::vector<ExplainedFinding>& explained);
 
 // In the console's style. Fails with `io` if a temporary file can't be read.
-[[nodiscard]] Status write_verification(const Verification& verification, const Console& console);
+Status write_verification(const Verification& verification, const Console& console);
 
 std::string formatted(const Trace& trace);
 Json json_of(const Trace& trace);

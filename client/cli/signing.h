@@ -20,8 +20,7 @@ void add_credentials(CLI::App& command, Credentials& credentials);
 void add_request_params(CLI::App& command, Common& common, RequestParams& params);
 
 // Writes a file; "-" is standard output.
-[[nodiscard]] CommandResult<Done> write_output(std::string_view text, const Path& path,
-                                               Overwrite overwrite);
+CommandResult<Done> write_output(std::string_view text, const Path& path, Overwrite overwrite);
 
 // root, request, signers, verdicts and other_nodes: in the answer of every signing command.
 Json json_of(const ceremony::EpochRecord& record, const Signature& signature);

@@ -38,7 +38,7 @@ class Evaluations {
   static constexpr std::size_t limit = 100;
 
   // The errors of read_question(), for the whole; `too_large` for more than the limit.
-  [[nodiscard]] static Result<Evaluations> read(const http::Request& request, const Config& config);
+  static Result<Evaluations> read(const http::Request& request, const Config& config);
 
   bool is_one() const { return entries_.empty(); }
 

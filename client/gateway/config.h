@@ -91,12 +91,11 @@ struct Config {
 };
 
 // `file` is what errors call it, and what paths are relative to.
-[[nodiscard]] Result<Config> parse(std::string_view text, const std::string& file);
+Result<Config> parse(std::string_view text, const std::string& file);
 
 // Texts of gateway.toml. Inside client/gateway only.
 
-[[nodiscard]] inline Result<std::string> some_text(settings::Section& section,
-                                                   std::string_view key) {
+inline Result<std::string> some_text(settings::Section& section, std::string_view key) {
   constexpr std::size_t longest = 1024;
   QUORATE_TRY(std::string text, section.text(key));
   if (text.empty() || text.size() > longest) return section.expected(key, "1 to 1,024 characters");

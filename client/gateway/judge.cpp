@@ -38,15 +38,14 @@ struct SshLogin {
 
 // "certificate LF envelope". `malformed`; `unknown_root`: not of a root that [ssh] names;
 // `signature_invalid`: not signed by it.
-[[nodiscard]] Result<SshLogin> read_deposit(std::string_view body, const SshSettings& settings);
+Result<SshLogin> read_deposit(std::string_view body, const SshSettings& settings);
 
 // "user LF certificate LF", as the command writes it. The same errors.
-[[nodiscard]] Result<SshLogin> read_login(std::string_view body, const SshSettings& settings);
+Result<SshLogin> read_login(std::string_view body, const SshSettings& settings);
 
 // `revoked` where a list names this very certificate.
-[[nodiscard]] Status check_not_revoked(const SshLogin& login,
-                                       const attestation::Revocations* revocations,
-                                       std::uint64_t now_s);
+Status check_not_revoked(const SshLogin& login, const attestation::Revocations* revocations,
+                         std::uint64_t now_s);
 
 using attestation::Decision;
 using attestation::HeldKey;

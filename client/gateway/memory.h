@@ -38,35 +38,34 @@ struct KeptSession {
 class Memory final : public attestation::ReplayMemory {
  public:
   // Fails with `io`, naming the file, and where another process has it.
-  [[nodiscard]] static Result<std::unique_ptr<Memory>> open(
-      const std::filesystem::path& file, store::Files& files = store::real_files());
+  static Result<std::unique_ptr<Memory>> open(const std::filesystem::path& file,
+                                              store::Files& files = store::real_files());
 
   // What has expired by now may be forgotten, and from then on `forgotten` is said of it, whatever
   // the clock does. Where it goes back, sessions and certificates that were over are gone first.
-  [[nodiscard]] Status begin(std::uint64_t now_s);
-  [[nodiscard]] Status commit();
+  Status begin(std::uint64_t now_s);
+  Status commit();
   void roll_back();
 
   // Inside a batch, all of these; durable after its commit().
-  [[nodiscard]] Result<Answer> remember(const std::string& jti, std::uint64_t until_s) override;
+  Result<Answer> remember(const std::string& jti, std::uint64_t until_s) override;
   // By a hash of the session's secret, so that the file opens none.
-  [[nodiscard]] Status keep(const layout::Hash& secret, const KeptSession& session);
-  [[nodiscard]] Result<std::optional<KeptSession>> session(const layout::Hash& secret);
+  Status keep(const layout::Hash& secret, const KeptSession& session);
+  Result<std::optional<KeptSession>> session(const layout::Hash& secret);
   // By the certificate's CA and serial; a newer attestation takes the place of an older.
-  [[nodiscard]] Status keep_certificate(const std::string& ca, std::uint64_t serial,
-                                        const std::string& envelope, std::uint64_t expires_s);
-  [[nodiscard]] Result<std::optional<std::string>> of_certificate(const std::string& ca,
-                                                                  std::uint64_t serial);
+  Status keep_certificate(const std::string& ca, std::uint64_t serial, const std::string& envelope,
+                          std::uint64_t expires_s);
+  Result<std::optional<std::string>> of_certificate(const std::string& ca, std::uint64_t serial);
 
   // Each a batch of its own. Envelopes as text, in the order in which they were taken; the
   // batches of revocation lists in hex. A release asks only for the kinds that it knows.
   enum class Trust { bundle = 1, list = 2, list_batch = 3 };
-  [[nodiscard]] Status keep(Trust kind, const std::vector<std::string>& envelopes);
-  [[nodiscard]] Result<std::vector<std::string>> kept(Trust kind);
+  Status keep(Trust kind, const std::vector<std::string>& envelopes);
+  Result<std::vector<std::string>> kept(Trust kind);
   // A database that came from a backup does not know what was used since: everything that expires
   // until then counts as used. Takes the place of what was said so before, which an operator may
   // have said by a wrong clock.
-  [[nodiscard]] Status forget_until(std::uint64_t until_s);
+  Status forget_until(std::uint64_t until_s);
 
   // What the operator must hear of, once.
   std::optional<std::string> take_alarm() { return database_->take_alarm(); }

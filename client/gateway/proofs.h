@@ -40,7 +40,7 @@ class Certificates {
   static constexpr std::size_t limit = 1'024;  // then it begins anew
 
   // As attestation::key_of_certificate().
-  [[nodiscard]] Result<attestation::HeldKey> key_of(const std::string& forwarded);
+  Result<attestation::HeldKey> key_of(const std::string& forwarded);
 
  private:
   std::map<std::string, attestation::HeldKey> known_;

@@ -74,7 +74,7 @@ struct OriginalRequest {
   std::string target;  // path and query as the person's program wrote them
 
   // Of SCHEME://HOST/PATH. `malformed`
-  [[nodiscard]] static Result<OriginalRequest> of(std::string method, std::string_view url);
+  static Result<OriginalRequest> of(std::string method, std::string_view url);
   std::string url() const;  // all of it: what DPoP proofs are made for
 };
 
@@ -114,8 +114,8 @@ struct Question {
 
 // `malformed`: something that the endpoint needs is missing, is there twice, or is no such thing;
 // `requester_not_allowed`: whoever asks is not at a trusted address.
-[[nodiscard]] Result<Question> read_question(const http::Request& request, Endpoint endpoint,
-                                             const Config& config);
+Result<Question> read_question(const http::Request& request, Endpoint endpoint,
+                               const Config& config);
 
 // What an evaluation of OpenID AuthZEN asks, member by member: many may share some. Inside
 // client/gateway only.
@@ -134,7 +134,7 @@ struct Evaluation {
 
 // With the members of `shared` where `own` has none. They replace them whole: half a resource of each
 // would be one that nobody named. `malformed`: one is wrong, or missing.
-[[nodiscard]] Status ask(const Evaluation& own, const Evaluation& shared, Question& question);
+Status ask(const Evaluation& own, const Evaluation& shared, Question& question);
 
 // Questions in JSON, and what all questions begin with. Inside client/gateway only.
 
@@ -142,14 +142,13 @@ struct Evaluation {
 // `dpop`, `challenge`, `signature`, `certificate`. Empty: nothing.
 using FindText = std::function<Result<std::string>(const std::string& name)>;
 // `malformed`, and the errors of `find`.
-[[nodiscard]] Status read_shown(const FindText& find, Shown& shown);
+Status read_shown(const FindText& find, Shown& shown);
 
 // Who asks, and what the person shows in headers. The errors of read_question().
-[[nodiscard]] Result<Question> read_asker(const http::Request& request, Endpoint endpoint,
-                                          const Config& config);
+Result<Question> read_asker(const http::Request& request, Endpoint endpoint, const Config& config);
 
 // The JSON object that was posted; for `authzen` not under another type's name.
-[[nodiscard]] Result<nlohmann::json> read_json(const http::Request& request, Endpoint endpoint);
+Result<nlohmann::json> read_json(const http::Request& request, Endpoint endpoint);
 // `authzen`, below. All else in it is passed over.
 [[nodiscard]] Evaluation read_evaluation(const nlohmann::json& asked);
 
@@ -158,6 +157,6 @@ using FindText = std::function<Result<std::string>(const std::string& name)>;
 //               passed over.
 // `decision`:  {"resource", "action", "method"?, "url"?, …}, and nothing besides.
 // In `…` stands what the person shows. Method and URL are those of the person's request, for DPoP.
-[[nodiscard]] Status read_program_question(const http::Request& request, Question& question);
+Status read_program_question(const http::Request& request, Question& question);
 
 }  // namespace quorate::gateway

@@ -48,14 +48,13 @@ struct Route {
 };
 
 // One section. What is odd and no mistake is added to `notes`.
-[[nodiscard]] Result<Route> read_route(settings::Section& section, std::vector<std::string>& notes);
+Result<Route> read_route(settings::Section& section, std::vector<std::string>& notes);
 
 // The first route that fits. `field_not_allowed`, with the reason, where there is none, or another
 // one may have been meant. `malformed`: the path has an escaped slash (platform/http/message.h), and it is
 // not so that its routes take that and ask for the same, however the slash is read.
-[[nodiscard]] Result<const Route*> find_route(const std::vector<Route>& routes,
-                                              std::string_view method, std::string_view host,
-                                              std::string_view path);
+Result<const Route*> find_route(const std::vector<Route>& routes, std::string_view method,
+                                std::string_view host, std::string_view path);
 
 // What people who know other proxies may have meant otherwise, each with its line in `file`.
 std::vector<std::string> notes_on(const std::vector<Route>& routes, const std::string& file);

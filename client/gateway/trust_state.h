@@ -48,13 +48,13 @@ class TrustKeeper {
 
   // The errors of TrustChain::take() and HeldLists::take(); `configuration` for a list before there
   // is a bundle that says whose list counts. What was known before stays known.
-  [[nodiscard]] Result<Taken> take(Kind kind, std::string_view envelope);
+  Result<Taken> take(Kind kind, std::string_view envelope);
   // The same for what this gateway itself took once: all bundles, and then the lists. Also one by a
   // root that the newest bundle no longer names for them. From anybody else such a list is refused:
   // that root may have been replaced because its key was stolen.
-  [[nodiscard]] Result<Taken> take_again(Kind kind, std::string_view envelope);
+  Result<Taken> take_again(Kind kind, std::string_view envelope);
   // After the list that names its hash; any other is `nothing`. `malformed`, `too_large`.
-  [[nodiscard]] Result<Taken> take_batch(ByteView bytes);
+  Result<Taken> take_batch(ByteView bytes);
 
   const attestation::TrustChain& chain() const { return chain_; }
   // nullptr before there is a bundle.
@@ -110,9 +110,9 @@ struct TrustState {
   // What is stale, or not there yet, is no error here: then everybody is denied, with a reason.
   // `configuration`: the policy does not load. `equivocation`: the chain of bundles has split, and
   // nothing that rests on it may be used, nor what was known before.
-  [[nodiscard]] static Result<std::shared_ptr<const TrustState>> of(const Config& config,
-                                                                    const PolicySource& policy,
-                                                                    const TrustKeeper* trust);
+  static Result<std::shared_ptr<const TrustState>> of(const Config& config,
+                                                      const PolicySource& policy,
+                                                      const TrustKeeper* trust);
 
   // When the door shuts if nothing new is learned; the largest number if never.
   std::uint64_t open_until_s() const;

@@ -32,15 +32,15 @@ class Blames {
   // Writes the evidence, which must hold: fails as blame::judge() does, and with `io`. The file is
   // named after the root, the liar and the evidence; the same evidence again changes nothing. A
   // node that stands here blames_of_a_node times gets no further file: the answer is then empty.
-  [[nodiscard]] Result<Path> keep(const blame::WrongPartial& evidence) const;
+  Result<Path> keep(const blame::WrongPartial& evidence) const;
 
   // All that hold, by file name. What is damaged, or proves nothing, is passed over.
-  [[nodiscard]] Result<std::vector<Blame>> list() const;
+  Result<std::vector<Blame>> list() const;
   // Whom list() names.
-  [[nodiscard]] Result<std::set<ed25519::Point>> liars() const;
+  Result<std::set<ed25519::Point>> liars() const;
 
   // How many files went to cleared/. `io`.
-  [[nodiscard]] Result<std::size_t> clear(const ed25519::Point& liar) const;
+  Result<std::size_t> clear(const ed25519::Point& liar) const;
 
  private:
   Path folder_;
@@ -48,6 +48,6 @@ class Blames {
 
 // Whose ending is read: at most 4 MiB and its armour. `io`, `too_large`, `malformed`, ...; the
 // message names the file.
-[[nodiscard]] Result<blame::WrongPartial> read_blame(const Path& path);
+Result<blame::WrongPartial> read_blame(const Path& path);
 
 }  // namespace quorate::home

@@ -57,9 +57,9 @@ std::vector<DefaultKey> default_keys();
 std::string value_of(const Defaults& defaults, std::string_view key);
 
 // `file` is what messages call it. Paths stay as they are written. Fails with `configuration`.
-[[nodiscard]] Result<Defaults> parse_defaults(std::string_view text, std::string_view file);
+Result<Defaults> parse_defaults(std::string_view text, std::string_view file);
 // Nothing is set where there is no file. A relative path is one in the home, and `~/` is $HOME.
-[[nodiscard]] Result<Defaults> load_defaults(const Home& home);
+Result<Defaults> load_defaults(const Home& home);
 
 struct DefaultChange {
   std::string key;
@@ -67,9 +67,8 @@ struct DefaultChange {
 };
 // The file's text after the changes, with its comments and other lines as they were. An empty `text`
 // becomes a file that explains every key. Fails with `usage` for an unknown key or a wrong value.
-[[nodiscard]] Result<std::string> with_changes(std::string text,
-                                               std::span<const DefaultChange> changes);
+Result<std::string> with_changes(std::string text, std::span<const DefaultChange> changes);
 // The same in the home's file. Writes all changes or none.
-[[nodiscard]] Status change_defaults(const Home& home, std::span<const DefaultChange> changes);
+Status change_defaults(const Home& home, std::span<const DefaultChange> changes);
 
 }  // namespace quorate::home

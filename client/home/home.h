@@ -46,8 +46,7 @@ class Home {
  public:
   // `option` is --home, or empty. Empty variables count as unset, as XDG says. Fails with
   // `configuration` where nothing says where the home is. Creates nothing.
-  [[nodiscard]] static Result<Home> locate(const std::optional<Path>& option,
-                                           const Environment& environment);
+  static Result<Home> locate(const std::optional<Path>& option, const Environment& environment);
   explicit Home(Path folder) : folder_(std::move(folder)) {}
 
   const Path& folder() const { return folder_; }
@@ -65,13 +64,13 @@ class Home {
 
   // The key to ask with: `option` (--key), else the default `key`, else `requester` in the home.
   // Fails with `configuration` where there is no such file; the message says how to make one.
-  [[nodiscard]] Result<Path> requester_key(const std::optional<Path>& option) const;
+  Result<Path> requester_key(const std::optional<Path>& option) const;
   // The key to approve with: `option` (--key), else the default `approver_key`, else `approver` in
   // the home, else the key to ask with: most people have one key, and both ask and approve with it.
-  [[nodiscard]] Result<Path> approver_key(const std::optional<Path>& option) const;
+  Result<Path> approver_key(const std::optional<Path>& option) const;
   // The key to sign proposals with: `option` (--admin-key), else the default `admin_key`, else
   // `admin` in the home.
-  [[nodiscard]] Result<Path> administrator_key(const std::optional<Path>& option) const;
+  Result<Path> administrator_key(const std::optional<Path>& option) const;
 
  private:
   Path folder_;
@@ -82,11 +81,10 @@ class Home {
 
 // Fails with `io`, and with `configuration` where others than its owner may read the file, or it
 // holds no seed.
-[[nodiscard]] Result<ed25519::SigningKey> load_identity(const Path& path);
+Result<ed25519::SigningKey> load_identity(const Path& path);
 
 // As load_identity(), but makes a new key where there is no file. Two programs that do so at once
 // end with one key.
-[[nodiscard]] Result<ed25519::SigningKey> load_or_create_identity(const Path& path,
-                                                                  Entropy& entropy);
+Result<ed25519::SigningKey> load_or_create_identity(const Path& path, Entropy& entropy);
 
 }  // namespace quorate::home

@@ -33,31 +33,30 @@ class KnownRoots {
 
   // `unknown_root` where none of that name is pinned, `configuration` where the file is damaged or
   // holds another root, `usage` where the name can't be one.
-  [[nodiscard]] Result<ceremony::EpochRecord> find(std::string_view name) const;
+  Result<ceremony::EpochRecord> find(std::string_view name) const;
   // All that are pinned, by name.
-  [[nodiscard]] Result<std::vector<ceremony::EpochRecord>> list() const;
+  Result<std::vector<ceremony::EpochRecord>> list() const;
 
   // Pins the record, in the place of an older one of the same root. The same or an older one changes
   // nothing. `not_pinned`, and nothing changes: another key or purpose under a name that is pinned,
   // or a pinned key under another name. `io` where the home can't be written.
-  [[nodiscard]] Status pin(const ceremony::EpochRecord& record) const;
+  Status pin(const ceremony::EpochRecord& record) const;
   // Verifies the certificate, then pins what it certifies, and keeps it for certificate(), and
   // marks an import. Anybody can make a certificate: the caller has reason to trust its record.
-  [[nodiscard]] Result<ceremony::EpochRecord> pin(const ceremony::Certificate& certificate) const;
+  Result<ceremony::EpochRecord> pin(const ceremony::Certificate& certificate) const;
 
   // The certificate of this record, as pin() kept it. `evidence_missing` where there is none, or
   // the file does not hold it: nothing rests on it here, and it can be fetched again.
-  [[nodiscard]] Result<ceremony::Certificate> certificate(
-      const ceremony::EpochRecord& record) const;
+  Result<ceremony::Certificate> certificate(const ceremony::EpochRecord& record) const;
 
   // Whether whoever held the key before can still sign alone. No later pin takes the mark away.
   bool is_imported(std::string_view name) const;
-  [[nodiscard]] Status mark_imported(const ceremony::EpochRecord& record) const;
+  Status mark_imported(const ceremony::EpochRecord& record) const;
 
   // Records of this root as keep_history() was given them. What is damaged can be fetched again,
   // and is as if there were none.
   RootHistory history(const ceremony::EpochRecord& root) const;
-  [[nodiscard]] Status keep_history(const RootHistory& kept) const;
+  Status keep_history(const RootHistory& kept) const;
 
  private:
   // Whether the record is to be written; fails as pin() does.
@@ -80,9 +79,8 @@ struct Described {
 //   unknown_root   nobody describes a root of that name
 //   too_few_nodes  not enough describe it
 //   equivocation   different records are described, and not exactly one has enough
-[[nodiscard]] Result<ceremony::EpochRecord> agreed_record(std::string_view name,
-                                                          const Roster& roster,
-                                                          const std::vector<Described>& heard);
+Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster& roster,
+                                            const std::vector<Described>& heard);
 
 // What the record's members say of an import. `disputed`: some, and fewer than a threshold; then the
 // record's certificate tells.

@@ -21,8 +21,8 @@ class Proposals {
   Path path(const ceremony::Id& id) const;
 
   // All fail with `io`.
-  [[nodiscard]] Status keep(const ceremony::Id& id, ByteView body) const;
-  [[nodiscard]] Result<std::vector<Bytes>> unfinished() const;
+  Status keep(const ceremony::Id& id, ByteView body) const;
+  Result<std::vector<Bytes>> unfinished() const;
   void forget(const ceremony::Id& id) const;
 
   struct Dealt {
@@ -30,11 +30,11 @@ class Proposals {
     layout::Signed deal;
   };
   // Durable when it returns. Gives the deal that is stored: an earlier one, where there is one.
-  [[nodiscard]] Result<layout::Signed> keep(const Dealt& dealt) const;
-  [[nodiscard]] Result<std::vector<Dealt>> dealt() const;
+  Result<layout::Signed> keep(const Dealt& dealt) const;
+  Result<std::vector<Dealt>> dealt() const;
 
  private:
-  [[nodiscard]] Result<std::vector<Path>> files(std::string_view suffix) const;
+  Result<std::vector<Path>> files(std::string_view suffix) const;
 
   Path folder_;
 };

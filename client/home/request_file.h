@@ -9,8 +9,7 @@
 namespace quorate::home {
 
 // Fails as read_file() and request::decode_armour() do; the message names the file.
-[[nodiscard]] Result<request::Request> read_request(const Path& path);
-[[nodiscard]] Status write_request(const Path& path, const request::Request& request,
-                                   Existing existing);
+Result<request::Request> read_request(const Path& path);
+Status write_request(const Path& path, const request::Request& request, Existing existing);
 
 }  // namespace quorate::home

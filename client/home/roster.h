@@ -67,22 +67,20 @@ struct Roster {
 };
 
 // `file` is what messages call it.
-[[nodiscard]] Result<Roster> parse_roster(std::string_view text, std::string_view file);
+Result<Roster> parse_roster(std::string_view text, std::string_view file);
 // That file alone. A home's roster, with what was learned: load_roster(home) in roster_updates.h.
-[[nodiscard]] Result<Roster> load_roster(const Path& path);
+Result<Roster> load_roster(const Path& path);
 // parse_roster(format(roster)) = roster.
 std::string format(const Roster& roster);
 // An empty line, and the node's [[node]] section.
 std::string format(const RosterNode& node);
 
 // For other files that have such sections. The caller finishes the section.
-[[nodiscard]] Result<RosterNode> read_roster_node(settings::Section& section);
-[[nodiscard]] Result<ed25519::Point> read_roster_key(settings::Section& section,
-                                                     std::string_view key);
+Result<RosterNode> read_roster_node(settings::Section& section);
+Result<ed25519::Point> read_roster_key(settings::Section& section, std::string_view key);
 
 // `text`, a roster, changed so that it says `wanted`, with its comments and its layout. New nodes
 // stand last. Fails with `configuration` where the text has no sections to change.
-[[nodiscard]] Result<std::string> with_nodes(std::string_view text, const Roster& wanted,
-                                             std::string_view file);
+Result<std::string> with_nodes(std::string_view text, const Roster& wanted, std::string_view file);
 
 }  // namespace quorate::home

@@ -58,12 +58,12 @@ struct Learned {
 };
 
 // parse_learned(format(learned)) = learned. Fails with `configuration`.
-[[nodiscard]] Result<Learned> parse_learned(std::string_view text);
+Result<Learned> parse_learned(std::string_view text);
 std::string format(const Learned& learned);
 
 // Empty where there is no file, or it is damaged, or it is of another quorum or of other nodes.
 Learned load_learned(const Home& home, const Roster& written);
-[[nodiscard]] Status save_learned(const Home& home, const Learned& learned);
+Status save_learned(const Home& home, const Learned& learned);
 
 // `name` with the beginning of the identity behind it, as long as it takes to differ from all of `roster`.
 std::string told_apart(std::string_view name, const ed25519::Point& identity, const Roster& roster);
@@ -72,7 +72,7 @@ std::string told_apart(std::string_view name, const ed25519::Point& identity, co
 Roster merged(Roster written, const Learned& learned);
 
 // roster.toml with what was learned. Fails as load_roster(path) does.
-[[nodiscard]] Result<Roster> load_roster(const Home& home);
+Result<Roster> load_roster(const Home& home);
 
 }  // namespace quorate::home
 
@@ -128,7 +128,7 @@ enum class Retired { left_out, kept };  // an auditor needs them
 //
 // Fails with `configuration`, and names both, if two nodes with votes have the same address or key:
 // with one left out, too few would be a majority.
-[[nodiscard]] Result<std::string> hand_out(const home::Roster& written,
-                                           const home::Learned& learned, Retired retired);
+Result<std::string> hand_out(const home::Roster& written, const home::Learned& learned,
+                             Retired retired);
 
 }  // namespace quorate::roster

@@ -39,16 +39,16 @@ class SeenLedgers {
   //   ledger_rewritten   it is smaller than one seen before asking, or another of the same size as
   //                      one seen: what was seen stays, the message names both, and `contradicted`
   //                      gets the other note. From then on it fails so for any note
-  [[nodiscard]] Result<record::Checkpoint> see(const LedgerOwner& owner, const std::string& note,
-                                               const SeenNotes& before_asking,
-                                               std::string* contradicted = nullptr) const;
+  Result<record::Checkpoint> see(const LedgerOwner& owner, const std::string& note,
+                                 const SeenNotes& before_asking,
+                                 std::string* contradicted = nullptr) const;
   // The note that was seen; empty where none was.
-  [[nodiscard]] Result<std::string> seen(const LedgerOwner& owner) const;
+  Result<std::string> seen(const LedgerOwner& owner) const;
   // The first one stays. `what` is one line.
-  [[nodiscard]] Status keep_contradiction(const ed25519::Point& identity, const std::string& what,
-                                          const std::string& proof) const;
+  Status keep_contradiction(const ed25519::Point& identity, const std::string& what,
+                            const std::string& proof) const;
   // Sets the contradiction aside, and forgets what was seen of that node. False if there was none.
-  [[nodiscard]] Result<bool> clear(const std::string& node, const ed25519::Point& identity) const;
+  Result<bool> clear(const std::string& node, const ed25519::Point& identity) const;
 
  private:
   Path contradiction_of(const ed25519::Point& identity) const;

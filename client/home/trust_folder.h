@@ -54,29 +54,27 @@ class TrustFolder {
 
   // All that lie there, ascending by the version in their names, and then bundle.json: a folder
   // that somebody filled by hand may have only that. `io`, or as read_envelope() does.
-  [[nodiscard]] Result<std::vector<attestation::Envelope>> bundles() const;
-  [[nodiscard]] Result<std::optional<attestation::Envelope>> revocation_list() const;
+  Result<std::vector<attestation::Envelope>> bundles() const;
+  Result<std::optional<attestation::Envelope>> revocation_list() const;
   // That one, and those of other roots that a home keeps beside it.
-  [[nodiscard]] Result<std::vector<attestation::Envelope>> all_lists() const;
+  Result<std::vector<attestation::Envelope>> all_lists() const;
 
   // None unless the file is there, and has this hash.
   std::optional<Bytes> read_batch(const statement::Hash& hash) const;
   // Those that the list names, as far as they are there.
   statement::Batches batches_of(const statement::RevocationContents& list) const;
-  [[nodiscard]] Status write_batch(const statement::Hash& hash, ByteView batch) const;
+  Status write_batch(const statement::Hash& hash, ByteView batch) const;
   // Before the list that names them. Fails with `batch_missing`, and `io`.
-  [[nodiscard]] Status copy_batches(const TrustFolder& from,
-                                    const attestation::Envelope& list) const;
+  Status copy_batches(const TrustFolder& from, const attestation::Envelope& list) const;
   // Removes those that no list here names, once they are a day older than the list: another run may
   // be about to name one, and a reader may still have the list before.
   void drop_unnamed_batches() const;
 
   // As bundle-VERSION.json, and then as the newest.
-  [[nodiscard]] Status write_bundle(std::uint64_t version,
-                                    const attestation::Envelope& envelope) const;
-  [[nodiscard]] Status write_list(const attestation::Envelope& envelope) const;
+  Status write_bundle(std::uint64_t version, const attestation::Envelope& envelope) const;
+  Status write_list(const attestation::Envelope& envelope) const;
   // The signature first: whoever reads between the two sees one that does not fit, and waits.
-  [[nodiscard]] Status write_krl(std::string_view krl, std::string_view signature) const;
+  Status write_krl(std::string_view krl, std::string_view signature) const;
 
  private:
   Path batch(const statement::Hash& hash) const;
@@ -85,12 +83,12 @@ class TrustFolder {
 };
 
 // None where there is no such file.
-[[nodiscard]] Result<std::optional<attestation::Envelope>> read_list(const Path& path);
+Result<std::optional<attestation::Envelope>> read_list(const Path& path);
 
 // Whatever form somebody expects; the message names the file. `io`, `malformed`, `too_large`.
-[[nodiscard]] Result<attestation::Envelope> read_envelope(const Path& path,
-                                                          const attestation::EnvelopeForm& form);
-[[nodiscard]] Status write_envelope(const Path& path, const attestation::Envelope& envelope);
+Result<attestation::Envelope> read_envelope(const Path& path,
+                                            const attestation::EnvelopeForm& form);
+Status write_envelope(const Path& path, const attestation::Envelope& envelope);
 
 // The trust bundles and revocation lists that this client trusts, durably: its home's trust folder
 // (trust_folder.h), with
@@ -109,28 +107,27 @@ class HeldTrust {
  public:
   // Takes the stored chain and list again, with their signatures. Fails with `configuration` where
   // the folder does not hold what this client once took, and `io`. A split is no failure here.
-  [[nodiscard]] static Result<HeldTrust> open(const Home& home);
+  static Result<HeldTrust> open(const Home& home);
 
   // None before begin().
   const std::optional<attestation::TrustChain>& chain() const { return chain_; }
   // Null until the first bundle is taken. It may have expired.
   const attestation::TrustChain::Link* newest_bundle() const;
   // `usage` where it begins with another bundle already.
-  [[nodiscard]] Status begin(const statement::Hash& first);
+  Status begin(const statement::Hash& first);
 
   enum class Taken { taken, known };
   // As TrustChain::take() does; `configuration` before begin().
-  [[nodiscard]] Result<Taken> take_bundle(const attestation::Envelope& envelope);
+  Result<Taken> take_bundle(const attestation::Envelope& envelope);
 
   // Whose lists count: the bundle's, or, for a client without a chain, a root that it pinned. The
   // stored list is read again under that root; one of another root is left alone. After a
   // bundle that names another root, that one's list takes the place of the former's.
-  [[nodiscard]] Status follow(const statement::TrustRoot& root, const std::string& list);
+  Status follow(const statement::TrustRoot& root, const std::string& list);
   // After follow(). As HeldLists::take() does.
-  [[nodiscard]] Result<Taken> take_list(const attestation::Envelope& envelope);
+  Result<Taken> take_list(const attestation::Envelope& envelope);
   // A verified list of any root, as revocation-ID.json, unless that has a higher number.
-  [[nodiscard]] Status keep_aside(const statement::RootId& root,
-                                  const attestation::Envelope& envelope) const;
+  Status keep_aside(const statement::RootId& root, const attestation::Envelope& envelope) const;
   const std::optional<statement::RootId>& followed_root() const { return followed_root_; }
   const std::optional<attestation::HeldLists>& lists() const { return lists_; }
   // After follow() of the bundle's root: who stood on the newest list of each root that earlier
@@ -147,9 +144,9 @@ class HeldTrust {
   Path first_file() const { return folder_.folder() / "first"; }
   Path split_file(int number) const;
   Path list_aside(const statement::RootId& root) const;
-  [[nodiscard]] Status read_chain();
-  [[nodiscard]] Status remember_former(const statement::RootId& root, const std::string& list);
-  [[nodiscard]] Status keep_split() const;
+  Status read_chain();
+  Status remember_former(const statement::RootId& root, const std::string& list);
+  Status keep_split() const;
 
   TrustFolder folder_;
   std::optional<attestation::TrustChain> chain_;

@@ -74,19 +74,18 @@ class IndexFile {
   using TakeRow = std::function<void(const IndexRow&)>;
 
   // All fail with `io`, and with `malformed` for a file that is damaged or has another key.
-  [[nodiscard]] static Result<IndexFile> write(const home::Path& path, const IndexKey& key,
-                                               IndexHead head, const std::vector<IndexRow>& rows);
-  [[nodiscard]] static Result<IndexFile> open(const home::Path& path, const IndexKey& key);
+  static Result<IndexFile> write(const home::Path& path, const IndexKey& key, IndexHead head,
+                                 const std::vector<IndexRow>& rows);
+  static Result<IndexFile> open(const home::Path& path, const IndexKey& key);
 
   const IndexHead& head() const { return head_; }
   // Gives all rows with this tag, among others.
-  [[nodiscard]] Status read_bucket(std::uint32_t tag, const TakeRow& take) const;
-  [[nodiscard]] Status read_all(const TakeRow& take) const;
+  Status read_bucket(std::uint32_t tag, const TakeRow& take) const;
+  Status read_all(const TakeRow& take) const;
 
  private:
   IndexFile(home::FileReader file, const IndexKey& key) : file_(std::move(file)), key_(key) {}
-  [[nodiscard]] Status read_buckets(std::uint64_t first, std::uint64_t count,
-                                    const TakeRow& take) const;
+  Status read_buckets(std::uint64_t first, std::uint64_t count, const TakeRow& take) const;
 
   home::FileReader file_;
   IndexKey key_;
@@ -105,18 +104,18 @@ class Index {
   // Indexes what is missing, which may be everything. The replica must have been pulled, and must outlive
   // the index. Fails with `io`, with `malformed` if the copy is damaged, and `too_large` for one
   // with 2^32 records, or with a record that has over a thousand terms.
-  [[nodiscard]] static Result<Index> open(const Replica& replica, const Progress& progress = {},
-                                          std::size_t rows_of_a_file = 2'500'000);
+  static Result<Index> open(const Replica& replica, const Progress& progress = {},
+                            std::size_t rows_of_a_file = 2'500'000);
   static void remove(const Replica& replica);
   // Reads all that is indexed so far, and compares it with the copy. Fails as find() does.
-  [[nodiscard]] static Status check(const Replica& replica);
+  static Status check(const Replica& replica);
 
   // Both fail with `io`, and with `malformed` if the index is damaged or a record is not as it was indexed.
   // `too_large` means that it is quicker to read the whole copy: millions match, or a node has crowded
   // some buckets so that the allowance is used up. It may find more than was asked for.
-  [[nodiscard]] Result<Numbers> find(const trust::Query& query) const;
+  Result<Numbers> find(const trust::Query& query) const;
   // Passes over leaves that hold no record. `texts` has those of that record alone.
-  [[nodiscard]] Status read(const Numbers& numbers, const Take& take) const;
+  Status read(const Numbers& numbers, const Take& take) const;
   // Then all can be read once more that was read so far.
   void renew_allowance() const { crowded_rows_ = 0; }
 
@@ -126,16 +125,16 @@ class Index {
   Index(const Replica& replica, home::FileReader leaves)
       : replica_(&replica), leaves_(std::move(leaves)) {}
   // The files that fit the copy.
-  [[nodiscard]] static Result<Index> load(const Replica& replica);
-  [[nodiscard]] Result<Hash> hash_texts_before(std::uint64_t end) const;
+  static Result<Index> load(const Replica& replica);
+  Result<Hash> hash_texts_before(std::uint64_t end) const;
   // The records behind the last file.
-  [[nodiscard]] Status extend(const Progress& progress, std::size_t rows_of_a_file);
+  Status extend(const Progress& progress, std::size_t rows_of_a_file);
   void remove_other_files() const;
   IndexHead last_head() const { return files_.empty() ? IndexHead() : files_.back().head(); }
-  [[nodiscard]] Status read_bucket(const IndexFile& file, std::uint32_t tag,
-                                   const IndexFile::TakeRow& take) const;
+  Status read_bucket(const IndexFile& file, std::uint32_t tag,
+                     const IndexFile::TakeRow& take) const;
   // Adds its texts.
-  [[nodiscard]] Result<Bytes> read_leaf(std::uint32_t number, Texts& texts) const;
+  Result<Bytes> read_leaf(std::uint32_t number, Texts& texts) const;
 
   const Replica* replica_;
   home::FileReader leaves_;

@@ -39,36 +39,34 @@ struct CertificateOptions {
 };
 
 // PEM however it was saved, bare base64, or DER. Verifies its signature.
-[[nodiscard]] Result<Csr> read_csr(ByteView file);
+Result<Csr> read_csr(ByteView file);
 // Takes a CSR's key, names, usages and common name. Tools fill in the rest of a subject unasked, and
 // Kubernetes takes an organization for a group, so that is left out unless it is wished for. Refuses a
 // CSR that is for something which it would not get, unless the wishes say what it gets instead.
-[[nodiscard]] Result<Applicant> applicant_for(const std::optional<Csr>& csr,
-                                              const CertificateOptions& options);
+Result<Applicant> applicant_for(const std::optional<Csr>& csr, const CertificateOptions& options);
 
 // Without usages it is a server where it has a host or an address, or a common name with a dot. Where
 // it has neither, a server's common name is its host. A typed common name that can be no host within
 // the root's `scope` is a client's.
-[[nodiscard]] Result<Leaf> make_leaf(Applicant& applicant, const Validity& validity,
-                                     const Scope& scope = {});
+Result<Leaf> make_leaf(Applicant& applicant, const Validity& validity, const Scope& scope = {});
 
 // Names as people type them. Errors quote what was typed.
 
 // A host, mailbox or address. Hosts may have capitals, a last dot, and any letters (IDNA 2008 with the
 // mapping of UTS 46, as browsers have it). Also `[::1]`, and OpenSSL's `DNS:`, `IP:` and `email:`.
 // `URI:` or `UPN:` stands in front of those names.
-[[nodiscard]] Result<Name> typed_name(std::string_view typed);
+Result<Name> typed_name(std::string_view typed);
 // Each once, in the order in which they first stand.
-[[nodiscard]] Result<std::vector<Name>> typed_names(const std::vector<std::string>& typed);
+Result<std::vector<Name>> typed_names(const std::vector<std::string>& typed);
 
 // Hosts, `@host` and networks; or the one word `any`, which gives none.
-[[nodiscard]] Result<Scope> typed_scope(const std::vector<std::string>& typed);
+Result<Scope> typed_scope(const std::vector<std::string>& typed);
 
 // `O=Example, Inc., CN=Root` or `/O=Example/CN=Root`, as a DER Name in the order typed. A value may have
 // quotes around it, and the escapes of RFC 4514.
-[[nodiscard]] Result<Bytes> typed_subject(std::string_view typed);
+Result<Bytes> typed_subject(std::string_view typed);
 // The same for a holder's subject. `/` is the empty one.
-[[nodiscard]] Result<Attributes> typed_attributes(std::string_view typed);
+Result<Attributes> typed_attributes(std::string_view typed);
 
 // What a renewed certificate says: all that peers may know the old one's holder by, or use it for.
 
@@ -87,7 +85,7 @@ struct Successor {
 };
 
 // Verifies nothing. Fails with `usage`.
-[[nodiscard]] Result<Successor> successor_of(ByteView certificate, const Validity& validity,
-                                             const Changes& changes);
+Result<Successor> successor_of(ByteView certificate, const Validity& validity,
+                               const Changes& changes);
 
 }  // namespace quorate::x509

@@ -17,8 +17,8 @@ namespace quorate::x509 {
 
 // Puts certificates in order, however they came and how often. The first is the one for `key`, or
 // without a key the one that issued no other. `usage` if one is no part of that chain.
-[[nodiscard]] Result<Chain> ordered_chain(std::vector<Bytes> certificates,
-                                          const std::optional<ssh::PublicKey>& key);
+Result<Chain> ordered_chain(std::vector<Bytes> certificates,
+                            const std::optional<ssh::PublicKey>& key);
 
 std::string pem_of(const std::vector<Bytes>& certificates);
 
@@ -37,11 +37,11 @@ std::string without_chain(std::string_view rest, const ssh::PublicKey& root);
 // holder's first. Both fail with `tool_failed`.
 
 // PKCS#7 in DER, with certificates alone (RFC 2315).
-[[nodiscard]] Result<Bytes> pkcs7_of(const std::vector<Bytes>& certificates);
+Result<Bytes> pkcs7_of(const std::vector<Bytes>& certificates);
 
 // PKCS#12 (RFC 7292) with AES-256, PBKDF2 and HMAC-SHA-256. `alias` is what Java and Windows call the entry.
-[[nodiscard]] Result<Bytes> pkcs12_of(const std::vector<Bytes>& certificates, const NewKey& key,
-                                      const key_file::Wiped& passphrase, const std::string& alias);
+Result<Bytes> pkcs12_of(const std::vector<Bytes>& certificates, const NewKey& key,
+                        const key_file::Wiped& passphrase, const std::string& alias);
 
 // The certificate that a server's or a client's file is there for, and that file with another in its place.
 
@@ -56,12 +56,11 @@ struct Installed {
 
 // The first certificate; but the leaf where a CA stands first, as in an .ovpn. Fails with `usage`, also
 // if there are several leaves behind that CA.
-[[nodiscard]] Result<Installed> find_installed(std::string_view file);
+Result<Installed> find_installed(std::string_view file);
 
 // The whole file, in its encoding. `behind` and `root` are as for with_chain(); DER has no room for them.
 // Where OpenSSL has described the old certificate above its PEM, the new one is described there.
-[[nodiscard]] Result<std::string> with_successor(const Installed& old, ByteView der,
-                                                 const std::vector<Bytes>& behind,
-                                                 const ssh::PublicKey& root);
+Result<std::string> with_successor(const Installed& old, ByteView der,
+                                   const std::vector<Bytes>& behind, const ssh::PublicKey& root);
 
 }  // namespace quorate::x509

@@ -14,16 +14,16 @@ namespace quorate::key_file {
 inline constexpr std::size_t passphrase_limit = 2048;
 
 // Without buffers in between, which nobody would wipe. `io`, with the system's words alone.
-[[nodiscard]] Result<Wiped> read_up_to(int file, std::size_t limit);
-[[nodiscard]] Status write_whole(int file, ByteView bytes);
+Result<Wiped> read_up_to(int file, std::size_t limit);
+Status write_whole(int file, ByteView bytes);
 
-[[nodiscard]] Status send_answer(int pipe, const Result<Key>& answer);
-[[nodiscard]] Result<Key> receive_answer(int pipe);
+Status send_answer(int pipe, const Result<Key>& answer);
+Result<Key> receive_answer(int pipe);
 
 // With `rsa`: N, e, p and q, in so many bytes each; nothing for an Ed25519 key.
 inline constexpr std::size_t rsa_number_size = 2048;
-[[nodiscard]] Status send_rsa_answer(int pipe, const Result<Wiped>& numbers);
-[[nodiscard]] Result<std::optional<rsa::PrivateKey>> receive_rsa_answer(int pipe);
+Status send_rsa_answer(int pipe, const Result<Wiped>& numbers);
+Result<std::optional<rsa::PrivateKey>> receive_rsa_answer(int pipe);
 
 // With `openpgp-rsa`: the same numbers, and what Key says of its file; nothing for any other key.
 struct OpenPgpNumbers {
@@ -32,8 +32,8 @@ struct OpenPgpNumbers {
   bool holds_other_keys = false;
   std::string public_file = {};
 };
-[[nodiscard]] Status send_openpgp_answer(int pipe, const Result<OpenPgpNumbers>& answer);
-[[nodiscard]] Result<std::optional<OpenPgpRsaKey>> receive_openpgp_answer(int pipe);
+Status send_openpgp_answer(int pipe, const Result<OpenPgpNumbers>& answer);
+Result<std::optional<OpenPgpRsaKey>> receive_openpgp_answer(int pipe);
 
 // What errno says.
 std::string errno_text();

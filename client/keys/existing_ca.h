@@ -21,13 +21,12 @@ struct ExistingCa {
 
 // A CA certificate with an RSA or Ed25519 key, valid now, and those above it in any order. Name
 // constraints of its own that a scope can't say are refused: dropping them would widen the CA.
-[[nodiscard]] Result<ExistingCa> read_existing_ca(ByteView file, std::uint64_t now_s);
+Result<ExistingCa> read_existing_ca(ByteView file, std::uint64_t now_s);
 
 inline constexpr std::size_t old_revocations_limit = 4'000;
 
 // The serials on a complete and current CRL of this CA, each once. Refuses also a crlNumber that
 // a CRL of the quorum, made now, would not exceed.
-[[nodiscard]] Result<std::vector<Serial>> read_old_crl(ByteView file, const Issuer& issuer,
-                                                       std::uint64_t now_s);
+Result<std::vector<Serial>> read_old_crl(ByteView file, const Issuer& issuer, std::uint64_t now_s);
 
 }  // namespace quorate::x509

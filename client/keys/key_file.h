@@ -51,11 +51,11 @@ struct Source {
 //   `too_large`    the file, or what it would cost to unlock
 //   `io`           no regular file that can be read
 //   `tool_failed`  quorate-read-key is missing, or died
-[[nodiscard]] Result<Key> read(const Source& source);
+Result<Key> read(const Source& source);
 
 // The same for PKCS#1 or PKCS#8, as PEM or DER, encrypted or not. Nothing where the file holds a key that read()
 // takes. Fails also as rsa::PrivateKey::from() does.
-[[nodiscard]] Result<std::optional<rsa::PrivateKey>> read_rsa(const Source& source);
+Result<std::optional<rsa::PrivateKey>> read_rsa(const Source& source);
 
 // The fields are those of Key.
 struct OpenPgpRsaKey {
@@ -65,7 +65,7 @@ struct OpenPgpRsaKey {
   std::string public_file;
 };
 // The same for an OpenPGP export. Nothing for a key of another format or algorithm, whose passphrase is not asked for.
-[[nodiscard]] Result<std::optional<OpenPgpRsaKey>> read_openpgp_rsa(const Source& source);
+Result<std::optional<OpenPgpRsaKey>> read_openpgp_rsa(const Source& source);
 
 // The end of a key file. Out of reach are copies, backups, agents, and the old blocks of a flash disk
 // or of a file system that copies on write.
@@ -79,7 +79,7 @@ struct Destroyed {
 // symbolic link, the target and then the link. Does not look whether there is a key inside, but
 // leaves alone what is no regular file or too large for a key file. `io`: the message says how far
 // it came, and it may be called again.
-[[nodiscard]] Result<Destroyed> destroy(const std::filesystem::path& path);
+Result<Destroyed> destroy(const std::filesystem::path& path);
 
 // Whether it is as a crash between overwriting and removing leaves it: zeros, at least one.
 bool is_overwritten(const std::filesystem::path& path);

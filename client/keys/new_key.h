@@ -16,6 +16,6 @@ struct NewKey {
 std::vector<std::string> key_types();
 // Also in the spellings of other tools: `P-256`, `rsa:4096`, `rsa`. Empty: the default. From OpenSSL's
 // generator: no protocol rests on it, and nothing replays it. `usage`, `tool_failed`.
-[[nodiscard]] Result<NewKey> make_key(std::string_view type);
+Result<NewKey> make_key(std::string_view type);
 
 }  // namespace quorate::x509

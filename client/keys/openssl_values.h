@@ -17,6 +17,6 @@ struct Constraints {
   std::vector<std::string> notes;  // where it differs from the extension
 };
 // `usage` where no scope says what the certificate's name constraints do.
-[[nodiscard]] Result<Constraints> constraints_of(const X509* certificate);
+Result<Constraints> constraints_of(const X509* certificate);
 
 }  // namespace quorate::x509

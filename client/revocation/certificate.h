@@ -75,7 +75,7 @@ class Issued {
   std::uint64_t size() const { return all_.size(); }
   const spill::Capacity& room() const { return room_; }
   // The newest first. Fails with `io`, also where add() had no room.
-  [[nodiscard]] Status each(const std::function<void(const Certificate&)>& take) const;
+  Status each(const std::function<void(const Certificate&)>& take) const;
 
  private:
   spill::Capacity room_;
@@ -107,7 +107,7 @@ struct Selected {
   std::size_t lapsed = 0;
 };
 // Fails with `io`.
-[[nodiscard]] Result<Selected> select(const Issued& all, const Filter& filter, std::uint64_t now_s);
+Result<Selected> select(const Issued& all, const Filter& filter, std::uint64_t now_s);
 
 }  // namespace quorate::certs
 

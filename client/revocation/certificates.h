@@ -74,7 +74,7 @@ class Certificates {
   void see(const record::Record& record, const Witness& by, const FindText& text);
   // After the last record. True if one ledger made a certificate of concern that another did not:
   // then see() all records a second time. Fails with `io`.
-  [[nodiscard]] Result<bool> needs_another_pass();
+  Result<bool> needs_another_pass();
 
   // Texts from ledgers are printable in here, and certificates are written as `ROOT:SERIAL`.
   struct Remarks {
@@ -106,8 +106,8 @@ class Certificates {
   };
   // `people`: by all ledgers together. The gaps are those of `coverage` in which something that is
   // sought could hide, and living certificates whose texts were erased. Fails with `io`.
-  [[nodiscard]] Result<Entries> entries(const Coverage& coverage, const Witnesses& witnesses,
-                                        const KnownPeople& people) const;
+  Result<Entries> entries(const Coverage& coverage, const Witnesses& witnesses,
+                          const KnownPeople& people) const;
 
  private:
   class Selection;
@@ -163,7 +163,7 @@ class Certificates {
   bool is_of_concern(const Id& id, const Certificate& one) const;
   void keep_briefly(const Id& id, Certificate seen, bool claims_root);
   // By their ids, each with all approvals that were kept briefly.
-  [[nodiscard]] Status each_brief(const TakeCertificate& take) const;
+  Status each_brief(const TakeCertificate& take) const;
   // As a list has it; empty if its serial was erased.
   static std::string entry_of(const Id& id, const Certificate& one);
   void learn_statement(Certificate& one, const Id& id, const statement::Statement& asked) const;

@@ -43,7 +43,7 @@ class Inventory {
   void see(const trust::Ledger& ledger, const record::Record& record);
 
   // Call it once, after the last record. Fails with `io`.
-  [[nodiscard]] Result<Listing> finish(const IsRevoked& is_revoked);
+  Result<Listing> finish(const IsRevoked& is_revoked);
 
  private:
   struct Root {
@@ -113,6 +113,6 @@ class Inventory {
 // Each name of a server or issuing CA has its newest certificate that has not ended and is not revoked.
 // One that is not confirmed, or has not begun, counts only where there is no other.
 // Fails with `io`.
-[[nodiscard]] Result<std::string> metrics(const Listing& listing, std::uint64_t now_s);
+Result<std::string> metrics(const Listing& listing, std::uint64_t now_s);
 
 }  // namespace quorate::certs

@@ -53,12 +53,12 @@ class LedgerSearch {
   };
   // Call it once. It reads the ledgers a second time only if they differ about a certificate that is
   // sought. Fails as `read` does, and with `io`.
-  [[nodiscard]] Result<Report> run(const ReadLedgers& read, const revocation::Counted& counted);
+  Result<Report> run(const ReadLedgers& read, const revocation::Counted& counted);
 
  private:
   void add_other_names(Report& report) const;
   void see(const Ledger& ledger, const record::Record& record);
-  [[nodiscard]] Result<Report> finish(const revocation::Counted& counted);
+  Result<Report> finish(const revocation::Counted& counted);
 
   std::map<std::string, std::uint64_t> sought_people_;  // to the ends of their entries
   std::vector<Coverage::Epoch> newest_epochs_;          // of all roots

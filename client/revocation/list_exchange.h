@@ -40,12 +40,12 @@ class KnownLists {
 
   // `signature_invalid` unless one of the roots has signed it; `malformed`, `too_large`,
   // `field_not_allowed`.
-  [[nodiscard]] Result<SignedList> verify(const attestation::Envelope& envelope) const;
+  Result<SignedList> verify(const attestation::Envelope& envelope) const;
   bool has(const RootId& root_id, const Hash& document) const;
   // Its batches are here.
   void add(SignedList list);
   // Returns its hash. `malformed`, `too_large`.
-  [[nodiscard]] Result<Hash> add_batch(ByteView bytes);
+  Result<Hash> add_batch(ByteView bytes);
   const statement::Batches& batches() const { return batches_; }
 
   // Those of the highest number. The pointers hold as long as this object.
@@ -102,14 +102,14 @@ class ListExchange {
       : nodes_(nodes), home_(home), lists_(std::move(roots)) {}
 
   // Only takes what the home and the nodes have. Fails only where the home does.
-  [[nodiscard]] Status fetch();
+  Status fetch();
   // The same, and brings each node what it lacks. Returns whether anybody has learned anything.
-  [[nodiscard]] Result<bool> gather();
+  Result<bool> gather();
 
   // Stores a batch that the next list will name, and offers it to all nodes.
-  [[nodiscard]] Status offer_batch(ByteView batch);
+  Status offer_batch(ByteView batch);
   // Stores a list that was just signed, before any node sees it, and brings it to all.
-  [[nodiscard]] Status publish(const attestation::Envelope& envelope);
+  Status publish(const attestation::Envelope& envelope);
 
   // After a hand-over: nodes that took no list of a root may trust it now.
   void try_all_again() { refusals_.clear(); }

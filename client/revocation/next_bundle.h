@@ -44,8 +44,8 @@ struct BundleInputs {
 };
 
 // `configuration`, with file and line, where the text is not as above or makes no bundle.
-[[nodiscard]] Result<Bytes> next_bundle(std::string_view text, const std::string& file,
-                                        const BundleInputs& surroundings);
+Result<Bytes> next_bundle(std::string_view text, const std::string& file,
+                          const BundleInputs& surroundings);
 
 // The file that next_bundle() reads, to begin with: what the newest bundle says, or, where there is
 // none, the roots that this client knows.

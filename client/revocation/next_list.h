@@ -62,8 +62,7 @@ struct NextList {
 //   list_full          the known lists don't fit into one
 //   field_not_allowed  times that no list may have
 //   malformed          an entry that no list may have
-[[nodiscard]] Result<NextList> next_list(const KnownLists& lists,
-                                         std::span<const RevocationEntry> wanted,
-                                         const ListTerms& terms);
+Result<NextList> next_list(const KnownLists& lists, std::span<const RevocationEntry> wanted,
+                           const ListTerms& terms);
 
 }  // namespace quorate::revocation

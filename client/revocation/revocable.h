@@ -66,12 +66,12 @@ struct Reading {
 };
 
 // `roots`: those that sign certificates. `usage` says what is wrong, and what to write instead.
-[[nodiscard]] Result<Reading> read_revocable(std::string_view text, const RootIds& roots);
+Result<Reading> read_revocable(std::string_view text, const RootIds& roots);
 
 // What stands in a .pub file: a key by its fingerprint, a certificate by its serial. `usage` where it
 // is a certificate of none of these roots, or its signature is wrong; else fails as ssh::read_key()
 // does.
-[[nodiscard]] Result<Reading> read_public_text(std::string_view text, const RootIds& roots);
+Result<Reading> read_public_text(std::string_view text, const RootIds& roots);
 
 // `<root id in hex>:<serial>`
 std::string serial_value(const statement::RootId& root_id, std::uint64_t serial);

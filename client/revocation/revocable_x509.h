@@ -34,14 +34,12 @@ bool names_one_certificate(const Revocable& what);
 
 // From the certificates of one file, in DER: exactly one that a root issued, with or without its issuers, in any order. Else `usage`
 // says why not.
-[[nodiscard]] Result<Reading> read_x509_file(const std::vector<Bytes>& certificates,
-                                             const X509Roots& roots);
+Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X509Roots& roots);
 
 // None where the text has another form. `usage` where it can be no certificate of that root, or is its own;
 // but see Reading::as_decimal.
-[[nodiscard]] Result<std::optional<Reading>> read_x509_serial(std::string_view text,
-                                                              const X509Roots& roots,
-                                                              std::uint64_t now_s);
+Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X509Roots& roots,
+                                                std::uint64_t now_s);
 
 // A serial of the size that nodes give, without its root or in decimal. Only a ledger can say which
 // certificate it means.

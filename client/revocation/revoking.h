@@ -139,8 +139,7 @@ struct Plan {
   NextList next;
   Outcome outcome;  // only `holders` and `x509_roots`
 };
-[[nodiscard]] Result<Plan> plan_revocation(nodes::Nodes& nodes, ListHome& home,
-                                           ListExchange& exchange, const nodes::TakeSurvey& survey,
-                                           const Goal& goal);
+Result<Plan> plan_revocation(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange,
+                             const nodes::TakeSurvey& survey, const Goal& goal);
 
 }  // namespace quorate::revocation

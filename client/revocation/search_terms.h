@@ -82,10 +82,10 @@ using Select = std::function<Status(const Query& query, const SeeSelected& see)>
 
 // Both fail as `select` does, and with `too_large` where it is better to read everything.
 // For a LedgerSearch, whose `last_ends` are then right only if nothing is sought. Sets `wholly_shown`.
-[[nodiscard]] Result<Sought> select_for(Sought sought, const SearchedRoots& roots,
-                                        std::uint64_t now_s, const Select& select);
+Result<Sought> select_for(Sought sought, const SearchedRoots& roots, std::uint64_t now_s,
+                          const Select& select);
 // For an Inventory, from which certs::select() then takes the same with this filter.
-[[nodiscard]] Status select_for(const certs::Filter& filter, const SearchedRoots& roots,
-                                std::uint64_t now_s, const Select& select);
+Status select_for(const certs::Filter& filter, const SearchedRoots& roots, std::uint64_t now_s,
+                  const Select& select);
 
 }  // namespace quorate::trust

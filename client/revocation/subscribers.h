@@ -26,14 +26,13 @@ inline constexpr std::uint64_t usual_gap_s = std::uint64_t{20} * 60;
 
 // What a front end answers at /revocations/ROOT: a JSON list of texts in base64url. `malformed`,
 // `too_large`.
-[[nodiscard]] Result<std::vector<Bytes>> decode_waiting(std::string_view answer);
+Result<std::vector<Bytes>> decode_waiting(std::string_view answer);
 
 // The entry of the certificate, and never one of its key. Fails as acme::decode_revocation() and
 // acme::check_revocation() do.
-[[nodiscard]] Result<statement::RevocationEntry> entry_for_subscriber(ByteView request,
-                                                                      const std::string& root,
-                                                                      const x509::Issuer& issuer,
-                                                                      std::uint64_t now_s);
+Result<statement::RevocationEntry> entry_for_subscriber(ByteView request, const std::string& root,
+                                                        const x509::Issuer& issuer,
+                                                        std::uint64_t now_s);
 
 struct AdmissionTerms {
   statement::RootId list_root;

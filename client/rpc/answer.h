@@ -19,8 +19,8 @@ coordinator::Event signing_event(const ceremony::EpochRecord& record, frost::Ide
 ceremony_leader::Event ceremony_event(frost::Identifier member, const wire::v1::Answer& answer);
 
 // To History and Cosign. A refusal is an error here: there is nothing else to make of it.
-[[nodiscard]] Result<audit::Page> decode_history(const wire::v1::Answer& answer);
-[[nodiscard]] Result<audit::CosignAnswer> decode_cosigned(const wire::v1::Answer& answer);
+Result<audit::Page> decode_history(const wire::v1::Answer& answer);
+Result<audit::CosignAnswer> decode_cosigned(const wire::v1::Answer& answer);
 
 // What a node refused with, as an error: `requester_not_allowed: nobody knows you`.
 Error refusal(const wire::v1::Refused& refused);

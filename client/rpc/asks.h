@@ -26,10 +26,10 @@ namespace quorate::driver {
 
 // Asks these nodes of the quorum, in two rounds of at most `timeout` each, and takes the first
 // certificate that holds and is of this record. `evidence_missing` where none of them has it.
-[[nodiscard]] Result<ceremony::Certificate> fetch_certificate(NodeConnections& quorum,
-                                                              const std::vector<Link*>& nodes,
-                                                              const ceremony::EpochRecord& record,
-                                                              Milliseconds timeout);
+Result<ceremony::Certificate> fetch_certificate(NodeConnections& quorum,
+                                                const std::vector<Link*>& nodes,
+                                                const ceremony::EpochRecord& record,
+                                                Milliseconds timeout);
 
 // Bundles and revocation lists between this client and the nodes: what each holds, and what it is
 // brought.

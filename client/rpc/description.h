@@ -46,7 +46,7 @@ struct AccessTerms {
 
 // `malformed`. Profiles of kinds that this client does not know are an error too: better none than
 // half of one.
-[[nodiscard]] Result<AccessTerms> decode(const wire::v1::AccessTerms& message);
+Result<AccessTerms> decode(const wire::v1::AccessTerms& message);
 
 struct DescribedRoot {
   Bytes bytes;  // of the record
@@ -93,11 +93,10 @@ struct NodeDescription {
 // `malformed`, and `not_pinned` where the node names another identity than its channel's.
 // `ledger_unavailable` where a fault that refuses all roots stands in place of the checkpoint: a replica
 // that may not serve has not looked into its database, so what it leaves out is not missing.
-[[nodiscard]] Result<Description> decode(const wire::v1::Description& message,
-                                         const home::RosterNode& node);
+Result<Description> decode(const wire::v1::Description& message, const home::RosterNode& node);
 // The same, but it takes that description too. For whoever only shows it.
-[[nodiscard]] Result<Description> decode_to_show(const wire::v1::Description& message,
-                                                 const home::RosterNode& node);
+Result<Description> decode_to_show(const wire::v1::Description& message,
+                                   const home::RosterNode& node);
 
 // Asks all nodes; the answers in the roster's order. A node that fails has an error that says why:
 // `unreachable`, `timed_out`, `malformed`, what it refused with, ...

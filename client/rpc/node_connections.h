@@ -148,14 +148,15 @@ class Link {
 class NodeConnections {
  public:
   // The nodes have identities of their own (a roster's). Fails with `internal` when OpenSSL does.
-  [[nodiscard]] static Result<std::unique_ptr<NodeConnections>> make(
-      const ed25519::SigningKey& identity, std::vector<home::RosterNode> nodes,
-      Backoff backoff = {});
+  static Result<std::unique_ptr<NodeConnections>> make(const ed25519::SigningKey& identity,
+                                                       std::vector<home::RosterNode> nodes,
+                                                       Backoff backoff = {});
   // On the caller's loop, which outlives it and which nothing here runs. Not to be destroyed from
   // within a callback of its own.
-  [[nodiscard]] static Result<std::unique_ptr<NodeConnections>> make(
-      boost::asio::io_context& loop, const ed25519::SigningKey& identity,
-      std::vector<home::RosterNode> nodes, Backoff backoff = {});
+  static Result<std::unique_ptr<NodeConnections>> make(boost::asio::io_context& loop,
+                                                       const ed25519::SigningKey& identity,
+                                                       std::vector<home::RosterNode> nodes,
+                                                       Backoff backoff = {});
   ~NodeConnections();  // NOLINT(bugprone-exception-escape): no handler of ours throws
   NodeConnections(const NodeConnections&) = delete;
   NodeConnections& operator=(const NodeConnections&) = delete;

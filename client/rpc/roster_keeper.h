@@ -28,13 +28,12 @@ class RosterKeeper {
     std::function<void(const Unknown&)> unknown;  // whenever that changes
   };
   // Fails as home::load_roster() does.
-  [[nodiscard]] static Result<std::shared_ptr<RosterKeeper>> open(const home::Home& home,
-                                                                  Notices notices);
+  static Result<std::shared_ptr<RosterKeeper>> open(const home::Home& home, Notices notices);
 
   // A reference stays valid, and shows the roster as it was.
   const home::Roster& roster() const { return rosters_.back(); }
   // After roster.toml was changed. `quorum` may be null.
-  [[nodiscard]] Status read_again(NodeConnections* quorum);
+  Status read_again(NodeConnections* quorum);
 
   // The caller has chosen whom to ask: the roster still learns, but no link is added.
   void keep_to_chosen_nodes() { meets_new_members_ = false; }

@@ -52,11 +52,11 @@ class Signing {
   // `request` is what every `sign` carries. `ended` is called once, by the loop, with the signature
   // or a reason why not, unless the Signing goes before that; it may destroy the Signing. Once. Fails as Coordinator::make()
   // does.
-  [[nodiscard]] Status begin(coordinator::Task task, Bytes request, Milliseconds timeout,
-                             std::function<void(SigningEnd)> ended);
+  Status begin(coordinator::Task task, Bytes request, Milliseconds timeout,
+               std::function<void(SigningEnd)> ended);
   // begin(), on a quorum's own loop, which it runs until the end.
-  [[nodiscard]] Result<SigningEnd> finish(coordinator::Task task, Bytes request,
-                                          Milliseconds timeout, const Progress& progress);
+  Result<SigningEnd> finish(coordinator::Task task, Bytes request, Milliseconds timeout,
+                            const Progress& progress);
 
   // After the end: of which epoch that speaks, and what there is to pin.
   const epochs::Follower& followed() const { return *follower_; }

@@ -96,7 +96,6 @@ struct KnownEpoch {
 };
 
 // Fails as EpochRecord::verification_shares() does. Each thread remembers the last few dozen.
-[[nodiscard]] Result<std::shared_ptr<const KnownEpoch>> known_epoch(
-    const ceremony::EpochRecord& record);
+Result<std::shared_ptr<const KnownEpoch>> known_epoch(const ceremony::EpochRecord& record);
 
 }  // namespace quorate::coordinator

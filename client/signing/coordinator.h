@@ -46,7 +46,7 @@ class Coordinator : public SignerPool {
  public:
   // Fails with `identity_reached` where the record never came out of a ceremony. Not for RSA roots. `latencies` must
   // outlive the coordinator, which adds what it measures.
-  [[nodiscard]] static Result<Coordinator> make(Task task, Latencies& latencies);
+  static Result<Coordinator> make(Task task, Latencies& latencies);
 
   // The first event is Start. After Finished or Failed there are no more actions. `now_ms` never
   // goes back.
@@ -89,7 +89,7 @@ class Coordinator : public SignerPool {
   // coordinator.cpp: nodes one by one
   void ask_commitments(Identifier who, Node& node);
   void ask_those_who_were_busy();
-  [[nodiscard]] Status keep(Identifier who, Node& node, const Fresh& fresh);
+  Status keep(Identifier who, Node& node, const Fresh& fresh);
   void come_again_later(Identifier who, Node& node, const Refused& event);
   void free_with(Identifier who, Node& node, const Fresh& fresh);
   void free(Identifier who, Node& node);  // ready with its next pair, or asked for one
@@ -112,9 +112,8 @@ class Coordinator : public SignerPool {
   bool decode(Session& session);  // whether it has its package now
   void open_session();
   void ask_to_sign(Identifier who, const Session& session);
-  [[nodiscard]] Result<Approval> check(Identifier who, const Node& node,
-                                       const PartialArrived& event,
-                                       const frost::Partial& partial) const;
+  Result<Approval> check(Identifier who, const Node& node, const PartialArrived& event,
+                         const frost::Partial& partial) const;
   void accept(Identifier who, Node& node, Answer answer);
   void verify_one(Identifier who);
   void leave_out_signer_of_spoiled(Identifier who);

@@ -28,7 +28,7 @@ namespace quorate::coordinator {
 
 class AnyCoordinator {
  public:
-  [[nodiscard]] static Result<AnyCoordinator> make(Task task, Latencies& latencies) {
+  static Result<AnyCoordinator> make(Task task, Latencies& latencies) {
     switch (task.record.algorithm()) {
       case ceremony::Algorithm::ed25519: {
         QUORATE_TRY(Coordinator made, Coordinator::make(std::move(task), latencies));
@@ -103,9 +103,8 @@ struct Observer {
 class Follower {
  public:
   // `names` has every node of the task. Fails as AnyCoordinator::make() does.
-  [[nodiscard]] static Result<Follower> make(coordinator::Task task, Names names,
-                                             coordinator::Latencies& latencies,
-                                             Observer observer = {});
+  static Result<Follower> make(coordinator::Task task, Names names,
+                               coordinator::Latencies& latencies, Observer observer = {});
 
   // Before Start: the task lacks members that the other nodes' descriptions may introduce.
   void expect_introductions() { expects_introductions_ = true; }

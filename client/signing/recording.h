@@ -32,8 +32,8 @@ struct RecordedTask {
   coordinator::Task task;
   coordinator::Latencies latencies;
 };
-[[nodiscard]] Result<RecordedTask> decode_task(ByteView bytes);
-[[nodiscard]] Result<coordinator::Event> decode_event(ByteView bytes);
+Result<RecordedTask> decode_task(ByteView bytes);
+Result<coordinator::Event> decode_event(ByteView bytes);
 
 // One line for a person: `2  refused: busy (too many asks wait here)`.
 std::string formatted(const coordinator::Task& task, const coordinator::Event& event);
@@ -43,8 +43,8 @@ std::string formatted(const coordinator::Task& task, const coordinator::Action& 
 class ClientRecorder {
  public:
   // Fails with `io`; never writes over a file.
-  [[nodiscard]] static Result<ClientRecorder> create(const std::filesystem::path& file,
-                                                     std::uint64_t limit_bytes);
+  static Result<ClientRecorder> create(const std::filesystem::path& file,
+                                       std::uint64_t limit_bytes);
 
   void begin(std::uint64_t now_ms, const coordinator::Task& task,
              const coordinator::Latencies& latencies);

@@ -47,9 +47,9 @@ class RsaCoordinator : public SignerPool {
   void on(const Tick& /*event*/) {}  // advance() looks at the time
   void on(const Deadline& event);
 
-  [[nodiscard]] Status take(Node& node, const PartialArrived& event);
-  [[nodiscard]] Status take_proof(const PartialArrived& event);
-  [[nodiscard]] Status convict(Identifier who, const std::optional<layout::Signed>& proof);
+  Status take(Node& node, const PartialArrived& event);
+  Status take_proof(const PartialArrived& event);
+  Status convict(Identifier who, const std::optional<layout::Signed>& proof);
   std::vector<Identifier> answered() const;  // and not excluded
   std::map<std::uint16_t, Bytes> partials_of(const Signers& signers) const;
   bool fits(Identifier who) const;  // the partials that gave the signature

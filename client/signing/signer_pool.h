@@ -100,7 +100,7 @@ class SignerPool {
 
   record::Asked asked_of(const Node& node) const;
   // With its receipt, and for this document.
-  [[nodiscard]] Result<Approval> check_approval(const Node& node, ByteView bytes) const;
+  Result<Approval> check_approval(const Node& node, ByteView bytes) const;
   void keep_verdict(Node& node, const Refused& event) const;
   void let_rest(Node& node, const Refused& busy) const;
   void leave_out(Identifier who, Conduct conduct, std::string reason, std::uint32_t code = 0);

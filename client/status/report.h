@@ -152,6 +152,6 @@ void show(const StatusReport& report, const home::Home& home, const home::Roster
 std::vector<Problem> faults_of_nodes(const StatusReport& report);
 
 // The files of home::Blames, by the names of those who lied.
-[[nodiscard]] Result<BlameFiles> blames_of(const home::Home& home, const home::Roster& roster);
+Result<BlameFiles> blames_of(const home::Home& home, const home::Roster& roster);
 
 }  // namespace quorate::status

@@ -14,6 +14,6 @@ std::string to_base64url(ByteView bytes);
 
 // Refuses padding, blanks, unused bits that are not zero, and anything else that to_base64url()
 // would not have written: `malformed`.
-[[nodiscard]] Result<Bytes> from_base64url(std::string_view text);
+Result<Bytes> from_base64url(std::string_view text);
 
 }  // namespace quorate

@@ -36,7 +36,7 @@ class Unexpected {
 [[noreturn]] void throw_for_missing_value();
 // NOLINTBEGIN(*-multi-level-implicit-pointer-conversion): placement new, where T is a pointer
 template <typename T, typename E>
-class [[nodiscard]] Expected {  // NOLINT(*-special-member-functions): one assignment does for both
+class Expected {  // NOLINT(*-special-member-functions): one assignment does for both
  public:
   using value_type = T;
   using error_type = E;

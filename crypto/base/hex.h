@@ -12,10 +12,10 @@ namespace quorate {
 std::string to_hex(ByteView bytes);
 
 // Refuses upper case, odd length and anything else to_hex() would not have written: `malformed`.
-[[nodiscard]] Result<Bytes> from_hex(std::string_view text);
+Result<Bytes> from_hex(std::string_view text);
 
 template <std::size_t n>
-[[nodiscard]] Result<ByteArray<n>> from_hex_exactly(std::string_view text) {
+Result<ByteArray<n>> from_hex_exactly(std::string_view text) {
   QUORATE_TRY(const Bytes bytes, from_hex(text));
   if (bytes.size() != n) {
     return fail(Code::malformed, "expected " + std::to_string(2 * n) + " hex digits, found " +

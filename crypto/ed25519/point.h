@@ -14,9 +14,9 @@ class Point {
  public:
   // RFC 9591 section 6.1, DeserializeElement. Refuses with `malformed`: non-canonical encodings,
   // points off the curve, the identity, and points outside the prime-order subgroup.
-  [[nodiscard]] static Result<Point> parse(ByteView encoded);
+  static Result<Point> parse(ByteView encoded);
   // The same for several, all or none, in half of the time.
-  [[nodiscard]] static Result<std::vector<Point>> parse_all(std::span<const ByteView> encoded);
+  static Result<std::vector<Point>> parse_all(std::span<const ByteView> encoded);
   // scalar·B in constant time. The scalar is not zero: SecretScalar::draw() never gives zero, and
   // whoever computes one checks is_zero() first.
   static Point base_times(const SecretScalar& scalar);

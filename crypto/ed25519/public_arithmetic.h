@@ -21,7 +21,7 @@ class PublicSum {
 
   // The sum. Fails with `identity_reached`: a Point can't hold the identity, and where the
   // summands came from the wire somebody may have aimed at it.
-  [[nodiscard]] Result<Point> value_vartime() const;
+  Result<Point> value_vartime() const;
   // Whether the sum is the identity: how an equation left = right is checked as left - right = 0.
   [[nodiscard]] bool is_identity_vartime() const;
 

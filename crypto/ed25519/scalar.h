@@ -19,7 +19,7 @@ class Scalar {
   static Scalar of(std::uint16_t small);
   static Scalar reduce(const ByteArray<64>& wide);  // little-endian, mod L
   // RFC 9591 section 6.1: 32 bytes little-endian, rejects s >= L with `malformed`.
-  [[nodiscard]] static Result<Scalar> parse(ByteView canonical);
+  static Result<Scalar> parse(ByteView canonical);
 
   static Scalar reveal(SecretScalar secret);  // says aloud that this value is now public
 
@@ -46,7 +46,7 @@ class SecretScalar {
   static SecretScalar reduce(ByteArray<64>& wiped_source);
   // Takes 32 canonical bytes and wipes where they came from, also when it refuses s >= L with
   // `malformed`. Constant time in the value.
-  [[nodiscard]] static Result<SecretScalar> parse(std::span<std::uint8_t, 32> wiped_source);
+  static Result<SecretScalar> parse(std::span<std::uint8_t, 32> wiped_source);
 
   bool is_zero() const;  // also: has been moved from
   const ByteArray<32>& expose() const { return bytes_.expose(); }

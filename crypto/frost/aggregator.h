@@ -33,7 +33,7 @@ struct AggregateFault {
 // RFC 9591 section 5.3: one partial for each signer of the package, in its order. The signature
 // was verified with the ordinary algorithm before it is returned; only if that fails are the
 // partials checked one by one (`partial_invalid`).
-[[nodiscard]] Expected<ed25519::Signature, AggregateFault> aggregate(
+Expected<ed25519::Signature, AggregateFault> aggregate(
     const std::vector<Partial>& partials, const Package& package,
     const VerificationShares& verification_shares);
 

@@ -30,7 +30,7 @@ struct Proof {
   ed25519::Scalar response;   // mu
 
   // 64 bytes: R, then mu. Otherwise `malformed`.
-  [[nodiscard]] static Result<Proof> parse(ByteView bytes);
+  static Result<Proof> parse(ByteView bytes);
   ByteArray<64> bytes() const;
 
   friend bool operator==(const Proof&, const Proof&) = default;
@@ -51,7 +51,7 @@ class Polynomial {
   static Polynomial draw(ed25519::SecretScalar constant, std::uint16_t threshold, Entropy& entropy);
   // From given coefficients, constant term first, for known answers. Refuses zero ones, whose
   // commitment nobody could encode, with `malformed`.
-  [[nodiscard]] static Result<Polynomial> of(std::vector<ed25519::SecretScalar> coefficients);
+  static Result<Polynomial> of(std::vector<ed25519::SecretScalar> coefficients);
 
   Commitments commitments() const;
   ed25519::SecretScalar at(frost::Identifier place) const;
@@ -65,7 +65,7 @@ class Polynomial {
 };
 
 // Does the proof belong to this dealer, commitment and context? Fails with `proof_invalid`.
-[[nodiscard]] Status check_proof(frost::Identifier dealer, const Commitments& commitments,
-                                 const Proof& proof, ByteView context);
+Status check_proof(frost::Identifier dealer, const Commitments& commitments, const Proof& proof,
+                   ByteView context);
 
 }  // namespace quorate::dkg

@@ -22,8 +22,7 @@ EncodedCommitment encoded(const Commitment& commitment);
 std::vector<EncodedCommitment> encoded(std::span<const Commitment> commitments);
 
 // Fails with `malformed` where Point::parse() does. Several together are quicker; all or none.
-[[nodiscard]] Result<Commitment> decoded(const EncodedCommitment& commitment);
-[[nodiscard]] Result<std::vector<Commitment>> decoded(
-    std::span<const EncodedCommitment> commitments);
+Result<Commitment> decoded(const EncodedCommitment& commitment);
+Result<std::vector<Commitment>> decoded(std::span<const EncodedCommitment> commitments);
 
 }  // namespace quorate::frost

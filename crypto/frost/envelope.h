@@ -29,11 +29,11 @@ struct ReceiveKey {
 [[nodiscard]] bool is_usable(const ReceivePublicKey& key);
 
 // Fails with `malformed` where the key is of low order.
-[[nodiscard]] Result<Envelope> seal(const ed25519::SecretScalar& share,
-                                    const ReceivePublicKey& receiver, Entropy& entropy);
+Result<Envelope> seal(const ed25519::SecretScalar& share, const ReceivePublicKey& receiver,
+                      Entropy& entropy);
 
 // Fails with `envelope_invalid` where it does not open, `share_invalid` where what is inside is not
 // a canonical scalar.
-[[nodiscard]] Result<ed25519::SecretScalar> open(const Envelope& envelope, const ReceiveKey& key);
+Result<ed25519::SecretScalar> open(const Envelope& envelope, const ReceiveKey& key);
 
 }  // namespace quorate::dkg

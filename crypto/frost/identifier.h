@@ -23,7 +23,7 @@ class Identifier {
 
 // The sizes we sign with: 2 <= threshold <= members <= 64. One of one is no threshold. Otherwise
 // `threshold_invalid`.
-[[nodiscard]] Status check_sizes(std::size_t threshold, std::size_t members);
+Status check_sizes(std::size_t threshold, std::size_t members);
 
 // Counts the refreshes and reshares of a root. Shares of different epochs do not combine.
 enum class Epoch : std::uint64_t {};

@@ -38,8 +38,7 @@ class Package {
   // Exactly `threshold` commitments, strictly ascending by signer, every signer a member. Fails
   // with `wrong_participants`: a list is checked, never sorted or repaired, because signers that
   // disagree about its order would disagree about every binding factor.
-  [[nodiscard]] static Result<Package> make(const Quorum& quorum, Bytes message,
-                                            std::vector<Commitment> chosen);
+  static Result<Package> make(const Quorum& quorum, Bytes message, std::vector<Commitment> chosen);
 
   // For a signer, who checks the commitments before it knows what it will sign.
   void set_message(Bytes message) { message_ = std::move(message); }
@@ -65,8 +64,7 @@ using BindingFactors = std::map<Identifier, ed25519::Scalar>;  // rho_i
 BindingFactors binding_factors(const Package& package);
 
 // RFC 9591 section 4.5, compute_group_commitment. Fails with `identity_reached`.
-[[nodiscard]] Result<ed25519::Point> group_commitment(const Package& package,
-                                                      const BindingFactors& factors);
+Result<ed25519::Point> group_commitment(const Package& package, const BindingFactors& factors);
 
 // RFC 9591 section 4.6, compute_challenge: exactly Ed25519's.
 ed25519::Scalar challenge(const ed25519::Point& group_commitment, const ed25519::Point& group_key,
@@ -75,8 +73,8 @@ ed25519::Scalar challenge(const ed25519::Point& group_commitment, const ed25519:
 // The Lagrange coefficient of `of` at `x` over the set: RFC 9591 section 4.2 at x = 0. Fails with
 // `unknown_participant` when `of` is not in the set, `wrong_participants` when the set is not
 // strictly ascending.
-[[nodiscard]] Result<ed25519::Scalar> lagrange_coefficient(std::span<const Identifier> set,
-                                                           Identifier of, std::uint16_t x = 0);
+Result<ed25519::Scalar> lagrange_coefficient(std::span<const Identifier> set, Identifier of,
+                                             std::uint16_t x = 0);
 
 // The same for a package's own signers. `of` is one of them.
 ed25519::Scalar lagrange_coefficient(const Package& package, Identifier of);

@@ -16,13 +16,12 @@ namespace quorate::dkg {
 
 // The polynomial in the exponent: the sum over k of place^k times commitments[k]. Of a root's
 // summed commitments this is the verification share Y. Fails with `identity_reached`.
-[[nodiscard]] Result<ed25519::Point> evaluate(const Commitments& commitments,
-                                              frost::Identifier place);
+Result<ed25519::Point> evaluate(const Commitments& commitments, frost::Identifier place);
 
 // share·B = evaluate(commitments, receiver)? Fails with `share_invalid`. A share of zero is valid
 // where the commitments say zero: whoever judges a complaint computes just this equation.
-[[nodiscard]] Status check_share(frost::Identifier receiver, const ed25519::SecretScalar& share,
-                                 const Commitments& commitments);
+Status check_share(frost::Identifier receiver, const ed25519::SecretScalar& share,
+                   const Commitments& commitments);
 
 // What follows from all deals, the same for everybody.
 struct Outcome {
@@ -33,8 +32,8 @@ struct Outcome {
 // Adds the deals, all of one length, and derives every member's verification share. Fails with
 // `identity_reached` where a value came out as the identity, `wrong_participants` where the lengths
 // differ or there is no deal.
-[[nodiscard]] Result<Outcome> combine(std::span<const Commitments> deals,
-                                      std::span<const frost::Identifier> members);
+Result<Outcome> combine(std::span<const Commitments> deals,
+                        std::span<const frost::Identifier> members);
 
 // The sum of the shares that one receiver got: its share of the new key.
 ed25519::SecretScalar sum(std::span<const ed25519::SecretScalar> shares);

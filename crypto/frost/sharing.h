@@ -27,25 +27,24 @@ ed25519::SecretScalar dealt_share(Sharing sharing, const Polynomial& polynomial,
                                   frost::Identifier receiver);
 
 // Every receiver's dealt_share(), sealed to its key. Fails as seal() does.
-[[nodiscard]] Result<std::map<frost::Identifier, Envelope>> seal_shares(
+Result<std::map<frost::Identifier, Envelope>> seal_shares(
     Sharing sharing, const Polynomial& polynomial,
     const std::map<frost::Identifier, ReceivePublicKey>& receivers, Entropy& entropy);
 
 // check_share() of what dealt_share() gives. Fails with `share_invalid`.
-[[nodiscard]] Status check_dealt_share(Sharing sharing, frost::Identifier receiver,
-                                       const ed25519::SecretScalar& share,
-                                       const Commitments& commitments);
+Status check_dealt_share(Sharing sharing, frost::Identifier receiver,
+                         const ed25519::SecretScalar& share, const Commitments& commitments);
 
 // Of a reshare: does the dealer deal the share that it has in `base`? Fails with `share_invalid`.
-[[nodiscard]] Status check_dealt_constant(const Commitments& base, frost::Identifier dealer,
-                                          const Commitments& commitments);
+Status check_dealt_constant(const Commitments& base, frost::Identifier dealer,
+                            const Commitments& commitments);
 
 // What follows from the deals, by dealer. `base` are the commitments of the shares before; a new
 // key has none. Fails with `identity_reached`, `wrong_participants` (lengths that differ, fewer
 // dealers of a reshare than the base's threshold), and `share_invalid` where the key would change.
-[[nodiscard]] Result<Outcome> combine(Sharing sharing, const Commitments& base,
-                                      const std::map<frost::Identifier, Commitments>& deals,
-                                      std::span<const frost::Identifier> members);
+Result<Outcome> combine(Sharing sharing, const Commitments& base,
+                        const std::map<frost::Identifier, Commitments>& deals,
+                        std::span<const frost::Identifier> members);
 
 // What one receiver makes of the shares that it got, by dealer. In a refresh it adds its old one.
 ed25519::SecretScalar combine_shares(

@@ -64,7 +64,7 @@ struct Partial {
 //   wrong_epoch          the package is for another epoch of the root than the share
 //   commitment_mismatch  the package lacks this nonce's commitment, or carries another
 //   identity_reached     the other signers' commitments cancel ours
-[[nodiscard]] Result<Partial> sign(const Share& share, NoncePair nonce, const Package& package);
+Result<Partial> sign(const Share& share, NoncePair nonce, const Package& package);
 
 // sign(), for a signer that checks itself afterwards.
 struct Response {
@@ -73,7 +73,7 @@ struct Response {
   ed25519::Point group_commitment;
   const Package* package;
 };
-[[nodiscard]] Result<Response> respond(const Share& share, NoncePair nonce, const Package& package);
+Result<Response> respond(const Share& share, NoncePair nonce, const Package& package);
 
 // Whether all of one signer's own responses are right, from public values and by one equation. That finds
 // what a faulty machine does, not what a liar does: two errors can be chosen to cancel.

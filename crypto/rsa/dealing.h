@@ -46,8 +46,8 @@ struct Dealt {
   std::vector<Share> shares;  // of members 1..n
 };
 // Fails with `threshold_invalid` unless 2 <= threshold <= members <= 32.
-[[nodiscard]] Result<Dealt> deal(const PrivateKey& key, std::uint16_t threshold,
-                                 std::size_t members, Entropy& entropy);
+Result<Dealt> deal(const PrivateKey& key, std::uint16_t threshold, std::size_t members,
+                   Entropy& entropy);
 
 // With the K and B of a new deal. Drops leading zeros, and checks nothing.
 Sharing fresh_sharing(ByteView modulus, std::uint16_t threshold, ByteView base,
@@ -55,16 +55,16 @@ Sharing fresh_sharing(ByteView modulus, std::uint16_t threshold, ByteView base,
 
 // Sizes and ranges, in microseconds: for whoever decodes a sharing. Everything else in this module that
 // takes a sharing relies on it. Fails with `deal_invalid`.
-[[nodiscard]] Status check_form(const Sharing& sharing);
+Status check_form(const Sharing& sharing);
 
 // The form; that N has no small factor; that the verification keys lie on one polynomial, of which t
 // give the inverse of e and t - 1 do not. Fails with `deal_invalid`.
-[[nodiscard]] Status check_sharing(const Sharing& sharing);
+Status check_sharing(const Sharing& sharing);
 
 // A share that was just dealt: its size, and v^s = v_i. Fails with `deal_invalid`.
-[[nodiscard]] Status check_share(const Sharing& sharing, const Share& share);
+Status check_share(const Sharing& sharing, const Share& share);
 
 // The same of a share of any epoch.
-[[nodiscard]] Status check_kept_share(const Sharing& sharing, const Share& share);
+Status check_kept_share(const Sharing& sharing, const Share& share);
 
 }  // namespace quorate::rsa

@@ -21,11 +21,11 @@ struct DealContext {
 };
 
 // Fails with `malformed` where the key is of low order.
-[[nodiscard]] Result<Bytes> seal(const Share& share, const DealContext& context,
-                                 const dkg::ReceivePublicKey& receiver, Entropy& entropy);
+Result<Bytes> seal(const Share& share, const DealContext& context,
+                   const dkg::ReceivePublicKey& receiver, Entropy& entropy);
 
 // Fails with `deal_invalid`.
-[[nodiscard]] Result<Share> open(ByteView envelope, const DealContext& context,
-                                 std::uint16_t holder, const dkg::ReceiveKey& key);
+Result<Share> open(ByteView envelope, const DealContext& context, std::uint16_t holder,
+                   const dkg::ReceiveKey& key);
 
 }  // namespace quorate::rsa

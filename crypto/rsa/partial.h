@@ -38,8 +38,7 @@ using Partials = std::map<std::uint16_t, Bytes>;  // by holder
 
 // The signature, verified. Fails with `wrong_participants` unless they are of exactly t members, and
 // with `partial_invalid`, which does not tell whose.
-[[nodiscard]] Result<Bytes> combine(const Sharing& sharing, const Padded& message,
-                                    const Partials& partials);
+Result<Bytes> combine(const Sharing& sharing, const Padded& message, const Partials& partials);
 
 // Whether another member's partial is the one that follows from those of t members. That it is not
 // shows no guilt: the errors of two members can cancel in one set.

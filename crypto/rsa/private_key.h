@@ -21,8 +21,8 @@ class PrivateKey {
  public:
   // Of two safe primes. The same entropy gives the same key. `report` is called for each candidate.
   // Fails with `key_not_allowed` for a size that is_modulus_bits() refuses.
-  [[nodiscard]] static Result<PrivateKey> generate(
-      std::size_t bits, Entropy& entropy, const std::function<void(const Progress&)>& report = {});
+  static Result<PrivateKey> generate(std::size_t bits, Entropy& entropy,
+                                     const std::function<void(const Progress&)>& report = {});
 
   // A key that exists. The caller wipes p and q. Fails with `key_not_allowed`, and says which: another
   // size, e is not 65537, more than two primes, primes that are none, close or lopsided, ROCA.
@@ -32,7 +32,7 @@ class PrivateKey {
     ByteView p;
     ByteView q;
   };
-  [[nodiscard]] static Result<PrivateKey> from(const Numbers& numbers);
+  static Result<PrivateKey> from(const Numbers& numbers);
 
   const Bytes& modulus() const { return modulus_; }
   const SecretInteger& private_exponent() const { return exponent_; }

@@ -28,20 +28,18 @@ using SubDeals = std::map<std::uint16_t, SubDeal>;  // by dealer: of all, in a r
 std::size_t sub_share_bits(const Change& change);
 
 // Shares grow. Fails with `limits` where they could become too long.
-[[nodiscard]] Status check_change(const Change& change);
+Status check_change(const Change& change);
 
 // How many reshares or repairs with the same threshold and as many members check_change() allows at
 // least, whoever deals.
 std::size_t reshares_left(const Sharing& sharing);
 
 // `receivers`: the key of each for this dealer. Fails as seal() does.
-[[nodiscard]] Result<SubDeal> deal_again(const Change& change, const ByteArray<32>& ceremony,
-                                         const Share& own,
-                                         const std::vector<dkg::ReceivePublicKey>& receivers,
-                                         Entropy& entropy);
+Result<SubDeal> deal_again(const Change& change, const ByteArray<32>& ceremony, const Share& own,
+                           const std::vector<dkg::ReceivePublicKey>& receivers, Entropy& entropy);
 
 // Each is a unit. Fails with `deal_invalid`.
-[[nodiscard]] Status check_commitments(const Change& change, const SubDeal& deal);
+Status check_commitments(const Change& change, const SubDeal& deal);
 
 struct Delivery {
   ByteArray<32> ceremony;
@@ -54,7 +52,7 @@ std::optional<Share> open_sub_share(const Change& change, const Delivery& delive
                                     const SubDeal& deal, const dkg::ReceiveKey& key);
 
 // Fails as check_sharing() does, which it calls: so a newcomer need not believe the base.
-[[nodiscard]] Result<Sharing> next_sharing(const Change& change, const SubDeals& deals);
+Result<Sharing> next_sharing(const Change& change, const SubDeals& deals);
 
 // `received`: by dealer, of the same deals. `before` counts in a refresh alone.
 Share next_share(const Change& change, const std::map<std::uint16_t, Share>& received,

@@ -27,8 +27,8 @@ struct IssueValue {
 std::optional<IssueValue> parse_issue_value(std::string_view text);
 
 // Of the records that the search found at `owner`; they are empty if it found none. `caa_forbids`.
-[[nodiscard]] Status check_caa(const Task& task, const std::vector<probe::Caa>& records,
-                               const std::string& owner);
+Status check_caa(const Task& task, const std::vector<probe::Caa>& records,
+                 const std::string& owner);
 
 // Whether this TXT record lets the task's account have the task's name.
 bool is_persistent_proof(const Task& task, std::string_view record);

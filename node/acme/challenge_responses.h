@@ -14,13 +14,12 @@
 namespace quorate::validation {
 
 // RFC 8555 section 8.3.
-[[nodiscard]] Status check_page(const Task& task, const probe::Page& page, const std::string& from);
+Status check_page(const Task& task, const probe::Page& page, const std::string& from);
 // RFC 8555 section 8.4, and `dns-persist-01`.
-[[nodiscard]] Status check_texts(const Task& task, const probe::Texts& texts,
-                                 const std::string& owner);
+Status check_texts(const Task& task, const probe::Texts& texts, const std::string& owner);
 // RFC 8737 section 3, and RFC 8738 section 6.
-[[nodiscard]] Status check_presented(const Task& task, const probe::Presented& presented,
-                                     const std::string& from);
+Status check_presented(const Task& task, const probe::Presented& presented,
+                       const std::string& from);
 
 // Where a redirect of `http-01` leads, and whether a validation may follow it.
 
@@ -38,7 +37,6 @@ bool is_redirect(std::uint16_t status);
 
 // `address_not_allowed`. Its message goes on from "ADDRESS redirected ", and repeats nothing of the
 // location.
-[[nodiscard]] Result<Target> follow(const Task& task, const Target& from,
-                                    std::string_view location);
+Result<Target> follow(const Task& task, const Target& from, std::string_view location);
 
 }  // namespace quorate::validation

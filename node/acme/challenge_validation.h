@@ -154,8 +154,8 @@ class Validations {
   explicit Validations(const ed25519::SigningKey& identity);
 
   // Fails with `busy`. Otherwise the validation ends in the actions, perhaps in the very next ones.
-  [[nodiscard]] Status begin(Wanted wanted, const validation::Settings& settings, const Time& time,
-                             const ValidationLimits& limits = {});
+  Status begin(Wanted wanted, const validation::Settings& settings, const Time& time,
+               const ValidationLimits& limits = {});
   // `answer` is what the prober sent, without the length in front; or `expired`; or any other error,
   // if the prober could not be reached or hung up. Tickets that are not open are passed over.
   void probed(std::uint64_t ticket, const Result<Bytes>& answer, const Time& time);

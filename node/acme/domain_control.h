@@ -9,7 +9,7 @@
 namespace quorate::node {
 
 // `order_invalid`. The stamps of others are not verified.
-[[nodiscard]] Status check_own_stamp(const acme::Order& order, const ed25519::Point& self);
+Status check_own_stamp(const acme::Order& order, const ed25519::Point& self);
 
 // What this node's profile asks of witnesses.
 struct Demand {
@@ -19,7 +19,7 @@ struct Demand {
 
 // `evidence_malformed` for more than twice as many witnesses as members; `signature_invalid` for any
 // wrong validation result; then `control_unproven`.
-[[nodiscard]] Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& self,
-                                     const ceremony::Side& members, const Demand& demand);
+Status check_witnesses(const acme::Evidence& evidence, const ed25519::Point& self,
+                       const ceremony::Side& members, const Demand& demand);
 
 }  // namespace quorate::node

@@ -28,18 +28,18 @@ struct Settings {
 };
 
 // Of `resolvers` and `zones`: ADDRESS, or ADDRESS@PORT.
-[[nodiscard]] Result<probe::Endpoint> parse_server(std::string_view text);
+Result<probe::Endpoint> parse_server(std::string_view text);
 // Of `reach`: ADDRESS/LENGTH, or one address.
-[[nodiscard]] Result<ssh::Network> parse_network(std::string_view text);
+Result<ssh::Network> parse_network(std::string_view text);
 // A key of `zones`, or one of `unsigned`. Any case, with or without a dot at its end.
-[[nodiscard]] Result<std::string> parse_zone(std::string_view text);
+Result<std::string> parse_zone(std::string_view text);
 // The text of the file `anchors`, in the form that DnsSettings wants. It has at least one DS or
 // DNSKEY record, as zone files write them, and nothing else but comments.
-[[nodiscard]] Result<std::string> parse_anchors(std::string_view text);
+Result<std::string> parse_anchors(std::string_view text);
 
 // Whether every query with these settings is one that a prober reads. What the parsers return
 // passes, in lists within their limits. A validation needs settings that pass.
-[[nodiscard]] Status check(const Settings& settings);
+Status check(const Settings& settings);
 
 // `/run/quorate-prober/NODE.sock`
 std::string default_prober(std::string_view node);

@@ -17,32 +17,31 @@ namespace quorate::node {
 
 // Of who receives a share. Fails with `root_exists`, `root_retired`, `base_differs`, `epoch_used`,
 // `io`.
-[[nodiscard]] Status check_may_receive(store::Store& store, const HeldRoot* own,
-                                       const ceremony::Proposal& proposal);
+Status check_may_receive(store::Store& store, const HeldRoot* own,
+                         const ceremony::Proposal& proposal);
 
 // A dealer may bring a key that he has dealt before. Fails with `deal_invalid`, `io`.
-[[nodiscard]] Status check_key_is_new(store::Store& store, const ceremony::EpochRecord& dealt);
+Status check_key_is_new(store::Store& store, const ceremony::EpochRecord& dealt);
 
 // Of who deals, or adds to, the share that it has: the base is its record, byte for byte. Fails
 // with `base_differs`, `handover_pending`, and as HeldRoot::check_share() does.
-[[nodiscard]] Status check_has_base(const HeldRoot* own, const ceremony::Proposal& proposal);
+Status check_has_base(const HeldRoot* own, const ceremony::Proposal& proposal);
 
 // A refresh takes no operator's word, and its certificate can be withheld: with a greater epoch than
 // a reshare of the same base it would bring back whom that has evicted. So a node does not deal in
 // a reshare below what it has confirmed, and joins no such refresh while its deal can still be used.
 // Fails with `epoch_used`, `io`.
-[[nodiscard]] Status check_no_rival(store::Store& store, const ceremony::Proposal& proposal,
-                                    std::uint64_t now_s);
+Status check_no_rival(store::Store& store, const ceremony::Proposal& proposal, std::uint64_t now_s);
 
 // Of a refresh that no administrator signed. A client that abuses it gets one for each
 // `refresh_every`: it can't repeat it by old dates, fill tokens and disks, or outrun a reshare.
 // Fails with `administrators_missing`, and says why they are needed.
-[[nodiscard]] Status check_timed_refresh(const config::NodeConfig& config, const HeldRoot& own,
-                                         const ceremony::Proposal& proposal, std::uint64_t now_s);
+Status check_timed_refresh(const config::NodeConfig& config, const HeldRoot& own,
+                           const ceremony::Proposal& proposal, std::uint64_t now_s);
 
 // Of what this node stored itself: `io` where it does not decode.
-[[nodiscard]] Result<ceremony::Proposal> stored_proposal(ByteView bytes);
-[[nodiscard]] Result<ceremony::EpochRecord> stored_record(ByteView bytes);
+Result<ceremony::Proposal> stored_proposal(ByteView bytes);
+Result<ceremony::EpochRecord> stored_record(ByteView bytes);
 
 // Whose word starts a ceremony, and whose word ends one: persons of node.toml who are on no
 // revocation list that the node holds.
@@ -57,20 +56,18 @@ class ConsentCheck {
   // person are one administrator. Each signature must hold; one by a stranger, who may be the
   // administrator of another member, does not count. Fails with `administrators_missing`, or with
   // why one did not count: `key_unknown`, `revoked`; `signature_invalid`, ...
-  [[nodiscard]] Result<std::vector<store::Consent>> administrators(
-      std::string_view name_space, ByteView body, const std::vector<Bytes>& signatures) const;
+  Result<std::vector<store::Consent>> administrators(std::string_view name_space, ByteView body,
+                                                     const std::vector<Bytes>& signatures) const;
 
   // The word of this node's own operator, over the id. Fails with `operator_missing`, which says
   // what is to be done; `io`.
-  [[nodiscard]] Result<store::Consent> own_operator(const ceremony::Id& id,
-                                                    ByteView signature) const;
+  Result<store::Consent> own_operator(const ceremony::Id& id, ByteView signature) const;
 
   // By an administrator, or by this node's own operator. Fails with `administrators_missing`.
-  [[nodiscard]] Status rejection(const ceremony::Id& id, ByteView signature) const;
+  Status rejection(const ceremony::Id& id, ByteView signature) const;
 
  private:
-  [[nodiscard]] Result<std::string> signer(std::string_view name_space, ByteView message,
-                                           ByteView blob) const;
+  Result<std::string> signer(std::string_view name_space, ByteView message, ByteView blob) const;
 
   const config::NodeConfig& config_;
   trust::HeldTrust& held_trust_;

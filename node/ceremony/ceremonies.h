@@ -65,21 +65,21 @@ class Ceremonies {
         keys_(store, custody) {}
 
   // Once, first: reads the roots. Fails with `io`.
-  [[nodiscard]] Status start(std::uint64_t now_ms);
+  Status start(std::uint64_t now_ms);
 
   // Another replica has changed roots or ceremonies, or a turn has failed. The next update_roots()
   // reads all roots, and drops the open shares and nonce pairs of epochs that have ended. Writes
   // nothing, and may come before start(). Fails with `io`.
-  [[nodiscard]] Status read_again(std::uint64_t now_ms);
+  Status read_again(std::uint64_t now_ms);
 
   // One step: proto/ceremony/certificate.h says what each is answered with. With `errand`, which is empty, a step
   // may put one there. Its answer then means nothing: ask again after the background job.
-  [[nodiscard]] Answered<CeremonyAnswer> answer(const ceremony::Ask& ask, std::uint64_t now_ms,
-                                                std::optional<BackgroundJob>* job = nullptr);
+  Answered<CeremonyAnswer> answer(const ceremony::Ask& ask, std::uint64_t now_ms,
+                                  std::optional<BackgroundJob>* job = nullptr);
 
   // After the start, and now and then: ends what was not confirmed in its time, and does what a token
   // that was away has left undone.
-  [[nodiscard]] Status tidy(std::uint64_t now_ms);
+  Status tidy(std::uint64_t now_ms);
 
   // With each reading of the clocks. No root is retired within an hour after a start or a jump of the
   // wall clock: a wrong one must not cut short the time in which that can be taken back.
@@ -87,7 +87,7 @@ class Ceremonies {
 
   // Before each use of roots(), which are what the store holds only if this succeeds: a commit that
   // fails with the disk may stand. Retires the roots whose time has come. Cheap.
-  [[nodiscard]] Status update_roots(std::uint64_t now_ms);
+  Status update_roots(std::uint64_t now_ms);
   const std::map<std::string, HeldRoot>& roots() const { return roots_; }
   // Whether update_roots() has a share's key to look for, though nothing has changed in the store.
   bool awaits_key() const { return !unverified_.empty(); }
@@ -96,12 +96,11 @@ class Ceremonies {
 
   // Ends the wait for this hand-over and all earlier ones. The retirements that it brought, and
   // whatever `writes` does, are part of the same transaction.
-  [[nodiscard]] Status finish_handover(const store::HandOverRow& row,
-                                       const std::set<Bytes>& retirements,
-                                       const std::function<Status()>& writes);
+  Status finish_handover(const store::HandOverRow& row, const std::set<Bytes>& retirements,
+                         const std::function<Status()>& writes);
 
   // Its state's name; of one that is confirmed and leads nowhere `spoiled` or `superseded`.
-  [[nodiscard]] Result<std::string> state_of(const store::CeremonyRow& row);
+  Result<std::string> state_of(const store::CeremonyRow& row);
   // Of ended epochs and ceremonies, in a token that did not destroy them.
   bool are_keys_left() const { return keys_.are_keys_left(); }
   // What an operator should hear of, since the last call.

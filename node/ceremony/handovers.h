@@ -50,14 +50,13 @@ class HandOvers {
       : identity_(identity), store_(store), held_trust_(held_trust), ceremonies_(ceremonies) {}
 
   // `epoch_behind`: bring the reshare's certificate. `handover_pending`: this node may give no note.
-  [[nodiscard]] Answered<Given> give(const Give& ask, std::uint64_t now_s);
+  Answered<Given> give(const Give& ask, std::uint64_t now_s);
   // Whether give() would read all that the node knows, and not only look a part up.
   bool is_costly(const Give& ask) const { return !ask.part || !offered_.contains(*ask.part); }
 
   // `note_invalid`, with the note at fault as evidence: try without its giver. `part_gone`: begin anew.
-  [[nodiscard]] Answered<Lacking> take(const ed25519::Point& client, const Take& ask,
-                                       std::uint64_t now_s,
-                                       const TakeCertificate& take_certificate);
+  Answered<Lacking> take(const ed25519::Point& client, const Take& ask, std::uint64_t now_s,
+                         const TakeCertificate& take_certificate);
 
   // Frees what clients that went away have left in memory.
   void tidy(std::uint64_t now_s);

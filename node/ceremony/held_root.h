@@ -39,9 +39,9 @@ struct HeldRoot {
 
   // Fails with `share_missing`, `rolled_back`, `not_a_member`, `root_retired`; and with
   // `custody_unavailable` while the root is active and its key is unseen.
-  [[nodiscard]] Status check_share() const;
+  Status check_share() const;
   // Fails with `handover_pending`. While it does, the share may be refreshed, and signs nothing.
-  [[nodiscard]] Status check_handed_over() const;
+  Status check_handed_over() const;
   // After check_share(), of an Ed25519 root. It refers to this object.
   custody::ShareRef share_ref() const;
   custody::RsaShareRef rsa_share() const;  // of an RSA root
@@ -58,7 +58,7 @@ struct HeldRoot {
 std::string_view name(HeldRoot::State state);
 
 // Never `rolled_back`: that the token tells. Fails with `io`.
-[[nodiscard]] Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
-                                              const ed25519::Point& identity);
+Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
+                                const ed25519::Point& identity);
 
 }  // namespace quorate::node

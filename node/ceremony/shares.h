@@ -77,16 +77,17 @@ struct NewShare {
 };
 
 // `own` is the root that the proposal begins from; null where it creates one. `order` follows from the hellos.
-[[nodiscard]] Result<ceremony::Dealt> deal_shares(custody::Custody& custody, Arithmetic& arithmetic,
-                                                  const ceremony::Proposal& proposal,
-                                                  const std::vector<layout::Signed>& hellos,
-                                                  custody::DealOrder order, const HeldRoot* own);
+Result<ceremony::Dealt> deal_shares(custody::Custody& custody, Arithmetic& arithmetic,
+                                    const ceremony::Proposal& proposal,
+                                    const std::vector<layout::Signed>& hellos,
+                                    custody::DealOrder order, const HeldRoot* own);
 
 // Both accuse the first dealer who gave this node no share that fits. Checking makes nothing.
-[[nodiscard]] Result<std::optional<custody::Accusation>> check_shares(custody::Custody& custody,
-                                                                      Arithmetic& arithmetic,
-                                                                      const Received& received);
-[[nodiscard]] Result<std::variant<NewShare, custody::Accusation>> combine_shares(
-    custody::Custody& custody, Arithmetic& arithmetic, const Received& received);
+Result<std::optional<custody::Accusation>> check_shares(custody::Custody& custody,
+                                                        Arithmetic& arithmetic,
+                                                        const Received& received);
+Result<std::variant<NewShare, custody::Accusation>> combine_shares(custody::Custody& custody,
+                                                                   Arithmetic& arithmetic,
+                                                                   const Received& received);
 
 }  // namespace quorate::node

@@ -27,24 +27,24 @@ class TokenKeys {
   // Before custody may make this key of the ceremony. A replica fails with `io` if it has lost the
   // lock. Else it remembers the key, and destroys it itself when the time has come: the others may not
   // see it yet, or may have destroyed all of that name before it was made.
-  [[nodiscard]] Status before_making(custody::KeyKind kind, const store::CeremonyRow& row);
+  Status before_making(custody::KeyKind kind, const store::CeremonyRow& row);
 
   // Outside of any transaction. A token that is away is no failure: the next call tries again.
   void destroy_marked(std::uint64_t now_s);
   // Inside a transaction, which saves it a sync of its own.
-  [[nodiscard]] Status unmark_destroyed();
+  Status unmark_destroyed();
 
   bool are_keys_left() const { return are_keys_left_; }
 
  private:
   using Key = std::pair<custody::KeyKind, layout::Hash>;  // of this ceremony
 
-  [[nodiscard]] Result<std::vector<Key>> marked(custody::KeyKind kind);
-  [[nodiscard]] Result<bool> is_useless(const Key& key, bool has_expired);
-  [[nodiscard]] Status destroy(const Key& key);
-  [[nodiscard]] Status destroy_marked_of(custody::KeyKind kind);
-  [[nodiscard]] Status destroy_made(std::uint64_t now_s);
-  [[nodiscard]] Status confirm_reads();
+  Result<std::vector<Key>> marked(custody::KeyKind kind);
+  Result<bool> is_useless(const Key& key, bool has_expired);
+  Status destroy(const Key& key);
+  Status destroy_marked_of(custody::KeyKind kind);
+  Status destroy_made(std::uint64_t now_s);
+  Status confirm_reads();
 
   store::Store& store_;
   custody::Custody& custody_;

@@ -39,15 +39,14 @@ struct Reloaded {
 // Nobody waits for somebody else's answer to a question: the lock is taken after it, and the planner
 // is then called again. If what was shown no longer holds, nothing is written.
 // A change that changes nothing still reloads, which completes a command that was interrupted.
-[[nodiscard]] Result<Reloaded> change_files(const Arguments& arguments, const Planner& planner);
+Result<Reloaded> change_files(const Arguments& arguments, const Planner& planner);
 // 0 if it is settled or was a dry run; else exit_refused.
 int exit_of(const Arguments& arguments, const Reloaded& reloaded);
 
 // Keeps other commands from changing the files for as long as it is open. Waits for them.
-[[nodiscard]] Result<OpenFile> lock_directory(const std::filesystem::path& directory);
+Result<OpenFile> lock_directory(const std::filesystem::path& directory);
 // Under that lock: signals the node, waits for its report, and prints the outcome.
-[[nodiscard]] Result<Reloaded> reload_files(const std::filesystem::path& directory,
-                                            const folder::Folder& wanted);
+Result<Reloaded> reload_files(const std::filesystem::path& directory, const folder::Folder& wanted);
 
 // `its HSM or its clock`
 std::string what_start_needs(const folder::Folder& files);
@@ -58,18 +57,17 @@ std::vector<std::string> all_warnings(const folder::Folder& files);
 // What several commands take from the operator: cards, programs and a yes.
 
 // `-` is standard input. Errors name the file.
-[[nodiscard]] Result<card::PersonCard> read_person_card(const std::string& file);
-[[nodiscard]] Result<card::NodeCard> read_node_card(const std::string& file);
+Result<card::PersonCard> read_person_card(const std::string& file);
+Result<card::NodeCard> read_node_card(const std::string& file);
 
 // The absolute path of a program that was typed as in a shell. Fails with `usage`.
-[[nodiscard]] Result<std::string> find_program(const std::string& typed);
+Result<std::string> find_program(const std::string& typed);
 // Whether this user can run the program of `on_waiting`, which may be relative to `directory`.
-[[nodiscard]] Status check_program(const std::filesystem::path& directory,
-                                   const std::string& program);
+Status check_program(const std::filesystem::path& directory, const std::string& program);
 
 // Asks "Type yes to WHAT", and says so on standard error if the answer is another. Fails with `usage`
 // where there is no terminal.
-[[nodiscard]] Result<bool> is_confirmed(std::ostream& out, const std::string& what);
+Result<bool> is_confirmed(std::ostream& out, const std::string& what);
 
 // "quorate-node: TEXT" on standard error, after all that was printed before.
 void tell(const std::string& text);

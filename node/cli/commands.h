@@ -52,40 +52,40 @@ struct Arguments {
 inline constexpr int exit_refused = 1;
 
 // accept.cpp: the operator's decision, at the node's own machine and without a client.
-[[nodiscard]] Result<int> accept_ceremony(const Arguments& arguments);
-[[nodiscard]] Result<int> reject_ceremony(const Arguments& arguments);
+Result<int> accept_ceremony(const Arguments& arguments);
+Result<int> reject_ceremony(const Arguments& arguments);
 // people.cpp, settings.cpp, check.cpp and hand_out.cpp: the node may be running.
-[[nodiscard]] Result<int> admit_people(const Arguments& arguments);
-[[nodiscard]] Result<int> dismiss_people(const Arguments& arguments);
-[[nodiscard]] Result<int> list_people(const Arguments& arguments);
-[[nodiscard]] Result<int> allow_login(const Arguments& arguments);
-[[nodiscard]] Result<int> replace_root(const Arguments& arguments);
-[[nodiscard]] Result<int> set_notification(const Arguments& arguments);
-[[nodiscard]] Result<int> move_node(const Arguments& arguments);
-[[nodiscard]] Result<int> check_node(const Arguments& arguments);
-[[nodiscard]] Result<int> reload_node(const Arguments& arguments);
-[[nodiscard]] Result<int> print_card(const Arguments& arguments);
-[[nodiscard]] Result<int> export_node(const Arguments& arguments);
+Result<int> admit_people(const Arguments& arguments);
+Result<int> dismiss_people(const Arguments& arguments);
+Result<int> list_people(const Arguments& arguments);
+Result<int> allow_login(const Arguments& arguments);
+Result<int> replace_root(const Arguments& arguments);
+Result<int> set_notification(const Arguments& arguments);
+Result<int> move_node(const Arguments& arguments);
+Result<int> check_node(const Arguments& arguments);
+Result<int> reload_node(const Arguments& arguments);
+Result<int> print_card(const Arguments& arguments);
+Result<int> export_node(const Arguments& arguments);
 // custody.cpp: a node on SQLite must be stopped.
-[[nodiscard]] Result<int> bench_custody(const Arguments& arguments);
+Result<int> bench_custody(const Arguments& arguments);
 // ledger.cpp and trust.cpp: a node on SQLite must be stopped, and the HSM is not needed.
-[[nodiscard]] Result<int> verify_ledger(const Arguments& arguments);
-[[nodiscard]] Result<int> erase_ledger(const Arguments& arguments);
-[[nodiscard]] Result<int> free_bundle(const Arguments& arguments);
-[[nodiscard]] Result<int> trust_bundle(const Arguments& arguments);
-[[nodiscard]] Result<int> free_list(const Arguments& arguments);
-[[nodiscard]] Result<int> trust_list(const Arguments& arguments);
-[[nodiscard]] Result<int> forget_list(const Arguments& arguments);
+Result<int> verify_ledger(const Arguments& arguments);
+Result<int> erase_ledger(const Arguments& arguments);
+Result<int> free_bundle(const Arguments& arguments);
+Result<int> trust_bundle(const Arguments& arguments);
+Result<int> free_list(const Arguments& arguments);
+Result<int> trust_list(const Arguments& arguments);
+Result<int> forget_list(const Arguments& arguments);
 // ledger.cpp: the node must be stopped, and the HSM is needed.
-[[nodiscard]] Result<int> downgrade_database(const Arguments& arguments);
+Result<int> downgrade_database(const Arguments& arguments);
 // database.cpp: only the first needs a stopped node, and none needs the HSM.
-[[nodiscard]] Result<int> move_database(const Arguments& arguments);
-[[nodiscard]] Result<int> show_database(const Arguments& arguments);
-[[nodiscard]] Result<int> accept_loss_of_replica(const Arguments& arguments);
+Result<int> move_database(const Arguments& arguments);
+Result<int> show_database(const Arguments& arguments);
+Result<int> accept_loss_of_replica(const Arguments& arguments);
 // policy.cpp: these need neither the HSM nor the database, so the node may be running.
-[[nodiscard]] Result<int> check_policy(const Arguments& arguments);
-[[nodiscard]] Result<int> explain_policy(const Arguments& arguments);
-[[nodiscard]] Result<int> diff_policies(const Arguments& arguments);
+Result<int> check_policy(const Arguments& arguments);
+Result<int> explain_policy(const Arguments& arguments);
+Result<int> diff_policies(const Arguments& arguments);
 
 // How a command changes what a node has stored, in node.db or on a server:
 //
@@ -96,10 +96,9 @@ inline constexpr int exit_refused = 1;
 // A node on SQLite must be stopped. Replicas may run: this takes their lock, for as long as the store is
 // open, and has each read everything again afterwards. It refuses a database from which they would not
 // serve, since that may lack commits, and one that is behind the proof file in `directory`.
-[[nodiscard]] Result<std::unique_ptr<store::Store>> store_to_change(
-    const std::filesystem::path& directory);
+Result<std::unique_ptr<store::Store>> store_to_change(const std::filesystem::path& directory);
 
 // Lets the replicas go on. From their next turn on they notice if the database loses the change.
-[[nodiscard]] Status finish_change(store::Store& store);
+Status finish_change(store::Store& store);
 
 }  // namespace quorate::node

@@ -27,6 +27,6 @@ struct InitArguments {
 
 void add_init(CLI::App& app, InitArguments& arguments);
 // Its exit code, as in commands.h.
-[[nodiscard]] Result<int> run_init(const InitArguments& arguments);
+Result<int> run_init(const InitArguments& arguments);
 
 }  // namespace quorate::node

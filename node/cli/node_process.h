@@ -20,12 +20,11 @@ class NodeProcess {
  public:
   // None: the node is stopped. Fails with `unreachable` where something else has the database, such
   // as `ledger verify` or a node in another container, and with `io`.
-  [[nodiscard]] static Result<std::optional<NodeProcess>> find(
-      const std::filesystem::path& directory);
+  static Result<std::optional<NodeProcess>> find(const std::filesystem::path& directory);
 
   pid_t pid() const { return pid_; }
   // SIGHUP. Fails with `io`.
-  [[nodiscard]] Status wake() const;
+  Status wake() const;
   bool has_ended() const;
 
  private:

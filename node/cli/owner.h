@@ -29,8 +29,7 @@ enum class IfAbsent { fail, make };
 // folder is another user's, and its files are not root's. A folder that is absent goes by the nearest
 // one above it. Fails with `io`, also if the command stays root, and others can write to the folder or
 // own a link on the way to it.
-[[nodiscard]] Status become_owner(const std::filesystem::path& directory,
-                                  IfAbsent if_absent = IfAbsent::fail);
+Status become_owner(const std::filesystem::path& directory, IfAbsent if_absent = IfAbsent::fail);
 
 // One job that needs the caller's own rights after become_owner(): signing with root's key, or writing
 // into root's folder. A child process keeps those rights, and can do nothing but that job, once. Where
@@ -39,11 +38,10 @@ class Deputy {
  public:
   using Job = std::function<Result<Bytes>(ByteView input)>;
 
-  [[nodiscard]] static Result<Deputy> start(const std::filesystem::path& directory, Job job);
+  static Result<Deputy> start(const std::filesystem::path& directory, Job job);
   // Its job is to put the input into `file`, whole or not at all; an empty name or `-` is standard
   // output. Fails at once where the file's folder can't be written.
-  [[nodiscard]] static Result<Deputy> for_output(const std::filesystem::path& directory,
-                                                 const std::string& file);
+  static Result<Deputy> for_output(const std::filesystem::path& directory, const std::string& file);
 
   Deputy(Deputy&& other) noexcept;
   Deputy& operator=(Deputy&&) = delete;
@@ -51,7 +49,7 @@ class Deputy {
   Deputy& operator=(const Deputy&) = delete;
   ~Deputy();
 
-  [[nodiscard]] Result<Bytes> run(ByteView input);
+  Result<Bytes> run(ByteView input);
 
  private:
   Deputy(Job job, pid_t child, OpenFile line);

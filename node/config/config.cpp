@@ -15,9 +15,8 @@ namespace quorate::config {
 // The readers of what only a large node sets: the keys of its database, and `[limits]`. Inside
 // node/config only.
 
-[[nodiscard]] Status read_database(settings::Section& top, NodeConfig& config);
-[[nodiscard]] Status read_limits(settings::Section& top, const std::string& file,
-                                 NodeConfig& config);
+Status read_database(settings::Section& top, NodeConfig& config);
+Status read_limits(settings::Section& top, const std::string& file, NodeConfig& config);
 
 // Takes into `running` what a reload can change, and returns the other keys that differ:
 // "limits.queue".
@@ -26,12 +25,12 @@ std::vector<std::string> apply_limits(Limits& running, const Limits& wanted);
 // The reader of `[validation]`. Inside node/config only.
 
 // After the node's name was read.
-[[nodiscard]] Status read_validation(settings::Section& file, NodeConfig& config);
+Status read_validation(settings::Section& file, NodeConfig& config);
 
 // What people.d adds to node.toml. Inside node/config only.
 
 // Adds their clients and roles. Fails if a name, key or client identity is somebody else's.
-[[nodiscard]] Status add_people(std::span<const PersonFile> people, NodeConfig& config);
+Status add_people(std::span<const PersonFile> people, NodeConfig& config);
 
 using ed25519::Point;
 using settings::Section;

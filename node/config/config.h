@@ -140,8 +140,8 @@ struct NodeConfig {
 
 // `file` is what errors call it. `people` are the files of people.d: their clients and roles are
 // added, and a name, key or client identity that two files have is an error that names both.
-[[nodiscard]] Result<NodeConfig> parse(std::string_view text, const std::string& file,
-                                       std::span<const PersonFile> people = {});
+Result<NodeConfig> parse(std::string_view text, const std::string& file,
+                         std::span<const PersonFile> people = {});
 
 // What a running node makes of a changed node.toml.
 struct Applied {
@@ -165,9 +165,9 @@ struct InitialConfig {
   std::string listen;
   CustodySettings custody;
 };
-[[nodiscard]] Result<std::string> initial_text(const InitialConfig& config);
+Result<std::string> initial_text(const InitialConfig& config);
 
 // The `name` of a [[person]] or a [[client]].
-[[nodiscard]] Result<std::string> read_person_name(settings::Section& section);
+Result<std::string> read_person_name(settings::Section& section);
 
 }  // namespace quorate::config

@@ -26,7 +26,7 @@ std::optional<card::NodeCard> implied_card(const config::NodeConfig& config,
                                            const ed25519::Point& cosigner, std::uint64_t issued_s);
 
 // The stored cards of other nodes. One that does not verify is passed over. Fails with `io`.
-[[nodiscard]] Result<std::vector<card::NodeCard>> read_cards(store::Store& store);
+Result<std::vector<card::NodeCard>> read_cards(store::Store& store);
 
 class Cards {
  public:
@@ -36,7 +36,7 @@ class Cards {
 
   // First, and again where another replica may have written, or a failed commit may stand. The own
   // card stays. Fails with `io`.
-  [[nodiscard]] Status load();
+  Status load();
 
   // Before describe_self(): a new address gets a later time than this card has, even within the same
   // second. A card that is too far ahead for anybody to take is passed over.
@@ -49,9 +49,8 @@ class Cards {
   // Keeps the newest card of each of `partners`, the earlier ones first if they are too many, and
   // forgets all others. Cards of strangers, of another quorum or from the future are passed over.
   // Fails as card::verify() and with `io`; then nothing has changed.
-  [[nodiscard]] Status take(std::span<const layout::Signed> brought,
-                            std::span<const ed25519::Point> partners, const std::string& quorum,
-                            std::uint64_t now_s);
+  Status take(std::span<const layout::Signed> brought, std::span<const ed25519::Point> partners,
+              const std::string& quorum, std::uint64_t now_s);
 
   const std::optional<layout::Signed>& own() const { return own_; }
   std::vector<card::NodeCard> of_others() const;

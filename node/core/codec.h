@@ -11,7 +11,7 @@ namespace quorate::node {
 // The message was decoded strictly (proto/wire/decode.h); here its bytes become keys, points and
 // ids. Fails with the code that the client is answered with: `malformed`, or `unknown_kind` for
 // what this release does not answer.
-[[nodiscard]] Result<Ask> decode(const wire::v1::Ask& message);
+Result<Ask> decode(const wire::v1::Ask& message);
 
 wire::v1::Answer encode(const Answer& answer);
 

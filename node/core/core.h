@@ -84,8 +84,8 @@ class Core {
   //
   // A replica fails as Server::lock() does, too. One that may not serve yet starts all the same, says
   // why to whoever asks, and records its start as soon as it may.
-  [[nodiscard]] static Result<std::unique_ptr<Core>> start(const Parts& parts, PolicyFiles policy,
-                                                           const Now& now, ClockWord word);
+  static Result<std::unique_ptr<Core>> start(const Parts& parts, PolicyFiles policy, const Now& now,
+                                             ClockWord word);
   ~Core();
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;
@@ -146,7 +146,7 @@ class Core {
   Admission admission() const;
   // Refuses what a guest has no pass for, as handle() would, and changes nothing. So the program can
   // keep such asks out of its counters and its recording.
-  [[nodiscard]] Answered<Done> may_ask(const Asked& asked, const Now& now) const;
+  Answered<Done> may_ask(const Asked& asked, const Now& now) const;
 
   // The requests that have begun to wait for approvals since the last call, without their bytes.
   // Each is returned once, after it is durable. All texts are printable ASCII.
@@ -172,7 +172,7 @@ class Core {
   std::vector<health::Fault> faults_of_shares() const;
 
   // Records the stop. Nothing may be handled afterwards.
-  [[nodiscard]] Status stop(const Now& now);
+  Status stop(const Now& now);
 
  private:
   struct Root : HeldRoot {
@@ -191,28 +191,26 @@ class Core {
        std::uint64_t latest_ms);
 
   // A start, and its records, which belong into a transaction.
-  [[nodiscard]] Status begin_serving(const Now& now, ClockWord word);
-  [[nodiscard]] Status record_start(const Now& now);
+  Status begin_serving(const Now& now, ClockWord word);
+  Status record_start(const Now& now);
   // The public calls, where no other process writes meanwhile.
   Slots answer_all(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
                    std::vector<PostponedStep>* postponed);
   bool work_on_maintenance(const Now& now);
   health::Health own_health(const Now& now);
-  [[nodiscard]] Status record_stop(const Now& now);
+  Status record_stop(const Now& now);
   static Maintenance::Time time_for_maintenance(const Now& now);
 
   // policy.cpp. `config` will be in force together with the policy.
-  [[nodiscard]] Status reload(Result<PolicyFiles> files, const config::NodeConfig& config,
-                              const Now& now);
+  Status reload(Result<PolicyFiles> files, const config::NodeConfig& config, const Now& now);
   // `beside` is written in the same transaction.
-  [[nodiscard]] Status take_policy(PolicyFiles files, const std::function<Status()>& beside,
-                                   const Now& now);
-  [[nodiscard]] Status take_policy_unrecorded(PolicyFiles files);
+  Status take_policy(PolicyFiles files, const std::function<Status()>& beside, const Now& now);
+  Status take_policy_unrecorded(PolicyFiles files);
   void put_in_force(PolicyFiles files);
   // `from`: the first leaf under which those before them are no longer in force.
-  [[nodiscard]] Status record_people(const std::string& before, const std::string& now_json,
-                                     std::uint64_t from, const Now& now);
-  [[nodiscard]] Status keep_profiles(const policy::Policy& policy, std::uint64_t from);
+  Status record_people(const std::string& before, const std::string& now_json, std::uint64_t from,
+                       const Now& now);
+  Status keep_profiles(const policy::Policy& policy, std::uint64_t from);
 
   void expire_ceremonies(const Now& now);
   Answer answer(const ed25519::Point& client, const Describe& ask, const Now& now);
@@ -230,73 +228,67 @@ class Core {
 
   // cards.cpp
   Answer answer(const ed25519::Point& client, const CardsAsk& ask, const Now& now);
-  [[nodiscard]] Result<std::vector<ed25519::Point>> partners(std::uint64_t now_s);
+  Result<std::vector<ed25519::Point>> partners(std::uint64_t now_s);
 
   // guests.cpp. Every ask passes admit() first.
   bool is_guest(const ed25519::Point& client) const;
-  [[nodiscard]] Answered<Done> admit(const Asked& asked, const Now& now);
+  Answered<Done> admit(const Asked& asked, const Now& now);
   std::optional<Answer> answer_visit(const ed25519::Point& client, const Visit& ask,
                                      const Now& now);
-  [[nodiscard]] Answered<GuestPass> judge_visit(const ed25519::Point& client, const Visit& ask,
-                                                const Now& now);
+  Answered<GuestPass> judge_visit(const ed25519::Point& client, const Visit& ask, const Now& now);
   bool is_for_logins(const std::string& root) const;
   Description describe_to_guest(const Describe& ask, const Now& now) const;
 
   // letters.cpp. None of it belongs into a transaction.
   std::optional<Answer> answer_inbox(const ed25519::Point& client, const InboxAsk& ask,
                                      const Now& now);
-  [[nodiscard]] Answered<PendingRequests> open_inbox(const ed25519::Point& client,
-                                                     const InboxAsk& ask, const Now& now);
+  Answered<PendingRequests> open_inbox(const ed25519::Point& client, const InboxAsk& ask,
+                                       const Now& now);
   void note_pending(const Entry& entry, const Now& now);
-  [[nodiscard]] Answered<Done> take_pending(const ed25519::Point& client, request::Request brought,
-                                            const Now& now);
-  [[nodiscard]] Status store_pending(const ed25519::Point& client, const Judged& judged,
-                                     std::vector<KeptApproval> approvals, const Now& now);
-  [[nodiscard]] Status record_token(const ed25519::Point& client, Judged judged, const Now& now);
-  [[nodiscard]] Answered<Done> take_decline(const ed25519::Point& client, const ByteArray<32>& id,
-                                            const Decline& decline, const Now& now);
+  Answered<Done> take_pending(const ed25519::Point& client, request::Request brought,
+                              const Now& now);
+  Status store_pending(const ed25519::Point& client, const Judged& judged,
+                       std::vector<KeptApproval> approvals, const Now& now);
+  Status record_token(const ed25519::Point& client, Judged judged, const Now& now);
+  Answered<Done> take_decline(const ed25519::Point& client, const ByteArray<32>& id,
+                              const Decline& decline, const Now& now);
   bool is_administrator(const ssh::PublicKey& key) const;
   std::vector<KeptApproval> approvals_to_keep(const Judged& judged, std::uint64_t now_s) const;
-  [[nodiscard]] Result<std::vector<KeptApproval>> standing_approvals(const StoredRequest& pending,
-                                                                     std::uint64_t now_s);
-  [[nodiscard]] Result<std::vector<std::string>> approvers_under(const std::string& profile);
-  [[nodiscard]] Result<inbox::PendingRequest> pending_of(const StoredRequest& kept,
-                                                         const std::vector<std::string>& approvers,
-                                                         std::uint64_t now_s);
-  [[nodiscard]] Result<std::vector<inbox::PendingRequest>> pending_for(const ed25519::Point& client,
-                                                                       ByteView id, const Now& now);
-  [[nodiscard]] Result<Bytes> request_with_approvals(const StoredRequest& kept,
-                                                     std::uint64_t now_s);
+  Result<std::vector<KeptApproval>> standing_approvals(const StoredRequest& pending,
+                                                       std::uint64_t now_s);
+  Result<std::vector<std::string>> approvers_under(const std::string& profile);
+  Result<inbox::PendingRequest> pending_of(const StoredRequest& kept,
+                                           const std::vector<std::string>& approvers,
+                                           std::uint64_t now_s);
+  Result<std::vector<inbox::PendingRequest>> pending_for(const ed25519::Point& client, ByteView id,
+                                                         const Now& now);
+  Result<Bytes> request_with_approvals(const StoredRequest& kept, std::uint64_t now_s);
 
   // publish.cpp. What is called take_… belongs into a transaction.
   Answer answer(const ed25519::Point& client, const Publish& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const Held& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const Give& ask, const Now& now);
   Answer answer(const ed25519::Point& client, const Take& ask, const Now& now);
-  [[nodiscard]] Result<trust::Taken> take_published(const ed25519::Point& client,
-                                                    const Publish& ask, const Now& now);
+  Result<trust::Taken> take_published(const ed25519::Point& client, const Publish& ask,
+                                      const Now& now);
 
   // acme.cpp
   struct Time;
   std::optional<Answer> answer_acme(const Asked& asked, const Now& now);
   bool is_front_end(const ed25519::Point& client) const;
-  [[nodiscard]] Answered<Stamped> stamp(const ed25519::Point& client, const Stamp& ask,
-                                        const Now& now);
-  [[nodiscard]] Answered<Done> begin_validation(const Asked& asked, const Now& now);
+  Answered<Stamped> stamp(const ed25519::Point& client, const Stamp& ask, const Now& now);
+  Answered<Done> begin_validation(const Asked& asked, const Now& now);
   // `trial` is the statement that would follow from the order.
-  [[nodiscard]] Answered<const Root*> root_for_order(const statement::Statement& trial,
-                                                     const Now& now);
-  [[nodiscard]] Answered<const policy::AcmeRules*> judge_order(const acme::Terms& terms,
-                                                               const statement::Statement& trial,
-                                                               const Now& now);
-  [[nodiscard]] Status identify_subscriber(Judged& judged, const Root& root, const Time& time);
+  Answered<const Root*> root_for_order(const statement::Statement& trial, const Now& now);
+  Answered<const policy::AcmeRules*> judge_order(const acme::Terms& terms,
+                                                 const statement::Statement& trial, const Now& now);
+  Status identify_subscriber(Judged& judged, const Root& root, const Time& time);
   std::optional<health::Fault> fault_of_prober() const;
 
   // trial.cpp
   Answer answer(const ed25519::Point& client, const Trial& ask, const Now& now);
-  [[nodiscard]] Status try_for_anybody(const Root& root, std::optional<statement::Kind> kind);
-  [[nodiscard]] Status try_for_key(const Root& root, const Trial& ask, const ssh::PublicKey& key,
-                                   const Now& now);
+  Status try_for_anybody(const Root& root, std::optional<statement::Kind> kind);
+  Status try_for_key(const Root& root, const Trial& ask, const ssh::PublicKey& key, const Now& now);
 
   // health.cpp
   struct ProviderFetch {  // an issuer's last
@@ -304,8 +296,8 @@ class Core {
     std::string failure{};  // of the last that ended; empty: it went well
     std::uint64_t failed_ms = 0;
   };
-  [[nodiscard]] Status add_health_of_roots(health::Health& out, const Now& now);
-  [[nodiscard]] Status add_lists(health::Health& out, std::uint64_t now_s);
+  Status add_health_of_roots(health::Health& out, const Now& now);
+  Status add_lists(health::Health& out, std::uint64_t now_s);
   std::optional<health::Fault> fault_of_root(const ceremony::EpochRecord& record,
                                              bool is_list_stale, std::uint64_t split) const;
   struct RefusedCrl {
@@ -319,19 +311,19 @@ class Core {
   void note_pinned_keys(const Judged& judged, std::uint64_t now_ms);
 
   // roots.cpp
-  [[nodiscard]] Status load_roots(const Now& now);
+  Status load_roots(const Now& now);
   void note_client(const Asked& asked, const Now& now);
   std::uint64_t time_s(const Now& now) const;
   RootLine line_of(const Root& root, std::uint64_t now_s) const;
   // The root that signs in this epoch; or why not. `request` is null for commitments.
-  [[nodiscard]] Answered<const Root*> find_root(const RootId& id, std::uint64_t epoch,
-                                                const Bytes* request, const Now& now) const;
+  Answered<const Root*> find_root(const RootId& id, std::uint64_t epoch, const Bytes* request,
+                                  const Now& now) const;
 
   [[nodiscard]] std::optional<Commitments> fresh_commitments(const Root& root,
                                                              const ed25519::Point& client,
                                                              const Now& now);
-  [[nodiscard]] Answered<const Root*> admit_commit(const ed25519::Point& client, const Commit& ask,
-                                                   const Now& now);
+  Answered<const Root*> admit_commit(const ed25519::Point& client, const Commit& ask,
+                                     const Now& now);
   void answer_commits(std::span<const Asked> asks, std::span<const std::size_t> indexes,
                       const Now& now, Slots& slots);
   Refused refused(Refusal refusal) const { return Refused{std::move(refusal)}; }
@@ -346,11 +338,10 @@ class Core {
                      const SignAsk& ask, const Now& now, Slots& slots);
   void decode_commitments(Batch& batch, std::span<const Asked> asks);
   void read_ahead(const Batch& batch, std::span<const Asked> asks, const Now& now);
-  [[nodiscard]] Result<Session> check_session(const Root& root, const ed25519::Point& client,
-                                              Result<std::vector<frost::Commitment>> commitments,
-                                              const Now& now);
+  Result<Session> check_session(const Root& root, const ed25519::Point& client,
+                                Result<std::vector<frost::Commitment>> commitments, const Now& now);
   custody::Clocks clocks_for_pairs(const Now& now) const;
-  [[nodiscard]] Answered<Done> check_limits(const Entry& entry, const Now& now);
+  Answered<Done> check_limits(const Entry& entry, const Now& now);
   void count_stranger(const Entry& entry, const Now& now);
   void commit_batch(Batch& batch, const Now& now, Slots& slots);
   void refuse_batch(Batch& batch, const Refused& answer, Slots& slots);
@@ -370,68 +361,59 @@ class Core {
   [[nodiscard]] Judged judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
                              const Time& time);
   // As a signature in the active epoch would be judged. Nothing is written, charged or noted.
-  [[nodiscard]] Answered<Judged> judge_unsigned(const ed25519::Point& client, const Bytes& request,
-                                                const RootId& root_id, const Now& now);
-  [[nodiscard]] Status judge_into(Judged& judged, const Root& root, const SignAsk& ask,
-                                  const Time& time);
-  [[nodiscard]] Status judge_form(Judged& judged, const Root& root, const SignAsk& ask,
-                                  std::uint64_t time_ms);
-  [[nodiscard]] Status identify_requester(Judged& judged, const Time& time);
-  [[nodiscard]] Status judge_requester(Judged& judged, const Root& root, const Time& time);
-  [[nodiscard]] Status find_stored_approval(Judged& judged, std::uint64_t time_ms);
-  [[nodiscard]] Status judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdds adds);
-  [[nodiscard]] Status judge_list(Judged& judged, std::uint64_t time_ms);
-  [[nodiscard]] Result<bool> is_revoked(const std::string& person,
-                                        const std::optional<ssh::PublicKey>& key);
-  [[nodiscard]] Status check_not_revoked(const std::string& person,
-                                         const std::optional<ssh::PublicKey>& key = std::nullopt);
-  [[nodiscard]] Result<Bytes> to_be_signed(const Judged& judged);
+  Answered<Judged> judge_unsigned(const ed25519::Point& client, const Bytes& request,
+                                  const RootId& root_id, const Now& now);
+  Status judge_into(Judged& judged, const Root& root, const SignAsk& ask, const Time& time);
+  Status judge_form(Judged& judged, const Root& root, const SignAsk& ask, std::uint64_t time_ms);
+  Status identify_requester(Judged& judged, const Time& time);
+  Status judge_requester(Judged& judged, const Root& root, const Time& time);
+  Status find_stored_approval(Judged& judged, std::uint64_t time_ms);
+  Status judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdds adds);
+  Status judge_list(Judged& judged, std::uint64_t time_ms);
+  Result<bool> is_revoked(const std::string& person, const std::optional<ssh::PublicKey>& key);
+  Status check_not_revoked(const std::string& person,
+                           const std::optional<ssh::PublicKey>& key = std::nullopt);
+  Result<Bytes> to_be_signed(const Judged& judged);
 
   // protected_entries.cpp
   // To each entry, what it is.
   using ProtectedEntries = std::map<std::pair<statement::RevocationType, std::string>, std::string>;
-  [[nodiscard]] Result<ProtectedEntries> protected_entries();
-  [[nodiscard]] Result<bool> is_backed_by_administrator(const Judged& judged, std::uint64_t now_s);
-  [[nodiscard]] Status check_protected(const Judged& judged,
-                                       const std::vector<statement::RevocationEntry>& added,
-                                       std::uint64_t now_s);
+  Result<ProtectedEntries> protected_entries();
+  Result<bool> is_backed_by_administrator(const Judged& judged, std::uint64_t now_s);
+  Status check_protected(const Judged& judged, const std::vector<statement::RevocationEntry>& added,
+                         std::uint64_t now_s);
 
   // release.cpp
-  [[nodiscard]] static Status judge_first_signature(Judged& judged, const Root& root,
-                                                    ByteView first);
-  [[nodiscard]] Status remember_release(const Judged& judged, std::uint64_t time_ms);
+  static Status judge_first_signature(Judged& judged, const Root& root, ByteView first);
+  Status remember_release(const Judged& judged, std::uint64_t time_ms);
 
   // root_certificate.cpp
-  [[nodiscard]] Status judge_self_signature(Judged& judged, const Root& root,
-                                            std::uint64_t time_ms);
-  [[nodiscard]] Status count_administrators(Judged& judged, std::size_t needed,
-                                            std::uint64_t time_ms);
-  [[nodiscard]] Result<openpgp::Certificate> certificate_of(const Root& root,
-                                                            std::uint64_t created);
-  [[nodiscard]] Result<trust::Taken> take_certificate(const Publish& ask);
-  [[nodiscard]] Result<Holding> held_certificate(const Held& ask);
+  Status judge_self_signature(Judged& judged, const Root& root, std::uint64_t time_ms);
+  Status count_administrators(Judged& judged, std::size_t needed, std::uint64_t time_ms);
+  Result<openpgp::Certificate> certificate_of(const Root& root, std::uint64_t created);
+  Result<trust::Taken> take_certificate(const Publish& ask);
+  Result<Holding> held_certificate(const Held& ask);
 
   // x509.cpp
-  [[nodiscard]] Result<trust::Taken> take_x509_root(const Publish& ask, std::uint64_t now_s);
-  [[nodiscard]] Result<trust::Taken> take_x509_chain(const Publish& ask, std::uint64_t now_s);
-  [[nodiscard]] Result<std::optional<x509::SignedChain>> stored_chain(const RootId& id);
-  [[nodiscard]] Result<bool> is_known_from_terms(const x509::Chain& chain, const Root& root);
-  [[nodiscard]] Status remember_server(const Judged& judged, std::uint64_t now_s);
-  [[nodiscard]] Status add_certificates(RootLine& line, const RootId& id, std::uint64_t now_s);
+  Result<trust::Taken> take_x509_root(const Publish& ask, std::uint64_t now_s);
+  Result<trust::Taken> take_x509_chain(const Publish& ask, std::uint64_t now_s);
+  Result<std::optional<x509::SignedChain>> stored_chain(const RootId& id);
+  Result<bool> is_known_from_terms(const x509::Chain& chain, const Root& root);
+  Status remember_server(const Judged& judged, std::uint64_t now_s);
+  Status add_certificates(RootLine& line, const RootId& id, std::uint64_t now_s);
 
   // audit.cpp
-  [[nodiscard]] Status check_auditor(const ed25519::Point& client) const;
-  [[nodiscard]] Result<Holding> held_statement(const ed25519::Point& client, const Held& ask);
+  Status check_auditor(const ed25519::Point& client) const;
+  Result<Holding> held_statement(const ed25519::Point& client, const Held& ask);
 
   // verdict.cpp
-  [[nodiscard]] Status write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms,
-                                     const Now& now);
-  [[nodiscard]] Status write_new_verdict(Entry& entry, std::uint64_t revocation, const Now& now);
-  [[nodiscard]] Status renew_approval(StoredVerdict before, const Judged& judged);
-  [[nodiscard]] Status apply_approval(const Entry& entry, std::uint64_t time_ms);
+  Status write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now);
+  Status write_new_verdict(Entry& entry, std::uint64_t revocation, const Now& now);
+  Status renew_approval(StoredVerdict before, const Judged& judged);
+  Status apply_approval(const Entry& entry, std::uint64_t time_ms);
   static const StoredVerdict* written_before(const Judged& judged, std::uint64_t revocation);
   [[nodiscard]] bool may_record(const Judged& judged, const Now& now);
-  [[nodiscard]] Status flush_refusals(const Now& now);
+  Status flush_refusals(const Now& now);
 
   config::NodeConfig config_;
   Parts parts_;  // with `config_`

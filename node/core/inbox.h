@@ -21,22 +21,22 @@ class Inbox {
 
   // First, and again where another replica may have written, or a failed commit may stand. A damaged
   // row is passed over. Fails with `io`.
-  [[nodiscard]] Status load();
+  Status load();
 
   // The oldest first; some may have expired. Both are valid until the next call that writes.
   const std::vector<StoredRequest>& pending_requests() const { return pending_; }
   const StoredRequest* find(const ByteArray<32>& id) const;
   // The request of one of them, without approvals. Fails with `io`.
-  [[nodiscard]] Result<Bytes> request_of(const ByteArray<32>& id) const;
+  Result<Bytes> request_of(const ByteArray<32>& id) const;
 
   // Adds the pending request, or writes over the one with its id; writes nothing if that is the
   // same. Room is made by dropping a pending request that is signed or has expired. If the whole
   // inbox is full of others, the requester with the most loses their oldest. Fails with `io`, and
   // with `rate_limited` where this requester has their share.
-  [[nodiscard]] Status put(StoredRequest pending, ByteView request, std::uint64_t now_s);
+  Status put(StoredRequest pending, ByteView request, std::uint64_t now_s);
 
   // Drops what has expired. Writes only if there is any.
-  [[nodiscard]] Status tidy(std::uint64_t now_s);
+  Status tidy(std::uint64_t now_s);
 
  private:
   // Null: there is room.

@@ -18,8 +18,7 @@ namespace quorate::node {
 std::string as_reason(std::string message);
 
 // `unknown_kind` unless the root's purpose has the statement's kind; `unknown_root` for another name.
-[[nodiscard]] Status check_fits_root(const statement::Statement& asked,
-                                     const ceremony::EpochRecord& root);
+Status check_fits_root(const statement::Statement& asked, const ceremony::EpochRecord& root);
 
 struct Core::Judged {
   ByteArray<32> client{};

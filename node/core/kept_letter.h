@@ -47,7 +47,7 @@ struct StoredRequest {
 
 Bytes encode_notes(const StoredRequest& pending);
 // Fails with `malformed` or `too_large`.
-[[nodiscard]] Result<StoredRequest> decode_notes(ByteView notes);
+Result<StoredRequest> decode_notes(ByteView notes);
 
 // `SSH user certificate for alice, root`: printable ASCII, 200 characters at most. For statements that
 // check_fields() accepted.

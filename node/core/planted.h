@@ -19,7 +19,7 @@ struct Core::Planted {
 
   // old_epoch_with_new_share: a start takes the newest share that it finds, certified or not, and
   // checks its partials against that share.
-  [[nodiscard]] static Status take_confirmed_shares(Core& core);
+  static Status take_confirmed_shares(Core& core);
 };
 
 }  // namespace quorate::node

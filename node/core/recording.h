@@ -103,11 +103,11 @@ Bytes encode(const std::vector<AnswerLine>& answers);
 Bytes encode_roots(const std::vector<Bytes>& roots);
 
 // Strict: `malformed`, `too_large`.
-[[nodiscard]] Result<Begin> decode_begin(ByteView bytes);
-[[nodiscard]] Result<Reload> decode_reload(ByteView bytes);
-[[nodiscard]] Result<Asks> decode_asks(ByteView bytes);
-[[nodiscard]] Result<FetchedDocuments> decode_fetched(ByteView bytes);
-[[nodiscard]] Result<std::vector<AnswerLine>> decode_answers(ByteView bytes);
-[[nodiscard]] Result<std::vector<Bytes>> decode_roots(ByteView bytes);
+Result<Begin> decode_begin(ByteView bytes);
+Result<Reload> decode_reload(ByteView bytes);
+Result<Asks> decode_asks(ByteView bytes);
+Result<FetchedDocuments> decode_fetched(ByteView bytes);
+Result<std::vector<AnswerLine>> decode_answers(ByteView bytes);
+Result<std::vector<Bytes>> decode_roots(ByteView bytes);
 
 }  // namespace quorate::recording

@@ -18,7 +18,7 @@ namespace quorate::node {
 // database has no server.
 class LockForStart {
  public:
-  [[nodiscard]] static Result<LockForStart> take(store::Database& database);
+  static Result<LockForStart> take(store::Database& database);
   LockForStart(LockForStart&& other) noexcept : server_(std::exchange(other.server_, nullptr)) {}
   LockForStart& operator=(LockForStart&&) = delete;
   LockForStart(const LockForStart&) = delete;
@@ -33,10 +33,10 @@ class LockForStart {
 class Core::Sharing {
  public:
   // The core has its policy. Fails as Replica::open() does.
-  [[nodiscard]] static Result<std::unique_ptr<Sharing>> open(Core& core, ClockWord word);
+  static Result<std::unique_ptr<Sharing>> open(Core& core, ClockWord word);
 
   // Fails only where a node on its own would not start: a clock that is behind, a damaged ledger.
-  [[nodiscard]] Status try_to_start(const Now& now);
+  Status try_to_start(const Now& now);
 
   // As the core's calls of these names.
   Slots handle(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
@@ -44,14 +44,13 @@ class Core::Sharing {
   std::optional<Answer> handle_acme(const Asked& asked, const Now& now);
   bool maintain(const Now& now);
   health::Health report_health(const Now& now);
-  [[nodiscard]] Status stop(const Now& now);
+  Status stop(const Now& now);
   bool take_news_of_roots() { return std::exchange(has_news_of_roots_, false); }
   // Makes these the settings of the node, and so of all replicas that may serve.
-  [[nodiscard]] Status take_policy(PolicyFiles files, const config::NodeConfig& config,
-                                   const Now& now);
+  Status take_policy(PolicyFiles files, const config::NodeConfig& config, const Now& now);
 
   // For the core, within a turn. The first belongs into a transaction.
-  [[nodiscard]] Status set_settings() { return replica_->set_settings(settings_); }
+  Status set_settings() { return replica_->set_settings(settings_); }
   void add_health(health::Health& health, const Describe& ask) const;
 
  private:
@@ -60,13 +59,13 @@ class Core::Sharing {
 
   Sharing(Core& core, std::unique_ptr<replicas::Replica> replica, ClockWord word);
 
-  [[nodiscard]] Status in_turn(replicas::Length length, const Now& now, const Work& work);
+  Status in_turn(replicas::Length length, const Now& now, const Work& work);
   // The same, for work that needs a replica which has started and has the node's settings.
-  [[nodiscard]] Status serve(replicas::Length length, const Now& now, const Work& work);
-  [[nodiscard]] Status prepare_to_serve(const Turn& turn, const Now& now);
-  [[nodiscard]] Status read_again(const Now& now);
-  [[nodiscard]] Status follow_ledger();
-  [[nodiscard]] Status write_start(const Now& now);
+  Status serve(replicas::Length length, const Now& now, const Work& work);
+  Status prepare_to_serve(const Turn& turn, const Now& now);
+  Status read_again(const Now& now);
+  Status follow_ledger();
+  Status write_start(const Now& now);
 
   Answer answer_unserved(const Asked& asked, const Error& why, const Now& now) const;
   health::Health health_unserved(const Error& why, const Now& now) const;

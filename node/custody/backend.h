@@ -88,16 +88,15 @@ class DataKeyWrapper {
   virtual ~DataKeyWrapper() = default;
 
   virtual WrapMode wrap_mode() const = 0;
-  [[nodiscard]] virtual Result<Bytes> wrap(const KeyId& key, const DataKey& data_key, ByteView aad,
-                                           Entropy& entropy) = 0;
+  virtual Result<Bytes> wrap(const KeyId& key, const DataKey& data_key, ByteView aad,
+                             Entropy& entropy) = 0;
   // Fails with the code of a state (token_absent, key_missing, token_busy, ...) when the token is
   // to blame, and with blob_damaged when the token is well and refuses these bytes.
-  [[nodiscard]] virtual Result<DataKey> unwrap(const KeyId& key, ByteView wrapped,
-                                               ByteView aad) = 0;
+  virtual Result<DataKey> unwrap(const KeyId& key, ByteView wrapped, ByteView aad) = 0;
   // The same for a wrapper that may have several keys of one name: the right one gives the data key
   // that opens `payload`. Not every mode can tell that by itself.
-  [[nodiscard]] virtual Result<DataKey> unwrap_for(const KeyId& key, ByteView wrapped, ByteView aad,
-                                                   const Payload& /*payload*/) {
+  virtual Result<DataKey> unwrap_for(const KeyId& key, ByteView wrapped, ByteView aad,
+                                     const Payload& /*payload*/) {
     return unwrap(key, wrapped, aad);
   }
 };
@@ -111,7 +110,7 @@ class ResidentShares {
   // Whether the operator wants new shares there. Those that are there stay, either way.
   virtual bool is_chosen() const = 0;
   // By what the device says of itself. Some crash on a larger key, and take the node with them.
-  [[nodiscard]] virtual Status check_size(std::size_t modulus_bits) = 0;
+  virtual Status check_size(std::size_t modulus_bits) = 0;
 
   struct Name {
     KeyId key;
@@ -119,20 +118,20 @@ class ResidentShares {
     ByteArray<16> fingerprint;
   };
   // In the place of what is there under this key; in a token that replicas share, beside it.
-  [[nodiscard]] virtual Status store(const Name& name, ByteView modulus, ByteView share) = 0;
+  virtual Status store(const Name& name, ByteView modulus, ByteView share) = 0;
   // `base` and the result are as long as the modulus.
-  [[nodiscard]] virtual Result<Bytes> raise(const Name& name, ByteView base) = 0;
+  virtual Result<Bytes> raise(const Name& name, ByteView base) = 0;
 };
 
 class Backend : public DataKeyWrapper {
  public:
   // Does nothing when the key is there already: a ceremony that is taken up again after a crash
   // calls this a second time.
-  [[nodiscard]] virtual Status create_key(const KeyId& key, Entropy& entropy) = 0;
+  virtual Status create_key(const KeyId& key, Entropy& entropy) = 0;
   // Does nothing when there is no such key. When it returns well, the key is gone for good.
-  [[nodiscard]] virtual Status destroy_key(const KeyId& key) = 0;
+  virtual Status destroy_key(const KeyId& key) = 0;
   // Where one key seals everything, every key is there.
-  [[nodiscard]] virtual Result<bool> has_key(const KeyId& key) = 0;
+  virtual Result<bool> has_key(const KeyId& key) = 0;
 
   // From now on other processes make and destroy keys here too, and no lock keeps them from doing so
   // at the same moment: one that was frozen goes on where it stopped. So making a key never replaces

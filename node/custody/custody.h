@@ -220,33 +220,32 @@ class Custody {
   void share_with_replicas() { backend_.share_with_replicas(); }
 
   // The node's own Ed25519 keys, under its seal key. Purpose is `identity` or `cosigner`.
-  [[nodiscard]] Result<Bytes> seal_seed(Purpose purpose, const SecretBytes<32>& seed);
-  [[nodiscard]] Result<SecretBytes<32>> open_seed(Purpose purpose, ByteView sealed);
+  Result<Bytes> seal_seed(Purpose purpose, const SecretBytes<32>& seed);
+  Result<SecretBytes<32>> open_seed(Purpose purpose, ByteView sealed);
 
   // A fresh X25519 pair for each dealer, the secret halves sealed under a new key of the ceremony.
-  [[nodiscard]] Result<ReceiveKeys> receive_keys(const CeremonyId& ceremony,
-                                                 const std::vector<frost::Identifier>& dealers);
+  Result<ReceiveKeys> receive_keys(const CeremonyId& ceremony,
+                                   const std::vector<frost::Identifier>& dealers);
 
   // Draws a polynomial, and forgets it. Every call gives another deal: the caller stores the one it
   // sends before it sends it. Fails with `malformed` for a receive key of low order (its owner is
   // guilty of it: look with dkg::is_usable() before), and threshold_invalid.
-  [[nodiscard]] Result<Deal> frost_deal(const DealOrder& order);
+  Result<Deal> frost_deal(const DealOrder& order);
 
   // Opens the own envelopes, checks every dealt share against its dealer's commitments, adds up,
   // seals under a new share key, opens again and compares. Fails with identity_reached when the sum
   // of honest-looking commitments is no valid key, wrong_participants when the deals are not those
   // of the receive keys' dealers, blob_damaged.
-  [[nodiscard]] Result<std::variant<Candidate, Accusation>> frost_combine(
-      const CombineOrder& order);
+  Result<std::variant<Candidate, Accusation>> frost_combine(const CombineOrder& order);
 
   // Opens and checks as frost_combine() does, and makes nothing.
-  [[nodiscard]] Result<std::optional<Accusation>> frost_check(const CombineOrder& order);
+  Result<std::optional<Accusation>> frost_check(const CombineOrder& order);
 
   // Public halves of up to `count` fresh pairs for this peer. One unsealing serves them all.
   // Fails with `busy` (before the share is opened).
-  [[nodiscard]] Result<std::vector<frost::Commitment>> frost_nonces(
-      const ShareRef& share, const PeerKey& peer, std::size_t count, const Clocks& clocks,
-      GivesWay which = GivesWay::oldest);
+  Result<std::vector<frost::Commitment>> frost_nonces(const ShareRef& share, const PeerKey& peer,
+                                                      std::size_t count, const Clocks& clocks,
+                                                      GivesWay which = GivesWay::oldest);
   // The same for several, in their order, and with one unsealing too.
   [[nodiscard]] std::vector<Result<std::vector<frost::Commitment>>> frost_nonces(
       const ShareRef& share, std::span<const NonceOrder> orders, const Clocks& clocks,
@@ -255,10 +254,8 @@ class Custody {
   // Whether this peer's unused pairs hold exactly these halves: asked before costly work, and
   // answered again by frost_partials(). Gives the `time_s` at which the pair was made. Fails with
   // nonce_spent, commitment_mismatch.
-  [[nodiscard]] Result<std::uint64_t> check_nonce(const RootId& root, frost::Epoch epoch,
-                                                  const PeerKey& peer,
-                                                  const frost::Commitment& commitment,
-                                                  const Clocks& clocks);
+  Result<std::uint64_t> check_nonce(const RootId& root, frost::Epoch epoch, const PeerKey& peer,
+                                    const frost::Commitment& commitment, const Clocks& clocks);
 
   // The commitments of each session as points, or why one of them is none. Those of this node's own
   // pairs come from the pool. All others are decoded together, each with its own test of order.
@@ -277,45 +274,43 @@ class Custody {
 
   // This member's part of the dealer's seed: the same each time, and it tells nothing of the receive
   // key from which it is derived.
-  [[nodiscard]] Result<ByteArray<32>> rsa_random(const CeremonyId& ceremony,
-                                                 ByteView sealed_receive_keys);
+  Result<ByteArray<32>> rsa_random(const CeremonyId& ceremony, ByteView sealed_receive_keys);
 
   // Opens the envelope and checks the share against its verification key. rsa::check_sharing() is the
   // caller's. Fails with `deal_invalid`.
-  [[nodiscard]] Result<RsaDraft> rsa_accept(const RsaDeal& deal);
+  Result<RsaDraft> rsa_accept(const RsaDeal& deal);
 
   // Keeps the share under a new share key, and compares what was kept with what was checked. It is the
   // one step of an RSA ceremony that changes the token, and the only one without long arithmetic.
-  [[nodiscard]] Result<RsaCandidate> rsa_keep(const RsaDraft& draft);
+  Result<RsaCandidate> rsa_keep(const RsaDraft& draft);
 
   // A refresh or reshare, as frost_deal(), frost_check() and frost_combine(). A share that lies inside
   // the token takes no part: `key_not_allowed`.
-  [[nodiscard]] Result<rsa::SubDeal> rsa_deal(const DealOrder& order, const RsaShareRef& share);
-  [[nodiscard]] Result<std::optional<Accusation>> rsa_check_deals(const RsaCombineOrder& order);
-  [[nodiscard]] Result<RsaDraft> rsa_combine(const RsaCombineOrder& order,
-                                             const rsa::Sharing& next);
+  Result<rsa::SubDeal> rsa_deal(const DealOrder& order, const RsaShareRef& share);
+  Result<std::optional<Accusation>> rsa_check_deals(const RsaCombineOrder& order);
+  Result<RsaDraft> rsa_combine(const RsaCombineOrder& order, const rsa::Sharing& next);
 
   // That the share opens and gives its verification key. What is wrong shows in share_problem().
-  [[nodiscard]] Status rsa_check(const RsaShareRef& share);
+  Status rsa_check(const RsaShareRef& share);
 
   // The partial signature of each of these, by PKCS#1 v1.5 with SHA-256. Takes milliseconds for each.
   // One unsealing and one check serve all, and all fail with `token_suspect` where that check does.
-  [[nodiscard]] Result<std::vector<Bytes>> rsa_partials(const RsaShareRef& share,
-                                                        std::span<const ByteView> to_be_signed);
+  Result<std::vector<Bytes>> rsa_partials(const RsaShareRef& share,
+                                          std::span<const ByteView> to_be_signed);
   // Before a ceremony that brings a new share: whether it could be kept as the operator wants.
-  [[nodiscard]] Status rsa_check_size(std::size_t modulus_bits);
+  Status rsa_check_size(std::size_t modulus_bits);
   // Whether this share was found to lie inside the token, where its partials share no work.
   bool is_known_resident(const KeyId& key) const;
 
   // One partial with its proof, which was verified here. A resident share gives none.
-  [[nodiscard]] Result<ProvenPartial> rsa_prove(const RsaShareRef& share, ByteView to_be_signed,
-                                                ByteView context);
+  Result<ProvenPartial> rsa_prove(const RsaShareRef& share, ByteView to_be_signed,
+                                  ByteView context);
 
   // After this no copy of what was sealed under the key opens again. Idempotent.
-  [[nodiscard]] Status destroy(const KeyId& key);
+  Status destroy(const KeyId& key);
   // Closes the share under this key, and forgets its problem. The token is not asked.
   void forget(const KeyId& key);
-  [[nodiscard]] Result<bool> has_key(const KeyId& key) { return backend_.has_key(key); }
+  Result<bool> has_key(const KeyId& key) { return backend_.has_key(key); }
 
   // Closes the shares whose time is over, or all where the backend is not ready: now and then, since
   // nobody may ask for one again.
@@ -342,30 +337,27 @@ class Custody {
     Entropy& source_;
   };
 
-  [[nodiscard]] Result<frost::Share> open_share(const ShareRef& share, const Clocks& clocks);
-  [[nodiscard]] Result<frost::Share> try_share(const ShareRef& share);
+  Result<frost::Share> open_share(const ShareRef& share, const Clocks& clocks);
+  Result<frost::Share> try_share(const ShareRef& share);
   // Null: it went well.
   void note_problem(const KeyId& key, const Error* error);
   // ceremony.cpp
-  [[nodiscard]] Result<std::map<frost::Identifier, dkg::ReceiveKey>> open_receive_keys(
-      const CeremonyId& ceremony, ByteView sealed);
-  [[nodiscard]] Result<dkg::ReceiveKey> only_receive_key(const CeremonyId& ceremony,
-                                                         ByteView sealed);
+  Result<std::map<frost::Identifier, dkg::ReceiveKey>> open_receive_keys(const CeremonyId& ceremony,
+                                                                         ByteView sealed);
+  Result<dkg::ReceiveKey> only_receive_key(const CeremonyId& ceremony, ByteView sealed);
   // rsa.cpp
   struct SubShares;
-  [[nodiscard]] Result<SubShares> open_sub_shares(const RsaCombineOrder& order);
-  [[nodiscard]] Result<RsaDraft> seal_draft(RsaDraft draft, const rsa::Share& share);
-  [[nodiscard]] Result<rsa::Share> open_for_dealing(const RsaShareRef& share);
-  [[nodiscard]] Result<GuardedMemory> open_rsa_share(const RsaShareRef& share);
-  [[nodiscard]] Result<Bytes> raise_in_token(const RsaShareRef& share, ByteView base);
+  Result<SubShares> open_sub_shares(const RsaCombineOrder& order);
+  Result<RsaDraft> seal_draft(RsaDraft draft, const rsa::Share& share);
+  Result<rsa::Share> open_for_dealing(const RsaShareRef& share);
+  Result<GuardedMemory> open_rsa_share(const RsaShareRef& share);
+  Result<Bytes> raise_in_token(const RsaShareRef& share, ByteView base);
   // signing.cpp
-  [[nodiscard]] Status check_order(const ShareRef& share, const PartialOrder& order,
-                                   const Clocks& clocks);
-  [[nodiscard]] Result<frost::Response> respond(const frost::Share& share, const NonceOwner& owner,
-                                                const frost::Package& package,
-                                                const Clocks& clocks);
-  [[nodiscard]] Result<frost::Commitment> replenish(const frost::Share& share,
-                                                    const NonceOwner& owner, const Clocks& clocks);
+  Status check_order(const ShareRef& share, const PartialOrder& order, const Clocks& clocks);
+  Result<frost::Response> respond(const frost::Share& share, const NonceOwner& owner,
+                                  const frost::Package& package, const Clocks& clocks);
+  Result<frost::Commitment> replenish(const frost::Share& share, const NonceOwner& owner,
+                                      const Clocks& clocks);
   std::vector<std::size_t> pairs_to_make(const ShareRef& share,
                                          std::span<const PartialOrder> orders,
                                          const Clocks& clocks);

@@ -25,12 +25,11 @@ struct Argon2Cost {
 
 // Makes the header, the seal key and the canary in `directory` (which exists). Refuses with
 // `configuration` when there is custody in it already. `passphrase` is not empty.
-[[nodiscard]] Status initialize(const std::filesystem::path& directory, ByteView passphrase,
-                                const Argon2Cost& cost, Entropy& entropy);
+Status initialize(const std::filesystem::path& directory, ByteView passphrase,
+                  const Argon2Cost& cost, Entropy& entropy);
 
 // Opens what initialize() made. Fails with `configuration` (no or a damaged header), pin_refused
 // (the passphrase does not open the canary), key_missing, io.
-[[nodiscard]] Result<std::unique_ptr<Backend>> open(const std::filesystem::path& directory,
-                                                    ByteView passphrase);
+Result<std::unique_ptr<Backend>> open(const std::filesystem::path& directory, ByteView passphrase);
 
 }  // namespace quorate::custody::file

@@ -10,10 +10,10 @@ namespace quorate::custody {
 // The first lines of main: no core files, no ptrace and no /proc/PID/mem for others, no new
 // privileges. To be called again after a change of user id, which undoes the first. Fails with
 // `internal` where the kernel refuses.
-[[nodiscard]] Status lock_down_process();
+Status lock_down_process();
 
 // Whether pages can really be locked: sodium_malloc() does not tell when locking failed. Fails with
 // `configuration` and a sentence for the operator (raise LimitMEMLOCK).
-[[nodiscard]] Status check_memory_lock();
+Status check_memory_lock();
 
 }  // namespace quorate::custody

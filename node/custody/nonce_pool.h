@@ -82,31 +82,29 @@ class NoncePool {
 
   // How many of `wanted` (at least one) pairs fill() would make now. None at all is `busy`: for
   // what is asked for only where others hold the whole pool, and this peer nothing.
-  [[nodiscard]] Result<std::size_t> room(const NonceOwner& owner, std::size_t wanted,
-                                         GivesWay which, const Clocks& clocks);
+  Result<std::size_t> room(const NonceOwner& owner, std::size_t wanted, GivesWay which,
+                           const Clocks& clocks);
   // Whether this owner has as many young pairs as a client can use: a whole stock, and one for each ask
   // that it may have under way. It would drop any more.
   bool has_plenty(const NonceOwner& owner, const Clocks& clocks) const;
   // Makes up to `wanted` pairs and returns their public halves, oldest first. Fails with `busy`.
-  [[nodiscard]] Result<std::vector<frost::Commitment>> fill(const NonceOwner& owner,
-                                                            std::size_t wanted, GivesWay which,
-                                                            const Clocks& clocks, const Make& make);
+  Result<std::vector<frost::Commitment>> fill(const NonceOwner& owner, std::size_t wanted,
+                                              GivesWay which, const Clocks& clocks,
+                                              const Make& make);
 
   // Whether this owner has an unused pair with exactly these halves; and if so, the `time_s` at which
   // it was made. Fails with
   //   nonce_spent          no pair begins with this hiding commitment: used, dropped, or never ours
   //   commitment_mismatch  one does, and its binding commitment or signer is another
-  [[nodiscard]] Result<std::uint64_t> check(const NonceOwner& owner,
-                                            const frost::Commitment& commitment,
-                                            const Clocks& clocks);
+  Result<std::uint64_t> check(const NonceOwner& owner, const frost::Commitment& commitment,
+                              const Clocks& clocks);
   // The points of this owner's pair with exactly these bytes, which need no test of their order. That
   // does not say that the pair may still be used.
   std::optional<frost::Commitment> recognise(const NonceOwner& owner,
                                              const frost::EncodedCommitment& commitment);
   // The pair leaves the pool for good, whatever becomes of it. Fails as check() does.
-  [[nodiscard]] Result<frost::NoncePair> take(const NonceOwner& owner,
-                                              const frost::Commitment& commitment,
-                                              const Clocks& clocks);
+  Result<frost::NoncePair> take(const NonceOwner& owner, const frost::Commitment& commitment,
+                                const Clocks& clocks);
 
   void drop_all();                // and draws a new boot id
   void drop(const RootId& root);  // all epochs and peers of one root

@@ -44,6 +44,6 @@ std::filesystem::path pin_file_in(const std::filesystem::path& directory,
 // Fails with `pin_missing`: no source; a file that group or others can read, is no regular file, is
 // empty or longer than 255 bytes; with PinText::plain also one in UTF-16. The message says which and
 // what to do.
-[[nodiscard]] Result<Pin> read_pin(const PinSource& source, PinText text = PinText::plain);
+Result<Pin> read_pin(const PinSource& source, PinText text = PinText::plain);
 
 }  // namespace quorate::custody

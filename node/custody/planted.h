@@ -23,8 +23,7 @@ struct Custody::Planted {
   static Bytes nonce_image(Custody& custody);
   static void restore_nonces(Custody& custody, ByteView image);
   // old_epoch_with_new_share: the same share, sealed as one of that epoch.
-  [[nodiscard]] static Result<Bytes> seal_for_epoch(Custody& custody, ShareRef share,
-                                                    frost::Epoch epoch);
+  static Result<Bytes> seal_for_epoch(Custody& custody, ShareRef share, frost::Epoch epoch);
 };
 
 }  // namespace quorate::custody

@@ -37,20 +37,19 @@ class Aging {
   Aging(store::Store& store, Ledger& ledger, SegmentShape shape = {});
 
   // Writes `found` for each full run of leaves. Always needed.
-  [[nodiscard]] Result<bool> index_some();
+  Result<bool> index_some();
   // Erases what erase() does, of the leaves that are more than `keep_ms` old and whose requests have
   // been over for a day. A file of the archive of which only a part is old is written anew once a day.
   // Call it also where `keep_texts` is off (0): the files then lose what was erased before.
-  [[nodiscard]] Result<bool> erase_some(std::uint64_t horizon_ms, std::uint64_t keep_ms);
+  Result<bool> erase_some(std::uint64_t horizon_ms, std::uint64_t keep_ms);
   // Moves the segments whose leaves are more than `after_ms` old. Call it also where the archive is
   // off (0): it finishes what an earlier run has left. Only the first `seen_by_all` segments lose
   // their rows in the database.
-  [[nodiscard]] Result<bool> archive_some(
-      std::uint64_t horizon_ms, std::uint64_t after_ms,
-      std::uint64_t seen_by_all = std::numeric_limits<std::uint64_t>::max());
+  Result<bool> archive_some(std::uint64_t horizon_ms, std::uint64_t after_ms,
+                            std::uint64_t seen_by_all = std::numeric_limits<std::uint64_t>::max());
 
   // The first leaf that has its row, archived or not. The largest number where none has.
-  [[nodiscard]] Result<std::uint64_t> first_in_database();
+  Result<std::uint64_t> first_in_database();
 
   // Drops what is half done, with its files, and which leaves were found to be old.
   void drop_work();
@@ -85,29 +84,29 @@ class Aging {
   };
 
   // Within the leaves [from, to). Whether it stopped for the slice's sake alone.
-  [[nodiscard]] Result<bool> advance(Frontier& frontier, std::uint64_t from, std::uint64_t to,
-                                     std::uint64_t horizon_ms);
+  Result<bool> advance(Frontier& frontier, std::uint64_t from, std::uint64_t to,
+                       std::uint64_t horizon_ms);
   bool is_shared() const { return store_.database().server() != nullptr; }
   void drop_files();
-  [[nodiscard]] Status follow_claim();
-  [[nodiscard]] Status claim();
-  [[nodiscard]] Status sweep_once();
-  [[nodiscard]] Result<bool> index_run(std::uint64_t first);
+  Status follow_claim();
+  Status claim();
+  Status sweep_once();
+  Result<bool> index_run(std::uint64_t first);
 
-  [[nodiscard]] Result<bool> erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms);
-  [[nodiscard]] Result<bool> erase_leftovers();
-  [[nodiscard]] Result<bool> erase_files(std::uint64_t horizon_ms);
-  [[nodiscard]] Status find_first_with_texts();
-  [[nodiscard]] Status remove_texts(const archive::Segment& segment);
-  [[nodiscard]] Status rewrite_slice();
-  [[nodiscard]] Status note_erased(const archive::Segment& segment, std::uint64_t leaves);
+  Result<bool> erase_rows(std::uint64_t horizon_ms, std::uint64_t keep_ms);
+  Result<bool> erase_leftovers();
+  Result<bool> erase_files(std::uint64_t horizon_ms);
+  Status find_first_with_texts();
+  Status remove_texts(const archive::Segment& segment);
+  Status rewrite_slice();
+  Status note_erased(const archive::Segment& segment, std::uint64_t leaves);
 
-  [[nodiscard]] Result<bool> begin_segment(std::uint64_t horizon_ms, std::uint64_t after_ms);
-  [[nodiscard]] Status move_slice();
-  [[nodiscard]] Status finish_segment();
-  [[nodiscard]] Result<bool> delete_moved_rows(std::uint64_t seen_by_all);
+  Result<bool> begin_segment(std::uint64_t horizon_ms, std::uint64_t after_ms);
+  Status move_slice();
+  Status finish_segment();
+  Result<bool> delete_moved_rows(std::uint64_t seen_by_all);
   // Of some leaves of one segment.
-  [[nodiscard]] Status delete_rows(unsigned level, std::uint64_t from, std::uint64_t to);
+  Status delete_rows(unsigned level, std::uint64_t from, std::uint64_t to);
 
   store::Store& store_;
   Ledger& ledger_;

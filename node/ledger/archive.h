@@ -65,7 +65,7 @@ class Archive {
   // After another process has committed: nothing that was read of the table or the files is kept.
   void forget_stored();
 
-  [[nodiscard]] Result<Extent> extent();
+  Result<Extent> extent();
   // Reads no file. As it was last known, where the database can't be read.
   State state();
   // Does not ask the database either.
@@ -76,61 +76,60 @@ class Archive {
 
   // --- reading; the leaves are below extent().leaves(). Views are valid until the next call.
 
-  [[nodiscard]] Result<ByteView> leaf(std::uint64_t index);
+  Result<ByteView> leaf(std::uint64_t index);
   // Over the leaves [number << level, (number + 1) << level), for a level below the segments'.
-  [[nodiscard]] Result<Hash> subtree(unsigned level, std::uint64_t number);
+  Result<Hash> subtree(unsigned level, std::uint64_t number);
   // None where they were erased.
-  [[nodiscard]] Result<std::vector<store::Text>> texts(std::uint64_t index);
+  Result<std::vector<store::Text>> texts(std::uint64_t index);
   // The leaves that may have this request's statement, in this segment.
-  [[nodiscard]] Result<std::vector<std::uint64_t>> places_of(const Hash& request_id,
-                                                             std::uint64_t segment);
+  Result<std::vector<std::uint64_t>> places_of(const Hash& request_id, std::uint64_t segment);
   // For a text that is not what its salted hash covers.
   Unexpected<Error> wrong_text(std::uint64_t index);
   // Reads all that places_of() may read.
-  [[nodiscard]] Status check_places(std::uint64_t segment);
+  Status check_places(std::uint64_t segment);
   // Whether both files are there and have their size.
-  [[nodiscard]] Status check_presence(std::uint64_t segment);
-  [[nodiscard]] Status check_presence(const Segment& segment, Holds holds);
+  Status check_presence(std::uint64_t segment);
+  Status check_presence(const Segment& segment, Holds holds);
 
   // --- the table; writes are inside a transaction of the caller's
 
   // The next segment, whose files are durable.
-  [[nodiscard]] Status note(const Segment& segment, std::uint64_t erased);
+  Status note(const Segment& segment, std::uint64_t erased);
   // How many of a segment's first leaves have no texts in its file. If all, there is no such file.
-  [[nodiscard]] Result<std::uint64_t> erased(std::uint64_t segment);
-  [[nodiscard]] Status set_erased(std::uint64_t segment, std::uint64_t leaves);
+  Result<std::uint64_t> erased(std::uint64_t segment);
+  Status set_erased(std::uint64_t segment, std::uint64_t leaves);
   // Those that have a file of texts, the newest first.
-  [[nodiscard]] Result<std::vector<std::uint64_t>> segments_with_texts();
+  Result<std::vector<std::uint64_t>> segments_with_texts();
   // The first of them from this one on; the number of segments where there is none.
-  [[nodiscard]] Result<std::uint64_t> next_with_texts(std::uint64_t from);
+  Result<std::uint64_t> next_with_texts(std::uint64_t from);
 
   // --- files
 
   // Any segment whose leaves the ledger has, noted or not.
-  [[nodiscard]] Result<Segment> segment(unsigned level, std::uint64_t number);
+  Result<Segment> segment(unsigned level, std::uint64_t number);
   const Folder& folder() const { return folder_; }
   // After a file of texts was replaced.
   void forget_read();
   // For good, once set_erased() of all its leaves is committed.
-  [[nodiscard]] Status remove_texts(std::uint64_t segment);
+  Status remove_texts(std::uint64_t segment);
   // Removes for good what a crash may leave: files of the next segment, of erased texts, and
   // unfinished ones. Not while one is being written. Files of still later segments are left alone:
   // they show that the database is an old copy.
-  [[nodiscard]] Status sweep();
+  Status sweep();
 
   // --- a folder that replicas share; with the server's lock held, and outside of transactions
 
   // Before files are written or removed. It commits, and sweeps: also this process's unfinished files.
   // Without a server this and check_claim() do nothing.
-  [[nodiscard]] Status claim();
+  Status claim();
   // Fails with `io` unless the newest claim is this process's.
-  [[nodiscard]] Status check_claim();
+  Status check_claim();
   // Of any process. 0: there was none.
-  [[nodiscard]] Result<std::uint64_t> newest_claim();
+  Result<std::uint64_t> newest_claim();
   // A replica that can't read a new segment says so, and the one that would delete its rows compares
   // two readings of the count. complain() commits.
-  [[nodiscard]] Status complain();
-  [[nodiscard]] Result<std::uint64_t> complaints();
+  Status complain();
+  Result<std::uint64_t> complaints();
 
  private:
   struct Block {
@@ -151,18 +150,18 @@ class Archive {
     std::uint64_t highest_claim = 0;       // in those names
   };
 
-  [[nodiscard]] Result<Segment> noted(std::uint64_t number);
-  [[nodiscard]] Status read_head(const Segment& segment);
-  [[nodiscard]] Status read_leaves(std::uint64_t index);
-  [[nodiscard]] Status read_texts(std::uint64_t index);
-  [[nodiscard]] Result<Bytes> part_of_texts(const Segment& segment, std::size_t part);
+  Result<Segment> noted(std::uint64_t number);
+  Status read_head(const Segment& segment);
+  Status read_leaves(std::uint64_t index);
+  Status read_texts(std::uint64_t index);
+  Result<Bytes> part_of_texts(const Segment& segment, std::size_t part);
   Unexpected<Error> bad(const Segment& segment, Holds holds, std::size_t part, const Error& why);
-  [[nodiscard]] Status read_again(std::uint64_t number, Holds holds, std::size_t part);
-  [[nodiscard]] Status remove_for_good(const std::vector<std::string>& names);
-  [[nodiscard]] Result<LeftOver> find_left_over();
-  [[nodiscard]] Status claim_and_sweep(const LeftOver& left_over);
-  [[nodiscard]] Status sweep_shared();
-  [[nodiscard]] Status empty_texts(std::uint64_t segment);
+  Status read_again(std::uint64_t number, Holds holds, std::size_t part);
+  Status remove_for_good(const std::vector<std::string>& names);
+  Result<LeftOver> find_left_over();
+  Status claim_and_sweep(const LeftOver& left_over);
+  Status sweep_shared();
+  Status empty_texts(std::uint64_t segment);
 
   store::Database& database_;
   RootOf root_of_;

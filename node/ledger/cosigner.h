@@ -50,17 +50,17 @@ class Cosigner {
   //   message_differs        its signer was cosigned under another origin before: a ledger has one
   //                          origin for life
   //   ledger_rewritten       what is remembered of that node was changed
-  [[nodiscard]] Result<Answer> cosign(const Asked& asked, const std::set<ed25519::Point>& members,
-                                      const ed25519::SigningKey& cosigner, std::uint64_t time_s);
+  Result<Answer> cosign(const Asked& asked, const std::set<ed25519::Point>& members,
+                        const ed25519::SigningKey& cosigner, std::uint64_t time_s);
 
  private:
   struct Held {
     record::Checkpoint checkpoint;
     std::string note;
   };
-  [[nodiscard]] Result<std::optional<Held>> held(const ed25519::Point& identity);
-  [[nodiscard]] Status remember(const ed25519::Point& identity, const std::string& origin,
-                                const std::string& note);
+  Result<std::optional<Held>> held(const ed25519::Point& identity);
+  Status remember(const ed25519::Point& identity, const std::string& origin,
+                  const std::string& note);
 
   store::Store& store_;
   std::string origin_;
@@ -69,7 +69,6 @@ class Cosigner {
 // What other nodes call themselves in the checkpoints that this one has cosigned.
 
 // Identity key and origin: `acme/bravo`.
-[[nodiscard]] Result<std::vector<std::pair<Bytes, std::string>>> cosigned_origins(
-    store::Store& store);
+Result<std::vector<std::pair<Bytes, std::string>>> cosigned_origins(store::Store& store);
 
 }  // namespace quorate::ledger

@@ -35,12 +35,12 @@ struct Erased {
 //
 // In a file: not beside an Aging. On a server: with its lock held. Replicas may run meanwhile, so the
 // profiles and people that are in force stay, and files that one has half written are discarded.
-[[nodiscard]] Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_ms,
-                                   std::uint64_t now_ms, const Progress& progress);
+Result<Erased> erase(store::Store& store, Ledger& ledger, std::uint64_t before_ms,
+                     std::uint64_t now_ms, const Progress& progress);
 
 // SQLite zeroes a deleted row, but not the copies that it left when it moved that row between pages.
 // This writes the whole file anew, and needs room for two more of its size. Close the database next.
-[[nodiscard]] Status rewrite_file(store::Database& database);
+Status rewrite_file(store::Database& database);
 
 // Erases the rows that stand for records, within one transaction of the caller's. In a file each goes at
 // once. On a server texts are gathered, since a round trip for each would keep the other replicas
@@ -54,16 +54,15 @@ class RowEraser {
 
   // What stands for one record in other tables than `text`, but for its profile. `may_be_veiled`: it is
   // from before layout 4. The leaves ascend from call to call.
-  [[nodiscard]] Status erase_beside(std::uint64_t index, const record::Record& record,
-                                    bool may_be_old_text);
-  [[nodiscard]] Status erase_statement(const Hash& request_id);
-  [[nodiscard]] Status erase_old_text(const Hash& salted_hash);
+  Status erase_beside(std::uint64_t index, const record::Record& record, bool may_be_old_text);
+  Status erase_statement(const Hash& request_id);
+  Status erase_old_text(const Hash& salted_hash);
   // A leaf's row of `text`.
   enum class Counted { no, yes };
-  [[nodiscard]] Status erase_texts(std::uint64_t index, Counted counted);
+  Status erase_texts(std::uint64_t index, Counted counted);
 
   // Once, before the commit.
-  [[nodiscard]] Status finish();
+  Status finish();
 
  private:
   struct Stretch {
@@ -72,8 +71,8 @@ class RowEraser {
     Counted counted;
   };
 
-  [[nodiscard]] Status erase_stretch(const Stretch& stretch);
-  [[nodiscard]] Status erase_by_hashes(const std::string& sql, const std::set<Hash>& hashes);
+  Status erase_stretch(const Stretch& stretch);
+  Status erase_by_hashes(const std::string& sql, const std::set<Hash>& hashes);
 
   store::Store& store_;
   Erased& erased_;

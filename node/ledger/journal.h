@@ -86,26 +86,26 @@ class Journal {
   void note_record_of(std::uint64_t time_ms) { latest_ms_ = std::max(latest_ms_, time_ms); }
 
   // The time to judge by. Fails with `clock_behind`.
-  [[nodiscard]] Result<std::uint64_t> judging_time_ms(std::uint64_t clock_ms) const;
+  Result<std::uint64_t> judging_time_ms(std::uint64_t clock_ms) const;
 
   // All of these inside a transaction of the caller's; they count when it commits.
-  [[nodiscard]] Status ceremony(const record::Ceremony& event, std::uint64_t clock_ms);
-  [[nodiscard]] Status policy_change(const record::PolicyChange& change, std::uint64_t clock_ms);
-  [[nodiscard]] Status start(const record::Start& start, std::uint64_t clock_ms);
-  [[nodiscard]] Status stop(std::uint64_t clock_ms);
-  [[nodiscard]] Status refusals(const record::Refusals& refusals, std::uint64_t clock_ms);
-  [[nodiscard]] Status people(const record::People& people, std::uint64_t clock_ms);
+  Status ceremony(const record::Ceremony& event, std::uint64_t clock_ms);
+  Status policy_change(const record::PolicyChange& change, std::uint64_t clock_ms);
+  Status start(const record::Start& start, std::uint64_t clock_ms);
+  Status stop(std::uint64_t clock_ms);
+  Status refusals(const record::Refusals& refusals, std::uint64_t clock_ms);
+  Status people(const record::People& people, std::uint64_t clock_ms);
 
   // What is logged is what is signed later.
   struct Written {
     Bytes record;
     std::uint64_t leaf;  // its index, for receipt(); a verdict found again has it in its row
   };
-  [[nodiscard]] Result<Written> verdict(const record::Verdict& verdict, std::uint64_t clock_ms);
+  Result<Written> verdict(const record::Verdict& verdict, std::uint64_t clock_ms);
 
   // Once before each commit of a transaction that any of these wrote into: one signature over all
   // of them. Nothing where nothing was written.
-  [[nodiscard]] Status seal() {
+  Status seal() {
     salts_.forget();
     return ledger_.seal(identity_);
   }
@@ -113,15 +113,14 @@ class Journal {
   Entropy& salts() { return salts_; }
 
   // An encoded record::Receipt. After the commit only: what is not durable does not leave.
-  [[nodiscard]] Result<Bytes> receipt(std::uint64_t leaf,
-                                      ledger::Ledger::RangeRoots* read = nullptr);
+  Result<Bytes> receipt(std::uint64_t leaf, ledger::Ledger::RangeRoots* read = nullptr);
   // Signs a verdict that is about to be answered. It has its receipt: the node signs only what it found
   // to lead to its checkpoint. May run on any thread.
   void sign(record::SignedVerdict& verdict) const;
 
  private:
-  [[nodiscard]] Result<std::uint64_t> append(ByteView record, std::uint64_t clock_ms);
-  [[nodiscard]] Status write(record::Body body, std::uint64_t clock_ms);
+  Result<std::uint64_t> append(ByteView record, std::uint64_t clock_ms);
+  Status write(record::Body body, std::uint64_t clock_ms);
 
   ledger::Ledger& ledger_;
   const ed25519::SigningKey& identity_;

@@ -77,9 +77,8 @@ class Ledger {
   //   ledger_rewritten   the newest leaves, the hashes above them and the checkpoint do not belong
   //                      together; the message says where, and what was expected there
   // `database` outlives the ledger.
-  [[nodiscard]] static Result<std::unique_ptr<Ledger>> open(store::Database& database,
-                                                            std::string origin,
-                                                            const ed25519::Point& identity);
+  static Result<std::unique_ptr<Ledger>> open(store::Database& database, std::string origin,
+                                              const ed25519::Point& identity);
 
   Ledger(const Ledger&) = delete;
   Ledger& operator=(const Ledger&) = delete;
@@ -92,9 +91,9 @@ class Ledger {
 
   // The record's bytes, of record_limit at most; the salt is drawn for this leaf alone. Returns the
   // leaf's index. What is appended must be sealed before its transaction commits.
-  [[nodiscard]] Result<std::uint64_t> append(const record::Salt& salt, ByteView record);
+  Result<std::uint64_t> append(const record::Salt& salt, ByteView record);
   // Signs the tree as it now is, and stores that. Nothing where nothing was appended since.
-  [[nodiscard]] Status seal(const ed25519::SigningKey& identity);
+  Status seal(const ed25519::SigningKey& identity);
 
   // --- reading
 
@@ -102,52 +101,50 @@ class Ledger {
   // root_at() tells. Not within a transaction. Where it has only grown, that takes two queries on a
   // server. Fails with `io`, and with `ledger_rewritten` where the stored hashes do not lead to the
   // checkpoint.
-  [[nodiscard]] Status read_again();
+  Status read_again();
   // The root over the first `size` leaves, proved against the whole tree. None: there are fewer. It
   // reads a file of the archive only for a size that ends within a segment.
-  [[nodiscard]] Result<std::optional<Hash>> root_at(std::uint64_t size);
+  Result<std::optional<Hash>> root_at(std::uint64_t size);
 
   // Of the leaves appended so far, those of an open transaction among them.
-  [[nodiscard]] Result<Tree> tree();
-  [[nodiscard]] Result<record::Leaf> leaf(std::uint64_t index);
+  Result<Tree> tree();
+  Result<record::Leaf> leaf(std::uint64_t index);
   // The leaves [from, to), which exist, in their order, until `visit` says false. It reads no other
   // leaves meanwhile.
   using Visit =
       std::function<Result<bool>(std::uint64_t index, ByteView leaf, const record::Record& record)>;
-  [[nodiscard]] Status read(std::uint64_t from, std::uint64_t to, const Visit& visit);
+  Status read(std::uint64_t from, std::uint64_t to, const Visit& visit);
   // The statement of an approved certificate whose leaf is in the archive, unless it was erased.
-  [[nodiscard]] Result<std::optional<Bytes>> archived_statement(const Hash& request_id);
+  Result<std::optional<Bytes>> archived_statement(const Hash& request_id);
   // The time that the last record carries; 0 where there is none. Not the largest of all: one
   // record made while the clock was wrong would stand in the way of every later start.
-  [[nodiscard]] Result<std::uint64_t> last_record_ms();
+  Result<std::uint64_t> last_record_ms();
 
   // --- for others: outside of transactions only
 
   // The newest checkpoint; empty where nothing was ever sealed.
-  [[nodiscard]] Result<std::string> note();
+  Result<std::string> note();
   // What proofs have read, by first leaf and end: the receipts of a batch share nearly all of it.
   using Range = std::pair<std::uint64_t, std::uint64_t>;
   using RangeRoots = std::map<Range, Hash>;
   // That leaf `index` stands in the newest checkpoint. The leaf exists; otherwise that is our own
   // mistake. Fails with `ledger_rewritten` where what is stored does not lead to the checkpoint.
   // For the newest leaves it reads nothing: so it does not vouch for what leaf() has read.
-  [[nodiscard]] Result<record::Receipt> receipt(std::uint64_t index, RangeRoots* read = nullptr);
+  Result<record::Receipt> receipt(std::uint64_t index, RangeRoots* read = nullptr);
   // Leaves [from, from + count), as many as fit. No proof for a `consistent_with` of 0, nor for one
   // beyond the ledger's end: then the checkpoint itself tells the auditor that leaves are gone.
-  [[nodiscard]] Result<History> history(std::uint64_t from, std::uint64_t count,
-                                        std::uint64_t consistent_with);
+  Result<History> history(std::uint64_t from, std::uint64_t count, std::uint64_t consistent_with);
 
   // index < size <= the tree's size; 0 < earlier <= size.
-  [[nodiscard]] Result<std::vector<Hash>> inclusion_path(std::uint64_t index, std::uint64_t size,
-                                                         RangeRoots* read = nullptr);
-  [[nodiscard]] Result<std::vector<Hash>> consistency_path(std::uint64_t earlier,
-                                                           std::uint64_t size,
-                                                           RangeRoots* read = nullptr);
+  Result<std::vector<Hash>> inclusion_path(std::uint64_t index, std::uint64_t size,
+                                           RangeRoots* read = nullptr);
+  Result<std::vector<Hash>> consistency_path(std::uint64_t earlier, std::uint64_t size,
+                                             RangeRoots* read = nullptr);
 
   // Every leaf, every stored hash, the checkpoint, the archive; whether each stored verdict is the one in its
   // leaf; and the checkpoints of others that were cosigned. Fails as open() does. In O(n) time, and
   // memory that does not grow.
-  [[nodiscard]] Status verify_all(const Progress& progress);
+  Status verify_all(const Progress& progress);
 
  private:
   // Appending needs these alone: the root of the complete subtree at each level where the size has
@@ -192,33 +189,32 @@ class Ledger {
 
   // What is not durable does not leave.
   bool may_show() const;
-  [[nodiscard]] Result<std::optional<std::string>> stored_note();
-  [[nodiscard]] Result<Memory> load();
-  [[nodiscard]] Result<Edge> load_edge(std::uint64_t size, RangeRoots read = {});
+  Result<std::optional<std::string>> stored_note();
+  Result<Memory> load();
+  Result<Edge> load_edge(std::uint64_t size, RangeRoots read = {});
   // None, unless the note is of a larger tree that begins with the one of `before`.
   [[nodiscard]] std::optional<Memory> grown_from(const Memory& before, const std::string& note);
   // What is in memory, read again first where a transaction was rolled back since.
-  [[nodiscard]] Result<Memory*> memory_now();
-  [[nodiscard]] Status check(std::uint64_t from, const Progress& progress);
-  [[nodiscard]] Status check_end(std::uint64_t size);
-  [[nodiscard]] Status check_verdicts(std::uint64_t size);
-  [[nodiscard]] Status check_cosigned();
-  [[nodiscard]] Status check_segment(const archive::Extent& extent, std::uint64_t number);
+  Result<Memory*> memory_now();
+  Status check(std::uint64_t from, const Progress& progress);
+  Status check_end(std::uint64_t size);
+  Status check_verdicts(std::uint64_t size);
+  Status check_cosigned();
+  Status check_segment(const archive::Extent& extent, std::uint64_t number);
 
   // Each is what a salted hash of the record covers.
-  [[nodiscard]] Result<std::vector<store::Text>> archived_texts(std::uint64_t index,
-                                                                const record::Record& record);
+  Result<std::vector<store::Text>> archived_texts(std::uint64_t index,
+                                                  const record::Record& record);
 
-  [[nodiscard]] Result<Bytes> leaf_bytes(std::uint64_t index);
+  Result<Bytes> leaf_bytes(std::uint64_t index);
   // Root of the complete subtree over the leaves [number << level, (number + 1) << level).
-  [[nodiscard]] Result<Hash> subtree(unsigned level, std::uint64_t number);
+  Result<Hash> subtree(unsigned level, std::uint64_t number);
   // Root over the leaves [from, to), where `from` is a multiple of the first split's size.
-  [[nodiscard]] Result<Hash> range_root(std::uint64_t from, std::uint64_t to, RangeRoots* read);
-  [[nodiscard]] Result<std::vector<Hash>> range_roots(std::span<const Range> ranges,
-                                                      RangeRoots* read);
+  Result<Hash> range_root(std::uint64_t from, std::uint64_t to, RangeRoots* read);
+  Result<std::vector<Hash>> range_roots(std::span<const Range> ranges, RangeRoots* read);
   // On a server: adds to `read` what the database has of the subtrees in these ranges, with one query
   // as a rule, and returns the leaves among them. What it does not find is left to subtree().
-  [[nodiscard]] Result<Leaves> read_together(std::span<const Range> ranges, RangeRoots& read);
+  Result<Leaves> read_together(std::span<const Range> ranges, RangeRoots& read);
 
   store::Database& database_;
   std::string origin_;

@@ -67,9 +67,9 @@ class Maintenance {
       : store_(store), ledger_(ledger), aging_(store, ledger, shape) {}
 
   // Writes nothing. A clock that is vouched for sets the horizon, either way. All three fail with `io`.
-  [[nodiscard]] Status load(const Time& time, Vouched vouched);
-  [[nodiscard]] Status begin(const Time& time);
-  [[nodiscard]] Status keep();
+  Status load(const Time& time, Vouched vouched);
+  Status begin(const Time& time);
+  Status keep();
 
   // Nothing has been deleted by a later time. 0: the node has never run.
   std::uint64_t horizon_ms() const { return horizon_ms_; }
@@ -88,7 +88,7 @@ class Maintenance {
 
   // Takes up the stored horizon: a higher one, and one that another replica's start has set back. Work
   // that is half done goes on, since Aging sees by itself whether it was overtaken. Fails with `io`.
-  [[nodiscard]] Status read_again();
+  Status read_again();
   // Whether a turn is worth taking. Does not ask the database.
   bool is_due(const Time& time);
   // The work of a replica that is not the keeper: it measures, and looks at the archive. If it can't
@@ -125,14 +125,14 @@ class Maintenance {
   void follow(const Time& time);
   void mark_due(const Time& time);
   void run_slice(Turn& turn, const Time& time, const Ages& ages);
-  [[nodiscard]] Result<bool> run(Job job, const Time& time, const Ages& ages);
-  [[nodiscard]] Result<bool> prune(const Time& time);
-  [[nodiscard]] Result<bool> erase(const Ages& ages);
-  [[nodiscard]] Result<bool> archive_some(const Time& time, const Ages& ages);
-  [[nodiscard]] Status hear_complaints(const Time& time);
-  [[nodiscard]] Status complain_if_unseen();
+  Result<bool> run(Job job, const Time& time, const Ages& ages);
+  Result<bool> prune(const Time& time);
+  Result<bool> erase(const Ages& ages);
+  Result<bool> archive_some(const Time& time, const Ages& ages);
+  Status hear_complaints(const Time& time);
+  Status complain_if_unseen();
   bool look();
-  [[nodiscard]] Result<bool> measure();
+  Result<bool> measure();
 
   store::Store& store_;
   ledger::Ledger& ledger_;

@@ -71,7 +71,6 @@ inline Unexpected<Error> rewritten(const std::string& what) {
 std::string leaves_named(unsigned level, std::uint64_t number);
 
 // Fails with `ledger_rewritten` where the column holds no hash.
-[[nodiscard]] Result<record::Hash> hash_in(const store::Query& row, int column,
-                                           const std::string& what);
+Result<record::Hash> hash_in(const store::Query& row, int column, const std::string& what);
 
 }  // namespace quorate::ledger

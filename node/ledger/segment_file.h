@@ -68,22 +68,21 @@ inline constexpr std::string_view unfinished = ".part";
 Hash checksum(const Segment& segment, std::size_t part, ByteView content);
 
 // The items of a block. Fails with `io` unless it has exactly so many.
-[[nodiscard]] Result<std::vector<Bytes>> items_of(ByteView block, std::size_t count);
+Result<std::vector<Bytes>> items_of(ByteView block, std::size_t count);
 
 // Believes nothing that the file says of sizes. Checks no hash. Fails with `io`.
 class PartReader {
  public:
-  [[nodiscard]] static Result<PartReader> open(const Folder& folder, const Segment& segment,
-                                               Holds holds);
+  static Result<PartReader> open(const Folder& folder, const Segment& segment, Holds holds);
 
   struct Part {
     Hash hash;
     Bytes content;
   };
-  [[nodiscard]] Result<Part> read(std::size_t part);
-  [[nodiscard]] Result<std::vector<Hash>> hashes();
+  Result<Part> read(std::size_t part);
+  Result<std::vector<Hash>> hashes();
   // That it is of this format, and ends where its last part does.
-  [[nodiscard]] Status check_frame();
+  Status check_frame();
 
  private:
   struct Entry {
@@ -93,7 +92,7 @@ class PartReader {
   };
   PartReader(std::unique_ptr<store::File> file, Holds holds, std::size_t parts)
       : file_(std::move(file)), holds_(holds), parts_(parts) {}
-  [[nodiscard]] Result<std::vector<Entry>> entries(std::size_t first, std::size_t count);
+  Result<std::vector<Entry>> entries(std::size_t first, std::size_t count);
 
   std::unique_ptr<store::File> file_;
   Holds holds_;
@@ -105,13 +104,12 @@ class PartReader {
 class PartWriter {
  public:
   // The folder is there.
-  [[nodiscard]] static Result<PartWriter> create(const Folder& folder, const Segment& segment,
-                                                 Holds holds);
+  static Result<PartWriter> create(const Folder& folder, const Segment& segment, Holds holds);
 
-  [[nodiscard]] Status add(ByteView content, const Hash& hash);
+  Status add(ByteView content, const Hash& hash);
   std::size_t added() const { return added_; }
   // After all parts. The file is durable under its name, in the place of any that was there.
-  [[nodiscard]] Status finish();
+  Status finish();
   void abandon();
 
  private:
@@ -133,11 +131,11 @@ class PartWriter {
 
 class LeavesWriter {
  public:
-  [[nodiscard]] static Result<LeavesWriter> create(const Folder& folder, const Segment& segment);
+  static Result<LeavesWriter> create(const Folder& folder, const Segment& segment);
 
-  [[nodiscard]] Status add(ByteView leaf);
+  Status add(ByteView leaf);
   // After all leaves. Fails with `ledger_rewritten` unless they have the segment's root.
-  [[nodiscard]] Status finish();
+  Status finish();
   void abandon() { parts_.abandon(); }
 
  private:
@@ -153,19 +151,19 @@ class LeavesWriter {
 
 class TextsWriter {
  public:
-  [[nodiscard]] static Result<TextsWriter> create(const Folder& folder, const Segment& segment);
+  static Result<TextsWriter> create(const Folder& folder, const Segment& segment);
 
   // For each leaf, also for one that has none.
-  [[nodiscard]] Status add(std::span<const store::Text> texts);
+  Status add(std::span<const store::Text> texts);
   // After all leaves. Where none had a text, no file is made, and one that is there stays.
-  [[nodiscard]] Status finish();
+  Status finish();
   bool has_texts() const { return has_texts_; }
   void abandon() { parts_.abandon(); }
 
  private:
   TextsWriter(const Segment& segment, PartWriter parts)
       : segment_(segment), parts_(std::move(parts)), places_(segment.blocks()) {}
-  [[nodiscard]] Status add_part(ByteView content);
+  Status add_part(ByteView content);
 
   Segment segment_;
   PartWriter parts_;

@@ -81,8 +81,7 @@ class VerdictKey {
   store::AnswerRow row_of(const StoredVerdict& stored) const;
   // `stands` is what the ledger has at `leaf`. Fails with `ledger_rewritten` unless this node wrote the
   // row for it.
-  [[nodiscard]] Result<StoredVerdict> open(std::uint64_t leaf, record::Leaf stands,
-                                           store::AnswerRow row) const;
+  Result<StoredVerdict> open(std::uint64_t leaf, record::Leaf stands, store::AnswerRow row) const;
   // For the way back to an older layout, of what open() has returned.
   RowSignatures sign(const StoredVerdict& stored) const;
 
@@ -103,19 +102,19 @@ class StoredVerdicts {
 
   // Of all persons, the oldest first, those of an open transaction among them. One look-up for a new
   // request. Fails with `ledger_rewritten` if one of them is not what this node wrote.
-  [[nodiscard]] Result<std::vector<StoredVerdict>> of_request(std::uint64_t not_after,
-                                                              const layout::Hash& request_id);
+  Result<std::vector<StoredVerdict>> of_request(std::uint64_t not_after,
+                                                const layout::Hash& request_id);
   // Before one of those is given out again: `ledger_rewritten` unless these very bytes lead to the
   // root. A MAC also holds for a row of a transaction that was never committed.
-  [[nodiscard]] Status check_in_ledger(const StoredVerdict& stored);
+  Status check_in_ledger(const StoredVerdict& stored);
 
   // Appends `stored.verdict` to the ledger, and fills in `leaf` and `record`. `texts` stand behind its
   // salted hashes; `certificate` is the SSH certificate that it approves.
-  [[nodiscard]] Status write(StoredVerdict& stored, std::span<const store::ErasableText> texts,
-                             const std::optional<store::Serials::Certificate>& certificate,
-                             std::uint64_t clock_ms);
+  Status write(StoredVerdict& stored, std::span<const store::ErasableText> texts,
+               const std::optional<store::Serials::Certificate>& certificate,
+               std::uint64_t clock_ms);
   // What stands beside the record is as in `stored` now.
-  [[nodiscard]] Status renew(const StoredVerdict& stored);
+  Status renew(const StoredVerdict& stored);
 
  private:
   store::Store& store_;

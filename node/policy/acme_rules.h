@@ -8,9 +8,9 @@
 namespace quorate::policy {
 
 // Reads the section, if `file` has one, after the profile's kind is known.
-[[nodiscard]] Status read_acme(Section& file, Profile& profile);
+Status read_acme(Section& file, Profile& profile);
 // After all else of a profile with that section was read: refuses what no order can have.
-[[nodiscard]] Status check_fits_acme(Section& file, const Profile& profile);
+Status check_fits_acme(Section& file, const Profile& profile);
 
 nlohmann::json acme_json(const AcmeRules& rules);
 // Lines that entry() made.

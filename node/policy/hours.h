@@ -21,11 +21,11 @@ class WeeklyHours {
   // Days "Mon", "Mon-Fri", "Mon,Wed,Sat-Sun"; from 00:00 to 24:00, the end later than the beginning
   // (over midnight takes two windows); a zone of the system's data. The error, `configuration`,
   // says what was expected.
-  [[nodiscard]] static Result<WeeklyHours> parse(std::string_view text);
+  static Result<WeeklyHours> parse(std::string_view text);
 
   const std::string& text() const { return text_; }
   // `configuration` where the zone's data can't be read any more.
-  [[nodiscard]] Result<bool> contains(std::uint64_t now_s) const;
+  Result<bool> contains(std::uint64_t now_s) const;
 
  private:
   WeeklyHours() = default;

@@ -13,9 +13,9 @@ using settings::Item;
 using settings::Section;
 
 // load_people.cpp: who is who. Persons and groups name issuers, groups name persons.
-[[nodiscard]] Status read_issuer(Section& section, const std::string& file, Contents& contents);
-[[nodiscard]] Status read_person(Section& section, const std::string& file, Contents& contents);
-[[nodiscard]] Status read_group(Section& section, const std::string& file, Contents& contents);
+Status read_issuer(Section& section, const std::string& file, Contents& contents);
+Status read_person(Section& section, const std::string& file, Contents& contents);
+Status read_group(Section& section, const std::string& file, Contents& contents);
 
 // load_people.cpp. Each claim_...() notes that something stands at `place`, and gives it to the
 // person. If it is taken or malformed, it returns what was expected instead.
@@ -31,36 +31,34 @@ using settings::Section;
                                                        const Location& place, Person& person,
                                                        Contents& contents);
 // A file of people.d: the first before groups are read, the second after.
-[[nodiscard]] Status add_person(const config::PersonFile& file, Contents& contents);
-[[nodiscard]] Status join_groups(const config::PersonFile& file, Contents& contents);
+Status add_person(const config::PersonFile& file, Contents& contents);
+Status join_groups(const config::PersonFile& file, Contents& contents);
 // Policy::file_hash() where there are drop-ins.
 record::Hash hash_of_files(std::string_view text, const DropIns& drop_ins,
                            const Contents& contents);
 
 // load_people.cpp and load_profile.cpp: settle_...() once all profiles are read.
-[[nodiscard]] Status read_login(Section& section, const std::string& file,
-                                const oidc::Issuer& issuer, Contents& contents);
-[[nodiscard]] Status settle_logins(Contents& contents);
-[[nodiscard]] Status read_successor(Section& section, const std::string& file, Contents& contents);
-[[nodiscard]] Status settle_successors(Contents& contents);
+Status read_login(Section& section, const std::string& file, const oidc::Issuer& issuer,
+                  Contents& contents);
+Status settle_logins(Contents& contents);
+Status read_successor(Section& section, const std::string& file, Contents& contents);
+Status settle_successors(Contents& contents);
 
 // format.cpp
 void compute_digests(Contents& contents);
 
 // load_profile.cpp
-[[nodiscard]] Status read_profile(Section& section, const std::string& file, Contents& contents);
-[[nodiscard]] Result<Template> parse_template(Section& section, std::string_view key,
-                                              const Item& item);
-[[nodiscard]] Result<std::optional<Template>> read_template(Section& section, std::string_view key);
-[[nodiscard]] Result<std::optional<Rate>> read_rate(Section& section, std::string_view key);
+Status read_profile(Section& section, const std::string& file, Contents& contents);
+Result<Template> parse_template(Section& section, std::string_view key, const Item& item);
+Result<std::optional<Template>> read_template(Section& section, std::string_view key);
+Result<std::optional<Rate>> read_rate(Section& section, std::string_view key);
 // Keeps the lines of those keys that the section has, for Profile::line_of().
 void note_lines(const Section& section, const std::string& prefix, const settings::Words& keys,
                 Profile& profile);
 
 // warnings.cpp: the profile's templates and counts can be met by somebody. What depends on who is
 // there at present is only a warning: a policy that failed to load would keep a dismissed person in.
-[[nodiscard]] Status check_sound(const Section& section, const Profile& profile,
-                                 Contents& contents);
+Status check_sound(const Section& section, const Profile& profile, Contents& contents);
 
 // The part of it that refuses a template which the profile's evidence can't fill safely.
 struct TemplateCheck {
@@ -68,26 +66,24 @@ struct TemplateCheck {
   const Profile& profile;
   bool has_email_domains;  // whether any issuer has them
 
-  [[nodiscard]] Status operator()(const Template& text, const std::string& key) const;
+  Status operator()(const Template& text, const std::string& key) const;
 };
 
 // Reads `key` as a name: of its own, or of something that the file has.
-[[nodiscard]] Result<std::string> read_name(Section& section, std::string_view key);
+Result<std::string> read_name(Section& section, std::string_view key);
 
 // Reads `name`, which no other `what` ("group") of any file has.
-[[nodiscard]] Result<std::string> read_new_name(Section& section, const std::string& file,
-                                                const std::string& what, Contents& contents);
+Result<std::string> read_new_name(Section& section, const std::string& file,
+                                  const std::string& what, Contents& contents);
 
 // A list that is not empty, none of it twice. `what` is what messages call one: "a principal".
-[[nodiscard]] Result<std::vector<Item>> read_list(Section& section, std::string_view key,
-                                                  std::string_view what);
+Result<std::vector<Item>> read_list(Section& section, std::string_view key, std::string_view what);
 
 // A duration up to `most`, which messages call `words`.
 struct Longest {
   std::uint64_t seconds;
   std::string_view words;
 };
-[[nodiscard]] Result<std::uint64_t> read_duration(Section& section, std::string_view key,
-                                                  const Longest& longest);
+Result<std::uint64_t> read_duration(Section& section, std::string_view key, const Longest& longest);
 
 }  // namespace quorate::policy

@@ -110,8 +110,8 @@ struct DropIns {
 class Policy final : public request::People {
  public:
   // `configuration`, with the file as the caller calls it, the line and what was expected.
-  [[nodiscard]] static Result<Policy> load(std::string_view text, const std::string& file,
-                                           const DropIns& drop_ins = {});
+  static Result<Policy> load(std::string_view text, const std::string& file,
+                             const DropIns& drop_ins = {});
   // Of a node without the file: knows nobody, allows nothing, and says so.
   static Policy none();
 
@@ -161,9 +161,8 @@ class Policy final : public request::People {
   // that, and else with `requester_not_allowed`. The reason names nobody.
   using IsOut =
       std::function<bool(const std::string& person, const std::optional<ssh::PublicKey>& key)>;
-  [[nodiscard]] Status check_somebody_can(std::string_view root,
-                                          std::optional<statement::Kind> kind,
-                                          const IsOut& is_out) const;
+  Status check_somebody_can(std::string_view root, std::optional<statement::Kind> kind,
+                            const IsOut& is_out) const;
   // Whether one of those profiles could take this person.
   bool has_profile_for(const std::string& person, std::string_view root,
                        statement::Kind kind) const;

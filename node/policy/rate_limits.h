@@ -24,22 +24,20 @@ class Limits {
  public:
   virtual ~Limits() = default;
   // Milliseconds until the bucket would give one; 0: now. Fails with `io`.
-  [[nodiscard]] virtual Result<std::uint64_t> wait_ms(const Charge& charge) const = 0;
+  virtual Result<std::uint64_t> wait_ms(const Charge& charge) const = 0;
 };
 
 // Every bucket is full: for a look without a database, and for a request that was charged before.
 class NoLimits final : public Limits {
  public:
-  [[nodiscard]] Result<std::uint64_t> wait_ms(const Charge& /*charge*/) const override {
-    return 0U;
-  }
+  Result<std::uint64_t> wait_ms(const Charge& /*charge*/) const override { return 0U; }
 };
 
 // The node's own buckets, at one moment.
 class StoredLimits final : public Limits {
  public:
   StoredLimits(store::Buckets& buckets, std::uint64_t now_ms) : buckets_(buckets), now_(now_ms) {}
-  [[nodiscard]] Result<std::uint64_t> wait_ms(const Charge& charge) const override {
+  Result<std::uint64_t> wait_ms(const Charge& charge) const override {
     return buckets_.wait_ms(charge.bucket, charge.rate, now_);
   }
 

@@ -111,12 +111,12 @@ Approvals check_approvals(const Case& asked);
 using RulesPointer = std::shared_ptr<const Rules>;
 
 // Each is in NAME_rules.cpp, and gets a profile whose kind and evidence are known.
-[[nodiscard]] Result<RulesPointer> read_ssh(Section& section, const Profile& profile);
-[[nodiscard]] Result<RulesPointer> read_x509(Section& section, const Profile& profile);
-[[nodiscard]] Result<RulesPointer> read_file(Section& section, const Profile& profile);
-[[nodiscard]] Result<RulesPointer> read_access(Section& section, const Profile& profile);
-[[nodiscard]] Result<RulesPointer> read_release(Section& section, const Profile& profile);
-[[nodiscard]] Result<RulesPointer> read_revocation(Section& section, const Profile& profile);
+Result<RulesPointer> read_ssh(Section& section, const Profile& profile);
+Result<RulesPointer> read_x509(Section& section, const Profile& profile);
+Result<RulesPointer> read_file(Section& section, const Profile& profile);
+Result<RulesPointer> read_access(Section& section, const Profile& profile);
+Result<RulesPointer> read_release(Section& section, const Profile& profile);
+Result<RulesPointer> read_revocation(Section& section, const Profile& profile);
 
 struct RuleSection {
   std::string_view name;
@@ -166,8 +166,7 @@ struct SubjectKey {
   // `ed25519`, `sk-ed25519`, `sk-ecdsa`, `ecdsa-p256`, `ecdsa-p384`, `ecdsa-p521`, `rsa-N`.
   std::string text() const;
 };
-[[nodiscard]] Result<std::vector<SubjectKey>> read_subject_keys(Section& section,
-                                                                std::vector<SubjectKey> usual);
+Result<std::vector<SubjectKey>> read_subject_keys(Section& section, std::vector<SubjectKey> usual);
 
 Check check_max_validity(const Case& asked, std::uint64_t end, std::uint64_t longest);  // 303
 Check check_subject_key(const Case& asked, ByteView blob,

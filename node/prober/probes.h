@@ -12,10 +12,9 @@ namespace quorate::prober {
 
 // By ask_plainly(), or else with a new context of libunbound, so without a cache. It never asks the
 // system's resolvers or the root servers.
-[[nodiscard]] Result<probe::Answer> perform(const probe::Query& query, const Deadline& deadline);
+Result<probe::Answer> perform(const probe::Query& query, const Deadline& deadline);
 // Without a proxy, and without looking any name up.
-[[nodiscard]] Result<probe::Answer> perform(const probe::Get& get, const Deadline& deadline);
-[[nodiscard]] Result<probe::Answer> perform(const probe::Handshake& handshake,
-                                            const Deadline& deadline);
+Result<probe::Answer> perform(const probe::Get& get, const Deadline& deadline);
+Result<probe::Answer> perform(const probe::Handshake& handshake, const Deadline& deadline);
 
 }  // namespace quorate::prober

@@ -33,7 +33,7 @@ class Deadline {
 
 // The socket that systemd handed over (sd_listen_fds(3)). `configuration` if there is none, or it is no
 // listening Unix socket: whoever can connect can make the prober connect anywhere.
-[[nodiscard]] Result<OpenFile> inherited_socket();
+Result<OpenFile> inherited_socket();
 
 // The socket does not block, and is of the address's family.
 [[nodiscard]] bool connect_in_time(int socket, const probe::Endpoint& to, const Deadline& deadline);

@@ -29,14 +29,13 @@ bool is_fact_of_move(std::string_view name);
 // Each attempt has an id of its own, so the copy that an earlier one left in another database can
 // never be taken for the one that node.db was barred for. It is noted here, durably, before the
 // database hears of it. The newest 64 are kept.
-[[nodiscard]] Status note_attempt(store::Store& file, const replicas::CopyId& copy);
-[[nodiscard]] Result<bool> was_attempted(store::Store& file, const replicas::CopyId& copy);
+Status note_attempt(store::Store& file, const replicas::CopyId& copy);
+Result<bool> was_attempted(store::Store& file, const replicas::CopyId& copy);
 
 // Of a file that is barred and closed: removes all its generations and their logs, and leaves under
 // its name a barred file without data. At every moment the newest generation is a barred one, so it
 // may be interrupted and repeated. Fails with `io`.
-[[nodiscard]] Status leave_empty(const std::filesystem::path& file, ByteView copy_id,
-                                 store::Files& files);
+Status leave_empty(const std::filesystem::path& file, ByteView copy_id, store::Files& files);
 
 // All rows of a node's tables (node/store/tables.h), from its file to another database. Memory does
 // not grow with the tables. The facts that the file keeps about the move itself are left out.
@@ -44,12 +43,10 @@ bool is_fact_of_move(std::string_view name);
 using RowProgress = std::function<void(std::uint64_t done, std::uint64_t all)>;
 
 // Into empty tables, in many transactions of its own. Fails with `io`.
-[[nodiscard]] Status copy_tables(store::Database& file, store::Database& copy,
-                                 const RowProgress& progress);
+Status copy_tables(store::Database& file, store::Database& copy, const RowProgress& progress);
 
 // Value by value. Fails with `io`, naming the table, where a row differs, is missing or is too many.
-[[nodiscard]] Status compare_tables(store::Database& file, store::Database& copy,
-                                    const RowProgress& progress);
+Status compare_tables(store::Database& file, store::Database& copy, const RowProgress& progress);
 
 namespace {
 

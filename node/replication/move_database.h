@@ -57,7 +57,7 @@ struct Moved {
 //   ledger_rewritten   the ledger does not verify
 //   busy               another process keeps the server's lock
 //   io                 the disk or the server; the node runs
-[[nodiscard]] Result<Moved> move_to(std::unique_ptr<store::Database> database, const Plan& plan,
-                                    Entropy& entropy);
+Result<Moved> move_to(std::unique_ptr<store::Database> database, const Plan& plan,
+                      Entropy& entropy);
 
 }  // namespace quorate::moving

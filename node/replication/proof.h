@@ -36,8 +36,8 @@ struct Proof {
 
 // What the database lacks of it, in words; empty: nothing. The ledger has been read again, and `newest`
 // is the database's. Fails with `io`, and with `ledger_rewritten`.
-[[nodiscard]] Result<std::string> missing_of(const Proof& proof, store::Database& database,
-                                             ledger::Ledger& ledger, const Change& newest);
+Result<std::string> missing_of(const Proof& proof, store::Database& database,
+                               ledger::Ledger& ledger, const Change& newest);
 
 // A replica's Proof on its own disk.
 //
@@ -83,26 +83,26 @@ class ProofFile {
   // Where there is no file it makes one, with a new id. Fails with `io`, and with `configuration` for
   // what no second try mends: a bad name, or a file that is damaged, of a later release, or of another
   // node or replica. `files` outlives it.
-  [[nodiscard]] static Result<ProofFile> open(store::Files& files, const Own& own,
-                                              const std::string& origin, Entropy& entropy);
+  static Result<ProofFile> open(store::Files& files, const Own& own, const std::string& origin,
+                                Entropy& entropy);
   // Writes nothing. None: there is no file. Fails as open() does for a file.
-  [[nodiscard]] static Result<std::optional<Proof>> read(store::Files& files, const Own& own,
-                                                         const std::string& origin);
+  static Result<std::optional<Proof>> read(store::Files& files, const Own& own,
+                                           const std::string& origin);
 
   const std::filesystem::path& path() const { return path_; }
   // As it was last saved.
   const Proof& proof() const { return proof_; }
   // Durable when this succeeds. Where it fails, with `io`, the disk has this proof or the one before.
   // It costs nothing to save the same again.
-  [[nodiscard]] Status save(const Proof& proof);
+  Status save(const Proof& proof);
 
  private:
   ProofFile(store::Files& files, const Own& own, std::string origin);
 
-  [[nodiscard]] Status load();
-  [[nodiscard]] Status create(Entropy& entropy);
-  [[nodiscard]] Status write_in_place(ByteView slot);
-  [[nodiscard]] Status write_anew(ByteView slot);
+  Status load();
+  Status create(Entropy& entropy);
+  Status write_in_place(ByteView slot);
+  Status write_anew(ByteView slot);
   std::filesystem::path draft() const;
 
   store::Files* files_;

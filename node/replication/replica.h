@@ -77,9 +77,8 @@ class Replica {
   // Reads the proof file, or makes one. Does not ask the server. Fails with `io`, and with
   // `configuration` for a bad name, or a file that is damaged or another replica's. The first three
   // outlive the replica, and `database` has a server().
-  [[nodiscard]] static Result<std::unique_ptr<Replica>> open(store::Database& database,
-                                                             ledger::Ledger& ledger,
-                                                             Entropy& entropy, Own own);
+  static Result<std::unique_ptr<Replica>> open(store::Database& database, ledger::Ledger& ledger,
+                                               Entropy& entropy, Own own);
   ~Replica();
   Replica(const Replica&) = delete;
   Replica& operator=(const Replica&) = delete;
@@ -103,13 +102,12 @@ class Replica {
   //                        to note this one; another replica has its name, or a later process its place
   //   rolled_back          a replica knows a commit that the database lacks
   //   busy                 another replica keeps the lock; or the clock is not the server's
-  [[nodiscard]] Result<Turn> begin(const ledger::Hash& settings, Length length,
-                                   std::uint64_t clock_ms);
+  Result<Turn> begin(const ledger::Hash& settings, Length length, std::uint64_t clock_ms);
   // Makes these the node's settings, within a transaction of the caller's.
-  [[nodiscard]] Status set_settings(const ledger::Hash& settings);
+  Status set_settings(const ledger::Hash& settings);
   // Gives the lock back. If the turn has committed nothing it commits first: what it read may come from
   // a commit that no standby has. Fails with `ledger_unavailable`.
-  [[nodiscard]] Status end();
+  Status end();
 
   // As the last begin() and end() found things; neither asks the server. The reason why this replica
   // refuses, if any, and warnings about others.

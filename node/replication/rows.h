@@ -83,29 +83,28 @@ struct View {
   void add(Row row);
 };
 
-[[nodiscard]] Result<bool> has_head(store::Database& database);
-[[nodiscard]] Status create_rows(store::Database& database, const std::string& origin,
-                                 const Id& copy);
-[[nodiscard]] Status drop_rows(store::Database& database);
+Result<bool> has_head(store::Database& database);
+Status create_rows(store::Database& database, const std::string& origin, const Id& copy);
+Status drop_rows(store::Database& database);
 
 // One query.
-[[nodiscard]] Result<View> read_view(store::Database& database);
-[[nodiscard]] Result<bool> is_struck_off(store::Database& database, const Id& replica);
-[[nodiscard]] Result<bool> has_change(store::Database& database, const Change& change);
-[[nodiscard]] Result<Topics> topics_after(store::Database& database, std::uint64_t change);
+Result<View> read_view(store::Database& database);
+Result<bool> is_struck_off(store::Database& database, const Id& replica);
+Result<bool> has_change(store::Database& database, const Change& change);
+Result<Topics> topics_after(store::Database& database, std::uint64_t change);
 
-[[nodiscard]] Status count_commit(store::Database& database);
-[[nodiscard]] Status put_enabled(store::Database& database);
-[[nodiscard]] Status put_settings(store::Database& database, const layout::Hash& settings);
-[[nodiscard]] Status put_round(store::Database& database, const Round& round, ByteView run);
+Status count_commit(store::Database& database);
+Status put_enabled(store::Database& database);
+Status put_settings(store::Database& database, const layout::Hash& settings);
+Status put_round(store::Database& database, const Round& round, ByteView run);
 // Adds it, or replaces that of its id.
-[[nodiscard]] Status put_row(store::Database& database, const Row& row);
-[[nodiscard]] Status put_struck_off(store::Database& database, const Id& replica);
-[[nodiscard]] Status add_change(store::Database& database, const Change& change, Topics topics);
+Status put_row(store::Database& database, const Row& row);
+Status put_struck_off(store::Database& database, const Id& replica);
+Status add_change(store::Database& database, const Change& change, Topics topics);
 
 // Runs `write`, which returns a Status, in a transaction of its own.
 template <typename Write>
-[[nodiscard]] Status in_transaction(store::Database& database, const Write& write) {
+Status in_transaction(store::Database& database, const Write& write) {
   QUORATE_CHECK(database.begin());
   if (Status written = write(); !written) {
     database.roll_back();

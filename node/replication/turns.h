@@ -29,10 +29,9 @@ class Replica::Turns final : private store::CommitWatch {
   Turns(const Turns&) = delete;
   Turns& operator=(const Turns&) = delete;
 
-  [[nodiscard]] Result<Turn> begin(const ledger::Hash& settings, Length length,
-                                   std::uint64_t clock_ms);
-  [[nodiscard]] Status set_settings(const ledger::Hash& settings);
-  [[nodiscard]] Status end();
+  Result<Turn> begin(const ledger::Hash& settings, Length length, std::uint64_t clock_ms);
+  Status set_settings(const ledger::Hash& settings);
+  Status end();
 
   std::vector<health::Fault> faults() const;
   std::vector<health::Replica> all() const;
@@ -72,8 +71,8 @@ class Replica::Turns final : private store::CommitWatch {
   };
 
   // --- turns.cpp
-  [[nodiscard]] Result<Turn> enter(Length length);
-  [[nodiscard]] Result<Turn> admit();
+  Result<Turn> enter(Length length);
+  Result<Turn> admit();
   Turn give_turn();
   void watch_settings_in_force();
   bool may_set_settings() const;
@@ -88,20 +87,20 @@ class Replica::Turns final : private store::CommitWatch {
 
   // --- turns.cpp
   Position position() const;
-  [[nodiscard]] Status prove();
-  [[nodiscard]] Status find_place(Proof& next, Due& due);
-  [[nodiscard]] Status check_vacancy(const Proof& next);
-  [[nodiscard]] Status note_others(Proof& next, Due& due);
+  Status prove();
+  Status find_place(Proof& next, Due& due);
+  Status check_vacancy(const Proof& next);
+  Status note_others(Proof& next, Due& due);
   void settle_round(Proof& next, Due& due);
   void update_own_row(const Proof& next, Due& due);
   std::optional<Refusal> reason_not_to_serve() const;
-  [[nodiscard]] Status find_stale();
+  Status find_stale();
 
   // --- turns.cpp
-  [[nodiscard]] Status save(const Proof& proof);
-  [[nodiscard]] Status commit_own(const Due& due);
-  [[nodiscard]] Status write_due(const Due& due);
-  [[nodiscard]] Status complete_transaction();
+  Status save(const Proof& proof);
+  Status commit_own(const Due& due);
+  Status write_due(const Due& due);
+  Status complete_transaction();
   Status before_begin() override;
   Status before_commit() override;
   Status after_commit() override;

@@ -107,8 +107,7 @@ class HeldTrust {
   // Makes its tables where there are none. The database outlives this. Believes none of its rows:
   // reads every held list and bundle again, with its signatures. `ledger_rewritten` says what this
   // node can't have written; `io`.
-  [[nodiscard]] static Result<HeldTrust> open(store::Database& database,
-                                              const revocation::Limits& limits = {});
+  static Result<HeldTrust> open(store::Database& database, const revocation::Limits& limits = {});
 
   void know_roots(KnownRoots roots) {
     roots_ = std::move(roots);
@@ -125,40 +124,39 @@ class HeldTrust {
 
   // The revocation roots whose lists bind this node: those that it is or was a member of, that one
   // of its bundles names, and that trust_list_root() was given; without the forgotten ones.
-  [[nodiscard]] Result<revocation::ListRoots> trusted_list_roots();
-  [[nodiscard]] Result<revocation::ListRoots> forgotten_roots();
+  Result<revocation::ListRoots> trusted_list_roots();
+  Result<revocation::ListRoots> forgotten_roots();
   // Of the trusted roots that have a list, by their ids.
-  [[nodiscard]] Result<std::vector<NewestList>> newest_lists();
+  Result<std::vector<NewestList>> newest_lists();
 
   // The list that counts in `revocation` of verdicts and in `rev` of access statements: the
   // bundle's, where the node holds it; else that of a root that the node is a member of; else any.
   // Of several, that of the root whose id comes first.
-  [[nodiscard]] Result<std::optional<NewestList>> counting_list();
+  Result<std::optional<NewestList>> counting_list();
   // Its number, for verdicts; 0 where there is none.
-  [[nodiscard]] Result<std::uint64_t> revocation();
+  Result<std::uint64_t> revocation();
   // For clients, which write them into access statements.
-  [[nodiscard]] Result<References> references();
+  Result<References> references();
   // Whether it is past its next update, for profiles with `needs_fresh_list`. Without a list
   // nothing is stale: the empty list, number 0, has no next update.
-  [[nodiscard]] Result<bool> list_is_stale(std::uint64_t now_s);
+  Result<bool> list_is_stale(std::uint64_t now_s);
 
   // Whether an entry of any held list is in force: until its `until`, and beyond that while it
   // stands on a newest list that is not overdue. `value` as in revocation_list.h: a fingerprint,
   // a person's name, a request id in hex, `<root id in hex>:<serial>`.
-  [[nodiscard]] Result<bool> is_revoked(RevocationType type, std::string_view value);
+  Result<bool> is_revoked(RevocationType type, std::string_view value);
   // A hash over all lists that is_revoked() trusts: while it stays the same, nothing more is revoked.
   // Zeros where it trusts none.
-  [[nodiscard]] Result<statement::Hash> trusted();
+  Result<statement::Hash> trusted();
 
   // `revoked`, naming it, for what the statement itself holds: its request id, the subject key and
   // the serial of a certificate, `cnf.ssh` and `sub.id` of an access statement. Who asks and who
   // approves, and with which key, is_revoked() says. For statements that check_fields() passed.
-  [[nodiscard]] Status check_revoked(const Statement& statement,
-                                     const statement::RequestId& request_id);
+  Status check_revoked(const Statement& statement, const statement::RequestId& request_id);
 
   // Those of the newest bundle; none without one.
-  [[nodiscard]] Result<std::vector<statement::TrustRoot>> bundle_roots();
-  [[nodiscard]] Result<BundleState> bundle_state();
+  Result<std::vector<statement::TrustRoot>> bundle_roots();
+  Result<BundleState> bundle_state();
 
   // --- what may be signed
 
@@ -167,21 +165,20 @@ class HeldTrust {
   //   field_not_allowed  the reason names the rule, and an entry that is missing
   //   list_full, batch_missing, io
   // `sub`, `pol` and `ev` of kind 4 are the policy's to judge: they follow from the evidence.
-  [[nodiscard]] Status may_sign(const Statement& statement);
+  Status may_sign(const Statement& statement);
 
   // Kind 6, as may_sign(). Returns the entries that are new: not in force, or not for as long.
   // Whether the requester may add them is the caller's to judge.
-  [[nodiscard]] Result<std::vector<RevocationEntry>> check_list(const Statement& statement);
+  Result<std::vector<RevocationEntry>> check_list(const Statement& statement);
 
   // Kind 7: the KRL, built from the list that the statement names and this node holds; what is
   // signed is statement::krl_to_be_signed() of it. Fails as may_sign() does.
-  [[nodiscard]] Result<Bytes> krl(const Statement& statement);
+  Result<Bytes> krl(const Statement& statement);
 
   // Kinds 9 and 22. Fails with `field_not_allowed` unless the statement names the one newest list of
   // its root, which is not overdue and has every certificate of the statement's root that stands on
   // any held list; and with `batch_missing`.
-  [[nodiscard]] Result<Bytes> crl_to_be_signed(const Statement& statement,
-                                               const x509::Issuer& issuer);
+  Result<Bytes> crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer);
 
   // Whether building a CRL or KRL of some held list takes more than a millisecond or two.
   bool has_long_list();
@@ -193,7 +190,7 @@ class HeldTrust {
 
   // Kinds 5 and 6, when approved: in the transaction that writes the verdict, and after may_sign()
   // said yes. Of a list only its name is remembered.
-  [[nodiscard]] Status remember(const Statement& statement);
+  Status remember(const Statement& statement);
 
   // --- what others bring
 
@@ -208,10 +205,10 @@ class HeldTrust {
   //   list_full             too many lists side by side, or one that free_list() has ended
   //   batch_missing         bring the list's batches, and then the list again
   //   io
-  [[nodiscard]] Result<Taken> take(const Envelope& envelope, const ByteArray<32>& client = {});
+  Result<Taken> take(const Envelope& envelope, const ByteArray<32>& client = {});
   // A list that a hand-over brings, with the batches that came beside it. Fails as take() does.
   using HandedBatches = std::map<statement::Hash, Bytes>;
-  [[nodiscard]] Result<Taken> take_list(const Envelope& envelope, const HandedBatches* handed);
+  Result<Taken> take_list(const Envelope& envelope, const HandedBatches* handed);
 
   // --- what others may have of it
 
@@ -229,28 +226,28 @@ class HeldTrust {
     std::optional<Envelope> envelope{};
   };
   // `unknown_kind`, `malformed`, `io`.
-  [[nodiscard]] Result<Held> held(const Wanted& wanted);
+  Result<Held> held(const Wanted& wanted);
   // For a hand-over: the bundles, and then each list that binds, after its batches.
-  [[nodiscard]] Result<std::vector<Envelope>> all_that_binds();
+  Result<std::vector<Envelope>> all_that_binds();
 
   // --- the operator's word, on a node that stands still; and what a hand-over brings
 
   // Forgets which payload of this version was approved. Where two of it were published, forgets
   // both and all that came after, so that the right one can be brought. False: there was nothing.
-  [[nodiscard]] Result<bool> free_bundle(std::uint64_t version);
+  Result<bool> free_bundle(std::uint64_t version);
   // The chain may start with the bundle whose payload has this SHA-256. `field_not_allowed`: it has
   // started with another.
-  [[nodiscard]] Status trust_bundle(const statement::Hash& sha256);
+  Status trust_bundle(const statement::Hash& sha256);
   // Of the oldest bundle that the node holds, or of the one that it may start with.
-  [[nodiscard]] Result<std::optional<statement::Hash>> first_bundle();
+  Result<std::optional<statement::Hash>> first_bundle();
 
   // Fails with `key_not_allowed`, `too_large`, and `field_not_allowed` for a forgotten root.
-  [[nodiscard]] Status trust_list_root(const ssh::PublicKey& list_root);
+  Status trust_list_root(const ssh::PublicKey& list_root);
   // Drops the root's lists, and takes none of it ever again. False: it was not trusted.
-  [[nodiscard]] Result<bool> forget_lists(const RootId& root_id);
+  Result<bool> forget_lists(const RootId& root_id);
   // Drops all of this root's lists but one newest, and takes no other up to that number again. Where
   // none is held, it drops the list's name. Says how many things it dropped.
-  [[nodiscard]] Result<std::uint64_t> free_list(const RootId& root_id);
+  Result<std::uint64_t> free_list(const RootId& root_id);
 
  private:
   HeldTrust(store::Database& database, const revocation::Limits& limits)
@@ -266,28 +263,28 @@ class HeldTrust {
     statement::Hash trusted{};
   };
   // Also makes sure that `index_` is what the database holds.
-  [[nodiscard]] Result<const Summary*> summary();
-  [[nodiscard]] Status verify_if_due();
-  [[nodiscard]] Status read_trusted_roots(Summary& out);
-  [[nodiscard]] Status read_counting_list(Summary& out);
+  Result<const Summary*> summary();
+  Status verify_if_due();
+  Status read_trusted_roots(Summary& out);
+  Status read_counting_list(Summary& out);
   void begin_change();  // of `index_` and the database together
   void forget_index();  // after a change of the database alone
 
-  [[nodiscard]] Result<Held> held_lists(const RootId& root_id, const Wanted& wanted);
-  [[nodiscard]] Result<Held> held_bundles(const Wanted& wanted);
-  [[nodiscard]] Result<Taken> take_batch(const Envelope& envelope, const ByteArray<32>& client);
-  [[nodiscard]] Result<revocation::Author> author_of(const Envelope& envelope);
-  [[nodiscard]] Status check_list_name(const RootId& root_id, const std::string& called);
-  [[nodiscard]] Result<statement::Batches> batches_of(const RootLists& own,
-                                                      const statement::RevocationContents& asked);
-  [[nodiscard]] Status check_clock_mark(const Summary& known, const revocation::Entries& asked,
-                                        bool is_new) const;
+  Result<Held> held_lists(const RootId& root_id, const Wanted& wanted);
+  Result<Held> held_bundles(const Wanted& wanted);
+  Result<Taken> take_batch(const Envelope& envelope, const ByteArray<32>& client);
+  Result<revocation::Author> author_of(const Envelope& envelope);
+  Status check_list_name(const RootId& root_id, const std::string& called);
+  Result<statement::Batches> batches_of(const RootLists& own,
+                                        const statement::RevocationContents& asked);
+  Status check_clock_mark(const Summary& known, const revocation::Entries& asked,
+                          bool is_new) const;
 
   // krl_and_crl.cpp
   struct Recipe;
-  [[nodiscard]] Result<Recipe> krl_recipe(const Statement& statement);
-  [[nodiscard]] Result<Recipe> crl_recipe(const Statement& statement, const x509::Issuer& issuer);
-  [[nodiscard]] Result<Bytes> built_by(const Recipe& recipe) const;
+  Result<Recipe> krl_recipe(const Statement& statement);
+  Result<Recipe> crl_recipe(const Statement& statement, const x509::Issuer& issuer);
+  Result<Bytes> built_by(const Recipe& recipe) const;
   std::optional<BackgroundJob> job_for(const Result<Recipe>& recipe);
 
   // The database's counts at a change that is not known to be committed.

@@ -41,7 +41,7 @@ struct RootLists {
 class ListIndex {
  public:
   // The rows were verified. Fails with `io`.
-  [[nodiscard]] static Result<ListIndex> read(Rows& rows);
+  static Result<ListIndex> read(Rows& rows);
 
   const std::map<RootId, RootLists>& roots() const { return roots_; }
   // Empty where there are none.
@@ -49,16 +49,16 @@ class ListIndex {
   const statement::Batches& batches() const { return batches_; }
 
   // Inside a transaction. If one fails, or the transaction does, this object is of no more use.
-  [[nodiscard]] Status put_batch(Rows& rows, const Hash& hash, ByteView bytes);
+  Status put_batch(Rows& rows, const Hash& hash, ByteView bytes);
   // Drops the older lists that are not needed any more, and the batches that only they named.
-  [[nodiscard]] Status put_list(Rows& rows, const ListRow& row,
-                                statement::RevocationContents contents, std::uint64_t now_s);
+  Status put_list(Rows& rows, const ListRow& row, statement::RevocationContents contents,
+                  std::uint64_t now_s);
   // After put_batch() of one that a list has named already.
   void count_batch(const Hash& hash);
 
  private:
   void sum_up(RootLists& lists) const;
-  [[nodiscard]] Status drop_unneeded(Rows& rows, const RootId& root_id, std::uint64_t now_s);
+  Status drop_unneeded(Rows& rows, const RootId& root_id, std::uint64_t now_s);
 
   std::map<RootId, RootLists> roots_;
   statement::Batches batches_;

@@ -55,75 +55,74 @@ class Rows {
  public:
   explicit Rows(store::Database& database) : database_(database) {}
 
-  [[nodiscard]] Status create_tables();
+  Status create_tables();
 
   // --- lists: rows.cpp
 
   // Of which there are lists or entries.
-  [[nodiscard]] Result<std::vector<RootId>> list_roots();
+  Result<std::vector<RootId>> list_roots();
   // Those of the root's newest number, and the older ones that are kept.
-  [[nodiscard]] Result<std::vector<ListRow>> lists(const RootId& root_id);
-  [[nodiscard]] Result<std::vector<ListRow>> kept_lists(const RootId& root_id);
-  [[nodiscard]] Result<ListRow> list(const RootId& root_id, const Hash& document);  // of either
-  [[nodiscard]] Status put_list(const ListRow& row, const std::vector<RevocationEntry>& entries);
-  [[nodiscard]] Status put_kept_list(const ListRow& row);
+  Result<std::vector<ListRow>> lists(const RootId& root_id);
+  Result<std::vector<ListRow>> kept_lists(const RootId& root_id);
+  Result<ListRow> list(const RootId& root_id, const Hash& document);  // of either
+  Status put_list(const ListRow& row, const std::vector<RevocationEntry>& entries);
+  Status put_kept_list(const ListRow& row);
   // Moves the lists that this number has overtaken to the kept ones.
-  [[nodiscard]] Status keep_older_lists(const RootId& root_id, std::uint64_t number);
-  [[nodiscard]] Status drop_kept_list(const RootId& root_id, const Hash& document);
-  [[nodiscard]] Status drop_lists(const RootId& root_id);  // all, and their name
+  Status keep_older_lists(const RootId& root_id, std::uint64_t number);
+  Status drop_kept_list(const RootId& root_id, const Hash& document);
+  Status drop_lists(const RootId& root_id);  // all, and their name
 
   // The name of a root's list 1, once there was one.
-  [[nodiscard]] Result<std::optional<std::string>> list_name(const RootId& root_id);
-  [[nodiscard]] Status put_list_name(const RootId& root_id, const std::string& list);
+  Result<std::optional<std::string>> list_name(const RootId& root_id);
+  Status put_list_name(const RootId& root_id, const std::string& list);
 
   // The number of the list that the operator kept when he last dropped the others; else 0.
-  [[nodiscard]] Result<std::uint64_t> freed_up_to(const RootId& root_id);
-  [[nodiscard]] Status put_freed_up_to(const RootId& root_id, std::uint64_t number);
+  Result<std::uint64_t> freed_up_to(const RootId& root_id);
+  Status put_freed_up_to(const RootId& root_id, std::uint64_t number);
 
   // The entries of the newest lists once more, for older releases that open this database: they
   // look up nothing else. `listed` is the list's number.
-  [[nodiscard]] Result<std::vector<EntryRow>> entries(const RootId& root_id);
-  [[nodiscard]] Status put_entries(const RootId& root_id,
-                                   const std::vector<RevocationEntry>& entries,
-                                   std::uint64_t listed);
+  Result<std::vector<EntryRow>> entries(const RootId& root_id);
+  Status put_entries(const RootId& root_id, const std::vector<RevocationEntry>& entries,
+                     std::uint64_t listed);
   // What older releases remember of lists that they only approved.
-  [[nodiscard]] Status drop_approved_entries();
+  Status drop_approved_entries();
 
-  [[nodiscard]] Result<std::vector<Hash>> batch_hashes();
-  [[nodiscard]] Result<std::optional<Bytes>> batch(const Hash& hash);
-  [[nodiscard]] Status put_batch(const Hash& hash, ByteView batch);
-  [[nodiscard]] Status drop_batch(const Hash& hash);
+  Result<std::vector<Hash>> batch_hashes();
+  Result<std::optional<Bytes>> batch(const Hash& hash);
+  Status put_batch(const Hash& hash, ByteView batch);
+  Status drop_batch(const Hash& hash);
 
-  [[nodiscard]] Result<std::vector<TrustedRootRow>> trusted();
-  [[nodiscard]] Status put_trusted(const TrustedRootRow& row);
+  Result<std::vector<TrustedRootRow>> trusted();
+  Status put_trusted(const TrustedRootRow& row);
 
   // --- bundles
-  [[nodiscard]] Result<std::vector<std::uint64_t>> bundle_versions();  // ascending
-  [[nodiscard]] Result<std::optional<BundleRow>> newest_bundle();
-  [[nodiscard]] Result<std::optional<BundleRow>> bundle(std::uint64_t version);
-  [[nodiscard]] Status put_bundle(const BundleRow& row);
-  [[nodiscard]] Status drop_bundles_from(std::uint64_t version);
+  Result<std::vector<std::uint64_t>> bundle_versions();  // ascending
+  Result<std::optional<BundleRow>> newest_bundle();
+  Result<std::optional<BundleRow>> bundle(std::uint64_t version);
+  Status put_bundle(const BundleRow& row);
+  Status drop_bundles_from(std::uint64_t version);
 
-  [[nodiscard]] Result<std::optional<Hash>> approved_bundle(std::uint64_t version);
-  [[nodiscard]] Status put_approved_bundle(std::uint64_t version, const Hash& hash);
-  [[nodiscard]] Status drop_approved_bundle(std::uint64_t version);
-  [[nodiscard]] Status drop_approved_bundles_from(std::uint64_t version);
+  Result<std::optional<Hash>> approved_bundle(std::uint64_t version);
+  Status put_approved_bundle(std::uint64_t version, const Hash& hash);
+  Status drop_approved_bundle(std::uint64_t version);
+  Status drop_approved_bundles_from(std::uint64_t version);
 
   // The lowest version of which two payloads were seen.
-  [[nodiscard]] Result<std::optional<std::uint64_t>> split();
-  [[nodiscard]] Status put_split(const BundleRow& other);
+  Result<std::optional<std::uint64_t>> split();
+  Status put_split(const BundleRow& other);
   // The other one of this version: payload and signatures only.
-  [[nodiscard]] Result<std::optional<BundleRow>> split_bundle(std::uint64_t version);
-  [[nodiscard]] Status drop_splits_from(std::uint64_t version);
+  Result<std::optional<BundleRow>> split_bundle(std::uint64_t version);
+  Status drop_splits_from(std::uint64_t version);
 
   // What the operator named as the chain's first.
-  [[nodiscard]] Result<std::optional<Hash>> trusted_bundle();
-  [[nodiscard]] Status put_trusted_bundle(const Hash& hash);
+  Result<std::optional<Hash>> trusted_bundle();
+  Status put_trusted_bundle(const Hash& hash);
 
  private:
-  [[nodiscard]] Result<std::optional<Hash>> one_hash(store::Query& query);
-  [[nodiscard]] Status run(const char* sql, std::uint64_t number);
-  [[nodiscard]] Status run(const char* sql, const ByteArray<32>& id);
+  Result<std::optional<Hash>> one_hash(store::Query& query);
+  Status run(const char* sql, std::uint64_t number);
+  Status run(const char* sql, const ByteArray<32>& id);
 
   store::Database& database_;
 };

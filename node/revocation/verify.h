@@ -9,10 +9,10 @@ namespace quorate::node::trust {
 // `ledger_rewritten` says which row this node can't have written. Two things can't be told: whether
 // rows are missing together with all that refers to them, and what was only approved, since no
 // signature covers that.
-[[nodiscard]] Status verify(Rows& rows);
+Status verify(Rows& rows);
 
 // Forgets lists whose root no bundle names any longer, so that their signatures prove nothing: of
 // roots that are not Ed25519, since those alone are their own keys.
-[[nodiscard]] Status drop_orphaned_lists(Rows& rows);
+Status drop_orphaned_lists(Rows& rows);
 
 }  // namespace quorate::node::trust

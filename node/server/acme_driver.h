@@ -38,11 +38,11 @@ class Prober {
   using Tell = std::function<void(std::uint64_t ticket, Result<Bytes> answer)>;
 
   // Connects to nothing yet. `configuration`: the path is too long for a socket.
-  [[nodiscard]] static Result<std::unique_ptr<Prober>> open(boost::asio::io_context& io,
-                                                            std::string path, Tell tell);
+  static Result<std::unique_ptr<Prober>> open(boost::asio::io_context& io, std::string path,
+                                              Tell tell);
 
   // Connects and hangs up, which the kernel does without the prober's help. `unreachable`.
-  [[nodiscard]] Status check() const;
+  Status check() const;
 
   void send(std::uint64_t ticket, Bytes probe, std::chrono::milliseconds wait);
   // Closes the connection, so that the prober gives the probe up.
@@ -78,7 +78,7 @@ class AcmeDriver {
       : io_(io), recorder_(recorder), page_(page), timer_(io) {}
 
   // Before anybody can ask. From then on it checks the prober every second, for as long as `io` runs.
-  [[nodiscard]] Status start(const config::NodeConfig& config, Core& core, server::Worker& worker);
+  Status start(const config::NodeConfig& config, Core& core, server::Worker& worker);
 
   // From the worker's Handle. True if `ask`, which is `raw` decoded, is a stamp or a validation:
   // then its reply has been taken from the worker.

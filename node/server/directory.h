@@ -26,22 +26,18 @@ namespace quorate::node {
 
 // Fails with `configuration` and the name of the file, also above the limit. Only a file that
 // was named on the command line may be a pipe.
-[[nodiscard]] Result<std::string> read_text(const std::filesystem::path& file,
-                                            Pipes pipes = Pipes::refused,
-                                            std::size_t limit = settings::file_limit);
+Result<std::string> read_text(const std::filesystem::path& file, Pipes pipes = Pipes::refused,
+                              std::size_t limit = settings::file_limit);
 // With the clients and roles of people.d.
-[[nodiscard]] Result<config::NodeConfig> read_config(const std::filesystem::path& directory);
+Result<config::NodeConfig> read_config(const std::filesystem::path& directory);
 // Reads the file `anchors` of [validation], and finds the prober's path from the node's folder.
 // Fails with `configuration`.
-[[nodiscard]] Status complete_validation(config::NodeConfig& config,
-                                         const std::filesystem::path& directory);
+Status complete_validation(config::NodeConfig& config, const std::filesystem::path& directory);
 
 // Refuses to write over anything. Durable when it returns. Fails with `io`.
-[[nodiscard]] Status write_new(const std::filesystem::path& file, std::string_view content,
-                               unsigned mode);
+Status write_new(const std::filesystem::path& file, std::string_view content, unsigned mode);
 // Whole or not at all, and durable when it returns. Fails with `io`.
-[[nodiscard]] Status write_replacing(const std::filesystem::path& file, std::string_view content,
-                                     unsigned mode);
+Status write_replacing(const std::filesystem::path& file, std::string_view content, unsigned mode);
 
 // The node's own keys and its custody, as they lie in its directory between `init` and `run`.
 
@@ -53,7 +49,7 @@ inline constexpr std::string_view plain_pin_fact = "plain-pin";
 
 // Opens what the configuration names. `configuration`: will never work like this; any other code: a
 // state of the token that may pass.
-[[nodiscard]] Result<std::unique_ptr<custody::Backend>> open_backend(
+Result<std::unique_ptr<custody::Backend>> open_backend(
     const std::filesystem::path& directory, const config::CustodySettings& settings,
     store::Store& store, std::function<void(const std::string&)> log,
     std::size_t token_sessions = config::Limits().token_sessions);
@@ -63,26 +59,24 @@ struct PublicKeys {
   ed25519::Point cosigner;
 };
 // Draws, seals and stores the node's two keys.
-[[nodiscard]] Result<PublicKeys> make_keys(custody::Custody& custody, store::Store& store,
-                                           Entropy& entropy);
+Result<PublicKeys> make_keys(custody::Custody& custody, store::Store& store, Entropy& entropy);
 
 struct Keys {
   ed25519::SigningKey identity;
   ed25519::SigningKey cosigner;
 };
 // Opens them again. Fails with the token's state where it is away, blob_damaged where they are.
-[[nodiscard]] Result<Keys> open_keys(custody::Custody& custody, store::Store& store);
+Result<Keys> open_keys(custody::Custody& custody, store::Store& store);
 
 // For commands: the store of a node that does not run. Makes none. On PostgreSQL it is open_store(), and
 // replicas may be running: whoever writes takes the server's lock.
-[[nodiscard]] Result<std::unique_ptr<store::Store>> store_of_stopped(
-    const std::filesystem::path& directory);
+Result<std::unique_ptr<store::Store>> store_of_stopped(const std::filesystem::path& directory);
 
 // One of them as it lies in the store: to open it takes one use of what holds the keys.
-[[nodiscard]] Result<Bytes> stored_identity(store::Store& store);
+Result<Bytes> stored_identity(store::Store& store);
 
 // The public half of the identity, for those who look at the ledger while the token is away.
-[[nodiscard]] Result<ed25519::Point> public_identity(store::Store& store);
+Result<ed25519::Point> public_identity(store::Store& store);
 
 // DIR/card: the node's signed card, which `init` and the running node write and `quorate-node card`
 // prints.
@@ -90,8 +84,8 @@ struct Keys {
 inline constexpr const char* card_file = "card";
 
 // The text of implied_card(), signed now; empty where there is none. Fails as card::sign().
-[[nodiscard]] Result<std::string> signed_card_text(const config::NodeConfig& config,
-                                                   const Keys& keys, std::uint64_t issued_s);
+Result<std::string> signed_card_text(const config::NodeConfig& config, const Keys& keys,
+                                     std::uint64_t issued_s);
 
 // DIR/pid, for whoever wants to stop exactly this node; gone when it ends well.
 class PidFile {

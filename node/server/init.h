@@ -41,20 +41,20 @@ struct Initialized {
 
 // What init() would write beside custody and keys. Touches nothing, and fails where init() would for
 // a name, an address or a card.
-[[nodiscard]] Result<setup::FirstFiles> preview(InitOptions options);
+Result<setup::FirstFiles> preview(InitOptions options);
 
 // Leaves nothing behind when it fails, neither in the directory nor in the token.
-[[nodiscard]] Result<Initialized> init(const InitOptions& options);
+Result<Initialized> init(const InitOptions& options);
 
 // Where a new node listens, and where its clients reach it: what its operator typed, in the one form
 // that node.toml and every roster.toml take.
 
 // Fails with `configuration` and the option's name. Afterwards `address` is empty only where the node
 // listens on every address of its machine and nobody said how that is called.
-[[nodiscard]] Status settle_addresses(InitOptions& options);
+Status settle_addresses(InitOptions& options);
 
 // Fail in the same way. Nobody can be reached at 0.0.0.0 or ::.
-[[nodiscard]] Result<settings::Address> address_in(const char* option, const std::string& text);
-[[nodiscard]] Result<settings::Address> reachable_address(const std::string& text);  // --address
+Result<settings::Address> address_in(const char* option, const std::string& text);
+Result<settings::Address> reachable_address(const std::string& text);  // --address
 
 }  // namespace quorate::node

@@ -20,8 +20,7 @@ class Recorder {
   Recorder() = default;
 
   // Fails with `io`; never writes over a file.
-  [[nodiscard]] static Result<Recorder> create(const std::filesystem::path& file,
-                                               std::uint64_t limit_bytes);
+  static Result<Recorder> create(const std::filesystem::path& file, std::uint64_t limit_bytes);
   bool is_on() const { return writer_ && writer_->is_open(); }
 
   void begin(const recording::Begin& begin);

@@ -39,6 +39,6 @@ struct RunOptions {
 // Logs to standard error. While the database's server, the token, the address or the right time is
 // missing at the start it waits, and says so. Fails with `configuration` for what a person must mend,
 // `io`, `clock_behind`. Once it listens, nothing that happens to a database's server ends it.
-[[nodiscard]] Status run(const RunOptions& options);
+Status run(const RunOptions& options);
 
 }  // namespace quorate::node

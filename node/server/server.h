@@ -66,10 +66,9 @@ class Server {
 
   // Listens when it returns. Fails with `io` when the address is taken or not ours, and with
   // `internal` when OpenSSL does. `io` and `service` outlive the server.
-  [[nodiscard]] static Result<std::unique_ptr<Server>> open(boost::asio::io_context& io,
-                                                            const ed25519::SigningKey& identity,
-                                                            Settings settings, Allowed allowed,
-                                                            Service& service);
+  static Result<std::unique_ptr<Server>> open(boost::asio::io_context& io,
+                                              const ed25519::SigningKey& identity,
+                                              Settings settings, Allowed allowed, Service& service);
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;

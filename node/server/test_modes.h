@@ -77,7 +77,7 @@ class RudeService : public Service {
 namespace quorate::node {
 
 // Before anything is read or written that a bug could spoil. `configuration` for such a node unless `host` is loopback.
-[[nodiscard]] Status begin_test_modes(const RunOptions& options, const std::string& host);
+Status begin_test_modes(const RunOptions& options, const std::string& host);
 
 // Has `listening` go away and come back when `rude` says so.
 void start_rudeness(server::RudeService& rude, server::Server& listening, std::uint64_t seed);

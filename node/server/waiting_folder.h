@@ -25,20 +25,19 @@ class WaitingFolder {
   explicit WaitingFolder(const std::filesystem::path& directory) : folder_(directory / "waiting") {}
 
   // The node's side. show() makes the folder say what the store does.
-  [[nodiscard]] Status show(store::Store& store, const ed25519::Point& identity,
-                            const std::string& name) const;
-  [[nodiscard]] Status take_decisions(const std::function<Answer(ceremony::Ask)>& ask) const;
+  Status show(store::Store& store, const ed25519::Point& identity, const std::string& name) const;
+  Status take_decisions(const std::function<Answer(ceremony::Ask)>& ask) const;
   bool has_decisions() const;
 
   // The command's side.
   std::vector<ceremony::Id> ids() const;
-  [[nodiscard]] Result<ceremony::WaitingFile> read(const ceremony::Id& id) const;
+  Result<ceremony::WaitingFile> read(const ceremony::Id& id) const;
   // A node has a name only if this one shares a root with it or has cosigned its ledger.
   ceremony::Names names() const;
   // What the others call themselves, by their identities in hex.
   std::map<std::string, std::string> claims() const;
   enum class Word { accept, reject };
-  [[nodiscard]] Status leave(const ceremony::Id& id, Word word, ByteView signature) const;
+  Status leave(const ceremony::Id& id, Word word, ByteView signature) const;
   std::optional<std::string> take_answer(const ceremony::Id& id) const;
 
  private:

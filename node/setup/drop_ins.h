@@ -33,20 +33,20 @@ struct LoginSettings {
 
 // An issuer, a group and a profile, each called `login`. The group has no members by name, so people
 // who were admitted by card never have to name a profile because of it. Fails with `usage`.
-[[nodiscard]] Result<std::string> login_text(const LoginSettings& login);
+Result<std::string> login_text(const LoginSettings& login);
 // Of settings that login_text() and the policy's reader accept: who gets what. Whole lines.
 std::string format_login(const LoginSettings& login);
 
 // The certificates of a PEM file, and nothing else of it, such as a private key. Fails with `usage`
 // if it has none.
-[[nodiscard]] Result<std::string> certificates_in(std::string_view pem, const std::string& file);
+Result<std::string> certificates_in(std::string_view pem, const std::string& file);
 
 // "policy.d/replace-tls.toml". Fails with `usage` unless `root` is a name.
-[[nodiscard]] Result<std::string> successor_path(const std::string& root);
+Result<std::string> successor_path(const std::string& root);
 std::string successor_text(const std::string& root, const std::string& by,
                            std::optional<std::uint64_t> renewals_from_s);
 // `now`, `+14d`, `+36h`, `2027-01-31` or `2027-01-31T12:00:00Z`. Fails with `usage`.
-[[nodiscard]] Result<std::uint64_t> time_as_typed(const std::string& typed, std::uint64_t now_s);
+Result<std::uint64_t> time_as_typed(const std::string& typed, std::uint64_t now_s);
 
 // Changes one key of a TOML file that people edit too. The other lines stay as they are.
 
@@ -56,8 +56,7 @@ std::string toml_list(const std::vector<std::string>& texts);
 // `text` with `key = value` at its top level, or without the key if there is no value. `value` is
 // TOML. A new key follows `listen`, or else `version`. Fails with `configuration`, naming `file`,
 // where the text is not TOML.
-[[nodiscard]] Result<std::string> with_top_key(std::string_view text, const std::string& file,
-                                               std::string_view key,
-                                               const std::optional<std::string>& value);
+Result<std::string> with_top_key(std::string_view text, const std::string& file,
+                                 std::string_view key, const std::optional<std::string>& value);
 
 }  // namespace quorate::setup

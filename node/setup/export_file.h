@@ -45,19 +45,17 @@ struct Export {
 
 // `ca_files` has the text of each issuer's `ca_file`. Fails with `configuration` if a pinned key set
 // has a private key, and as certificates_in().
-[[nodiscard]] Result<Export> export_of(const folder::Folder& folder, const ByIssuer& ca_files);
+Result<Export> export_of(const folder::Folder& folder, const ByIssuer& ca_files);
 std::string format(const Export& exported);
 // Fails with `configuration`, also if what it holds would not load.
-[[nodiscard]] Result<Export> parse_export(std::string_view text, const std::string& file);
+Result<Export> parse_export(std::string_view text, const std::string& file);
 
 // `node_toml` with the shared part.
-[[nodiscard]] Result<std::string> with_shared_settings(std::string node_toml,
-                                                       const Export& exported);
+Result<std::string> with_shared_settings(std::string node_toml, const Export& exported);
 // The issuers' files, by the relative paths at which the policy wants them. A file with an absolute
 // path is the machine's own, and is left out. Fails with `configuration` for a path at which a node
 // keeps something else, or that leaves its directory.
-[[nodiscard]] Result<folder::Texts> issuer_files(const Export& exported,
-                                                 const policy::Policy& policy);
+Result<folder::Texts> issuer_files(const Export& exported, const policy::Policy& policy);
 
 // All that a node with these files would sign, and for whom: whole lines.
 std::string format_adoption(const folder::Folder& folder, const Export& exported);

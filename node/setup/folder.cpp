@@ -35,13 +35,11 @@ inline constexpr const char* policy_folder = "policy.d/";
 bool is_drop_in(std::string_view path, std::string_view folder);
 
 // Fails with `configuration`, also for a pipe and above the limit.
-[[nodiscard]] Result<std::string> read_limited(const std::filesystem::path& file,
-                                               std::size_t limit);
+Result<std::string> read_limited(const std::filesystem::path& file, std::size_t limit);
 
 // policy.toml and the drop-ins, as far as they exist. Files that `trial` names are not read.
-[[nodiscard]] Result<Texts> read_policy_texts(const std::filesystem::path& directory,
-                                              const Changes& trial,
-                                              std::vector<std::string>& warnings);
+Result<Texts> read_policy_texts(const std::filesystem::path& directory, const Changes& trial,
+                                std::vector<std::string>& warnings);
 
 namespace fs = std::filesystem;
 

@@ -56,27 +56,25 @@ struct Folder {
   const PersonFile* person(std::string_view name) const;
 };
 
-[[nodiscard]] Result<Folder> load(const std::filesystem::path& directory,
-                                  const Changes& trial = {});
+Result<Folder> load(const std::filesystem::path& directory, const Changes& trial = {});
 
 // The policy alone, with its drop-ins: the directory needs no node.toml.
-[[nodiscard]] Result<node::PolicyFiles> load_policy(const std::filesystem::path& directory);
+Result<node::PolicyFiles> load_policy(const std::filesystem::path& directory);
 
 // The files without judging them, for a recording of a load that failed.
-[[nodiscard]] Result<Texts> read_texts(const std::filesystem::path& directory);
+Result<Texts> read_texts(const std::filesystem::path& directory);
 
 // As load(), of texts from elsewhere, such as a recording or an export. It reads no file: the pinned
 // key sets are given by the issuers' names, and messages call the files by their relative paths.
-[[nodiscard]] Result<Folder> parse(Texts texts,
-                                   const std::map<std::string, std::string>& pinned_keys = {});
+Result<Folder> parse(Texts texts, const std::map<std::string, std::string>& pinned_keys = {});
 // The same for the policy alone: `texts` needs no node.toml.
-[[nodiscard]] Result<node::PolicyFiles> parse_policy(
-    const Texts& texts, const std::map<std::string, std::string>& pinned_keys = {});
+Result<node::PolicyFiles> parse_policy(const Texts& texts,
+                                       const std::map<std::string, std::string>& pinned_keys = {});
 
 // Writes each file under a hidden name and renames it, so that a reader sees the old text or the
 // new. Makes people.d and policy.d if they are needed. A replaced file keeps its mode; a new one has
 // 0644. Durable when it returns. Fails with `io`, also for a path that leaves the directory.
-[[nodiscard]] Status write(const std::filesystem::path& directory, const Changes& changes);
+Status write(const std::filesystem::path& directory, const Changes& changes);
 
 // DIR/reload.json, in which the running node says what its last start or reload did.
 //
@@ -110,13 +108,11 @@ inline constexpr const char* reload_report_file = "reload.json";
 
 std::string format(const ReloadReport& report);
 // `malformed`. Fields that it does not know are passed over.
-[[nodiscard]] Result<ReloadReport> parse_reload_report(std::string_view text);
+Result<ReloadReport> parse_reload_report(std::string_view text);
 
 // By rename. Fails with `io`.
-[[nodiscard]] Status write_reload_report(const std::filesystem::path& directory,
-                                         const ReloadReport& report);
+Status write_reload_report(const std::filesystem::path& directory, const ReloadReport& report);
 // None: no node has run here, or only a release that writes no report.
-[[nodiscard]] Result<std::optional<ReloadReport>> read_reload_report(
-    const std::filesystem::path& directory);
+Result<std::optional<ReloadReport>> read_reload_report(const std::filesystem::path& directory);
 
 }  // namespace quorate::folder

@@ -60,9 +60,8 @@ struct Grants {
 };
 // The roles are administrator and node-operator, of a person; and operator, auditor and acme, of a
 // person's clients. Fails with `usage`, also for a group that the policy does not have.
-[[nodiscard]] Result<Grants> grants_as_typed(const folder::Folder& now,
-                                             const std::vector<std::string>& groups,
-                                             const std::vector<std::string>& roles);
+Result<Grants> grants_as_typed(const folder::Folder& now, const std::vector<std::string>& groups,
+                               const std::vector<std::string>& roles);
 
 // What is done with a card that brings a new key or client under a name that the node knows.
 enum class SecondCard { refuse, add, replace };
@@ -84,7 +83,7 @@ struct Admitted {
 // Nobody gets a group or role but those in `grants`, whatever a card asks for. A second card shares
 // those that its person has. Doing it twice changes nothing more. Fails with `usage`. The caller
 // still has to load the result: only that finds a key that two people claim.
-[[nodiscard]] Result<Admitted> admit(const folder::Folder& now, const Admission& admission);
+Result<Admitted> admit(const folder::Folder& now, const Admission& admission);
 
 struct Dismissal {
   std::vector<std::string> names{};

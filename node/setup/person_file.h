@@ -30,7 +30,7 @@ std::string person_path(std::string_view name);
 
 // Checks what can be told from this file alone. `file` is what errors (`configuration`) call it,
 // and it must end in NAME.toml.
-[[nodiscard]] Result<PersonFile> parse_person(std::string_view text, const std::string& file);
+Result<PersonFile> parse_person(std::string_view text, const std::string& file);
 
 // parse_person() reads the same person from it. The comments of a file that was read are not kept.
 std::string format(const PersonFile& person);

@@ -55,25 +55,25 @@ class Ceremonies {
  public:
   explicit Ceremonies(Database& database) : database_(database) {}
 
-  [[nodiscard]] Result<std::optional<CeremonyRow>> find(const Hash& id);
-  [[nodiscard]] Result<std::vector<CeremonyRow>> of_state(CeremonyState state);
+  Result<std::optional<CeremonyRow>> find(const Hash& id);
+  Result<std::vector<CeremonyRow>> of_state(CeremonyState state);
   // The active one that has this transcript. The active ones of a root are the chain of its epochs.
-  [[nodiscard]] Result<std::optional<CeremonyRow>> certified(const Hash& transcript);
+  Result<std::optional<CeremonyRow>> certified(const Hash& transcript);
   // Of this root: those that are neither active nor aborted; all of kind `reshare`.
-  [[nodiscard]] Result<std::vector<CeremonyRow>> unfinished(const std::string& root);
-  [[nodiscard]] Result<std::vector<CeremonyRow>> reshares(const std::string& root);
+  Result<std::vector<CeremonyRow>> unfinished(const std::string& root);
+  Result<std::vector<CeremonyRow>> reshares(const std::string& root);
   // Whether another ceremony than this has an id with the same first 16 bytes, by which token keys
   // are named.
-  [[nodiscard]] Result<bool> has_namesake(const Hash& id);
+  Result<bool> has_namesake(const Hash& id);
   // Of this root and of all, in the states hello_sent and dealt.
   struct Open {
     std::size_t of_root = 0;
     std::size_t in_all = 0;
   };
-  [[nodiscard]] Result<Open> count_open(const std::string& root);
-  [[nodiscard]] Result<std::vector<CeremonyRow>> newest(std::size_t most);
+  Result<Open> count_open(const std::string& root);
+  Result<std::vector<CeremonyRow>> newest(std::size_t most);
   // Inserts, or writes over the row of the same id. Inside a transaction of the caller's.
-  [[nodiscard]] Status put(const CeremonyRow& row);
+  Status put(const CeremonyRow& row);
 
  private:
   Database& database_;
@@ -106,11 +106,11 @@ class Marks {
  public:
   explicit Marks(Database& database) : database_(database) {}
 
-  [[nodiscard]] Result<std::vector<MarkRow>> all(Mark mark);
-  [[nodiscard]] Result<std::vector<MarkRow>> of_root(Mark mark, const std::string& root);
-  [[nodiscard]] Result<bool> has(Mark mark, const layout::Hash& ceremony);
-  [[nodiscard]] Status put(const MarkRow& row);
-  [[nodiscard]] Status remove(Mark mark, const layout::Hash& ceremony);
+  Result<std::vector<MarkRow>> all(Mark mark);
+  Result<std::vector<MarkRow>> of_root(Mark mark, const std::string& root);
+  Result<bool> has(Mark mark, const layout::Hash& ceremony);
+  Status put(const MarkRow& row);
+  Status remove(Mark mark, const layout::Hash& ceremony);
 
  private:
   Database& database_;
@@ -140,14 +140,14 @@ class Consents {
   explicit Consents(Database& database) : database_(database) {}
 
   // In the place of those before.
-  [[nodiscard]] Status put(const layout::Hash& id, const std::vector<Consent>& consents);
-  [[nodiscard]] Result<std::vector<Bytes>> administrators(const layout::Hash& id);
+  Status put(const layout::Hash& id, const std::vector<Consent>& consents);
+  Result<std::vector<Bytes>> administrators(const layout::Hash& id);
 
-  [[nodiscard]] Result<std::vector<WaitingRow>> waiting();  // the rejected ones too
-  [[nodiscard]] Result<std::optional<WaitingRow>> waiting(const layout::Hash& id);
-  [[nodiscard]] Status put(const WaitingRow& row);
+  Result<std::vector<WaitingRow>> waiting();  // the rejected ones too
+  Result<std::optional<WaitingRow>> waiting(const layout::Hash& id);
+  Status put(const WaitingRow& row);
   // With its consents.
-  [[nodiscard]] Status forget_waiting(const layout::Hash& id);
+  Status forget_waiting(const layout::Hash& id);
 
  private:
   Database& database_;
@@ -175,12 +175,11 @@ class HandOvers {
   explicit HandOvers(Database& database) : database_(database) {}
 
   // Newest first.
-  [[nodiscard]] Result<std::vector<HandOverRow>> of_root(const ByteArray<32>& root_id);
+  Result<std::vector<HandOverRow>> of_root(const ByteArray<32>& root_id);
   // These two inside a transaction of the caller's. A row that is there stays as it is.
-  [[nodiscard]] Status put(const HandOverRow& row);
+  Status put(const HandOverRow& row);
   // Gives all that wait, up to this epoch, another state.
-  [[nodiscard]] Status end_waiting(const ByteArray<32>& root_id, std::uint64_t epoch,
-                                   HandOverRow::State state);
+  Status end_waiting(const ByteArray<32>& root_id, std::uint64_t epoch, HandOverRow::State state);
 
  private:
   Database& database_;
@@ -200,9 +199,9 @@ class Retirements {
  public:
   explicit Retirements(Database& database) : database_(database) {}
 
-  [[nodiscard]] Result<std::vector<RetirementRow>> of_root(const ByteArray<32>& root_id);
+  Result<std::vector<RetirementRow>> of_root(const ByteArray<32>& root_id);
   // Inserts, or writes over the row of the same body. Inside a transaction of the caller's.
-  [[nodiscard]] Status put(const RetirementRow& row);
+  Status put(const RetirementRow& row);
 
  private:
   Database& database_;

@@ -52,8 +52,8 @@ struct ErasableText {
 
 // The texts of one leaf as they are stored: packed.
 Bytes encode_texts(std::span<const Text> texts);
-[[nodiscard]] Result<std::vector<Text>> decode_texts(ByteView stored);
-[[nodiscard]] Status add_stored_texts(ByteView stored, record::PackedTexts& texts);
+Result<std::vector<Text>> decode_texts(ByteView stored);
+Status add_stored_texts(ByteView stored, record::PackedTexts& texts);
 
 // What `found` keeps of a request id: its first 8 bytes.
 std::int64_t short_id(const Hash& request_id);
@@ -67,14 +67,14 @@ class Texts {
   // --- the texts of one verdict
 
   // In the record's order. One without a salt is the statement, and its `veil` the request id.
-  [[nodiscard]] Status keep(std::uint64_t leaf, std::span<const ErasableText> texts);
+  Status keep(std::uint64_t leaf, std::span<const ErasableText> texts);
 
   // Reads the rows of `text` in their order.
   class Range {
    public:
     // As they are stored, until the next call. Empty where the leaf has none. The leaves that are
     // asked for ascend.
-    [[nodiscard]] Result<ByteView> of(std::uint64_t leaf);
+    Result<ByteView> of(std::uint64_t leaf);
 
    private:
     friend class Texts;
@@ -82,34 +82,33 @@ class Texts {
     Pages rows_;
     std::optional<std::uint64_t> at_;  // the leaf of the current row; the largest number at the end
   };
-  [[nodiscard]] Result<Range> range(std::uint64_t from);
+  Result<Range> range(std::uint64_t from);
 
   // Of the leaves [from, to). Returns how many texts there were.
-  [[nodiscard]] Result<std::uint64_t> erase(std::uint64_t from, std::uint64_t to);
+  Result<std::uint64_t> erase(std::uint64_t from, std::uint64_t to);
 
   // --- profiles and people
 
   enum class Shared { profiles, people };  // people have a salt
   // These take the place of the others of their kind, from leaf `from` on. The leaf before may
   // name both.
-  [[nodiscard]] Status keep_shared(Shared kind, std::span<const ErasableText> texts,
-                                   std::uint64_t from);
-  [[nodiscard]] Result<std::optional<ErasableText>> people_in_force();
+  Status keep_shared(Shared kind, std::span<const ErasableText> texts, std::uint64_t from);
+  Result<std::optional<ErasableText>> people_in_force();
   // A shared text, or any text of a leaf from before layout 4.
-  [[nodiscard]] Result<std::optional<Text>> find(const Hash& salted_hash);
+  Result<std::optional<Text>> find(const Hash& salted_hash);
 
   struct InForce {
     Hash hash;
     std::uint64_t since;
     std::optional<std::uint64_t> until;  // the leaves [since, until); nothing: still today
   };
-  [[nodiscard]] Result<std::vector<InForce>> shared();
-  [[nodiscard]] Status erase_shared(const Hash& hash);
+  Result<std::vector<InForce>> shared();
+  Status erase_shared(const Hash& hash);
 
   // --- statements by their request id
 
   // Of an approved certificate, unless it is erased or in the archive.
-  [[nodiscard]] Result<std::optional<Bytes>> statement(const Hash& request_id);
+  Result<std::optional<Bytes>> statement(const Hash& request_id);
 
   struct Found {
     std::int64_t id;  // short_id()
@@ -118,12 +117,12 @@ class Texts {
     friend auto operator<=>(const Found&, const Found&) = default;
   };
   // Those of the leaves [from, to).
-  [[nodiscard]] Result<std::vector<Found>> statements_in(std::uint64_t from, std::uint64_t to);
+  Result<std::vector<Found>> statements_in(std::uint64_t from, std::uint64_t to);
   // Rows that are there stay as they are.
-  [[nodiscard]] Status put_found(std::span<const Found> rows);
+  Status put_found(std::span<const Found> rows);
   // The runs before the first row of `text` are of no use: whether there are some, and dropping them.
-  [[nodiscard]] Result<bool> has_idle_found();
-  [[nodiscard]] Status drop_idle_found(std::uint64_t most_rows);
+  Result<bool> has_idle_found();
+  Status drop_idle_found(std::uint64_t most_rows);
 
   // --- how far things have come, each as the first leaf that it does not hold for
 
@@ -132,26 +131,26 @@ class Texts {
     found = 2,      // `found` covers them
     erased = 3,     // `keep_texts` has erased them
   };
-  [[nodiscard]] Result<std::uint64_t> mark(Mark mark);
-  [[nodiscard]] Status set_mark(Mark mark, std::uint64_t leaf);
+  Result<std::uint64_t> mark(Mark mark);
+  Status set_mark(Mark mark, std::uint64_t leaf);
 
   // --- before layout 4
 
   // Whether there was such a text in `veiled`.
-  [[nodiscard]] Result<bool> erase_old_text(const Hash& salted_hash);
-  [[nodiscard]] Result<bool> has_old_text();
-  [[nodiscard]] Status erase_any_old_text(std::uint64_t most_rows);
+  Result<bool> erase_old_text(const Hash& salted_hash);
+  Result<bool> has_old_text();
+  Status erase_any_old_text(std::uint64_t most_rows);
 
   // The migration: the leaves so far keep their texts in `veiled`.
-  [[nodiscard]] Status begin_at(std::uint64_t ledger_size);
+  Status begin_at(std::uint64_t ledger_size);
   // The downgrade: moves all texts to `veiled`, and empties the tables above. Fails with `usage`
   // once the archive has a segment.
-  [[nodiscard]] Status write_back();
+  Status write_back();
   static constexpr const char* why_archive_bars_way_back =
       "this node has moved records to its archive, which older releases can't read";
 
  private:
-  [[nodiscard]] Status put_old_text(const Hash& salted_hash, const Text& text);
+  Status put_old_text(const Hash& salted_hash, const Text& text);
 
   Database& database_;
 };

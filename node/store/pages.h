@@ -20,10 +20,10 @@ class Pages {
   static constexpr std::int64_t lowest = std::numeric_limits<std::int64_t>::min();
 
   // The query is as above: its first column is the number, and no two rows have the same.
-  [[nodiscard]] static Result<Pages> from(Database& database, const char* sql, std::int64_t first);
+  static Result<Pages> from(Database& database, const char* sql, std::int64_t first);
 
   // As Query::step(). Not again after it has said false.
-  [[nodiscard]] Result<bool> step();
+  Result<bool> step();
   const Query& row() const { return query_; }
 
  private:

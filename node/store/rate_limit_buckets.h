@@ -32,18 +32,17 @@ class Buckets {
   explicit Buckets(Database& database) : database_(database) {}
 
   // In a file that has none yet.
-  [[nodiscard]] static Status create(Database& database);
+  static Status create(Database& database);
 
   // Milliseconds until the bucket of this name would give a token; 0: now. Another rate than before
   // keeps what was taken.
-  [[nodiscard]] Result<std::uint64_t> wait_ms(const std::string& name, const Rate& rate,
-                                              std::uint64_t now_ms);
+  Result<std::uint64_t> wait_ms(const std::string& name, const Rate& rate, std::uint64_t now_ms);
   // Takes one, inside a transaction of the caller's, whether there is one or not: whoever asks
   // wait_ms() first in that transaction never takes what is not there. Forgets some buckets that
   // are full again, so that the table does not grow with everybody who ever asked.
-  [[nodiscard]] Status take(const std::string& name, const Rate& rate, std::uint64_t now_ms);
+  Status take(const std::string& name, const Rate& rate, std::uint64_t now_ms);
   // Fills again those that were last used in [from_ms, to_ms). Inside a transaction of the caller's.
-  [[nodiscard]] Status forget_used(std::uint64_t from_ms, std::uint64_t to_ms = INT64_MAX);
+  Status forget_used(std::uint64_t from_ms, std::uint64_t to_ms = INT64_MAX);
 
  private:
   friend class Store;
@@ -51,7 +50,7 @@ class Buckets {
   // For the transaction that has just begun, whose commit then comes after write_held_back(). In any
   // other, take() writes at once.
   void hold_back();
-  [[nodiscard]] Status write_held_back();
+  Status write_held_back();
   void forget_turn();
 
   struct Stored {
@@ -64,10 +63,10 @@ class Buckets {
     std::uint64_t full_ms;
   };
   struct Row;
-  [[nodiscard]] Result<Row> read(const std::string& name, const Rate& rate, std::uint64_t now_ms);
-  [[nodiscard]] Result<std::optional<Stored>> find(const std::string& name);
-  [[nodiscard]] Status write(const std::string& name, const Taken& taken);
-  [[nodiscard]] Status forget_full(std::uint64_t now_ms);
+  Result<Row> read(const std::string& name, const Rate& rate, std::uint64_t now_ms);
+  Result<std::optional<Stored>> find(const std::string& name);
+  Status write(const std::string& name, const Taken& taken);
+  Status forget_full(std::uint64_t now_ms);
 
   Database& database_;
   std::int64_t to_forget_ = 0;

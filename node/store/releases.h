@@ -26,30 +26,27 @@ class Releases {
   using Id = ByteArray<32>;
   explicit Releases(Database& database) : database_(database) {}
 
-  [[nodiscard]] Result<std::optional<ReleasedName>> find_name(const Id& root,
-                                                              const std::string& name);
+  Result<std::optional<ReleasedName>> find_name(const Id& root, const std::string& name);
   // A name that is there keeps its time.
-  [[nodiscard]] Status put_name(const Id& root, const std::string& name,
-                                const ReleasedName& released);
+  Status put_name(const Id& root, const std::string& name, const ReleasedName& released);
   // What another member knows. The earlier time counts. If the contents differ, the name is left
   // with one that no release has.
-  [[nodiscard]] Status merge_name(const Id& root, const std::string& name,
-                                  const ReleasedName& released);
+  Status merge_name(const Id& root, const std::string& name, const ReleasedName& released);
   // Ascending.
-  [[nodiscard]] Result<std::vector<std::pair<std::string, ReleasedName>>> names(const Id& root);
+  Result<std::vector<std::pair<std::string, ReleasedName>>> names(const Id& root);
 
   // Also those of certificates, which stand among the texts; but not those in the archive.
-  [[nodiscard]] Result<std::optional<KeptStatement>> find_statement(const Id& request);
-  [[nodiscard]] Status put_statement(const Id& request, const KeptStatement& kept);
+  Result<std::optional<KeptStatement>> find_statement(const Id& request);
+  Status put_statement(const Id& request, const KeptStatement& kept);
   // Whether there was one.
-  [[nodiscard]] Result<bool> erase_statement(const Id& request);
+  Result<bool> erase_statement(const Id& request);
 
   // Empty: there is none.
-  [[nodiscard]] Result<Bytes> certificate(const Id& root);
-  [[nodiscard]] Status put_certificate(const Id& root, ByteView certificate);
+  Result<Bytes> certificate(const Id& root);
+  Status put_certificate(const Id& root, ByteView certificate);
   // The signed chain of an X.509 root. Empty: there is none.
-  [[nodiscard]] Result<Bytes> chain(const Id& root);
-  [[nodiscard]] Status put_chain(const Id& root, ByteView chain);
+  Result<Bytes> chain(const Id& root);
+  Status put_chain(const Id& root, ByteView chain);
 
  private:
   Database& database_;

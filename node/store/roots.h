@@ -27,11 +27,11 @@ class Roots {
  public:
   explicit Roots(Database& database) : database_(database) {}
 
-  [[nodiscard]] Result<std::vector<RootRow>> all();  // by name
-  [[nodiscard]] Result<std::optional<RootRow>> find(const std::string& name);
-  [[nodiscard]] Result<std::optional<std::string>> name_of(const ByteArray<32>& root_id);
+  Result<std::vector<RootRow>> all();  // by name
+  Result<std::optional<RootRow>> find(const std::string& name);
+  Result<std::optional<std::string>> name_of(const ByteArray<32>& root_id);
   // Inserts, or writes over the root of the same name. Inside a transaction of the caller's.
-  [[nodiscard]] Status put(const RootRow& row);
+  Status put(const RootRow& row);
 
  private:
   Database& database_;
@@ -48,11 +48,9 @@ struct SeenClient {
   std::uint64_t time_s;
 };
 
-[[nodiscard]] Result<std::vector<SeenClient>> seen_clients(Database& database,
-                                                           const ByteArray<32>& root_id);
+Result<std::vector<SeenClient>> seen_clients(Database& database, const ByteArray<32>& root_id);
 // Inside a transaction of the caller's.
-[[nodiscard]] Status put_seen_client(Database& database, const ByteArray<32>& root_id,
-                                     const SeenClient& client);
+Status put_seen_client(Database& database, const ByteArray<32>& root_id, const SeenClient& client);
 
 // The newest X.509 certificate that this node approved for each server and issuing CA: what ends next.
 
@@ -64,18 +62,18 @@ struct ServerCertificate {
 };
 
 // The thousand that end first, in that order. One that has ended is among them for a week.
-[[nodiscard]] Result<std::vector<ServerCertificate>> server_certificates(
-    Database& database, const ByteArray<32>& root_id, std::uint64_t now_s);
+Result<std::vector<ServerCertificate>> server_certificates(Database& database,
+                                                           const ByteArray<32>& root_id,
+                                                           std::uint64_t now_s);
 
 // Replaces that of its name, unless that began later. In a transaction of the caller's.
-[[nodiscard]] Status put_server_certificate(Database& database, const ByteArray<32>& root_id,
-                                            const ServerCertificate& certificate,
-                                            std::uint64_t now_s);
+Status put_server_certificate(Database& database, const ByteArray<32>& root_id,
+                              const ServerCertificate& certificate, std::uint64_t now_s);
 
 // Other nodes' cards, as they were signed. Whoever reads them verifies them.
 
-[[nodiscard]] Result<std::vector<layout::Signed>> node_cards(Database& database);
+Result<std::vector<layout::Signed>> node_cards(Database& database);
 // In the place of all before, inside a transaction of the caller's.
-[[nodiscard]] Status put_node_cards(Database& database, const std::vector<layout::Signed>& cards);
+Status put_node_cards(Database& database, const std::vector<layout::Signed>& cards);
 
 }  // namespace quorate::store

@@ -25,9 +25,9 @@ namespace quorate::store::serial_packs {
 using Parts = std::map<ByteArray<32>, std::array<std::deque<std::uint64_t>, 256>>;
 
 // Every serial of `live`, and perhaps pruned ones that end no earlier than one that is there.
-[[nodiscard]] Result<Parts> read(Database& database);
+Result<Parts> read(Database& database);
 // Packs the new serials, and thins out a few packs of which half is pruned. Inside a transaction.
-[[nodiscard]] Status update(Database& database, std::size_t live_rows);
+Status update(Database& database, std::size_t live_rows);
 
 }  // namespace quorate::store::serial_packs
 

@@ -46,12 +46,12 @@ class Serials {
       : database_(database), most_in_memory_(most_in_memory) {}
 
   // Fills the memory, as the first of the other calls would. In a transaction it also writes the packs.
-  [[nodiscard]] Status load();
+  Status load();
 
   struct Holder {
     std::optional<Id> request_id;  // memory does not know it
   };
-  [[nodiscard]] Result<std::optional<Holder>> holder(const Id& root_id, std::uint64_t serial);
+  Result<std::optional<Holder>> holder(const Id& root_id, std::uint64_t serial);
 
   struct Certificate {
     Id root_id;
@@ -59,12 +59,11 @@ class Serials {
     std::uint64_t valid_before;
   };
   // For the approval of this request, in this leaf. A serial that is taken stays with its holder.
-  [[nodiscard]] Status take(const Certificate& certificate, const Id& request_id,
-                            std::uint64_t leaf);
-  [[nodiscard]] Status take_for_ever(const Id& root_id, std::uint64_t serial, const Id& request_id);
+  Status take(const Certificate& certificate, const Id& request_id, std::uint64_t leaf);
+  Status take_for_ever(const Id& root_id, std::uint64_t serial, const Id& request_id);
 
   // Frees up to `most` of those that are over by the horizon, and says how many.
-  [[nodiscard]] Result<std::size_t> prune(std::uint64_t horizon_s, std::size_t most);
+  Result<std::size_t> prune(std::uint64_t horizon_s, std::size_t most);
 
  private:
   friend class Verdicts;  // which reads ahead
@@ -76,9 +75,8 @@ class Serials {
   };
   using Known = std::map<std::pair<Id, std::uint64_t>, Taken>;
   Taken* known(const Id& root_id, std::uint64_t serial);  // null: it was not read ahead
-  [[nodiscard]] Result<Taken> look_up(const Id& root_id, std::uint64_t serial);
-  [[nodiscard]] Status take_shared(const Certificate& certificate, const Id& request_id,
-                                   std::uint64_t leaf);
+  Result<Taken> look_up(const Id& root_id, std::uint64_t serial);
+  Status take_shared(const Certificate& certificate, const Id& request_id, std::uint64_t leaf);
 
   // The two highest bytes of a serial choose a bucket, which holds the other six, in any order.
   using Rest = ByteArray<6>;
@@ -92,12 +90,12 @@ class Serials {
     std::uint64_t serial;
   };
 
-  [[nodiscard]] Status put_live(const Row& row);
+  Status put_live(const Row& row);
   Bucket& bucket_of(const Id& root_id, std::uint64_t serial);
   bool is_live(const Id& root_id, std::uint64_t serial) const;
   void set_live(const Row& row, bool is_there);
   // Before every use of the memory.
-  [[nodiscard]] Status settle();
+  Status settle();
 
   Database& database_;
   std::size_t most_in_memory_;

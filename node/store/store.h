@@ -38,7 +38,7 @@ class Transaction {
   Transaction& operator=(const Transaction&) = delete;
   ~Transaction();
 
-  [[nodiscard]] Status commit();
+  Status commit();
 
  private:
   friend class Store;
@@ -52,24 +52,24 @@ class Store {
   // Opens the node's database, or makes one. Fails with `io`, naming the file, and where another
   // process has it open; with `configuration` where the node has moved to a server.
   // `files` outlives the store.
-  [[nodiscard]] static Result<std::unique_ptr<Store>> open(const std::filesystem::path& file,
-                                                           Files& files = real_files());
+  static Result<std::unique_ptr<Store>> open(const std::filesystem::path& file,
+                                             Files& files = real_files());
 
   // A database that others share, in either dialect. Connects, and only reads. Fails as
   // Server::connect() does, with `configuration` where it has no tables of a node or a newer layout, and
   // with `io` where a table was changed.
-  [[nodiscard]] static Result<std::unique_ptr<Store>> open(std::unique_ptr<Database> database);
+  static Result<std::unique_ptr<Store>> open(std::unique_ptr<Database> database);
 
   // Makes all tables in a database that has none of them, empty and in the newest layout. That is one
   // transaction, and `also` runs in it first: it may drop_tables(), and make tables of its own. The
   // caller has connected. Fails with `configuration` where the role may not make tables, and with `io`.
   using Also = std::function<Status(Database&)>;
-  [[nodiscard]] static Result<std::unique_ptr<Store>> create(std::unique_ptr<Database> database,
-                                                             const Also& also = {});
+  static Result<std::unique_ptr<Store>> create(std::unique_ptr<Database> database,
+                                               const Also& also = {});
   // Whichever are there of those that create() makes. In a transaction of the caller's.
-  [[nodiscard]] static Status drop_tables(Database& database);
+  static Status drop_tables(Database& database);
 
-  [[nodiscard]] Result<Transaction> begin();
+  Result<Transaction> begin();
 
   // On a shared database verdicts() and buckets() remember what they have read, which holds only as long
   // as the server's lock is held. This drops it, and so does any roll-back.
@@ -91,39 +91,39 @@ class Store {
   //   2, 3   verdicts under random keys. The oldest releases know only 2
   //   4      verdicts in order of time. PostgreSQL never had another
   static constexpr std::int64_t newest_layout = 4;
-  [[nodiscard]] Result<std::int64_t> layout_number();
+  Result<std::int64_t> layout_number();
   // For node/ledger, in its transactions. The way back leads to the lowest that the data allows.
-  [[nodiscard]] Status enter_newest_layout();
-  [[nodiscard]] Status leave_newest_layout();
+  Status enter_newest_layout();
+  Status leave_newest_layout();
 
   // In the transaction that first writes more than the creation of a root: a release that knows no
   // more would misread it, and does not open the file from then on, not even after a downgrade.
-  [[nodiscard]] Status bar_older_releases();
+  Status bar_older_releases();
 
   // Of a file whose rows were copied to a server, in a transaction of its own: from now on no release
   // opens the file, and open() says that the node has moved. `copy_id` names the copy.
-  [[nodiscard]] Status bar_all_releases(ByteView copy_id);
+  Status bar_all_releases(ByteView copy_id);
   // The `copy_id` of a file that was barred so. None: it is not barred, or there is no such file. Makes
   // none, and changes no row. Fails with `io`, also where another store has the file open.
-  [[nodiscard]] static Result<std::optional<Bytes>> moved_to(const std::filesystem::path& file,
-                                                             Files& files = real_files());
+  static Result<std::optional<Bytes>> moved_to(const std::filesystem::path& file,
+                                               Files& files = real_files());
 
   // What `init` writes once: the sealed identity, the canary, the name.
-  [[nodiscard]] Result<std::optional<Bytes>> fact(std::string_view name);
-  [[nodiscard]] Status put_fact(std::string_view name, ByteView value);
+  Result<std::optional<Bytes>> fact(std::string_view name);
+  Status put_fact(std::string_view name, ByteView value);
 
   // For modules with tables of their own in the same database, and in the same transactions.
   Database& database() { return *database_; }
 
  private:
   explicit Store(std::unique_ptr<Database> database);
-  [[nodiscard]] Status create_tables();
-  [[nodiscard]] Status add_first_tables();
-  [[nodiscard]] Status check_shared();
-  [[nodiscard]] Status add_tables_of_epochs();
-  [[nodiscard]] Status add_later_tables();
-  [[nodiscard]] Status add_tables(std::string_view sql);  // or checks them, where one is there
-  [[nodiscard]] Status check_tables(std::string_view sql);
+  Status create_tables();
+  Status add_first_tables();
+  Status check_shared();
+  Status add_tables_of_epochs();
+  Status add_later_tables();
+  Status add_tables(std::string_view sql);  // or checks them, where one is there
+  Status check_tables(std::string_view sql);
 
   std::unique_ptr<Database> database_;
   Ceremonies ceremonies_;
@@ -144,10 +144,10 @@ class Horizon {
   explicit Horizon(Database& database) : database_(database) {}
 
   // Unix time. None before the first start.
-  [[nodiscard]] Result<std::optional<std::uint64_t>> time_ms();
+  Result<std::optional<std::uint64_t>> time_ms();
   // For the migration, with the time by which it left rows behind. Never lowers the horizon.
-  [[nodiscard]] Status begin_at(std::uint64_t at_ms);
-  [[nodiscard]] Status put(std::uint64_t at_ms);
+  Status begin_at(std::uint64_t at_ms);
+  Status put(std::uint64_t at_ms);
 
  private:
   Database& database_;
@@ -156,6 +156,6 @@ class Horizon {
 // The last things that a node decided, for its status page.
 
 // The records of the newest verdicts, the oldest of them first. `io`.
-[[nodiscard]] Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t most);
+Result<std::vector<Bytes>> newest_verdicts(Store& store, std::size_t most);
 
 }  // namespace quorate::store

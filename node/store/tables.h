@@ -39,11 +39,11 @@ struct Table {
 std::span<const Table> all_tables();
 
 // The names of the tables that a statement would find, whoever made them; without the database's own.
-[[nodiscard]] Result<std::set<std::string>> tables_in(Database& database);
+Result<std::set<std::string>> tables_in(Database& database);
 
 // Those of node/revocation, `holding_…`, which a file lacks until its node first runs. Does nothing where they
 // are there, as on PostgreSQL they always are.
-[[nodiscard]] Status add_tables_of_trust(Database& database);
+Status add_tables_of_trust(Database& database);
 
 // The node's tables on PostgreSQL. For store.cpp.
 
@@ -54,9 +54,9 @@ inline constexpr const char* postgres_layout_table = "layout";
 const char* postgres_schema();
 
 // Fails with `configuration` and the way out.
-[[nodiscard]] Status check_right_to_make_tables(Database& database);
+Status check_right_to_make_tables(Database& database);
 // That each table of tables.h is logged, and has its columns with their types. Further columns and
 // tables do no harm. Fails with `io`.
-[[nodiscard]] Status check_postgres_tables(Database& database);
+Status check_postgres_tables(Database& database);
 
 }  // namespace quorate::store

@@ -77,48 +77,47 @@ class Verdicts {
   // leaves_of(), spend(), Serials::holder() and take() then need none for these keys, and see what was
   // written through this object meanwhile. Other keys are queried. A key may be named twice, or never
   // be used. Does nothing where the database has no server.
-  [[nodiscard]] Status read_ahead(const Ahead& ahead);
+  Status read_ahead(const Ahead& ahead);
   void forget_turn();
 
   // The leaves of this request's verdicts, the oldest first. One may be of another request whose id
   // begins alike.
-  [[nodiscard]] Result<std::vector<std::uint64_t>> leaves_of(std::uint64_t not_after,
-                                                             const Hash& request_id);
+  Result<std::vector<std::uint64_t>> leaves_of(std::uint64_t not_after, const Hash& request_id);
   // Of one of those. Fails with `ledger_rewritten` where it is missing, or a column has a size that the
   // node never writes.
-  [[nodiscard]] Result<AnswerRow> answer(std::uint64_t leaf);
+  Result<AnswerRow> answer(std::uint64_t leaf);
 
-  [[nodiscard]] Status put(std::uint64_t not_after, const Hash& request_id, std::uint64_t leaf,
-                           const AnswerRow& row);
+  Status put(std::uint64_t not_after, const Hash& request_id, std::uint64_t leaf,
+             const AnswerRow& row);
   // Writes over the answer of a leaf that was put().
-  [[nodiscard]] Status renew(std::uint64_t leaf, const AnswerRow& row);
+  Status renew(std::uint64_t leaf, const AnswerRow& row);
 
   // `made_s` is what the pool noted with the pair. Fails with `nonce_spent` where the commitment was
   // written before: a machine resumed from an image of its memory, whose disk did not go back with it.
-  [[nodiscard]] Status spend(std::uint64_t made_s, const ByteArray<32>& hiding);
+  Status spend(std::uint64_t made_s, const ByteArray<32>& hiding);
 
   // Deletes about `most_rows` of what is over by the horizon, serials too, and of what stands in the
   // tables of older layouts. True: more may be left. Writes nothing where nothing is due. Only after
   // the migration.
-  [[nodiscard]] Result<bool> prune(std::uint64_t horizon_s, std::size_t most_rows);
+  Result<bool> prune(std::uint64_t horizon_s, std::size_t most_rows);
   // Whether this leaf had a stored answer, in any layout: 1 or 0. A server is asked once for a run of
   // ascending leaves that have none, which is the rule where pruning came first.
-  [[nodiscard]] Result<std::size_t> erase_of_leaf(std::uint64_t leaf);
+  Result<std::size_t> erase_of_leaf(std::uint64_t leaf);
 
   // The highest leaf that a stored answer names, or a pruned one named: the ledger is longer.
-  [[nodiscard]] Result<std::optional<std::uint64_t>> highest_leaf();
+  Result<std::optional<std::uint64_t>> highest_leaf();
   // For `ledger verify`, which has no key: each stored answer is that of a verdict among the first
   // `size` leaves, and is found by its request. `record_of` gives the record in a leaf; the leaves
   // ascend, once for each layout. Fails with `ledger_rewritten`, `io`, and as `record_of` does.
   using RecordOf = std::function<Result<Bytes>(std::uint64_t leaf)>;
-  [[nodiscard]] Status check_all(std::uint64_t size, const RecordOf& record_of);
+  Status check_all(std::uint64_t size, const RecordOf& record_of);
 
  private:
   // These two say how many rows they deleted.
-  [[nodiscard]] Result<std::size_t> prune_answers(std::uint64_t before_s, std::size_t most);
-  [[nodiscard]] Result<std::size_t> prune_nonces(std::uint64_t before_s, std::size_t most);
-  [[nodiscard]] Result<bool> prune_old_tables(std::size_t most);  // as prune()
-  [[nodiscard]] Status note_pruned(std::int64_t leaf);
+  Result<std::size_t> prune_answers(std::uint64_t before_s, std::size_t most);
+  Result<std::size_t> prune_nonces(std::uint64_t before_s, std::size_t most);
+  Result<bool> prune_old_tables(std::size_t most);  // as prune()
+  Status note_pruned(std::int64_t leaf);
 
   using Asked = std::pair<std::int64_t, std::int64_t>;  // not_after and request, as in `asked`
   using Nonce = std::pair<std::int64_t, ByteArray<32>>;
@@ -128,13 +127,13 @@ class Verdicts {
     // The leaves from the first to before the second have no stored answer.
     std::pair<std::int64_t, std::int64_t> unanswered{};
   };
-  [[nodiscard]] Result<bool> is_unanswered(std::int64_t leaf);
-  [[nodiscard]] Result<std::vector<std::uint64_t>> query_leaves(const Asked& key);
+  Result<bool> is_unanswered(std::int64_t leaf);
+  Result<std::vector<std::uint64_t>> query_leaves(const Asked& key);
   // verdicts.cpp. Both fill in the values of the keys that they are given.
-  [[nodiscard]] Status read_at_once(Known& known, Serials::Known& serials);
-  [[nodiscard]] Status read_one_by_one(Known& known, Serials::Known& serials);
+  Status read_at_once(Known& known, Serials::Known& serials);
+  Status read_one_by_one(Known& known, Serials::Known& serials);
   // That each of these requests leads to the leaf at its place.
-  [[nodiscard]] Status check_found(const Ahead& requests, const std::vector<std::uint64_t>& leaves);
+  Status check_found(const Ahead& requests, const std::vector<std::uint64_t>& leaves);
 
   Database& database_;
   Serials serials_;

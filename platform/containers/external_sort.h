@@ -49,14 +49,14 @@ class ScratchFile {
   explicit ScratchFile(Capacity room = {}) : room_(std::move(room)) {}
 
   // Both fail with `io`, in words that name the folder.
-  [[nodiscard]] Status append(ByteView bytes);
+  Status append(ByteView bytes);
   // Fills `out`, which must not reach beyond size().
-  [[nodiscard]] Status read(std::uint64_t offset, std::span<std::uint8_t> out) const;
+  Status read(std::uint64_t offset, std::span<std::uint8_t> out) const;
 
   std::uint64_t size() const { return written_ + newest_.size(); }
 
  private:
-  [[nodiscard]] Status create();
+  Status create();
 
   Capacity room_;
   OpenFile file_;
@@ -73,12 +73,12 @@ class Sorter {
 
   // After a failure it drops rows, and status() and each() report that failure.
   void add(ByteView row);
-  [[nodiscard]] Status status() const;
+  Status status() const;
   std::uint64_t size() const { return size_; }
 
   // Calls `take` with every row in order, until it fails. It may be called again. A row is valid
   // during its call, in which nothing may be added to this sorter. Fails with `io`.
-  [[nodiscard]] Status each(const std::function<Status(ByteView row)>& take) const;
+  Status each(const std::function<Status(ByteView row)>& take) const;
 
  private:
   struct Position {
@@ -98,7 +98,7 @@ class Sorter {
   ByteView row_at(const Position& place) const;
   void sort_rows() const;
   void write_run() const;
-  [[nodiscard]] Status merge(const std::function<Status(ByteView row)>& take) const;
+  Status merge(const std::function<Status(ByteView row)>& take) const;
 
   Capacity room_;
   mutable State state_;
@@ -216,13 +216,13 @@ class Sorted {
     sorter_.add(row_);
   }
 
-  [[nodiscard]] Status status() const { return sorter_.status(); }
+  Status status() const { return sorter_.status(); }
   std::uint64_t size() const { return sorter_.size(); }
   bool empty() const { return size() == 0; }
 
   // As Sorter::each(). `take` returns nothing or a Status.
   template <typename Take>
-  [[nodiscard]] Status each(const Take& take) const {
+  Status each(const Take& take) const {
     Bytes whole;
     return sorter_.each([&](ByteView row) -> Status {
       const ByteView shared = row.first(shared_size_);

@@ -15,15 +15,15 @@ namespace quorate::listener {
 
 // Opens `acceptor` on this address, and says on which port: with port 0 it is any free one. `io`
 // where the address is taken or not ours.
-[[nodiscard]] Result<std::uint16_t> listen(boost::asio::ip::tcp::acceptor& acceptor,
-                                           const boost::asio::ip::tcp::endpoint& address);
+Result<std::uint16_t> listen(boost::asio::ip::tcp::acceptor& acceptor,
+                             const boost::asio::ip::tcp::endpoint& address);
 
 // Opens it on a Unix socket in place of `file`, by default for our user and our group alone.
 // One that was left by a process that is gone makes room. `configuration` where somebody else may
 // write to the folder, and so could answer in our place; `io` where somebody listens there already,
 // or there is something else.
-[[nodiscard]] Status listen(boost::asio::local::stream_protocol::acceptor& acceptor,
-                            const std::filesystem::path& file, unsigned mode = 0660);
+Status listen(boost::asio::local::stream_protocol::acceptor& acceptor,
+              const std::filesystem::path& file, unsigned mode = 0660);
 
 // From the HOST:PORT of a settings file to an address that listen() can take. A machine that has just
 // booted may know neither the name nor the address yet, so both steps can succeed when tried again.
@@ -39,10 +39,10 @@ struct Endpoint {
 };
 
 // The first address of `host`. Blocks while a name server is asked. Fails with `io`.
-[[nodiscard]] Result<Endpoint> resolve(const std::string& host, std::uint16_t port);
+Result<Endpoint> resolve(const std::string& host, std::uint16_t port);
 
 // Fails with `io` while no interface has the address. All other faults, such as a port that is taken,
 // are left to listen().
-[[nodiscard]] Status check_is_up(const Endpoint& place);
+Status check_is_up(const Endpoint& place);
 
 }  // namespace quorate::listener

@@ -69,9 +69,8 @@ class Server {
   // Listens when it returns. `io` where the address is taken or not ours, `configuration` where a
   // socket's folder is open to others. `io` and `service` outlive the server, which dies when
   // nothing runs in `io` any more.
-  [[nodiscard]] static Result<std::unique_ptr<Server>> open(boost::asio::io_context& io,
-                                                            const Settings& settings,
-                                                            Service& service);
+  static Result<std::unique_ptr<Server>> open(boost::asio::io_context& io, const Settings& settings,
+                                              Service& service);
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;

@@ -22,7 +22,7 @@ class Tls {
     std::string_view key;    // without a passphrase
   };
   // Fails with `configuration`, also where the key is not the certificate's.
-  [[nodiscard]] static Result<Tls> make(Pem pem);
+  static Result<Tls> make(Pem pem);
 
   boost::asio::ssl::context& context() const { return *context_; }
 

@@ -10,6 +10,6 @@
 namespace quorate::listener {
 
 // It blocks, and other programs don't inherit it. Fails as listen() of listen.h.
-[[nodiscard]] Result<OpenFile> listen_at(const std::filesystem::path& file, unsigned mode);
+Result<OpenFile> listen_at(const std::filesystem::path& file, unsigned mode);
 
 }  // namespace quorate::listener

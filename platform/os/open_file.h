@@ -38,24 +38,21 @@ Unexpected<Error> cannot(std::string_view verb, const std::string& file);
 
 // To its end, which may be a pipe's. Fails with `io`, also where the file did not open, and with
 // `too_large` as soon as more than `limit` bytes have come. The message has `name`.
-[[nodiscard]] Result<std::string> read_all(const OpenFile& file, const std::string& name,
-                                           std::size_t limit);
+Result<std::string> read_all(const OpenFile& file, const std::string& name, std::size_t limit);
 
 // A pipe has whoever opens it wait for a writer, which a running service can't afford.
 enum class Pipes { read, refused };
 
 // read_all() of the file with this name. Pipes::refused: `io` unless it is a regular file.
-[[nodiscard]] Result<std::string> read_path(const std::string& path, std::size_t limit,
-                                            Pipes pipes);
+Result<std::string> read_path(const std::string& path, std::size_t limit, Pipes pipes);
 
 // For a file that a library or another program will read whole. Fails with `too_large` only: it
 // passes what is absent, and a pipe, whose content can be had only once.
-[[nodiscard]] Status check_file_size(const std::string& path, std::size_t limit);
+Status check_file_size(const std::string& path, std::size_t limit);
 
 // The next line without its line feed; none at the end. `too_large` above `limit` bytes.
-[[nodiscard]] Result<std::optional<std::string>> read_line(std::istream& in,
-                                                           const std::string& name,
-                                                           std::size_t limit);
+Result<std::optional<std::string>> read_line(std::istream& in, const std::string& name,
+                                             std::size_t limit);
 
 // Goes on after signals and short writes. Where it fails, errno says why.
 [[nodiscard]] bool write_all(int file, ByteView bytes);

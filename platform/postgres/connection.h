@@ -32,8 +32,8 @@ inline constexpr std::uint64_t prompt_ms = 3000;
 
 // Logged in, and without a copy of the password. Fails with `configuration` where waiting will not
 // help, else with `io`.
-[[nodiscard]] Result<Handle> dial(const Url& url, const Host& host, const Settings& settings,
-                                  const Password& password);
+Result<Handle> dial(const Url& url, const Host& host, const Settings& settings,
+                    const Password& password);
 
 // A statement with its own copy of its parameters.
 struct Command {
@@ -55,8 +55,8 @@ class Connection {
   // One round trip, with an answer for each command. After one has failed the server skips the rest,
   // and this fails with `io`. So it does, and closes the connection, where that is lost or the server
   // is silent for `silence_ms`, or has not finished in six times as long.
-  [[nodiscard]] Result<std::vector<Rows>> exchange(const std::vector<Command>& commands,
-                                                   std::uint64_t silence_ms);
+  Result<std::vector<Rows>> exchange(const std::vector<Command>& commands,
+                                     std::uint64_t silence_ms);
   // Does not wait. If the command fails, the next exchange() does, and closes the connection.
   void post(Command command);
 
@@ -75,11 +75,11 @@ class Connection {
   // For each answer that the server owes before a Sync: the statement, if it is to preparing one.
   using Owed = std::vector<std::optional<Names::iterator>>;
 
-  [[nodiscard]] Result<Owed> send(const std::vector<Command>& commands);
-  [[nodiscard]] Status send_one(const Command& command, Owed& owed);
-  [[nodiscard]] Result<std::vector<Rows>> receive(const Owed& owed);
-  [[nodiscard]] Result<Owned<PGresult, PQclear>> next_result();
-  [[nodiscard]] Status wait(short events);
+  Result<Owed> send(const std::vector<Command>& commands);
+  Status send_one(const Command& command, Owed& owed);
+  Result<std::vector<Rows>> receive(const Owed& owed);
+  Result<Owned<PGresult, PQclear>> next_result();
+  Status wait(short events);
   Error refusal(const PGresult* result);
   // Closes the connection. Without a reason, it takes the server's or libpq's.
   Unexpected<Error> lose(std::string why = {});
@@ -102,16 +102,14 @@ class Connection {
 // What the driver itself asks of the server: a session's settings, whether commits last, and the lock.
 
 // To the first of the URL's hosts that takes writes and keeps its commits. Fails as Server::connect().
-[[nodiscard]] Result<std::unique_ptr<Connection>> start_session(const Url& url,
-                                                                const Settings& settings);
+Result<std::unique_ptr<Connection>> start_session(const Url& url, const Settings& settings);
 
 // One round trip. Fails as Server::lock(); after any failure but `busy` the connection must be closed.
 // Leaves `connection` of the answer to the caller.
-[[nodiscard]] Result<Server::Locked> take_lock(Connection& connection,
-                                               const Server::Timeouts& patience,
-                                               std::uint64_t silence_ms);
+Result<Server::Locked> take_lock(Connection& connection, const Server::Timeouts& patience,
+                                 std::uint64_t silence_ms);
 // Whether the server still takes writes and keeps its commits. Not within a transaction.
-[[nodiscard]] Status check_session(Connection& connection, std::uint64_t silence_ms);
+Status check_session(Connection& connection, std::uint64_t silence_ms);
 // Does not wait.
 void give_lock_back(Connection& connection);
 

@@ -38,8 +38,8 @@ class Driver final : public Database, public Server {
   Status read_snapshot() override;
 
   // For statements. The first waits for the answer, the second only outside of a transaction.
-  [[nodiscard]] Result<Rows> ask(const SqlText& text, std::span<const Parameter> parameters);
-  [[nodiscard]] Status tell(const SqlText& text, std::span<const Parameter> parameters);
+  Result<Rows> ask(const SqlText& text, std::span<const Parameter> parameters);
+  Status tell(const SqlText& text, std::span<const Parameter> parameters);
 
  private:
   Status begin_transaction() override;
@@ -48,12 +48,12 @@ class Driver final : public Database, public Server {
 
   bool is_connected() const { return connection_ && connection_->is_open(); }
   std::uint64_t silence_ms() const;
-  [[nodiscard]] Status check_usable() const;
-  [[nodiscard]] Status admit(const SqlText& text);
+  Status check_usable() const;
+  Status admit(const SqlText& text);
   // Sends what is pending but for held rows, and gives the last answer.
-  [[nodiscard]] Result<Rows> round_trip();
-  [[nodiscard]] Status send_all();
-  [[nodiscard]] Status check_no_warning() const;
+  Result<Rows> round_trip();
+  Status send_all();
+  Status check_no_warning() const;
   // Both close the connection. The second also makes the next second's tries fail.
   void close(const Error& why);
   Unexpected<Error> pause(const Error& why);

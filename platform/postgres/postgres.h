@@ -41,9 +41,9 @@ struct Settings {
 
 // Without a connection. Fails with `configuration`, naming the way out, where the URL is malformed,
 // has a password in it, or names another machine without `sslmode=verify-full`. Never quotes a password.
-[[nodiscard]] Status check_url(const std::string& url);
+Status check_url(const std::string& url);
 
 // Does not connect yet. Fails as check_url() does.
-[[nodiscard]] Result<std::unique_ptr<Database>> open(Settings settings);
+Result<std::unique_ptr<Database>> open(Settings settings);
 
 }  // namespace quorate::store::postgres

@@ -36,7 +36,7 @@ class Rows {
   std::uint64_t changed() const;
   std::string_view tag() const;  // "COMMIT", "INSERT 0 1"
   // Fails with `io` where a column is neither a whole number nor bytes or text.
-  [[nodiscard]] Status check_types() const;
+  Status check_types() const;
 
   // As in SQLite: a number can be read as its digits, digits as their number, and what is out of
   // range as NULL. A view is good until the next one of that column.

@@ -29,7 +29,7 @@ struct Url {
   std::map<std::string, std::string> options;
 
   // Fails as check_url() does.
-  [[nodiscard]] static Result<Url> parse(const std::string& url);
+  static Result<Url> parse(const std::string& url);
 
   // libpq's connection string for one host. Relative paths lead into `folder`.
   std::string for_libpq(const Host& host, const std::filesystem::path& folder,
@@ -44,6 +44,6 @@ using Password = SecretBytes<longest_password_file + 1>;
 
 // The file's one line, without a byte-order mark and the line's end; blanks belong to the password.
 // No file name gives an empty one. Fails with `configuration`.
-[[nodiscard]] Result<Password> read_password(const std::filesystem::path& file);
+Result<Password> read_password(const std::filesystem::path& file);
 
 }  // namespace quorate::store::postgres

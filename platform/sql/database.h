@@ -33,9 +33,9 @@ class Statement {
   virtual void bind_integer(int parameter, std::int64_t integer) = 0;
   virtual void bind_null(int parameter) = 0;
 
-  [[nodiscard]] virtual Result<bool> step() = 0;
-  [[nodiscard]] virtual Status run() = 0;
-  [[nodiscard]] virtual Result<std::uint64_t> run_and_count() = 0;
+  virtual Result<bool> step() = 0;
+  virtual Status run() = 0;
+  virtual Result<std::uint64_t> run_and_count() = 0;
   virtual void reset() = 0;
 
   virtual ByteView view(int column) const = 0;
@@ -87,12 +87,12 @@ class Query {
 
   // Whether there is a (further) row. Fails with `io`. A server sends all rows at the first step, so
   // whoever reads a table that grows does so in pages.
-  [[nodiscard]] Result<bool> step() { return statement_->step(); }
+  Result<bool> step() { return statement_->step(); }
   // For statements whose rows nobody needs. Within a transaction a server's driver need not wait: later
   // statements see the change, and a failure shows at one of them or at the commit.
-  [[nodiscard]] Status run() { return statement_->run(); }
+  Status run() { return statement_->run(); }
   // The same, but it waits, and says how many rows were inserted, changed or deleted.
-  [[nodiscard]] Result<std::uint64_t> run_and_count() { return statement_->run_and_count(); }
+  Result<std::uint64_t> run_and_count() { return statement_->run_and_count(); }
   // For another round. Parameters keep their values until they are bound again.
   void reset() { statement_->reset(); }
 
@@ -111,11 +111,11 @@ class Query {
 // does begin() or commit().
 class CommitWatch {
  public:
-  [[nodiscard]] virtual Status before_begin() = 0;
+  virtual Status before_begin() = 0;
   // Within the transaction: it may write.
-  [[nodiscard]] virtual Status before_commit() = 0;
+  virtual Status before_commit() = 0;
   // The commit stands, whatever this returns.
-  [[nodiscard]] virtual Status after_commit() = 0;
+  virtual Status after_commit() = 0;
   // Instead of after_commit(), where the transaction may or may not stand.
   virtual void commit_failed(const Error& error) = 0;
 
@@ -144,13 +144,13 @@ class Database {
   // The SQL is ours; what fails is the disk or the server: `io`. The prepared statement is kept for
   // the next query of the same text, so no text may be made of values. Queries die before their
   // database.
-  [[nodiscard]] virtual Result<Query> query(const char* sql) = 0;
-  [[nodiscard]] Status run(const char* sql);
+  virtual Result<Query> query(const char* sql) = 0;
+  Status run(const char* sql);
 
   // Everything between begin() and commit() is durable when commit() succeeds. Where that fails, all
   // of it stands or nothing does, and nobody may be told of it.
-  [[nodiscard]] Status begin();
-  [[nodiscard]] Status commit();
+  Status begin();
+  Status commit();
   void roll_back();
   // Null: nobody. It outlives its use.
   void watch_commits(CommitWatch* watch) { watch_ = watch; }
@@ -165,7 +165,7 @@ class Database {
   // It waits for statements that run() has not waited for.
   virtual std::uint64_t total_changes() = 0;
   // Of the data that is in use.
-  [[nodiscard]] virtual Result<std::uint64_t> size_bytes() = 0;
+  virtual Result<std::uint64_t> size_bytes() = 0;
 
   // A commit empties SQLite's log when that has `long_log_pages`, which takes several times as long as
   // the commit itself. Who has answers waiting calls postpone_emptying() once, and empty_log() after
@@ -174,11 +174,11 @@ class Database {
   virtual void postpone_emptying() {}
   // If the log has at least so many pages; with 0, no deleted row stays in any file either. Not within a
   // transaction. A disk that fails here poisons the file, and this fails with `io` if the copy does too.
-  [[nodiscard]] virtual Status empty_log(int /*least_pages*/) { return Done{}; }
+  virtual Status empty_log(int /*least_pages*/) { return Done{}; }
 
   // Tries again to leave a poisoned file, as begin() does: before reading, where nothing is about
   // to be written. Does nothing where all is well.
-  [[nodiscard]] virtual Status recover() { return Done{}; }
+  virtual Status recover() { return Done{}; }
   // What the operator must hear of, once: that the file was poisoned, and where its copy is.
   virtual std::optional<std::string> take_alarm() { return std::nullopt; }
   // The newest of them, as long as this database is open; empty: the disk never failed.
@@ -192,12 +192,12 @@ class Database {
 
  protected:
   // A driver's part of the three calls above, which do the counting and call the watch.
-  [[nodiscard]] virtual Status begin_transaction() = 0;
+  virtual Status begin_transaction() = 0;
   // Leaves no transaction open, whatever it returns.
-  [[nodiscard]] virtual Status commit_transaction() = 0;
+  virtual Status commit_transaction() = 0;
   virtual void roll_back_transaction() = 0;
   // After a commit that stands. If this fails, so does commit(), but it is no roll-back.
-  [[nodiscard]] virtual Status after_transaction() { return Done{}; }
+  virtual Status after_transaction() { return Done{}; }
 
  private:
   CommitWatch* watch_ = nullptr;
@@ -220,7 +220,7 @@ class Server {
   //                   commits
   //   io              the server can't be reached, or is read-only
   // For a second after a failure it fails at once, in the same way.
-  [[nodiscard]] virtual Status connect() = 0;
+  virtual Status connect() = 0;
 
   struct Timeouts {
     std::uint64_t wait_ms;  // for the lock
@@ -235,18 +235,18 @@ class Server {
   // Connects if need be, also where the old connection turns out to be dead. Checks the server's
   // settings each time. Fails as connect() does, and with `busy` where another process kept the lock.
   // Neither within a transaction nor with the lock held.
-  [[nodiscard]] virtual Result<Locked> lock(const Timeouts& patience) = 0;
+  virtual Result<Locked> lock(const Timeouts& patience) = 0;
   // Does nothing where it is not held. Not within a transaction.
   virtual void unlock() = 0;
   // Asks the server whether this process still has the lock. Fails with `io` where not.
-  [[nodiscard]] virtual Status check_lock() = 0;
+  virtual Status check_lock() = 0;
 
   // Those in which the open transaction has inserted, changed or deleted a row.
-  [[nodiscard]] virtual Result<std::set<std::string>> changed_tables() = 0;
+  virtual Result<std::set<std::string>> changed_tables() = 0;
 
   // Until the connection ends, all queries see the database as it is now, and nothing can be written.
   // For a command that reads for long while replicas go on. Not with the lock held.
-  [[nodiscard]] virtual Status read_snapshot() = 0;
+  virtual Status read_snapshot() = 0;
 
  protected:
   virtual ~Server() = default;

@@ -23,10 +23,10 @@ class File {
   // When it was opened.
   virtual std::uint64_t size() const = 0;
   // All of `out`, or it fails.
-  [[nodiscard]] virtual Status read_at(std::uint64_t offset, std::span<std::uint8_t> out) = 0;
-  [[nodiscard]] virtual Status write_at(std::uint64_t offset, ByteView bytes) = 0;
+  virtual Status read_at(std::uint64_t offset, std::span<std::uint8_t> out) = 0;
+  virtual Status write_at(std::uint64_t offset, ByteView bytes) = 0;
   // Once this has failed nobody knows what the file holds, whatever later calls say.
-  [[nodiscard]] virtual Status sync() = 0;
+  virtual Status sync() = 0;
 };
 
 class Files {
@@ -36,26 +36,24 @@ class Files {
   // The names in a folder; none where it can't be read, which shows when a file in it is opened.
   virtual std::vector<std::string> names_in(const std::filesystem::path& folder) = 0;
   // An empty file with mode 0600; nothing is done to one that is there. Fails with `io`.
-  [[nodiscard]] virtual Status create_private(const std::filesystem::path& file) = 0;
+  virtual Status create_private(const std::filesystem::path& file) = 0;
   // Gives a file that is written its name: the file is durable first, then the name is. Fails with
   // `io`.
-  [[nodiscard]] virtual Status name_durably(const std::filesystem::path& written,
-                                            const std::filesystem::path& file) = 0;
+  virtual Status name_durably(const std::filesystem::path& written,
+                              const std::filesystem::path& file) = 0;
   // Where there is one. What can't be removed is tried again at the next start.
   virtual void remove(const std::filesystem::path& file) = 0;
 
   // A file that is there; it dies before this object. Fails with `io`.
   enum class Access { read, write };
-  [[nodiscard]] virtual Result<std::unique_ptr<File>> open(const std::filesystem::path& file,
-                                                           Access access) = 0;
+  virtual Result<std::unique_ptr<File>> open(const std::filesystem::path& file, Access access) = 0;
   // Makes the folder where there is none, with mode 0700. Afterwards its own name and the names in it
   // are durable. Fails with `io`.
-  [[nodiscard]] virtual Status settle_folder(const std::filesystem::path& folder) = 0;
+  virtual Status settle_folder(const std::filesystem::path& folder) = 0;
 
   // Fails with `io` where the folder's file system is read-only, or has less than so many bytes
   // free. Where that can't be told, the next write tells.
-  [[nodiscard]] virtual Status check_capacity(const std::filesystem::path& /*folder*/,
-                                              std::uintmax_t /*bytes*/) {
+  virtual Status check_capacity(const std::filesystem::path& /*folder*/, std::uintmax_t /*bytes*/) {
     return Done{};
   }
 

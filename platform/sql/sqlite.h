@@ -38,8 +38,8 @@ class Sqlite final : public Database {
   // The newest generation of this file; creates it where there is none, with mode 0600. Fails with
   // `io`, naming the file.
   // `files` outlives the database.
-  [[nodiscard]] static Result<std::unique_ptr<Sqlite>> open(const std::filesystem::path& file,
-                                                            Files& files = real_files());
+  static Result<std::unique_ptr<Sqlite>> open(const std::filesystem::path& file,
+                                              Files& files = real_files());
   ~Sqlite() override;
   Sqlite(const Sqlite&) = delete;
   Sqlite& operator=(const Sqlite&) = delete;
@@ -51,21 +51,21 @@ class Sqlite final : public Database {
   // A mistake in the SQL ends the process. A statement that fails for want of space or memory makes
   // SQLite roll back by itself: then everything fails with `io` until roll_back(), so that nothing
   // is written outside of the transaction that it belongs to.
-  [[nodiscard]] Result<Query> query(const char* sql) override;
+  Result<Query> query(const char* sql) override;
 
   std::uint64_t total_changes() override;
   // The file may be larger: it never shrinks.
-  [[nodiscard]] Result<std::uint64_t> size_bytes() override;
+  Result<std::uint64_t> size_bytes() override;
 
   void postpone_emptying() override { most_pages_in_log_ = 4 * long_log_pages; }
-  [[nodiscard]] Status empty_log(int least_pages) override;
+  Status empty_log(int least_pages) override;
 
   // A commit that failed while writing to the disk poisons the file: then all of it is copied to a
   // new one, at once and again at each begin(), and until that has worked every call fails with
   // `io`. A full disk does not poison.
   // Where it was the emptying of the log that failed, the transaction is durable and stands, and
   // commit() fails only if the copy does: as for one whose process died before it could answer.
-  [[nodiscard]] Status recover() override;
+  Status recover() override;
   std::optional<std::string> take_alarm() override { return std::exchange(alarm_, std::nullopt); }
   std::string problem() const override { return problem_; }
   std::string write_problem() const override;
@@ -77,19 +77,20 @@ class Sqlite final : public Database {
   Sqlite(std::filesystem::path file, Files& files, sqlite3* handle)
       : file_(std::move(file)), files_(files), handle_(handle) {}
 
-  [[nodiscard]] Status begin_transaction() override;
-  [[nodiscard]] Status commit_transaction() override;
+  Status begin_transaction() override;
+  Status commit_transaction() override;
   void roll_back_transaction() override;
-  [[nodiscard]] Status after_transaction() override;
+  Status after_transaction() override;
 
   // Opens this very file, and sets it up.
-  [[nodiscard]] static Result<std::unique_ptr<Sqlite>> open_exactly(
-      const std::filesystem::path& name, const std::filesystem::path& file, Files& files);
-  [[nodiscard]] Status settle(const char* pragma, std::string_view expected);
-  [[nodiscard]] Status make_durable();
-  [[nodiscard]] Status configure();
+  static Result<std::unique_ptr<Sqlite>> open_exactly(const std::filesystem::path& name,
+                                                      const std::filesystem::path& file,
+                                                      Files& files);
+  Status settle(const char* pragma, std::string_view expected);
+  Status make_durable();
+  Status configure();
 
-  [[nodiscard]] Result<Query> prepare(const char* sql);
+  Result<Query> prepare(const char* sql);
   // Takes the place of SQLite's own way to empty the log.
   void watch_log();
   static int on_commit(void* database, sqlite3* handle, const char* schema, int pages);
@@ -98,8 +99,8 @@ class Sqlite final : public Database {
   // Goes on with the file that the other one has open.
   void take_over(Sqlite& opened);
   // Copies everything to the next generation, and goes on with that.
-  [[nodiscard]] Status move();
-  [[nodiscard]] Status try_to_write();
+  Status move();
+  Status try_to_write();
   void poison(const std::string& why);
   void alarm(std::string what);
 

@@ -26,7 +26,6 @@ enum class Brackets : unsigned char { needed, may_be_missing };
 
 // `HOST:PORT` or `[IPV6]:PORT`, with or without `tcp://` before it; port 1 to 65535. Otherwise
 // `malformed`.
-[[nodiscard]] Result<Address> parse_address(std::string_view text,
-                                            Brackets brackets = Brackets::needed);
+Result<Address> parse_address(std::string_view text, Brackets brackets = Brackets::needed);
 
 }  // namespace quorate::settings

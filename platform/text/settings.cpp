@@ -17,7 +17,7 @@ namespace quorate::settings {
 // With the line ends that TOML knows, and without a byte-order mark. CR alone ends lines only where
 // nothing else does, as on old Macs; CR CR LF is one end. `malformed`: UTF-16, and any other CR: a
 // line that only some programs see could hide behind a comment.
-[[nodiscard]] Result<std::string> toml_text(std::string_view text);
+Result<std::string> toml_text(std::string_view text);
 
 // The parser makes a table for each part of `a.b.c`, and walks tables and lists by recursion.
 inline constexpr std::size_t most_key_parts = 16;

@@ -60,7 +60,7 @@ class Section {
  public:
   // Any line ends, and a byte-order mark; UTF-16 is refused by name. What is nested too deeply, or
   // has too many values, is refused before it is parsed.
-  [[nodiscard]] static Result<Section> parse(std::string_view text, const std::string& file);
+  static Result<Section> parse(std::string_view text, const std::string& file);
 
   Section(const Section&) = delete;
   Section& operator=(const Section&) = delete;
@@ -72,37 +72,35 @@ class Section {
   // Of sections whose keys are the writer's own, ascending.
   std::vector<std::string> keys() const;
 
-  [[nodiscard]] Result<std::string> text(std::string_view key);
-  [[nodiscard]] Result<std::string> text_or(std::string_view key, std::string_view otherwise);
+  Result<std::string> text(std::string_view key);
+  Result<std::string> text_or(std::string_view key, std::string_view otherwise);
   // `least` <= value <= `most`.
-  [[nodiscard]] Result<std::int64_t> integer(std::string_view key, std::int64_t least,
-                                             std::int64_t most);
+  Result<std::int64_t> integer(std::string_view key, std::int64_t least, std::int64_t most);
   // An array of such; empty where the key is absent.
-  [[nodiscard]] Result<std::vector<std::int64_t>> integers(std::string_view key, std::int64_t least,
-                                                           std::int64_t most);
+  Result<std::vector<std::int64_t>> integers(std::string_view key, std::int64_t least,
+                                             std::int64_t most);
   // An array of strings; empty where the key is absent.
-  [[nodiscard]] Result<std::vector<std::string>> texts(std::string_view key);
-  [[nodiscard]] Result<std::vector<Item>> items(std::string_view key);
+  Result<std::vector<std::string>> texts(std::string_view key);
+  Result<std::vector<Item>> items(std::string_view key);
   // None where the key is absent.
-  [[nodiscard]] Result<std::optional<std::string>> text_if_present(std::string_view key);
+  Result<std::optional<std::string>> text_if_present(std::string_view key);
   // `true` or `false`; none where the key is absent.
-  [[nodiscard]] Result<std::optional<bool>> truth_if_present(std::string_view key);
+  Result<std::optional<bool>> truth_if_present(std::string_view key);
   // [key], or `key = { … }`
-  [[nodiscard]] Result<Section> section(std::string_view key);
+  Result<Section> section(std::string_view key);
   // [[key]], or `key = [{ … }, …]`; none where the key is absent. More than `usual_sections` are
   // for a caller whose work grows no faster than their number.
-  [[nodiscard]] Result<std::vector<Section>> sections(std::string_view key,
-                                                      std::size_t most = usual_sections);
+  Result<std::vector<Section>> sections(std::string_view key, std::size_t most = usual_sections);
   // "90s", "30m", "24h", "7d": in seconds.
-  [[nodiscard]] Result<std::uint64_t> duration_s(std::string_view key);
-  [[nodiscard]] Result<std::uint64_t> duration_s_or(std::string_view key, std::uint64_t otherwise);
+  Result<std::uint64_t> duration_s(std::string_view key);
+  Result<std::uint64_t> duration_s_or(std::string_view key, std::uint64_t otherwise);
   // "512B", "64KiB", "10MiB", "4GiB".
-  [[nodiscard]] Result<std::uint64_t> size_bytes(std::string_view key);
+  Result<std::uint64_t> size_bytes(std::string_view key);
   // "20/1h".
-  [[nodiscard]] Result<Rate> rate(std::string_view key);
+  Result<Rate> rate(std::string_view key);
 
   // Refuses keys that nobody asked for.
-  [[nodiscard]] Status finish() const;
+  Status finish() const;
 
   // For rules of the caller's own about the value of `key`, or about the section itself.
   [[nodiscard]] Unexpected<Error> expected(std::string_view key, std::string_view what) const;

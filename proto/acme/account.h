@@ -30,9 +30,9 @@ class AccountKey {
  public:
   // A JWK as a client writes it: with blanks, in any order, and with more members. `malformed` if it is
   // no JSON object, else `key_not_allowed`.
-  [[nodiscard]] static Result<AccountKey> parse(std::string_view jwk);
+  static Result<AccountKey> parse(std::string_view jwk);
   // The same, and `malformed` unless it is exactly what jwk() gives.
-  [[nodiscard]] static Result<AccountKey> decode(std::string_view jwk);
+  static Result<AccountKey> decode(std::string_view jwk);
 
   // The text that RFC 7638 hashes: what to store, and what evidence holds.
   const std::string& jwk() const { return key_.text(); }
@@ -42,9 +42,9 @@ class AccountKey {
   jose::Algorithm algorithm() const;
 
   // `signature_invalid`, also if `alg` does not fit the key.
-  [[nodiscard]] Status verify(const jose::Jws& jws) const;
+  Status verify(const jose::Jws& jws) const;
   // Reads a JWS in the compact form, and verifies it. `too_large` above jws_limit, else `signature_invalid`.
-  [[nodiscard]] Result<jose::Jws> open(std::string_view compact) const;
+  Result<jose::Jws> open(std::string_view compact) const;
 
  private:
   AccountKey(jose::PublicKey key, ssh::PublicKey ssh_key)

@@ -57,16 +57,15 @@ layout::Signed sign_validation_result(const ed25519::SigningKey& identity, const
                                       std::size_t index, const Seen& seen);
 // Reads such an answer. `malformed`; `signature_invalid` unless this node signed it for this order and
 // place. The caller compares the method with the one that it asked for.
-[[nodiscard]] Result<ValidationResult> verify_validation_result(const layout::Signed& answer,
-                                                                const ed25519::Point& node,
-                                                                const OrderId& id,
-                                                                std::size_t index);
+Result<ValidationResult> verify_validation_result(const layout::Signed& answer,
+                                                  const ed25519::Point& node, const OrderId& id,
+                                                  std::size_t index);
 
 // For evidence, and for storing one. The readers verify nothing: `malformed`, `too_large`.
 void write(layout::Writer& out, const ValidationResult& validated);
-[[nodiscard]] Result<ValidationResult> read_validation_result(layout::Reader& in);
+Result<ValidationResult> read_validation_result(layout::Reader& in);
 Bytes encode(const ValidationResult& validated);
-[[nodiscard]] Result<ValidationResult> decode_result(ByteView bytes);
+Result<ValidationResult> decode_result(ByteView bytes);
 
 inline constexpr std::size_t results_limit = 400;  // of all witnesses together
 
@@ -90,15 +89,14 @@ struct Evidence {
 Bytes encode(const Evidence& evidence);
 // The forms alone, and that each validation result's method fits its name. `evidence_malformed`.
 // encode(decode_evidence(x)) = x.
-[[nodiscard]] Result<Evidence> decode_evidence(ByteView bytes);
+Result<Evidence> decode_evidence(ByteView bytes);
 
 // For the front end: the request for this statement, with the witnesses put into their order.
 // `evidence_malformed` where a node would say so.
-[[nodiscard]] Result<request::Request> request_for(const statement::Statement& statement,
-                                                   Evidence evidence);
+Result<request::Request> request_for(const statement::Statement& statement, Evidence evidence);
 // For a request of which request::has_acme() holds. `evidence_malformed`, also if the request has other
 // evidence, or its statement is of no X.509 leaf.
-[[nodiscard]] Result<Evidence> evidence_in(const request::Request& request);
+Result<Evidence> evidence_in(const request::Request& request);
 
 // For an auditor: `type` is that of a record::SeenEvidence, and `text` stood behind its `data`. Nothing
 // if that is other evidence, or does not decode.
@@ -107,7 +105,7 @@ std::optional<Evidence> evidence_behind(std::uint8_t type, ByteView text);
 // How many signatures verify_validation_results() verifies.
 std::size_t count_results(const Evidence& evidence);
 // Those of every witness, whether he is a member or not. `signature_invalid`.
-[[nodiscard]] Status verify_validation_results(const Evidence& evidence);
+Status verify_validation_results(const Evidence& evidence);
 // The members among the witnesses that used no other methods than these.
 std::vector<Identity> counted_witnesses(const Evidence& evidence,
                                         const std::function<bool(const Identity&)>& is_member,

@@ -17,10 +17,10 @@
 namespace quorate::acme {
 
 // For the front end. The messages are written for the subscriber.
-[[nodiscard]] Result<statement::Statement> check_finalize(const Order& order, std::string_view jwk,
-                                                          std::string_view jws);
+Result<statement::Statement> check_finalize(const Order& order, std::string_view jwk,
+                                            std::string_view jws);
 
 // For nodes. `statement` is the request's, as it came.
-[[nodiscard]] Status check_request(const Evidence& evidence, ByteView statement);
+Status check_request(const Evidence& evidence, ByteView statement);
 
 }  // namespace quorate::acme

@@ -54,16 +54,16 @@ struct Terms {
 
 // The name for an identifier of RFC 8555 or RFC 8738: a host in lower case, an address as its bytes.
 // `unknown_kind` for other types than `dns` and `ip`; `name_not_allowed` says which rule it breaks.
-[[nodiscard]] Result<x509::Name> name_of_identifier(std::string_view type, std::string_view value);
+Result<x509::Name> name_of_identifier(std::string_view type, std::string_view value);
 // Ascending by tag and bytes, each once.
 std::vector<x509::Name> in_order(std::vector<x509::Name> names);
 
 // The part of check_form() that is about the names. `malformed`, `too_large`.
-[[nodiscard]] Status check_names(const std::vector<x509::Name>& names);
+Status check_names(const std::vector<x509::Name>& names);
 // `malformed`, `too_large`.
-[[nodiscard]] Status check_form(const Terms& terms);
+Status check_form(const Terms& terms);
 // Fails as check_form() does. encode(decode_terms(x)) = x.
-[[nodiscard]] Result<Terms> decode_terms(ByteView bytes);
+Result<Terms> decode_terms(ByteView bytes);
 
 // All that follows takes terms that check_form() passed.
 
@@ -109,7 +109,7 @@ struct Order {
 Order make_order(Terms terms, std::vector<Stamp> stamps);
 Bytes encode(const Order& order);
 // Verifies no stamp. `malformed`, `too_large`. encode(decode_order(x)) = x.
-[[nodiscard]] Result<Order> decode_order(ByteView bytes);
+Result<Order> decode_order(ByteView bytes);
 // Whether this node's stamp is among them, and verifies.
 [[nodiscard]] bool has_stamp_of(const Order& order, const ed25519::Point& node);
 

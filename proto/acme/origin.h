@@ -16,6 +16,6 @@ struct Origin {
   std::uint16_t port;
 };
 // `https://HOST` or `https://HOST:PORT`, or the same with `http`; a slash may follow. `malformed`.
-[[nodiscard]] Result<Origin> parse_origin(std::string_view text);
+Result<Origin> parse_origin(std::string_view text);
 
 }  // namespace quorate::acme

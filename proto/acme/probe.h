@@ -104,7 +104,7 @@ const Endpoint* destination(const Probe& probe);
 
 Bytes encode(const Probe& probe);
 // `malformed`, `too_large`.
-[[nodiscard]] Result<Probe> decode_probe(ByteView bytes);
+Result<Probe> decode_probe(ByteView bytes);
 
 // What `quorate-prober` answers. A node trusts it no further than the stranger whom it spoke to:
 // every text in here may hold any bytes.
@@ -196,6 +196,6 @@ Answer answer_of_records(RecordType type, const std::vector<ByteView>& records);
 // What decode_answer() would refuse for its size is written as Failure::too_large.
 Bytes encode(const Answer& answer);
 // `malformed`, `too_large`. Whether it fits the probe is for the caller to check.
-[[nodiscard]] Result<Answer> decode_answer(ByteView bytes);
+Result<Answer> decode_answer(ByteView bytes);
 
 }  // namespace quorate::probe

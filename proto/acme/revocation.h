@@ -41,7 +41,7 @@ inline constexpr std::size_t revocation_request_limit =
 // For a request that check_revocation() passed, or whose profile is a name or empty.
 Bytes encode(const RevocationRequest& request);
 // The layout alone. `malformed`, `too_large`. encode(decode_revocation(x)) = x.
-[[nodiscard]] Result<RevocationRequest> decode_revocation(ByteView bytes);
+Result<RevocationRequest> decode_revocation(ByteView bytes);
 
 inline constexpr std::uint8_t key_compromise = 1;  // RFC 5280 section 5.3.1
 
@@ -54,7 +54,7 @@ struct Revocation {
 // Verifies nothing: for finding the root and the profile that check_revocation() needs. `malformed`:
 // the payload has other members than `certificate` and `reason`, or no certificate.
 // `field_not_allowed`: the reason is none of 0, 1, 3, 4, 5 and 9.
-[[nodiscard]] Result<Revocation> read_revocation(std::string_view payload);
+Result<Revocation> read_revocation(std::string_view payload);
 
 // The whole check, for the root of this name. `issuer` is x509::Issuer::of() its epoch record, also where
 // the root stands under a parent: the chain plays no part. Fails with
@@ -65,8 +65,7 @@ struct Revocation {
 //   expired                the certificate has ended
 //   requester_not_allowed  it is no server's or client's; or the JWK is neither the certificate's key nor
 //                          that of the account that ordered it under this profile, nor its successor
-[[nodiscard]] Result<Revocation> check_revocation(const RevocationRequest& request,
-                                                  const std::string& root,
-                                                  const x509::Issuer& issuer, std::uint64_t now_s);
+Result<Revocation> check_revocation(const RevocationRequest& request, const std::string& root,
+                                    const x509::Issuer& issuer, std::uint64_t now_s);
 
 }  // namespace quorate::acme

@@ -45,6 +45,6 @@ struct DpopProof {
 //   signature_invalid  not signed with the key in its own header
 //   message_differs    for another method, URL, nonce or token
 //   expired, not_yet   made more than a minute ago, or to come
-[[nodiscard]] Result<DpopProof> verify_dpop(std::string_view proof, const DpopRequest& request);
+Result<DpopProof> verify_dpop(std::string_view proof, const DpopRequest& request);
 
 }  // namespace quorate::attestation

@@ -59,7 +59,7 @@ inline constexpr EnvelopeForm revocation_form{statement::revocation_type,
                                               statement::largest_statement};
 
 // `malformed`, `too_large`.
-[[nodiscard]] Result<Envelope> parse_envelope(ByteView text, const EnvelopeForm& form);
+Result<Envelope> parse_envelope(ByteView text, const EnvelopeForm& form);
 
 // Without blanks, members ascending, standard base64: what parse_envelope() reads again. The
 // payload type and keyids are UTF-8.
@@ -71,6 +71,6 @@ std::string write(const Envelope& envelope);
 enum class Padding { required, forbidden };
 
 // `malformed` for all but the one text that stands for its bytes.
-[[nodiscard]] Result<Bytes> from_url_base64(std::string_view text, Padding padding);
+Result<Bytes> from_url_base64(std::string_view text, Padding padding);
 
 }  // namespace quorate::attestation

@@ -19,7 +19,7 @@ std::string thumbprint(ByteView bytes);
 
 // RFC 7638, of a public key that could verify signatures: `cnf.jkt`. Only the members that make the
 // key count, so that `kid` or `alg` change nothing. `malformed`.
-[[nodiscard]] Result<std::string> jwk_thumbprint(const nlohmann::json& jwk);
+Result<std::string> jwk_thumbprint(const nlohmann::json& jwk);
 
 // The client certificate of a TLS connection, as the proxy that ended it forwards it in a header.
 // TLS has proved that the client holds its key, so whoever may set that header may name any key:
@@ -38,11 +38,11 @@ std::string thumbprint(ByteView bytes);
 inline constexpr std::size_t forwarded_certificate_limit = std::size_t{32} * 1024;
 
 // The certificate in DER. `malformed`, `too_large`.
-[[nodiscard]] Result<Bytes> forwarded_certificate(std::string_view forwarded);
+Result<Bytes> forwarded_certificate(std::string_view forwarded);
 
 // `cnf.x5t#S256` (RFC 8705) of the client's certificate in any of these forms. Nothing else in it
 // counts: no name, no date, no issuer. `malformed`, `too_large`.
-[[nodiscard]] Result<HeldKey> key_of_certificate(std::string_view forwarded);
+Result<HeldKey> key_of_certificate(std::string_view forwarded);
 
 // Whoever holds the SSH key of `cnf.ssh` signs a challenge of the gateway with it, by ssh-agent or
 //
@@ -63,6 +63,6 @@ struct SshChallenge {
 
 // The signature in its armour, as ssh-keygen writes it, or as a blob. Fails as ssh::verify() does:
 // `evidence_malformed`, `signature_invalid`, `namespace_wrong`, `touch_required`.
-[[nodiscard]] Result<HeldKey> verify_ssh(ByteView signature, const SshChallenge& challenge);
+Result<HeldKey> verify_ssh(ByteView signature, const SshChallenge& challenge);
 
 }  // namespace quorate::attestation

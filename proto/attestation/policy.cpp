@@ -20,13 +20,13 @@ namespace quorate::attestation {
 class PolicyReader {
  public:
   // Reads [require].
-  [[nodiscard]] static Result<PolicyReader> open(std::string_view text, const std::string& file);
+  static Result<PolicyReader> open(std::string_view text, const std::string& file);
 
   // One of these two, and then finish().
-  [[nodiscard]] Status read_roots(const ReadFile& read);
-  [[nodiscard]] Status take_roots(const statement::BundleContents& bundle);
+  Status read_roots(const ReadFile& read);
+  Status take_roots(const statement::BundleContents& bundle);
   // What can only be said of all roots together.
-  [[nodiscard]] Result<Policy> finish() &&;
+  Result<Policy> finish() &&;
 
  private:
   PolicyReader(settings::Section whole, settings::Section require)
@@ -48,7 +48,7 @@ class PolicyReader {
 
 // One key, or those of a provider's JWK set: as SSH public blobs, or in a form of their own where
 // SSH has none. `malformed`: no JWK set, or none with a key that could sign a token.
-[[nodiscard]] Result<std::set<Bytes>> keys_of(const statement::TrustRoot& root);
+Result<std::set<Bytes>> keys_of(const statement::TrustRoot& root);
 
 std::string Root::keyid() const {
   const ByteView what = trust.key ? ByteView(trust.key->blob()) : bytes_of(trust.issuer);

@@ -72,13 +72,12 @@ class Policy {
   //   two roots are one person, who would count twice
   //   the rule is nested more than 8 deep, can't be met, or names a root twice
   //   distinct_operators is 0, or more than the operators that the roots have
-  [[nodiscard]] static Result<Policy> load(std::string_view text, const std::string& file,
-                                           const ReadFile& read);
+  static Result<Policy> load(std::string_view text, const std::string& file, const ReadFile& read);
   // A policy without [[root]]: those of the bundle's roots count that its rule names.
-  [[nodiscard]] static Result<Policy> load(std::string_view text, const std::string& file,
-                                           const statement::BundleContents& bundle);
+  static Result<Policy> load(std::string_view text, const std::string& file,
+                             const statement::BundleContents& bundle);
   // Whether this policy lists no roots, and so needs a bundle.
-  [[nodiscard]] static Result<bool> needs_bundle(std::string_view text, const std::string& file);
+  static Result<bool> needs_bundle(std::string_view text, const std::string& file);
 
   const std::vector<Root>& roots() const { return roots_; }
   const Root* find(std::string_view name) const;

@@ -28,9 +28,8 @@ class Revocations {
   // All lists of one name that the gateway holds, in any order, at least one. Of the newest number
   // there may be two, which were signed by sets of nodes that do not know each other: the entries
   // of both count. `malformed` where there is none, or one with another name.
-  [[nodiscard]] static Result<Revocations> of(
-      const std::vector<statement::RevocationContents>& lists,
-      const std::vector<statement::RevocationEntry>& former = {});
+  static Result<Revocations> of(const std::vector<statement::RevocationContents>& lists,
+                                const std::vector<statement::RevocationEntry>& former = {});
 
   const std::string& list() const { return list_; }
   std::uint64_t number() const { return issued_.rbegin()->first; }
@@ -81,7 +80,7 @@ class HeldLists {
   //   malformed, too_large  as statement::parse_revocation() does
   //   signature_invalid     not signed by this root
   //   field_not_allowed     of another name, or for longer than a list may be valid
-  [[nodiscard]] Result<Taken> take(const Envelope& envelope);
+  Result<Taken> take(const Envelope& envelope);
 
   const std::string& name() const { return list_; }  // empty: any
   std::uint64_t number() const { return number_; }   // of the newest; 0: none

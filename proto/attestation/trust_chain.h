@@ -56,11 +56,11 @@ class TrustChain {
   //   field_not_allowed     not the first one that is trusted; or one between is missing
   //   signature_invalid     not signed as its own rule and the one before demand
   //   equivocation          a split: split() has the proof, and the chain ends here
-  [[nodiscard]] Result<Taken> take(const Envelope& envelope);
+  Result<Taken> take(const Envelope& envelope);
 
   // The newest bundle. Yesterday's roots are never trusted in silence: `expired`; `equivocation`;
   // `configuration` where none was taken yet.
-  [[nodiscard]] Result<const Link*> trusted(std::uint64_t now_s) const;
+  Result<const Link*> trusted(std::uint64_t now_s) const;
 
   // All links, as far as `minimum`. Nothing is known of a chain that has split: all are refused.
   KnownBundles known(std::uint64_t minimum) const;

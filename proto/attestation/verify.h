@@ -65,7 +65,7 @@ class TokenJudge {
   virtual ~TokenJudge() = default;
   // The token's subject: only of a token by this issuer for this audience alone, with an algorithm
   // and a signature of its keys, not expired, of exactly this nonce.
-  [[nodiscard]] virtual Result<std::string> judge(const Question& question) const = 0;
+  virtual Result<std::string> judge(const Question& question) const = 0;
 };
 
 // A signature is tried with the root that its `keyid` names. Where it names none that the policy
@@ -129,7 +129,7 @@ class ReplayMemory {
   virtual ~ReplayMemory() = default;
   // One atomic step: of two calls with one jti just one is told `fresh`. Returns after it is
   // durable. An error denies.
-  [[nodiscard]] virtual Result<Answer> remember(const std::string& jti, std::uint64_t until_s) = 0;
+  virtual Result<Answer> remember(const std::string& jti, std::uint64_t until_s) = 0;
 };
 
 inline constexpr std::uint64_t largest_skew_s = 300;  // a larger one is taken for this
@@ -162,7 +162,7 @@ struct Context {
 class ProviderKeys final : public TokenJudge {
  public:
   // `malformed`: a root's JWK set can't be read.
-  [[nodiscard]] static Result<ProviderKeys> of(const Policy& policy);
+  static Result<ProviderKeys> of(const Policy& policy);
 
   // `token_invalid`, `token_issuer`, `token_audience`, `token_expired`, `token_nonce`,
   // `token_key_unknown`. The algorithm is one of the key's, whatever the token says.

@@ -47,7 +47,7 @@ struct WrongPartial {
 // `message_differs` (a partial of another session), `signature_invalid` (not signed by that
 // member), and `partial_invalid` where the partial is a right one. Of an RSA root also
 // `too_large`, `evidence_missing` (no proof) and `deal_invalid`.
-[[nodiscard]] Result<frost::Identifier> judge(const WrongPartial& evidence);
+Result<frost::Identifier> judge(const WrongPartial& evidence);
 
 struct Conviction {
   ceremony::Member liar;
@@ -59,7 +59,7 @@ struct Conviction {
 //   evidence_missing   there is no certificate
 //   message_differs    it is the certificate of another record
 //   ...                whatever ceremony::verify() says of it
-[[nodiscard]] Result<Conviction> prove(const WrongPartial& evidence);
+Result<Conviction> prove(const WrongPartial& evidence);
 
 inline constexpr std::size_t to_be_signed_limit = std::size_t{10} * 1024 * 1024;  // a CRL
 inline constexpr std::size_t size_limit = to_be_signed_limit + std::size_t{3} * 1024 * 1024;
@@ -68,11 +68,11 @@ inline constexpr std::size_t size_limit = to_be_signed_limit + std::size_t{3} * 
 Bytes encode(const WrongPartial& evidence);
 // Strict, and without a judgement: `malformed`, `too_large`, and what decode_epoch_record() says.
 // What it accepts, encode() writes again byte for byte.
-[[nodiscard]] Result<WrongPartial> decode(ByteView bytes);
+Result<WrongPartial> decode(ByteView bytes);
 
 // `-----BEGIN QUORATE BLAME-----`, base64 in lines of 70.
 std::string armour(const WrongPartial& evidence);
-[[nodiscard]] Result<WrongPartial> decode_armour(std::string_view file);
+Result<WrongPartial> decode_armour(std::string_view file);
 
 }  // namespace quorate::blame
 
@@ -98,15 +98,14 @@ struct Culprit {
 // Fails where the evidence does not: `signature_invalid`, `ceremony_unknown`, `message_differs`
 // (the complaint is about another deal, the deal about other hellos), `not_a_member`, `malformed`.
 // A deal or hello that is guilty by itself is judged before the complaint: its sender is returned.
-[[nodiscard]] Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hellos,
-                                    const Signed& deal, const Signed& complaint);
+Result<Culprit> judge(const Proposal& proposal, const std::vector<Signed>& hellos,
+                      const Signed& deal, const Signed& complaint);
 
 // One member, one ceremony, one step, two different bodies: the member is guilty. `label` is the
 // step's: hello_label_of() or deal_label_of(). Fails with `malformed` (another label, the bodies are equal,
 // or not of this ceremony), `signature_invalid` (no member signed both).
-[[nodiscard]] Result<frost::Identifier> judge_equivocation(const Proposal& proposal,
-                                                           std::string_view label,
-                                                           const Signed& one, const Signed& other);
+Result<frost::Identifier> judge_equivocation(const Proposal& proposal, std::string_view label,
+                                             const Signed& one, const Signed& other);
 
 // Why no honest member goes on with the ceremony, by what the ask `evidence` carries:
 //
@@ -115,8 +114,8 @@ struct Culprit {
 //   a hello, opening or deal that is guilty by itself; the abort of a receiver
 //
 // Nothing where it holds against a dealer who is not needed. Fails as judge() does.
-[[nodiscard]] Result<std::optional<AbortReason>> judge_evidence(
-    const Proposal& proposal, const std::vector<Signed>& hellos,
-    const std::vector<Signed>& evidence);
+Result<std::optional<AbortReason>> judge_evidence(const Proposal& proposal,
+                                                  const std::vector<Signed>& hellos,
+                                                  const std::vector<Signed>& evidence);
 
 }  // namespace quorate::ceremony

@@ -27,9 +27,9 @@ struct Certificate {
 // Checks everything public again and returns the record that it certifies. Administrators and time
 // are not judged. It proves who signed, and not that anybody has a share: all points in it are
 // public, so identity keys are enough to make one.
-[[nodiscard]] Checked<EpochRecord> verify(const Certificate& certificate);
+Checked<EpochRecord> verify(const Certificate& certificate);
 // The same for who has decoded and checked its proposal.
-[[nodiscard]] Checked<EpochRecord> verify(const Certificate& certificate, const Proposal& proposal);
+Checked<EpochRecord> verify(const Certificate& certificate, const Proposal& proposal);
 
 inline constexpr std::size_t certificate_limit = std::size_t{2} * 1024 * 1024;
 
@@ -37,7 +37,7 @@ inline constexpr std::size_t certificate_limit = std::size_t{2} * 1024 * 1024;
 // raw64 signature; then, unless it is of kind `create`, list(blob administrator).
 // decode_certificate() is strict and judges nothing: `malformed`, `too_large`.
 Bytes encode(const Certificate& certificate);
-[[nodiscard]] Result<Certificate> decode_certificate(ByteView bytes);
+Result<Certificate> decode_certificate(ByteView bytes);
 
 namespace ask {
 

@@ -45,11 +45,11 @@ inline Origin origin_of(const Proposal& proposal) {
 ByteArray<32> rsa_root_id(ByteView modulus);
 
 // `limits`, unless they are at most 32 and numbered from 1 without a gap.
-[[nodiscard]] Status check_rsa_members(const Side& side);
+Status check_rsa_members(const Side& side);
 
 void write_rsa_key(layout::Writer& writer, const RsaKey& key);
 // Judges sizes and ranges. Whether the numbers fit each other is judged in the ceremony.
-[[nodiscard]] Result<RsaKey> read_rsa_key(layout::Reader& reader, const Side& members);
+Result<RsaKey> read_rsa_key(layout::Reader& reader, const Side& members);
 
 struct EpochRecord {
   std::string root;
@@ -77,7 +77,7 @@ struct EpochRecord {
   const ed25519::Point& group_key() const { return commitments().front(); }
   frost::Quorum quorum() const;
   // Fails with `identity_reached`: such a record never came out of a ceremony of this algorithm.
-  [[nodiscard]] Result<frost::VerificationShares> verification_shares() const;
+  Result<frost::VerificationShares> verification_shares() const;
 
   friend bool operator==(const EpochRecord&, const EpochRecord&) = default;
 };
@@ -97,7 +97,7 @@ void set_base(Proposal& proposal, const EpochRecord& base);
 
 Bytes encode(const EpochRecord& record);
 // Strict, and only what a ceremony could have led to: sizes, points, one commitment per t.
-[[nodiscard]] Result<EpochRecord> decode_epoch_record(ByteView bytes);
+Result<EpochRecord> decode_epoch_record(ByteView bytes);
 
 // Of an encoded record, without the cost of decoding it. The name is empty where it has none.
 [[nodiscard]] std::uint8_t record_version(ByteView record);
@@ -107,6 +107,6 @@ std::string root_name(ByteView record);
 // checking them anew each time was half of what a refresh cost its leader.
 
 // Point::parse(), which remembers some that it has accepted. For public points only.
-[[nodiscard]] Result<ed25519::Point> parse_known_point_vartime(ByteView encoded);
+Result<ed25519::Point> parse_known_point_vartime(ByteView encoded);
 
 }  // namespace quorate::ceremony

@@ -24,8 +24,7 @@ struct Shown {
 
 // `body` is a proposal or a retirement. Of `administrators` only signatures that hold are shown.
 // Fails as decode_proposal() and check() do.
-[[nodiscard]] Result<Shown> show(ByteView body, const std::vector<Bytes>& administrators,
-                                 const Names& names);
+Result<Shown> show(ByteView body, const std::vector<Bytes>& administrators, const Names& names);
 
 // `3f9a 12c4 ...`: for digits that people compare.
 std::string in_groups(const ByteArray<32>& bytes);

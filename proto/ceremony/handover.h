@@ -46,7 +46,7 @@ struct Note {
 
 layout::Signed sign(const ed25519::SigningKey& identity, const Note& note);
 // `malformed`, `too_large`, `signature_invalid`.
-[[nodiscard]] Result<Note> open_note(const layout::Signed& note);
+Result<Note> open_note(const layout::Signed& note);
 
 // A list, batch, bundle or root certificate, as `publish` carries it.
 struct Published {
@@ -64,7 +64,7 @@ using Part = std::variant<Published, Names>;
 
 Bytes encode(const Part& part);
 // `malformed`, `too_large`.
-[[nodiscard]] Result<Part> decode_part(ByteView bytes);
+Result<Part> decode_part(ByteView bytes);
 Hash part_hash(ByteView bytes);
 bool is_part_of_names(ByteView bytes);
 // As few parts as hold them all.

@@ -110,10 +110,10 @@ Bytes encode(const Complaint& complaint);
 
 // All fail with `malformed` (or `unknown_participant` for an index of 0). decode_hello also refuses
 // receive keys of low order, decode_deal every point and scalar that is not canonical.
-[[nodiscard]] Result<Hello> decode_hello(const Proposal& proposal, ByteView body);
-[[nodiscard]] Result<Deal> decode_deal(const Proposal& proposal, ByteView body);
-[[nodiscard]] Result<Confirm> decode_confirm(ByteView body);
-[[nodiscard]] Result<Abort> decode_abort(ByteView body);
-[[nodiscard]] Result<Complaint> decode_complaint(ByteView body);
+Result<Hello> decode_hello(const Proposal& proposal, ByteView body);
+Result<Deal> decode_deal(const Proposal& proposal, ByteView body);
+Result<Confirm> decode_confirm(ByteView body);
+Result<Abort> decode_abort(ByteView body);
+Result<Complaint> decode_complaint(ByteView body);
 
 }  // namespace quorate::ceremony

@@ -114,7 +114,7 @@ inline constexpr std::string_view reject_namespace = "quorate-reject";
 
 Bytes encode(const Proposal& proposal);
 // Strict: one encoding. Fails with `malformed`, `too_large`, `unknown_participant`.
-[[nodiscard]] Result<Proposal> decode_proposal(ByteView bytes);
+Result<Proposal> decode_proposal(ByteView bytes);
 Id id(const Proposal& proposal);
 
 // Of an encoded proposal, without the cost of decoding it.
@@ -127,7 +127,7 @@ Id id(const Proposal& proposal);
 // Whether a proposal makes sense by itself: sizes, the base that its kind needs, epoch, window.
 // Fails with `limits`, `outside_window`, `epoch_used` (not above the base's). Time, administrators,
 // own membership and the root's name are the node's to judge.
-[[nodiscard]] Status check(const Proposal& proposal);
+Status check(const Proposal& proposal);
 
 // What the documents of a ceremony have in common.
 

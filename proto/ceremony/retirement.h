@@ -35,7 +35,7 @@ std::string_view name(Retirement::What what);  // retire, drill, take-back
 Bytes encode(const Retirement& retirement);
 // Fails with `malformed`, as for every proposal; `outside_window` (no time between the two, a drill
 // of more than a day).
-[[nodiscard]] Result<Retirement> decode_retirement(ByteView bytes);
+Result<Retirement> decode_retirement(ByteView bytes);
 
 // Under which it waits for an operator, as a ceremony does: the SHA-256 of its bytes.
 Id id(const Retirement& retirement);

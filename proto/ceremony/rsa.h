@@ -40,6 +40,6 @@ Bytes body_bytes(const RsaBody& body);
 layout::Signed sign(const ed25519::SigningKey& identity, const RsaBody& body);
 
 // Judges neither signature nor numbers. Fails with `malformed`, `too_large`, `unknown_participant`.
-[[nodiscard]] Result<RsaBody> decode_rsa_body(ByteView bytes);
+Result<RsaBody> decode_rsa_body(ByteView bytes);
 
 }  // namespace quorate::signing

@@ -44,26 +44,24 @@ Bytes encode(const Opening& opening);
 
 // Faults: `signature_invalid`; `message_differs` (of another ceremony, or other hellos); `guilty`,
 // where it is not what the member's hello promised.
-[[nodiscard]] Checked<Opening> check_opening(const Hellos& hellos, const Member& member,
-                                             const Signed& message);
+Checked<Opening> check_opening(const Hellos& hellos, const Member& member, const Signed& message);
 
 // Of a refresh or reshare.
 rsa::Change rsa_change(const Proposal& proposal);
 rsa::SubDeals sub_deals_of(const std::vector<Deal>& deals);
 // `limits`: the members, how long shares would become, and whether the certificate fits into a message.
-[[nodiscard]] Status check_rsa_change(const Proposal& proposal);
+Status check_rsa_change(const Proposal& proposal);
 
 // For transcript.cpp, which others call through message.h and transcript.h.
 void write_dealt(layout::Writer& writer, const RsaDeal& deal);
 void write_dealt(layout::Writer& writer, const rsa::SubDeal& deal);
-[[nodiscard]] Result<Dealt> read_rsa_deal(layout::Reader& reader, const Proposal& proposal);
+Result<Dealt> read_rsa_deal(layout::Reader& reader, const Proposal& proposal);
 // Fails with `deal_invalid`.
-[[nodiscard]] Status check_rsa_deal(const Proposal& proposal, const Deal& deal);
+Status check_rsa_deal(const Proposal& proposal, const Deal& deal);
 [[nodiscard]] bool deals_right_rsa_share(const Proposal& proposal, const Deal& deal,
                                          frost::Identifier receiver, const dkg::ReceiveKey& key);
 // Fails as rsa::next_sharing() does.
-[[nodiscard]] Result<EpochRecord> conclude_rsa(const Proposal& proposal,
-                                               const std::vector<Deal>& deals);
+Result<EpochRecord> conclude_rsa(const Proposal& proposal, const std::vector<Deal>& deals);
 
 // The two files that are carried to a dealer without a network, and back. Each is an armour around the
 // layout of a certificate without confirms:
@@ -88,7 +86,7 @@ std::string armour(const FromDealer& file);
 
 // The proposal is checked, and of a deal or an import; the deal is signed by its dealer, and for it.
 // Fail with `malformed`, `too_large`, `signature_invalid`, and as check() does.
-[[nodiscard]] Result<ToDealer> decode_to_dealer(std::string_view text);
-[[nodiscard]] Result<FromDealer> decode_from_dealer(std::string_view text);
+Result<ToDealer> decode_to_dealer(std::string_view text);
+Result<FromDealer> decode_from_dealer(std::string_view text);
 
 }  // namespace quorate::ceremony

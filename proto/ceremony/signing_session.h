@@ -42,7 +42,7 @@ struct PartialBody {
 
 Bytes encode(const PartialBody& body);
 // Exactly 66 bytes, the scalar canonical: otherwise `malformed` or `unknown_participant`.
-[[nodiscard]] Result<PartialBody> decode_partial(ByteView bytes);
+Result<PartialBody> decode_partial(ByteView bytes);
 
 // What a brief answer has in place of a signature of its own: docs/protocol/signing.md, "Brief answers".
 // A node signs once for a slice, the partials that it has computed and checked together:

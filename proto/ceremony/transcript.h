@@ -41,8 +41,7 @@ struct Hellos {
 
 // Faults: `wrong_participants` (not one of each member, ascending), `signature_invalid`,
 // `ceremony_unknown` (of another ceremony), `guilty`.
-[[nodiscard]] Checked<Hellos> check_hellos(const Proposal& proposal,
-                                           const std::vector<Signed>& messages);
+Checked<Hellos> check_hellos(const Proposal& proposal, const std::vector<Signed>& messages);
 
 struct Deals {
   std::vector<Deal> messages;
@@ -53,7 +52,7 @@ struct Deals {
 const Member* signer_of_deal(const Proposal& proposal, const Signed& message);
 
 // All that can be checked without a share: that the dealer knows what it deals, or deals what it has.
-[[nodiscard]] Status check_dealt(const Proposal& proposal, const Deal& deal);
+Status check_dealt(const Proposal& proposal, const Deal& deal);
 
 // Whether the receiver's envelope in a member's deal opens with this key, and holds a share that fits.
 [[nodiscard]] bool deals_right_share(const Proposal& proposal, const Deal& deal,
@@ -62,27 +61,24 @@ const Member* signer_of_deal(const Proposal& proposal, const Signed& message);
 // One deal that this dealer has signed. Faults: `ceremony_unknown`, `guilty`, and `message_differs`
 // where it saw other hellos: a relay that mixed two views, or a member that signed two hellos, and
 // nobody's guilt by itself.
-[[nodiscard]] Checked<Deal> check_deal(const Proposal& proposal, const layout::Hash& hellos,
-                                       const Member& dealer, const Signed& message);
+Checked<Deal> check_deal(const Proposal& proposal, const layout::Hash& hellos, const Member& dealer,
+                         const Signed& message);
 
 // The deals of all dealers, in a reshare of a threshold or more, ascending. Faults as of
 // check_hellos() and check_deal().
-[[nodiscard]] Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal,
-                                                         const layout::Hash& hellos,
-                                                         const std::vector<Signed>& messages);
+Checked<std::vector<Deal>> check_each_deal(const Proposal& proposal, const layout::Hash& hellos,
+                                           const std::vector<Signed>& messages);
 
 // What these deals lead to. `identity_reached` where the sums can't be a root: whoever aimed at
 // that can't have dealt shares that fit, so receivers open their envelopes first, and name him.
-[[nodiscard]] Result<EpochRecord> conclude(const Proposal& proposal,
-                                           const std::vector<Deal>& deals);
+Result<EpochRecord> conclude(const Proposal& proposal, const std::vector<Deal>& deals);
 
 // check_each_deal(), then conclude().
-[[nodiscard]] Checked<Deals> check_deals(const Proposal& proposal, const layout::Hash& hellos,
-                                         const std::vector<Signed>& messages);
+Checked<Deals> check_deals(const Proposal& proposal, const layout::Hash& hellos,
+                           const std::vector<Signed>& messages);
 
 // Every member's signature on the transcript.
-[[nodiscard]] Checked<Done> check_confirms(const EpochRecord& record,
-                                           const std::vector<Signed>& confirms);
+Checked<Done> check_confirms(const EpochRecord& record, const std::vector<Signed>& confirms);
 
 // hash("deal-body", body): how a complaint names the deal that it is about.
 layout::Hash deal_body_hash(ByteView deal_body);

@@ -25,13 +25,13 @@ inline constexpr std::size_t waiting_file_limit = std::size_t{256} * 1024;  // i
 
 std::string armour(const WaitingFile& file);
 // Judges nothing: `malformed`, `too_large`.
-[[nodiscard]] Result<WaitingFile> decode_waiting_file(std::string_view text);
+Result<WaitingFile> decode_waiting_file(std::string_view text);
 
 // `open` or `retire`, as the body says.
 Ask ask_of(const WaitingFile& file);
 
 // The one id that begins as typed, in at least 8 hex digits of either case. Fails with `usage`,
 // `ceremony_unknown`.
-[[nodiscard]] Result<Id> id_as_typed(std::string typed, const std::vector<Id>& known);
+Result<Id> id_as_typed(std::string typed, const std::vector<Id>& known);
 
 }  // namespace quorate::ceremony

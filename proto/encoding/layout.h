@@ -24,25 +24,25 @@ class Reader {
   explicit Reader(ByteView bytes) : rest_(bytes) {}
 
   // `field` is what the message calls it: "not_before".
-  [[nodiscard]] Result<std::uint8_t> u8(std::string_view field);
-  [[nodiscard]] Result<std::uint16_t> u16(std::string_view field);
-  [[nodiscard]] Result<std::uint32_t> u32(std::string_view field);
-  [[nodiscard]] Result<std::uint64_t> u64(std::string_view field);
-  [[nodiscard]] Result<ByteView> raw(std::size_t size, std::string_view field);
+  Result<std::uint8_t> u8(std::string_view field);
+  Result<std::uint16_t> u16(std::string_view field);
+  Result<std::uint32_t> u32(std::string_view field);
+  Result<std::uint64_t> u64(std::string_view field);
+  Result<ByteView> raw(std::size_t size, std::string_view field);
   // A name: u8 length, `[a-z0-9][a-z0-9-]{0,62}`.
-  [[nodiscard]] Result<std::string> name(std::string_view field);
+  Result<std::string> name(std::string_view field);
   // As name(), or of length 0.
-  [[nodiscard]] Result<std::string> name_or_empty(std::string_view field);
+  Result<std::string> name_or_empty(std::string_view field);
   // u16 length, printable ASCII (20..7e).
-  [[nodiscard]] Result<std::string> text(std::size_t limit, std::string_view field);
+  Result<std::string> text(std::size_t limit, std::string_view field);
   // u32 length.
-  [[nodiscard]] Result<ByteView> blob(std::size_t limit, std::string_view field);
+  Result<ByteView> blob(std::size_t limit, std::string_view field);
   // u16: how many items the list has.
-  [[nodiscard]] Result<std::uint16_t> count(std::size_t limit, std::string_view field);
-  [[nodiscard]] Result<ed25519::Point> point(std::string_view field);
+  Result<std::uint16_t> count(std::size_t limit, std::string_view field);
+  Result<ed25519::Point> point(std::string_view field);
 
   template <std::size_t n>
-  [[nodiscard]] Result<ByteArray<n>> array(std::string_view field) {
+  Result<ByteArray<n>> array(std::string_view field) {
     if (n > left()) return ends_early(field);
     ByteArray<n> out;
     std::copy_n(take(n).data(), n, out.data());
@@ -50,7 +50,7 @@ class Reader {
   }
 
   std::size_t left() const { return rest_.size(); }
-  [[nodiscard]] Status finish(std::string_view what) const;
+  Status finish(std::string_view what) const;
 
  private:
   [[gnu::cold]] static Unexpected<Error> ends_early(std::string_view field);

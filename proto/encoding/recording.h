@@ -47,14 +47,14 @@ inline constexpr std::size_t check_size = 8;
 class Reader {
  public:
   // The bytes outlive the reader. `malformed` where this is no recording, or of a later version.
-  [[nodiscard]] static Result<Reader> open(ByteView bytes);
+  static Result<Reader> open(ByteView bytes);
 
   Core core() const { return core_; }
 
   // The next entry; nothing at the end, and where the file ends inside an entry. `malformed` where
   // an entry is not what was written, `too_large` where it claims more than any has; and then the
   // same for ever.
-  [[nodiscard]] Result<std::optional<Entry>> next();
+  Result<std::optional<Entry>> next();
   bool is_cut() const { return is_cut_; }
   // How many entries next() has given.
   std::size_t count() const { return count_; }
@@ -84,8 +84,8 @@ class Writer {
   static constexpr std::uint64_t usual_limit = std::uint64_t{1} << 30;
 
   // Refuses to write over a file: `io`, as for everything else that goes wrong.
-  [[nodiscard]] static Result<Writer> create(const std::filesystem::path& file, Core core,
-                                             std::uint64_t limit_bytes);
+  static Result<Writer> create(const std::filesystem::path& file, Core core,
+                               std::uint64_t limit_bytes);
   Writer(Writer&& other) noexcept;
   Writer& operator=(Writer&& other) noexcept;
   Writer(const Writer&) = delete;
@@ -94,12 +94,12 @@ class Writer {
 
   // Fails once, with `too_large` or `io`, and closes the file; from then on it does nothing, so
   // that recording never stands in the way of what is recorded.
-  [[nodiscard]] Status append(const Entry& entry);
+  Status append(const Entry& entry);
   bool is_open() const { return file_ >= 0; }
 
  private:
   Writer(int file, std::uint64_t limit_bytes) : file_(file), left_(limit_bytes) {}
-  [[nodiscard]] Status write(ByteView bytes);
+  Status write(ByteView bytes);
   void close();
 
   int file_;

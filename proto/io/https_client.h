@@ -51,15 +51,14 @@ class Connection {
   void use_proxy_variables();
 
   // `provider_unavailable` says why not: also for a page of more than `most` bytes.
-  [[nodiscard]] Result<Page> get(const std::string& url, std::size_t most = largest_document);
+  Result<Page> get(const std::string& url, std::size_t most = largest_document);
   // `form` is application/x-www-form-urlencoded. Without a secret no credentials are sent. Fails,
   // as above, only where no answer came.
-  [[nodiscard]] Result<Reply> post(const std::string& url, const std::string& form,
-                                   const Credentials& credentials);
+  Result<Reply> post(const std::string& url, const std::string& form,
+                     const Credentials& credentials);
 
  private:
-  [[nodiscard]] Result<unsigned> perform(const std::string& url, std::string& body,
-                                         std::size_t most);
+  Result<unsigned> perform(const std::string& url, std::string& body, std::size_t most);
 
   struct Handle;
 

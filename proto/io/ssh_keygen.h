@@ -37,7 +37,7 @@ class SshKeygen {
  public:
   // Fails with `tool_failed` (the tool does not start, or is not installed), `configuration` (no
   // such key), `io`.
-  [[nodiscard]] static Result<SshKeygen> start(ToSign to_sign);
+  static Result<SshKeygen> start(ToSign to_sign);
 
   SshKeygen(SshKeygen&& other) noexcept;
   SshKeygen& operator=(SshKeygen&&) = delete;
@@ -51,7 +51,7 @@ class SshKeygen {
   // Waits for the end. The signature was parsed strictly and verified, under its own key, over the
   // message and in the namespace. Fails with `tool_failed`; the message holds what the tool said,
   // unless it said that to the terminal itself. Call it once.
-  [[nodiscard]] Result<ssh::Sshsig> wait();
+  Result<ssh::Sshsig> wait();
 
  private:
   SshKeygen(ToSign to_sign, pid_t child, OpenFile pidfd, OpenFile out, OpenFile complaints);
@@ -64,13 +64,13 @@ class SshKeygen {
 };
 
 // start() and wait() in one.
-[[nodiscard]] Result<ssh::Sshsig> sign(ToSign to_sign);
+Result<ssh::Sshsig> sign(ToSign to_sign);
 
 // A signature for each of the messages, by one run of the tool: it asks for a passphrase once, and a
 // FIDO key for a touch each time. Fails as start() and wait() do, for all of them.
-[[nodiscard]] Result<std::vector<ssh::Sshsig>> sign_each(const std::string& name_space,
-                                                         const std::filesystem::path& key,
-                                                         const std::vector<Bytes>& messages,
-                                                         const std::string& tool = "ssh-keygen");
+Result<std::vector<ssh::Sshsig>> sign_each(const std::string& name_space,
+                                           const std::filesystem::path& key,
+                                           const std::vector<Bytes>& messages,
+                                           const std::string& tool = "ssh-keygen");
 
 }  // namespace quorate::ssh_keygen

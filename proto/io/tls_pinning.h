@@ -32,7 +32,7 @@ using PeerCheck = std::function<Status(const ed25519::Point&)>;
 class Context {
  public:
   // Fails with `internal` when OpenSSL does. The identity is not kept beyond OpenSSL's own copy.
-  [[nodiscard]] static Result<Context> make(Side side, const ed25519::SigningKey& identity);
+  static Result<Context> make(Side side, const ed25519::SigningKey& identity);
 
   Side side() const { return side_; }
   const ed25519::Point& identity() const { return identity_; }
@@ -66,13 +66,13 @@ using Certificate = Owned<X509, X509_free>;
 using PrivateKey = Owned<EVP_PKEY, EVP_PKEY_free>;
 
 // OpenSSL's form of the key. It keeps a copy of the seed, which it wipes when the key is freed.
-[[nodiscard]] Result<PrivateKey> private_key(const ed25519::SigningKey& identity);
+Result<PrivateKey> private_key(const ed25519::SigningKey& identity);
 
 // The same bytes each time for one key. Fails with `internal` when OpenSSL does.
-[[nodiscard]] Result<Certificate> self_signed(const ed25519::SigningKey& identity);
+Result<Certificate> self_signed(const ed25519::SigningKey& identity);
 
 // Whose certificate it is. Refuses with `not_pinned` any key that is not Ed25519, and one that is
 // no Point: a key of small order would make a signature verify for anybody.
-[[nodiscard]] Result<ed25519::Point> key_of(const X509& certificate);
+Result<ed25519::Point> key_of(const X509& certificate);
 
 }  // namespace quorate::channel

@@ -61,7 +61,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   // Frames that are queued in one turn of the io_context leave together, in one TLS record where they fit.
   // `written` says that the frame has been handed to the operating system; it is dropped uncalled
   // when the connection ends before. Refuses what no frame holds: `malformed`, `too_large`.
-  [[nodiscard]] Status write_frame(ByteView message, std::function<void()> written = {});
+  Status write_frame(ByteView message, std::function<void()> written = {});
   // From now on a longer incoming message is `too_large`, at the latest when that much of it came.
   void limit_frames(std::size_t longest) { longest_message_ = longest; }
 

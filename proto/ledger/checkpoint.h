@@ -51,8 +51,8 @@ std::string verifier_key(std::string_view name, const ed25519::Point& key);
 //   malformed          not a note, or its text not a checkpoint of this origin
 //   too_large          above note_limit or note_signature_limit
 //   signature_invalid  no signature of this key, or one that does not hold
-[[nodiscard]] Result<Checkpoint> open_note(std::string_view note, std::string_view origin,
-                                           const ed25519::Point& identity);
+Result<Checkpoint> open_note(std::string_view note, std::string_view origin,
+                             const ed25519::Point& identity);
 
 // --- cosignatures (C2SP tlog-cosignature)
 //
@@ -74,9 +74,7 @@ std::string cosigner_verifier_key(std::string_view name, const ed25519::Point& c
 // Reads one such line, and checks it. Returns its time.
 //   malformed          not a signature line
 //   signature_invalid  of another name or key, or it does not hold for this checkpoint
-[[nodiscard]] Result<std::uint64_t> open_cosignature(std::string_view line,
-                                                     const Checkpoint& checkpoint,
-                                                     std::string_view name,
-                                                     const ed25519::Point& cosigner);
+Result<std::uint64_t> open_cosignature(std::string_view line, const Checkpoint& checkpoint,
+                                       std::string_view name, const ed25519::Point& cosigner);
 
 }  // namespace quorate::record

@@ -84,7 +84,7 @@ class Packed {
   void add(Item item);
   void add_all(const Packed& more);
   // What bytes() gave. Fails with `malformed`, and adds nothing, if the last item is cut short.
-  [[nodiscard]] Status add_encoded(ByteView encoded);
+  Status add_encoded(ByteView encoded);
   // Drops the items behind so many.
   void keep_first(std::size_t count);
   void reserve(std::size_t bytes) { bytes_.reserve(bytes); }

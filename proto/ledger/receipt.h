@@ -34,14 +34,14 @@ struct Receipt {
 Bytes encode(const Receipt& receipt);
 
 // `malformed`, `too_large`. Looks at the layout only; check() at the rest.
-[[nodiscard]] Result<Receipt> decode_receipt(ByteView receipt);
+Result<Receipt> decode_receipt(ByteView receipt);
 
 // Whether this record stands in the ledger that the checkpoint vouches for: the note by the node's
 // identity key under its origin, its size, and the path from the leaf to its root.
 // Fails as open_note() does, and with
 //   receipt_invalid   the checkpoint's size is another, or the path does not lead to its root
-[[nodiscard]] Result<Checkpoint> check(const Receipt& receipt, ByteView record,
-                                       std::string_view origin, const ed25519::Point& identity);
+Result<Checkpoint> check(const Receipt& receipt, ByteView record, std::string_view origin,
+                         const ed25519::Point& identity);
 
 // A verdict as it goes to the client: the record's bytes, the node's signature over them, and the
 // receipt that shows them in the node's ledger.
@@ -68,7 +68,7 @@ Bytes encode(const SignedVerdict& verdict);
 
 // `malformed`, `too_large`. The record must decode and hold a verdict, the receipt must be empty or
 // decode; whether signature and receipt hold, check() says.
-[[nodiscard]] Result<SignedVerdict> decode_signed_verdict(ByteView bytes);
+Result<SignedVerdict> decode_signed_verdict(ByteView bytes);
 
 // What the client asked, and of whom.
 struct Asked {
@@ -87,8 +87,7 @@ enum class Receipts { required, optional };
 //   message_differs    it is about another request or root, or by another node
 //   signature_invalid  the node did not sign it, or not the checkpoint
 //   receipt_invalid    the receipt is missing where it is required, or does not hold
-[[nodiscard]] Result<Verdict> check(const SignedVerdict& verdict, const Asked& asked,
-                                    Receipts receipts);
+Result<Verdict> check(const SignedVerdict& verdict, const Asked& asked, Receipts receipts);
 
 // A receipt proves all that the signature does. So whoever keeps an approval to itself may skip the
 // signature, which a brief answer does not even have. Whoever hands it on may not: others look at it.
@@ -102,7 +101,6 @@ struct OpenedVerdict {
 
 // decode_signed_verdict() and check() in one, with their errors. With Use::kept the signature of an
 // approval that has a receipt is not looked at.
-[[nodiscard]] Result<OpenedVerdict> open_verdict(ByteView bytes, const Asked& asked,
-                                                 Receipts receipts, Use use);
+Result<OpenedVerdict> open_verdict(ByteView bytes, const Asked& asked, Receipts receipts, Use use);
 
 }  // namespace quorate::record

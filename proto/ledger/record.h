@@ -142,7 +142,7 @@ struct Record {
 Bytes encode(const Record& record);
 
 // Refuses with `malformed` and `too_large`. What it accepts, encode() writes again byte for byte.
-[[nodiscard]] Result<Record> decode(ByteView record);
+Result<Record> decode(ByteView record);
 
 // raw16 salt ‖ record: the leaf's data.
 Bytes leaf(const Salt& salt, ByteView record);
@@ -154,6 +154,6 @@ struct Leaf {
 };
 
 // `malformed`, `too_large`.
-[[nodiscard]] Result<Leaf> decode_leaf(ByteView leaf);
+Result<Leaf> decode_leaf(ByteView leaf);
 
 }  // namespace quorate::record

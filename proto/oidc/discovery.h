@@ -16,7 +16,7 @@ namespace quorate::oidc {
 
 // Where the keys of `issuer` are. The document must say of itself that it is that issuer's, letter
 // by letter, else one provider could speak for another. `malformed`.
-[[nodiscard]] Result<std::string> keys_url(std::string_view document, std::string_view issuer);
+Result<std::string> keys_url(std::string_view document, std::string_view issuer);
 
 // What a relying party needs, besides the keys.
 struct Endpoints {
@@ -32,7 +32,7 @@ struct Endpoints {
 };
 // As above: `malformed` too where an endpoint is missing or no https URL, and where the provider
 // names the methods of PKCE that it knows, and S256 is not among them.
-[[nodiscard]] Result<Endpoints> endpoints(std::string_view document, std::string_view issuer);
+Result<Endpoints> endpoints(std::string_view document, std::string_view issuer);
 
 // Where a provider's documents are: https, and nothing that two readers could understand in two
 // ways.
@@ -42,7 +42,7 @@ enum class Query { forbidden, allowed };
 // https://HOST[:PORT][/PATH][?QUERY]: printable ASCII, at most 255 characters, a host of letters,
 // digits, dots and hyphens or an IPv6 address in brackets, no user, no fragment, no backslash.
 // `malformed` says what is wrong.
-[[nodiscard]] Status check_https_url(std::string_view url, Query query);
+Status check_https_url(std::string_view url, Query query);
 
 // OpenID Connect Discovery 1.0, section 4.1.
 std::string discovery_url(std::string_view issuer);
@@ -83,6 +83,6 @@ struct Issuer {
 
 // What `url` and `issuer` may be: https://HOST[:PORT][/PATH], at most 255 printable characters, no
 // user, query or fragment. `configuration` says what is wrong.
-[[nodiscard]] Status check_issuer_url(std::string_view url);
+Status check_issuer_url(std::string_view url);
 
 }  // namespace quorate::oidc

@@ -41,10 +41,10 @@ struct Token : jose::Compact {
   // with each member once; an algorithm that can't be configured; a header that brings a key along
   // or changes what is signed; a claim of the wrong type; no subject. Times may have fractions, as
   // RFC 7519 has it, which are cut off.
-  [[nodiscard]] static Result<Token> parse(std::string_view compact);
+  static Result<Token> parse(std::string_view compact);
 
   // `token_invalid` if the algorithm is not the key's, or the signature does not verify.
-  [[nodiscard]] Status verify(const jose::PublicKey& key) const;
+  Status verify(const jose::PublicKey& key) const;
 };
 
 // What a token's claims are compared with, whoever judges the token. A refusal names both values,
@@ -61,22 +61,22 @@ std::string slash_between(std::string_view said, std::string_view wanted);
 
 // OpenID Connect Core, 3.1.3.7: `aud` is the audience alone; or it is one of several, and `azp`
 // says that the token was made for it. `token_audience`.
-[[nodiscard]] Status check_audience(const Token& token, const std::string& audience);
+Status check_audience(const Token& token, const std::string& audience);
 
 // By how much a provider's clock may differ.
 inline constexpr std::uint64_t token_skew_s = 60;
 
 // `exp`, `nbf` and `iat`, each with token_skew_s of grace. `token_expired`.
-[[nodiscard]] Status check_times(const Token& token, std::uint64_t now_s);
+Status check_times(const Token& token, std::uint64_t now_s);
 
 // `token_nonce`.
-[[nodiscard]] Status check_nonce(const Token& token, std::string_view nonce);
+Status check_nonce(const Token& token, std::string_view nonce);
 
 // Of issuers whose tokens are bound by `aud`: in it stand texts that bind the token to a request
 // (statement::token_audience()), and beside them at most `audience`, which may be empty.
 // `token_audience`.
-[[nodiscard]] Status check_other_audiences(const Token& token, const std::string& audience);
+Status check_other_audiences(const Token& token, const std::string& audience);
 // It is bound to the request of this nonce, and to no other. `token_nonce`.
-[[nodiscard]] Status check_bound_audience(const Token& token, std::string_view nonce);
+Status check_bound_audience(const Token& token, std::string_view nonce);
 
 }  // namespace quorate::oidc

@@ -20,7 +20,7 @@ class PublicKey {
   // `malformed` for a broken key of a type that we do: RSA has 2048 to 8192 bits and an odd
   // exponent of at least 65537, points are on their curve, `alg` and `use` fit, and a private key
   // never stands in a public set.
-  [[nodiscard]] static Result<std::optional<PublicKey>> parse(const nlohmann::json& jwk);
+  static Result<std::optional<PublicKey>> parse(const nlohmann::json& jwk);
 
   const std::optional<std::string>& id() const { return id_; }
   // What this key may sign with. A JWS only chooses among these.
@@ -35,7 +35,7 @@ class PublicKey {
 
   // `signature_invalid` if the algorithm is not the key's, or the signature does not verify.
   // `algorithm` is what the header says. The caller puts whose it is in front of the message.
-  [[nodiscard]] Status verify(const Compact& jws, Algorithm algorithm) const;
+  Status verify(const Compact& jws, Algorithm algorithm) const;
 
  private:
   std::optional<std::string> id_;
@@ -56,6 +56,6 @@ inline constexpr std::size_t key_file_limit = std::size_t{64} * 1024;
 // Takes a JWK, or PEM in the forms of PKCS#8, PKCS#1, SEC 1 and SubjectPublicKeyInfo, of a public or a
 // private key. Returns the public key's text as jwk_of() writes it. It never asks for a passphrase.
 // `malformed`, `too_large` and `key_not_allowed` say what to give instead, and repeat nothing of the file.
-[[nodiscard]] Result<std::string> jwk_in_file(ByteView file);
+Result<std::string> jwk_in_file(ByteView file);
 
 }  // namespace quorate::jose

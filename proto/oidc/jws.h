@@ -24,7 +24,7 @@ struct Compact {
   std::string_view signed_text() const { return std::string_view(text).substr(0, text.rfind('.')); }
 
   // `malformed`: it does not have three parts of strict base64url.
-  [[nodiscard]] static Result<Compact> split(std::string_view text);
+  static Result<Compact> split(std::string_view text);
 };
 
 // With the members of its header that ACME uses (RFC 8555 section 6.2).
@@ -38,15 +38,15 @@ struct Jws : Compact {
   // Header and payload may be in any form of base64.
   // `malformed`: as split(); the header is no object of jws.h, lacks `alg`, has `crit` or
   // `b64`, or one of the members above is of another type.
-  [[nodiscard]] static Result<Jws> parse(std::string_view compact);
+  static Result<Jws> parse(std::string_view compact);
   // The same for a JSON object with `protected`, `payload` and `signature`, which has neither `header`
   // nor `signatures`. `text` is then these three as they were sent, with dots between them.
-  [[nodiscard]] static Result<Jws> parse_flattened(std::string_view object);
+  static Result<Jws> parse_flattened(std::string_view object);
 };
 
 // HS256, HS384 or HS512, compared in constant time. `key_not_allowed` for another `alg`, else
 // `signature_invalid`.
-[[nodiscard]] Status verify_mac(const Jws& jws, ByteView key);
+Status verify_mac(const Jws& jws, ByteView key);
 
 // What a JWS may be signed with. A key has one of them, or a few (jwk.h).
 
@@ -64,13 +64,13 @@ inline constexpr std::size_t json_depth_limit = 8;     // objects and arrays wit
 inline constexpr std::size_t json_value_limit = 4096;  // members and elements, all together
 
 // `what` is what messages call it: "the token's header". `malformed`.
-[[nodiscard]] Result<nlohmann::json> parse_object(std::string_view text, std::string_view what);
+Result<nlohmann::json> parse_object(std::string_view text, std::string_view what);
 
 // RFC 7515, appendix C: no padding, no blanks, and unused bits are zero, so that bytes have one
 // form. `malformed`.
-[[nodiscard]] Result<Bytes> from_base64url(std::string_view text, std::string_view what);
+Result<Bytes> from_base64url(std::string_view text, std::string_view what);
 
 // For what a signature covers, and others write in many forms: either alphabet, padding, line ends.
-[[nodiscard]] Result<Bytes> from_any_base64(std::string_view text, std::string_view what);
+Result<Bytes> from_any_base64(std::string_view text, std::string_view what);
 
 }  // namespace quorate::jose

@@ -84,12 +84,11 @@ struct Returned {
 };
 // `malformed`: no `state`, neither a code nor an error, or both; a field twice; more than 4,096
 // characters in one of them.
-[[nodiscard]] Result<Returned> parse_return(std::string_view query);
+Result<Returned> parse_return(std::string_view query);
 
 // The code, once the caller has compared the state. `names_itself` is that of oidc::Endpoints. Fails
 // with `token_issuer` if the answer is another provider's, and with `token_invalid` if it is an error.
-[[nodiscard]] Result<std::string> code_of(const Returned& returned, const std::string& issuer,
-                                          bool names_itself);
+Result<std::string> code_of(const Returned& returned, const std::string& issuer, bool names_itself);
 
 // For parse_return(), of an address that a person copied from the browser.
 std::string query_of_pasted(std::string_view address);
@@ -105,7 +104,7 @@ std::string exchange_form(const Client& client, const std::string& code,
                           const AuthorizationFlow& flow);
 
 // `provider_unavailable` where there is no token in it, with the provider's own code for why.
-[[nodiscard]] Result<std::string> id_token_of(unsigned status, std::string_view body);
+Result<std::string> id_token_of(unsigned status, std::string_view body);
 
 // The device flow of RFC 8628, for a machine without a browser. The person types a short code on
 // another device, while this one polls the provider.
@@ -128,15 +127,15 @@ struct DeviceGrant {
 std::string device_form(const Client& client, const AuthorizationFlow& flow, const Wanted& wanted);
 
 // `provider_unavailable`, with the provider's own code if it gives one.
-[[nodiscard]] Result<DeviceGrant> parse_device_grant(unsigned status, std::string_view body);
+Result<DeviceGrant> parse_device_grant(unsigned status, std::string_view body);
 
 std::string poll_form(const Client& client, const AuthorizationFlow& flow,
                       const DeviceGrant& grant);
 
 // The ID token, or none while the person has not answered. Raises `grant.interval_s` if the provider
 // asks for that. `provider_unavailable` if the person said no, or the code has expired.
-[[nodiscard]] Result<std::optional<std::string>> read_poll(unsigned status, std::string_view body,
-                                                           DeviceGrant& grant);
+Result<std::optional<std::string>> read_poll(unsigned status, std::string_view body,
+                                             DeviceGrant& grant);
 
 // Whether this answer to either form says that the flow is not for this client.
 bool refuses_client(std::string_view body);

@@ -28,8 +28,7 @@ struct Offered {
 // nodes behind it, so that a few nodes with a root of their own can't put in theirs.
 //
 // Fails with `configuration`, and says who offers what.
-[[nodiscard]] Result<details::Login> agreed_offer(const std::vector<Offered>& offers,
-                                                  const std::string& issuer);
+Result<details::Login> agreed_offer(const std::vector<Offered>& offers, const std::string& issuer);
 
 // The name that a threshold of a root's members give the caller; empty if there is no such name, or
 // more than one. `names` has one entry for each member that answered.
@@ -47,8 +46,8 @@ struct Names {
 // the key id, that is the principal. `person` is the caller's name at the nodes, or empty. Fails with
 // `token_invalid`, and says which claim is missing. The address in the principal is in lower case,
 // unless `wanted` has it as the provider writes it.
-[[nodiscard]] Result<Names> names_for(const details::Login& offer, std::string_view token,
-                                      const std::string& person, const std::string& wanted = {});
+Result<Names> names_for(const details::Login& offer, std::string_view token,
+                        const std::string& person, const std::string& wanted = {});
 
 // Whether nodes would take `asked` from somebody for whom they work out `due`.
 bool are_allowed(const details::Login& offer, const Names& asked, const Names& due);

@@ -44,7 +44,7 @@ class KeySet {
   // RFC 7517, section 5: a key that is broken, too weak, private or of a type that we don't know is
   // passed over, and the others serve. `malformed`: no strict JSON, too long, too many keys; or
   // broken keys and no other, and then the message says what is wrong with the first.
-  [[nodiscard]] static Result<KeySet> parse(std::string_view json);
+  static Result<KeySet> parse(std::string_view json);
 
   // SHA-256 of what was parsed: for the log, so that nodes can be compared.
   const ByteArray<32>& sha256() const { return sha256_; }
@@ -109,8 +109,7 @@ class Providers {
   // `pinned` has the text of each `keys_file`, by the issuer's name; `configuration` if one is
   // missing or broken, and then nothing has changed. Keys of issuers that stay the same are kept;
   // answers that were asked for others are not.
-  [[nodiscard]] Status configure(std::vector<Issuer> issuers,
-                                 const std::map<std::string, std::string>& pinned);
+  Status configure(std::vector<Issuer> issuers, const std::map<std::string, std::string>& pinned);
 
   // The issuer whose tokens say so in `iss`. Two may share that, one for people and one for jobs:
   // then a `nonce` tells whose token it is.

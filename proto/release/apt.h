@@ -25,7 +25,7 @@ struct AptRelease {
 };
 
 // `malformed`, `too_large`.
-[[nodiscard]] Result<AptRelease> parse_apt(std::string_view text);
+Result<AptRelease> parse_apt(std::string_view text);
 
 // Without blanks and tabs at the ends of lines. OpenPGP leaves those out of a clear-signed text, but
 // not out of a file with a detached signature: only such a text has one signature for both.

@@ -18,6 +18,6 @@ struct GitTag {
 };
 
 // `malformed`; also for control characters and those that turn the direction of writing.
-[[nodiscard]] Result<GitTag> parse_tag(std::string_view text);
+Result<GitTag> parse_tag(std::string_view text);
 
 }  // namespace quorate::release

@@ -18,7 +18,7 @@ namespace quorate::release {
 
 // Of a text that is signed, without their ends, LF or CR LF; the last may have none. `malformed` unless
 // there is nothing in them but printable UTF-8 and tabs.
-[[nodiscard]] Result<std::vector<std::string_view>> printable_lines(std::string_view text);
+Result<std::vector<std::string_view>> printable_lines(std::string_view text);
 // Printable ASCII, in lines that are not empty and end in LF.
 bool is_narrow_text(std::string_view text);
 // `malformed`, with the line's number; `index` counts from 0.

@@ -23,7 +23,7 @@ struct File {
 };
 
 // A comment is printable UTF-8, with tabs between its fields; beyond the limit it is `too_large`.
-[[nodiscard]] Status check_comment(std::string_view comment);
+Status check_comment(std::string_view comment);
 bool is_narrow(const File& file);  // see lines.h
 
 // What the second signature signs.
@@ -48,7 +48,7 @@ std::string file_text(const Signature& signature);
 std::string for_tauri(std::string_view file_text);
 
 // These take Tauri's form too.
-[[nodiscard]] Result<PublicKey> parse_key(std::string_view text);
-[[nodiscard]] Result<Signature> parse_signature(std::string_view text);
+Result<PublicKey> parse_key(std::string_view text);
+Result<Signature> parse_signature(std::string_view text);
 
 }  // namespace quorate::minisign

@@ -26,7 +26,7 @@ struct PathInfo {
   friend bool operator==(const PathInfo&, const PathInfo&) = default;
 };
 
-[[nodiscard]] Status check_form(const PathInfo& info);
+Status check_form(const PathInfo& info);
 // Whether no name begins with a dot: see lines.h.
 bool is_narrow(const PathInfo& info);
 // What a cache's key signs.
@@ -37,14 +37,14 @@ struct Named {
   std::string name;
   Bytes bytes;
 };
-[[nodiscard]] Status check_key_name(std::string_view name);
+Status check_key_name(std::string_view name);
 std::string named_text(std::string_view name, ByteView bytes);
-[[nodiscard]] Result<Named> parse_named(std::string_view text);
+Result<Named> parse_named(std::string_view text);
 
 struct NarInfo {
   PathInfo info;
   std::vector<Named> signatures;
 };
-[[nodiscard]] Result<NarInfo> parse_narinfo(std::string_view text);
+Result<NarInfo> parse_narinfo(std::string_view text);
 
 }  // namespace quorate::nix

@@ -30,14 +30,13 @@ using Packets = std::vector<Packet>;
 
 Bytes encode(const Packets& packets);
 // With headers of the old format or the new.
-[[nodiscard]] Result<Packets> parse_packets(ByteView bytes);
+Result<Packets> parse_packets(ByteView bytes);
 // Those inside a signature: type and body.
-[[nodiscard]] Result<std::vector<std::pair<std::uint8_t, ByteView>>> parse_subpackets(
-    ByteView bytes);
+Result<std::vector<std::pair<std::uint8_t, ByteView>>> parse_subpackets(ByteView bytes);
 
 // A number as OpenPGP writes it, and reads it: without leading zeros.
 Bytes mpi(ByteView number);
-[[nodiscard]] Result<ByteView> read_mpi(layout::Reader& in);
+Result<ByteView> read_mpi(layout::Reader& in);
 
 // What follows from a root's algorithm. Nodes pad for RSA with SHA-256, whatever the format.
 struct Suite {
@@ -108,7 +107,7 @@ struct ParsedSignature {
   Bytes message(ByteView data) const;
 };
 // `malformed`.
-[[nodiscard]] Result<ParsedSignature> parse_signature(const Packet& packet);
+Result<ParsedSignature> parse_signature(const Packet& packet);
 
 // An RSA signature may lack its leading zeros.
 [[nodiscard]] bool is_signed_by(const ssh::PublicKey& root, ByteView message, ByteView signature);
@@ -132,7 +131,7 @@ inline constexpr std::string_view key_label = "PUBLIC KEY BLOCK";
 
 std::string armour(std::string_view label, const Packets& packets);
 // Binary, or all armours of that label in the text.
-[[nodiscard]] Result<Packets> read_packets(std::string_view label, std::string_view file);
+Result<Packets> read_packets(std::string_view label, std::string_view file);
 
 // InRelease, for a text that parse_apt() accepts. Its last line feed is signed, so that the same
 // packets are Release.gpg. The root's signature is the last, and the others have its hash.
@@ -143,6 +142,6 @@ struct SignedFile {
   std::optional<std::string> text;
   Packets signatures;
 };
-[[nodiscard]] Result<SignedFile> read_signed(std::string_view file);
+Result<SignedFile> read_signed(std::string_view file);
 
 }  // namespace quorate::openpgp

@@ -34,9 +34,9 @@ struct SelfSignature {
   friend auto operator<=>(const SelfSignature&, const SelfSignature&) = default;
 };
 // `malformed`.
-[[nodiscard]] Status check_form(const SelfSignature& self);
+Status check_form(const SelfSignature& self);
 // `validity_not_allowed`, for one that is asked for at that time.
-[[nodiscard]] Status check_times(const SelfSignature& self, std::uint64_t asked_s);
+Status check_times(const SelfSignature& self, std::uint64_t asked_s);
 Draft draft_of(const SelfSignature& self, const ssh::PublicKey& root);
 
 using SelfSignatures = std::map<SelfSignature, Bytes>;  // the oldest first
@@ -48,16 +48,16 @@ struct Certificate {
   std::string user_id() const;  // the first; empty: it has none
   Packets packets() const;
   // `field_not_allowed` for another `created` than it has.
-  [[nodiscard]] Status check_created(std::uint64_t created) const;
+  Status check_created(std::uint64_t created) const;
   // The same, and for a user id that it lacks while it has others.
-  [[nodiscard]] Status check_fits(const SelfSignature& self) const;
+  Status check_fits(const SelfSignature& self) const;
   // Takes what the other has besides. Fails as check_created(), and is unchanged then.
-  [[nodiscard]] Status merge(const Certificate& other);
+  Status merge(const Certificate& other);
 };
 
 // Exactly what packets() gives for a certificate of this key, with signatures that hold: else
 // `malformed`, `too_large` or `signature_invalid`.
-[[nodiscard]] Result<Certificate> verify_certificate(ByteView bytes, const ssh::PublicKey& root);
+Result<Certificate> verify_certificate(ByteView bytes, const ssh::PublicKey& root);
 
 // A root's entry in a keyring, as its users have it: for an imported key with all that gpg gave it, which
 // is passed on and not verified.
@@ -67,7 +67,7 @@ class KeyringEntry {
   // The key alone.
   explicit KeyringEntry(const Key& key) : key_(key), packets_{key.packet()} {}
   // Of what `gpg --export` writes, the entry that has this key, as primary or subkey. `malformed`.
-  [[nodiscard]] static Result<KeyringEntry> find(std::string_view file, const ssh::PublicKey& root);
+  static Result<KeyringEntry> find(std::string_view file, const ssh::PublicKey& root);
 
   const Key& key() const { return key_; }
   bool is_subkey() const { return packets_.front() != key_.packet(); }

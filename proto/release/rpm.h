@@ -19,7 +19,7 @@ struct RpmHeader {
 
   std::string full_name() const { return name + "-" + version + "." + architecture; }
 };
-[[nodiscard]] Result<RpmHeader> parse_rpm_header(ByteView header);
+Result<RpmHeader> parse_rpm_header(ByteView header);
 
 // Views into the file.
 struct RpmPackage {
@@ -30,11 +30,11 @@ struct RpmPackage {
   Bytes openpgp;  // the packets that sign the header, each once
 };
 bool is_rpm(ByteView file);
-[[nodiscard]] Result<RpmPackage> split_rpm(ByteView file);
+Result<RpmPackage> split_rpm(ByteView file);
 
 // All that stands before the header, with this packet in the place of all OpenPGP signatures. It stands
 // there twice: where rpm 4 looks, and where rpm 6 does.
-[[nodiscard]] Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet);
+Result<Bytes> signed_rpm_start(const RpmPackage& package, ByteView packet);
 
 // repomd.xml, the index of an rpm repository, which dnf checks with `repo_gpgcheck=1`.
 
@@ -43,6 +43,6 @@ bool looks_like_repomd(std::string_view text);
 
 // `malformed` unless it is one element `repomd` in printable UTF-8, without anything by which dnf
 // could read other text than an approver does: comments, entities, another encoding.
-[[nodiscard]] Status check_repomd(std::string_view text);
+Status check_repomd(std::string_view text);
 
 }  // namespace quorate::release

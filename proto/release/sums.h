@@ -26,9 +26,9 @@ struct Sums {
 
 // The one spelling of a file's name: `./a//b` is `a/b`. `malformed` where the name leads out of the
 // folder, or where a person or a program could take it for another.
-[[nodiscard]] Result<std::string> listed_name(std::string_view written);
+Result<std::string> listed_name(std::string_view written);
 // `malformed`, `too_large`.
-[[nodiscard]] Result<Sums> parse_sums(std::string_view text);
+Result<Sums> parse_sums(std::string_view text);
 std::string sums_text(const std::vector<ListedFile>& files);
 
 // Whether a text begins like a list of hashes by any function, also one that parse_sums() refuses.

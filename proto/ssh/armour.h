@@ -18,7 +18,7 @@ namespace quorate::ssh {
 std::string to_base64(ByteView bytes);
 std::string to_base64_unpadded(ByteView bytes);
 // With padding. Refuses white space, missing padding, and stray bits in the last character.
-[[nodiscard]] Result<Bytes> from_base64(std::string_view text);
+Result<Bytes> from_base64(std::string_view text);
 
 // "-----BEGIN <label>-----" LF, base64 in lines of 70, LF, "-----END <label>-----" LF.
 // label: "SSH SIGNATURE", "QUORATE REQUEST".
@@ -26,8 +26,7 @@ std::string armour(std::string_view label, ByteView bytes, std::size_t line_leng
 // The one armour with that label in the text, whatever mail, chat and editors made of it: other text
 // around it, any line ends and lengths, blanks, a quoted mail's > in front of its lines. Refuses a
 // second one. At most `limit` bytes inside, at least one.
-[[nodiscard]] Result<Bytes> from_armour(std::string_view label, std::string_view text,
-                                        std::size_t limit);
+Result<Bytes> from_armour(std::string_view label, std::string_view text, std::size_t limit);
 // Whether from_armour() would find one, good or bad.
 bool has_armour(std::string_view label, std::string_view text);
 // The longest text that is worth reading for an armour with so many bytes inside.
@@ -45,6 +44,6 @@ struct Line {
 std::string to_line(ByteView blob, std::string_view comment);
 // One line feed at the end is accepted, as files have it, and before it the blank that ssh-keygen
 // writes in front of an empty comment. Refuses a type that is not the blob's.
-[[nodiscard]] Result<Line> from_line(std::string_view text, std::size_t limit);
+Result<Line> from_line(std::string_view text, std::size_t limit);
 
 }  // namespace quorate::ssh

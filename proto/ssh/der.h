@@ -40,17 +40,17 @@ class Reader {
   bool is_at_end() const { return rest_.empty(); }
 
   // Its contents.
-  [[nodiscard]] Result<ByteView> value(Tag tag);
+  Result<ByteView> value(Tag tag);
   // Of an INTEGER that is not negative, without the zero in front.
-  [[nodiscard]] Result<ByteView> magnitude();
-  [[nodiscard]] Status finish() const;
+  Result<ByteView> magnitude();
+  Status finish() const;
 
  private:
   ByteView rest_;
 };
 
 // The contents of the one SEQUENCE that these bytes are.
-[[nodiscard]] Result<ByteView> only_sequence(ByteView bytes);
+Result<ByteView> only_sequence(ByteView bytes);
 
 Bytes value(Tag tag, std::initializer_list<ByteView> contents);
 inline Bytes sequence(std::initializer_list<ByteView> values) {
@@ -72,11 +72,11 @@ namespace quorate::ssh {
 // that there is one verifier, with one set of rules.
 
 // Fails as PublicKey::parse() does.
-[[nodiscard]] Result<PublicKey> key_of_spki(ByteView der);
+Result<PublicKey> key_of_spki(ByteView der);
 
 // PKCS#1 v1.5 with SHA-256.
 Bytes rsa_signature_blob(ByteView signature);
 // ECDSA with SHA-256 over P-256: DER SEQUENCE { r, s }, or 64 bytes r ‖ s. `malformed`.
-[[nodiscard]] Result<Bytes> ecdsa_signature_blob(ByteView signature);
+Result<Bytes> ecdsa_signature_blob(ByteView signature);
 
 }  // namespace quorate::ssh

@@ -30,14 +30,14 @@ constexpr std::size_t key_text_limit = std::size_t{64} * 1024;
 
 // `malformed`, `too_large`. Refuses certificates and halves of keys; whether it is a good key is
 // read_key()'s question.
-[[nodiscard]] Result<Line> read_key_line(std::string_view text);
+Result<Line> read_key_line(std::string_view text);
 // Fails as read_key_line() and PublicKey::parse().
-[[nodiscard]] Result<PublicKey> read_key(std::string_view text);
+Result<PublicKey> read_key(std::string_view text);
 // As read_key(), and where the text is a certificate, the key that it was made for: what a signature
 // by whoever holds both is verified with.
-[[nodiscard]] Result<PublicKey> read_signing_key(std::string_view text);
+Result<PublicKey> read_signing_key(std::string_view text);
 // `malformed` where it is a key, and as ParsedCertificate::parse().
-[[nodiscard]] Result<ParsedCertificate> read_certificate(std::string_view text);
+Result<ParsedCertificate> read_certificate(std::string_view text);
 
 // A word of sshd_config: a path that is printed for somebody to copy there.
 

@@ -29,7 +29,7 @@ struct Krl {
 
   // Parts without content are left out. Fails with `malformed` for a serial 0: a KRL that has one
   // is invalid to sshd as a whole, and it then denies everybody.
-  [[nodiscard]] Result<Bytes> bytes() const;
+  Result<Bytes> bytes() const;
 };
 
 // What stands at the beginning of every KRL.
@@ -42,6 +42,6 @@ struct KrlHeader {
 };
 
 // `malformed`, `too_large`. Whether the rest is one that sshd takes, `ssh-keygen -Q -l` says.
-[[nodiscard]] Result<KrlHeader> read_krl_header(ByteView krl);
+Result<KrlHeader> read_krl_header(ByteView krl);
 
 }  // namespace quorate::ssh

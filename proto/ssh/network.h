@@ -19,7 +19,7 @@ class Network {
   static std::optional<Network> parse(std::string_view text);
   // As people write it: an address alone is that one address. `usage`, with what to write instead,
   // where the text is neither that nor a network.
-  [[nodiscard]] static Result<Network> read(std::string_view text);
+  static Result<Network> read(std::string_view text);
   // Comma-separated, at least one.
   static std::optional<std::vector<Network>> parse_list(std::string_view list);
 

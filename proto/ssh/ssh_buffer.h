@@ -34,13 +34,11 @@ class Reader : private layout::Reader {
   using layout::Reader::u8;
 
   // `field` is what the message calls it: "the key id".
-  [[nodiscard]] Result<ByteView> string(std::size_t limit, std::string_view field) {
-    return blob(limit, field);
-  }
+  Result<ByteView> string(std::size_t limit, std::string_view field) { return blob(limit, field); }
   // A string of printable ASCII (20..7e), so that nothing shown to people can move the cursor.
-  [[nodiscard]] Result<std::string> text(std::size_t limit, std::string_view field);
+  Result<std::string> text(std::size_t limit, std::string_view field);
   // The magnitude without leading zeros, empty for zero. Refuses negative numbers and long forms.
-  [[nodiscard]] Result<ByteView> mpint(std::size_t limit, std::string_view field);
+  Result<ByteView> mpint(std::size_t limit, std::string_view field);
 };
 
 // The caller keeps the limits: a string of 2^32 bytes is a mistake of ours (QUORATE_INVARIANT).

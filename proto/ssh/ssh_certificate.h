@@ -77,9 +77,9 @@ struct CertificateFields {
 // check_rules():  subject_is_ca_key; validity_not_allowed (valid_after not before valid_before);
 //                 key_not_allowed (as PublicKey::parse); option_not_allowed (a name that is neither
 //                 OpenSSH's nor NAME@DOMAIN). Call it after check_form().
-[[nodiscard]] Status check_form(const CertificateFields& fields);
-[[nodiscard]] Status check_rules(const CertificateFields& fields, const PublicKey& ca);
-[[nodiscard]] Status check(const CertificateFields& fields, const PublicKey& ca);
+Status check_form(const CertificateFields& fields);
+Status check_rules(const CertificateFields& fields, const PublicKey& ca);
+Status check(const CertificateFields& fields, const PublicKey& ca);
 
 // Values that nobody may choose: hashes of root and request, so that one request is one
 // document for ever. Root id: for Ed25519 the public key. The serial is never 0.
@@ -88,8 +88,8 @@ std::uint64_t derived_serial(const ByteArray<32>& root_id, const ByteArray<32>& 
 
 // The bytes that the CA signs. Checks first and fails as check() does, so that no bytes exist for
 // a certificate that must not; and with `malformed` for serial 0, which no KRL can name.
-[[nodiscard]] Result<Bytes> to_be_signed(const CertificateFields& fields, const PublicKey& ca,
-                                         const ByteArray<32>& nonce, std::uint64_t serial);
+Result<Bytes> to_be_signed(const CertificateFields& fields, const PublicKey& ca,
+                           const ByteArray<32>& nonce, std::uint64_t serial);
 
 // The finished blob; to_line() of armour.h makes the text of it.
 Bytes certificate(ByteView to_be_signed, ByteView signature_blob);
@@ -97,7 +97,7 @@ Bytes certificate(ByteView to_be_signed, ByteView signature_blob);
 // The key that the blob is, or that it is a certificate for, as agents and `ssh-keygen -Y sign` give
 // one in place of the key. Nothing else of the certificate is read, and nothing is verified: not its
 // CA, nor its validity. Fails as PublicKey::parse().
-[[nodiscard]] Result<PublicKey> plain_key(ByteView blob);
+Result<PublicKey> plain_key(ByteView blob);
 
 struct ParsedCertificate {
   CertificateFields fields;
@@ -114,9 +114,9 @@ struct ParsedCertificate {
   //   key_not_allowed    also: a CA key of a FIDO kind, or a certificate as CA
   //   signature_invalid  a signature named ssh-rsa (SHA-1), which ssh-keygen -L shows as if all
   //                      were well; any other bad signature is signature_valid = false
-  [[nodiscard]] static Result<ParsedCertificate> parse(ByteView blob);
+  static Result<ParsedCertificate> parse(ByteView blob);
   // From "TYPE base64 comment", one line feed at the end at most.
-  [[nodiscard]] static Result<ParsedCertificate> parse_line(std::string_view line);
+  static Result<ParsedCertificate> parse_line(std::string_view line);
 };
 
 }  // namespace quorate::ssh

@@ -42,9 +42,9 @@ class PublicKey {
   //                    above 2^32 (who sends a signature chooses what it costs to verify); an ECDSA
   //                    point off the curve; an Ed25519 point that is not canonical, off the curve,
   //                    or of small order (then the signatures of anybody would verify)
-  [[nodiscard]] static Result<PublicKey> parse(ByteView blob);
+  static Result<PublicKey> parse(ByteView blob);
   // "TYPE base64 comment", one line feed at the end at most. Errors as parse().
-  [[nodiscard]] static Result<PublicKey> parse_line(std::string_view line);
+  static Result<PublicKey> parse_line(std::string_view line);
   // The key of a root or node. Every Point is good enough for parse().
   static PublicKey of(const ed25519::Point& point);
   // The key of an RSA root, whose ceremony has checked the modulus. Its exponent is 65537.
@@ -107,8 +107,8 @@ enum class Touch { demanded, reported };
 //                      form "webauthn-…"; or an RSA signature of fewer bytes than the modulus; or
 //                      an ECDSA r or s outside 1..n-1
 //   touch_required     a FIDO key that nobody touched, with Touch::demanded
-[[nodiscard]] Result<Verification> verify(const PublicKey& key, ByteView signature_blob,
-                                          ByteView message, Touch touch = Touch::demanded);
+Result<Verification> verify(const PublicKey& key, ByteView signature_blob, ByteView message,
+                            Touch touch = Touch::demanded);
 
 // What stands inside a public blob, for the files of this module that do arithmetic with it.
 
@@ -132,13 +132,13 @@ struct Curve {
 const Curve& curve_of(KeyKind kind);
 
 // The layout only: whether the numbers make a good key is PublicKey::parse()'s question.
-[[nodiscard]] Result<KeyFields> read_key_fields(ByteView blob);
+Result<KeyFields> read_key_fields(ByteView blob);
 
 // For SSH and JWS alike, with a key whose numbers were checked. Both fail with `signature_invalid`.
 enum class RsaPadding { pkcs1, pss };  // the salt of PSS is as long as the hash
 // `hash_name` is OpenSSL's, such as SHA256.
-[[nodiscard]] Status verify_rsa(const KeyFields& key, const std::string& hash_name,
-                                RsaPadding padding, ByteView signature, ByteView message);
-[[nodiscard]] Status verify_ecdsa(const KeyFields& key, ByteView r, ByteView s, ByteView message);
+Status verify_rsa(const KeyFields& key, const std::string& hash_name, RsaPadding padding,
+                  ByteView signature, ByteView message);
+Status verify_ecdsa(const KeyFields& key, ByteView r, ByteView s, ByteView message);
 
 }  // namespace quorate::ssh

@@ -39,8 +39,8 @@ struct Sshsig {
   // namespace, a reserved field that is not empty, another hash, trailing bytes, an armour that
   // from_armour() refuses. Where a certificate stands in place of the key, `key` is the one that it
   // was made for, and blob() has that: the signature is the same.
-  [[nodiscard]] static Result<Sshsig> parse_blob(ByteView blob);
-  [[nodiscard]] static Result<Sshsig> parse_armour(std::string_view text);
+  static Result<Sshsig> parse_blob(ByteView blob);
+  static Result<Sshsig> parse_armour(std::string_view text);
   // Whether parse_armour() is the reader for this text.
   static bool is_armour(std::string_view text);
 
@@ -61,20 +61,20 @@ Sshsig file_signature(std::string_view name_space, const ed25519::Point& root,
 
 // Evidence: all three below in the order of the codes in docs/protocol/statements.md, "Evidence, and the
 // request".
-[[nodiscard]] Result<Verification> verify(const Sshsig& sshsig, std::string_view expected_namespace,
-                                          ByteView message);
+Result<Verification> verify(const Sshsig& sshsig, std::string_view expected_namespace,
+                            ByteView message);
 
 // First half of verify(), for a caller that looks the key up in between (`key_unknown` comes before
 // the codes of the second half). Fails with
 //   evidence_malformed  a hash other than sha512; a signature with a broken layout; a FIDO key
 //                       whose application does not begin with "ssh:"
 //   signature_invalid   it does not verify over the message under the namespace it names
-[[nodiscard]] Result<Verification> verify_signature(const Sshsig& sshsig, ByteView message);
+Result<Verification> verify_signature(const Sshsig& sshsig, ByteView message);
 
 // Second half. Fails with
 //   namespace_wrong  signed for another use
 //   touch_required   by a FIDO key that nobody touched
-[[nodiscard]] Status check_use(const Sshsig& sshsig, const Verification& verification,
-                               std::string_view expected_namespace);
+Status check_use(const Sshsig& sshsig, const Verification& verification,
+                 std::string_view expected_namespace);
 
 }  // namespace quorate::ssh

@@ -52,7 +52,7 @@ struct AccessPayload {
 
 // Without `req`: `malformed` where it is there, or a field is unknown, missing or of another form.
 // Whether its times fit the statement, check_fields() says.
-[[nodiscard]] Result<AccessPayload> parse_access(ByteView payload);
+Result<AccessPayload> parse_access(ByteView payload);
 
 // The payload with `req` = hash("access", payload) in its place in the order of the keys: what a
 // root signs. The payload is one that parse_access() accepts.
@@ -66,7 +66,7 @@ struct SignedAccess {
 
 // Reads what with_req() made, and nothing else: `malformed` also where `req` is missing, or the
 // hash of something else.
-[[nodiscard]] Result<SignedAccess> parse_signed_access(ByteView payload);
+Result<SignedAccess> parse_signed_access(ByteView payload);
 
 // DSSE v1: what is signed over a payload, so that its type is under the signature too.
 

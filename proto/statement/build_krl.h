@@ -15,8 +15,7 @@ using RootKeys = std::map<RootId, ssh::PublicKey>;
 // Kind 7: the KRL built from the payload of the revocation list that the statement names.
 //   malformed          the payload is no revocation list
 //   field_not_allowed  it is another list than the statement names (number or document)
-[[nodiscard]] Result<Bytes> krl_of(const Statement& statement, ByteView list_payload,
-                                   const RootKeys& roots);
+Result<Bytes> krl_of(const Statement& statement, ByteView list_payload, const RootKeys& roots);
 // What is signed over that KRL.
 Bytes krl_to_be_signed(ByteView krl);
 

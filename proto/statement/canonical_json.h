@@ -14,7 +14,7 @@
 namespace quorate::statement {
 
 // An object in canonical form. `malformed` for everything else, `too_large` beyond the depth.
-[[nodiscard]] Result<nlohmann::json> parse_canonical(ByteView text);
+Result<nlohmann::json> parse_canonical(ByteView text);
 
 // The canonical form. The value holds no floats, no integers beyond ±(2^53-1), and UTF-8 only.
 std::string canonical(const nlohmann::json& value);

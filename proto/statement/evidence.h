@@ -92,9 +92,8 @@ struct Judgement {
 };
 
 // `statement` is parse() of request.statement. The codes are above.
-[[nodiscard]] Result<Judgement> judge_evidence(const Request& request,
-                                               const statement::Statement& statement,
-                                               const People& people, const Tokens& tokens);
+Result<Judgement> judge_evidence(const Request& request, const statement::Statement& statement,
+                                 const People& people, const Tokens& tokens);
 
 }  // namespace quorate::request
 

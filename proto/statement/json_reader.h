@@ -26,35 +26,33 @@ inline constexpr std::size_t json_depth_limit = 16;
 
 // The value lives in the parser, until that dies or reads another. `malformed`, also for numbers
 // that 64 bits can't hold; `too_large` for what is nested too deeply.
-[[nodiscard]] Result<simdjson::dom::element> parse_json(simdjson::dom::parser& parser,
-                                                        std::string_view text);
+Result<simdjson::dom::element> parse_json(simdjson::dom::parser& parser, std::string_view text);
 
 // Takes the fields of a JSON object one by one, each of its type, and then demands that there were
 // no others. Errors are `malformed` and name the field.
 
 // As that of canonical_json.h, without a copy: the result lies in `parser`.
-[[nodiscard]] Result<simdjson::dom::element> parse_canonical(simdjson::dom::parser& parser,
-                                                             ByteView text);
+Result<simdjson::dom::element> parse_canonical(simdjson::dom::parser& parser, ByteView text);
 
 class JsonFields {
  public:
   // `value` is from parse_canonical(), whose parser outlives this. `what` is what messages call it: "sub".
-  [[nodiscard]] static Result<JsonFields> of(simdjson::dom::element value, std::string_view what);
+  static Result<JsonFields> of(simdjson::dom::element value, std::string_view what);
 
-  [[nodiscard]] Result<std::string> text(const char* field);
-  [[nodiscard]] Result<std::optional<std::string>> text_if_present(const char* field);
-  [[nodiscard]] Result<std::uint64_t> number(const char* field);
-  [[nodiscard]] Result<std::string> lower_hex(std::size_t digits, const char* field);
+  Result<std::string> text(const char* field);
+  Result<std::optional<std::string>> text_if_present(const char* field);
+  Result<std::uint64_t> number(const char* field);
+  Result<std::string> lower_hex(std::size_t digits, const char* field);
   // In the form of a root's name.
-  [[nodiscard]] Result<std::string> name(const char* field);
-  [[nodiscard]] Result<JsonFields> object(const char* field);
-  [[nodiscard]] Result<simdjson::dom::array> array(const char* field);
+  Result<std::string> name(const char* field);
+  Result<JsonFields> object(const char* field);
+  Result<simdjson::dom::array> array(const char* field);
   // `v`, which is 1.
-  [[nodiscard]] Status version();
+  Status version();
   [[nodiscard]] bool has(const char* field) const {
     return object_.at_key(field).error() == simdjson::SUCCESS;
   }
-  [[nodiscard]] Status finish() const;
+  Status finish() const;
 
  private:
   JsonFields(simdjson::dom::object object, std::string_view what) : object_(object), what_(what) {}

@@ -143,12 +143,12 @@ const BodyFormat& format_of(const Statement& statement);
 
 // What several formats share:
 inline Bytes owned(ByteView bytes) { return {bytes.begin(), bytes.end()}; }
-[[nodiscard]] Status check_text(std::string_view text, std::size_t limit, std::string_view field);
+Status check_text(std::string_view text, std::size_t limit, std::string_view field);
 // Whether `time` is more than 300 s before `reference`, in a form that cannot wrap.
 constexpr bool is_backdated_too_far(std::uint64_t time, std::uint64_t reference) {
   return time < reference && reference - time > longest_backdating_s;
 }
-[[nodiscard]] Status check_backdating(std::uint64_t valid_after, const Statement& statement);
+Status check_backdating(std::uint64_t valid_after, const Statement& statement);
 // What to_be_signed() answers for a KRL or CRL.
 Unexpected<Error> list_is_missing();
 std::string format_key(ByteView blob);

@@ -38,7 +38,7 @@ std::optional<Kind> release_kind(std::string_view root_purpose);
 // The text of kinds 11 to 14 and 44.
 std::string_view release_text(const Statement& statement);
 // The part of parse() that looks at such a text.
-[[nodiscard]] Status check_release_text(Kind kind, ByteView text);
+Status check_release_text(Kind kind, ByteView text);
 
 // Of kinds 11 to 15 and 44.
 openpgp::Draft openpgp_draft(const Statement& statement, const ssh::PublicKey& root);

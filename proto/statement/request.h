@@ -67,14 +67,14 @@ struct Request {
 // `malformed`: layout, order, the same evidence twice, an approval whose time is after the year
 // 9999. `too_large`: any limit. Does not look into the statement but for its kind, which says how
 // large it may be. What it accepts, encode() writes again byte for byte.
-[[nodiscard]] Result<Request> decode(ByteView request);
+Result<Request> decode(ByteView request);
 
 // The request is one that decode() or add() made; anything else is our own mistake.
 Bytes encode(const Request& request);
 
 // Puts the evidence in its place; one that is there already is not added again. `too_large` beyond
 // evidence_limit, data_limit or the request's size.
-[[nodiscard]] Status add(Request& request, Evidence evidence);
+Status add(Request& request, Evidence evidence);
 
 // Whether any of its evidence is of type 5.
 bool has_acme(const Request& request);
@@ -82,7 +82,7 @@ bool has_acme(const Request& request);
 // `-----BEGIN QUORATE REQUEST-----`, base64 in lines of 70: a request file.
 std::string armour(const Request& request);
 // Takes what mail, chat and editors made of it, as ssh::from_armour() does.
-[[nodiscard]] Result<Request> decode_armour(std::string_view file);
+Result<Request> decode_armour(std::string_view file);
 // Whether decode_armour() is the reader for this text.
 bool is_armour(std::string_view text);
 
@@ -110,11 +110,11 @@ layout::Hash shown_hash(std::string_view screen);
 ByteArray<approval_size> encode(const Approval& approval);
 
 // `evidence_malformed` unless it has approval_size bytes, `malformed` for a time after 9999.
-[[nodiscard]] Result<Approval> decode_approval(ByteView approval);
+Result<Approval> decode_approval(ByteView approval);
 
 // Whether it counts now: time - 120 <= now < expires <= time + 7 days, else `approval_expired`. An
 // approval that holds and does not count is passed over; it refuses nothing.
-[[nodiscard]] Status check_time(const Approval& approval, std::uint64_t now_s);
+Status check_time(const Approval& approval, std::uint64_t now_s);
 
 }  // namespace quorate::request
 

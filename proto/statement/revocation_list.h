@@ -46,17 +46,17 @@ struct RevocationContents {
 };
 
 // `malformed`. Whether the times fit the statement, check_fields() says.
-[[nodiscard]] Result<RevocationContents> parse_revocation(ByteView payload);
+Result<RevocationContents> parse_revocation(ByteView payload);
 
 // What statements of kinds 7 and 9 name a list by.
 Hash list_document(ByteView payload);
 // As parse_revocation(), and `field_not_allowed` unless it is the list of this number and document.
-[[nodiscard]] Result<RevocationContents> parse_named_list(ByteView payload, std::uint64_t number,
-                                                          const Hash& document);
+Result<RevocationContents> parse_named_list(ByteView payload, std::uint64_t number,
+                                            const Hash& document);
 
 // next_update is after issued, at most seven days, and no entry stays for more than ten years: what
 // nobody may drop must not fill the list for ever. `field_not_allowed`.
-[[nodiscard]] Status check_times(const RevocationContents& list);
+Status check_times(const RevocationContents& list);
 
 struct RevokedSerial {
   RootId root_id;
@@ -64,10 +64,10 @@ struct RevokedSerial {
 };
 
 // Reads the value of a `serial` entry.
-[[nodiscard]] Result<RevokedSerial> parse_serial(std::string_view value);
+Result<RevokedSerial> parse_serial(std::string_view value);
 
 // `SHA256:` and 43 characters of base64: an SSH fingerprint as ssh-keygen prints it.
-[[nodiscard]] Result<Hash> parse_fingerprint(std::string_view text);
+Result<Hash> parse_fingerprint(std::string_view text);
 
 // A batch: up to 20,000 revoked certificates of one X.509 root, in a tenth of the room that they
 // would take on a revocation list. It has no signature: the list names it by its hash.
@@ -103,7 +103,7 @@ using Batches = std::map<Hash, std::shared_ptr<const Batch>>;  // by batch_hash(
 
 Bytes encode(const Batch& batch);
 // `malformed`, `too_large`.
-[[nodiscard]] Result<Batch> decode_batch(ByteView bytes);
+Result<Batch> decode_batch(ByteView bytes);
 Hash batch_hash(ByteView bytes);
 
 // On a list a batch is the `person` `X509:BATCH:<root id>:<hash>`, with its latest `until`. Releases

@@ -15,6 +15,6 @@ RootId rsa_root_id(ByteView e, ByteView n);
 std::optional<RootId> root_id_of(const ssh::PublicKey& key);
 
 // An Ed25519 root's id is its key. `unknown_root` where these bytes are not a key.
-[[nodiscard]] Result<ssh::PublicKey> ed25519_root(const RootId& root_id);
+Result<ssh::PublicKey> ed25519_root(const RootId& root_id);
 
 }  // namespace quorate::statement

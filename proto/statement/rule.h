@@ -26,7 +26,7 @@ class Rule {
  public:
   // `malformed` says at which byte, and what was expected: an N of 0 or above the count of its
   // members too, and a name that stands there twice. `too_large` beyond the limits.
-  [[nodiscard]] static Result<Rule> parse(std::string_view text);
+  static Result<Rule> parse(std::string_view text);
 
   // Whether these roots are enough. Names that the rule does not know count for nothing.
   bool is_met(const std::set<std::string>& vouched) const;

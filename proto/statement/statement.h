@@ -196,29 +196,29 @@ inline constexpr std::uint64_t longest_backdating_s = 300;
 inline constexpr std::uint64_t clock_skew_s = 120;
 
 // `malformed`, `too_large`, `unknown_kind`: first the whole layout, then the form of the fields.
-[[nodiscard]] Result<Statement> parse(ByteView statement);
+Result<Statement> parse(ByteView statement);
 
 // `not_yet` or `expired`, unless not_before - 120 <= now < not_after.
-[[nodiscard]] Status check_time(const Statement& statement, std::uint64_t now_s);
+Status check_time(const Statement& statement, std::uint64_t now_s);
 
 // `life`, when not_after - not_before is above seven days.
-[[nodiscard]] Status check_life(const Statement& statement);
+Status check_life(const Statement& statement);
 
 // What may be signed for nobody, in the order of the codes: `subject_is_ca_key`,
 // `validity_not_allowed`, `key_not_allowed`, `option_not_allowed`, `namespace_not_allowed`,
 // `field_not_allowed`. For statements that parse() made; `root` is the key that the root id names.
-[[nodiscard]] Status check_fields(const Statement& statement, const ssh::PublicKey& root);
+Status check_fields(const Statement& statement, const ssh::PublicKey& root);
 
 // parse(), check_life(), check_fields() with the Ed25519 key that the root id is; `unknown_root`
 // where it is not one. The kinds of X.509 and OpenPGP, whose root may be RSA, need no key.
-[[nodiscard]] Result<Statement> decode(ByteView statement);
+Result<Statement> decode(ByteView statement);
 
 // For statements that parse() or compose() accepted, or that obey the same rules: a text that is
 // too long or not printable is our own mistake here. encode(parse(x)) = x.
 Bytes encode(const Statement& statement);
 
 // As encode(), for what a person filled in: fails where decode() of the result would.
-[[nodiscard]] Result<Bytes> compose(const Statement& statement);
+Result<Bytes> compose(const Statement& statement);
 
 RequestId request_id(ByteView statement);
 
@@ -259,8 +259,8 @@ using calendar::utc;
 
 // Every kind but 7 and 9, for a statement that parse() accepted and the key that its root id names. Fails
 // as check_fields() does, so that no bytes exist for what must not be signed. `terms`: of the root's epoch record, for kinds 8, 20 and 21.
-[[nodiscard]] Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& root,
-                                         ByteView terms = {});
+Result<Bytes> to_be_signed(const Statement& statement, const ssh::PublicKey& root,
+                           ByteView terms = {});
 
 // What a token's `nonce` claim must be to serve as evidence for this statement: base64url without
 // padding of the request id; for kind 4 of the document, since a gateway sees only the payload.

@@ -32,7 +32,7 @@ class Template {
   bool needs_token() const;
 
   // The error says which place can't be filled, and why.
-  [[nodiscard]] Result<std::string> fill(const Identity& identity) const;
+  Result<std::string> fill(const Identity& identity) const;
 
   friend bool operator==(const Template& a, const Template& b) { return a.text_ == b.text_; }
 

@@ -35,9 +35,9 @@ inline constexpr std::string_view attest_namespace = "quorate-attest";
 struct TrustRoot {
   enum class Type { ed25519, rsa, ecdsa, node, ssh, oidc };
   // As bundles and policies write it. `malformed`.
-  [[nodiscard]] static Result<Type> type_named(std::string_view name);
+  static Result<Type> type_named(std::string_view name);
   // A key in the form of its type, which is not oidc. `malformed`, and as PublicKey::parse().
-  [[nodiscard]] static Result<ssh::PublicKey> parse_key(Type type, std::string_view text);
+  static Result<ssh::PublicKey> parse_key(Type type, std::string_view text);
 
   std::string name;
   Type type = Type::ed25519;
@@ -59,7 +59,7 @@ struct TrustRoot {
   // (P-256, SHA-256; DER, or r ‖ s), ssh (an SSHSIG blob, namespace `quorate-attest`). A node's
   // verdict and a provider's token vouch for one statement of kind 4 at one time, and never for a
   // bundle: `signature_invalid`.
-  [[nodiscard]] Status check_signature(ByteView message, ByteView signature) const;
+  Status check_signature(ByteView message, ByteView signature) const;
 };
 
 inline constexpr std::size_t trust_root_limit = 64;
@@ -81,7 +81,7 @@ struct BundleContents {
 // `malformed`, `too_large`. Demands of the roots what a policy does: names and keys each once, keys
 // that are canonical and of no small order, every name of the rule known. A root that the update
 // rule does not name is allowed: it vouches for statements.
-[[nodiscard]] Result<BundleContents> parse_bundle(ByteView payload);
+Result<BundleContents> parse_bundle(ByteView payload);
 
 // SHA-256 of the payload: what the next bundle's `prev` is. Never of the envelope, whose signatures
 // may vary.
@@ -89,13 +89,13 @@ Hash bundle_hash(ByteView payload);
 
 // Whether `next` may follow the bundle with this payload: version one above, `prev` its hash.
 // `field_not_allowed`.
-[[nodiscard]] Status check_follows(const BundleContents& next, const BundleContents& before,
-                                   ByteView before_payload);
+Status check_follows(const BundleContents& next, const BundleContents& before,
+                     ByteView before_payload);
 
 // Whether the signatures over the payload of some bundle meet the update rule of `judge`, which is
 // that bundle or the one before. Roots are counted, not signatures. `signature_invalid` names the
 // roots that vouched.
-[[nodiscard]] Status check_update(const BundleContents& judge, ByteView payload,
-                                  std::span<const Bytes> signatures);
+Status check_update(const BundleContents& judge, ByteView payload,
+                    std::span<const Bytes> signatures);
 
 }  // namespace quorate::statement

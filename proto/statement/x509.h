@@ -37,27 +37,26 @@ std::string certified_names(const Statement& statement);
 std::optional<x509::Validity> validity_of(const Statement& statement);
 
 // Part of check_fields(): what can be said without the root's terms.
-[[nodiscard]] Status check_x509_fields(const Statement& statement);
+Status check_x509_fields(const Statement& statement);
 
 // Of a leaf, an issuing CA or the root's own certificate. Fails as check_fields() and x509::to_be_signed() do.
-[[nodiscard]] Result<Bytes> certificate_to_be_signed(const Statement& statement,
-                                                     const x509::Issuer& issuer);
+Result<Bytes> certificate_to_be_signed(const Statement& statement, const x509::Issuer& issuer);
 
 // Kinds 9 and 22, with the payload of the list that it names. Fails with
 //   field_not_allowed  it names another list, the list was overdue when the statement began, or it is of
 //                      kind 9 and the list needs kind 22
 //   batch_missing
-[[nodiscard]] Result<Bytes> crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer,
-                                             ByteView list_payload, const Batches& batches = {});
+Result<Bytes> crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer,
+                               ByteView list_payload, const Batches& batches = {});
 // 22 if the list has the clock's mark or a batch of this root, which older nodes would pass over. Else 9.
 Kind crl_kind(const RootId& root_id, const RevocationContents& list);
 // In DER: 200,000 serials of 20 bytes.
 inline constexpr std::size_t largest_crl = std::size_t{10} * 1024 * 1024;
 // `field_not_allowed`: a CRL of this list would be stale at once.
-[[nodiscard]] Status check_fresh(const RevocationContents& list, std::uint64_t now_s);
+Status check_fresh(const RevocationContents& list, std::uint64_t now_s);
 // What the one CRL of this root and list says. Fails with `batch_missing`.
-[[nodiscard]] Result<x509::CrlFields> crl_of(const RootId& root_id, const RevocationContents& list,
-                                             const Batches& batches);
+Result<x509::CrlFields> crl_of(const RootId& root_id, const RevocationContents& list,
+                               const Batches& batches);
 
 // On a revocation list a certificate is an entry of type `person`, which releases that know no X.509 pass on:
 // `X509:<root id>:<serial>`, both in hex.

@@ -29,8 +29,7 @@ inline constexpr std::string_view node_armour = "QUORATE NODE CARD";
 bool has_card(std::string_view label, std::string_view text);
 // The bytes inside: at least one, and at most `limit`. Fails with `too_large`, and with `malformed`,
 // also if the text has two cards that differ.
-[[nodiscard]] Result<Bytes> card_bytes(std::string_view label, std::string_view text,
-                                       std::size_t limit);
+Result<Bytes> card_bytes(std::string_view label, std::string_view text, std::size_t limit);
 
 namespace {
 

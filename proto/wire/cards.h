@@ -47,14 +47,14 @@ struct PersonCard {
 };
 
 // `malformed` unless the fields are as their comments say.
-[[nodiscard]] Status check(const PersonCard& card);
+Status check(const PersonCard& card);
 
 // A sentence for people, and the armour "QUORATE CARD". The card must pass check().
 std::string format(const PersonCard& card);
 // Reads the armour as chat, mail and editors leave it, and nothing around it. Fails with `malformed`,
 // `too_large` or `key_not_allowed`; a node's card and an SSH key are named as such. The caller adds
 // the file's name.
-[[nodiscard]] Result<PersonCard> parse_person_card(std::string_view text);
+Result<PersonCard> parse_person_card(std::string_view text);
 
 // "3f2a-91c0-77de-0b41-c5e8": 80 bits of a hash over all fields. It is not in the card's text, so
 // that nobody compares a code that came with the card.
@@ -84,10 +84,9 @@ struct NodeCard {
 
 // `malformed` unless the fields are as their comments say, hosts have only the characters of names
 // and IP addresses, and `identity` is the card's.
-[[nodiscard]] Result<layout::Signed> sign(const NodeCard& card,
-                                          const ed25519::SigningKey& identity);
+Result<layout::Signed> sign(const NodeCard& card, const ed25519::SigningKey& identity);
 // The card, if the identity in it has signed it. Fails with `malformed` or `too_large`.
-[[nodiscard]] Result<NodeCard> verify(const layout::Signed& signed_card);
+Result<NodeCard> verify(const layout::Signed& signed_card);
 
 // A card that verify() accepted, and the form in which it travels.
 struct SignedNodeCard {
@@ -99,10 +98,10 @@ struct SignedNodeCard {
 
 // The file: a `[[node]]` entry that can be appended to roster.toml, and the signed card in comments
 // below it. Fails as verify().
-[[nodiscard]] Result<std::string> format(const layout::Signed& signed_card);
+Result<std::string> format(const layout::Signed& signed_card);
 // Reads that file as chat, mail and editors leave it. Fails as verify(), and with `malformed` if the entry
 // was edited so that it differs from what the node signed. The caller adds the file's name.
-[[nodiscard]] Result<SignedNodeCard> parse_node_card(std::string_view text);
+Result<SignedNodeCard> parse_node_card(std::string_view text);
 // Whether the text has a node's card, good or bad.
 bool is_node_card(std::string_view text);
 

@@ -21,18 +21,18 @@ namespace quorate::wire {
 
 // Refuse with `malformed` (a point, a signature's length) or what Identifier::make() says of the
 // participant. Order and number are the caller's to judge.
-[[nodiscard]] Result<frost::Commitment> decode(const v1::Commitment& message);
-[[nodiscard]] Result<layout::Signed> decode(const v1::Signed& message);
-[[nodiscard]] Result<std::vector<frost::Commitment>> decode(
+Result<frost::Commitment> decode(const v1::Commitment& message);
+Result<layout::Signed> decode(const v1::Signed& message);
+Result<std::vector<frost::Commitment>> decode(
     const google::protobuf::RepeatedPtrField<v1::Commitment>& messages);
-[[nodiscard]] Result<std::vector<layout::Signed>> decode(
+Result<std::vector<layout::Signed>> decode(
     const google::protobuf::RepeatedPtrField<v1::Signed>& messages);
 
 // Refuse wrong lengths with `malformed`, and a participant as decode() does. Whether a half is a
 // point, or a path leads anywhere, they leave open.
-[[nodiscard]] Result<std::vector<frost::EncodedCommitment>> still_encoded(
+Result<std::vector<frost::EncodedCommitment>> still_encoded(
     const google::protobuf::RepeatedPtrField<v1::Commitment>& messages);
-[[nodiscard]] Result<signing::Brief> decode(const v1::Brief& message);
+Result<signing::Brief> decode(const v1::Brief& message);
 
 // Into a message that stands in its place already, which saves making it twice.
 void put(v1::Commitment& message, const frost::EncodedCommitment& commitment);
@@ -45,10 +45,10 @@ v1::Signed message_of(const layout::Signed& signed_body);
 // Certificates and the life of roots on the wire: what one side writes and the other reads.
 
 // Refuse with `malformed`, `too_large`. Texts come out printable.
-[[nodiscard]] Result<ceremony::Certificate> decode(const v1::Activate& message);
-[[nodiscard]] Result<ceremony::RootLife> decode(const v1::Root& message);
-[[nodiscard]] Result<ceremony::Waiting> decode(const v1::Waiting& message);
-[[nodiscard]] Result<std::vector<Bytes>> decode_administrators(
+Result<ceremony::Certificate> decode(const v1::Activate& message);
+Result<ceremony::RootLife> decode(const v1::Root& message);
+Result<ceremony::Waiting> decode(const v1::Waiting& message);
+Result<std::vector<Bytes>> decode_administrators(
     const google::protobuf::RepeatedPtrField<std::string>& signatures);
 
 v1::Activate message_of(const ceremony::Certificate& certificate);

@@ -21,9 +21,9 @@
 namespace quorate::wire {
 
 // The id is not 0.
-[[nodiscard]] Result<v1::Ask> decode_ask(ByteView message);
+Result<v1::Ask> decode_ask(ByteView message);
 // The id may be 0: the node could not read our frame, or would not have this connection at all.
-[[nodiscard]] Result<v1::Answer> decode_answer(ByteView message);
+Result<v1::Answer> decode_answer(ByteView message);
 
 // The message's one form. What goes into a frame (frame.h).
 Bytes encode(const google::protobuf::Message& message);

@@ -95,7 +95,7 @@ namespace quorate::wire {
 // Refuses with `too_large` beyond the limits of details.h, and with `malformed` for a list that does
 // not ascend, a hash of another size, a root or profile that is no name, and a text that is not
 // printable ASCII. So all that it returns may be printed.
-[[nodiscard]] Result<details::Details> decode(const v1::Details& message);
+Result<details::Details> decode(const v1::Details& message);
 
 // decode() accepts the result, if roots and profiles are names. Lists are sorted and texts made
 // printable. A list beyond its limit is left out whole, since a part of it would look like a

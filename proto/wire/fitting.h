@@ -16,10 +16,10 @@ namespace quorate::wire {
 bool fits_frame(const google::protobuf::Message& message);
 
 // `malformed` unless the text is printable ASCII, or a name. `what` is what the error calls it.
-[[nodiscard]] Result<std::string> read_printable(const std::string& text, std::string_view what);
-[[nodiscard]] Result<std::string> read_name(const std::string& text, std::string_view what);
-[[nodiscard]] Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view what);
+Result<std::string> read_printable(const std::string& text, std::string_view what);
+Result<std::string> read_name(const std::string& text, std::string_view what);
+Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view what);
 // `too_large` for a list with more items.
-[[nodiscard]] Status check_most(int count, std::size_t most, std::string_view what);
+Status check_most(int count, std::size_t most, std::string_view what);
 
 }  // namespace quorate::wire

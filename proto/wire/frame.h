@@ -32,7 +32,7 @@ class FrameReader {
   // The next complete message, or nothing yet. Refuses a length of zero (`malformed`) and one above
   // the limit (`too_large`), and then says the same for ever: there is no telling where the next
   // frame begins.
-  [[nodiscard]] Result<std::optional<Bytes>> next();
+  Result<std::optional<Bytes>> next();
 
   // Whether a frame has begun and is not complete: its deadline runs.
   bool is_inside_frame() const { return taken_ < buffer_.size(); }
@@ -44,8 +44,8 @@ class FrameReader {
 
 // The message with its length in front. Refuses an empty one (`malformed`) and one above the limit
 // (`too_large`).
-[[nodiscard]] Result<Bytes> frame(ByteView message);
+Result<Bytes> frame(ByteView message);
 // The same, behind what `out` holds. Where it fails, `out` is as it was.
-[[nodiscard]] Status append_frame(Bytes& out, ByteView message);
+Status append_frame(Bytes& out, ByteView message);
 
 }  // namespace quorate::wire

@@ -84,7 +84,7 @@ namespace quorate::wire {
 
 // Refuses with `malformed`, `too_large`. Words come out printable; codes and roots are fit to be
 // labels of metrics.
-[[nodiscard]] Result<health::Health> decode(const v1::Health& message);
+Result<health::Health> decode(const v1::Health& message);
 
 v1::Health message_of(const health::Health& reported);
 
@@ -104,6 +104,6 @@ namespace quorate::health {
 Bytes encode_replicas(std::vector<Replica> replicas);
 
 // Refuses with `malformed`, `too_large`. Names ascend strictly, and all texts are printable.
-[[nodiscard]] Result<std::vector<Replica>> decode_replicas(ByteView bytes);
+Result<std::vector<Replica>> decode_replicas(ByteView bytes);
 
 }  // namespace quorate::health

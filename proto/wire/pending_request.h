@@ -62,7 +62,7 @@ namespace quorate::wire {
 // size or one that stands twice, an unknown state, a root or profile that is no name (the profile may
 // be empty), a time after the year 9999, and a text that is not printable ASCII. So all texts that it
 // returns may be printed. The caller checks that `request` decodes and has the pending request's id.
-[[nodiscard]] Result<std::vector<inbox::PendingRequest>> decode(const v1::Letters& message);
+Result<std::vector<inbox::PendingRequest>> decode(const v1::Letters& message);
 
 // Makes texts printable, and shortens the lists of names, each pending request's alike, until the
 // answer fits a frame. Takes at most inbox::most_pending.

@@ -17,6 +17,6 @@ constexpr std::size_t most_fields = 8'192;
 //   malformed   a field the schema does not know, or with another wire type than its own; a length
 //               that leads out of its message; a oneof with nothing set
 // What it accepts may still not be canonical: see decode.h.
-[[nodiscard]] Status check_shape(ByteView message, const google::protobuf::Descriptor& type);
+Status check_shape(ByteView message, const google::protobuf::Descriptor& type);
 
 }  // namespace quorate::wire

@@ -29,9 +29,9 @@ inline constexpr std::size_t chain_size_limit = std::size_t{48} * 1024;
 
 // list(blob). The reader looks at the layout alone.
 void write(layout::Writer& out, const Chain& chain);
-[[nodiscard]] Result<Chain> read_chain(layout::Reader& in);
+Result<Chain> read_chain(layout::Reader& in);
 // `too_large`; `malformed` unless each is a certificate. What follows takes a chain that passed.
-[[nodiscard]] Status check_form(const Chain& chain);
+Status check_form(const Chain& chain);
 
 // For one certificate in DER. Neither verifies a signature.
 bool is_self_signed(ByteView certificate);
@@ -41,11 +41,11 @@ bool can_replace_anchor(ByteView certificate, std::uint64_t until_s);
 
 // Whether verifiers would find the chain from what the root signs, and accept it. Times are not judged.
 // `field_not_allowed` says cause and way out.
-[[nodiscard]] Status check_chain(const Chain& chain, const Issuer& issuer);
+Status check_chain(const Chain& chain, const Issuer& issuer);
 
 // Whether every CA of the chain allows the names, usages and depth of this TBSCertificate.
 // `name_not_allowed`, `field_not_allowed`.
-[[nodiscard]] Status check_under(const Chain& chain, ByteView to_be_signed, const Issuer& issuer);
+Status check_under(const Chain& chain, ByteView to_be_signed, const Issuer& issuer);
 
 // What a holder sends behind its own certificate: all but a self-signed one, which peers have.
 std::vector<Bytes> intermediates(const Chain& chain);
@@ -64,11 +64,11 @@ struct SignedChain {
 Bytes to_be_signed(const SignedChain& chain);
 Bytes encode(const SignedChain& chain);
 // `malformed`, `too_large`. encode(decode_chain(x)) = x.
-[[nodiscard]] Result<SignedChain> decode_chain(ByteView bytes);
+Result<SignedChain> decode_chain(ByteView bytes);
 // The same, and `signature_invalid`. `not_yet` if it is dated after `latest_s`: otherwise the former
 // holder of an imported key could sign one that nothing replaces.
-[[nodiscard]] Result<SignedChain> verify_chain(ByteView bytes, const ssh::PublicKey& root,
-                                               std::uint64_t latest_s);
+Result<SignedChain> verify_chain(ByteView bytes, const ssh::PublicKey& root,
+                                 std::uint64_t latest_s);
 // The later one counts, however long it lasts, so that a mistake can be corrected.
 bool replaces(const SignedChain& brought, const SignedChain& held);
 

@@ -19,6 +19,6 @@ struct Csr {
 
 // Verifies its signature. `too_large`, `malformed`, `key_not_allowed`, `signature_invalid`: the
 // messages call the CSR "it".
-[[nodiscard]] Result<Csr> decode_csr(ByteView der);
+Result<Csr> decode_csr(ByteView der);
 
 }  // namespace quorate::x509

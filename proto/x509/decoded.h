@@ -41,8 +41,8 @@ inline Bytes content_of(const ASN1_STRING* string) {
 // `CN`, `keyUsage`, or its numbers.
 std::string object_name(const ASN1_OBJECT* object);
 // `key_not_allowed`, with the key's type and size, where no quorum would certify it.
-[[nodiscard]] Result<ssh::PublicKey> key_in(const X509_PUBKEY* key);
+Result<ssh::PublicKey> key_in(const X509_PUBKEY* key);
 // As read_fields(), of a CSR that is decoded already.
-[[nodiscard]] Result<SaidFields> fields_of(X509_REQ* csr);
+Result<SaidFields> fields_of(X509_REQ* csr);
 
 }  // namespace quorate::x509

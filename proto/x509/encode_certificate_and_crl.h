@@ -24,9 +24,8 @@ Serial derived_serial(const ByteArray<32>& root_id, const ByteArray<32>& request
 //   name_not_allowed   outside the root's scope: a name, the subject's mail address, or a common name
 //                      that verifiers take for a host. So under a scope, a client called `alice.smith`
 //                      needs a host among its names
-[[nodiscard]] Result<Bytes> to_be_signed(const Leaf& leaf, const Issuer& issuer, ByteView serial);
-[[nodiscard]] Result<Bytes> to_be_signed(const IssuingCa& ca, const Issuer& issuer,
-                                         ByteView serial);
+Result<Bytes> to_be_signed(const Leaf& leaf, const Issuer& issuer, ByteView serial);
+Result<Bytes> to_be_signed(const IssuingCa& ca, const Issuer& issuer, ByteView serial);
 Bytes to_be_signed(const RootCertificate& root, const Issuer& issuer, ByteView serial);
 // A CertificationRequestInfo (RFC 2986) that asks a parent for what the root's own certificate says.
 Bytes request_to_be_signed(const Issuer& issuer);

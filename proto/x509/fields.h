@@ -45,10 +45,10 @@ inline constexpr std::uint64_t longest_leaf_validity_s = 3'653 * day_s;
 inline constexpr std::uint64_t longest_root_validity_s = 9'132 * day_s;  // 25 years
 
 // `validity_not_allowed`: it has no length, is longer than that, or ends after the year 9999.
-[[nodiscard]] Status check_validity(const Validity& validity, std::uint64_t longest_s);
+Status check_validity(const Validity& validity, std::uint64_t longest_s);
 
 void write(layout::Writer& out, const Validity& validity);
-[[nodiscard]] Result<Validity> read_validity(layout::Reader& in);
+Result<Validity> read_validity(layout::Reader& in);
 
 // UTCTime, from 2050 on GeneralizedTime. What is after the year 9999 stands as its last second.
 Bytes der_time(std::uint64_t seconds);
@@ -111,8 +111,8 @@ std::optional<Name> name_in_common_name(const Leaf& leaf);
 
 // `malformed`, `too_large`. Times and the quality of the key are judged with the statement. A server
 // has a host, an address or a URI; a client alone has a common name, a URI or a UPN.
-[[nodiscard]] Status check_form(const Leaf& leaf);
-[[nodiscard]] Status check_form(const IssuingCa& ca);
+Status check_form(const Leaf& leaf);
+Status check_form(const IssuingCa& ca);
 
 // The plain form is that of kinds 8 and 21:
 //   - up to 4 organizations and then the common name, each an is_plain_attribute()
@@ -128,8 +128,8 @@ Form form_of(const IssuingCa& ca);
 void write(layout::Writer& out, const Leaf& leaf, Form form);
 void write(layout::Writer& out, const IssuingCa& ca, Form form);
 void write(layout::Writer& out, const RootCertificate& root);
-[[nodiscard]] Result<Leaf> read_leaf(layout::Reader& in, Form form);
-[[nodiscard]] Result<IssuingCa> read_issuing_ca(layout::Reader& in, Form form);
+Result<Leaf> read_leaf(layout::Reader& in, Form form);
+Result<IssuingCa> read_issuing_ca(layout::Reader& in, Form form);
 
 // What all certificates of a root have in common, fixed for ever in its proposal: with them and the root's key, every node
 // and client builds the same bytes. docs/protocol/x509.md.
@@ -150,11 +150,11 @@ struct Terms {
 };
 
 // `malformed`, `too_large`, `validity_not_allowed`: each names the field.
-[[nodiscard]] Status check_form(const Terms& terms);
+Status check_form(const Terms& terms);
 // For terms that check_form() passed.
 Bytes encode(const Terms& terms);
 // Fails as check_form() does. encode(decode_terms(x)) = x.
-[[nodiscard]] Result<Terms> decode_terms(ByteView bytes);
+Result<Terms> decode_terms(ByteView bytes);
 
 // Every field, for whoever signs the proposal: what it is called, and what it says. Printable ASCII.
 std::vector<std::pair<std::string, std::string>> describe(const Terms& terms);
@@ -168,7 +168,7 @@ struct Issuer {
   Bytes key_id() const;
 
   // From an epoch record. `unknown_kind` where `terms` is empty: such a root signs nothing.
-  [[nodiscard]] static Result<Issuer> of(const ssh::PublicKey& key, ByteView terms);
+  static Result<Issuer> of(const ssh::PublicKey& key, ByteView terms);
 };
 
 }  // namespace quorate::x509

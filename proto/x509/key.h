@@ -7,10 +7,10 @@
 namespace quorate::x509 {
 
 // As ssh::PublicKey::parse(), and `key_not_allowed` for FIDO keys, which can't sign a TLS handshake.
-[[nodiscard]] Result<ssh::PublicKey> certifiable_key(ByteView blob);
+Result<ssh::PublicKey> certifiable_key(ByteView blob);
 
 // From a SubjectPublicKeyInfo. Fails as certifiable_key() does.
-[[nodiscard]] Result<ssh::PublicKey> key_of(ByteView spki);
+Result<ssh::PublicKey> key_of(ByteView spki);
 
 // These two are for certifiable keys.
 Bytes spki_of(const ssh::PublicKey& key);

@@ -41,9 +41,9 @@ bool is_host(std::string_view text, Underscores underscores = Underscores::no);
 
 // `URI:spiffe://corp.example/api`, `UPN:alice@corp.example`; the others by their form: an address in
 // any spelling, a mailbox, else a host, which may have underscores. `malformed` says what is wrong.
-[[nodiscard]] Result<Name> parse_name(std::string_view text);
+Result<Name> parse_name(std::string_view text);
 // `corp.example`, `@corp.example` for its mailboxes, `10.0.0.0/8`, one address. `malformed`.
-[[nodiscard]] Result<Base> parse_base(std::string_view text);
+Result<Base> parse_base(std::string_view text);
 
 // What those two read. Printable, whatever the value.
 std::string text(const Name& name);
@@ -53,8 +53,8 @@ std::string text(const std::vector<Name>& names);
 std::string text(const Scope& scope);
 
 // Each well formed and there once; a scope that is not empty has a host. `malformed`, `too_large`.
-[[nodiscard]] Status check_form(const std::vector<Name>& names);
-[[nodiscard]] Status check_form(const Scope& scope);
+Status check_form(const std::vector<Name>& names);
+Status check_form(const Scope& scope);
 
 // Whether one of the bases holds all of it: never, where there are none. For well-formed values.
 // A URI counts as its host, and without one no base holds it. A UPN counts as its domain, be that a
@@ -65,7 +65,7 @@ bool covers(const std::vector<Base>& bases, const Base& inner);
 // list(u8 tag ‖ blob). The readers look at the layout alone.
 void write(layout::Writer& out, const std::vector<Name>& names);
 void write(layout::Writer& out, const Scope& scope);
-[[nodiscard]] Result<std::vector<Name>> read_names(layout::Reader& in);
-[[nodiscard]] Result<Scope> read_scope(layout::Reader& in);
+Result<std::vector<Name>> read_names(layout::Reader& in);
+Result<Scope> read_scope(layout::Reader& in);
 
 }  // namespace quorate::x509

@@ -18,19 +18,17 @@ inline constexpr std::size_t certificate_limit = std::size_t{64} * 1024;
 
 // What a file holds under this label of PEM, each in DER and in the file's order: whatever stands around them, and however
 // an editor saved it. A file in DER is itself, if it is a document of that label. `malformed`: one is damaged.
-[[nodiscard]] Result<std::vector<Bytes>> documents_in(std::string_view label, ByteView file);
+Result<std::vector<Bytes>> documents_in(std::string_view label, ByteView file);
 
 // The first part of a certificate or CRL. `malformed`.
-[[nodiscard]] Result<Bytes> signed_part(ByteView der);
+Result<Bytes> signed_part(ByteView der);
 // Whether this key signed the certificate or CRL, by whatever algorithm it names.
 bool is_signed_by(ByteView der, const ssh::PublicKey& key);
 
 // `signature_invalid`. `signature` is as for assemble().
-[[nodiscard]] Status verify_signature(const ssh::PublicKey& root, ByteView to_be_signed,
-                                      ByteView signature);
+Status verify_signature(const ssh::PublicKey& root, ByteView to_be_signed, ByteView signature);
 // That it is exactly assemble() of these bytes (`field_not_allowed`, `malformed`), with a signature of the root (`signature_invalid`).
-[[nodiscard]] Status verify_document(ByteView der, ByteView to_be_signed,
-                                     const ssh::PublicKey& root);
+Status verify_document(ByteView der, ByteView to_be_signed, const ssh::PublicKey& root);
 
 struct Certificate {
   Serial serial;
@@ -41,12 +39,12 @@ struct Certificate {
   std::vector<Name> names;            // as read_fields() gives them: perhaps not well formed
 };
 // Verifies nothing. `malformed`, also for a serial that RFC 5280 forbids; `too_large`.
-[[nodiscard]] Result<Certificate> read_certificate(ByteView der);
+Result<Certificate> read_certificate(ByteView der);
 
 // As read_certificate(), and demands the very bytes that the terms give for its serial and times (`field_not_allowed`,
 // `validity_not_allowed`) with the root's signature (`signature_invalid`). The signature alone says too little: leaves
 // have it too, and the former holder of an imported key signs what he likes.
-[[nodiscard]] Result<Certificate> verify_root_certificate(ByteView der, const Issuer& issuer);
+Result<Certificate> verify_root_certificate(ByteView der, const Issuer& issuer);
 
 // What a certificate or a CSR says of its holder, in the terms of fields.h: for renewals, and for
 // requests that other programs wrote. A leaf that says the same is
@@ -71,6 +69,6 @@ struct SaidFields {
 
 // Of one certificate or one PKCS#10 request, in DER. Verifies nothing. `too_large` above 64 KiB;
 // `malformed`, also where an extension that matters here is damaged or appears twice.
-[[nodiscard]] Result<SaidFields> read_fields(ByteView der);
+Result<SaidFields> read_fields(ByteView der);
 
 }  // namespace quorate::x509

@@ -16,7 +16,7 @@ inline constexpr std::size_t subject_limit = 1024;
 
 // Of a root: exactly one SEQUENCE of one or more SETs of {OID, string}. Two values that passed for one would shift the
 // fields behind them in every certificate. `malformed`, `too_large`.
-[[nodiscard]] Status check_subject(ByteView subject);
+Status check_subject(ByteView subject);
 
 // One RDN each, as UTF8String, organizations first. An empty common name is left out.
 Bytes subject_of(const std::vector<std::string>& organizations, const std::string& common_name);
@@ -75,9 +75,9 @@ std::string text(const Attribute& attribute);
 // blanks but single ones between words, and neither `=` nor `\`: to programs that match a subject as
 // one line, those would begin another attribute. C has two capitals; DC, emailAddress and serialNumber
 // are ASCII. `malformed`, `too_large`.
-[[nodiscard]] Status check_form(const Attribute& attribute);
+Status check_form(const Attribute& attribute);
 // Each of them, and at most one common name: of two, verifiers take either.
-[[nodiscard]] Status check_form(const Attributes& subject);
+Status check_form(const Attributes& subject);
 
 // 1 to 64 letters of ASCII, digits, single blanks between them, and ._@:*- : what kinds 8 and 21 hold.
 bool is_plain_attribute(std::string_view value);

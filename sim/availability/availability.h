@@ -146,8 +146,8 @@ struct AvailabilityOptions {
 
 // Fails with `configuration` for a choice that no quorum can have, and with `internal` where the
 // protocol made a signature that does not verify.
-[[nodiscard]] Result<AvailabilityReport> availability(const Scenario& scenario,
-                                                      const AvailabilityOptions& options = {});
+Result<AvailabilityReport> availability(const Scenario& scenario,
+                                        const AvailabilityOptions& options = {});
 
 struct StoryOptions {
   Seed seed = 1;
@@ -157,6 +157,6 @@ struct StoryOptions {
 
 // The described situation once: what failed when, what that did to a request, and when signing
 // stopped, by name.
-[[nodiscard]] Result<std::string> story(const Scenario& scenario, const StoryOptions& options = {});
+Result<std::string> story(const Scenario& scenario, const StoryOptions& options = {});
 
 }  // namespace quorate::sim::availability

@@ -29,7 +29,7 @@ namespace quorate::sim::availability {
 class Cores {
  public:
   // Runs the ceremony.
-  [[nodiscard]] static Result<std::unique_ptr<Cores>> make(const Quorum& quorum, Seed seed);
+  static Result<std::unique_ptr<Cores>> make(const Quorum& quorum, Seed seed);
   virtual ~Cores() = default;
 
   virtual const ceremony::EpochRecord& record() const = 0;

@@ -44,7 +44,7 @@ struct Answered {
 class Requests {
  public:
   // `quorum` outlives it.
-  [[nodiscard]] static Result<Requests> make(const Quorum& quorum, Seed seed);
+  static Result<Requests> make(const Quorum& quorum, Seed seed);
   Requests(Requests&&) noexcept;
   Requests(const Requests&) = delete;
   Requests& operator=(const Requests&) = delete;
@@ -52,7 +52,7 @@ class Requests {
   ~Requests();
 
   // In the order of the arrivals. Fails where a signature does not verify.
-  [[nodiscard]] Result<std::vector<Answered>> run(const Plan& plan);
+  Result<std::vector<Answered>> run(const Plan& plan);
   std::uint64_t count() const;
 
  private:

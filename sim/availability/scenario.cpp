@@ -21,7 +21,7 @@ namespace quorate::sim::availability {
 // The lengths of the outages, and of the times between them, are drawn from these.
 
 // At least three incidents, in order and apart; at most 10,000. `configuration` says in which line.
-[[nodiscard]] Result<Breaking> incidents_of(std::string_view text, const std::string& file);
+Result<Breaking> incidents_of(std::string_view text, const std::string& file);
 
 namespace {
 

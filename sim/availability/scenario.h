@@ -137,8 +137,7 @@ struct Scenario {
 using Files = std::function<Result<std::string>(const std::string& name)>;
 
 // `configuration`: which line, and what was expected there.
-[[nodiscard]] Result<Scenario> load(std::string_view text, const std::string& file,
-                                    const Files& files = {});
+Result<Scenario> load(std::string_view text, const std::string& file, const Files& files = {});
 
 // "2of3".
 [[nodiscard]] std::optional<Threshold> threshold_of(std::string_view text);

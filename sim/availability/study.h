@@ -51,7 +51,7 @@ class Study {
   };
   Study(const Quorum& quorum, const Extent& extent, Requests requests);
 
-  [[nodiscard]] Result<ChoiceReport> run();
+  Result<ChoiceReport> run();
   // Things that the reader must know: where the protocol did otherwise than the count of nodes.
   const std::vector<std::string>& surprises() const { return surprises_; }
 
@@ -69,18 +69,17 @@ class Study {
     Time down = 0;
   };
 
-  [[nodiscard]] Result<State*> state_of(const Conditions& conditions);
-  [[nodiscard]] Result<std::vector<Answered>> quiet(const Conditions& conditions,
-                                                    std::size_t count);
-  [[nodiscard]] Status live_through(Seed seed);
+  Result<State*> state_of(const Conditions& conditions);
+  Result<std::vector<Answered>> quiet(const Conditions& conditions, std::size_t count);
+  Status live_through(Seed seed);
   void tell(const std::string& doing) const {
     if (extent_.progress) extent_.progress(doing);
   }
   void stretch(Time from, Time to, bool is_able, const Timeline& timeline);
-  [[nodiscard]] Status look_closely(const Conditions& before, const Timeline& timeline);
-  [[nodiscard]] Status look_at_states();
-  [[nodiscard]] Status look_at_all();
-  [[nodiscard]] Status look_at_bursts(ChoiceReport& report);
+  Status look_closely(const Conditions& before, const Timeline& timeline);
+  Status look_at_states();
+  Status look_at_all();
+  Status look_at_bursts(ChoiceReport& report);
   void take(const Answered& answered, double weight, bool could_sign);
   unsigned able_nodes(const Conditions& conditions) const;
   std::vector<Step> worst_year() const;

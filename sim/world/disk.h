@@ -156,24 +156,24 @@ class Disk final : public store::Files {
   // --- plain files, one step at a time; fail with `io`
 
   std::vector<std::string> names() const;  // visible ones, sorted
-  [[nodiscard]] Result<Bytes> read(const std::string& file);
+  Result<Bytes> read(const std::string& file);
   // Creates the file where there is none; otherwise its content is this afterwards.
-  [[nodiscard]] Status write(const std::string& file, ByteView bytes);
-  [[nodiscard]] Status sync(const std::string& file);
-  [[nodiscard]] Status rename(const std::string& from, const std::string& to);
-  [[nodiscard]] Status sync_folder();
+  Status write(const std::string& file, ByteView bytes);
+  Status sync(const std::string& file);
+  Status rename(const std::string& from, const std::string& to);
+  Status sync_folder();
 
   // --- store::Files
 
   std::vector<std::string> names_in(const std::filesystem::path& folder) override;
-  [[nodiscard]] Status create_private(const std::filesystem::path& file) override;
-  [[nodiscard]] Status name_durably(const std::filesystem::path& written,
-                                    const std::filesystem::path& file) override;
+  Status create_private(const std::filesystem::path& file) override;
+  Status name_durably(const std::filesystem::path& written,
+                      const std::filesystem::path& file) override;
   void remove(const std::filesystem::path& file) override;
   // A file in another folder than `/` is one with a longer name, and all names are synced together.
-  [[nodiscard]] Result<std::unique_ptr<store::File>> open(const std::filesystem::path& file,
-                                                          Access access) override;
-  [[nodiscard]] Status settle_folder(const std::filesystem::path& folder) override;
+  Result<std::unique_ptr<store::File>> open(const std::filesystem::path& file,
+                                            Access access) override;
+  Status settle_folder(const std::filesystem::path& folder) override;
   const char* sqlite_vfs() const override;
 
  private:

@@ -175,7 +175,7 @@ class NodeHost final : public Listener, public End {
     node::Asked asked;
   };
   NodeProcess& process() { return replicas_ == nullptr ? process_ : *replicas_->idle(); }
-  [[nodiscard]] Status start_core(node::ClockWord word);
+  Status start_core(node::ClockWord word);
   void drop_asks();
   void ask_again_after(const node::BackgroundJob& job, const Waiting& asked, ProcessId at);
   void finish_batch(const std::vector<Waiting>& batch,

@@ -37,14 +37,14 @@ class NodeProcess {
   explicit NodeProcess(Machine machine) : machine_(std::move(machine)) {}
 
   // Store and custody alone, for whoever has something to put in before the core reads it.
-  [[nodiscard]] Status open(const custody::NonceLimits& limits = {});
+  Status open(const custody::NonceLimits& limits = {});
   // The same for a replica, over its connection to the database.
-  [[nodiscard]] Status open(std::unique_ptr<store::Database> database);
+  Status open(std::unique_ptr<store::Database> database);
   // Opens what is not open. Where it fails, what was opened stays so until kill().
-  [[nodiscard]] Status start(node::PolicyFiles policy, const node::Now& now,
-                             node::ClockWord word = node::ClockWord::none);
+  Status start(node::PolicyFiles policy, const node::Now& now,
+               node::ClockWord word = node::ClockWord::none);
   // The core ends as it does at SIGTERM; store and custody stay open.
-  [[nodiscard]] Status stop(const node::Now& now);
+  Status stop(const node::Now& now);
   void kill();
 
   bool is_up() const { return core_ != nullptr; }

@@ -123,7 +123,7 @@ struct PolicyToml {
 std::string text(const PolicyToml& file);
 
 // As node/server reads it. Fails as Policy::load() does.
-[[nodiscard]] Result<node::PolicyFiles> read_policy(
-    const std::string& text, std::map<std::string, std::string> pinned_keys = {});
+Result<node::PolicyFiles> read_policy(const std::string& text,
+                                      std::map<std::string, std::string> pinned_keys = {});
 
 }  // namespace quorate::sim

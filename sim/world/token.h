@@ -76,13 +76,13 @@ class SimToken final : public custody::Backend {
   // --- custody::Backend
 
   custody::WrapMode wrap_mode() const override { return custody::WrapMode::gcm; }
-  [[nodiscard]] Result<Bytes> wrap(const custody::KeyId& key, const custody::DataKey& data_key,
-                                   ByteView aad, Entropy& entropy) override;
-  [[nodiscard]] Result<custody::DataKey> unwrap(const custody::KeyId& key, ByteView wrapped,
-                                                ByteView aad) override;
-  [[nodiscard]] Status create_key(const custody::KeyId& key, Entropy& entropy) override;
-  [[nodiscard]] Status destroy_key(const custody::KeyId& key) override;
-  [[nodiscard]] Result<bool> has_key(const custody::KeyId& key) override;
+  Result<Bytes> wrap(const custody::KeyId& key, const custody::DataKey& data_key, ByteView aad,
+                     Entropy& entropy) override;
+  Result<custody::DataKey> unwrap(const custody::KeyId& key, ByteView wrapped,
+                                  ByteView aad) override;
+  Status create_key(const custody::KeyId& key, Entropy& entropy) override;
+  Status destroy_key(const custody::KeyId& key) override;
+  Result<bool> has_key(const custody::KeyId& key) override;
   custody::KeyId seal_key() const override { return seal_key_; }
   custody::Health health() const override;
   std::string description() const override { return "simulated token"; }
@@ -90,8 +90,8 @@ class SimToken final : public custody::Backend {
 
  private:
   custody::State state() const;
-  [[nodiscard]] Status begin_call();
-  [[nodiscard]] Result<ByteArray<32>> find(const custody::KeyId& key) const;
+  Status begin_call();
+  Result<ByteArray<32>> find(const custody::KeyId& key) const;
 
   Card card_;
   ByteArray<16> serial_;

@@ -16,6 +16,6 @@ inline constexpr std::size_t deepest_nesting = 16;
 
 // `usage` where the line is empty or too long, is not one JSON object, names a key twice, nests
 // deeper than that, or holds a number that is no integer of 64 bits or text that is no UTF-8.
-[[nodiscard]] Result<nlohmann::json> parse_line(std::string_view line);
+Result<nlohmann::json> parse_line(std::string_view line);
 
 }  // namespace quorate::primitives

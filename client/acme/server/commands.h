@@ -23,7 +23,7 @@ struct Printed {
 std::string json_of(const Error& error);
 
 // FOLDER/acme.toml. Fails with `configuration`.
-[[nodiscard]] Result<front_end::Config> read_config(const Path& folder);
+Result<front_end::Config> read_config(const Path& folder);
 
 struct InitOptions {
   Path folder;
@@ -43,12 +43,12 @@ struct InitOptions {
 };
 // Refuses a folder that has an acme.toml, and keeps keys that are in `client` already. Writes one
 // profile, `servers`, for 90 days. Needs ssh-keygen, as does signing the front end's certificate.
-[[nodiscard]] Result<Printed> init(const InitOptions& options);
+Result<Printed> init(const InitOptions& options);
 
 // Serves until SIGTERM, and then answers for 3 s at most. Starts even if no node answers, but waits
 // for a certificate of its own, with pauses from 2 s to a minute. That lasts 30 days, and gets
 // a new key after 20. If SIGHUP finds wrong certificate files, the old certificate stays.
-[[nodiscard]] Status run(const Path& folder);
+Status run(const Path& folder);
 
 struct CheckOptions {
   Path folder;
@@ -58,7 +58,7 @@ struct CheckOptions {
 // Orders with a new account key, which a profile that pins accounts refuses. Stores nothing, and
 // needs no run(). Exits with 0 if at each root enough nodes stamp and reach the host. For a
 // wildcard, or where http-01 is not allowed, the stamps alone count.
-[[nodiscard]] Result<Printed> check(const CheckOptions& options);
+Result<Printed> check(const CheckOptions& options);
 
 struct InviteOptions {
   Path folder;
@@ -66,6 +66,6 @@ struct InviteOptions {
   std::uint32_t uses = 1;
   std::string period = "7d";
 };
-[[nodiscard]] Result<Printed> invite(const InviteOptions& options);
+Result<Printed> invite(const InviteOptions& options);
 
 }  // namespace quorate::acme_program

@@ -35,10 +35,9 @@ class FrontEnd {
 
   // `folder` is that of acme.toml. `io` outlives it, and does not run any more when it goes.
   // Fails with `configuration` and `io`.
-  [[nodiscard]] static Result<std::unique_ptr<FrontEnd>> open(boost::asio::io_context& io,
-                                                              const Config& config,
-                                                              const std::filesystem::path& folder,
-                                                              Listener listener);
+  static Result<std::unique_ptr<FrontEnd>> open(boost::asio::io_context& io, const Config& config,
+                                                const std::filesystem::path& folder,
+                                                Listener listener);
   ~FrontEnd();
   FrontEnd(const FrontEnd&) = delete;
   FrontEnd& operator=(const FrontEnd&) = delete;

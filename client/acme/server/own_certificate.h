@@ -32,11 +32,11 @@ struct TlsPaths {
   std::filesystem::path key;
 };
 // Fails with `configuration`; the message names the file.
-[[nodiscard]] Result<OwnCertificate> read_own_certificate(const TlsPaths& paths);
+Result<OwnCertificate> read_own_certificate(const TlsPaths& paths);
 
 // Has a new P-256 key certified for 30 days, and writes both to `file`. If that can't be written it
 // only warns: otherwise a full disk would have one certificate signed after the other.
-[[nodiscard]] operations::CommandResult<OwnCertificate> request_own_certificate(
+operations::CommandResult<OwnCertificate> request_own_certificate(
     operations::Client& client, const Source& source, const std::string& host,
     const std::filesystem::path& file);
 

@@ -23,9 +23,9 @@ class QuorumLinks {
   };
 
   // Fails with `configuration` or `io` where the home has no roster or identity that reads.
-  [[nodiscard]] static Result<std::unique_ptr<QuorumLinks>> open(boost::asio::io_context& io,
-                                                                 const std::filesystem::path& home,
-                                                                 Listener listener);
+  static Result<std::unique_ptr<QuorumLinks>> open(boost::asio::io_context& io,
+                                                   const std::filesystem::path& home,
+                                                   Listener listener);
 
   // Takes the roots, the new nodes and the new addresses that the home's keeper has found.
   void learn(const HomeNews& news);

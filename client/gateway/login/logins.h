@@ -157,15 +157,15 @@ class Logins {
     SessionSecret secret;
   };
   // `busy` where everybody under way is known to the provider already, and there is no room.
-  [[nodiscard]] Result<std::uint64_t> begin(Beginning beginning, Moment now);
+  Result<std::uint64_t> begin(Beginning beginning, Moment now);
 
   // The browser is back from the provider, with this query. Gives the login, which has gone on or
   // failed.
   //   malformed   it is no answer of a provider
   //   expired     no such login of this browser is waiting for one: it took too long, or the link
   //               was used before, or somebody else began it
-  [[nodiscard]] Result<std::uint64_t> returned(const std::string& browser, const Site& site,
-                                               std::string_view query, Moment now);
+  Result<std::uint64_t> returned(const std::string& browser, const Site& site,
+                                 std::string_view query, Moment now);
 
   // The browser that came back with that login has a new cookie from now on, and all that was its
   // own goes along: logins, sessions, and who it is known to be. The old one opens nothing.

@@ -68,7 +68,7 @@ class Sessions {
   // `busy` where there is no room. Sessions that are over make room; others never do, so that
   // nobody is logged out by strangers. One person at a time is behind a browser: another's sessions
   // there end.
-  [[nodiscard]] Status open(const SessionKey& key, Session session, std::uint64_t now_s);
+  Status open(const SessionKey& key, Session session, std::uint64_t now_s);
 
   // None where there is no such session, or it is over. Valid until the next call.
   const Session* find(const SessionKey& key, std::uint64_t now_s);

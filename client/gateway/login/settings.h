@@ -73,7 +73,7 @@ struct Settings {
 };
 
 // `configuration`, with file and line, for whatever is not as above.
-[[nodiscard]] Result<Settings> read_settings(settings::Section section);
+Result<Settings> read_settings(settings::Section section);
 
 // What the gateway knows of its identity provider: where to send browsers and codes, and the keys
 // to judge tokens with. No socket: it says what to fetch, and is told what came.
@@ -86,12 +86,11 @@ class Provider {
 
   // Fails with `provider_pending` while they are fetched, which this call begins where need be, and
   // with `provider_unavailable`.
-  [[nodiscard]] Result<oidc::Endpoints> endpoints(Moment now);
+  Result<oidc::Endpoints> endpoints(Moment now);
 
   // Whom a token names that was asked for with this nonce. Fails as oidc::Verifier does, with
   // `provider_pending` among its codes.
-  [[nodiscard]] Result<request::TokenFacts> judge(std::string_view token, std::string_view nonce,
-                                                  Moment now);
+  Result<request::TokenFacts> judge(std::string_view token, std::string_view nonce, Moment now);
 
   std::vector<oidc::Fetch> take_fetches() { return providers_.take_fetches(); }
   // After this, ask again for what was pending. The error is for the log.

@@ -48,7 +48,7 @@ class Witness {
   virtual void saw(const Record& record) = 0;
   // Those of one batch, on the judging thread, before any of them is answered. If it fails, the
   // batch is told 503, and witnesses that were added later hear only that, and an alarm.
-  [[nodiscard]] virtual Status saw_all(const std::vector<const Record*>& records) {
+  virtual Status saw_all(const std::vector<const Record*>& records) {
     for (const Record* record : records) saw(*record);
     return Done{};
   }
@@ -94,7 +94,7 @@ class Gateway final : public web::Service {
 
   // Has the judging thread, whose the memory is, do this between two batches, and waits for it.
   // From any other thread. `stopping`.
-  [[nodiscard]] Status with_memory(const std::function<Status(Memory&)>& task);
+  Status with_memory(const std::function<Status(Memory&)>& task);
 
   // For whoever holds an attestation that nobody has shown yet, as the login pages do. `judged` is
   // called on the judging thread, or at once where too many wait.

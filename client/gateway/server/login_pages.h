@@ -33,9 +33,11 @@ class LoginPages final : public web::Service, public gateway::Browsers {
 
   // Paths in the settings are relative to `folder`. All references outlive it. Fails with
   // `configuration` or `io` where a file that the settings name can't be read.
-  [[nodiscard]] static Result<std::unique_ptr<LoginPages>> open(
-      boost::asio::io_context& io, const gateway::Config& config, Settings settings,
-      const std::filesystem::path& folder, gateway::Gateway& gateway, Entropy& entropy, Log log);
+  static Result<std::unique_ptr<LoginPages>> open(boost::asio::io_context& io,
+                                                  const gateway::Config& config, Settings settings,
+                                                  const std::filesystem::path& folder,
+                                                  gateway::Gateway& gateway, Entropy& entropy,
+                                                  Log log);
   ~LoginPages() override;
   LoginPages(const LoginPages&) = delete;
   LoginPages& operator=(const LoginPages&) = delete;

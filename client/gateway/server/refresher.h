@@ -48,10 +48,10 @@ class Refresher final : public Witness {
   Refresher& operator=(const Refresher&) = delete;
 
   // Takes what the memory kept, and what there is now. `configuration`, `equivocation`, `io`.
-  [[nodiscard]] Result<std::shared_ptr<const TrustState>> begin(Memory& memory);
+  Result<std::shared_ptr<const TrustState>> begin(Memory& memory);
 
   // The same without a memory: for a look at what there is.
-  [[nodiscard]] Result<std::shared_ptr<const TrustState>> peek();
+  Result<std::shared_ptr<const TrustState>> peek();
 
   void follow(Gateway& gateway);
   void hurry();

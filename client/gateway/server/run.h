@@ -19,13 +19,13 @@ struct RunOptions {
 };
 
 // Serves until SIGTERM. SIGHUP reads the policy, bundles and lists at once.
-[[nodiscard]] Status run(const RunOptions& options);
+Status run(const RunOptions& options);
 
 // Reads everything as run() would, and says in words who opens which door. Writes nothing but the
 // text, and needs no memory of its own: a gateway may be running.
-[[nodiscard]] Result<std::string> check(const std::filesystem::path& config);
+Result<std::string> check(const std::filesystem::path& config);
 
 // Where sshd asks the gateway of this configuration: an absolute path, or empty where it can't.
-[[nodiscard]] Result<std::filesystem::path> socket_of(const std::filesystem::path& config);
+Result<std::filesystem::path> socket_of(const std::filesystem::path& config);
 
 }  // namespace quorate::gateway

@@ -25,7 +25,7 @@ struct SshdChecked {
 };
 
 // `tool_failed`: there is no sshd, or it does not take its configuration; root alone may ask it.
-[[nodiscard]] Result<SshdChecked> check_sshd(const SshdAsked& asked);
+Result<SshdChecked> check_sshd(const SshdAsked& asked);
 
 // Which ways into this machine lead past the gateway, by what sshd itself says of its
 // configuration. Several settings of a site's own do that without a word: whoever stands in an
@@ -59,7 +59,7 @@ struct SshdFindings {
 };
 
 // `malformed`: this is no report of sshd.
-[[nodiscard]] Result<SshdFindings> open_doors(const SshdReport& report, const SshdCommand& command);
+Result<SshdFindings> open_doors(const SshdReport& report, const SshdCommand& command);
 
 // `quorate-gateway sshd-principals`: what sshd calls as AuthorizedPrincipalsCommand, for every
 // login and several times. So it starts nothing, and asks the gateway that runs on this machine.
@@ -76,6 +76,6 @@ struct SshdQuestion {
 };
 
 // The line for sshd: the user's name, or nothing. An error too means that nobody gets in.
-[[nodiscard]] Result<std::string> principals(const SshdQuestion& question);
+Result<std::string> principals(const SshdQuestion& question);
 
 }  // namespace quorate::gateway

@@ -51,8 +51,8 @@ class Quorums {
   };
 
   // Fails with `configuration` where a home has no roster that reads, or no identity.
-  [[nodiscard]] static Result<std::unique_ptr<Quorums>> watch(const std::vector<home::Path>& homes,
-                                                              std::chrono::seconds every);
+  static Result<std::unique_ptr<Quorums>> watch(const std::vector<home::Path>& homes,
+                                                std::chrono::seconds every);
   ~Quorums();
   Quorums(const Quorums&) = delete;
   Quorums& operator=(const Quorums&) = delete;
@@ -80,8 +80,7 @@ struct StatusSettings {
   std::uint64_t every_s = 30;
 
   // `configuration`, with file and line.
-  [[nodiscard]] static Result<StatusSettings> read(settings::Section& section,
-                                                   const home::Path& folder);
+  static Result<StatusSettings> read(settings::Section& section, const home::Path& folder);
 };
 
 class StatusPage final : public web::Service, public Witness {
@@ -90,8 +89,8 @@ class StatusPage final : public web::Service, public Witness {
   static constexpr const char* path = "/status";
 
   // Fails as Quorums::watch() does.
-  [[nodiscard]] static Result<std::unique_ptr<StatusPage>> open(const StatusSettings& settings,
-                                                                std::string name, Knows knows);
+  static Result<std::unique_ptr<StatusPage>> open(const StatusSettings& settings, std::string name,
+                                                  Knows knows);
 
   // The page, for whoever the gateway let through, and nothing at any other path.
   void answer(web::Request request, Reply reply) override;

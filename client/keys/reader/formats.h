@@ -16,27 +16,25 @@ namespace quorate::key_file {
 using Passphrase = std::optional<Wiped>;
 
 // Each refuses what it can before it wants a passphrase.
-[[nodiscard]] Result<Key> read_openssh(ByteView bytes, const Passphrase& passphrase);
-[[nodiscard]] Result<Key> read_pkcs8(ByteView bytes, const Passphrase& passphrase);
-[[nodiscard]] Result<Key> read_minisign(ByteView bytes, const Passphrase& passphrase);
-[[nodiscard]] Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase,
-                                       std::string_view choice);
+Result<Key> read_openssh(ByteView bytes, const Passphrase& passphrase);
+Result<Key> read_pkcs8(ByteView bytes, const Passphrase& passphrase);
+Result<Key> read_minisign(ByteView bytes, const Passphrase& passphrase);
+Result<Key> read_openpgp(ByteView bytes, const Passphrase& passphrase, std::string_view choice);
 
 // Without numbers where the chosen key is not RSA.
-[[nodiscard]] Result<OpenPgpNumbers> read_openpgp_numbers(ByteView bytes,
-                                                          const Passphrase& passphrase,
-                                                          std::string_view choice);
+Result<OpenPgpNumbers> read_openpgp_numbers(ByteView bytes, const Passphrase& passphrase,
+                                            std::string_view choice);
 
 // PKCS#1 or PKCS#8, as the numbers of exchange.h. `dek_info`: that line of a PEM file, or empty.
-[[nodiscard]] Result<Wiped> read_rsa_der(ByteView bytes, const std::string& dek_info,
-                                         const Passphrase& passphrase);
+Result<Wiped> read_rsa_der(ByteView bytes, const std::string& dek_info,
+                           const Passphrase& passphrase);
 
 struct KeyParts {
   ByteView seed;
   std::optional<ByteView> public_key;  // none where the format has none
 };
 // The one way to a Key: refuses halves that do not belong together.
-[[nodiscard]] Result<Key> key_of(const KeyParts& halves, std::string format, std::string name = "");
+Result<Key> key_of(const KeyParts& halves, std::string format, std::string name = "");
 
 // Passes over line ends, blanks, and the > of a quoted mail.
 std::optional<Wiped> secret_from_base64(std::string_view text);

@@ -8,15 +8,13 @@ namespace quorate::key_file {
 
 // The one private key in it. Other text may stand around it, a second private key may not (but
 // inside one OpenPGP export). No message quotes what might be a secret.
-[[nodiscard]] Result<Key> key_in_file(ByteView content, const Passphrase& passphrase,
-                                      std::string_view choice);
+Result<Key> key_in_file(ByteView content, const Passphrase& passphrase, std::string_view choice);
 
 // The same for an RSA key, whose numbers are as exchange.h says.
-[[nodiscard]] Result<Wiped> rsa_key_in_file(ByteView content, const Passphrase& passphrase,
-                                            std::string_view choice);
+Result<Wiped> rsa_key_in_file(ByteView content, const Passphrase& passphrase,
+                              std::string_view choice);
 
-[[nodiscard]] Result<OpenPgpNumbers> openpgp_rsa_in_file(ByteView content,
-                                                         const Passphrase& passphrase,
-                                                         std::string_view choice);
+Result<OpenPgpNumbers> openpgp_rsa_in_file(ByteView content, const Passphrase& passphrase,
+                                           std::string_view choice);
 
 }  // namespace quorate::key_file

@@ -31,7 +31,7 @@ class Voucher {
 
   // An SSHSIG blob over the PAE, by the key of this root: one of ours, else whatever the agent has.
   // The person may be asked for a passphrase or a touch. `key_unknown`: that key is not here.
-  [[nodiscard]] Result<Bytes> vouch(const attestation::Root& root, ByteView pae) const;
+  Result<Bytes> vouch(const attestation::Root& root, ByteView pae) const;
 
  private:
   std::vector<Path> keys_;

@@ -33,15 +33,15 @@ struct AttestationDraft {
   std::vector<std::string> vouched = {};  // people whose signatures were just added
 };
 // Asks no quorum to sign. The people whose keys are here add their signatures to a `begun` statement.
-[[nodiscard]] CommandResult<AttestationDraft> draft_attestation(const ClientOptions& options,
-                                                                const attestation::Policy& policy,
-                                                                const AttestParams& params);
+CommandResult<AttestationDraft> draft_attestation(const ClientOptions& options,
+                                                  const attestation::Policy& policy,
+                                                  const AttestParams& params);
 
 // Asks all roots at once. Fails as shortfall_of() says if the policy's rule is not met.
-[[nodiscard]] CommandResult<attest::Gathered> gather_attestation(const ClientOptions& options,
-                                                                 const Observer& observer,
-                                                                 const attestation::Policy& policy,
-                                                                 const AttestParams& params);
+CommandResult<attest::Gathered> gather_attestation(const ClientOptions& options,
+                                                   const Observer& observer,
+                                                   const attestation::Policy& policy,
+                                                   const AttestParams& params);
 
 // What became of each root in an attestation, and how to go on if too few vouched.
 //
@@ -55,12 +55,11 @@ std::string format_vouchers(const attest::Gathered& gathered);
 
 // The error for an attestation that does not meet the rule. If a root waits for approvals, the code
 // is `pending`, and the requests and the attestation so far are kept in `requests/` of the home.
-[[nodiscard]] CommandResult<CommandError> shortfall_of(const home::Home& home,
-                                                       const attest::Gathered& gathered,
-                                                       const Path& policy_file);
+CommandResult<CommandError> shortfall_of(const home::Home& home, const attest::Gathered& gathered,
+                                         const Path& policy_file);
 
 // The approvals in the kept request for this statement, if there is one.
-[[nodiscard]] Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,
-                                                                    const Bytes& statement);
+Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,
+                                                      const Bytes& statement);
 
 }  // namespace quorate::operations

@@ -19,8 +19,7 @@ struct PolicyFile {
 
 // The bundles and lists that a gateway would use: those of this home, which also takes `policy.bundle`.
 // Fails if the home follows no chain, if that bundle does not continue it, or if the newest has expired.
-[[nodiscard]] CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy,
-                                                       const ClientOptions& options);
+CommandResult<home::HeldTrust> trust_for(const PolicyFile& policy, const ClientOptions& options);
 
 struct LoadedPolicy {
   attestation::Policy policy;
@@ -28,12 +27,11 @@ struct LoadedPolicy {
 };
 // Where the policy lists no roots, they are those of trust_for(). `configuration`, with file and
 // line; `usage`.
-[[nodiscard]] CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy,
-                                                      const ClientOptions& options);
+CommandResult<LoadedPolicy> load_policy(const PolicyFile& policy, const ClientOptions& options);
 
 // A key that a statement names as its holder's: `ssh:SHA256:…`, `jkt:…`, `x5t#S256:…`, or a file
 // with an SSH public key or a certificate in PEM.
-[[nodiscard]] CommandResult<attestation::HeldKey> read_held_key(const std::string& text);
+CommandResult<attestation::HeldKey> read_held_key(const std::string& text);
 
 // A fact that is left empty is not checked, and the decision says so.
 struct VerifyAttestationParams {
@@ -48,7 +46,7 @@ struct VerifyAttestationParams {
 };
 
 // One decision for each file, in their order. A denial is not an error.
-[[nodiscard]] CommandResult<std::vector<attestation::Decision>> verify_attestations(
+CommandResult<std::vector<attestation::Decision>> verify_attestations(
     const ClientOptions& options, const VerifyAttestationParams& params);
 
 }  // namespace quorate::operations

@@ -19,8 +19,8 @@ struct RecordFilter {
 
 // Calls `take` for every record that matches, one ledger after the other. Asks no node.
 using TakeMatch = std::function<void(const ReadRecord&, const RecordNames&)>;
-[[nodiscard]] CommandResult<Done> find_records(const Client& client, const RecordFilter& filter,
-                                               const TakeMatch& take);
+CommandResult<Done> find_records(const Client& client, const RecordFilter& filter,
+                                 const TakeMatch& take);
 
 struct KeptStatement {
   record::Hash request_id;
@@ -28,7 +28,7 @@ struct KeptStatement {
   statement::Statement statement;
 };
 // `id` is a request's id in hex, or a prefix that is unique in the copies. Fails with `not_kept`.
-[[nodiscard]] CommandResult<KeptStatement> fetch_statement(Client& client, const std::string& id);
+CommandResult<KeptStatement> fetch_statement(Client& client, const std::string& id);
 
 // Whom `--who` means: any name that leads to a person (client/revocation/persons.h), or their card.
 
@@ -37,7 +37,8 @@ std::optional<std::string> name_on_card(const std::string& typed);
 
 // What verdicts may call the people whom the text could mean. It warns if those are several.
 // `witnesses` have seen the records of trust::background_query().
-[[nodiscard]] CommandResult<std::set<std::string>> requesters_called(
-    const Client& client, const trust::Witnesses& witnesses, const std::string& typed);
+CommandResult<std::set<std::string>> requesters_called(const Client& client,
+                                                       const trust::Witnesses& witnesses,
+                                                       const std::string& typed);
 
 }  // namespace quorate::operations

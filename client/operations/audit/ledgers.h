@@ -18,9 +18,9 @@ namespace quorate::operations {
 audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node);
 
 // One copy for each node that the client asks, including nodes that were never pulled.
-[[nodiscard]] CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client);
+CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client);
 // Fails with `configuration` if all of them are empty.
-[[nodiscard]] CommandResult<Done> check_pulled(const std::vector<audit::Replica>& replicas);
+CommandResult<Done> check_pulled(const std::vector<audit::Replica>& replicas);
 
 struct PulledNode {
   std::string node;
@@ -49,11 +49,9 @@ enum class PullTime {
 // Fetches the new records of each ledger, and has the nodes cosign each other's checkpoints.
 // Findings are stored beside the copies. The copy of a former node of the same name is set aside.
 // It goes on where an earlier pull broke off, and waits for one that is under way in this home.
-[[nodiscard]] CommandResult<PullReport> pull_ledgers(Client& client,
-                                                     PullTime time = PullTime::unlimited);
+CommandResult<PullReport> pull_ledgers(Client& client, PullTime time = PullTime::unlimited);
 // The same, with a warning that begins with `prefix` for each node that could not be pulled.
-[[nodiscard]] CommandResult<std::vector<audit::Finding>> pull_or_warn(Client& client,
-                                                                      const std::string& prefix);
+CommandResult<std::vector<audit::Finding>> pull_or_warn(Client& client, const std::string& prefix);
 // For a node whose ledger was not pulled to its end: says what the home has of it.
 std::string shortfall_of_copy(const Client& client, const std::string& node);
 
@@ -65,7 +63,7 @@ struct ReadRecord {
 
 // The names of the pinned roots, by id.
 using RootNames = std::map<record::Hash, std::string>;
-[[nodiscard]] CommandResult<RootNames> root_names(const Client& client);
+CommandResult<RootNames> root_names(const Client& client);
 // The id in hex if the root is not pinned.
 std::string root_name(const RootNames& roots, const record::Hash& root_id);
 
@@ -93,7 +91,7 @@ std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts)
 std::optional<ed25519::Point> signer_of(const audit::Replica& replica, const home::Roster& roster);
 
 // Moves each copy that the roster's node of that name did not sign to `former/`, and says so.
-[[nodiscard]] CommandResult<Done> set_former_copies_aside(const Client& client);
+CommandResult<Done> set_former_copies_aside(const Client& client);
 
 // Shows a pulled checkpoint to home::SeenLedgers::see(), since `quorate status` of this client may
 // have seen more than was ever pulled. A finding where the ledger has shrunk.
@@ -116,7 +114,7 @@ LedgerCopies all_ledger_copies(const Client& client);
 void check_all_records(LedgerCopies& copies);
 
 // open_replicas(), and without --nodes also the copies of nodes that are not in the roster any more.
-[[nodiscard]] CommandResult<std::vector<audit::Replica>> open_with_former(const Client& client);
+CommandResult<std::vector<audit::Replica>> open_with_former(const Client& client);
 // Whose ledger one of those is.
 audit::Node owner_of(const audit::Replica& replica, const home::Roster& roster);
 
@@ -124,7 +122,7 @@ audit::Node owner_of(const audit::Replica& replica, const home::Roster& roster);
 // have no index, as in a read-only home, it reads all records of all copies, with the same result.
 
 // Brings the copy's index up to date, and reports its progress. Fails as audit::Index::open() does.
-[[nodiscard]] Result<audit::Index> open_index(const Client& client, const audit::Replica& replica);
+Result<audit::Index> open_index(const Client& client, const audit::Replica& replica);
 
 // Says which records are needed. If it fails, all are.
 using ChooseRecords = std::function<Status(const trust::Select& select)>;
@@ -145,15 +143,15 @@ class RecordReader {
   // Calls `take` for the chosen records of one of the copies, in order, and perhaps for more. It skips a
   // leaf that does not decode, which verifying reports. Fails with `io` and `malformed`.
   using Take = std::function<void(const ReadRecord&, const audit::Texts&)>;
-  [[nodiscard]] Status read(const audit::Replica& copy, const Take& take) const;
+  Status read(const audit::Replica& copy, const Take& take) const;
 
  private:
   struct Chosen {
     audit::Index index;
     audit::Numbers numbers = {};
   };
-  [[nodiscard]] Status select(const audit::Replica& copy, const trust::Query& query,
-                              const trust::SeeSelected& see);
+  Status select(const audit::Replica& copy, const trust::Query& query,
+                const trust::SeeSelected& see);
 
   const Client& client_;
   std::map<const audit::Replica*, Chosen> chosen_;

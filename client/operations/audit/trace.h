@@ -35,11 +35,10 @@ struct Traced {
 
 // `of` is the signed file for a detached signature; by default it is the signature's name without
 // `.sig`. Fails with `usage` for an unknown format, or if the signed file is missing.
-[[nodiscard]] CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& of);
+CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& of);
 
 // Finds the root that signed a release, an X.509 certificate or a CRL. Fails if none of `roots` did.
-[[nodiscard]] CommandResult<Traced> attribute(Traced traced,
-                                              const std::vector<ceremony::EpochRecord>& roots);
+CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord>& roots);
 
 struct TracedVerdict {
   ReadRecord read;
@@ -89,6 +88,6 @@ struct Trace {
 };
 
 // `artifact` comes from read_traced(). Pulls the ledgers first, unless `is_offline`.
-[[nodiscard]] CommandResult<Trace> trace_artifact(Client& client, Traced artifact, bool is_offline);
+CommandResult<Trace> trace_artifact(Client& client, Traced artifact, bool is_offline);
 
 }  // namespace quorate::operations

@@ -35,7 +35,7 @@ struct Verification {
 
 // Checks each copy by itself, then all against each other. What is wrong is a finding, not an error.
 // Fails with `io` where the copies' disk has no room for temporary files.
-[[nodiscard]] CommandResult<Verification> verify_ledgers(const Client& client);
+CommandResult<Verification> verify_ledgers(const Client& client);
 
 // Marks findings of verify_ledgers() as explained, and takes that back. Asks no node.
 
@@ -47,12 +47,12 @@ struct ExplainParams {
 
 // Verifies the ledgers first. Fails with `usage`, and stores nothing, unless every id names exactly one
 // finding that can be explained.
-[[nodiscard]] CommandResult<std::vector<ExplainedFinding>> explain_findings(
-    const Client& client, const ExplainParams& params);
+CommandResult<std::vector<ExplainedFinding>> explain_findings(const Client& client,
+                                                              const ExplainParams& params);
 
 // Returns the ids. Fails with `usage`, and removes nothing, if one of them has no explanation.
-[[nodiscard]] CommandResult<std::vector<std::string>> undo_explanations(
-    const Client& client, const std::vector<std::string>& ids);
+CommandResult<std::vector<std::string>> undo_explanations(const Client& client,
+                                                          const std::vector<std::string>& ids);
 
 // Which nodes held each root in each epoch. An auditor needs this to count approvals offline.
 
@@ -61,14 +61,13 @@ using TracedFrom = std::map<ByteArray<32>, std::uint64_t>;
 
 // Pins and updates the roots that these nodes describe, and fetches the ceremony certificates of
 // the earlier epochs that the home lacks.
-[[nodiscard]] CommandResult<Done> fetch_root_histories(Client& client,
-                                                       const std::vector<driver::Link*>& nodes,
-                                                       TracedFrom& traced_from);
+CommandResult<Done> fetch_root_histories(Client& client, const std::vector<driver::Link*>& nodes,
+                                         TracedFrom& traced_from);
 
 // Whether the history has every epoch up to this one.
 bool is_traced_back(const ceremony::EpochRecord& root, const home::RootHistory& history);
 
 // A record for every epoch of every root that the home has; of each root the newest comes first.
-[[nodiscard]] CommandResult<std::vector<ceremony::EpochRecord>> known_epochs(const Client& client);
+CommandResult<std::vector<ceremony::EpochRecord>> known_epochs(const Client& client);
 
 }  // namespace quorate::operations

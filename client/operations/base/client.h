@@ -52,7 +52,7 @@ class Observer {
   // that follows: see for_newcomer().
   virtual void unknown_at(const driver::Unknown& /*unknown*/) const {}
   // Fails with `usage` where nobody can be asked, and with `approval_missing` where the answer is no.
-  [[nodiscard]] virtual CommandResult<Done> confirm(const Question& question) const = 0;
+  virtual CommandResult<Done> confirm(const Question& question) const = 0;
 };
 
 using Path = std::filesystem::path;
@@ -79,15 +79,14 @@ class Client {
   ~Client() = default;
 
   // Fails with `usage` if `options.nodes` names a node that the roster lacks. `observer` must outlive the client.
-  [[nodiscard]] static CommandResult<Client> open(const ClientOptions& options,
-                                                  const Observer& observer);
+  static CommandResult<Client> open(const ClientOptions& options, const Observer& observer);
 
   const home::Home& home() const { return home_; }
   // With what was learned from the nodes' cards, which may be more after any call that asks the
   // nodes. A reference stays valid, and shows the roster as it was.
   const home::Roster& roster() const;
   // After roster.toml was changed. Connects to the new nodes, if it has connected to the others.
-  [[nodiscard]] CommandResult<Done> read_roster_again();
+  CommandResult<Done> read_roster_again();
   const home::Defaults& defaults() const { return defaults_; }
   home::KnownRoots known_roots() const { return home::KnownRoots(home_); }
   const ClientOptions& options() const { return options_; }
@@ -95,16 +94,16 @@ class Client {
   driver::Progress progress() const;
 
   // Begins to connect to the nodes of --nodes, or all, when first called.
-  [[nodiscard]] CommandResult<driver::NodeConnections*> quorum();
+  CommandResult<driver::NodeConnections*> quorum();
 
   // The pinned root. On first use it pins what a threshold of its members agree on, in one round trip.
-  [[nodiscard]] CommandResult<ceremony::EpochRecord> root(const std::string& name);
+  CommandResult<ceremony::EpochRecord> root(const std::string& name);
 
   // The name of the root to use where the command line names none: the home's default, else the only
   // root of that purpose (statement::purpose()). An old root and its agreed successor count as one.
   // Else `usage`, with the roots to choose from. It asks the nodes only if there is no default and not
   // exactly one such root is pinned. Take the record from root().
-  [[nodiscard]] CommandResult<std::string> default_root(std::string_view purpose);
+  CommandResult<std::string> default_root(std::string_view purpose);
 
   // For `quorate login`: that the nodes don't know this client is no cause of a failure.
   void come_as_guest();
@@ -112,25 +111,24 @@ class Client {
   // The root in its newest proven epoch: learns it if it is unknown, brings certificates to nodes
   // that are behind, and updates the pin and `answers`. Fails if the nodes agree on another key
   // under its name.
-  [[nodiscard]] CommandResult<ceremony::EpochRecord> newest_root(
-      const std::string& name, std::vector<driver::NodeDescription>& answers);
+  CommandResult<ceremony::EpochRecord> newest_root(const std::string& name,
+                                                   std::vector<driver::NodeDescription>& answers);
 
   // The same for every root that is pinned, or that its members agree on. This, newest_root() and
   // survey() also learn from the nodes' cards, and bring each node the cards that it lacks.
-  [[nodiscard]] CommandResult<Done> learn_roots(
-      const std::vector<driver::NodeDescription>& answers);
+  CommandResult<Done> learn_roots(const std::vector<driver::NodeDescription>& answers);
 
   // As nodes::TakeSurvey says. A node's wrong answer about a root is only a warning. `answers`, if
   // given, gets all that the nodes said.
-  [[nodiscard]] CommandResult<nodes::Survey> survey(
-      driver::ConnectedNodes& connected, std::vector<driver::NodeDescription>* answers = nullptr);
+  CommandResult<nodes::Survey> survey(driver::ConnectedNodes& connected,
+                                      std::vector<driver::NodeDescription>* answers = nullptr);
 
   // Updates the pinned root of that name, or all, for a command that also works offline. It waits
   // two seconds at most, and only warns of failures.
   void follow_pinned(const std::string& name = "");
 
   // The pinned roots, with newer epochs that a read-only home could not store.
-  [[nodiscard]] CommandResult<std::vector<ceremony::EpochRecord>> roots() const;
+  CommandResult<std::vector<ceremony::EpochRecord>> roots() const;
   bool is_imported(const std::string& name) const;
 
  private:

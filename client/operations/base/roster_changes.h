@@ -27,7 +27,7 @@ struct NodeEntries {
 
 // Takes a node's card, a roster, or text with [[node]] entries such as `quorate-node init` prints.
 // "-" is standard input.
-[[nodiscard]] CommandResult<NodeEntries> read_node_entries(const Path& file);
+CommandResult<NodeEntries> read_node_entries(const Path& file);
 
 enum class Clash {
   refuse,
@@ -51,16 +51,15 @@ struct RosterChange {
 // for the same node is no clash. Fails with `usage` for a clash, and for another quorum's card.
 // An entry replaces at most one node. A file adds or changes at most one node, unless it alone makes a
 // new roster, or is a roster that is trusted. Changes that the nodes' own cards make don't count.
-[[nodiscard]] CommandResult<std::vector<RosterChange>> add_to_roster(
-    const home::Home& home, const RosterAddition& addition);
+CommandResult<std::vector<RosterChange>> add_to_roster(const home::Home& home,
+                                                       const RosterAddition& addition);
 // The same for a client that is open: its roster() has the nodes afterwards, and it connects to them.
-[[nodiscard]] CommandResult<std::vector<RosterChange>> add_nodes(Client& client,
-                                                                 const RosterAddition& addition);
+CommandResult<std::vector<RosterChange>> add_nodes(Client& client, const RosterAddition& addition);
 
 // Also forgets what was learned of them. They are not learned again; add_to_roster() takes them.
 // Learned nodes that have a vote are written down; fails with `usage` if one clashes with another node.
-[[nodiscard]] CommandResult<std::vector<RosterChange>> remove_from_roster(
-    const home::Home& home, const std::vector<std::string>& names);
+CommandResult<std::vector<RosterChange>> remove_from_roster(const home::Home& home,
+                                                            const std::vector<std::string>& names);
 
 // Asks the nodes which cards they pass on, and brings each those that it lacks: `cards`, and the other
 // nodes' own. Call it when a root has new members. Returns the names of the nodes that did not answer;

@@ -28,9 +28,9 @@ std::optional<AgreedSuccessor> named_successor(const ceremony::EpochRecord& root
 // The root that requests for `root` move to now: its named successor whose time has come, or that
 // one's. It is pinned as any new root is, and has the id that was named and the purpose of `root`.
 // None where there is no such root. The first form asks the nodes, in one round trip.
-[[nodiscard]] CommandResult<std::optional<ceremony::EpochRecord>> agreed_successor(
+CommandResult<std::optional<ceremony::EpochRecord>> agreed_successor(
     Client& client, const ceremony::EpochRecord& root);
-[[nodiscard]] CommandResult<std::optional<ceremony::EpochRecord>> agreed_successor(
+CommandResult<std::optional<ceremony::EpochRecord>> agreed_successor(
     Client& client, const ceremony::EpochRecord& root,
     std::vector<driver::NodeDescription>& answers);
 

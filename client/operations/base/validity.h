@@ -30,28 +30,26 @@ inline constexpr std::uint64_t backdate_s = 60;
 
 // A period alone begins `backdate_s` before now; what is given with FROM begins there. Refuses with
 // `usage`.
-[[nodiscard]] Result<Validity> parse_validity(std::string_view text, std::uint64_t now_s);
+Result<Validity> parse_validity(std::string_view text, std::uint64_t now_s);
 // The same for a certificate that is asked for now. Refuses also what begins earlier than any node
 // would sign it, with what to write instead.
-[[nodiscard]] Result<Validity> parse_certificate_validity(std::string_view text,
-                                                          std::uint64_t now_s);
+Result<Validity> parse_certificate_validity(std::string_view text, std::uint64_t now_s);
 
 // `8h`, `1d12h`, or `90` for seconds. Refuses with `usage`, also `6M`: ssh-keygen reads that as
 // minutes, and most people as months.
-[[nodiscard]] Result<std::uint64_t> parse_period(std::string_view text);
+Result<std::uint64_t> parse_period(std::string_view text);
 
 // The same for periods that people count in days. A number without a unit is refused if it looks
 // like a date, or is at most `most` and so could mean days or hours.
-[[nodiscard]] Result<std::uint64_t> parse_days(std::string_view text, std::uint64_t most);
+Result<std::uint64_t> parse_days(std::string_view text, std::uint64_t most);
 
 // When something ends: such a period from now on, or a day: 20271231Z, 2027-12-31. Refuses with
 // `usage` what is over.
-[[nodiscard]] Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t most,
-                                              std::uint64_t now_s);
+Result<std::uint64_t> parse_end(std::string_view text, std::uint64_t most, std::uint64_t now_s);
 
 // -V of an X.509 certificate: FROM:TO, or an end as parse_end() reads it, or ssh-keygen's date.
 // `+6M` and `+90` are refused, because its users may not know ssh-keygen's units.
-[[nodiscard]] Result<x509::Validity> x509_validity(std::string_view text, std::uint64_t now_s);
+Result<x509::Validity> x509_validity(std::string_view text, std::uint64_t now_s);
 
 // `in 3 h 12 min`, `17 s ago`.
 std::string relative(std::uint64_t time_s, std::uint64_t now_s);

@@ -25,16 +25,16 @@ struct SshCertificateParams {
 };
 
 // Certifies one key. Without `params.output` no file is written: the result holds the certificate.
-[[nodiscard]] CommandResult<SigningResult> issue_ssh_certificate(Client& client,
-                                                                 const SshCertificateParams& params,
-                                                                 const ssh::Line& key);
+CommandResult<SigningResult> issue_ssh_certificate(Client& client,
+                                                   const SshCertificateParams& params,
+                                                   const ssh::Line& key);
 
 // Certifies the public key in each file. Without `params.output`, KEY.pub gets KEY-cert.pub.
 // Without files it is the key that asks, or for a host sshd's Ed25519 key.
-[[nodiscard]] CommandResult<SigningResult> certify_ssh_key_files(Client& client,
-                                                                 const SshCertificateParams& params,
-                                                                 std::vector<std::string> files,
-                                                                 const OnSigned& on_signed = {});
+CommandResult<SigningResult> certify_ssh_key_files(Client& client,
+                                                   const SshCertificateParams& params,
+                                                   std::vector<std::string> files,
+                                                   const OnSigned& on_signed = {});
 
 // Parses the options of an SSH certificate, in the words of ssh-keygen's -O:
 //
@@ -54,7 +54,7 @@ struct CertificateOptions {
 
 // Applies the words in order. As in ssh-keygen, `clear` removes only OpenSSH's own permissions that
 // come before it. A host has none by default. Refuses with `usage`.
-[[nodiscard]] Result<CertificateOptions> parse_options(
-    const std::vector<std::string>& words, ssh::CertificateType type = ssh::CertificateType::user);
+Result<CertificateOptions> parse_options(const std::vector<std::string>& words,
+                                         ssh::CertificateType type = ssh::CertificateType::user);
 
 }  // namespace quorate::operations

@@ -8,13 +8,12 @@
 namespace quorate::operations {
 
 // The default `principals`, else `name`. Fails with `usage`, and says what to type.
-[[nodiscard]] CommandResult<std::vector<std::string>> usual_principals(
-    const home::Defaults& defaults);
+CommandResult<std::vector<std::string>> usual_principals(const home::Defaults& defaults);
 
 // The default `host_principals`, else `name` in the domain of an X.509 root: the one named, or the
 // default one. Fails with `usage`, and says what to type.
-[[nodiscard]] CommandResult<std::vector<std::string>> usual_host_names(
-    Client& client, const std::string& x509_root = "");
+CommandResult<std::vector<std::string>> usual_host_names(Client& client,
+                                                         const std::string& x509_root = "");
 
 // `web.corp.example` for the name `web`. None unless the scope has exactly one domain.
 std::optional<std::string> host_in_scope(const std::string& name, const x509::Scope& scope);

@@ -14,20 +14,18 @@ namespace quorate::operations {
 using HeldChain = std::optional<x509::SignedChain>;
 
 // The newest that verifies, of those that the nodes hold; none if a threshold of members hold none.
-[[nodiscard]] CommandResult<HeldChain> fetch_x509_chain(Client& client,
-                                                        const ceremony::EpochRecord& record,
-                                                        driver::Milliseconds timeout);
+CommandResult<HeldChain> fetch_x509_chain(Client& client, const ceremony::EpochRecord& record,
+                                          driver::Milliseconds timeout);
 // When what the root has signed stops verifying.
-[[nodiscard]] CommandResult<x509::Ending> fetch_x509_ending(Client& client,
-                                                            const ceremony::EpochRecord& record,
-                                                            driver::Milliseconds timeout);
+CommandResult<x509::Ending> fetch_x509_ending(Client& client, const ceremony::EpochRecord& record,
+                                              driver::Milliseconds timeout);
 
 // For the statement of a certificate: the same, or one that ends with the root's chain if that ends
 // first. Fails with `usage` if verifiers would refuse it under that chain. It changes nothing
 // where no node answers: signing will fail.
-[[nodiscard]] CommandResult<statement::Statement> fit_to_chain(Client& client,
-                                                               const ceremony::EpochRecord& record,
-                                                               statement::Statement asked);
+CommandResult<statement::Statement> fit_to_chain(Client& client,
+                                                 const ceremony::EpochRecord& record,
+                                                 statement::Statement asked);
 
 // A renewal lasts as long as the old certificate was meant to. So FILE.lifetime keeps that beside one
 // that was shortened. It is removed, if `given` is what was `wanted`.
@@ -36,12 +34,10 @@ void remember_lifetime(const Observer& observer, const Path& file, const x509::V
 x509::Validity wanted_validity(const Path& file, const x509::Validity& given);
 
 // What belongs behind the certificate with this signature, in DER. Empty unless the root has a parent.
-[[nodiscard]] CommandResult<std::vector<Bytes>> chain_behind(Client& client,
-                                                             const ceremony::EpochRecord& record,
-                                                             const Signature& signature);
+CommandResult<std::vector<Bytes>> chain_behind(Client& client, const ceremony::EpochRecord& record,
+                                               const Signature& signature);
 // As write_out(), with the certificate and that chain as the artifact.
-[[nodiscard]] CommandResult<Signed> write_with_chain(Client& client, Signed made,
-                                                     Overwrite overwrite);
+CommandResult<Signed> write_with_chain(Client& client, Signed made, Overwrite overwrite);
 
 struct ParentRequestParams {
   std::optional<Path> administrator_key;
@@ -49,13 +45,12 @@ struct ParentRequestParams {
   Overwrite overwrite;
 };
 // Has the root sign a CSR for its own key, and writes it.
-[[nodiscard]] CommandResult<Signed> request_parent(Client& client,
-                                                   const ceremony::EpochRecord& record,
-                                                   const ParentRequestParams& params);
+CommandResult<Signed> request_parent(Client& client, const ceremony::EpochRecord& record,
+                                     const ParentRequestParams& params);
 
 // The root's chain from files in PEM or DER, in any order. Fails with `usage`.
-[[nodiscard]] CommandResult<x509::Chain> read_chain_files(const ceremony::EpochRecord& record,
-                                                          const std::vector<std::string>& files);
+CommandResult<x509::Chain> read_chain_files(const ceremony::EpochRecord& record,
+                                            const std::vector<std::string>& files);
 
 struct PublishedChain {
   ceremony::EpochRecord record;
@@ -63,17 +58,16 @@ struct PublishedChain {
 };
 // Has the root sign the chain, and publishes it. A certificate that comes alone keeps the parents that
 // are held, if they issued it. Fails with `usage` unless the chain fits the root and is valid now.
-[[nodiscard]] CommandResult<PublishedChain> set_x509_chain(
-    Client& client, const ceremony::EpochRecord& record, x509::Chain chain,
-    const std::optional<Path>& administrator_key);
+CommandResult<PublishedChain> set_x509_chain(Client& client, const ceremony::EpochRecord& record,
+                                             x509::Chain chain,
+                                             const std::optional<Path>& administrator_key);
 // The last step of that, for a statement of kind 35 that the root has signed.
-[[nodiscard]] CommandResult<PublishedChain> publish_x509_chain(Client& client,
-                                                               const ceremony::EpochRecord& record,
-                                                               const statement::Statement& asked,
-                                                               const Signature& signature);
+CommandResult<PublishedChain> publish_x509_chain(Client& client,
+                                                 const ceremony::EpochRecord& record,
+                                                 const statement::Statement& asked,
+                                                 const Signature& signature);
 // Publishes the chain that the members hold once more, if there is one.
-[[nodiscard]] CommandResult<Done> publish_x509_chain_again(Client& client,
-                                                           const ceremony::EpochRecord& record);
+CommandResult<Done> publish_x509_chain_again(Client& client, const ceremony::EpochRecord& record);
 
 // `under CN=Parent, until ...`
 std::string format_chain(const x509::Chain& chain);

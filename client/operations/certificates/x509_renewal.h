@@ -37,7 +37,7 @@ using RenewalResult = std::variant<Renewal, SavedRequest>;
 // `params.request.root` is empty, the root is the one that signed the old certificate, or its agreed
 // successor; if that can't sign, the old root is asked. A root that is named must be one of those two,
 // and the successor's time need not have come.
-[[nodiscard]] CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params,
-                                                      const RenewalParams& renewal);
+CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params,
+                                        const RenewalParams& renewal);
 
 }  // namespace quorate::operations

@@ -9,7 +9,7 @@
 namespace quorate::operations {
 
 // Fails with `usage` for a root of another purpose, or one without a subject and a scope.
-[[nodiscard]] CommandResult<x509::Issuer> x509_issuer(const ceremony::EpochRecord& record);
+CommandResult<x509::Issuer> x509_issuer(const ceremony::EpochRecord& record);
 
 struct HeldCertificate {
   Bytes der;
@@ -17,9 +17,8 @@ struct HeldCertificate {
 };
 // The certificate that lasts longest, of those that the nodes hold and that verify. Fails with
 // `evidence_missing` if a threshold of members hold none.
-[[nodiscard]] CommandResult<HeldCertificate> fetch_x509_root(Client& client,
-                                                             const ceremony::EpochRecord& record,
-                                                             driver::Milliseconds timeout);
+CommandResult<HeldCertificate> fetch_x509_root(Client& client, const ceremony::EpochRecord& record,
+                                               driver::Milliseconds timeout);
 
 struct CertifiedX509Root {
   ceremony::EpochRecord record;
@@ -31,13 +30,14 @@ struct CertifiedX509Root {
 };
 std::string format_certified(const CertifiedX509Root& root);
 // Fails with `shares_not_signed`: as `too_few` if those members are all out of reach, else as `refused`.
-[[nodiscard]] CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root);
+CommandResult<Done> check_all_shares_signed(const CertifiedX509Root& root);
 
 // For a request that a threshold has signed: has every other member sign it too, so that each share
 // is seen to work, and publishes the certificate.
-[[nodiscard]] CommandResult<CertifiedX509Root> publish_x509_root(
-    Client& client, const ceremony::EpochRecord& record, const LoadedRequest& asked,
-    const Signature& signature);
+CommandResult<CertifiedX509Root> publish_x509_root(Client& client,
+                                                   const ceremony::EpochRecord& record,
+                                                   const LoadedRequest& asked,
+                                                   const Signature& signature);
 
 struct X509RootParams {
   std::string validity;  // -V; empty: the times that the root was made with
@@ -45,17 +45,14 @@ struct X509RootParams {
   std::optional<Path> output;  // write the certificate there, and publish nothing
 };
 using X509RootResult = std::variant<CertifiedX509Root, Signed>;  // Signed: with `output`
-[[nodiscard]] CommandResult<X509RootResult> certify_x509_root(Client& client,
-                                                              const ceremony::EpochRecord& record,
-                                                              const X509RootParams& params);
+CommandResult<X509RootResult> certify_x509_root(Client& client, const ceremony::EpochRecord& record,
+                                                const X509RootParams& params);
 
 // Adds the next step to an error about a root's own certificate, X.509 or OpenPGP.
 CommandError for_administrators(CommandError why, const std::optional<Path>& output);
 
 // Sends such a certificate to the members. Fails with `too_few_nodes` unless t of them take it, and n - t + 1.
-[[nodiscard]] CommandResult<Done> publish_certificate(Client& client,
-                                                      const ceremony::EpochRecord& record,
-                                                      std::string_view type,
-                                                      const Bytes& certificate);
+CommandResult<Done> publish_certificate(Client& client, const ceremony::EpochRecord& record,
+                                        std::string_view type, const Bytes& certificate);
 
 }  // namespace quorate::operations

@@ -27,12 +27,12 @@ Path acme_root_certificate(const QuorumFolder& place);
 Path acme_crl(const QuorumFolder& place);
 
 // `usage` if the resolver has not its form, or the place's path is too long for a socket.
-[[nodiscard]] Status check_acme(const QuorumFolder& place, const AcmeParams& params);
+Status check_acme(const QuorumFolder& place, const AcmeParams& params);
 // For make(): the services' folders, and what the nodes' files need for them.
-[[nodiscard]] Status make_acme(const QuorumFolder& place, const AcmeSetup& setup,
-                               const home::Roster& roster, Entropy& entropy);
+Status make_acme(const QuorumFolder& place, const AcmeSetup& setup, const home::Roster& roster,
+                 Entropy& entropy);
 // None if the quorum was made without ACME. `io`, `configuration`.
-[[nodiscard]] Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& place);
+Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& place);
 
 struct LocalService {
   std::string name;
@@ -42,13 +42,11 @@ struct LocalService {
 
 // Both start what does not run, and return when it answers. They fail with `tool_failed`, `io` or
 // `timed_out`, and the message has the end of the log; with `usage` if the front end's port is taken.
-[[nodiscard]] Result<LocalService> start_prober(const QuorumFolder& place,
-                                                const Progress& progress);
+Result<LocalService> start_prober(const QuorumFolder& place, const Progress& progress);
 // The front end and the renewer.
-[[nodiscard]] Result<std::vector<LocalService>> start_front_end(const QuorumFolder& place,
-                                                                const AcmeSetup& setup,
-                                                                const Progress& progress);
+Result<std::vector<LocalService>> start_front_end(const QuorumFolder& place, const AcmeSetup& setup,
+                                                  const Progress& progress);
 
-[[nodiscard]] Result<std::vector<StoppedNode>> stop_services(const QuorumFolder& place);
+Result<std::vector<StoppedNode>> stop_services(const QuorumFolder& place);
 
 }  // namespace quorate::dev

@@ -49,7 +49,7 @@ class QuorumFolder {
   Path lock() const { return folder_ / "lock"; }
 
   // The nodes that were made here, in the order of their names. Fails with `io`.
-  [[nodiscard]] Result<std::vector<std::string>> node_names() const;
+  Result<std::vector<std::string>> node_names() const;
 
  private:
   Path folder_;
@@ -73,6 +73,6 @@ std::string sections(const People& people);
 std::string policy(const People& people);
 
 // The file's text with another address to listen on. `configuration` where it has none.
-[[nodiscard]] Result<std::string> with_listen(std::string_view node_toml, std::string_view address);
+Result<std::string> with_listen(std::string_view node_toml, std::string_view address);
 
 }  // namespace quorate::dev

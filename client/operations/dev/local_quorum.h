@@ -70,7 +70,7 @@ struct StoppedNode {
 class Lock {
  public:
   // Creates the folder where it is missing. `usage` while another one is at work there.
-  [[nodiscard]] static Result<Lock> take(const QuorumFolder& place);
+  static Result<Lock> take(const QuorumFolder& place);
 
  private:
   explicit Lock(OpenFile file) : file_(std::move(file)) {}
@@ -82,19 +82,18 @@ class Lock {
 
 // The client's home with its keys, the nodes' folders, and the roster, in this order: with the
 // roster it is made. `usage` where an earlier make() broke off, `tool_failed`, `io`.
-[[nodiscard]] Status make(const QuorumFolder& place, const Params& params, Entropy& entropy,
-                          const Progress& progress);
+Status make(const QuorumFolder& place, const Params& params, Entropy& entropy,
+            const Progress& progress);
 
 // Starts what does not run, and returns when every node answers and has its keys at hand. Another
 // port where somebody else has taken a node's own meanwhile. Whatever fails (`tool_failed`, `io`,
 // `timed_out`), the nodes that were started here are stopped again; the message has the end of the
 // log. `usage` where nodes are to be rude and some run already.
-[[nodiscard]] Result<std::vector<LocalNode>> start(const QuorumFolder& place,
-                                                   const std::optional<Rude>& rude,
-                                                   const Progress& progress);
+Result<std::vector<LocalNode>> start(const QuorumFolder& place, const std::optional<Rude>& rude,
+                                     const Progress& progress);
 
 // Stops every node that runs here, and waits until it has ended.
-[[nodiscard]] Result<std::vector<StoppedNode>> stop(const QuorumFolder& place);
+Result<std::vector<StoppedNode>> stop(const QuorumFolder& place);
 
 // gateway-policy.toml in the home of a quorum to try: what a gateway in front of something would
 // demand of whoever asks: the quorum's word, and that of a second person.
@@ -105,7 +104,6 @@ inline constexpr std::string_view gateway_name = "https://gateway.dev";
 Path gateway_policy_file(const QuorumFolder& place);
 
 // `record` is that of the root `access`. A file that is there stays as it is.
-[[nodiscard]] Status write_gateway_policy(const QuorumFolder& place,
-                                          const ceremony::EpochRecord& record);
+Status write_gateway_policy(const QuorumFolder& place, const ceremony::EpochRecord& record);
 
 }  // namespace quorate::dev

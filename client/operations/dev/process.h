@@ -24,19 +24,17 @@ using Path = std::filesystem::path;
 
 // Runs it to its end with nothing on standard input. What it wrote to standard output, when it
 // ended with 0; otherwise `tool_failed` with what it said on standard error.
-[[nodiscard]] Result<std::string> run(const Path& program,
-                                      const std::vector<std::string>& arguments);
+Result<std::string> run(const Path& program, const std::vector<std::string>& arguments);
 
 // Starts it in a session of its own, so that it outlives us and our terminal: nothing on standard
 // input, all it writes appended to `log`. None of our files stay open in it, and SOFTHSM2_CONF is
 // not handed on: a node has a token of its own. `tool_failed`, `io`.
-[[nodiscard]] Result<pid_t> start_in_background(const Path& program,
-                                                const std::vector<std::string>& arguments,
-                                                const Path& log);
+Result<pid_t> start_in_background(const Path& program, const std::vector<std::string>& arguments,
+                                  const Path& log);
 
 // Has ssh-keygen make the key NAME in the folder. Returns the line of NAME.pub as it goes into TOML:
 // printable, and without quotes.
-[[nodiscard]] Result<std::string> make_ssh_key(const Path& folder, const std::string& name);
+Result<std::string> make_ssh_key(const Path& folder, const std::string& name);
 
 // Whether a child of ours has ended.
 [[nodiscard]] bool has_ended(pid_t child);
@@ -62,9 +60,9 @@ enum class Stopped { on_request, by_force };
 // All fail with `io`.
 class Stopping {
  public:
-  [[nodiscard]] static Result<Stopping> of(pid_t process);
-  [[nodiscard]] Status ask() const;
-  [[nodiscard]] Result<Stopped> wait(std::chrono::milliseconds patience);
+  static Result<Stopping> of(pid_t process);
+  Status ask() const;
+  Result<Stopped> wait(std::chrono::milliseconds patience);
 
  private:
   explicit Stopping(OpenFile pidfd) : pidfd_(std::move(pidfd)) {}
@@ -74,7 +72,7 @@ class Stopping {
 // Ports on loopback, and Unix sockets.
 
 // That many different ports that nobody listens on now. `io`.
-[[nodiscard]] Result<std::vector<std::uint16_t>> free_ports(std::size_t count);
+Result<std::vector<std::uint16_t>> free_ports(std::size_t count);
 
 // Whether a node could listen there now.
 [[nodiscard]] bool is_free(std::uint16_t port);

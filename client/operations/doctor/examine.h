@@ -18,8 +18,7 @@ doctor::Facts examine(const ClientOptions& options, const Observer& observer);
 
 // Adds a notice to a root for each trial that too few of its members pass. `answers` are those of the
 // report. A home that renews lists exchanges them with the nodes first, as a renewal does.
-[[nodiscard]] CommandResult<Done> add_trials(Client& client,
-                                             const std::vector<driver::NodeDescription>& answers,
-                                             status::StatusReport& report);
+CommandResult<Done> add_trials(Client& client, const std::vector<driver::NodeDescription>& answers,
+                               status::StatusReport& report);
 
 }  // namespace quorate::operations

@@ -26,15 +26,15 @@ struct MadeHome {
 
 // The folder (0700), the identity and the roster. Entries are added to a roster that is there; fails
 // with `usage`, and changes nothing, if it is another quorum's or says something else of a node.
-[[nodiscard]] CommandResult<MadeHome> make_home(const HomeParams& params);
+CommandResult<MadeHome> make_home(const HomeParams& params);
 
 // ~/.ssh/id_ed25519, whether it exists or not. Fails with `usage` where $HOME is not set.
-[[nodiscard]] CommandResult<Path> usual_ssh_key();
+CommandResult<Path> usual_ssh_key();
 
 // Has ssh-keygen make an Ed25519 key, unless KEY.pub exists, and returns whether it did. The key has
 // no passphrase unless ssh-keygen may ask for one. Fails with `usage` if KEY exists without KEY.pub.
-[[nodiscard]] CommandResult<bool> make_missing_key(const Path& key, const std::string& comment,
-                                                   bool may_ask_passphrase);
+CommandResult<bool> make_missing_key(const Path& key, const std::string& comment,
+                                     bool may_ask_passphrase);
 
 struct JoinParams {
   HomeParams home;
@@ -57,14 +57,14 @@ struct Joined {
 };
 
 // Fails with `usage` if the home belongs to another name.
-[[nodiscard]] CommandResult<Joined> join(const JoinParams& params, const Observer& observer);
+CommandResult<Joined> join(const JoinParams& params, const Observer& observer);
 
 // Changes a home's defaults to values that a person typed.
 
 // A key's file is named from the working directory, and must exist. One in the home is stored by its
 // name there, so that the home can be moved. Writes all changes or none, and returns the defaults as
 // they are then. Fails with `usage` for an unknown key or a wrong value.
-[[nodiscard]] CommandResult<home::Defaults> set_defaults(const home::Home& home,
-                                                         std::vector<home::DefaultChange> changes);
+CommandResult<home::Defaults> set_defaults(const home::Home& home,
+                                           std::vector<home::DefaultChange> changes);
 
 }  // namespace quorate::operations

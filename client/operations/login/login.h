@@ -42,7 +42,7 @@ struct LoggedIn {
   std::uint64_t valid_before;
 };
 
-[[nodiscard]] CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observer);
+CommandResult<LoggedIn> log_in(const LoginParams& params, const Observer& observer);
 
 // login.toml in the home: what the last login that succeeded has used. It grants nothing, and may be
 // deleted.
@@ -61,7 +61,7 @@ struct LastLogin {
 LastLogin for_issuer(LastLogin last, const std::string& issuer);
 
 // Nothing is set where there is no file. Fails with `configuration`.
-[[nodiscard]] Result<LastLogin> load_last_login(const home::Home& home);
-[[nodiscard]] Status store_last_login(const home::Home& home, const LastLogin& last);
+Result<LastLogin> load_last_login(const home::Home& home);
+Status store_last_login(const home::Home& home, const LastLogin& last);
 
 }  // namespace quorate::operations

@@ -34,8 +34,7 @@ std::string redirect_uri(std::uint16_t port);
 class BrowserReturn {
  public:
   // Listens on 127.0.0.1 for a browser that brings this `state`. Port 0 is any. Fails with `io`.
-  [[nodiscard]] static Result<std::unique_ptr<BrowserReturn>> listen(std::uint16_t port,
-                                                                     std::string state);
+  static Result<std::unique_ptr<BrowserReturn>> listen(std::uint16_t port, std::string state);
   ~BrowserReturn();
   BrowserReturn(const BrowserReturn&) = delete;
   BrowserReturn& operator=(const BrowserReturn&) = delete;
@@ -45,7 +44,7 @@ class BrowserReturn {
   bool open(const std::string& url);
   // The query that it brought. Other callers are refused, and change nothing. Fails with `timed_out`,
   // or `tool_failed` if no browser has opened after all.
-  [[nodiscard]] Result<std::string> wait(std::chrono::seconds longest);
+  Result<std::string> wait(std::chrono::seconds longest);
 
  private:
   struct Listening;

@@ -44,15 +44,15 @@ using TokenOrClosed = std::variant<std::string, ClosedWay>;
 class ProviderTrip {
  public:
   // Fetches the provider's discovery document. `observer` must outlive the trip.
-  [[nodiscard]] static CommandResult<ProviderTrip> open(details::Login offer, ProviderAccess access,
-                                                        const Observer& observer);
+  static CommandResult<ProviderTrip> open(details::Login offer, ProviderAccess access,
+                                          const Observer& observer);
 
   bool has_device_flow() const { return !endpoints_.device.empty(); }
 
   // The ID token, unverified. By LoginWay::device it may lack the nonce. Each way waits ten minutes
   // at most, except for the line that is to be pasted.
-  [[nodiscard]] CommandResult<TokenOrClosed> token(LoginWay way, const std::string& nonce,
-                                                   const ReadLine& read_line) const;
+  CommandResult<TokenOrClosed> token(LoginWay way, const std::string& nonce,
+                                     const ReadLine& read_line) const;
 
  private:
   ProviderTrip(details::Login offer, ProviderAccess access, oidc::Endpoints endpoints,

@@ -11,26 +11,26 @@
 namespace quorate::operations {
 
 // These three ask no node.
-[[nodiscard]] CommandResult<openpgp::KeyringEntry> openpgp_key(const Client& client,
-                                                               const ceremony::EpochRecord& record);
-[[nodiscard]] CommandResult<minisign::PublicKey> minisign_key(const Client& client,
-                                                              const ceremony::EpochRecord& record);
+CommandResult<openpgp::KeyringEntry> openpgp_key(const Client& client,
+                                                 const ceremony::EpochRecord& record);
+CommandResult<minisign::PublicKey> minisign_key(const Client& client,
+                                                const ceremony::EpochRecord& record);
 // `option` is --key-name.
-[[nodiscard]] CommandResult<std::string> nix_key_name(const Client& client,
-                                                      const ceremony::EpochRecord& record,
-                                                      const std::string& option);
+CommandResult<std::string> nix_key_name(const Client& client, const ceremony::EpochRecord& record,
+                                        const std::string& option);
 
 // Writes roots/NAME.public for a key that was just imported. `text` is empty where its file had none of these formats.
-[[nodiscard]] CommandResult<Done> keep_public_file(const Client& client,
-                                                   const ceremony::EpochRecord& record,
-                                                   std::string text);
+CommandResult<Done> keep_public_file(const Client& client, const ceremony::EpochRecord& record,
+                                     std::string text);
 
 // All self-signatures that members hold, verified. Fails where fewer than the threshold answer.
-[[nodiscard]] CommandResult<openpgp::Certificate> fetch_self_signatures(
-    Client& client, const ceremony::EpochRecord& record, driver::Milliseconds timeout);
+CommandResult<openpgp::Certificate> fetch_self_signatures(Client& client,
+                                                          const ceremony::EpochRecord& record,
+                                                          driver::Milliseconds timeout);
 // openpgp_key(), with those self-signatures.
-[[nodiscard]] CommandResult<openpgp::KeyringEntry> certified_key(
-    Client& client, const ceremony::EpochRecord& record, driver::Milliseconds timeout);
+CommandResult<openpgp::KeyringEntry> certified_key(Client& client,
+                                                   const ceremony::EpochRecord& record,
+                                                   driver::Milliseconds timeout);
 
 // With the way out. Empty unless the key has expired `ahead_s` from now.
 std::string expiry_warning(const std::string& root, const openpgp::KeyringEntry& entry,
@@ -39,9 +39,7 @@ std::string expiry_warning(const std::string& root, const openpgp::KeyringEntry&
 void warn_of_ended_key(Client& client, const ceremony::EpochRecord& record);
 
 // `root show --format openpgp`, `minisign`, `tauri` or `nix`. `usage` for a root of another purpose.
-[[nodiscard]] CommandResult<std::string> release_key_text(Client& client,
-                                                          const ceremony::EpochRecord& record,
-                                                          const std::string& format,
-                                                          const std::string& key_name);
+CommandResult<std::string> release_key_text(Client& client, const ceremony::EpochRecord& record,
+                                            const std::string& format, const std::string& key_name);
 
 }  // namespace quorate::operations

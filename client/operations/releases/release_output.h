@@ -23,19 +23,16 @@ struct ReleaseOptions {
   std::string key_name;  // nix
 };
 // Fails with `usage` for an option that does not apply to this kind.
-[[nodiscard]] CommandResult<Done> check_release_options(const ReleaseOptions& options,
-                                                        statement::Kind kind);
+CommandResult<Done> check_release_options(const ReleaseOptions& options, statement::Kind kind);
 
 // Writes the files.
 using WriteRelease = std::function<CommandResult<Signed>(const Signature&)>;
 
 // Does everything that can fail before there is a signature, so that none is made for nothing. `client` and `record` must outlive the result.
-[[nodiscard]] CommandResult<WriteRelease> prepare_release(const Client& client,
-                                                          const ceremony::EpochRecord& record,
-                                                          const statement::Statement& statement,
-                                                          const Path& file,
-                                                          const ReleaseOptions& options,
-                                                          Overwrite overwrite);
+CommandResult<WriteRelease> prepare_release(const Client& client,
+                                            const ceremony::EpochRecord& record,
+                                            const statement::Statement& statement, const Path& file,
+                                            const ReleaseOptions& options, Overwrite overwrite);
 
 // If the request waits for approvals, says how to finish it: that command must name the file again.
 CommandError with_file_to_finish(CommandError problem, const Path& file,
@@ -54,10 +51,9 @@ using ReleaseSignatures =
     std::optional<std::vector<ReleaseSignature>>;  // none: a file of another format
 
 // Of an rpm package, whatever its size.
-[[nodiscard]] CommandResult<ReleaseSignatures> package_signatures(const Path& file);
+CommandResult<ReleaseSignatures> package_signatures(const Path& file);
 // Of InRelease, a tag, a .narinfo; or a detached signature of `of`, else of the file's name less its extension.
-[[nodiscard]] CommandResult<ReleaseSignatures> release_signatures(std::string_view content,
-                                                                  const Path& file,
-                                                                  const std::optional<Path>& of);
+CommandResult<ReleaseSignatures> release_signatures(std::string_view content, const Path& file,
+                                                    const std::optional<Path>& of);
 
 }  // namespace quorate::operations

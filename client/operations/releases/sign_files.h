@@ -30,23 +30,21 @@ struct ReleaseInput {
 
 // A Release, a tag, a package or repomd.xml, any file for minisign, or a .narinfo; "-" is standard input. For
 // `sums` a list of hashes, or the one file to list by `function`. Fails with `usage` if nodes would not accept the file.
-[[nodiscard]] CommandResult<ReleaseInput> read_release(
-    statement::Kind kind, const Path& file, HashFunction function = HashFunction::sha256);
+CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file,
+                                         HashFunction function = HashFunction::sha256);
 
 // The list of these files, in the deepest folder that holds them all. It leaves out SHA256SUMS, SHA512SUMS
 // and their signatures.
-[[nodiscard]] CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
-                                                      HashFunction function);
+CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
+                                        HashFunction function);
 
 // Refuses unless `file` has the content that the statement names. For a list of hashes it may be the folder
 // with the files.
-[[nodiscard]] CommandResult<Done> check_same_content(const statement::Statement& statement,
-                                                     const Path& file);
+CommandResult<Done> check_same_content(const statement::Statement& statement, const Path& file);
 
 // The same after a wait for approvals, during which a repository may have moved on. A file that is
 // not there passes.
-[[nodiscard]] CommandResult<Done> check_unchanged(const statement::Statement& statement,
-                                                  const Path& file);
+CommandResult<Done> check_unchanged(const statement::Statement& statement, const Path& file);
 
 struct SignParams {
   RequestParams request;
@@ -68,23 +66,21 @@ struct SignedCache {
 };
 
 using SignedFiles = std::variant<SigningResult, SignedCache>;
-[[nodiscard]] CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
-                                                    const OnSigned& on_signed = {});
+CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
+                                      const OnSigned& on_signed = {});
 
 // For a root that signs releases. A text decides between `rpm` and `repomd`.
-[[nodiscard]] CommandResult<statement::Statement> release_statement(
-    const ceremony::EpochRecord& record, const RequestParams& request, statement::Body body);
+CommandResult<statement::Statement> release_statement(const ceremony::EpochRecord& record,
+                                                      const RequestParams& request,
+                                                      statement::Body body);
 
 // The steps of sign_files(). These two read one file and make its statement: for an SSH signature, and for a release.
-[[nodiscard]] CommandResult<SigningJob> file_job(const Client& client,
-                                                 const ceremony::EpochRecord& record,
-                                                 const SignParams& params, const Path& file);
-[[nodiscard]] CommandResult<SigningJob> release_job(const Client& client,
-                                                    const ceremony::EpochRecord& record,
-                                                    const SignParams& params, ReleaseInput input);
+CommandResult<SigningJob> file_job(const Client& client, const ceremony::EpochRecord& record,
+                                   const SignParams& params, const Path& file);
+CommandResult<SigningJob> release_job(const Client& client, const ceremony::EpochRecord& record,
+                                      const SignParams& params, ReleaseInput input);
 // Signs every .narinfo that the root has not signed yet. Calls the observer from several threads.
-[[nodiscard]] CommandResult<SignedCache> sign_cache(Client& client,
-                                                    const ceremony::EpochRecord& record,
-                                                    const SignParams& params);
+CommandResult<SignedCache> sign_cache(Client& client, const ceremony::EpochRecord& record,
+                                      const SignParams& params);
 
 }  // namespace quorate::operations

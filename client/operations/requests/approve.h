@@ -15,7 +15,7 @@ std::optional<std::string> typed_request_id(const Path& argument);
 
 // What the nodes show this client, the oldest first. Nodes that fail are warned of. Fails if no root
 // has a threshold of members that answer.
-[[nodiscard]] CommandResult<std::vector<inbox::Summary>> list_waiting(Client& client);
+CommandResult<std::vector<inbox::Summary>> list_waiting(Client& client);
 
 // A request that a threshold of its root's members hold.
 struct WaitingRequest {
@@ -26,7 +26,7 @@ struct WaitingRequest {
 };
 // A request that fewer hold, as when a node was away, is first brought to the others for them to judge.
 // Fails with `unknown_request`, and with `usage` if the digits fit several.
-[[nodiscard]] CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& digits);
+CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& digits);
 
 // Who asks, and who has answered or may: by name, as a threshold of members say. Printable ASCII.
 Fields names_of(const inbox::Summary& summary);
@@ -38,9 +38,9 @@ struct Delivered {
 };
 // Puts `ask` to the root's members. Fails unless the pending requests of a threshold then show the
 // answer, which messages call `what`.
-[[nodiscard]] CommandResult<Delivered> deliver(
-    Client& client, const WaitingRequest& waiting, const driver::InboxAsk& ask,
-    const std::string& what, const std::function<bool(const inbox::PendingRequest&)>& shows_it);
+CommandResult<Delivered> deliver(Client& client, const WaitingRequest& waiting,
+                                 const driver::InboxAsk& ask, const std::string& what,
+                                 const std::function<bool(const inbox::PendingRequest&)>& shows_it);
 
 struct ApprovalParams {
   Path file;                        // of the request
@@ -58,9 +58,8 @@ struct Approved {
 };
 
 // Shows the request through the observer's confirm(). Asks no node, and needs no roster.
-[[nodiscard]] CommandResult<Approved> approve_request(const ClientOptions& options,
-                                                      const Observer& observer,
-                                                      const ApprovalParams& params);
+CommandResult<Approved> approve_request(const ClientOptions& options, const Observer& observer,
+                                        const ApprovalParams& params);
 
 struct ApprovedAtNodes {
   Delivered delivered;
@@ -70,9 +69,8 @@ struct ApprovedAtNodes {
 
 // The same for the request whose id begins with `digits`, in the place of `params.file`. What is
 // signed is shown from the request's own bytes; the nodes add only people's names.
-[[nodiscard]] CommandResult<ApprovedAtNodes> approve_waiting(Client& client,
-                                                             const std::string& digits,
-                                                             const ApprovalParams& params);
+CommandResult<ApprovedAtNodes> approve_waiting(Client& client, const std::string& digits,
+                                               const ApprovalParams& params);
 
 struct DeclineParams {
   std::string id;  // as typed
@@ -86,7 +84,6 @@ struct DeclinedAtNodes {
 };
 
 // Tells the requester that this approver will not approve. Others still may.
-[[nodiscard]] CommandResult<DeclinedAtNodes> decline_waiting(Client& client,
-                                                             const DeclineParams& params);
+CommandResult<DeclinedAtNodes> decline_waiting(Client& client, const DeclineParams& params);
 
 }  // namespace quorate::operations

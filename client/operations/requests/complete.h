@@ -26,17 +26,15 @@ struct StoredTrust {
 };
 
 using Completion = std::variant<Signed, CertifyResult, StoredTrust, Revocation, PublishedChain>;
-[[nodiscard]] CommandResult<Completion> complete_request(Client& client,
-                                                         const CompletionParams& params,
-                                                         LoadedRequest loaded);
+CommandResult<Completion> complete_request(Client& client, const CompletionParams& params,
+                                           LoadedRequest loaded);
 
 // The request that this home keeps under an id with these first digits. None: it keeps no such one.
-[[nodiscard]] CommandResult<std::optional<Path>> kept_request(const home::Home& home,
-                                                              const std::string& digits);
+CommandResult<std::optional<Path>> kept_request(const home::Home& home, const std::string& digits);
 
 // complete_request() for an id in the place of `params.file`. The request is the one in the home, or
 // else fetched from the nodes. The result goes where the command that made it would have written.
-[[nodiscard]] CommandResult<Completion> complete_by_id(Client& client, const std::string& digits,
-                                                       CompletionParams params);
+CommandResult<Completion> complete_by_id(Client& client, const std::string& digits,
+                                         CompletionParams params);
 
 }  // namespace quorate::operations

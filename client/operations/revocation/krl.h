@@ -21,7 +21,7 @@ struct MadeKrl {
   std::optional<Signature> signature = {};  // none if a renewal was not due
 };
 // A renewal that finds nothing to do fails with `too_few_nodes` if a newer list could be unknown.
-[[nodiscard]] CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params);
+CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params);
 
 struct KrlFile {
   Path file;
@@ -33,7 +33,7 @@ struct InspectedKrl {
   bool is_stale;
 };
 // Does not check the signature.
-[[nodiscard]] CommandResult<InspectedKrl> inspect_krl(const KrlFile& krl);
+CommandResult<InspectedKrl> inspect_krl(const KrlFile& krl);
 
 struct InstallKrlParams {
   KrlFile krl;  // its signature is in FILE.sig
@@ -42,8 +42,8 @@ struct InstallKrlParams {
 };
 // Replaces `target` only with a KRL that the root signed, that is neither stale nor older than the
 // installed one, and that OpenSSH can read. Asks no node, and needs no roster.
-[[nodiscard]] CommandResult<ssh::KrlHeader> install_krl(const ClientOptions& options,
-                                                        const InstallKrlParams& params);
+CommandResult<ssh::KrlHeader> install_krl(const ClientOptions& options,
+                                          const InstallKrlParams& params);
 
 // `KRL revoked 7 of 2026-01-01 00:00:00 UTC`
 std::string format_krl_header(const ssh::KrlHeader& header);

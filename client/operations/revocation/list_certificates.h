@@ -14,7 +14,7 @@ enum class Listed { for_filter, of_everybody };
 // few are left. Lists that can't be fetched are a gap, too. Fails with `usage` if the filter's root
 // issues no certificates. The listing has at least what certs::select() needs for this filter, and no
 // certificate that ended too long ago for it. It fills in `other_names`.
-[[nodiscard]] CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& filter,
-                                                              Listed listed);
+CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& filter,
+                                                Listed listed);
 
 }  // namespace quorate::operations

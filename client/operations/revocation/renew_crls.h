@@ -41,9 +41,9 @@ struct WrittenCrl {
                                                      std::vector<WrittenCrl>& written);
 
 // For that root's CRL of the home's newest list. There must be one.
-[[nodiscard]] CommandResult<statement::Statement> crl_statement(const ListRoot& list_root,
-                                                                const ceremony::EpochRecord& record,
-                                                                const std::string& profile);
+CommandResult<statement::Statement> crl_statement(const ListRoot& list_root,
+                                                  const ceremony::EpochRecord& record,
+                                                  const std::string& profile);
 
 // X.509 certificates that an imported CA had revoked, and that must be on our list before a CRL is made from it.
 
@@ -59,6 +59,6 @@ struct OldRevocations {
 };
 // Adds those that are not on the list yet, and sends the list to every member. Fails unless all of
 // them hold it then. It is safe to call it again.
-[[nodiscard]] CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& old);
+CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& old);
 
 }  // namespace quorate::operations

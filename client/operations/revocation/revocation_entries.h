@@ -40,14 +40,14 @@ struct NamedEntries {
 // Long ledgers are searched only once the targets are entered, unless nothing else can say what is meant.
 // Fails with `usage` if a target is doubtful, because an entry can't be taken back, and with
 // `unknown_certificate` for a typed serial or request id that no ledger has.
-[[nodiscard]] CommandResult<NamedEntries> entries_of(
-    Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
-    const std::vector<driver::NodeDescription>& answers);
+CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& held,
+                                       const ToRevoke& wanted,
+                                       const std::vector<driver::NodeDescription>& answers);
 
 // For targets that were checked by an earlier run. Only the options of `wanted` count.
-[[nodiscard]] CommandResult<LookUp> look_up_for(
-    Client& client, const home::HeldTrust& held, const ToRevoke& wanted,
-    std::span<const statement::RevocationEntry> targets);
+CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& held,
+                                  const ToRevoke& wanted,
+                                  std::span<const statement::RevocationEntry> targets);
 
 // One line, as the question and the result show it: `  person  alice, until …`.
 std::string format_entry(const statement::RevocationEntry& entry);

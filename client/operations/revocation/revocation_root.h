@@ -18,7 +18,7 @@ struct ListRoot {
 
 // Pins new roots, fetches the lists, and sends them to nodes that are behind. An empty `named` means the
 // root that the newest trust bundle names, else the home's default, else the only one.
-[[nodiscard]] CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named);
+CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named);
 
 // With the certificates of its batches in the place of their names.
 std::vector<statement::RevocationEntry> entries_of(const revocation::KnownLists& lists,
@@ -26,11 +26,9 @@ std::vector<statement::RevocationEntry> entries_of(const revocation::KnownLists&
 
 // Stores a signed KRL or CRL in the home, and returns the file that it wrote.
 // A bundle is only written to `target`, because other roots may still have to sign it.
-[[nodiscard]] CommandResult<Path> finish_trust_request(Client& client,
-                                                       const ceremony::EpochRecord& record,
-                                                       const statement::Statement& statement,
-                                                       const Signature& signature,
-                                                       const Path& target);
+CommandResult<Path> finish_trust_request(Client& client, const ceremony::EpochRecord& record,
+                                         const statement::Statement& statement,
+                                         const Signature& signature, const Path& target);
 
 // Those whose certificates and holders this home can't know.
 std::vector<revocation::UnpinnedRoot> unpinned_roots(const Client& client, const ListRoot& root);

@@ -20,15 +20,15 @@ struct RevocationTarget {
 
 // Reads words as read_revocable() does. A file means the key, certificate, request or card in it, also if
 // `.pub` was left out. Fails with `usage` for anything else.
-[[nodiscard]] CommandResult<std::vector<RevocationTarget>> read_targets(
-    const std::vector<std::string>& typed, const trust::RootIds& roots,
-    const trust::X509Roots& x509_roots, const Observer& observer);
+CommandResult<std::vector<RevocationTarget>> read_targets(const std::vector<std::string>& typed,
+                                                          const trust::RootIds& roots,
+                                                          const trust::X509Roots& x509_roots,
+                                                          const Observer& observer);
 
 // Fails with `usage` for a name that the nodes do not know, or that several people have, and says what to type. Only
 // warns if the nodes can't know.
-[[nodiscard]] CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
-                                              const trust::KnownPeople& people,
-                                              const trust::Persons& persons,
-                                              const Observer& observer);
+CommandResult<Done> check_names(const std::vector<RevocationTarget>& targets,
+                                const trust::KnownPeople& people, const trust::Persons& persons,
+                                const Observer& observer);
 
 }  // namespace quorate::operations

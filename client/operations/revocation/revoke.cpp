@@ -31,8 +31,8 @@ struct RevocationOrder {
   bool is_renewal() const { return targets == 0 && !is_guessed; }
 };
 
-[[nodiscard]] Status keep_order(const home::Home& home, const statement::Hash& list,
-                                const RevocationOrder& order);
+Status keep_order(const home::Home& home, const statement::Hash& list,
+                  const RevocationOrder& order);
 // None if it is missing or damaged.
 std::optional<RevocationOrder> kept_order(const home::Home& home, const statement::Hash& list);
 

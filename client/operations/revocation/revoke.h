@@ -57,15 +57,14 @@ struct Revocation {
 
 // An entry can't be taken back. It fails outright only if nothing has changed; after that it does
 // all that it can, and says in `failure` what it could not.
-[[nodiscard]] CommandResult<Revocation> revoke(Client& client, const RevokeParams& params);
+CommandResult<Revocation> revoke(Client& client, const RevokeParams& params);
 
 // Goes on with a list that was signed from a saved request, as revoke() would have. If another home
 // asked for it, the options are unknown: servers keep their certificates, and it is not complete.
-[[nodiscard]] CommandResult<Revocation> finish_revocation(Client& client,
-                                                          const ceremony::EpochRecord& root,
-                                                          const statement::Statement& statement,
-                                                          const Signature& signature,
-                                                          const Credentials& credentials);
+CommandResult<Revocation> finish_revocation(Client& client, const ceremony::EpochRecord& root,
+                                            const statement::Statement& statement,
+                                            const Signature& signature,
+                                            const Credentials& credentials);
 
 // What client/revocation needs of a command: the survey, and the root's signature.
 

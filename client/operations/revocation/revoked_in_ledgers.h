@@ -25,14 +25,14 @@ class LedgerLookUp {
 
   // Pulls the ledgers, and searches every copy in the home. A ledger that can't be pulled or read is a
   // warning, and may leave a gap. `counted` is empty if no holders were counted yet.
-  [[nodiscard]] CommandResult<InLedgers> search(PullTime time, const revocation::Counted& counted);
+  CommandResult<InLedgers> search(PullTime time, const revocation::Counted& counted);
 
   // Whether pulling and searching them takes only a moment.
   bool are_short(const std::vector<driver::NodeDescription>& answers) const;
 
   // The steps of search(), for other searches of the same ledgers.
   PullReport pull(PullTime time);
-  [[nodiscard]] CommandResult<trust::SearchedRoots> searched_roots(const PullReport& pulled) const;
+  CommandResult<trust::SearchedRoots> searched_roots(const PullReport& pulled) const;
   // Of the copies that are intact now, at least the chosen records. It must not outlive this object.
   trust::ReadLedgers copies(const PullReport& pulled, const ChooseRecords& choose);
   spill::Capacity room() const { return {client_.home().audit().string()}; }

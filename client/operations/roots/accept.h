@@ -27,15 +27,13 @@ struct OperatorResult {
 
 // One node that agrees is enough, since the others have their own operators. If the client is
 // limited to some nodes, all of them must agree.
-[[nodiscard]] CommandResult<OperatorResult> accept_ceremony(Client& client,
-                                                            const AcceptParams& params);
+CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams& params);
 // Accepts every reshare, dealing and import that waits at the nodes that the client is limited to,
 // after one question. Retirements are only named: each is accepted by its id. Fails unless all of
 // those nodes take everything.
-[[nodiscard]] CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(
-    Client& client, const AcceptParams& params);
-[[nodiscard]] CommandResult<OperatorResult> reject_ceremony(Client& client,
-                                                            const std::string& typed_id,
-                                                            const std::optional<Path>& key);
+CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(Client& client,
+                                                                 const AcceptParams& params);
+CommandResult<OperatorResult> reject_ceremony(Client& client, const std::string& typed_id,
+                                              const std::optional<Path>& key);
 
 }  // namespace quorate::operations

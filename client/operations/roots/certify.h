@@ -25,27 +25,27 @@ struct CertifiedOpenPgpKey {
 using CertifyResult =
     std::variant<CertifiedX509Root, CertifiedOpenPgpKey, Signed>;  // Signed: with `output`
 
-[[nodiscard]] CommandResult<CertifyResult> certify_root(Client& client,
-                                                        const CertifyParams& params);
+CommandResult<CertifyResult> certify_root(Client& client, const CertifyParams& params);
 
 // Adds a self-signature to those that the members hold, and publishes them all. With `output` it only writes that file.
 // `more`: others that were just made.
-[[nodiscard]] CommandResult<CertifyResult> add_self_signature(
-    Client& client, const EpochRecord& record, const statement::Statement& statement,
-    const Signature& signature, const std::optional<Path>& output, Overwrite overwrite,
-    const openpgp::SelfSignatures& more = {});
+CommandResult<CertifyResult> add_self_signature(Client& client, const EpochRecord& record,
+                                                const statement::Statement& statement,
+                                                const Signature& signature,
+                                                const std::optional<Path>& output,
+                                                Overwrite overwrite,
+                                                const openpgp::SelfSignatures& more = {});
 
 // Certifies a new X.509 root. Does nothing for a root without terms. Fails unless every share has signed,
 // so that an import does not go on to destroy the key.
-[[nodiscard]] CommandResult<Done> certify_new_root(Client& client, const EpochRecord& record,
-                                                   const Signers& signers);
+CommandResult<Done> certify_new_root(Client& client, const EpochRecord& record,
+                                     const Signers& signers);
 
 // For a command that is run again: finishes what certify_new_root() had begun.
-[[nodiscard]] CommandResult<Done> certify_unless_certified(Client& client,
-                                                           const EpochRecord& record,
-                                                           const Signers& signers);
+CommandResult<Done> certify_unless_certified(Client& client, const EpochRecord& record,
+                                             const Signers& signers);
 
 // Publishes the certificate that the members hold once more, so that new members get it too.
-[[nodiscard]] CommandResult<Done> publish_again(Client& client, const EpochRecord& record);
+CommandResult<Done> publish_again(Client& client, const EpochRecord& record);
 
 }  // namespace quorate::operations

@@ -22,10 +22,10 @@ struct TermsParams {
 };
 
 // The encoded terms. For any other purpose they are empty, and `params` must be empty too.
-[[nodiscard]] CommandResult<Bytes> terms_of(const TermsParams& params, std::string_view purpose);
+CommandResult<Bytes> terms_of(const TermsParams& params, std::string_view purpose);
 // For an import: the terms of the CA's certificate, with the scope that its parents leave. `params` may
 // choose another within the certificate's own constraints, since parents can change.
-[[nodiscard]] CommandResult<Bytes> terms_of(const TermsParams& params, const x509::ExistingCa& ca);
+CommandResult<Bytes> terms_of(const TermsParams& params, const x509::ExistingCa& ca);
 
 // Tells the observer the terms, if there are any, and what follows from them.
 void announce_terms(const Observer& observer, ByteView terms);
@@ -40,15 +40,14 @@ struct RootParams {
 };
 
 // Warns of weak choices, leads the ceremony, and has an X.509 root sign its own certificate.
-[[nodiscard]] CommandResult<EpochRecord> create_root(Client& client, const RootParams& params);
+CommandResult<EpochRecord> create_root(Client& client, const RootParams& params);
 // If the threshold is too small for nodes to keep released names from changing.
 void warn_of_final_after(const Observer& observer, const RootParams& params);
 // What lead_creation() would propose.
-[[nodiscard]] CommandResult<ceremony::Proposal> propose_creation(const Client& client,
-                                                                 const RootParams& params,
-                                                                 const Bytes& terms);
+CommandResult<ceremony::Proposal> propose_creation(const Client& client, const RootParams& params,
+                                                   const Bytes& terms);
 // Only the ceremony, with terms that are already encoded.
-[[nodiscard]] CommandResult<EpochRecord> lead_creation(Client& client, const RootParams& params,
-                                                       const Bytes& terms = {});
+CommandResult<EpochRecord> lead_creation(Client& client, const RootParams& params,
+                                         const Bytes& terms = {});
 
 }  // namespace quorate::operations

@@ -15,7 +15,7 @@ namespace quorate::operations {
 // or on a machine without a network. Call protect_secrets() first.
 
 // Turns core dumps off and locks memory. Call it before any key is read or made, and before any thread starts.
-[[nodiscard]] CommandResult<Done> protect_secrets(const Observer& observer);
+CommandResult<Done> protect_secrets(const Observer& observer);
 
 struct Dealer {
   ed25519::SigningKey identity;  // signs the deal; an imported Ed25519 key is its own dealer
@@ -23,19 +23,16 @@ struct Dealer {
   std::string format{};  // of the file of an imported Ed25519 key
 
   // Every call gives a different deal, and two deals for one proposal are evidence against the dealer.
-  [[nodiscard]] Result<layout::Signed> deal(const ceremony::ToDealer& asked,
-                                            const Observer& observer) const;
+  Result<layout::Signed> deal(const ceremony::ToDealer& asked, const Observer& observer) const;
 };
 
 // A dealer for a machine without a network: of the key in `source`, or of a new RSA key if it names no file.
-[[nodiscard]] CommandResult<Dealer> offline_dealer(const key_file::Source& source);
+CommandResult<Dealer> offline_dealer(const key_file::Source& source);
 // Fails with `usage` if the dealer's key does not suit the proposal.
-[[nodiscard]] CommandResult<Done> check_dealer(const Dealer& dealer,
-                                               const ceremony::Proposal& proposal);
+CommandResult<Done> check_dealer(const Dealer& dealer, const ceremony::Proposal& proposal);
 
 // Fails with `usage` if a key from a file of this format may not get this purpose.
-[[nodiscard]] CommandResult<Done> check_key_purpose(const std::string& purpose,
-                                                    const std::string& format);
+CommandResult<Done> check_key_purpose(const std::string& purpose, const std::string& format);
 
 struct DealingParams : RootParams {
   std::string dealer;         // an offline dealer's key in hexadecimal, or the file dealer.pub
@@ -46,33 +43,30 @@ struct DealingParams : RootParams {
 using DealingOutcome = std::variant<EpochRecord, ceremony::ToDealer>;
 
 // Has a new RSA key dealt, and has an X.509 root sign its own certificate.
-[[nodiscard]] CommandResult<DealingOutcome> deal_root(Client& client, const DealingParams& params,
-                                                      std::uint16_t modulus_bits);
+CommandResult<DealingOutcome> deal_root(Client& client, const DealingParams& params,
+                                        std::uint16_t modulus_bits);
 
 // What deal_root() would propose, for callers that open the ceremony beforehand.
-[[nodiscard]] CommandResult<ceremony::Proposal> propose_dealing(const Client& client,
-                                                                const DealingParams& params,
-                                                                std::uint16_t modulus_bits);
+CommandResult<ceremony::Proposal> propose_dealing(const Client& client, const DealingParams& params,
+                                                  std::uint16_t modulus_bits);
 
 // The root without its terms. Fails with `usage` if purpose, threshold or members are missing.
-[[nodiscard]] CommandResult<ceremony_leader::NewRoot> root_to_deal(const home::Roster& roster,
-                                                                   const RootParams& params);
+CommandResult<ceremony_leader::NewRoot> root_to_deal(const home::Roster& roster,
+                                                     const RootParams& params);
 
 // Reads DealingParams::dealer.
-[[nodiscard]] CommandResult<ed25519::Point> typed_dealer(const std::string& typed);
+CommandResult<ed25519::Point> typed_dealer(const std::string& typed);
 // The identity of a dealer in this process. The home keeps it until the root exists, since operators may take days.
-[[nodiscard]] Result<ed25519::SigningKey> local_dealer(const Client& client,
-                                                       const std::string& root);
+Result<ed25519::SigningKey> local_dealer(const Client& client, const std::string& root);
 
 // Leads the ceremony. `dealer` deals at most once for a proposal, because the home keeps its deal.
 // If `dealer` is null, it stops when the offline dealer is needed.
-[[nodiscard]] CommandResult<DealingOutcome> lead_dealing(Client& client, const Survey& survey,
-                                                         const ceremony::Proposal& proposal,
-                                                         const Signers& signers,
-                                                         const Dealer* dealer);
+CommandResult<DealingOutcome> lead_dealing(Client& client, const Survey& survey,
+                                           const ceremony::Proposal& proposal,
+                                           const Signers& signers, const Dealer* dealer);
 
 // Continues with the offline dealer's file, which must answer a proposal of this home.
-[[nodiscard]] CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root,
-                                                    ceremony::Kind kind, const Path& file);
+CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, ceremony::Kind kind,
+                                      const Path& file);
 
 }  // namespace quorate::operations

@@ -30,6 +30,6 @@ struct ImportResult {
   bool is_key_destroyed = false;
 };
 
-[[nodiscard]] CommandResult<ImportResult> import_root(Client& client, const ImportParams& params);
+CommandResult<ImportResult> import_root(Client& client, const ImportParams& params);
 
 }  // namespace quorate::operations

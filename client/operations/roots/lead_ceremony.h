@@ -35,29 +35,29 @@ struct Signers {
 
 // Has several proposals signed, with one run of ssh-keygen for each key and role, and adds them to
 // `signers.made`. Each comes with the signatures that others have made of it, as far as they are known.
-[[nodiscard]] CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
-                                                 std::vector<ceremony::ask::Open> proposals);
+CommandResult<Done> sign_proposals(const Client& client, Signers& signers,
+                                   std::vector<ceremony::ask::Open> proposals);
 
 // One SSHSIG blob for each key: from the files, from ssh-keygen, and the valid ones of `known`.
-[[nodiscard]] CommandResult<std::vector<Bytes>> sign_as_administrators(
-    const Client& client, const Signers& signers, std::string_view name_space, const Bytes& body,
-    const std::vector<Bytes>& known = {});
+CommandResult<std::vector<Bytes>> sign_as_administrators(const Client& client,
+                                                         const Signers& signers,
+                                                         std::string_view name_space,
+                                                         const Bytes& body,
+                                                         const std::vector<Bytes>& known = {});
 
 // Signs with `key`, or with the home's administrator key. Fails with `usage`, naming `flag`, without either.
-[[nodiscard]] CommandResult<Bytes> sign_id(const home::Home& home, const std::optional<Path>& key,
-                                           std::string_view flag, std::string_view name_space,
-                                           const ceremony::Id& id);
+CommandResult<Bytes> sign_id(const home::Home& home, const std::optional<Path>& key,
+                             std::string_view flag, std::string_view name_space,
+                             const ceremony::Id& id);
 
 // The same for several ids, with one run of ssh-keygen.
-[[nodiscard]] CommandResult<std::vector<Bytes>> sign_ids(const home::Home& home,
-                                                         const std::optional<Path>& key,
-                                                         std::string_view flag,
-                                                         std::string_view name_space,
-                                                         const std::vector<ceremony::Id>& ids);
+CommandResult<std::vector<Bytes>> sign_ids(const home::Home& home, const std::optional<Path>& key,
+                                           std::string_view flag, std::string_view name_space,
+                                           const std::vector<ceremony::Id>& ids);
 
 // The leader's own acceptance as an operator. Empty if there is no key for it.
-[[nodiscard]] CommandResult<Bytes> sign_as_operator(const Client& client, const Signers& signers,
-                                                    const ceremony::Id& id);
+CommandResult<Bytes> sign_as_operator(const Client& client, const Signers& signers,
+                                      const ceremony::Id& id);
 
 // What to do when the nodes want more administrators to sign the body in `file`.
 std::string administrators_advice(std::string_view name_space, const Path& file);
@@ -79,16 +79,16 @@ struct CeremonyParams {
 // Returns when the new epoch is active at every member. If an equivalent ceremony was interrupted,
 // that one is resumed: operators have accepted it, and members that have confirmed it may enter no
 // other. If it turns out to be spoiled, the new proposal is used after all.
-[[nodiscard]] CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
-                                                       const CeremonyParams& params);
+CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
+                                         const CeremonyParams& params);
 
 struct Unfinished {
   ceremony::Proposal proposal;
   std::vector<Bytes> administrators{};  // their signatures as the nodes hold them, not verified
 };
 // The ceremony that lead_ceremony() would resume, or else that of `params`.
-[[nodiscard]] CommandResult<Unfinished> ceremony_to_lead(Client& client, const Survey& survey,
-                                                         const CeremonyParams& params);
+CommandResult<Unfinished> ceremony_to_lead(Client& client, const Survey& survey,
+                                           const CeremonyParams& params);
 
 // The names of the roster's nodes and of the pinned roots, for showing a proposal.
 ceremony::Names known_names(const Client& client);

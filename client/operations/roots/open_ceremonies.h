@@ -29,9 +29,9 @@ struct OpenCeremony {
 // One for each plan, in their order. Unfinished ceremonies are taken in the place of equivalent new
 // ones, unless a node has ended them. All are signed and kept in the home, and those that need
 // operators are sent to the nodes.
-[[nodiscard]] CommandResult<std::vector<OpenCeremony>> open_ceremonies(
-    Client& client, const Survey& survey, const std::vector<CeremonyParams>& plans,
-    Signers& signers);
+CommandResult<std::vector<OpenCeremony>> open_ceremonies(Client& client, const Survey& survey,
+                                                         const std::vector<CeremonyParams>& plans,
+                                                         Signers& signers);
 
 // Fills in `waits_for`, `reasons` and `failure` from the nodes' answers to `open`. A node that leaves
 // is waited for only if too few of the others can deal.
@@ -50,8 +50,8 @@ void wait_for_operators(Client& client, const Survey& survey, const Signers& sig
                         const std::function<CommandResult<Done>(std::size_t)>& lead);
 
 // Both for one ceremony: returns when the operators have accepted it, with the signers that resume it.
-[[nodiscard]] CommandResult<Signers> await_consent(Client& client, const Survey& survey,
-                                                   const CeremonyParams& plan, Signers signers);
+CommandResult<Signers> await_consent(Client& client, const Survey& survey,
+                                     const CeremonyParams& plan, Signers signers);
 
 // What to report for all of them; none if none has failed. A failure that waiting does not mend comes first.
 std::optional<CommandError> failure_of(const Client& client,

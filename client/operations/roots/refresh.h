@@ -13,7 +13,7 @@ struct RefreshParams {
   Signers signers;
 };
 
-[[nodiscard]] CommandResult<EpochRecord> refresh_root(Client& client, const RefreshParams& params);
+CommandResult<EpochRecord> refresh_root(Client& client, const RefreshParams& params);
 
 struct TimedRefresh {
   std::string state;  // refreshed, not_due, no_timer, postponed or overdue
@@ -21,12 +21,12 @@ struct TimedRefresh {
   std::string root{};
 };
 // For a timer: refreshes the roots whose shares are older than their members' `refresh_every`.
-[[nodiscard]] CommandResult<std::vector<TimedRefresh>> refresh_due_roots(
-    Client& client, const RefreshParams& params);
+CommandResult<std::vector<TimedRefresh>> refresh_due_roots(Client& client,
+                                                           const RefreshParams& params);
 
 // Only the ceremony. Without `signers` it is a timed refresh.
-[[nodiscard]] CommandResult<EpochRecord> lead_refresh(Client& client, const Survey& survey,
-                                                      ceremony_leader::Base base,
-                                                      const std::optional<Signers>& signers);
+CommandResult<EpochRecord> lead_refresh(Client& client, const Survey& survey,
+                                        ceremony_leader::Base base,
+                                        const std::optional<Signers>& signers);
 
 }  // namespace quorate::operations

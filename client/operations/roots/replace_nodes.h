@@ -23,9 +23,9 @@ struct RootsToChange {
 };
 // The roots among `pinned` that have a node of `replacements` and are not retired. Asks nothing. Fails
 // with `usage` if a root would lose a member, or if a replacement concerns no root.
-[[nodiscard]] CommandResult<RootsToChange> roots_to_change(
-    const home::Roster& roster, const Survey& survey, const std::vector<EpochRecord>& pinned,
-    const std::vector<Replacement>& replacements);
+CommandResult<RootsToChange> roots_to_change(const home::Roster& roster, const Survey& survey,
+                                             const std::vector<EpochRecord>& pinned,
+                                             const std::vector<Replacement>& replacements);
 
 // Roots that nodes describe with a leaver as a member, and that are not pinned.
 struct UnprovenRoots {
@@ -62,6 +62,6 @@ struct ReplacedNodes {
 };
 // Fails outright only before any ceremony has begun. One root's failure does not stop the others.
 // Nor does a ledger, card, list or certificate that could not be carried, but it is a `failure` too.
-[[nodiscard]] CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params);
+CommandResult<ReplacedNodes> replace_nodes(Client& client, ReplaceParams params);
 
 }  // namespace quorate::operations

@@ -26,18 +26,15 @@ struct Reshared {
 };
 // Leads the ceremony, and then hands over to every member that waits: it fails with exit code 3 while
 // one does. If members of the wanted epoch wait already, it only hands over.
-[[nodiscard]] CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params);
+CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params);
 
 // Does what comes before the ceremony of a reshare, and changes no share: brings the nodes all lists,
 // and checks that the hand-over would work. It may take `survey` again.
-[[nodiscard]] CommandResult<CeremonyParams> prepare_reshare(Client& client,
-                                                            const ReshareParams& params,
-                                                            Survey& survey,
-                                                            const ceremony_leader::Base& base);
+CommandResult<CeremonyParams> prepare_reshare(Client& client, const ReshareParams& params,
+                                              Survey& survey, const ceremony_leader::Base& base);
 // For a root that has the wanted members: does what an interrupted reshare has left undone. Fails
 // with exit code 3 unless every member answers and can sign afterwards.
-[[nodiscard]] CommandResult<Done> settle_reshare(Client& client, const Survey& survey,
-                                                 const EpochRecord& record);
+CommandResult<Done> settle_reshare(Client& client, const Survey& survey, const EpochRecord& record);
 // Brings the members all lists and the root's certificate. It warns of failures, and returns for each
 // what they may lack.
 std::vector<std::string> republish(Client& client, const EpochRecord& record);
@@ -46,28 +43,26 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
                                          const std::vector<std::string>& leavers);
 
 // The ceremony to lead, or why none may begin. `begun` are the home's unfinished proposals.
-[[nodiscard]] CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params,
-                                                         const home::Roster& roster,
-                                                         const Survey& survey,
-                                                         ceremony_leader::Base base,
-                                                         const std::vector<Bytes>& begun,
-                                                         std::uint64_t now, Entropy& entropy);
+CommandResult<CeremonyParams> plan_reshare(const ReshareParams& params, const home::Roster& roster,
+                                           const Survey& survey, ceremony_leader::Base base,
+                                           const std::vector<Bytes>& begun, std::uint64_t now,
+                                           Entropy& entropy);
 
 // What a command does about hand-overs, before a reshare and after it. client/ceremony has the rules.
 
 // Brings all nodes the bundles and lists. Fails with `too_few_holders` if one of `members` does not
 // know afterwards what is revoked.
-[[nodiscard]] CommandResult<Done> publish_all_lists(Client& client, const Identities& members);
+CommandResult<Done> publish_all_lists(Client& client, const Identities& members);
 
 // A new root has no hand-over. So this brings its members the lists, and fails with `too_few_holders`
 // if those that lack one could sign by themselves. It does nothing for other ceremonies.
-[[nodiscard]] CommandResult<Done> check_founders_know_lists(Client& client, const Survey& survey,
-                                                            const ceremony::Proposal& proposal);
+CommandResult<Done> check_founders_know_lists(Client& client, const Survey& survey,
+                                              const ceremony::Proposal& proposal);
 
 // Fails, naming what is missing, unless the notes of the present members would count at each of `target`.
-[[nodiscard]] CommandResult<Done> check_handover_would_work(Client& client, const Survey& survey,
-                                                            const EpochRecord& base,
-                                                            const ceremony::Side& target);
+CommandResult<Done> check_handover_would_work(Client& client, const Survey& survey,
+                                              const EpochRecord& base,
+                                              const ceremony::Side& target);
 
 struct HandedOver {
   EpochRecord record;
@@ -75,6 +70,6 @@ struct HandedOver {
 };
 // Hands over to every member that waits. Fails with exit code 3 unless every member answers and none
 // waits afterwards.
-[[nodiscard]] CommandResult<HandedOver> hand_over(Client& client, const std::string& name);
+CommandResult<HandedOver> hand_over(Client& client, const std::string& name);
 
 }  // namespace quorate::operations

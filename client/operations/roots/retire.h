@@ -26,7 +26,7 @@ struct Retired {
   std::optional<std::uint64_t> last_certificate_ends = {};
 };
 // Continues the drill or retirement that is under way, or begins one. Fails unless every member that is asked takes it.
-[[nodiscard]] CommandResult<Retired> retire_root(Client& client, const RetireParams& params);
+CommandResult<Retired> retire_root(Client& client, const RetireParams& params);
 
 struct TakenBack {
   std::vector<ceremony::Id> retirements;
@@ -34,7 +34,7 @@ struct TakenBack {
   std::set<std::string> turned_away;
 };
 // As an operator: ends every drill and retirement of the root.
-[[nodiscard]] CommandResult<TakenBack> take_back_retirements(
-    Client& client, const std::string& name, const std::optional<Path>& operator_key);
+CommandResult<TakenBack> take_back_retirements(Client& client, const std::string& name,
+                                               const std::optional<Path>& operator_key);
 
 }  // namespace quorate::operations

@@ -29,23 +29,22 @@ NamedSuccessor succession_of(const Survey& survey, const EpochRecord& record);
 // predecessors, itself and its successors, as far as they are not retired. Fails with exit code 3 if
 // the answer depends on members that are silent, since a file that lacks a root locks people out.
 // A predecessor counts only if a threshold of its successor's members name it too.
-[[nodiscard]] CommandResult<std::vector<EpochRecord>> trusted_with(
-    const home::Roster& roster, const Survey& survey, const std::vector<EpochRecord>& pinned,
-    const EpochRecord& record);
+CommandResult<std::vector<EpochRecord>> trusted_with(const home::Roster& roster,
+                                                     const Survey& survey,
+                                                     const std::vector<EpochRecord>& pinned,
+                                                     const EpochRecord& record);
 // The same, after asking the nodes.
-[[nodiscard]] CommandResult<std::vector<EpochRecord>> roots_to_trust(Client& client,
-                                                                     const std::string& name);
+CommandResult<std::vector<EpochRecord>> roots_to_trust(Client& client, const std::string& name);
 
 // Fills in what `params` leaves open from `old`: purpose, threshold, members and terms. An X.509 root
 // gets a subject that none of `pinned` has, and a CRL address of its own.
-[[nodiscard]] CommandResult<RootParams> params_like(RootParams params, const EpochRecord& old,
-                                                    const std::vector<EpochRecord>& pinned,
-                                                    const home::Roster& roster);
+CommandResult<RootParams> params_like(RootParams params, const EpochRecord& old,
+                                      const std::vector<EpochRecord>& pinned,
+                                      const home::Roster& roster);
 
 // Creates a root like `old`, or deals it if that is an RSA root: then call protect_secrets() first.
 // If such a root of that name exists, it only gets its certificate if it lacks that.
-[[nodiscard]] CommandResult<EpochRecord> create_root_like(Client& client, const RootParams& params,
-                                                          const std::string& old,
-                                                          WaitPolicy wait_policy);
+CommandResult<EpochRecord> create_root_like(Client& client, const RootParams& params,
+                                            const std::string& old, WaitPolicy wait_policy);
 
 }  // namespace quorate::operations

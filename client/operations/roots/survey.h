@@ -28,11 +28,11 @@ struct Survey {
   ceremony_leader::ProposalBounds bounds(const std::string& root, const Identities& nodes) const;
 };
 
-[[nodiscard]] CommandResult<Survey> take_survey(Client& client);
+CommandResult<Survey> take_survey(Client& client);
 
 // The root in its current epoch. Nodes that are behind are sent its ceremony certificates first.
-[[nodiscard]] CommandResult<ceremony_leader::Base> find_base(Client& client, Survey& survey,
-                                                             const std::string& name);
+CommandResult<ceremony_leader::Base> find_base(Client& client, Survey& survey,
+                                               const std::string& name);
 
 // Whether so many members say that they have destroyed their shares that the root can't sign again.
 // Members that have left the roster count with them, if one says so.
@@ -40,9 +40,9 @@ bool is_retired(const home::Roster& roster, const Survey& survey, const EpochRec
 
 Identities identities_of(const ceremony::Side& side);
 // Fails with `usage`, naming `flag`, for a name that is not in the roster.
-[[nodiscard]] CommandResult<Identities> identities_of(const home::Roster& roster,
-                                                      const std::vector<std::string>& names,
-                                                      const std::string& flag);
+CommandResult<Identities> identities_of(const home::Roster& roster,
+                                        const std::vector<std::string>& names,
+                                        const std::string& flag);
 bool has_members(const ceremony::Side& side, std::uint16_t threshold, const Identities& members);
 std::string names_of(const home::Roster& roster, const Identities& nodes);
 
@@ -50,16 +50,16 @@ std::string names_of(const home::Roster& roster, const Identities& nodes);
 std::optional<NodeOutcome> why_absent(const home::Roster& roster, const Survey& survey,
                                       const ed25519::Point& node);
 // Fails with `too_few_nodes` and the advice `next` if one of the nodes is absent.
-[[nodiscard]] CommandResult<Done> check_present(const home::Roster& roster, const Survey& survey,
-                                                const Identities& nodes, const std::string& next);
+CommandResult<Done> check_present(const home::Roster& roster, const Survey& survey,
+                                  const Identities& nodes, const std::string& next);
 
 // Fails with `too_few_nodes`, and names them, if members are of a release that can't hold such a root.
-[[nodiscard]] CommandResult<Done> check_releases(const home::Roster& roster, const Survey& survey,
-                                                 const ceremony::Proposal& proposal);
+CommandResult<Done> check_releases(const home::Roster& roster, const Survey& survey,
+                                   const ceremony::Proposal& proposal);
 
 // Clients of an older release can't sign in a new epoch. Fails unless `left_behind` names them all.
-[[nodiscard]] CommandResult<Done> check_old_clients(const Survey& survey, const EpochRecord& record,
-                                                    const std::vector<std::string>& left_behind);
+CommandResult<Done> check_old_clients(const Survey& survey, const EpochRecord& record,
+                                      const std::vector<std::string>& left_behind);
 
 struct StepAnswer {
   std::string node;
@@ -70,9 +70,8 @@ struct StepAnswer {
   std::optional<ed25519::Point> identity{};  // of a node that was asked; its name may change
 };
 // Sends one step of a ceremony to those of the nodes that this client is connected to.
-[[nodiscard]] CommandResult<std::vector<StepAnswer>> ask_step(Client& client,
-                                                              const Identities& nodes,
-                                                              const ceremony::Ask& ask);
+CommandResult<std::vector<StepAnswer>> ask_step(Client& client, const Identities& nodes,
+                                                const ceremony::Ask& ask);
 // An error with the code of the first refusal, which lists all refusals. None if all nodes agreed.
 std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
                                         const std::string& what);
@@ -81,11 +80,10 @@ std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
 
 // The roots that are pinned here, after pinning those on which their members agree. `survey`, if
 // given, gets what the nodes said.
-[[nodiscard]] CommandResult<std::vector<EpochRecord>> list_roots(Client& client,
-                                                                 Survey* survey = nullptr);
+CommandResult<std::vector<EpochRecord>> list_roots(Client& client, Survey* survey = nullptr);
 
 // Which nodes answer, and how many more failures each root survives.
-[[nodiscard]] CommandResult<status::StatusReport> check_status(Client& client);
+CommandResult<status::StatusReport> check_status(Client& client);
 
 // One sentence for each OpenPGP key that expires within 90 days.
 std::vector<std::string> expiring_keys(Client& client);

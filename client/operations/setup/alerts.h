@@ -25,8 +25,8 @@ struct WatchedNode {
 };
 // `typed` are NODE=HOST:PORT, and go before the cards. Fails with `usage` unless every node has an
 // address of its own: a node that nobody watches would fail unnoticed.
-[[nodiscard]] CommandResult<std::vector<ScrapeTarget>> scrape_targets(
-    const std::vector<WatchedNode>& nodes, const std::vector<std::string>& typed);
+CommandResult<std::vector<ScrapeTarget>> scrape_targets(const std::vector<WatchedNode>& nodes,
+                                                        const std::vector<std::string>& typed);
 
 struct AlertParams {
   std::vector<std::string> cards;    // files; none: the nodes of the home's roster are asked
@@ -42,8 +42,7 @@ struct WrittenAlerts {
   bool needs_merge = false;  // prometheus.yml was kept, and the last of `files` has what it lacks
 };
 // Writes nothing unless all targets are known.
-[[nodiscard]] CommandResult<WrittenAlerts> set_up_alerts(const ClientOptions& options,
-                                                         const Observer& observer,
-                                                         const AlertParams& params);
+CommandResult<WrittenAlerts> set_up_alerts(const ClientOptions& options, const Observer& observer,
+                                           const AlertParams& params);
 
 }  // namespace quorate::operations

@@ -8,7 +8,7 @@
 namespace quorate::operations {
 
 // Makes a folder for files that others read, unless it is there.
-[[nodiscard]] CommandResult<Done> make_public_folder(const Path& folder);
+CommandResult<Done> make_public_folder(const Path& folder);
 
 struct ListRenewalParams {
   std::string root{};  // see fetch_lists()
@@ -17,14 +17,11 @@ struct ListRenewalParams {
 };
 // Has the revocation list, its CRLs and its KRL signed, as far as they are missing or due. Returns the
 // list's number. A CRL that is refused does not hold the KRL up, and is a failure all the same.
-[[nodiscard]] CommandResult<std::uint64_t> renew_lists(Client& client,
-                                                       const ListRenewalParams& params);
+CommandResult<std::uint64_t> renew_lists(Client& client, const ListRenewalParams& params);
 
 // Gives a home that `quorate join --timer` made its roster, roots and bundles, and renews into `to`.
 // When it succeeds, the nodes have let this home do all that the timer will. It can be repeated.
-[[nodiscard]] CommandResult<Done> prepare_timer(const ClientOptions& options,
-                                                const Observer& observer,
-                                                const std::optional<NodeEntries>& nodes,
-                                                const Path& to);
+CommandResult<Done> prepare_timer(const ClientOptions& options, const Observer& observer,
+                                  const std::optional<NodeEntries>& nodes, const Path& to);
 
 }  // namespace quorate::operations

@@ -24,8 +24,8 @@ struct UsualRootsParams {
 };
 
 // Each root as it would be created. Fails with `usage`, and asks nothing.
-[[nodiscard]] CommandResult<std::vector<RootParams>> usual_roots(const UsualRootsParams& params,
-                                                                 const home::Roster& roster);
+CommandResult<std::vector<RootParams>> usual_roots(const UsualRootsParams& params,
+                                                   const home::Roster& roster);
 
 struct SetUpRoots {
   struct Root {
@@ -44,6 +44,6 @@ struct SetUpRoots {
   std::vector<File> files{};
 };
 // Call protect_secrets() first, unless `tls` is left out: its key is dealt in this process.
-[[nodiscard]] CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params);
+CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params);
 
 }  // namespace quorate::operations

@@ -19,8 +19,8 @@ namespace quorate::operations {
 // counts only if it is exactly what the pinned root's terms and this home's newest revocation list give.
 
 // The bytes to sign for a CRL. Fails with `field_not_allowed` unless the statement names the home's newest list.
-[[nodiscard]] Result<Bytes> build_crl(const home::Home& home, const ceremony::EpochRecord& record,
-                                      const statement::Statement& statement);
+Result<Bytes> build_crl(const home::Home& home, const ceremony::EpochRecord& record,
+                        const statement::Statement& statement);
 
 // The folder's CRL of this root in DER, if it is that of the one newest list that `held` follows.
 // Either of the two files is enough.
@@ -29,33 +29,29 @@ std::optional<Bytes> current_crl(const home::TrustFolder& folder,
 
 // In PEM and in DER. A file that holds this CRL already is not touched. So a second call completes a
 // folder that an interrupted run or an earlier release left with one of them.
-[[nodiscard]] Status write_crl(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
-                               ByteView der);
+Status write_crl(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
+                 ByteView der);
 // Keeps a later one. Call write_root_certificate() afterwards.
-[[nodiscard]] Status write_root_chain(const home::TrustFolder& folder,
-                                      const ceremony::EpochRecord& record,
-                                      const x509::SignedChain& chain);
+Status write_root_chain(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
+                        const x509::SignedChain& chain);
 // `der` is the self-signed one. NAME.pem gets it, or the first of the folder's chain, and never a
 // parent's: servers trust that file. So a self-signed one there gives way only to another that serves as
 // long. Any other file of that name stays too, with a warning.
-[[nodiscard]] Status write_root_certificate(const home::TrustFolder& folder,
-                                            const ceremony::EpochRecord& record, ByteView der,
-                                            const Observer& observer);
+Status write_root_certificate(const home::TrustFolder& folder, const ceremony::EpochRecord& record,
+                              ByteView der, const Observer& observer);
 
 struct FolderCopy {
   home::TrustFolder from;
   home::TrustFolder to;
 };
 // Copies the valid certificates and CRLs of the X.509 roots among `roots`. Files that would not change are not touched.
-[[nodiscard]] Status copy_crls(const FolderCopy& copy,
-                               const std::vector<ceremony::EpochRecord>& roots,
-                               const home::HeldTrust& held, const Observer& observer);
+Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord>& roots,
+                 const home::HeldTrust& held, const Observer& observer);
 
 // Builds the KRL from a revocation list. The nodes build the same bytes, so the KRL is never sent.
 
 // From the newest list of the statement's root in the home's trust folder, which must be the one
 // that the statement names: `field_not_allowed` otherwise, and where a root's key is not known.
-[[nodiscard]] Result<Bytes> build_krl(const home::Home& home,
-                                      const statement::Statement& statement);
+Result<Bytes> build_krl(const home::Home& home, const statement::Statement& statement);
 
 }  // namespace quorate::operations

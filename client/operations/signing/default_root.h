@@ -18,9 +18,9 @@ inline Repeat repeat_for(const std::vector<std::string>& files) {
 // Calls `run` with the name of a root in its request. A root that `request` names is taken as it is;
 // else it is the default for statements of this kind. When a successor has signed, it becomes the
 // home's default. If it can't sign, `run` is repeated with the old root.
-[[nodiscard]] CommandResult<Exit> with_root(
-    Client& client, statement::Kind kind, RequestParams request, Repeat repeat,
-    const std::function<CommandResult<Exit>(const RequestParams&)>& run);
+CommandResult<Exit> with_root(Client& client, statement::Kind kind, RequestParams request,
+                              Repeat repeat,
+                              const std::function<CommandResult<Exit>(const RequestParams&)>& run);
 
 // Whether the nodes did not sign, so that another root might. A request that waits stays where it is.
 bool is_refused_by_root(const CommandError& error);

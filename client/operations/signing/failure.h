@@ -35,6 +35,6 @@ std::map<std::string, Path> keep_evidence(Client& client, const ceremony::EpochR
 
 // The files of every node that is blamed, by its name.
 using BlameFiles = std::map<std::string, std::vector<Path>>;
-[[nodiscard]] CommandResult<BlameFiles> blame_files(const Client& client);
+CommandResult<BlameFiles> blame_files(const Client& client);
 
 }  // namespace quorate::operations

@@ -20,8 +20,8 @@ struct FileDigest {
 
 // Reads the file ("-": standard input) once, of whatever size, in little memory. `progress` gets the
 // bytes that are done, now and then. Fails with `io`.
-[[nodiscard]] Result<FileDigest> digest_file(const std::filesystem::path& path,
-                                             const std::function<void(std::uint64_t)>& progress,
-                                             Hashed by = Hashed::sha512);
+Result<FileDigest> digest_file(const std::filesystem::path& path,
+                               const std::function<void(std::uint64_t)>& progress,
+                               Hashed by = Hashed::sha512);
 
 }  // namespace quorate::operations

@@ -47,12 +47,11 @@ std::optional<TokenClaims> claims_of(std::string_view token);
 
 // Takes a bare ID token, or a provider's JSON answer with `value` or `id_token`. Fails with `usage`
 // if it is not bound to the statement.
-[[nodiscard]] CommandResult<request::Evidence> read_token(const TokenSource& source,
-                                                          const statement::Statement& statement);
+CommandResult<request::Evidence> read_token(const TokenSource& source,
+                                            const statement::Statement& statement);
 // The same for a given nonce. `next` tells the user how to get an ID token that has it.
-[[nodiscard]] CommandResult<std::string> read_token(const TokenSource& source,
-                                                    const std::string& nonce,
-                                                    const std::string& next);
+CommandResult<std::string> read_token(const TokenSource& source, const std::string& nonce,
+                                      const std::string& next);
 
 // Runs the user's command that fetches an ID token:
 //
@@ -65,7 +64,6 @@ std::optional<TokenClaims> claims_of(std::string_view token);
 
 // What the command wrote, without checking that it is a token. `tool_failed`: it did not start, or
 // ended with anything but 0; `usage`: it wrote far too much.
-[[nodiscard]] CommandResult<std::string> run_token_command(const std::string& command,
-                                                           const std::string& nonce);
+CommandResult<std::string> run_token_command(const std::string& command, const std::string& nonce);
 
 }  // namespace quorate::operations

@@ -20,15 +20,13 @@ enum class Overwrite { no, yes };
 
 // Fails with `usage` if the file exists and must stay; a private key always must. Call it before
 // signing, so that no signature is made for nothing.
-[[nodiscard]] CommandResult<Done> check_target(const Path& path, Overwrite overwrite);
+CommandResult<Done> check_target(const Path& path, Overwrite overwrite);
 // Fails with `usage` if the target is one of the files that the command reads, by whatever name.
 // Among those, "-" is standard input.
-[[nodiscard]] CommandResult<Done> check_is_no_input(const Path& target,
-                                                    std::vector<std::optional<Path>> inputs,
-                                                    const Credentials& credentials);
+CommandResult<Done> check_is_no_input(const Path& target, std::vector<std::optional<Path>> inputs,
+                                      const Credentials& credentials);
 // Writes a file that everybody may read. `path` is not "-".
-[[nodiscard]] CommandResult<Done> write_public_file(std::string_view text, const Path& path,
-                                                    Overwrite overwrite);
+CommandResult<Done> write_public_file(std::string_view text, const Path& path, Overwrite overwrite);
 
 // What a root signed, and where it went.
 struct Signed {
@@ -41,14 +39,13 @@ struct Signed {
   std::optional<Path> list = {};         // the list of hashes that was signed
 };
 // Warns of nodes that lied or refused, and writes the artifact to its target.
-[[nodiscard]] CommandResult<Signed> write_out(const Observer& observer, Signed made,
-                                              Overwrite overwrite);
+CommandResult<Signed> write_out(const Observer& observer, Signed made, Overwrite overwrite);
 
 struct SavedRequest {
   request::Request request;
   Path target;
 };
-[[nodiscard]] CommandResult<SavedRequest> save_request(SavedRequest saved, Overwrite overwrite);
+CommandResult<SavedRequest> save_request(SavedRequest saved, Overwrite overwrite);
 
 // Quotes a file's name for a command that a message suggests, if a shell needs that.
 std::string shell_word(const std::string& text);
@@ -69,11 +66,10 @@ struct RequestParams {
   Overwrite overwrite() const { return is_forced ? Overwrite::yes : Overwrite::no; }
 };
 // new_statement(), with the profile and the life of `params`.
-[[nodiscard]] CommandResult<statement::Statement> statement_for(const ceremony::EpochRecord& record,
-                                                                const RequestParams& params,
-                                                                statement::Kind kind,
-                                                                statement::Body body,
-                                                                std::uint64_t begin_s = now_s());
+CommandResult<statement::Statement> statement_for(const ceremony::EpochRecord& record,
+                                                  const RequestParams& params, statement::Kind kind,
+                                                  statement::Body body,
+                                                  std::uint64_t begin_s = now_s());
 
 // A statement, and where its artifact goes.
 struct SigningJob {
@@ -92,26 +88,22 @@ struct FileResult {
 using SigningResult = std::variant<Signed, SavedRequest, std::vector<FileResult>>;
 
 // Fails with `usage` if `params.waits` can't go with the other options.
-[[nodiscard]] CommandResult<Done> check_waiting(const Client& client, const RequestParams& params);
+CommandResult<Done> check_waiting(const Client& client, const RequestParams& params);
 
 // Gives Signed, or with `params.save` a SavedRequest.
-[[nodiscard]] CommandResult<SigningResult> sign_or_save(Client& client,
-                                                        const ceremony::EpochRecord& record,
-                                                        const RequestParams& params,
-                                                        const SigningJob& job);
+CommandResult<SigningResult> sign_or_save(Client& client, const ceremony::EpochRecord& record,
+                                          const RequestParams& params, const SigningJob& job);
 // For a request that the requester's key has signed. Its ID token is fetched only now, because
 // it may expire within minutes.
-[[nodiscard]] CommandResult<Signed> sign_prepared(Client& client,
-                                                  const ceremony::EpochRecord& record,
-                                                  const TokenSource& token, const SigningJob& job,
-                                                  request::Request& request);
+CommandResult<Signed> sign_prepared(Client& client, const ceremony::EpochRecord& record,
+                                    const TokenSource& token, const SigningJob& job,
+                                    request::Request& request);
 
 // The first option in use that works for only one file, or nothing. `output` is "-o" or the like, if given.
 std::string option_for_one_file(const Client& client, const RequestParams& params,
                                 const std::string& output);
 // Fails with `usage` if there are several files and such an option, or standard input among them.
-[[nodiscard]] CommandResult<Done> check_several(const std::vector<std::string>& files,
-                                                const std::string& option);
+CommandResult<Done> check_several(const std::vector<std::string>& files, const std::string& option);
 // The error, with the file's name in its message.
 CommandError about_file(const std::string& file, CommandError error);
 
@@ -124,9 +116,7 @@ struct SeveralFiles {
 // Gives a FileResult for each file. The requester's key signs all requests at once. A file that
 // fails is explained to the observer, and the others are still signed. All are sent
 // before any is waited for.
-[[nodiscard]] CommandResult<SigningResult> sign_several(Client& client,
-                                                        const ceremony::EpochRecord& record,
-                                                        const RequestParams& params,
-                                                        const SeveralFiles& several);
+CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochRecord& record,
+                                          const RequestParams& params, const SeveralFiles& several);
 
 }  // namespace quorate::operations

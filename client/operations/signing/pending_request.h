@@ -38,11 +38,9 @@ std::optional<PendingTarget> remembered_target(const Path& request_file);
 // inboxes, or from people who add them to the file. Nodes may stop and restart meanwhile. Fails with
 // `expired`, with `declined` when a threshold of members say that nobody is left who could approve,
 // and as sign() does when too many members refuse for good.
-[[nodiscard]] CommandResult<Signature> wait_for_approvals(Client& client,
-                                                          const ceremony::EpochRecord& record,
-                                                          const statement::Statement& statement,
-                                                          const Path& file,
-                                                          const CommandError& refusal);
+CommandResult<Signature> wait_for_approvals(Client& client, const ceremony::EpochRecord& record,
+                                            const statement::Statement& statement, const Path& file,
+                                            const CommandError& refusal);
 
 // When the certificate ends that the statement asks for. None: it asks for something else.
 std::optional<std::uint64_t> certificate_end(const statement::Statement& statement);
@@ -55,7 +53,7 @@ using InboxAnswers = std::vector<driver::NodeInbox>;
 class Inboxes {
  public:
   // Asks the nodes to describe themselves, which tells which of them have an inbox.
-  [[nodiscard]] static CommandResult<Inboxes> open(Client& client);
+  static CommandResult<Inboxes> open(Client& client);
   // After a signature: shows the approvals to the members that did not sign, where the request still
   // waits. A member that hangs delays this by seconds only.
   static void settle(Client& client, const ceremony::EpochRecord& root,
@@ -112,7 +110,7 @@ struct LoadedRequest {
 };
 
 // Fails with `usage` if the file holds no request that nodes would accept. "-" is standard input.
-[[nodiscard]] CommandResult<LoadedRequest> load_request(const Path& file);
+CommandResult<LoadedRequest> load_request(const Path& file);
 
 // What a field is called, and what it says. Printable ASCII.
 using Fields = std::vector<std::pair<std::string, std::string>>;

@@ -36,7 +36,7 @@ inline constexpr std::uint64_t saved_life_s = std::uint64_t{24} * 60 * 60;
 
 // Reads --life, which may be empty. Fails with `usage` unless it is a period of at most seven days.
 enum class Sent { now, later };
-[[nodiscard]] CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent);
+CommandResult<std::uint64_t> life_of(const std::string& option, Sent sent);
 
 struct StatementParams {
   statement::Kind kind;
@@ -47,8 +47,8 @@ struct StatementParams {
 };
 
 // Adds the root and a random nonce. Fails with `usage` if the root has another purpose than the kind needs.
-[[nodiscard]] CommandResult<statement::Statement> new_statement(const ceremony::EpochRecord& record,
-                                                                StatementParams params);
+CommandResult<statement::Statement> new_statement(const ceremony::EpochRecord& record,
+                                                  StatementParams params);
 
 // How the requester proves who they are.
 struct Credentials {
@@ -66,37 +66,31 @@ struct Credentials {
 std::optional<ssh::PublicKey> public_half(const Path& key);
 
 // The statement with the requester's evidence. Asks no node.
-[[nodiscard]] CommandResult<request::Request> make_request(const Client& client,
-                                                           const statement::Statement& statement,
-                                                           const Credentials& credentials);
+CommandResult<request::Request> make_request(const Client& client,
+                                             const statement::Statement& statement,
+                                             const Credentials& credentials);
 // Has the requester's key sign each of the requests, and asks for its passphrase once.
-[[nodiscard]] CommandResult<Done> add_key_evidence(const Client& client,
-                                                   const Credentials& credentials,
-                                                   std::vector<request::Request>& requests);
+CommandResult<Done> add_key_evidence(const Client& client, const Credentials& credentials,
+                                     std::vector<request::Request>& requests);
 // Adds evidence to a request that somebody made before.
-[[nodiscard]] CommandResult<Done> add_evidence(const Client& client,
-                                               const statement::Statement& statement,
-                                               const Credentials& credentials,
-                                               request::Request& request);
+CommandResult<Done> add_evidence(const Client& client, const statement::Statement& statement,
+                                 const Credentials& credentials, request::Request& request);
 
 // A request that lacks only approvals fails with the code `pending`: pending_request.h. `before_sending` is
 // called when the evidence is made, and its error ends the attempt.
-[[nodiscard]] CommandResult<Signature> sign(
-    Client& client, const ceremony::EpochRecord& record, const statement::Statement& statement,
-    const Credentials& credentials,
-    const std::function<CommandResult<Done>()>& before_sending = {});
+CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
+                              const statement::Statement& statement, const Credentials& credentials,
+                              const std::function<CommandResult<Done>()>& before_sending = {});
 // The same for a request that was made before. If it is in a `file` already, it stays there. If it
 // lacks approvals, those that wait at the nodes are added, and it is sent once more.
-[[nodiscard]] CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
-                                            const statement::Statement& statement,
-                                            const request::Request& request,
-                                            const std::optional<Path>& file);
+CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
+                              const statement::Statement& statement,
+                              const request::Request& request, const std::optional<Path>& file);
 // The same without a look for approvals.
-[[nodiscard]] CommandResult<Signature> sign_as_it_is(Client& client,
-                                                     const ceremony::EpochRecord& record,
-                                                     const statement::Statement& statement,
-                                                     const request::Request& request,
-                                                     const std::optional<Path>& file);
+CommandResult<Signature> sign_as_it_is(Client& client, const ceremony::EpochRecord& record,
+                                       const statement::Statement& statement,
+                                       const request::Request& request,
+                                       const std::optional<Path>& file);
 // Adds the request's approvals to its file, since a node may drop its letter. Only warns if
 // that fails.
 void keep_approvals(const Client& client, const Path& file, const request::Request& request);
@@ -132,10 +126,10 @@ struct Passes {
 };
 
 // Before its ID token is fetched: nodes give a pass only to the client that a statement is bound to.
-[[nodiscard]] Status bind_to_client(const Client& client, statement::Statement& statement);
+Status bind_to_client(const Client& client, statement::Statement& statement);
 
 // Fails as a signature does if fewer than a threshold of the root's members give a pass.
-[[nodiscard]] CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord& root,
-                                                  const request::Request& request);
+CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord& root,
+                                    const request::Request& request);
 
 }  // namespace quorate::operations

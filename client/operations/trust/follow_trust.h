@@ -11,7 +11,7 @@
 namespace quorate::operations {
 
 // What the home holds; newest_bundle() is not null. An expired bundle is not an error here.
-[[nodiscard]] CommandResult<home::HeldTrust> current_trust(const ClientOptions& options);
+CommandResult<home::HeldTrust> current_trust(const ClientOptions& options);
 
 struct TrustUpdate {
   std::optional<statement::Hash> first = {};  // starts a chain at the bundle with this hash
@@ -20,9 +20,8 @@ struct TrustUpdate {
 };
 // Fetches the newest bundle and list, and returns the same as current_trust(). If too few nodes answer,
 // or the folder has a newer bundle, a list or a CRL that does not count, it writes the rest, and fails.
-[[nodiscard]] CommandResult<home::HeldTrust> update_trust(const ClientOptions& options,
-                                                          const Observer& observer,
-                                                          const TrustUpdate& params);
+CommandResult<home::HeldTrust> update_trust(const ClientOptions& options, const Observer& observer,
+                                            const TrustUpdate& params);
 
 struct VerifiedTrustFile {
   bool is_bundle = false;   // else it is a revocation list
@@ -31,45 +30,41 @@ struct VerifiedTrustFile {
   bool is_overdue = false;  // a list that should have been renewed
 };
 // Checks a bundle or list against the home's chain, and stores nothing of it.
-[[nodiscard]] CommandResult<VerifiedTrustFile> verify_trust_file(const ClientOptions& options,
-                                                                 const Path& file);
+CommandResult<VerifiedTrustFile> verify_trust_file(const ClientOptions& options, const Path& file);
 
 // Exchanges trust bundles between this home and the nodes. Whichever side is
 // behind gets what it lacks.
 
 // What the home holds. Needs no roster.
-[[nodiscard]] CommandResult<home::HeldTrust> open_held(const ClientOptions& options);
+CommandResult<home::HeldTrust> open_held(const ClientOptions& options);
 
 // Fails with `usage` if the home has not been told which bundle to start from.
-[[nodiscard]] CommandResult<Done> check_has_chain(const home::HeldTrust& held);
+CommandResult<Done> check_has_chain(const home::HeldTrust& held);
 
 // Takes a bundle that `from` supplied, and returns whether it was new. An invalid bundle is only a
 // warning. Two valid bundles with one version fail with `split`.
-[[nodiscard]] CommandResult<bool> take_bundle(const Observer& observer, home::HeldTrust& held,
-                                              const std::string& from,
-                                              const attestation::Envelope& envelope);
+CommandResult<bool> take_bundle(const Observer& observer, home::HeldTrust& held,
+                                const std::string& from, const attestation::Envelope& envelope);
 
 // Takes the bundles that this home lacks from the nodes, then sends each node those that it lacks.
-[[nodiscard]] CommandResult<Done> sync_bundles(Client& client, home::HeldTrust& held);
+CommandResult<Done> sync_bundles(Client& client, home::HeldTrust& held);
 
 // Makes `held` follow the lists of the root that the newest bundle names, and returns that root.
 // Fails with `bundle_expired` or `split`.
-[[nodiscard]] CommandResult<const statement::TrustRoot*> follow_bundle(home::HeldTrust& held);
+CommandResult<const statement::TrustRoot*> follow_bundle(home::HeldTrust& held);
 
 // After an exchange of lists. Fails with `too_few_nodes` unless as many nodes have said what they hold
 // as the root's threshold, so that one of them has every list that `quorate revoke` succeeded with.
 // One node is enough for a root that is not pinned, and all are where fewer were asked.
 // Then as HomeLists::check_has_newest().
-[[nodiscard]] CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists,
-                                                        const statement::RootId& root_id);
+CommandResult<Done> check_enough_answered(const Client& client, HomeLists& lists,
+                                          const statement::RootId& root_id);
 
 // Sends a bundle to the nodes, warns of each that refuses it, and returns how many hold it.
-[[nodiscard]] CommandResult<std::size_t> publish_to_nodes(Client& client,
-                                                          const attestation::Envelope& envelope);
+CommandResult<std::size_t> publish_to_nodes(Client& client, const attestation::Envelope& envelope);
 
 // Copies the bundles, the list with its batches, and the KRL, as far as the home has them, to the trust folder `to`.
-[[nodiscard]] CommandResult<Done> write_copy(const home::HeldTrust& held,
-                                             const std::optional<Path>& to);
+CommandResult<Done> write_copy(const home::HeldTrust& held, const std::optional<Path>& to);
 
 // A root's signature over the list or bundle in this statement, as an envelope.
 attestation::Envelope envelope_of(const ceremony::EpochRecord& record,

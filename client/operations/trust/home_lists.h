@@ -12,22 +12,21 @@
 namespace quorate::operations {
 
 // The roots of purpose `revocation` that the client has pinned, and those that its bundles name.
-[[nodiscard]] CommandResult<revocation::ListRoots> known_list_roots(const Client& client,
-                                                                    const home::HeldTrust& held);
+CommandResult<revocation::ListRoots> known_list_roots(const Client& client,
+                                                      const home::HeldTrust& held);
 
 class HomeLists final : public revocation::ListHome {
  public:
   // `client` and `held` outlive it. If `held` follows the lists of a root, it takes those as they come.
   // The others are kept beside them, so that a later run has them when the nodes are gone.
-  [[nodiscard]] static CommandResult<std::unique_ptr<HomeLists>> open(Client& client,
-                                                                      home::HeldTrust& held,
-                                                                      revocation::ListRoots roots);
+  static CommandResult<std::unique_ptr<HomeLists>> open(Client& client, home::HeldTrust& held,
+                                                        revocation::ListRoots roots);
 
   driver::ConnectedNodes& nodes() { return nodes_; }
   revocation::ListExchange& exchange() { return exchange_; }
   const revocation::KnownLists& lists() const { return exchange_.lists(); }
   // Fails if a list with a higher number was seen than the home has taken of the root that it follows.
-  [[nodiscard]] CommandResult<Done> check_has_newest() const;
+  CommandResult<Done> check_has_newest() const;
 
   std::uint64_t now_s() const override;
   void warn(const std::string& line) const override { observer_.warn(line); }

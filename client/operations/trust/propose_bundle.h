@@ -9,7 +9,7 @@
 namespace quorate::operations {
 
 // The text of a draft, filled in from the newest bundle and the pinned roots.
-[[nodiscard]] CommandResult<std::string> draft_bundle(Client& client);
+CommandResult<std::string> draft_bundle(Client& client);
 
 struct BundleParams {
   Path file;  // the draft to propose, or the bundle to sign
@@ -28,18 +28,15 @@ struct PublishedBundle {
 // Writes the bundle of a draft to `output`, signs it with the roots and personal keys that this client
 // has, and publishes it. Fails with `pending` while others must still sign that file, and with
 // `too_few_nodes` if it is signed and kept, but fewer nodes took it than its bundle roots' threshold, or none.
-[[nodiscard]] CommandResult<PublishedBundle> propose_bundle(Client& client,
-                                                            const BundleParams& params,
-                                                            const Path& output,
-                                                            Overwrite overwrite);
+CommandResult<PublishedBundle> propose_bundle(Client& client, const BundleParams& params,
+                                              const Path& output, Overwrite overwrite);
 
 // Goes on with a file that propose_bundle() wrote in this home, without asking anybody.
-[[nodiscard]] CommandResult<PublishedBundle> resume_bundle(Client& client,
-                                                           const BundleParams& params);
+CommandResult<PublishedBundle> resume_bundle(Client& client, const BundleParams& params);
 
 // Shows the observer a bundle that somebody proposed, then signs and publishes it in the same way.
-[[nodiscard]] CommandResult<PublishedBundle> sign_bundle(Client& client, const BundleParams& params,
-                                                         bool is_confirmed);
+CommandResult<PublishedBundle> sign_bundle(Client& client, const BundleParams& params,
+                                           bool is_confirmed);
 
 // Signs the next trust bundle without a draft that somebody edits.
 
@@ -47,7 +44,7 @@ struct PublishedBundle {
 // chain begins with the newest bundle at the nodes that a pinned root of purpose `bundle` has signed.
 // Fails with `usage` if the nodes hold only bundles that no such root has signed, and they are a majority
 // of the roster or could sign bundles. Of fewer it only warns.
-[[nodiscard]] CommandResult<bool> follow_own_bundles(Client& client);
+CommandResult<bool> follow_own_bundles(Client& client);
 
 struct RenewBundleParams {
   enum class When {
@@ -68,8 +65,8 @@ struct RenewBundleParams {
 // all pinned roots. A bundle whose signing was interrupted is finished first, because nodes that have
 // approved it refuse any other of its version. Returns none if no bundle was due, and fails as
 // propose_bundle() does.
-[[nodiscard]] CommandResult<std::optional<PublishedBundle>> renew_bundle(
-    Client& client, const RenewBundleParams& params);
+CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
+                                                           const RenewBundleParams& params);
 
 // Whether the nodes are a threshold of the members of a root of purpose `bundle`.
 bool could_sign_bundles(const std::set<ed25519::Point>& nodes,

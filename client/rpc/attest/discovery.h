@@ -42,9 +42,8 @@ namespace quorate::attest {
 struct QuorumHome {
   // `name` is what messages call the quorum; empty: as the roster does. Fails as load_roster() and
   // load_or_create_identity() do.
-  [[nodiscard]] static Result<std::shared_ptr<const QuorumHome>> open(const home::Home& home,
-                                                                      std::string name,
-                                                                      Entropy& entropy);
+  static Result<std::shared_ptr<const QuorumHome>> open(const home::Home& home, std::string name,
+                                                        Entropy& entropy);
 
   // The same quorum, after its roster has changed.
   std::shared_ptr<const QuorumHome> with(home::Roster newer) const;
@@ -83,7 +82,7 @@ struct Terms {
 // What the most roots agree on; those that differ will say so when they are asked. `profile` may be
 // empty: then there must be one that more roots have than any other. Fails with
 //   profile_unknown  nobody has that profile, or several fit: the message names them
-[[nodiscard]] Result<Terms> agree(const std::vector<NodeTerms>& said, const std::string& profile);
+Result<Terms> agree(const std::vector<NodeTerms>& said, const std::string& profile);
 
 // Where a root of the policy is asked.
 struct RootSource {
@@ -100,7 +99,7 @@ struct Found {
 };
 
 // agree() on what the nodes said. If none said anything, the error is why the first root is missing.
-[[nodiscard]] Result<Terms> terms_of(const Found& found, const std::string& profile);
+Result<Terms> terms_of(const Found& found, const std::string& profile);
 
 using QuorumHomes = std::vector<std::shared_ptr<const QuorumHome>>;
 

@@ -30,11 +30,10 @@ class RootRequest {
 
   // `told` is called once, by the loop, unless the RootRequest goes before that; not to be destroyed
   // from within. Fails as NodeConnections::make() and Coordinator::make() do.
-  [[nodiscard]] static Result<std::unique_ptr<RootRequest>> begin(boost::asio::io_context& loop,
-                                                                  const RootSource& source,
-                                                                  const request::Request& request,
-                                                                  driver::Milliseconds timeout,
-                                                                  Told told);
+  static Result<std::unique_ptr<RootRequest>> begin(boost::asio::io_context& loop,
+                                                    const RootSource& source,
+                                                    const request::Request& request,
+                                                    driver::Milliseconds timeout, Told told);
 
  private:
   RootRequest(const RootSource& source, const request::Request& request,

@@ -133,9 +133,8 @@ class Gathering {
 
   // Both are called by the loop, unless the Gathering goes before that, which ends it. `malformed`:
   // `begun` holds no access statement.
-  [[nodiscard]] static Result<std::unique_ptr<Gathering>> begin(boost::asio::io_context& loop,
-                                                                Assignment assignment,
-                                                                Listener listener);
+  static Result<std::unique_ptr<Gathering>> begin(boost::asio::io_context& loop,
+                                                  Assignment assignment, Listener listener);
   ~Gathering();
   Gathering(const Gathering&) = delete;
   Gathering& operator=(const Gathering&) = delete;

@@ -38,16 +38,16 @@ struct Params {
 // The payload without `req`. Valid from now on; its id is drawn. Fails with
 //   validity_not_allowed  a longer life than the profile has
 //   malformed, too_large  a field that no statement may have
-[[nodiscard]] Result<Bytes> compose(const Params& params, const Terms& terms, std::uint64_t now_s,
-                                    Entropy& entropy);
+Result<Bytes> compose(const Params& params, const Terms& terms, std::uint64_t now_s,
+                      Entropy& entropy);
 
 // statement::with_req() gives what the roots sign; this goes back. `malformed` where it is no such
 // payload, or its `req` is wrong.
-[[nodiscard]] Result<Bytes> without_req(ByteView signed_payload);
+Result<Bytes> without_req(ByteView signed_payload);
 
 // What one root is asked to sign. It follows from the payload and the root alone, so that whoever
 // asks again, from another machine too, asks for the same, and approvals of it still count.
-[[nodiscard]] Result<statement::Statement> statement_for(const ceremony::EpochRecord& record,
-                                                         const Bytes& payload);
+Result<statement::Statement> statement_for(const ceremony::EpochRecord& record,
+                                           const Bytes& payload);
 
 }  // namespace quorate::attest

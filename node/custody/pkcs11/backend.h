@@ -19,6 +19,6 @@ namespace quorate::custody::pkcs11 {
 
 // Fails with `configuration` only: no such module, not a PKCS#11 library.
 // A token that is away is no failure but a state. Returns after the first attempt to connect.
-[[nodiscard]] Result<std::unique_ptr<Backend>> open(const Config& config);
+Result<std::unique_ptr<Backend>> open(const Config& config);
 
 }  // namespace quorate::custody::pkcs11

@@ -30,7 +30,7 @@ struct TokenUri {
 
 // Fails with `configuration`: not such a URI; no token, serial or module-path; an attribute we do
 // not know or that names no token; a pin-value (a PIN does not belong into a configuration file).
-[[nodiscard]] Result<TokenUri> parse_uri(const std::string& uri);
+Result<TokenUri> parse_uri(const std::string& uri);
 
 std::string to_string(const TokenUri& uri);
 
@@ -73,7 +73,7 @@ struct Sealing {
 
 Bytes encode(const Sealing& sealing);
 // Fails with `io`.
-[[nodiscard]] Result<Sealing> decode_sealing(ByteView bytes);
+Result<Sealing> decode_sealing(ByteView bytes);
 
 // Is given the module's CK_FUNCTION_LIST* and returns the one to call: for tests and simulators,
 // which replace entries to see what no software token shows.

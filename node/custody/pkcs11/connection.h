@@ -34,7 +34,7 @@ class RefusedPin {
   // Whether this is the refused PIN from an unchanged source.
   bool is(const Pin& pin) const;
   // Fails with `io` when it can't be written down; it is remembered in this process all the same.
-  [[nodiscard]] Status remember(const Pin& pin);
+  Status remember(const Pin& pin);
   void forget();
 
  private:

@@ -95,7 +95,7 @@ class Engine : public std::enable_shared_from_this<Engine> {
   // Ends the threads. One that hangs in the token keeps this object alive until it returns.
   void stop();
 
-  [[nodiscard]] Status run(const std::shared_ptr<Job>& job);
+  Status run(const std::shared_ptr<Job>& job);
   Health health() const;
   bool has_late_call() const;  // one that was left behind, and has not returned
   void retry_now();

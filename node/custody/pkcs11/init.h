@@ -31,12 +31,11 @@ struct TokenKeys {
 //
 // Fails with `configuration` (module; no mode works; a key weaker than asked for), token_absent,
 // token_wrong, pin_missing, pin_refused, pin_locked, token_suspect. A wrong PIN is tried once.
-[[nodiscard]] Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin,
-                                                Entropy& entropy, const Shim& shim = {},
-                                                const Params& params = {});
+Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin, Entropy& entropy,
+                                  const Shim& shim = {}, const Params& params = {});
 
 // Takes it back, for an `init` that fails later. A key that was there before stays.
-[[nodiscard]] Status remove_token_keys(const TokenUri& token, const PinSource& pin,
-                                       const Sealing& sealing, const Shim& shim = {});
+Status remove_token_keys(const TokenUri& token, const PinSource& pin, const Sealing& sealing,
+                         const Shim& shim = {});
 
 }  // namespace quorate::custody::pkcs11

@@ -20,7 +20,7 @@ class Module {
  public:
   // Loads it, or finds it loaded. It is never unloaded: modules leave threads and exit handlers
   // behind. Fails with `configuration`. Does not call C_Initialize yet.
-  [[nodiscard]] static Result<std::shared_ptr<Module>> load(const std::filesystem::path& path);
+  static Result<std::shared_ptr<Module>> load(const std::filesystem::path& path);
 
   void* functions() const { return functions_; }  // CK_FUNCTION_LIST*
 
@@ -46,18 +46,18 @@ class Module {
 
   // Fails with token_absent where the module is not initialized (see restart), token_suspect when
   // it is being restarted for longer than `wait`.
-  [[nodiscard]] Result<Use> use(Wait wait);
+  Result<Use> use(Wait wait);
 
   std::uint64_t generation();
 
   // C_Finalize if needed, and C_Initialize, with all calls out; does nothing where the generation
   // has moved on from `seen` already. Fails with token_suspect when a call does not return within
   // `wait`, token_absent when the module does not start.
-  [[nodiscard]] Status restart(std::uint64_t seen, Wait wait);
+  Status restart(std::uint64_t seen, Wait wait);
 
  private:
   explicit Module(void* functions) : functions_(functions) {}
-  [[nodiscard]] Status initialize();
+  Status initialize();
 
   void* functions_;
   std::mutex mutex_;

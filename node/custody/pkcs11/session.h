@@ -31,7 +31,7 @@ struct Slot {
 
 // The slot of the token with this label and serial. Fails with token_absent, or token_wrong when
 // the label is there under another serial.
-[[nodiscard]] Result<Slot> find_token(void* functions, const TokenUri& token);
+Result<Slot> find_token(void* functions, const TokenUri& token);
 
 // Whether the token is a key ring of Google Cloud KMS.
 bool is_of_google(void* functions, SlotId slot);

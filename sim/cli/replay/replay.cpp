@@ -29,10 +29,9 @@ namespace quorate::sim::replay {
 // The two kinds of recordings. The module's own.
 
 // Both fill in the report as far as they come; an error is what keeps them from going on.
-[[nodiscard]] Status replay_client(recording::Reader& reader, const LinePrinter& tell,
-                                   Report& report);
-[[nodiscard]] Status replay_node(recording::Reader& reader, const std::filesystem::path& folder,
-                                 const LinePrinter& tell, Report& report);
+Status replay_client(recording::Reader& reader, const LinePrinter& tell, Report& report);
+Status replay_node(recording::Reader& reader, const std::filesystem::path& folder,
+                   const LinePrinter& tell, Report& report);
 
 // `12.304 s`, since the first entry.
 std::string format_time(std::uint64_t time_ms, std::uint64_t begin_ms);
@@ -62,9 +61,9 @@ class StandInToken final : public custody::Backend {
 // The root's row for a node whose identity is `own` and whose share is drawn here. Public key and
 // root id are the record's; a coefficient is chosen so that the share fits the member's place.
 // A record that does not know `recorded` has removed it: no share. `malformed` where it did not come out of a ceremony.
-[[nodiscard]] Result<store::RootRow> stand_in_root(ByteView record, const ed25519::Point& recorded,
-                                                   const ed25519::Point& own, StandInToken& token,
-                                                   Entropy& entropy);
+Result<store::RootRow> stand_in_root(ByteView record, const ed25519::Point& recorded,
+                                     const ed25519::Point& own, StandInToken& token,
+                                     Entropy& entropy);
 
 Result<Report> replay(ByteView recording, const std::filesystem::path& folder,
                       const LinePrinter& tell) {

@@ -46,7 +46,7 @@ using LinePrinter = std::function<void(const std::string& line)>;
 
 // `folder` is empty and takes a node's databases; the caller removes it. Fails with `malformed`
 // where there is no recording at all, and `io`.
-[[nodiscard]] Result<Report> replay(ByteView recording, const std::filesystem::path& folder,
-                                    const LinePrinter& tell);
+Result<Report> replay(ByteView recording, const std::filesystem::path& folder,
+                      const LinePrinter& tell);
 
 }  // namespace quorate::sim::replay

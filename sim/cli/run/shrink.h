@@ -51,7 +51,7 @@ struct Case {
 };
 
 // Strict: what is unknown or out of range fails with `configuration`, naming file and line.
-[[nodiscard]] Result<Case> read_case(std::string_view text, const std::string& file);
+Result<Case> read_case(std::string_view text, const std::string& file);
 
 // read_case() reads the same from it.
 std::string write_case(const Case& found);
@@ -79,8 +79,8 @@ struct Shrunk {
 };
 
 // Fails with `usage` where the run keeps that property, or does not end in time.
-[[nodiscard]] Result<Shrunk> shrink(const ShrinkOptions& options,
-                                    const std::function<void(const ShrinkProgress&)>& progress);
+Result<Shrunk> shrink(const ShrinkOptions& options,
+                      const std::function<void(const ShrinkProgress&)>& progress);
 
 // P14, that one seed is one trace, shows in two runs only: for it the plan is run twice. Everything
 // else shows in one. Nothing where it did not end in time.

@@ -35,8 +35,8 @@ using SweepProgress = std::function<void(const SweepReport& so_far, std::uint64_
 
 // `most`: no more points than that, evenly spread over the run, and fewer of a long one; 0: every one.
 // Fails with `usage` for an unknown name, and names the known ones.
-[[nodiscard]] Result<SweepReport> sweep(std::string_view name, Cut cut, Seed seed,
-                                        std::uint64_t most = 0, const SweepProgress& progress = {});
+Result<SweepReport> sweep(std::string_view name, Cut cut, Seed seed, std::uint64_t most = 0,
+                          const SweepProgress& progress = {});
 std::vector<std::string> sweep_names();
 
 }  // namespace quorate::sim

@@ -90,11 +90,9 @@ class Ros {
   // The signers of each session are its honest ones, the same in all of them, and those of
   // `stolen`. Fails with `wrong_participants` where these are not a quorum, too few sessions are
   // open, or nobody is corrupt; `identity_reached` where commitments cancel.
-  [[nodiscard]] static Result<Ros> plan(const frost::Quorum& quorum,
-                                        const std::vector<StolenShare>& stolen,
-                                        const std::vector<OpenSession>& sessions, Bytes target,
-                                        Entropy& entropy,
-                                        const BindingRule& binding = frost::binding_factors);
+  static Result<Ros> plan(const frost::Quorum& quorum, const std::vector<StolenShare>& stolen,
+                          const std::vector<OpenSession>& sessions, Bytes target, Entropy& entropy,
+                          const BindingRule& binding = frost::binding_factors);
 
   // One for each session, with the commitments of all its signers.
   const std::vector<frost::Package>& packages() const { return packages_; }

@@ -118,19 +118,19 @@ class Connection final : public store::Database, public store::Server {
   store::Server* server() override { return this; }
   store::Files& files() const override { return *wiring_.files; }
   std::filesystem::path folder() const override { return "/"; }
-  [[nodiscard]] Result<store::Query> query(const char* sql) override;
+  Result<store::Query> query(const char* sql) override;
   std::uint64_t total_changes() override { return changes_; }
-  [[nodiscard]] Result<std::uint64_t> size_bytes() override;
+  Result<std::uint64_t> size_bytes() override;
 
   // --- store::Server
 
-  [[nodiscard]] Status connect() override;
-  [[nodiscard]] Result<Locked> lock(const Timeouts& patience) override;
+  Status connect() override;
+  Result<Locked> lock(const Timeouts& patience) override;
   void unlock() override;
-  [[nodiscard]] Status check_lock() override;
-  [[nodiscard]] Result<std::set<std::string>> changed_tables() override;
+  Status check_lock() override;
+  Result<std::set<std::string>> changed_tables() override;
   // Fails: no command that needs it is simulated.
-  [[nodiscard]] Status read_snapshot() override;
+  Status read_snapshot() override;
 
  private:
   class Prepared;
@@ -141,7 +141,7 @@ class Connection final : public store::Database, public store::Server {
 
   bool has_lock() const { return instance_ != nullptr && instance_->holder_ == this; }
   // Fails where the connection is lost, or a statement of the open transaction has failed.
-  [[nodiscard]] Status check_usable();
+  Status check_usable();
   void note_changes(const std::string& sql, std::uint64_t rows);
 
   Wiring wiring_;

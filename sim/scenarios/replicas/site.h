@@ -104,7 +104,7 @@ class Site final : public Replicas {
   void return_to_former();
   void drop_former() { former_.reset(); }
   // `quorate-node database accept`, at the primary.
-  [[nodiscard]] Status strike_off(const std::string& name);
+  Status strike_off(const std::string& name);
 
   // --- Replicas
   void start_all() override;
@@ -124,8 +124,8 @@ class Site final : public Replicas {
  private:
   node::Now now(const Replica& replica) const;
   Wiring wiring_of_command(Disk& disk);
-  [[nodiscard]] Status enable(Replica& first);
-  [[nodiscard]] Status open(Replica& replica);
+  Status enable(Replica& first);
+  Status open(Replica& replica);
   Replica* any_for_balancer(ProcessId which);
   // False: the process has died in it.
   bool call(Replica& replica, const std::function<void()>& work);

@@ -44,22 +44,22 @@ class Machine {
   Machine(std::string name, std::uint64_t seed, TestServer& server, const std::uint64_t& time_ms);
 
   // Another process in place of any that runs, which has had no turn yet.
-  [[nodiscard]] Status start();
+  Status start();
   void kill();
   // For this process and later ones.
   void lead_to(TestServer& server);
 
-  [[nodiscard]] Result<Turn> begin(Length length = Length::usual);
+  Result<Turn> begin(Length length = Length::usual);
   // A whole turn. The work gets a transaction; without work the turn only reads.
-  [[nodiscard]] Result<Turn> turn(const std::function<Status()>& work = {});
+  Result<Turn> turn(const std::function<Status()>& work = {});
   // Turns that add a record, that write to a table, and that make `settings` the node's.
-  [[nodiscard]] Result<Turn> record();
-  [[nodiscard]] Result<Turn> change(const std::string& table);
-  [[nodiscard]] Result<Turn> reload(const ledger::Hash& new_settings);
+  Result<Turn> record();
+  Result<Turn> change(const std::string& table);
+  Result<Turn> reload(const ledger::Hash& new_settings);
 
   // Within a turn.
-  [[nodiscard]] Status commit(const std::function<Status()>& work);
-  [[nodiscard]] Status append_record();
+  Status commit(const std::function<Status()>& work);
+  Status append_record();
 
   Own own() const { return {name_, "1.2.3", "node"}; }
   std::string proof_name() const { return "replica-" + name_ + ".proof"; }
@@ -92,7 +92,7 @@ class Command {
   Command(Machine& machine, TestServer& server);
 
   // As the node would, but no replica hears of it.
-  [[nodiscard]] Status record();
+  Status record();
 
   TestConnection database;
   store::Server::Locked locked;
