@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "platform/text/calendar.h"
-#include "platform/text/strings.h"
 #include "proto/acme/origin.h"
 #include "proto/encoding/layout.h"
 #include "proto/x509/fields.h"

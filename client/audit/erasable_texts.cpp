@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "crypto/base/printable.h"
-#include "platform/containers/external_sort.h"
 #include "proto/encoding/layout.h"
 #include "proto/statement/statement.h"
 

@@ -20,7 +20,6 @@
 
 #include "client/audit/finding.h"
 #include "client/audit/pull.h"
-#include "proto/ledger/checkpoint.h"
 #include "proto/ledger/record.h"
 #include "proto/statement/statement.h"
 

@@ -13,6 +13,15 @@ using ceremony::Proposal;
 
 namespace {
 
+// The smallest index above `after` that the side does not have.
+frost::Identifier free_index(const ceremony::Side& side, std::uint16_t after) {
+  for (std::uint32_t number = after + 1U;; ++number) {
+    const Result<frost::Identifier> index = frost::Identifier::make(number);
+    QUORATE_INVARIANT(index.has_value());  // counted from 0 past at most 128 members
+    if (side.find(*index) == nullptr) return *index;
+  }
+}
+
 // All but kind, epoch and base. Members of `base` keep their indices.
 Result<Proposal> draft(const NewRoot& root, const ceremony::Side& base, std::uint64_t now_s,
                        Entropy& entropy) {
@@ -128,14 +137,6 @@ Result<Proposal> propose_timed_refresh(const Base& base, std::uint64_t now_s, En
   proposal.target.epoch = proposal.base.epoch + 1;
   proposal.not_after = proposal.not_before + ceremony::timed_refresh_window_s;
   return proposal;
-}
-
-frost::Identifier free_index(const ceremony::Side& side, std::uint16_t after) {
-  for (std::uint32_t number = after + 1U;; ++number) {
-    const Result<frost::Identifier> index = frost::Identifier::make(number);
-    QUORATE_INVARIANT(index.has_value());  // counted from 0 past at most 128 members
-    if (side.find(*index) == nullptr) return *index;
-  }
 }
 
 std::vector<Party> parties(const ceremony::Proposal& proposal) {

@@ -87,7 +87,4 @@ struct Party {
 // The receivers, ascending; then those who only deal.
 std::vector<Party> parties(const ceremony::Proposal& proposal);
 
-// The smallest index above `after` that the side does not have.
-frost::Identifier free_index(const ceremony::Side& side, std::uint16_t after);
-
 }  // namespace quorate::ceremony_leader

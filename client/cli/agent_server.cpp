@@ -34,19 +34,8 @@ namespace quorate::agent {
 
 // The process at the other end of a Unix socket.
 
-// Nothing where it is another user's and not root's, or this very process.
-std::optional<pid_t> admitted_peer(const OpenFile& socket);
-
-// Empty where /proc does not say.
-std::string program_of(pid_t process);
-
-// On its controlling terminal, where it has one of this user's that is not our standard error.
-void write_to_terminal(pid_t process, const std::string& text);
-
 // Messages with a u32 length in front, on a socket that is never waited for. It holds one message
 // in each direction, and wipes them: `ssh-add` sends private keys through.
-
-void wipe(Bytes& bytes);
 
 class Stream {
  public:
@@ -108,9 +97,6 @@ struct Listening {
 // For this user alone. `configuration` where an agent runs there; else as listener::listen().
 Result<Listening> listen_at(const std::filesystem::path& path);
 
-// No file where nobody listens.
-OpenFile connect_to(const std::filesystem::path& path);
-
 namespace {
 
 constexpr std::string_view speaker = "quorate agent: ";
@@ -119,6 +105,20 @@ Time time_now() {
   using namespace std::chrono;
   return {static_cast<std::uint64_t>(steady_clock::now().time_since_epoch() / milliseconds(1)),
           static_cast<std::uint64_t>(system_clock::now().time_since_epoch() / seconds(1))};
+}
+
+// No file where nobody listens.
+OpenFile connect_to(const std::filesystem::path& path) {
+  if (path.empty() || path.native().size() >= sizeof(sockaddr_un::sun_path)) return OpenFile();
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  path.native().copy(address.sun_path, sizeof address.sun_path);
+  OpenFile socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  if (::connect(socket.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) !=
+      0) {
+    socket.close_now();
+  }
+  return socket;
 }
 
 struct Caller {
@@ -135,6 +135,55 @@ struct Caller {
 
 pollfd watch(const Stream& stream) {
   return {stream.number(), static_cast<short>(stream.is_sending() ? POLLOUT : POLLIN), 0};
+}
+
+// Nothing where it is another user's and not root's, or this very process.
+std::optional<pid_t> admitted_peer(const OpenFile& socket) {
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  if (::getsockopt(socket.number(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0 ||
+      (peer.uid != ::geteuid() && peer.uid != 0) || peer.pid == ::getpid()) {
+    return std::nullopt;
+  }
+  return peer.pid;
+}
+
+std::string proc_line(pid_t process, const char* file) {
+  const std::string path = "/proc/" + std::to_string(process) + "/" + file;
+  const std::string text = read_path(path, 4096, Pipes::refused).value_or("");
+  return text.substr(0, text.find('\n'));
+}
+
+// Empty where /proc does not say.
+std::string program_of(pid_t process) { return proc_line(process, "comm"); }
+
+// proc(5): pid (comm) state ppid pgrp session tty_nr. 0 for none.
+dev_t terminal_of(pid_t process) {
+  const std::string line = proc_line(process, "stat");
+  std::istringstream fields(line.substr(line.rfind(')') + 1));
+  std::string skipped;
+  dev_t terminal = 0;
+  fields >> skipped >> skipped >> skipped >> skipped >> terminal;
+  return terminal;
+}
+
+// On its controlling terminal, where it has one of this user's that is not our standard error.
+void write_to_terminal(pid_t process, const std::string& text) {
+  const dev_t device = terminal_of(process);
+  struct stat found {};
+  if (device == 0 || (::fstat(STDERR_FILENO, &found) == 0 && found.st_rdev == device)) return;
+  for (const char* stem : {"/dev/pts/", "/dev/tty"}) {
+    const std::string path = stem + std::to_string(minor(device));
+    if (::stat(path.c_str(), &found) != 0 || found.st_rdev != device) continue;
+    if (found.st_uid != ::geteuid()) return;
+    const OpenFile terminal(::open(path.c_str(), O_WRONLY | O_NOCTTY | O_NONBLOCK | O_CLOEXEC));
+    if (::write(terminal.number(), text.data(), text.size()) >= 0) return;
+  }
+}
+
+void wipe(Bytes& bytes) {
+  if (!bytes.empty()) sodium_memzero(bytes.data(), bytes.size());
+  bytes.clear();
 }
 
 class Server {
@@ -250,22 +299,6 @@ class Server {
   std::map<JobId, Process> jobs_;
 };
 
-std::string proc_line(pid_t process, const char* file) {
-  const std::string path = "/proc/" + std::to_string(process) + "/" + file;
-  const std::string text = read_path(path, 4096, Pipes::refused).value_or("");
-  return text.substr(0, text.find('\n'));
-}
-
-// proc(5): pid (comm) state ppid pgrp session tty_nr. 0 for none.
-dev_t terminal_of(pid_t process) {
-  const std::string line = proc_line(process, "stat");
-  std::istringstream fields(line.substr(line.rfind(')') + 1));
-  std::string skipped;
-  dev_t terminal = 0;
-  fields >> skipped >> skipped >> skipped >> skipped >> terminal;
-  return terminal;
-}
-
 void end_group(int /*signal*/) { ::kill(0, SIGKILL); }
 
 // In a session of its own: a passphrase is then asked by SSH_ASKPASS, and not on a terminal that
@@ -327,31 +360,6 @@ Status serve(Agent& agent, const ServerOptions& surroundings) {
   return Done{};
 }
 
-std::optional<pid_t> admitted_peer(const OpenFile& socket) {
-  ucred peer{};
-  socklen_t size = sizeof peer;
-  if (::getsockopt(socket.number(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0 ||
-      (peer.uid != ::geteuid() && peer.uid != 0) || peer.pid == ::getpid()) {
-    return std::nullopt;
-  }
-  return peer.pid;
-}
-
-std::string program_of(pid_t process) { return proc_line(process, "comm"); }
-
-void write_to_terminal(pid_t process, const std::string& text) {
-  const dev_t device = terminal_of(process);
-  struct stat found {};
-  if (device == 0 || (::fstat(STDERR_FILENO, &found) == 0 && found.st_rdev == device)) return;
-  for (const char* stem : {"/dev/pts/", "/dev/tty"}) {
-    const std::string path = stem + std::to_string(minor(device));
-    if (::stat(path.c_str(), &found) != 0 || found.st_rdev != device) continue;
-    if (found.st_uid != ::geteuid()) return;
-    const OpenFile terminal(::open(path.c_str(), O_WRONLY | O_NOCTTY | O_NONBLOCK | O_CLOEXEC));
-    if (::write(terminal.number(), text.data(), text.size()) >= 0) return;
-  }
-}
-
 Process::Process(const std::function<JobEnd()>& work) : stream_(start(work)) {}
 
 OpenFile Process::start(const std::function<JobEnd()>& work) {
@@ -395,24 +403,6 @@ Result<Listening> listen_at(const std::filesystem::path& path) {
   QUORATE_TRY(OpenFile socket, listener::listen_at(path, 0600));
   if (::fcntl(socket.number(), F_SETFL, O_NONBLOCK) != 0) return failed();
   return Listening{std::move(lock), std::move(socket)};
-}
-
-OpenFile connect_to(const std::filesystem::path& path) {
-  if (path.empty() || path.native().size() >= sizeof(sockaddr_un::sun_path)) return OpenFile();
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  path.native().copy(address.sun_path, sizeof address.sun_path);
-  OpenFile socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (::connect(socket.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) !=
-      0) {
-    socket.close_now();
-  }
-  return socket;
-}
-
-void wipe(Bytes& bytes) {
-  if (!bytes.empty()) sodium_memzero(bytes.data(), bytes.size());
-  bytes.clear();
 }
 
 Stream::~Stream() {

@@ -22,8 +22,6 @@ namespace quorate::cli {
 std::string formatted(const attest::Gathered& gathered);
 Json json_of(const attest::Gathered& gathered);
 
-std::string format_decision(const std::string& file, const attestation::Decision& decision);
-
 namespace {
 
 struct AttestArguments {
@@ -97,6 +95,41 @@ Unexpected<CommandError> explain_missing_policy(const Path& file) {
           shell_word(file) + " <" + shell_word(Path(file).replace_extension()) + "`");
 }
 
+// Advice for denials that an outdated home can cause.
+std::string next_step(const attestation::Decision& decision) {
+  if (decision.is_allowed()) return {};
+  if (decision.reason == attestation::Reason::bundle_old) {
+    return "  next: `quorate trust update` fetches the newest trust bundle; an attestation that "
+           "names an old one must be made again\n";
+  }
+  if (decision.reason == attestation::Reason::revocation_stale) {
+    return "  next: `quorate trust update` fetches the newest revocation list; if that is overdue "
+           "or missing, `quorate revoke --renew` makes a new one\n";
+  }
+  return {};
+}
+
+std::string format_decision(const std::string& file, const attestation::Decision& decision) {
+  std::string out = file + ": ";
+  if (decision.is_allowed()) {
+    out += "holds: " + decision.access->sub_id + " may " + decision.access->act + " " +
+           decision.access->res + " until " + statement::utc(decision.access->exp) + "\n";
+  } else {
+    out +=
+        "denied: " + std::string(attestation::name(decision.reason)) + ": " + decision.why + "\n";
+  }
+  std::size_t width = 0;
+  for (const attestation::RootReport& root : decision.roots) {
+    width = std::max(width, root.name.size());
+  }
+  for (const attestation::RootReport& root : decision.roots) {
+    out += "  " + padded(root.name, width) + "  " +
+           (root.vouched ? "vouches" : "does not vouch: " + root.why) + "\n";
+  }
+  if (!decision.not_checked.empty()) out += "  not checked: " + joined(decision.not_checked) + "\n";
+  return out + next_step(decision);
+}
+
 CommandResult<Exit> verify_files(const VerifyAttestationParams& params, const Common& common,
                                  const Console& console) {
   if (params.policy.file.empty()) return explain_missing_policy(params.files.front());
@@ -113,6 +146,15 @@ CommandResult<Exit> verify_files(const VerifyAttestationParams& params, const Co
   }
   console.result(words, {{"decisions", list}});
   return exit;
+}
+
+// The flag --bundle.
+void add_bundle(CLI::App& command, PolicyFile& policy) {
+  add_path(
+      command,
+      {"--bundle",
+       "if the policy lists no roots: a newer trust bundle than the one this client has", "FILE"},
+      policy.bundle);
 }
 
 void add_policy(CLI::App& command, Need need, PolicyFile& policy) {
@@ -154,14 +196,6 @@ void add_params(CLI::App& command, AttestParams& params) {
 }
 
 }  // namespace
-
-void add_bundle(CLI::App& command, PolicyFile& policy) {
-  add_path(
-      command,
-      {"--bundle",
-       "if the policy lists no roots: a newer trust bundle than the one this client has", "FILE"},
-      policy.bundle);
-}
 
 void add_attest(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
@@ -232,20 +266,6 @@ void add_verification(CLI::App& program, Chosen& chosen) {
 using attest::RootOutcome;
 
 namespace {
-
-// Advice for denials that an outdated home can cause.
-std::string next_step(const attestation::Decision& decision) {
-  if (decision.is_allowed()) return {};
-  if (decision.reason == attestation::Reason::bundle_old) {
-    return "  next: `quorate trust update` fetches the newest trust bundle; an attestation that "
-           "names an old one must be made again\n";
-  }
-  if (decision.reason == attestation::Reason::revocation_stale) {
-    return "  next: `quorate trust update` fetches the newest revocation list; if that is overdue "
-           "or missing, `quorate revoke --renew` makes a new one\n";
-  }
-  return {};
-}
 
 Json root_json(const RootOutcome& root) {
   Json nodes = Json::array();
@@ -333,27 +353,6 @@ Json json_of(const attest::Gathered& gathered) {
     out["expires"] = access->access.exp;
   }
   return out;
-}
-
-std::string format_decision(const std::string& file, const attestation::Decision& decision) {
-  std::string out = file + ": ";
-  if (decision.is_allowed()) {
-    out += "holds: " + decision.access->sub_id + " may " + decision.access->act + " " +
-           decision.access->res + " until " + statement::utc(decision.access->exp) + "\n";
-  } else {
-    out +=
-        "denied: " + std::string(attestation::name(decision.reason)) + ": " + decision.why + "\n";
-  }
-  std::size_t width = 0;
-  for (const attestation::RootReport& root : decision.roots) {
-    width = std::max(width, root.name.size());
-  }
-  for (const attestation::RootReport& root : decision.roots) {
-    out += "  " + padded(root.name, width) + "  " +
-           (root.vouched ? "vouches" : "does not vouch: " + root.why) + "\n";
-  }
-  if (!decision.not_checked.empty()) out += "  not checked: " + joined(decision.not_checked) + "\n";
-  return out + next_step(decision);
 }
 
 // quorate policy lint: what a gateway's policy means, and what any single compromise could do.

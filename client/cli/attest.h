@@ -11,7 +11,4 @@ void add_attest(CLI::App& program, Chosen& chosen);
 void add_verification(CLI::App& program, Chosen& chosen);
 void add_policy_lint(CLI::App& program, Chosen& chosen);
 
-// The flag --bundle.
-void add_bundle(CLI::App& command, PolicyFile& policy);
-
 }  // namespace quorate::cli

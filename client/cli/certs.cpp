@@ -19,9 +19,6 @@ namespace quorate::cli {
 
 // Certificates as a table, and as JSON.
 
-// The table, with a line of headings unless it is empty; or the member `certificates`. Fails with `io`.
-Status write_certificates(const spill::Sorted<certs::Certificate>& certificates, LongResult& out);
-
 namespace {
 
 struct CertsArguments {
@@ -77,43 +74,6 @@ CommandError incomplete_listing(const std::vector<revocation::Gap>& gaps) {
               : "`quorate doctor` shows which nodes are down; --root leaves other roots out"};
 }
 
-CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& common,
-                              const Console& console) {
-  certs::Filter filter = arguments.filter;
-  if (!arguments.ending.empty()) {
-    constexpr std::uint64_t most_days = 3653;
-    const Result<std::uint64_t> period = parse_days(arguments.ending, most_days);
-    if (!period) return usage("--ending: " + period.error().message, "write 30d for thirty days");
-    filter.ending_s = *period;
-  }
-  QUORATE_TRY(Client client, Client::open(common, console));
-  const auto listed =
-      arguments.metrics ? operations::Listed::of_everybody : operations::Listed::for_filter;
-  QUORATE_TRY(certs::Listing listing, list_certificates(client, filter, listed));
-  const std::uint64_t now = now_s();
-  if (arguments.metrics) {
-    QUORATE_TRY(const std::string metrics, certs::metrics(listing, now));
-    QUORATE_CHECK(home::write_file(*arguments.metrics, metrics, 0644, home::Existing::replace));
-  }
-  std::erase_if(listing.gaps, [&](const revocation::Gap& gap) {
-    return !arguments.metrics && !filter.root.empty() && !gap.root.empty() &&
-           gap.root != filter.root;
-  });
-  QUORATE_TRY(const certs::Selected selected, select(listing.certificates, filter, now));
-  const bool is_complete = listing.gaps.empty();
-  LongResult out(console);
-  QUORATE_CHECK(write_certificates(selected.shown, out));
-  out.words((is_complete ? summary_of(selected.shown.size(), filter) : "") +
-            remarks_on(selected, filter));
-  out.members(
-      {{"lapsed", selected.lapsed}, {"complete", is_complete}, {"gaps", gaps_json(listing.gaps)}});
-  if (!is_complete && out.is_json())
-    out.members(console.explain_failure(incomplete_listing(listing.gaps)));
-  out.finish();
-  if (!is_complete && !out.is_json()) console.explain(incomplete_listing(listing.gaps));
-  return is_complete ? Exit::done : Exit::too_few;
-}
-
 using CertificateRow = std::array<std::string, 6>;
 
 CertificateRow row_of(const certs::Certificate& one) {
@@ -167,6 +127,51 @@ Json json_of_certificate(const certs::Certificate& one) {
           {"refused_by", one.refused_by}};
 }
 
+// The table, with a line of headings unless it is empty; or the member `certificates`. Fails with `io`.
+Status write_certificates(const spill::Sorted<certs::Certificate>& certificates, LongResult& out) {
+  if (!out.is_json()) return write_table(certificates, out);
+  out.begin_list("certificates");
+  return certificates.each(
+      [&](const certs::Certificate& one) { out.item(json_of_certificate(one)); });
+}
+
+CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& common,
+                              const Console& console) {
+  certs::Filter filter = arguments.filter;
+  if (!arguments.ending.empty()) {
+    constexpr std::uint64_t most_days = 3653;
+    const Result<std::uint64_t> period = parse_days(arguments.ending, most_days);
+    if (!period) return usage("--ending: " + period.error().message, "write 30d for thirty days");
+    filter.ending_s = *period;
+  }
+  QUORATE_TRY(Client client, Client::open(common, console));
+  const auto listed =
+      arguments.metrics ? operations::Listed::of_everybody : operations::Listed::for_filter;
+  QUORATE_TRY(certs::Listing listing, list_certificates(client, filter, listed));
+  const std::uint64_t now = now_s();
+  if (arguments.metrics) {
+    QUORATE_TRY(const std::string metrics, certs::metrics(listing, now));
+    QUORATE_CHECK(home::write_file(*arguments.metrics, metrics, 0644, home::Existing::replace));
+  }
+  std::erase_if(listing.gaps, [&](const revocation::Gap& gap) {
+    return !arguments.metrics && !filter.root.empty() && !gap.root.empty() &&
+           gap.root != filter.root;
+  });
+  QUORATE_TRY(const certs::Selected selected, select(listing.certificates, filter, now));
+  const bool is_complete = listing.gaps.empty();
+  LongResult out(console);
+  QUORATE_CHECK(write_certificates(selected.shown, out));
+  out.words((is_complete ? summary_of(selected.shown.size(), filter) : "") +
+            remarks_on(selected, filter));
+  out.members(
+      {{"lapsed", selected.lapsed}, {"complete", is_complete}, {"gaps", gaps_json(listing.gaps)}});
+  if (!is_complete && out.is_json())
+    out.members(console.explain_failure(incomplete_listing(listing.gaps)));
+  out.finish();
+  if (!is_complete && !out.is_json()) console.explain(incomplete_listing(listing.gaps));
+  return is_complete ? Exit::done : Exit::too_few;
+}
+
 }  // namespace
 
 void add_certs(CLI::App& program, Chosen& chosen) {
@@ -194,13 +199,6 @@ void add_certs(CLI::App& program, Chosen& chosen) {
   add_path(command,
            {"--metrics", "also write for Prometheus when each server's certificate ends", "FILE"},
            arguments.metrics);
-}
-
-Status write_certificates(const spill::Sorted<certs::Certificate>& certificates, LongResult& out) {
-  if (!out.is_json()) return write_table(certificates, out);
-  out.begin_list("certificates");
-  return certificates.each(
-      [&](const certs::Certificate& one) { out.item(json_of_certificate(one)); });
 }
 
 }  // namespace quorate::cli

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "client/status/report.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"

@@ -41,8 +41,6 @@ struct GpgCall {
   std::vector<std::string> unknown;  // options that may change what is to be made
 };
 
-GpgCall parse_gpg_call(const std::vector<std::string>& words);
-
 // The two wrappers. Inside client/cli/wrapper only.
 
 // They return false if the call is not for a root; then nothing was read or written.
@@ -244,6 +242,37 @@ std::optional<ssh::PublicKey> key_in_file(const cli::Path& file) {
   return key ? std::optional(*std::move(key)) : std::nullopt;
 }
 
+GpgCall parse_gpg_call(const std::vector<std::string>& words) {
+  GpgCall call;
+  bool has_options = true;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string& word = words[i];
+    const auto next = [&] { return i + 1 < words.size() ? words[++i] : ""; };
+    if (!has_options || word.size() < 2 || word[0] != '-') {
+      call.files.push_back(word);
+    } else if (word == "--") {
+      has_options = false;
+    } else if (word[1] == '-') {
+      const std::string option = word.substr(0, word.find('='));
+      take(call, option,
+           option != word        ? word.substr(option.size() + 1)
+           : takes_value(option) ? next()
+                                 : "");
+    } else {
+      for (std::size_t at = 1; at < word.size(); ++at) {
+        const std::string option = {'-', word[at]};
+        if (takes_value(option)) {
+          take(call, option, at + 1 < word.size() ? word.substr(at + 1) : next());
+          break;
+        }
+        take(call, option, "");
+      }
+    }
+  }
+  if (call.keys.empty() && !call.default_key.empty()) call.keys = {call.default_key};
+  return call;
+}
+
 }  // namespace
 
 bool is_wrapped(std::string_view called_as) {
@@ -303,37 +332,6 @@ cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std:
   }
   for (const std::string& doubt : doubts) client.observer().warn("no root is asked: " + doubt);
   return false;
-}
-
-GpgCall parse_gpg_call(const std::vector<std::string>& words) {
-  GpgCall call;
-  bool has_options = true;
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    const std::string& word = words[i];
-    const auto next = [&] { return i + 1 < words.size() ? words[++i] : ""; };
-    if (!has_options || word.size() < 2 || word[0] != '-') {
-      call.files.push_back(word);
-    } else if (word == "--") {
-      has_options = false;
-    } else if (word[1] == '-') {
-      const std::string option = word.substr(0, word.find('='));
-      take(call, option,
-           option != word        ? word.substr(option.size() + 1)
-           : takes_value(option) ? next()
-                                 : "");
-    } else {
-      for (std::size_t at = 1; at < word.size(); ++at) {
-        const std::string option = {'-', word[at]};
-        if (takes_value(option)) {
-          take(call, option, at + 1 < word.size() ? word.substr(at + 1) : next());
-          break;
-        }
-        take(call, option, "");
-      }
-    }
-  }
-  if (call.keys.empty() && !call.default_key.empty()) call.keys = {call.default_key};
-  return call;
 }
 
 // What git asks of ssh-keygen: -Y sign -n git -f KEY [-U] FILE.

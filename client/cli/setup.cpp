@@ -230,20 +230,7 @@ CommandResult<Exit> run_setup_timer(const TimerArguments& arguments, const Commo
   return Exit::done;
 }
 
-}  // namespace
-
-void add_setup(CLI::App& program, Chosen& chosen) {
-  CLI::App& setup = add_group(program, "setup", "Take a new quorum into service",
-                              "  quorate setup roots --domain corp.example --wait\n"
-                              "  sudo quorate setup timer --from acme-public\n"
-                              "  quorate setup alerts");
-  add_setup_roots(setup, chosen);
-  add_setup_timer(setup, chosen);
-  add_setup_alerts(setup, chosen);
-}
-
-// quorate setup timer.
-
+// The command under `quorate setup` that has a file of its own.
 void add_setup_timer(CLI::App& setup, Chosen& chosen) {
   CLI::App& command = add_command(
       setup, "timer", "Start renewing the revocation list, the KRL and the CRLs on this machine",
@@ -259,5 +246,19 @@ void add_setup_timer(CLI::App& setup, Chosen& chosen) {
   add_flag(command, {"--no-start", "renew once, and do not start quorate-renew.timer"},
            arguments.skips_start);
 }
+
+}  // namespace
+
+void add_setup(CLI::App& program, Chosen& chosen) {
+  CLI::App& setup = add_group(program, "setup", "Take a new quorum into service",
+                              "  quorate setup roots --domain corp.example --wait\n"
+                              "  sudo quorate setup timer --from acme-public\n"
+                              "  quorate setup alerts");
+  add_setup_roots(setup, chosen);
+  add_setup_timer(setup, chosen);
+  add_setup_alerts(setup, chosen);
+}
+
+// quorate setup timer.
 
 }  // namespace quorate::cli

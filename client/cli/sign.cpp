@@ -1,6 +1,5 @@
 #include "client/cli/sign.h"
 
-#include "client/cli/arguments.h"
 #include "client/cli/signing.h"
 #include "client/operations/releases/sign_files.h"
 #include "client/operations/signing/default_root.h"

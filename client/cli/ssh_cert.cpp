@@ -1,6 +1,5 @@
 #include "client/cli/ssh_cert.h"
 
-#include "client/cli/arguments.h"
 #include "client/cli/signing.h"
 #include "client/operations/certificates/ssh_certificate.h"
 #include "client/operations/signing/default_root.h"

@@ -14,7 +14,6 @@
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/text/settings.h"
-#include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"
 #include "proto/status/metrics.h"
 #include "proto/status/page.h"

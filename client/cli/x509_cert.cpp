@@ -1,6 +1,5 @@
 #include "client/cli/x509_cert.h"
 
-#include "client/cli/arguments.h"
 #include "client/cli/signing.h"
 #include "client/keys/applicant.h"
 #include "client/keys/passphrase.h"

@@ -3,7 +3,6 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/printable.h"
-#include "platform/http/message.h"
 
 namespace quorate::gateway {
 namespace {

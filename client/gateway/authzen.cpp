@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 
 #include "client/gateway/answer.h"
-#include "client/gateway/question.h"
 
 namespace quorate::gateway {
 namespace {

@@ -36,16 +36,8 @@ struct SshLogin {
   std::string revocable;  // as revocation lists name the certificate
 };
 
-// "certificate LF envelope". `malformed`; `unknown_root`: not of a root that [ssh] names;
-// `signature_invalid`: not signed by it.
-Result<SshLogin> read_deposit(std::string_view body, const SshSettings& settings);
-
 // "user LF certificate LF", as the command writes it. The same errors.
 Result<SshLogin> read_login(std::string_view body, const SshSettings& settings);
-
-// `revoked` where a list names this very certificate.
-Status check_not_revoked(const SshLogin& login, const attestation::Revocations* revocations,
-                         std::uint64_t now_s);
 
 using attestation::Decision;
 using attestation::HeldKey;
@@ -145,6 +137,24 @@ Result<SshLogin> read_certificate(std::string_view line, const SshSettings& sett
                   certificate.serial,
                   {statement::AccessPayload::Confirmation::ssh, subject.fingerprint()},
                   revocable_name(certificate)};
+}
+
+// "certificate LF envelope". `malformed`; `unknown_root`: not of a root that [ssh] names;
+// `signature_invalid`: not signed by it.
+Result<SshLogin> read_deposit(std::string_view body, const SshSettings& settings) {
+  QUORATE_TRY(SshLogin login, read_certificate(take_until(body, '\n'), settings));
+  login.envelope = body;
+  return login;
+}
+
+// `revoked` where a list names this very certificate.
+Status check_not_revoked(const SshLogin& login, const attestation::Revocations* revocations,
+                         std::uint64_t now_s) {
+  if (revocations != nullptr &&
+      revocations->names(statement::RevocationType::serial, login.revocable, now_s)) {
+    return fail(Code::revoked, "the certificate " + login.revocable + " is revoked");
+  }
+  return Done{};
 }
 
 }  // namespace
@@ -348,12 +358,6 @@ Verdict Judge::log_in(const Question& asked, const Moment& moment) {
   return verdict;
 }
 
-Result<SshLogin> read_deposit(std::string_view body, const SshSettings& settings) {
-  QUORATE_TRY(SshLogin login, read_certificate(take_until(body, '\n'), settings));
-  login.envelope = body;
-  return login;
-}
-
 Result<SshLogin> read_login(std::string_view body, const SshSettings& settings) {
   const std::string_view user = take_until(body, '\n');
   const bool is_user =
@@ -362,15 +366,6 @@ Result<SshLogin> read_login(std::string_view body, const SshSettings& settings) 
   QUORATE_TRY(SshLogin login, read_certificate(take_until(body, '\n'), settings));
   login.user = user;
   return login;
-}
-
-Status check_not_revoked(const SshLogin& login, const attestation::Revocations* revocations,
-                         std::uint64_t now_s) {
-  if (revocations != nullptr &&
-      revocations->names(statement::RevocationType::serial, login.revocable, now_s)) {
-    return fail(Code::revoked, "the certificate " + login.revocable + " is revoked");
-  }
-  return Done{};
 }
 
 std::string to_json(const Record& record) {

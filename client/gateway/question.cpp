@@ -123,6 +123,32 @@ Result<OriginalRequest> read_original(const http::Request& request, Endpoint end
   return original;
 }
 
+// Not in constant time: an attestation opens nothing without its holder's key.
+Result<Bytes> attestation_bytes(std::string_view base64url) {
+  Result<Bytes> bytes = attestation::from_url_base64(base64url, attestation::Padding::forbidden);
+  if (bytes) return bytes;
+  return fail(Code::malformed, "the attestation is not base64url in its one form without padding");
+}
+
+// `malformed`, and the errors of `find`.
+Status read_shown(const FindText& find, Shown& shown) {
+  QUORATE_TRY(const std::string base64url, find("attestation"));
+  if (!base64url.empty()) {
+    QUORATE_TRY(const Bytes envelope, attestation_bytes(base64url));
+    shown.attestation = text_of(envelope);
+  }
+  QUORATE_TRY(shown.session, find("session"));
+  QUORATE_TRY(shown.dpop, find("dpop"));
+  QUORATE_TRY(shown.challenge, find("challenge"));
+  QUORATE_TRY(const std::string base64, find("signature"));
+  if (!base64.empty()) {
+    QUORATE_TRY(const Bytes blob, ssh::from_base64(base64));
+    shown.signature = text_of(blob);
+  }
+  QUORATE_TRY(shown.certificate, find("certificate"));
+  return Done{};
+}
+
 // Headers are called as the members of JSON are, with our name before all but DPoP's.
 Status read_headers(const http::Request& request, const Config& config, Shown& shown) {
   const auto find = [&](const std::string& what) -> Result<std::string> {
@@ -255,11 +281,15 @@ bool is_called_json(const http::Request& request) {
   return type == "application/json" || type == "application/x-www-form-urlencoded";
 }
 
-// Not in constant time: an attestation opens nothing without its holder's key.
-Result<Bytes> attestation_bytes(std::string_view base64url) {
-  Result<Bytes> bytes = attestation::from_url_base64(base64url, attestation::Padding::forbidden);
-  if (bytes) return bytes;
-  return fail(Code::malformed, "the attestation is not base64url in its one form without padding");
+// `authzen`:   {"subject": {"type", "id"}, "action": {"name"}, "resource": {"type", "id"},
+//               "context": {"quorate": {…}}}; the resource is TYPE/ID. What AuthZEN has besides is
+//               passed over.
+// `decision`:  {"resource", "action", "method"?, "url"?, …}, and nothing besides.
+// In `…` stands what the person shows. Method and URL are those of the person's request, for DPoP.
+Status read_program_question(const http::Request& request, Question& question) {
+  QUORATE_TRY(const json asked, read_json(request, question.endpoint));
+  return question.endpoint == Endpoint::authzen ? ask(read_evaluation(asked), {}, question)
+                                                : read_decision(asked, question);
 }
 
 }  // namespace
@@ -368,30 +398,6 @@ Result<json> read_json(const http::Request& request, Endpoint endpoint) {
     return fail(Code::malformed, "the question is not of the type application/json");
   }
   return jose::parse_object(request.body, "the question");
-}
-
-Status read_shown(const FindText& find, Shown& shown) {
-  QUORATE_TRY(const std::string base64url, find("attestation"));
-  if (!base64url.empty()) {
-    QUORATE_TRY(const Bytes envelope, attestation_bytes(base64url));
-    shown.attestation = text_of(envelope);
-  }
-  QUORATE_TRY(shown.session, find("session"));
-  QUORATE_TRY(shown.dpop, find("dpop"));
-  QUORATE_TRY(shown.challenge, find("challenge"));
-  QUORATE_TRY(const std::string base64, find("signature"));
-  if (!base64.empty()) {
-    QUORATE_TRY(const Bytes blob, ssh::from_base64(base64));
-    shown.signature = text_of(blob);
-  }
-  QUORATE_TRY(shown.certificate, find("certificate"));
-  return Done{};
-}
-
-Status read_program_question(const http::Request& request, Question& question) {
-  QUORATE_TRY(const json asked, read_json(request, question.endpoint));
-  return question.endpoint == Endpoint::authzen ? ask(read_evaluation(asked), {}, question)
-                                                : read_decision(asked, question);
 }
 
 }  // namespace quorate::gateway

@@ -141,8 +141,6 @@ Status ask(const Evaluation& own, const Evaluation& shared, Question& question);
 // What a person shows under this name, be it a header or a member: `attestation`, `session`,
 // `dpop`, `challenge`, `signature`, `certificate`. Empty: nothing.
 using FindText = std::function<Result<std::string>(const std::string& name)>;
-// `malformed`, and the errors of `find`.
-Status read_shown(const FindText& find, Shown& shown);
 
 // Who asks, and what the person shows in headers. The errors of read_question().
 Result<Question> read_asker(const http::Request& request, Endpoint endpoint, const Config& config);
@@ -151,12 +149,5 @@ Result<Question> read_asker(const http::Request& request, Endpoint endpoint, con
 Result<nlohmann::json> read_json(const http::Request& request, Endpoint endpoint);
 // `authzen`, below. All else in it is passed over.
 [[nodiscard]] Evaluation read_evaluation(const nlohmann::json& asked);
-
-// `authzen`:   {"subject": {"type", "id"}, "action": {"name"}, "resource": {"type", "id"},
-//               "context": {"quorate": {…}}}; the resource is TYPE/ID. What AuthZEN has besides is
-//               passed over.
-// `decision`:  {"resource", "action", "method"?, "url"?, …}, and nothing besides.
-// In `…` stands what the person shows. Method and URL are those of the person's request, for DPoP.
-Status read_program_question(const http::Request& request, Question& question);
 
 }  // namespace quorate::gateway

@@ -34,6 +34,13 @@ constexpr std::uint64_t hashed_texts = 4096;
 constexpr std::size_t most_found = 2'000'000;
 constexpr std::size_t most_terms = 1000;  // of one record
 
+// SipHash.
+std::uint64_t keyed_hash(const IndexKey& key, ByteView bytes) {
+  ByteArray<crypto_shorthash_BYTES> hash;
+  crypto_shorthash(hash.data(), bytes.data(), bytes.size(), key.data());
+  return stored_at<std::uint64_t>(hash, 0);
+}
+
 std::uint32_t short_hash(const IndexKey& key, std::string_view text) {
   return static_cast<std::uint32_t>(keyed_hash(key, bytes_of(text)));
 }
@@ -380,12 +387,6 @@ Status Index::read(const Numbers& numbers, const Take& take) const {
     take(number, std::move(decoded->record), texts);
   }
   return Done{};
-}
-
-std::uint64_t keyed_hash(const IndexKey& key, ByteView bytes) {
-  ByteArray<crypto_shorthash_BYTES> hash;
-  crypto_shorthash(hash.data(), bytes.data(), bytes.size(), key.data());
-  return stored_at<std::uint64_t>(hash, 0);
 }
 
 ByteView IndexRow::bytes() const { return as_stored(*this); }

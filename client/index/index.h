@@ -36,8 +36,6 @@ namespace quorate::audit {
 // this machine's byte order. On another, the checksums fail and the index is made anew.
 
 using IndexKey = ByteArray<16>;
-// SipHash.
-std::uint64_t keyed_hash(const IndexKey& key, ByteView bytes);
 
 template <typename T>
 T stored_at(ByteView bytes, std::size_t offset) {

@@ -291,6 +291,16 @@ Result<IssuingCa> succeeding_ca(Holder holder, X509* old, SaidFields& said,
   return IssuingCa{std::move(holder), std::move(constraints.scope), validity};
 }
 
+// Each once, in the order in which they first stand.
+Result<std::vector<Name>> typed_names(const std::vector<std::string>& typed) {
+  std::vector<Name> names;
+  for (const std::string& one : typed) {
+    QUORATE_TRY(Name name, typed_name(one));
+    if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
+  }
+  return names;
+}
+
 }  // namespace
 
 Result<Csr> read_csr(ByteView file) {
@@ -359,15 +369,6 @@ Result<Name> typed_name(std::string_view typed) {
   Result<Name> name = parse_name(plain);
   if (!name) return fail(Code::usage, name.error().message);
   return name;
-}
-
-Result<std::vector<Name>> typed_names(const std::vector<std::string>& typed) {
-  std::vector<Name> names;
-  for (const std::string& one : typed) {
-    QUORATE_TRY(Name name, typed_name(one));
-    if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
-  }
-  return names;
 }
 
 Result<Scope> typed_scope(const std::vector<std::string>& typed) {

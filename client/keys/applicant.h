@@ -56,8 +56,6 @@ Result<Leaf> make_leaf(Applicant& applicant, const Validity& validity, const Sco
 // mapping of UTS 46, as browsers have it). Also `[::1]`, and OpenSSL's `DNS:`, `IP:` and `email:`.
 // `URI:` or `UPN:` stands in front of those names.
 Result<Name> typed_name(std::string_view typed);
-// Each once, in the order in which they first stand.
-Result<std::vector<Name>> typed_names(const std::vector<std::string>& typed);
 
 // Hosts, `@host` and networks; or the one word `any`, which gives none.
 Result<Scope> typed_scope(const std::vector<std::string>& typed);

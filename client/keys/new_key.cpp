@@ -11,7 +11,6 @@
 #include "proto/x509/key.h"
 
 namespace quorate::x509 {
-
 namespace {
 
 struct KeyRecipe {
@@ -41,14 +40,15 @@ EVP_PKEY* generated_key(const KeyRecipe& recipe) {
   return EVP_PKEY_Q_keygen(nullptr, nullptr, "ED25519");
 }
 
-}  // namespace
-
+// The first is the default, which every TLS library takes.
 std::vector<std::string> key_types() {
   std::vector<std::string> names;
   names.reserve(key_recipes.size());
   for (const KeyRecipe& recipe : key_recipes) names.emplace_back(recipe.name);
   return names;
 }
+
+}  // namespace
 
 Result<NewKey> make_key(std::string_view type) {
   const std::string bare = bare_key_type(type);

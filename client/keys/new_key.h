@@ -12,8 +12,6 @@ struct NewKey {
   key_file::Wiped pem;  // PKCS#8
 };
 
-// The first is the default, which every TLS library takes.
-std::vector<std::string> key_types();
 // Also in the spellings of other tools: `P-256`, `rsa:4096`, `rsa`. Empty: the default. From OpenSSL's
 // generator: no protocol rests on it, and nothing replays it. `usage`, `tool_failed`.
 Result<NewKey> make_key(std::string_view type);

@@ -5,8 +5,15 @@
 #include "client/keys/applicant.h"
 
 namespace quorate::x509 {
-
 namespace {
+
+// None for other types than our three. The value is as it stands there.
+std::optional<Name> name_in(const GENERAL_NAME& name) {
+  if (name.type == GEN_DNS) return Name{NameType::host, content_of(name.d.dNSName)};
+  if (name.type == GEN_EMAIL) return Name{NameType::mailbox, content_of(name.d.rfc822Name)};
+  if (name.type == GEN_IPADD) return Name{NameType::address, content_of(name.d.iPAddress)};
+  return std::nullopt;
+}
 
 Result<Scope> bases_in(const STACK_OF(GENERAL_SUBTREE) * subtrees) {
   Scope bases;
@@ -43,13 +50,6 @@ Status permit(Base base, Constraints& out) {
 }
 
 }  // namespace
-
-std::optional<Name> name_in(const GENERAL_NAME& name) {
-  if (name.type == GEN_DNS) return Name{NameType::host, content_of(name.d.dNSName)};
-  if (name.type == GEN_EMAIL) return Name{NameType::mailbox, content_of(name.d.rfc822Name)};
-  if (name.type == GEN_IPADD) return Name{NameType::address, content_of(name.d.iPAddress)};
-  return std::nullopt;
-}
 
 Result<Constraints> constraints_of(const X509* certificate) {
   Constraints out;

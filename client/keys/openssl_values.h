@@ -9,9 +9,6 @@
 
 namespace quorate::x509 {
 
-// None for other types than our three. The value is as it stands there.
-std::optional<Name> name_in(const GENERAL_NAME& name);
-
 struct Constraints {
   Scope scope;
   std::vector<std::string> notes;  // where it differs from the extension

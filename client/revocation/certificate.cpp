@@ -1,8 +1,6 @@
 #include "client/revocation/certificate.h"
 
 #include <algorithm>
-#include <map>
-#include <tuple>
 
 #include "crypto/base/hex.h"
 #include "platform/text/strings.h"

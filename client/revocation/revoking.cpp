@@ -6,13 +6,62 @@
 #include "client/ceremony/handover.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
-#include "proto/statement/x509.h"
 
 namespace quorate::revocation {
 namespace {
 
 // How often a run begins again because of other keepers' lists.
 constexpr int most_merges = 5;
+
+Status check_holds(const Shown& shown, const SignedList& list) {
+  if (shown.newest == std::set{list.document}) return Done{};
+  if (QUORATE_PLANTED(fork_unmerged) && !shown.newest.empty() && !shown.problem) return Done{};
+  if (shown.problem) return Unexpected(*shown.problem);
+  return fail(Code::field_not_allowed, shown.newest.contains(list.document)
+                                           ? "it holds another list of the same number as well"
+                                           : "it does not hold the newest list");
+}
+
+Status check_is_in_epoch(const nodes::Surveyed& said, const ceremony::EpochRecord& record) {
+  if (QUORATE_PLANTED(holder_of_any_epoch)) return Done{};
+  if (said.problem) return Unexpected(*said.problem);
+  const nodes::RootAtNode* root = said.root(record.root_id());
+  if (root == nullptr || root->record != record)
+    return fail(Code::epoch_behind, "it is not in epoch " + std::to_string(record.members.epoch));
+  if (!root->handovers.empty() || root->state == name(Code::handover_pending))
+    return fail(Code::handover_pending, "it waits for a hand-over");
+  return Done{};
+}
+
+// One for each root that is not retired. A member counts if it showed `list` as its only newest, and
+// afterwards described the root in the survey's epoch and did not wait. So the survey must be
+// younger than what `exchange` was shown: else the member may have left before it took the list.
+std::vector<Holders> count_holders(const ListExchange& exchange, const SignedList& list,
+                                   const nodes::Survey& survey) {
+  std::vector<Holders> all;
+  for (const ceremony::EpochRecord& record : survey.roots) {
+    if (survey.is_retired(record)) continue;
+    Holders& holders = all.emplace_back(Holders{record});
+    for (const ceremony::Member& member : record.members.members) {
+      const nodes::Surveyed* said = survey.find(member.identity);
+      if (said == nullptr) {
+        holders.absent.push_back(
+            {to_hex(member.identity.bytes()).substr(0, 16),
+             {Code::unreachable, "it is not in the roster, or not in --nodes"}});
+        continue;
+      }
+      Status counts = check_holds(exchange.shown(said->node, list.root_id), list);
+      if (counts) counts = check_is_in_epoch(*said, record);
+      if (!counts) {
+        holders.absent.push_back({said->node.name, counts.error()});
+        continue;
+      }
+      holders.counted.insert(member.identity);
+      if (!said->has_revocation) holders.of_older_release.push_back(said->node.name);
+    }
+  }
+  return all;
+}
 
 class Revoking {
  public:
@@ -290,26 +339,6 @@ class Revoking {
   Outcome out_;
 };
 
-Status check_holds(const Shown& shown, const SignedList& list) {
-  if (shown.newest == std::set{list.document}) return Done{};
-  if (QUORATE_PLANTED(fork_unmerged) && !shown.newest.empty() && !shown.problem) return Done{};
-  if (shown.problem) return Unexpected(*shown.problem);
-  return fail(Code::field_not_allowed, shown.newest.contains(list.document)
-                                           ? "it holds another list of the same number as well"
-                                           : "it does not hold the newest list");
-}
-
-Status check_is_in_epoch(const nodes::Surveyed& said, const ceremony::EpochRecord& record) {
-  if (QUORATE_PLANTED(holder_of_any_epoch)) return Done{};
-  if (said.problem) return Unexpected(*said.problem);
-  const nodes::RootAtNode* root = said.root(record.root_id());
-  if (root == nullptr || root->record != record)
-    return fail(Code::epoch_behind, "it is not in epoch " + std::to_string(record.members.epoch));
-  if (!root->handovers.empty() || root->state == name(Code::handover_pending))
-    return fail(Code::handover_pending, "it waits for a hand-over");
-  return Done{};
-}
-
 bool is_forgotten(const ListExchange& exchange, const RootId& root_id,
                   const std::vector<ceremony::EpochRecord>& roots) {
   const auto root = std::ranges::find(roots, root_id, &ceremony::EpochRecord::root_id);
@@ -345,33 +374,6 @@ Result<Plan> plan_revocation(nodes::Nodes& nodes, ListHome& home, ListExchange& 
 std::size_t Holders::survives() const {
   const std::size_t unsure = absent.size() + of_older_release.size();
   return root.members.threshold > unsure ? root.members.threshold - unsure - 1 : 0;
-}
-
-std::vector<Holders> count_holders(const ListExchange& exchange, const SignedList& list,
-                                   const nodes::Survey& survey) {
-  std::vector<Holders> all;
-  for (const ceremony::EpochRecord& record : survey.roots) {
-    if (survey.is_retired(record)) continue;
-    Holders& holders = all.emplace_back(Holders{record});
-    for (const ceremony::Member& member : record.members.members) {
-      const nodes::Surveyed* said = survey.find(member.identity);
-      if (said == nullptr) {
-        holders.absent.push_back(
-            {to_hex(member.identity.bytes()).substr(0, 16),
-             {Code::unreachable, "it is not in the roster, or not in --nodes"}});
-        continue;
-      }
-      Status counts = check_holds(exchange.shown(said->node, list.root_id), list);
-      if (counts) counts = check_is_in_epoch(*said, record);
-      if (!counts) {
-        holders.absent.push_back({said->node.name, counts.error()});
-        continue;
-      }
-      holders.counted.insert(member.identity);
-      if (!said->has_revocation) holders.of_older_release.push_back(said->node.name);
-    }
-  }
-  return all;
 }
 
 std::optional<RootId> lacking_list(const ListExchange& exchange, const nodes::Node& node,

@@ -62,12 +62,6 @@ struct Holders {
   std::size_t survives() const;
 };
 
-// One for each root that is not retired. A member counts if it showed `list` as its only newest, and
-// afterwards described the root in the survey's epoch and did not wait. So the survey must be
-// younger than what `exchange` was shown: else the member may have left before it took the list.
-std::vector<Holders> count_holders(const ListExchange& exchange, const SignedList& list,
-                                   const nodes::Survey& survey);
-
 // A revocation root of whose lists the node should hold the newest, and does not; none if the node
 // knows all that is revoked. The lists of one root will do if they have the others' entries. A root
 // that a threshold of its own members have forgotten does not count. `exchange` has gathered.

@@ -7,7 +7,6 @@
 #include "platform/text/strings.h"
 #include "proto/acme/evidence.h"
 #include "proto/ssh/ssh_certificate.h"
-#include "proto/statement/kinds.h"
 #include "proto/statement/request.h"
 #include "proto/statement/x509.h"
 

@@ -9,7 +9,6 @@
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 #include "proto/ssh/sshsig.h"
-#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::inbox {

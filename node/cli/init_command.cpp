@@ -11,7 +11,6 @@
 #include "node/cli/json_line.h"
 #include "node/cli/owner.h"
 #include "node/server/directory.h"
-#include "node/server/init.h"
 #include "node/setup/people.h"
 #include "platform/net/listen.h"
 #include "proto/ssh/key_text.h"

@@ -14,7 +14,6 @@
 #include "node/server/directory.h"
 #include "node/setup/people.h"
 #include "platform/text/strings.h"
-#include "proto/encoding/layout.h"
 #include "proto/wire/cards.h"
 
 namespace quorate::node {

@@ -15,22 +15,9 @@ namespace quorate::config {
 // The readers of what only a large node sets: the keys of its database, and `[limits]`. Inside
 // node/config only.
 
-Status read_database(settings::Section& top, NodeConfig& config);
-Status read_limits(settings::Section& top, const std::string& file, NodeConfig& config);
-
-// Takes into `running` what a reload can change, and returns the other keys that differ:
-// "limits.queue".
-std::vector<std::string> apply_limits(Limits& running, const Limits& wanted);
-
 // The reader of `[validation]`. Inside node/config only.
 
-// After the node's name was read.
-Status read_validation(settings::Section& file, NodeConfig& config);
-
 // What people.d adds to node.toml. Inside node/config only.
-
-// Adds their clients and roles. Fails if a name, key or client identity is somebody else's.
-Status add_people(std::span<const PersonFile> people, NodeConfig& config);
 
 using ed25519::Point;
 using settings::Section;
@@ -370,6 +357,113 @@ Status add_clients(const PersonFile& person, NodeConfig& config) {
   return Done{};
 }
 
+// libpq judges the rest of the URL when the database is opened. No message quotes it, since somebody
+// may have put a password there.
+Status read_database(settings::Section& top, NodeConfig& config) {
+  constexpr std::string_view password_key = "database_password_file";
+  QUORATE_TRY(std::optional<std::string> url, top.text_if_present("database"));
+  QUORATE_TRY(const std::optional<std::string> password_file, top.text_if_present(password_key));
+  QUORATE_TRY(const std::optional<std::string> replica, top.text_if_present("replica"));
+  if (!url) {
+    if (!password_file && !replica) return Done{};
+    return top.expected(replica ? "replica" : password_key,
+                        "no such key without `database`, which `quorate-node database move` sets");
+  }
+  const bool has_scheme = url->starts_with("postgresql://") || url->starts_with("postgres://");
+  if (!has_scheme || has_control_character(*url)) {
+    return top.expected("database",
+                        "a URL of PostgreSQL, as in \"postgresql://alpha@127.0.0.1/alpha\"; leave "
+                        "the key out for SQLite");
+  }
+  if (password_file && (password_file->empty() || has_control_character(*password_file)))
+    return top.expected(password_key, "a path");
+  // It becomes a part of a file's name.
+  if (replica && !layout::is_name(*replica))
+    return top.expected("replica", "1 to 63 of a-z, 0-9 and -, not beginning with -");
+  config.database =
+      DatabaseSettings{*std::move(url), password_file.value_or(""), replica.value_or("")};
+  return Done{};
+}
+
+Status read_limits(settings::Section& top, const std::string& file, NodeConfig& config) {
+  if (!top.has("limits")) return Done{};
+  QUORATE_TRY(settings::Section section, top.section("limits"));
+  Limits& limits = config.limits;
+  for (const LimitKey& one : limit_keys) {
+    if (!section.has(one.key)) continue;
+    QUORATE_TRY(const std::int64_t value, section.integer(one.key, one.least, one.most));
+    limits.*one.member = static_cast<std::size_t>(value);
+  }
+  for (const LimitKey& one : limit_keys) {
+    if (one.of_all == nullptr || !section.has(one.key) || limits.*one.member <= limits.*one.of_all)
+      continue;
+    const char* const of_all = std::ranges::find(limit_keys, one.of_all, &LimitKey::member)->key;
+    config.warnings.push_back(file + ":" + std::to_string(section.line_of(one.key)) + ": `" +
+                              one.key + "` is above `" + of_all + "`, so one client can take all " +
+                              std::to_string(limits.*one.of_all) + " and no more: raise that too");
+  }
+  return section.finish();
+}
+
+// Takes into `running` what a reload can change, and returns the other keys that differ:
+// "limits.queue".
+std::vector<std::string> apply_limits(Limits& running, const Limits& wanted) {
+  std::vector<std::string> needs_restart;
+  for (const LimitKey& one : limit_keys) {
+    if (one.takes == Takes::reload) running.*one.member = wanted.*one.member;
+    if (running.*one.member != wanted.*one.member)
+      needs_restart.push_back(std::string("limits.") + one.key);
+  }
+  return needs_restart;
+}
+
+// After the node's name was read.
+Status read_validation(settings::Section& file, NodeConfig& config) {
+  if (!file.has("validation")) return Done{};
+  QUORATE_TRY(settings::Section section, file.section("validation"));
+  validation::Settings read;
+  QUORATE_TRY(read.dns.resolvers, read_parsed(section, "resolvers", "addresses",
+                                              probe::servers_limit, validation::parse_server));
+  QUORATE_TRY(read.dns.zones, read_zones(section));
+  QUORATE_TRY(config.anchors_file, read_path_or(section, "anchors", ""));
+  QUORATE_TRY(read.dns.unsigned_zones, read_parsed(section, "unsigned", "zones",
+                                                   probe::unsigned_limit, validation::parse_zone));
+  QUORATE_TRY(read.reach,
+              read_parsed(section, "reach", "networks", networks_limit, validation::parse_network));
+  QUORATE_TRY(read.prober,
+              read_path_or(section, "prober", validation::default_prober(config.name)));
+  QUORATE_TRY(read.http_port, read_port(section, "http_port", read.http_port));
+  QUORATE_TRY(read.tls_port, read_port(section, "tls_port", read.tls_port));
+  QUORATE_TRY(const auto ports, section.integers("redirect_ports", 1, UINT16_MAX));
+  for (const std::int64_t port : ports)
+    read.redirect_ports.push_back(static_cast<std::uint16_t>(port));
+  QUORATE_CHECK(section.finish());
+  if (const Status usable = validation::check(read); !usable)
+    return section.wrong(usable.error().message);
+  config.validation_as_read = read;
+  config.validation = std::move(read);
+  return Done{};
+}
+
+// Adds their clients and roles. Fails if a name, key or client identity is somebody else's.
+Status add_people(std::span<const PersonFile> people, NodeConfig& config) {
+  std::map<ssh::PublicKey, KeyOwner> owners;
+  for (const auto& [key, person] : config.people.keys())
+    owners.emplace(key, KeyOwner{person, config.person_places.at(person)});
+  for (const PersonFile& person : people) {
+    const auto other = config.person_places.find(person.name);
+    if (other != config.person_places.end()) {
+      return fail(Code::configuration,
+                  person.place(person.line) +
+                      ": `name`: expected a name that no other person has: " + person.name +
+                      " is in " + other->second + " too; keep the person in one of the two files");
+    }
+    QUORATE_CHECK(add_keys(person, owners, config.people));
+    QUORATE_CHECK(add_clients(person, config));
+  }
+  return Done{};
+}
+
 }  // namespace
 
 const Client* NodeConfig::find_client(const Point& identity) const {
@@ -515,109 +609,6 @@ Applied apply_changes(const NodeConfig& running, NodeConfig wanted) {
   next.person_places = std::move(wanted.person_places);
   next.warnings = std::move(wanted.warnings);
   return {std::move(next), std::move(needs_restart)};
-}
-
-// libpq judges the rest of the URL when the database is opened. No message quotes it, since somebody
-// may have put a password there.
-Status read_database(settings::Section& top, NodeConfig& config) {
-  constexpr std::string_view password_key = "database_password_file";
-  QUORATE_TRY(std::optional<std::string> url, top.text_if_present("database"));
-  QUORATE_TRY(const std::optional<std::string> password_file, top.text_if_present(password_key));
-  QUORATE_TRY(const std::optional<std::string> replica, top.text_if_present("replica"));
-  if (!url) {
-    if (!password_file && !replica) return Done{};
-    return top.expected(replica ? "replica" : password_key,
-                        "no such key without `database`, which `quorate-node database move` sets");
-  }
-  const bool has_scheme = url->starts_with("postgresql://") || url->starts_with("postgres://");
-  if (!has_scheme || has_control_character(*url)) {
-    return top.expected("database",
-                        "a URL of PostgreSQL, as in \"postgresql://alpha@127.0.0.1/alpha\"; leave "
-                        "the key out for SQLite");
-  }
-  if (password_file && (password_file->empty() || has_control_character(*password_file)))
-    return top.expected(password_key, "a path");
-  // It becomes a part of a file's name.
-  if (replica && !layout::is_name(*replica))
-    return top.expected("replica", "1 to 63 of a-z, 0-9 and -, not beginning with -");
-  config.database =
-      DatabaseSettings{*std::move(url), password_file.value_or(""), replica.value_or("")};
-  return Done{};
-}
-
-Status read_limits(settings::Section& top, const std::string& file, NodeConfig& config) {
-  if (!top.has("limits")) return Done{};
-  QUORATE_TRY(settings::Section section, top.section("limits"));
-  Limits& limits = config.limits;
-  for (const LimitKey& one : limit_keys) {
-    if (!section.has(one.key)) continue;
-    QUORATE_TRY(const std::int64_t value, section.integer(one.key, one.least, one.most));
-    limits.*one.member = static_cast<std::size_t>(value);
-  }
-  for (const LimitKey& one : limit_keys) {
-    if (one.of_all == nullptr || !section.has(one.key) || limits.*one.member <= limits.*one.of_all)
-      continue;
-    const char* const of_all = std::ranges::find(limit_keys, one.of_all, &LimitKey::member)->key;
-    config.warnings.push_back(file + ":" + std::to_string(section.line_of(one.key)) + ": `" +
-                              one.key + "` is above `" + of_all + "`, so one client can take all " +
-                              std::to_string(limits.*one.of_all) + " and no more: raise that too");
-  }
-  return section.finish();
-}
-
-std::vector<std::string> apply_limits(Limits& running, const Limits& wanted) {
-  std::vector<std::string> needs_restart;
-  for (const LimitKey& one : limit_keys) {
-    if (one.takes == Takes::reload) running.*one.member = wanted.*one.member;
-    if (running.*one.member != wanted.*one.member)
-      needs_restart.push_back(std::string("limits.") + one.key);
-  }
-  return needs_restart;
-}
-
-Status read_validation(settings::Section& file, NodeConfig& config) {
-  if (!file.has("validation")) return Done{};
-  QUORATE_TRY(settings::Section section, file.section("validation"));
-  validation::Settings read;
-  QUORATE_TRY(read.dns.resolvers, read_parsed(section, "resolvers", "addresses",
-                                              probe::servers_limit, validation::parse_server));
-  QUORATE_TRY(read.dns.zones, read_zones(section));
-  QUORATE_TRY(config.anchors_file, read_path_or(section, "anchors", ""));
-  QUORATE_TRY(read.dns.unsigned_zones, read_parsed(section, "unsigned", "zones",
-                                                   probe::unsigned_limit, validation::parse_zone));
-  QUORATE_TRY(read.reach,
-              read_parsed(section, "reach", "networks", networks_limit, validation::parse_network));
-  QUORATE_TRY(read.prober,
-              read_path_or(section, "prober", validation::default_prober(config.name)));
-  QUORATE_TRY(read.http_port, read_port(section, "http_port", read.http_port));
-  QUORATE_TRY(read.tls_port, read_port(section, "tls_port", read.tls_port));
-  QUORATE_TRY(const auto ports, section.integers("redirect_ports", 1, UINT16_MAX));
-  for (const std::int64_t port : ports)
-    read.redirect_ports.push_back(static_cast<std::uint16_t>(port));
-  QUORATE_CHECK(section.finish());
-  if (const Status usable = validation::check(read); !usable)
-    return section.wrong(usable.error().message);
-  config.validation_as_read = read;
-  config.validation = std::move(read);
-  return Done{};
-}
-
-Status add_people(std::span<const PersonFile> people, NodeConfig& config) {
-  std::map<ssh::PublicKey, KeyOwner> owners;
-  for (const auto& [key, person] : config.people.keys())
-    owners.emplace(key, KeyOwner{person, config.person_places.at(person)});
-  for (const PersonFile& person : people) {
-    const auto other = config.person_places.find(person.name);
-    if (other != config.person_places.end()) {
-      return fail(Code::configuration,
-                  person.place(person.line) +
-                      ": `name`: expected a name that no other person has: " + person.name +
-                      " is in " + other->second + " too; keep the person in one of the two files");
-    }
-    QUORATE_CHECK(add_keys(person, owners, config.people));
-    QUORATE_CHECK(add_clients(person, config));
-  }
-  return Done{};
 }
 
 }  // namespace quorate::config

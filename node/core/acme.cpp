@@ -6,7 +6,6 @@
 #include "node/acme/domain_control.h"
 #include "node/core/judge.h"
 #include "node/core/limits.h"
-#include "node/core/sharing.h"
 #include "node/policy/profile.h"
 #include "proto/acme/finalize.h"
 #include "proto/x509/fields.h"

@@ -1,7 +1,6 @@
 // Commitments for clients: those that are asked for, and those that come with a refusal.
 
 #include "crypto/base/probe.h"
-#include "node/core/limits.h"
 #include "node/core/planted.h"
 #include "proto/ceremony/signing_session.h"
 

@@ -8,7 +8,6 @@
 #include "node/core/planted.h"
 #include "node/core/sharing.h"
 #include "node/ledger/migration.h"
-#include "node/store/store.h"
 #include "proto/ledger/checkpoint.h"
 #include "version.h"
 

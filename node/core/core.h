@@ -25,9 +25,7 @@
 #include <string>
 #include <vector>
 
-#include "crypto/base/entropy.h"
 #include "crypto/base/plant.h"
-#include "crypto/ed25519/signing_key.h"
 #include "node/acme/challenge_validation.h"
 #include "node/ceremony/ceremonies.h"
 #include "node/config/config.h"
@@ -47,7 +45,6 @@
 #include "node/policy/policy.h"
 #include "node/revocation/held_trust.h"
 #include "node/store/roots.h"
-#include "node/store/store.h"
 #include "platform/containers/background_jobs.h"
 #include "platform/containers/rate_limiter.h"
 #include "proto/encoding/protocol.h"

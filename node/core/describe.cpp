@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "node/core/core.h"
-#include "node/core/sharing.h"
 #include "version.h"
 
 namespace quorate::node {

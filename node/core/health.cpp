@@ -5,10 +5,8 @@
 #include "crypto/base/hex.h"
 #include "node/core/judge.h"
 #include "node/core/limits.h"
-#include "node/core/sharing.h"
 #include "node/policy/profile.h"
 #include "proto/encoding/layout.h"
-#include "proto/statement/x509.h"
 
 namespace quorate::node {
 

@@ -10,7 +10,6 @@
 #include "proto/statement/build_krl.h"
 #include "proto/statement/release.h"
 
-#include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::node {

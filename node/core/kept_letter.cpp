@@ -4,7 +4,6 @@
 #include <array>
 
 #include "proto/encoding/layout.h"
-#include "proto/statement/statement.h"
 
 namespace quorate::node {
 namespace {

@@ -1,7 +1,6 @@
 // Which asks would make the core build a long CRL or KRL. Nothing is judged here.
 
 #include "node/core/core.h"
-#include "proto/statement/x509.h"
 
 namespace quorate::node {
 

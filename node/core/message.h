@@ -10,7 +10,6 @@
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
-#include "crypto/ed25519/point.h"
 #include "crypto/frost/encoded.h"
 #include "crypto/frost/package.h"
 #include "node/ceremony/ceremonies.h"

@@ -2,7 +2,6 @@
 
 #include "crypto/base/printable.h"
 #include "node/core/core.h"
-#include "node/core/sharing.h"
 #include "node/core/text_salter.h"
 
 namespace quorate::node {

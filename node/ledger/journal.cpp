@@ -1,6 +1,5 @@
 #include "node/ledger/journal.h"
 
-#include <algorithm>
 #include <ctime>
 
 #include "crypto/base/invariant.h"

@@ -4,7 +4,6 @@
 
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
-#include "node/store/store.h"
 
 namespace quorate::node {
 namespace {

@@ -64,6 +64,15 @@ constexpr std::uint64_t records_of_page = store::Pages::most_rows;
 // in before it, too.
 std::int64_t first_row(std::uint64_t number) { return number == 0 ? INT64_MIN : as_row(number); }
 
+// Fails with `ledger_rewritten` where the column holds no hash.
+Result<Hash> hash_in(const store::Query& row, int column, const std::string& what) {
+  const Bytes bytes = row.blob(column);
+  Hash hash;
+  if (bytes.size() != hash.size()) return rewritten("the hash over " + what + " is not a hash");
+  std::copy(bytes.begin(), bytes.end(), hash.begin());
+  return hash;
+}
+
 }  // namespace
 
 std::string list_of_parameters(int first, int count) {
@@ -79,14 +88,6 @@ std::string leaves_named(unsigned level, std::uint64_t number) {
   if (level == 0) return "leaf " + std::to_string(number);
   return "the leaves " + std::to_string(number << level) + " to " +
          std::to_string(((number + 1) << level) - 1);
-}
-
-Result<Hash> hash_in(const store::Query& row, int column, const std::string& what) {
-  const Bytes bytes = row.blob(column);
-  Hash hash;
-  if (bytes.size() != hash.size()) return rewritten("the hash over " + what + " is not a hash");
-  std::copy(bytes.begin(), bytes.end(), hash.begin());
-  return hash;
 }
 
 Result<Bytes> Ledger::leaf_bytes(std::uint64_t index) {

@@ -70,7 +70,4 @@ inline Unexpected<Error> rewritten(const std::string& what) {
 // `leaf 5`, `the leaves 4 to 7`.
 std::string leaves_named(unsigned level, std::uint64_t number);
 
-// Fails with `ledger_rewritten` where the column holds no hash.
-Result<record::Hash> hash_in(const store::Query& row, int column, const std::string& what);
-
 }  // namespace quorate::ledger

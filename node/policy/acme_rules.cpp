@@ -4,8 +4,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/policy/x509_rules.h"
-
 namespace quorate::policy {
 
 namespace {

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "node/policy/policy.h"
-#include "node/policy/profile.h"
 
 namespace quorate::policy {
 

@@ -1,11 +1,8 @@
 #include "node/policy/profile.h"
 
-#include <algorithm>
-
 #include <nlohmann/json.hpp>
 
 #include "node/policy/acme_rules.h"
-#include "node/policy/rules.h"
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/kinds.h"
 

@@ -1,7 +1,6 @@
 #include "node/policy/rules.h"
 
 #include <algorithm>
-#include <set>
 
 #include "node/policy/pattern.h"
 #include "platform/text/strings.h"

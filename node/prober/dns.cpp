@@ -21,10 +21,6 @@ namespace quorate::prober {
 // One UDP exchange with a configured server. It costs far less than making a context of libunbound, and
 // is all that most queries need. Each has its own socket and random id, and nothing is kept.
 
-// The records, or that there are none. Everything else is left to libunbound, by giving no answer: DNSSEC,
-// aliases, delegations, truncation, errors, silence, and a packet that does not parse.
-std::optional<probe::Answer> ask_plainly(const probe::Query& query, const Deadline& deadline);
-
 namespace {
 
 constexpr int class_in = 1;
@@ -206,25 +202,8 @@ std::optional<probe::Answer> answer_in(ns_msg& reply, const probe::Query& query)
   return probe::answer_of_records(query.type, records);
 }
 
-}  // namespace
-
-Result<probe::Answer> perform(const probe::Query& query, const Deadline& deadline) {
-  if (auto answer = ask_plainly(query, deadline)) return *std::move(answer);
-  if (deadline.is_over()) return probe::Answer(probe::Failure::timeout);
-  Resolving resolving{query.type};
-  DnsContext context;
-  QUORATE_CHECK(make_context(query, context));
-  QUORATE_CHECK(
-      accepted(ub_resolve_async(context.get(), query.name.c_str(), static_cast<int>(query.type),
-                                class_in, &resolving, take_result, nullptr),
-               "the query"));
-  while (!resolving.answer) {
-    if (!deadline.wait(ub_fd(context.get()), POLLIN)) return probe::Answer(probe::Failure::timeout);
-    QUORATE_CHECK(accepted(ub_process(context.get()), "to give its answer"));
-  }
-  return *std::move(resolving.answer);
-}
-
+// The records, or that there are none. Everything else is left to libunbound, by giving no answer: DNSSEC,
+// aliases, delegations, truncation, errors, silence, and a packet that does not parse.
 std::optional<probe::Answer> ask_plainly(const probe::Query& query, const Deadline& deadline) {
   const probe::Zone* zone = nullptr;
   for (const probe::Zone& one : query.dns.zones) {
@@ -254,6 +233,25 @@ std::optional<probe::Answer> ask_plainly(const probe::Query& query, const Deadli
       (zone != nullptr && ns_msg_getflag(reply, ns_f_aa) == 0))
     return std::nullopt;
   return answer_in(reply, query);
+}
+
+}  // namespace
+
+Result<probe::Answer> perform(const probe::Query& query, const Deadline& deadline) {
+  if (auto answer = ask_plainly(query, deadline)) return *std::move(answer);
+  if (deadline.is_over()) return probe::Answer(probe::Failure::timeout);
+  Resolving resolving{query.type};
+  DnsContext context;
+  QUORATE_CHECK(make_context(query, context));
+  QUORATE_CHECK(
+      accepted(ub_resolve_async(context.get(), query.name.c_str(), static_cast<int>(query.type),
+                                class_in, &resolving, take_result, nullptr),
+               "the query"));
+  while (!resolving.answer) {
+    if (!deadline.wait(ub_fd(context.get()), POLLIN)) return probe::Answer(probe::Failure::timeout);
+    QUORATE_CHECK(accepted(ub_process(context.get()), "to give its answer"));
+  }
+  return *std::move(resolving.answer);
 }
 
 }  // namespace quorate::prober

@@ -6,7 +6,6 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
-#include "node/revocation/list_index.h"
 #include "node/revocation/verify.h"
 #include "proto/encoding/labelled.h"
 #include "proto/encoding/layout.h"

@@ -8,7 +8,6 @@
 #include "proto/encoding/layout.h"
 #include "proto/encoding/sha256.h"
 #include "proto/statement/build_krl.h"
-#include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::node::trust {

@@ -30,6 +30,13 @@ std::size_t size_of_answer_to(const wire::v1::Ask& ask) {
   return ask.has_history() || ask.has_give() ? wire::longest_message : 0;
 }
 
+// Says why with an answer of id 0, lets the client take it, and closes.
+void dismiss(channel::Stream& stream, const Error& why) {
+  // An error here means that the connection has ended already: there is nobody to tell.
+  const Status queued = stream.write_frame(wire::encode(refusal(why)));
+  if (queued) stream.close_after_writing(why);
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Server>> Server::open(boost::asio::io_context& io,
@@ -322,12 +329,6 @@ void Connection::on_written(std::size_t size) {
   } else {
     read();
   }
-}
-
-void dismiss(channel::Stream& stream, const Error& why) {
-  // An error here means that the connection has ended already: there is nobody to tell.
-  const Status queued = stream.write_frame(wire::encode(refusal(why)));
-  if (queued) stream.close_after_writing(why);
 }
 
 }  // namespace quorate::server

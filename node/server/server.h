@@ -190,7 +190,4 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool is_finishing_ = false;
 };
 
-// Says why with an answer of id 0, lets the client take it, and closes.
-void dismiss(channel::Stream& stream, const Error& why);
-
 }  // namespace quorate::server

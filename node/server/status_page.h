@@ -12,7 +12,6 @@
 #include "node/core/message.h"
 #include "node/ledger/maintenance.h"
 #include "proto/acme/order.h"
-#include "proto/ledger/record.h"
 #include "proto/status/overview.h"
 #include "proto/wire/pending_request.h"
 

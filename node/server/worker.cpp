@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "node/server/service.h"
 #include "proto/statement/release.h"
 
 namespace quorate::server {

@@ -31,9 +31,6 @@ inline constexpr const char* config_file = "node.toml";
 inline constexpr const char* policy_file = "policy.toml";
 inline constexpr const char* policy_folder = "policy.d/";
 
-// Whether the path is FOLDER/NAME.toml, where NAME is not hidden. `folder` ends with a slash.
-bool is_drop_in(std::string_view path, std::string_view folder);
-
 // Fails with `configuration`, also for a pipe and above the limit.
 Result<std::string> read_limited(const std::filesystem::path& file, std::size_t limit);
 
@@ -50,6 +47,22 @@ using PinnedKeys = std::map<std::string, std::string>;
 // What messages call a file. A drop-in's name is whatever somebody typed.
 std::string called(const fs::path& directory, const std::string& path) {
   return (directory / printable(path)).string();
+}
+
+// Of editors, patch, and package managers.
+bool is_leftover(std::string_view name) {
+  constexpr std::array<std::string_view, 12> endings = {
+      "~",    "#",    ".bak",      ".old",      ".orig",      ".rej",
+      ".swp", ".tmp", ".dpkg-old", ".dpkg-new", ".dpkg-dist", ".save"};
+  return name.starts_with('.') || name.starts_with('#') ||
+         std::ranges::any_of(endings, [&](std::string_view end) { return name.ends_with(end); });
+}
+
+// Whether the path is FOLDER/NAME.toml, where NAME is not hidden. `folder` ends with a slash.
+bool is_drop_in(std::string_view path, std::string_view folder) {
+  if (!path.starts_with(folder) || !path.ends_with(".toml")) return false;
+  const std::string_view name = path.substr(folder.size());
+  return name.find('/') == std::string_view::npos && !is_leftover(name);
 }
 
 // The drop-ins of one folder, ascending by path.
@@ -177,15 +190,6 @@ Result<Texts> read_all_texts(const fs::path& directory, const Changes& trial,
 
 // Beside the drop-ins, a folder may hold this many other files.
 constexpr std::size_t most_other_files = 100'000;
-
-// Of editors, patch, and package managers.
-bool is_leftover(std::string_view name) {
-  constexpr std::array<std::string_view, 12> endings = {
-      "~",    "#",    ".bak",      ".old",      ".orig",      ".rej",
-      ".swp", ".tmp", ".dpkg-old", ".dpkg-new", ".dpkg-dist", ".save"};
-  return name.starts_with('.') || name.starts_with('#') ||
-         std::ranges::any_of(endings, [&](std::string_view end) { return name.ends_with(end); });
-}
 
 }  // namespace
 
@@ -319,12 +323,6 @@ Status replace_file(const fs::path& file, const std::string& text) {
 }
 
 }  // namespace
-
-bool is_drop_in(std::string_view path, std::string_view folder) {
-  if (!path.starts_with(folder) || !path.ends_with(".toml")) return false;
-  const std::string_view name = path.substr(folder.size());
-  return name.find('/') == std::string_view::npos && !is_leftover(name);
-}
 
 Result<std::string> read_limited(const fs::path& file, std::size_t limit) {
   Result<std::string> text = read_path(file, limit, Pipes::refused);

@@ -32,6 +32,16 @@ std::string format_counted(const std::vector<std::string>& words, const std::str
   return "the " + noun + (words.size() == 1 ? " " : "s ") + joined(words);
 }
 
+// The first 16 hex digits.
+std::string short_identity(const ed25519::Point& identity) {
+  return to_hex(identity.bytes()).substr(0, 16);
+}
+
+// "the groups admins, engineers and the role auditor"
+std::string groups_and_roles(const PersonEntry& entry) {
+  return format_counted(entry.groups, "group") + " and " + format_counted(entry.roles, "role");
+}
+
 }  // namespace
 
 PersonEntry entry_of(const folder::Folder& folder, const std::string& name) {
@@ -86,14 +96,6 @@ bool is_by_hand(const folder::Folder& folder, const config::Client& client) {
 
 std::string role_word(config::PersonRole role) {
   return role == config::PersonRole::operator_ ? "node-operator" : std::string(config::name(role));
-}
-
-std::string short_identity(const ed25519::Point& identity) {
-  return to_hex(identity.bytes()).substr(0, 16);
-}
-
-std::string groups_and_roles(const PersonEntry& entry) {
-  return format_counted(entry.groups, "group") + " and " + format_counted(entry.roles, "role");
 }
 
 std::string format_rights(const folder::Folder& folder, const std::string& name) {

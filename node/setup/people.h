@@ -34,10 +34,6 @@ bool is_by_hand(const folder::Folder& folder, const config::Client& client);
 
 // `operator` is a client's role on the command line, so a person's is `node-operator`.
 std::string role_word(config::PersonRole role);
-// The first 16 hex digits.
-std::string short_identity(const ed25519::Point& identity);
-// "the groups admins, engineers and the role auditor"
-std::string groups_and_roles(const PersonEntry& entry);
 // Groups, what each role means, and what the person could ask for and approve: whole lines.
 std::string format_rights(const folder::Folder& folder, const std::string& name);
 // The usual account of a system, such as root, that this name gives a member of the groups.

@@ -8,7 +8,6 @@
 #include "platform/text/settings.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
-#include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"
 #include "proto/wire/cards.h"
 

@@ -3,7 +3,6 @@
 #include <cerrno>
 #include <cstdio>
 #include <iostream>
-#include <string_view>
 #include <system_error>
 #include <vector>
 

@@ -10,9 +10,6 @@ namespace quorate::http {
 
 // What may stand in a decoded text. Inside platform/http only.
 
-// C0, DEL: what ends lines and texts, and is never typed.
-bool has_control(std::string_view text);
-
 std::optional<std::string_view> Request::header(std::string_view lower_case_name) const {
   const auto found = headers.find(lower_case_name);
   if (found == headers.end()) return std::nullopt;
@@ -31,6 +28,14 @@ bool Request::is_for_a_person() const {
 namespace {
 
 constexpr std::string_view digits = "0123456789ABCDEF";
+
+// C0, DEL: what ends lines and texts, and is never typed.
+bool has_control(std::string_view text) {
+  return std::any_of(text.begin(), text.end(), [](char c) {
+    const auto byte = static_cast<std::uint8_t>(c);
+    return byte < 0x20 || byte == 0x7f;
+  });
+}
 
 Result<std::string> decode_part(std::string_view part) {
   std::string spaced(part);
@@ -180,13 +185,6 @@ Result<Target> parse_target(std::string_view text, EscapedSlash slash) {
   }
   return Target{std::move(path),
                 std::string(question == text.npos ? "" : text.substr(question + 1))};
-}
-
-bool has_control(std::string_view text) {
-  return std::any_of(text.begin(), text.end(), [](char c) {
-    const auto byte = static_cast<std::uint8_t>(c);
-    return byte < 0x20 || byte == 0x7f;
-  });
 }
 
 }  // namespace quorate::http

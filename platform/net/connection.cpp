@@ -13,8 +13,6 @@
 #include <boost/beast/http/status.hpp>
 #include <cstring>
 #include <ctime>
-#include <string>
-#include <utility>
 
 #include "platform/http/message.h"
 #include "platform/text/strings.h"

@@ -291,6 +291,23 @@ Status check_facts(const Rows& facts, const Connection& connection) {
   return Done{};
 }
 
+// Logged in, and without a copy of the password. Fails with `configuration` where waiting will not
+// help, else with `io`.
+Result<Handle> dial(const Url& url, const Host& host, const Settings& settings,
+                    const Password& password) {
+  QUORATE_TRY(const Addresses addresses, addresses_of(host));
+  std::optional<Error> first_failure;
+  for (const std::string& address : addresses) {
+    const Host there{host.name, address, host.port};
+    Result<Handle> handle =
+        log_in(url.for_libpq(there, settings.folder, settings.application), host, password);
+    if (handle || handle.error().code == Code::configuration) return handle;
+    if (!first_failure) first_failure = handle.error();
+  }
+  if (first_failure) return Unexpected(*first_failure);
+  return out_of_reach(host, "its name has no address");
+}
+
 Result<std::unique_ptr<Connection>> start_session_at(const Url& url, const Host& host,
                                                      const Settings& settings,
                                                      const Password& password) {
@@ -483,21 +500,6 @@ Unexpected<Error> Connection::lose(std::string why) {
   handle_.reset();
   loss_.message = "the connection to PostgreSQL at " + place_ + " was lost (" + why + ")";
   return Unexpected(loss_);
-}
-
-Result<Handle> dial(const Url& url, const Host& host, const Settings& settings,
-                    const Password& password) {
-  QUORATE_TRY(const Addresses addresses, addresses_of(host));
-  std::optional<Error> first_failure;
-  for (const std::string& address : addresses) {
-    const Host there{host.name, address, host.port};
-    Result<Handle> handle =
-        log_in(url.for_libpq(there, settings.folder, settings.application), host, password);
-    if (handle || handle.error().code == Code::configuration) return handle;
-    if (!first_failure) first_failure = handle.error();
-  }
-  if (first_failure) return Unexpected(*first_failure);
-  return out_of_reach(host, "its name has no address");
 }
 
 Result<std::unique_ptr<Connection>> start_session(const Url& url, const Settings& settings) {

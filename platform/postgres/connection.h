@@ -30,11 +30,6 @@ using Handle = Owned<PGconn, PQfinish>;
 // For looking up a name, for each of its addresses, and for what a server answers without any work.
 inline constexpr std::uint64_t prompt_ms = 3000;
 
-// Logged in, and without a copy of the password. Fails with `configuration` where waiting will not
-// help, else with `io`.
-Result<Handle> dial(const Url& url, const Host& host, const Settings& settings,
-                    const Password& password);
-
 // A statement with its own copy of its parameters.
 struct Command {
   explicit Command(std::string text, std::span<const Parameter> parameters = {});

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "platform/postgres/connection.h"
 
 namespace quorate::store::postgres {
 namespace {

@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
-#include <optional>
 
 #include "crypto/base/owned.h"
 #include "crypto/base/printable.h"

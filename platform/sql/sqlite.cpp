@@ -8,7 +8,6 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
-#include "platform/sql/files.h"
 #include "platform/sql/planted.h"
 
 namespace quorate::store {

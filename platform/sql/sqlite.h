@@ -24,7 +24,6 @@
 #include <string>
 #include <utility>
 
-#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "platform/sql/database.h"
 #include "platform/sql/files.h"

@@ -14,11 +14,6 @@ namespace quorate::settings {
 
 // Between a file that people write and the parser of TOML.
 
-// With the line ends that TOML knows, and without a byte-order mark. CR alone ends lines only where
-// nothing else does, as on old Macs; CR CR LF is one end. `malformed`: UTF-16, and any other CR: a
-// line that only some programs see could hide behind a comment.
-Result<std::string> toml_text(std::string_view text);
-
 // The parser makes a table for each part of `a.b.c`, and walks tables and lists by recursion.
 inline constexpr std::size_t most_key_parts = 16;
 inline constexpr std::size_t most_toml_levels = 16;
@@ -29,18 +24,12 @@ struct Excess {
   std::size_t line;
   std::string what;
 };
-// Where the text first goes beyond these limits, or `most_sections`. `text` is from toml_text().
-std::optional<Excess> first_excess(std::string_view text);
 
 // Where the parser gave up. Both count from 1, columns by characters.
 struct LineAndColumn {
   std::size_t line;
   std::size_t column;
 };
-
-// What the parser said of `text`, and what to do about it where people often stumble: backslashes,
-// typographic quotes, blanks that are none, other encodings.
-std::string with_remedy(std::string_view description, std::string_view text, LineAndColumn place);
 
 namespace {
 
@@ -227,6 +216,66 @@ class Extent {
   std::size_t values_ = 0;
   bool is_behind_key_ = false;
 };
+
+// With the line ends that TOML knows, and without a byte-order mark. CR alone ends lines only where
+// nothing else does, as on old Macs; CR CR LF is one end. `malformed`: UTF-16, and any other CR: a
+// line that only some programs see could hide behind a comment.
+Result<std::string> toml_text(std::string_view text) {
+  QUORATE_CHECK(saved::check_encoding(text));
+  std::string all(saved::without_mark(text));
+  if (all.find('\n') == std::string::npos) {
+    std::replace(all.begin(), all.end(), '\r', '\n');
+    return all;
+  }
+  std::string out;
+  out.reserve(all.size());
+  std::size_t line = 1;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (all[i] == '\r') {
+      const std::size_t next = all.find_first_not_of('\r', i);
+      if (next == std::string::npos || all[next] != '\n') {
+        return fail(Code::malformed,
+                    "line " + std::to_string(line) +
+                        " has a carriage return in it, which some programs show as a line's end "
+                        "and others don't: take it out, or make it a line end like the others");
+      }
+      i = next;
+    }
+    if (all[i] == '\n') ++line;
+    out += all[i];
+  }
+  return out;
+}
+
+// Where the text first goes beyond these limits, or `most_sections`. `text` is from toml_text().
+std::optional<Excess> first_excess(std::string_view text) {
+  Extent extent;
+  for (std::size_t i = 0; i < text.size();) {
+    const char c = text[i];
+    if (std::optional<std::string> what = extent.add(c)) {
+      const auto before = static_cast<std::size_t>(std::ranges::count(text.substr(0, i), '\n'));
+      return Excess{before + 1, *std::move(what)};
+    }
+    if (c == '"' || c == '\'') {
+      i += size_of_string(text.substr(i));
+    } else {
+      i = c == '#' ? text.find('\n', i) : i + 1;
+    }
+  }
+  return std::nullopt;
+}
+
+// What the parser said of `text`, and what to do about it where people often stumble: backslashes,
+// typographic quotes, blanks that are none, other encodings.
+std::string with_remedy(std::string_view description, std::string_view text, LineAndColumn place) {
+  const std::string_view here = text_from(text, place);
+  const auto* const found = std::find_if(remedies.begin(), remedies.end(), [&](const Remedy& one) {
+    return description.find(one.problem) != std::string_view::npos || here.starts_with(one.problem);
+  });
+  std::string out(description);
+  if (found != remedies.end()) out.append("; ").append(found->words);
+  return out;
+}
 
 }  // namespace
 
@@ -532,60 +581,6 @@ std::string in_quotes(std::string_view text) {
     }
   }
   return out + '"';
-}
-
-Result<std::string> toml_text(std::string_view text) {
-  QUORATE_CHECK(saved::check_encoding(text));
-  std::string all(saved::without_mark(text));
-  if (all.find('\n') == std::string::npos) {
-    std::replace(all.begin(), all.end(), '\r', '\n');
-    return all;
-  }
-  std::string out;
-  out.reserve(all.size());
-  std::size_t line = 1;
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    if (all[i] == '\r') {
-      const std::size_t next = all.find_first_not_of('\r', i);
-      if (next == std::string::npos || all[next] != '\n') {
-        return fail(Code::malformed,
-                    "line " + std::to_string(line) +
-                        " has a carriage return in it, which some programs show as a line's end "
-                        "and others don't: take it out, or make it a line end like the others");
-      }
-      i = next;
-    }
-    if (all[i] == '\n') ++line;
-    out += all[i];
-  }
-  return out;
-}
-
-std::optional<Excess> first_excess(std::string_view text) {
-  Extent extent;
-  for (std::size_t i = 0; i < text.size();) {
-    const char c = text[i];
-    if (std::optional<std::string> what = extent.add(c)) {
-      const auto before = static_cast<std::size_t>(std::ranges::count(text.substr(0, i), '\n'));
-      return Excess{before + 1, *std::move(what)};
-    }
-    if (c == '"' || c == '\'') {
-      i += size_of_string(text.substr(i));
-    } else {
-      i = c == '#' ? text.find('\n', i) : i + 1;
-    }
-  }
-  return std::nullopt;
-}
-
-std::string with_remedy(std::string_view description, std::string_view text, LineAndColumn place) {
-  const std::string_view here = text_from(text, place);
-  const auto* const found = std::find_if(remedies.begin(), remedies.end(), [&](const Remedy& one) {
-    return description.find(one.problem) != std::string_view::npos || here.starts_with(one.problem);
-  });
-  std::string out(description);
-  if (found != remedies.end()) out.append("; ").append(found->words);
-  return out;
 }
 
 }  // namespace quorate::settings

@@ -1,6 +1,5 @@
 #include "platform/text/strings.h"
 
-#include <algorithm>
 #include <cstddef>
 
 namespace quorate::spelling {

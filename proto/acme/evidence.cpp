@@ -67,6 +67,12 @@ Result<Seen> read_seen(layout::Reader& in) {
   return Seen{*method, time_s, Bytes(address.begin(), address.end())};
 }
 
+bool is_validation_result(const ed25519::Point& node, const OrderId& id, std::size_t index,
+                          const ValidationResult& validated) {
+  return layout::verifies(node, seen_label, result_body(id, index, validated.seen),
+                          validated.signature);
+}
+
 }  // namespace
 
 Bytes encode(const Evidence& evidence) {
@@ -154,12 +160,6 @@ Bytes result_body(const OrderId& id, std::size_t index, const Seen& seen) {
 ValidationResult make_validation_result(const ed25519::SigningKey& identity, const OrderId& id,
                                         std::size_t index, const Seen& seen) {
   return {seen, sign_validation_result(identity, id, index, seen).signature};
-}
-
-bool is_validation_result(const ed25519::Point& node, const OrderId& id, std::size_t index,
-                          const ValidationResult& validated) {
-  return layout::verifies(node, seen_label, result_body(id, index, validated.seen),
-                          validated.signature);
 }
 
 layout::Signed sign_validation_result(const ed25519::SigningKey& identity, const OrderId& id,

@@ -49,8 +49,6 @@ struct ValidationResult {
 Bytes result_body(const OrderId& id, std::size_t index, const Seen& seen);
 ValidationResult make_validation_result(const ed25519::SigningKey& identity, const OrderId& id,
                                         std::size_t index, const Seen& seen);
-[[nodiscard]] bool is_validation_result(const ed25519::Point& node, const OrderId& id,
-                                        std::size_t index, const ValidationResult& validated);
 
 // A node's answer to `look`.
 layout::Signed sign_validation_result(const ed25519::SigningKey& identity, const OrderId& id,

@@ -8,7 +8,6 @@
 #include "crypto/base/plant.h"
 #include "proto/oidc/jws.h"
 #include "proto/statement/root_id.h"
-#include "proto/x509/read_certificate_and_crl.h"
 #include "proto/x509/subject.h"
 
 namespace quorate::acme {

@@ -1,6 +1,5 @@
 #include "proto/ceremony/certificate.h"
 
-#include "proto/ceremony/proposal.h"
 #include "proto/encoding/layout.h"
 
 namespace quorate::ceremony {

@@ -1,7 +1,6 @@
 #include "proto/ceremony/retirement.h"
 
 #include "crypto/base/invariant.h"
-#include "proto/ceremony/proposal.h"
 #include "proto/encoding/layout.h"
 #include "proto/encoding/sha256.h"
 

@@ -79,6 +79,24 @@ Checked<std::vector<Member>> dealers_of(const Proposal& proposal,
   return dealers;
 }
 
+Status check_frost_deal(const Proposal& proposal, const Deal& deal) {
+  const FrostDeal& dealt = deal.frost();
+  if (proposal.sharing() == dkg::Sharing::reshare) {
+    return dkg::check_dealt_constant(proposal.base_commitments, deal.sender, dealt.commitments);
+  }
+  if (!dealt.proof || QUORATE_PLANTED(unchecked_possession)) return Done{};
+  return dkg::check_proof(deal.sender, dealt.commitments, *dealt.proof, deal.ceremony);
+}
+
+// All that can be checked without a share: that the dealer knows what it deals, or deals what it has.
+Status check_dealt(const Proposal& proposal, const Deal& deal) {
+  switch (proposal.algorithm()) {
+    case Algorithm::ed25519: return check_frost_deal(proposal, deal);
+    case Algorithm::rsa: return check_rsa_deal(proposal, deal);
+  }
+  QUORATE_INVARIANT(false);
+}
+
 }  // namespace
 
 bool is_of(const Id& ceremony, ByteView body) {
@@ -238,15 +256,6 @@ Result<FrostDeal> read_frost_deal(layout::Reader& reader, const Proposal& propos
   return FrostDeal{std::move(commitments), proof, std::move(envelopes)};
 }
 
-Status check_frost_deal(const Proposal& proposal, const Deal& deal) {
-  const FrostDeal& dealt = deal.frost();
-  if (proposal.sharing() == dkg::Sharing::reshare) {
-    return dkg::check_dealt_constant(proposal.base_commitments, deal.sender, dealt.commitments);
-  }
-  if (!dealt.proof || QUORATE_PLANTED(unchecked_possession)) return Done{};
-  return dkg::check_proof(deal.sender, dealt.commitments, *dealt.proof, deal.ceremony);
-}
-
 // The three questions of docs/protocol/ceremonies.md, "Blame", in their order.
 bool deals_right_frost_share(const Proposal& proposal, const FrostDeal& deal, Identifier receiver,
                              const dkg::ReceiveKey& key) {
@@ -310,14 +319,6 @@ Result<Deal> decode_deal(const Proposal& proposal, ByteView body) {
   QUORATE_TRY(Dealt dealt, read_dealt(reader, proposal));
   QUORATE_CHECK(reader.finish("the deal"));
   return Deal{ceremony, hellos, sender, std::move(dealt)};
-}
-
-Status check_dealt(const Proposal& proposal, const Deal& deal) {
-  switch (proposal.algorithm()) {
-    case Algorithm::ed25519: return check_frost_deal(proposal, deal);
-    case Algorithm::rsa: return check_rsa_deal(proposal, deal);
-  }
-  QUORATE_INVARIANT(false);
 }
 
 bool deals_right_share(const Proposal& proposal, const Deal& deal, Identifier receiver,

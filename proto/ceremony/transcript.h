@@ -51,9 +51,6 @@ struct Deals {
 // The dealer who signed this as a deal, whatever it says; or nobody.
 const Member* signer_of_deal(const Proposal& proposal, const Signed& message);
 
-// All that can be checked without a share: that the dealer knows what it deals, or deals what it has.
-Status check_dealt(const Proposal& proposal, const Deal& deal);
-
 // Whether the receiver's envelope in a member's deal opens with this key, and holds a share that fits.
 [[nodiscard]] bool deals_right_share(const Proposal& proposal, const Deal& deal,
                                      frost::Identifier receiver, const dkg::ReceiveKey& key);

@@ -7,7 +7,6 @@
 #include "crypto/base/invariant.h"
 #include "platform/os/open_file.h"
 #include "proto/oidc/discovery.h"
-#include "proto/oidc/provider_keys.h"
 
 namespace quorate::oidc {
 namespace {

@@ -9,7 +9,6 @@
 #include <cerrno>
 #include <system_error>
 
-#include "platform/os/open_file.h"
 #include "platform/os/process.h"
 
 namespace quorate::ssh_keygen {

@@ -15,11 +15,38 @@ inline constexpr std::uint8_t last_plain_kind = 7;
 inline constexpr std::uint8_t file_kind = 3;
 inline constexpr unsigned kind_shift = 56;
 
-bool is_consistent(const Verdict& verdict);
-
 namespace {
 
 using layout::Writer;
+
+constexpr std::uint8_t last_evidence_type = 3;
+
+constexpr std::uint16_t first_refusal = 100;
+
+constexpr std::uint16_t last_refusal = 399;  // 4xx is about the node's state and never recorded
+
+bool is_zero(const Hash& hash) { return hash == Hash{}; }
+
+bool is_consistent(const Verdict& verdict) {
+  const bool shares_top_byte = verdict.kind == file_kind || verdict.kind > last_plain_kind;
+  if (verdict.kind < 1 || (shares_top_byte && verdict.revocation >> kind_shift != 0)) return false;
+  if (verdict.evidence.size() > verdict_evidence_limit) return false;
+  std::uint8_t type_before = 1;  // a request's evidence ascends by type
+  for (const SeenEvidence& seen : verdict.evidence) {
+    if (seen.type < type_before || seen.type > last_evidence_type) return false;
+    type_before = seen.type;
+  }
+  switch (verdict.decision) {
+    case Decision::approve:
+      return verdict.code == 0 && is_zero(verdict.reason) && !is_zero(verdict.document);
+    case Decision::refuse:
+      return verdict.code >= first_refusal && verdict.code <= last_refusal &&
+             is_zero(verdict.document);
+    case Decision::pending:
+      return verdict.code == number(Code::approval_missing) && !is_zero(verdict.document);
+  }
+  return false;
+}
 
 void write(Writer& out, const Verdict& verdict) {
   QUORATE_INVARIANT(is_consistent(verdict));
@@ -58,10 +85,6 @@ void write(Writer& out, const Refusals& refusals) {
 void write(Writer& out, const People& people) { out.raw(people.before).raw(people.now); }
 
 using layout::Reader;
-
-constexpr std::uint8_t last_evidence_type = 3;
-constexpr std::uint16_t first_refusal = 100;
-constexpr std::uint16_t last_refusal = 399;  // 4xx is about the node's state and never recorded
 
 Result<Verdict> read_verdict(Reader& in) {
   Verdict verdict;
@@ -157,8 +180,6 @@ Result<Body> read_body(Reader& in, std::uint8_t type) {
   }
 }
 
-bool is_zero(const Hash& hash) { return hash == Hash{}; }
-
 }  // namespace
 
 Bytes encode(const Record& record) {
@@ -174,27 +195,6 @@ Bytes leaf(const Salt& salt, ByteView record) {
   Bytes data(salt.begin(), salt.end());
   append(data, record);
   return data;
-}
-
-bool is_consistent(const Verdict& verdict) {
-  const bool shares_top_byte = verdict.kind == file_kind || verdict.kind > last_plain_kind;
-  if (verdict.kind < 1 || (shares_top_byte && verdict.revocation >> kind_shift != 0)) return false;
-  if (verdict.evidence.size() > verdict_evidence_limit) return false;
-  std::uint8_t type_before = 1;  // a request's evidence ascends by type
-  for (const SeenEvidence& seen : verdict.evidence) {
-    if (seen.type < type_before || seen.type > last_evidence_type) return false;
-    type_before = seen.type;
-  }
-  switch (verdict.decision) {
-    case Decision::approve:
-      return verdict.code == 0 && is_zero(verdict.reason) && !is_zero(verdict.document);
-    case Decision::refuse:
-      return verdict.code >= first_refusal && verdict.code <= last_refusal &&
-             is_zero(verdict.document);
-    case Decision::pending:
-      return verdict.code == number(Code::approval_missing) && !is_zero(verdict.document);
-  }
-  return false;
 }
 
 Result<Record> decode(ByteView record) {

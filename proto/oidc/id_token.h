@@ -11,7 +11,6 @@
 #include <string_view>
 #include <vector>
 
-#include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "proto/oidc/discovery.h"
 #include "proto/oidc/jwk.h"

@@ -1,7 +1,6 @@
 #include "proto/oidc/id_token_verifier.h"
 
 #include "crypto/base/invariant.h"
-#include "proto/oidc/id_token.h"
 
 namespace quorate::oidc {
 namespace {

@@ -11,7 +11,6 @@
 #include "crypto/base/base64url.h"
 #include "crypto/base/invariant.h"
 #include "crypto/ed25519/foreign_key.h"
-#include "crypto/ed25519/signing_key.h"
 #include "platform/text/utf8.h"
 #include "proto/encoding/sha256.h"
 #include "proto/ssh/ssh_buffer.h"

@@ -21,6 +21,15 @@ constexpr std::size_t longest_value = 4096;
 constexpr std::size_t longest_redirect = 3'000;
 constexpr std::size_t longest_link = 8'000;
 
+// As application/x-www-form-urlencoded.
+std::string write_form(const Form& fields) {
+  std::string out;
+  for (const auto& [name, value] : fields) {
+    out += (out.empty() ? "" : "&") + name + "=" + http::percent_encode(value);
+  }
+  return out;
+}
+
 // The endpoint may have a query of its own, which RFC 6749 section 3.1 has us keep.
 std::string with_query(const std::string& endpoint, const Form& fields) {
   return endpoint + (endpoint.find('?') == std::string::npos ? "?" : "&") + write_form(fields);
@@ -46,6 +55,12 @@ std::uint64_t seconds_in(const nlohmann::json& answer, const char* name, std::ui
   const auto found = answer.find(name);
   return found != answer.end() && found->is_number_unsigned() ? found->get<std::uint64_t>()
                                                               : otherwise;
+}
+
+// Empty where the member is missing, or is no string.
+std::string text_in(const nlohmann::json& answer, const char* name) {
+  const auto found = answer.find(name);
+  return found != answer.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
 
 // Google calls it `verification_url`.
@@ -234,19 +249,6 @@ bool refuses_client(std::string_view body) {
   const std::string error = answer ? text_in(*answer, "error") : "";
   return error == "invalid_client" || error == "unauthorized_client" ||
          error == "unsupported_grant_type";
-}
-
-std::string write_form(const Form& fields) {
-  std::string out;
-  for (const auto& [name, value] : fields) {
-    out += (out.empty() ? "" : "&") + name + "=" + http::percent_encode(value);
-  }
-  return out;
-}
-
-std::string text_in(const nlohmann::json& answer, const char* name) {
-  const auto found = answer.find(name);
-  return found != answer.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
 
 }  // namespace quorate::login

@@ -20,12 +20,6 @@ namespace quorate::login {
 
 using Form = std::vector<std::pair<std::string, std::string>>;
 
-// As application/x-www-form-urlencoded.
-std::string write_form(const Form& fields);
-
-// Empty where the member is missing, or is no string.
-std::string text_in(const nlohmann::json& answer, const char* name);
-
 // The authorisation code flow, as texts: RFC 6749 section 4.1 and OpenID Connect Core section 3.1,
 // with PKCE (RFC 7636, S256 only) and the issuer's name in the answer (RFC 9207).
 //

@@ -99,6 +99,19 @@ Status read_value(layout::Reader& in, std::uint8_t algorithm, Bytes& value) {
   return Done{};
 }
 
+// Those inside a signature: type and body.
+Result<std::vector<std::pair<std::uint8_t, ByteView>>> parse_subpackets(ByteView bytes) {
+  layout::Reader in(bytes);
+  std::vector<std::pair<std::uint8_t, ByteView>> all;
+  while (in.left() > 0) {
+    QUORATE_TRY(const std::size_t size, new_length(in));
+    QUORATE_TRY(const ByteView one, in.raw(size, "a subpacket"));
+    if (one.empty()) return fail(Code::malformed, "a subpacket has no type");
+    all.emplace_back(one[0] & 0x7f, one.subspan(1));
+  }
+  return all;
+}
+
 Status read_area(layout::Reader& in, ParsedSignature& out) {
   QUORATE_TRY(const std::size_t size, in.u16("the subpackets' length"));
   QUORATE_TRY(const ByteView area, in.raw(size, "the subpackets"));
@@ -177,18 +190,6 @@ Result<Packets> parse_packets(ByteView bytes) {
         {static_cast<Tag>(is_new ? head & 63 : head >> 2 & 15), Bytes(body.begin(), body.end())});
   }
   return packets;
-}
-
-Result<std::vector<std::pair<std::uint8_t, ByteView>>> parse_subpackets(ByteView bytes) {
-  layout::Reader in(bytes);
-  std::vector<std::pair<std::uint8_t, ByteView>> all;
-  while (in.left() > 0) {
-    QUORATE_TRY(const std::size_t size, new_length(in));
-    QUORATE_TRY(const ByteView one, in.raw(size, "a subpacket"));
-    if (one.empty()) return fail(Code::malformed, "a subpacket has no type");
-    all.emplace_back(one[0] & 0x7f, one.subspan(1));
-  }
-  return all;
 }
 
 Bytes mpi(ByteView number) {

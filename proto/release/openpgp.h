@@ -31,8 +31,6 @@ using Packets = std::vector<Packet>;
 Bytes encode(const Packets& packets);
 // With headers of the old format or the new.
 Result<Packets> parse_packets(ByteView bytes);
-// Those inside a signature: type and body.
-Result<std::vector<std::pair<std::uint8_t, ByteView>>> parse_subpackets(ByteView bytes);
 
 // A number as OpenPGP writes it, and reads it: without leading zeros.
 Bytes mpi(ByteView number);

@@ -39,8 +39,7 @@ Unexpected<Error> too_large(std::size_t limit) {
   return fail(Code::too_large, reasons::request_too_large + std::to_string(limit) + " bytes");
 }
 
-}  // namespace
-
+// Bytes of one.
 std::size_t data_limit(std::uint8_t type) {
   switch (type) {
     case requester: return sshsig_limit;
@@ -50,6 +49,8 @@ std::size_t data_limit(std::uint8_t type) {
     default: return other_limit;
   }
 }
+
+}  // namespace
 
 Result<Request> decode(ByteView request) {
   if (request.size() > largest_request) return too_large(largest_request);

@@ -43,8 +43,7 @@ inline constexpr std::string_view approval_namespace = "quorate-approval";
 
 inline constexpr std::size_t evidence_limit = 16;  // how many
 inline constexpr std::size_t size_beyond_statement =
-    std::size_t{64} * 1024;                 // of the whole request
-std::size_t data_limit(std::uint8_t type);  // bytes of one
+    std::size_t{64} * 1024;  // of the whole request
 // Of a token: one that lists 200 groups by their ids has 13,000 characters.
 inline constexpr std::size_t token_limit = std::size_t{16} * 1024;
 inline constexpr std::size_t acme_limit = std::size_t{96} * 1024;

@@ -3,7 +3,6 @@
 #include "crypto/base/invariant.h"
 #include "crypto/ed25519/point.h"
 #include "proto/encoding/layout.h"
-#include "proto/ssh/ssh_key.h"
 
 namespace quorate::statement {
 namespace {

@@ -7,8 +7,6 @@
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
-#include "proto/status/overview.h"
-
 namespace quorate::status {
 namespace {
 

@@ -25,12 +25,6 @@ namespace quorate::card {
 inline constexpr std::string_view person_armour = "QUORATE CARD";
 inline constexpr std::string_view node_armour = "QUORATE NODE CARD";
 
-// Whether the text has the beginning of such an armour.
-bool has_card(std::string_view label, std::string_view text);
-// The bytes inside: at least one, and at most `limit`. Fails with `too_large`, and with `malformed`,
-// also if the text has two cards that differ.
-Result<Bytes> card_bytes(std::string_view label, std::string_view text, std::size_t limit);
-
 namespace {
 
 constexpr std::size_t host_limit = 255;
@@ -184,6 +178,41 @@ std::string base64_in(std::string_view inside) {
   return encoded;
 }
 
+// Whether the text has the beginning of such an armour.
+bool has_card(std::string_view label, std::string_view text) {
+  return squeezed(text).find(marker("BEGIN", label)) != std::string::npos;
+}
+
+// The bytes inside: at least one, and at most `limit`. Fails with `too_large`, and with `malformed`,
+// also if the text has two cards that differ.
+Result<Bytes> card_bytes(std::string_view label, std::string_view text, std::size_t limit) {
+  const std::string all = squeezed(text);
+  const std::string begin = marker("BEGIN", label);
+  const std::string end = marker("END", label);
+  std::optional<std::string> encoded;
+  for (std::size_t at = all.find(begin); at != std::string::npos; at = all.find(begin, at)) {
+    const std::size_t inside = at + begin.size();
+    at = all.find(end, inside);
+    if (at == std::string::npos) {
+      return fail(Code::malformed, "the line -----END " + std::string(label) +
+                                       "----- is missing: a part was lost on the way");
+    }
+    if (at - inside > ssh::armour_limit(limit))
+      return fail(Code::too_large, "it is longer than any card");
+    std::string one = base64_in(std::string_view(all).substr(inside, at - inside));
+    if (encoded && *encoded != one)
+      return fail(Code::malformed, "it holds more than one card: keep each in a file of its own");
+    encoded = std::move(one);
+  }
+  Result<Bytes> bytes = ssh::from_base64(encoded.value_or(""));
+  if (!bytes || bytes->empty()) {
+    return fail(Code::malformed,
+                "something between the lines BEGIN and END was lost or changed on the way");
+  }
+  if (bytes->size() > limit) return fail(Code::too_large, "it is longer than any card");
+  return bytes;
+}
+
 }  // namespace
 
 Result<layout::Signed> sign(const NodeCard& card, const ed25519::SigningKey& identity) {
@@ -309,38 +338,6 @@ std::string check_code(const PersonCard& card) {
   for (std::size_t at = 0; at < 2 * code_bytes; at += 4)
     code += (at == 0 ? "" : "-") + digits.substr(at, 4);
   return code;
-}
-
-bool has_card(std::string_view label, std::string_view text) {
-  return squeezed(text).find(marker("BEGIN", label)) != std::string::npos;
-}
-
-Result<Bytes> card_bytes(std::string_view label, std::string_view text, std::size_t limit) {
-  const std::string all = squeezed(text);
-  const std::string begin = marker("BEGIN", label);
-  const std::string end = marker("END", label);
-  std::optional<std::string> encoded;
-  for (std::size_t at = all.find(begin); at != std::string::npos; at = all.find(begin, at)) {
-    const std::size_t inside = at + begin.size();
-    at = all.find(end, inside);
-    if (at == std::string::npos) {
-      return fail(Code::malformed, "the line -----END " + std::string(label) +
-                                       "----- is missing: a part was lost on the way");
-    }
-    if (at - inside > ssh::armour_limit(limit))
-      return fail(Code::too_large, "it is longer than any card");
-    std::string one = base64_in(std::string_view(all).substr(inside, at - inside));
-    if (encoded && *encoded != one)
-      return fail(Code::malformed, "it holds more than one card: keep each in a file of its own");
-    encoded = std::move(one);
-  }
-  Result<Bytes> bytes = ssh::from_base64(encoded.value_or(""));
-  if (!bytes || bytes->empty()) {
-    return fail(Code::malformed,
-                "something between the lines BEGIN and END was lost or changed on the way");
-  }
-  if (bytes->size() > limit) return fail(Code::too_large, "it is longer than any card");
-  return bytes;
 }
 
 }  // namespace quorate::card

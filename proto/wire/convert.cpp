@@ -5,7 +5,6 @@
 #include "crypto/base/printable.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/proposal.h"
-#include "proto/encoding/layout.h"
 #include "proto/wire/cards.h"
 #include "proto/wire/decode.h"
 #include "proto/wire/health.h"

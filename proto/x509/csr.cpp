@@ -1,7 +1,6 @@
 #include "proto/x509/csr.h"
 
 #include "proto/x509/decoded.h"
-#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::x509 {
 

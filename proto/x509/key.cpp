@@ -4,7 +4,6 @@
 #include "proto/encoding/sha256.h"
 #include "proto/ssh/der.h"
 #include "proto/ssh/ssh_buffer.h"
-#include "proto/ssh/ssh_key.h"
 
 namespace quorate::x509 {
 

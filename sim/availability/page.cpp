@@ -12,16 +12,6 @@ namespace quorate::sim::availability::report {
 
 // Plots as SVG, to stand inside a page: they take its colours and its type.
 
-// How many nodes could sign, through a year; the threshold as a line; red where it isn't reached.
-std::string timeline(const ChoiceReport& choice);
-
-// The share of requests that took longer than so many milliseconds, a line for each choice. Both
-// axes are logarithmic, because what matters is the slow end.
-std::string latencies(const std::vector<ChoiceReport>& choices);
-
-// Text for HTML and SVG.
-std::string escaped(const std::string& text);
-
 namespace {
 
 constexpr std::size_t most_cuts = 15;
@@ -82,6 +72,21 @@ svg .line { fill: none; stroke-width: 2.2; stroke-linejoin: round; }
 @page { margin: 16mm; }
 </style>
 )";
+
+// Text for HTML and SVG.
+std::string escaped(const std::string& text) {
+  std::string made;
+  for (const char letter : text) {
+    switch (letter) {
+      case '&': made += "&amp;"; break;
+      case '<': made += "&lt;"; break;
+      case '>': made += "&gt;"; break;
+      case '"': made += "&quot;"; break;
+      default: made += letter;
+    }
+  }
+  return made;
+}
 
 std::string cell(const std::string& label, const std::string& value, const char* kind = "") {
   const std::string named = *kind == '\0' ? "" : std::string(" class=\"") + kind + "\"";
@@ -164,6 +169,94 @@ std::string formula(const AvailabilityReport& report) {
          "have no exact formula.</p>\n";
 }
 
+constexpr double width = 720;
+
+constexpr double left = 96;  // room for labels, which a phone shows larger
+
+constexpr double right = 24;
+
+std::string at(double value) { return fixed(value, 1); }
+
+std::string line(double x1, double y1, double x2, double y2, const std::string& kind) {
+  return "<line class=\"" + kind + "\" x1=\"" + at(x1) + "\" y1=\"" + at(y1) + "\" x2=\"" + at(x2) +
+         "\" y2=\"" + at(y2) + "\"/>\n";
+}
+
+enum class Anchor { start, middle, end };
+
+std::string label(double x, double y, Anchor anchor, const std::string& text,
+                  const std::string& kind = "label") {
+  const char* how = anchor == Anchor::start ? "start" : anchor == Anchor::middle ? "middle" : "end";
+  return "<text class=\"" + kind + "\" x=\"" + at(x) + "\" y=\"" + at(y) + "\" text-anchor=\"" +
+         how + "\">" + escaped(text) + "</text>\n";
+}
+
+std::string opened(double height, const std::string& title, const std::string& description) {
+  return "<svg viewBox=\"0 0 " + at(width) + " " + at(height) +
+         "\" role=\"img\" preserveAspectRatio=\"xMidYMid meet\">\n<title>" + escaped(title) +
+         "</title>\n<desc>" + escaped(description) + "</desc>\n";
+}
+
+// The share of requests that took longer than so many milliseconds, a line for each choice. Both
+// axes are logarithmic, because what matters is the slow end.
+std::string latencies(const std::vector<ChoiceReport>& choices) {
+  constexpr double top = 16;
+  constexpr double height = 300;
+  constexpr double bottom = 44;
+  constexpr double rarest = 4;  // one of 10^4
+  double least = 1e9;
+  double most = 1;
+  for (const ChoiceReport& choice : choices) {
+    for (const Share& share : choice.latencies) {
+      least = std::min(least, std::max(share.at, 0.1));
+      if (share.below < 1 - std::pow(10, -rarest)) most = std::max(most, share.at);
+    }
+  }
+  const double from = std::floor(std::log10(least) * 2) / 2;
+  const double to = std::max(from + 0.5, std::ceil(std::log10(most * 1.05) * 2) / 2);
+  const auto x = [&](double ms) {
+    const double place = (std::log10(std::max(ms, 0.1)) - from) / (to - from);
+    return left + std::clamp(place, 0.0, 1.0) * (width - left - right);
+  };
+  const auto y = [&](double above) {
+    const double place = above <= 0 ? rarest : std::min(rarest, -std::log10(above));
+    return top + place / rarest * (height - top - bottom);
+  };
+  std::string made = opened(height, "How long requests took",
+                            "For each choice, the share of requests that took longer than the time "
+                            "on the horizontal axis.");
+  const char* const names[] = {"all", "1 in 10", "1 in 100", "1 in 10³", "1 in 10⁴"};
+  for (int i = 0; i <= 4; ++i) {
+    const double above = std::pow(10, -i);
+    made += line(left, y(above), width - right, y(above), "grid");
+    made += label(left - 6, y(above) + 5, Anchor::end, names[i]);
+  }
+  for (int decade = static_cast<int>(std::floor(from)); decade <= static_cast<int>(to); ++decade) {
+    for (const int digit : {1, 2, 5}) {
+      const double ms = digit * std::pow(10, decade);
+      if (std::log10(ms) < from - 0.001 || std::log10(ms) > to + 0.001) continue;
+      made += line(x(ms), top, x(ms), height - bottom, "grid");
+      if (digit == 1 || to - from < 2.1) {
+        made += label(x(ms), height - bottom + 18, Anchor::middle,
+                      ms < 1 ? fixed(ms, 1) : fixed(ms, 0), digit == 1 ? "label" : "label minor");
+      }
+    }
+  }
+  made += label((left + width - right) / 2, height - 6, Anchor::middle, "milliseconds");
+  for (std::size_t i = 0; i < choices.size(); ++i) {
+    if (choices[i].latencies.empty()) continue;
+    std::string path = "M" + at(x(choices[i].latencies.front().at)) + " " + at(y(1));
+    double before = 1;
+    for (const Share& share : choices[i].latencies) {
+      path += "L" + at(x(share.at)) + " " + at(y(before));
+      before = 1 - share.below;
+      path += "L" + at(x(share.at)) + " " + at(y(before));
+    }
+    made += "<path class=\"line line-" + std::to_string(i % 6) + "\" d=\"" + path + "\"/>\n";
+  }
+  return made + "</svg>\n";
+}
+
 std::string speed(const AvailabilityReport& report) {
   Grid grid("Milliseconds from asking to a verified signature, of requests that were signed.",
             {"t of n", "p50", "p95", "p99", "p99.9", "A second session", "Failed though able",
@@ -221,84 +314,9 @@ std::string shares(const AvailabilityReport& report) {
   return made;
 }
 
-std::string years(const AvailabilityReport& report) {
-  std::string made = "<h2>The worst year</h2>\n";
-  for (const ChoiceReport& one : report.choices) {
-    made += "<figure>\n<figcaption>" + said(one.choice) +
-            ": nodes that could sign, in the simulated year with the most time without signing. "
-            "Below the dashed line nothing is signed; such times are red.</figcaption>\n" +
-            timeline(one) + "</figure>\n";
-  }
-  return made;
-}
-
-constexpr double width = 720;
-constexpr double left = 96;  // room for labels, which a phone shows larger
-constexpr double right = 24;
 constexpr double days_a_year = 365.25;
 
-std::string at(double value) { return fixed(value, 1); }
-
-std::string line(double x1, double y1, double x2, double y2, const std::string& kind) {
-  return "<line class=\"" + kind + "\" x1=\"" + at(x1) + "\" y1=\"" + at(y1) + "\" x2=\"" + at(x2) +
-         "\" y2=\"" + at(y2) + "\"/>\n";
-}
-
-enum class Anchor { start, middle, end };
-std::string label(double x, double y, Anchor anchor, const std::string& text,
-                  const std::string& kind = "label") {
-  const char* how = anchor == Anchor::start ? "start" : anchor == Anchor::middle ? "middle" : "end";
-  return "<text class=\"" + kind + "\" x=\"" + at(x) + "\" y=\"" + at(y) + "\" text-anchor=\"" +
-         how + "\">" + escaped(text) + "</text>\n";
-}
-
-std::string opened(double height, const std::string& title, const std::string& description) {
-  return "<svg viewBox=\"0 0 " + at(width) + " " + at(height) +
-         "\" role=\"img\" preserveAspectRatio=\"xMidYMid meet\">\n<title>" + escaped(title) +
-         "</title>\n<desc>" + escaped(description) + "</desc>\n";
-}
-
-}  // namespace
-
-std::string html(const AvailabilityReport& report) {
-  std::string made =
-      "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>" +
-      escaped(report.title) + ": what the quorum survives</title>\n" + style +
-      "</head>\n<body>\n<main>\n<h1>" + escaped(report.title) + "</h1>\n<p><strong>" +
-      escaped(report.answer) + "</strong></p>\n<p class=\"soft\">" + escaped(report.file) +
-      ", by quorate-sim availability</p>\n";
-  if (!report.holds()) {
-    made +=
-        "<p class=\"warn\" role=\"alert\">Simulation and formula differ by more than four standard "
-        "errors, or the protocol did otherwise than the count of nodes: one of the two is "
-        "wrong.</p>\n";
-  }
-  made += headline(report.choices.front()) + lessons(report) + survives(report) +
-          stops(report.choices.front()) + shares(report) + speed(report) + years(report) +
-          formula(report);
-  if (!report.notes.empty()) {
-    made += "<h2>Notes</h2>\n<ul>\n";
-    for (const std::string& one : report.notes) made += "<li>" + escaped(one) + "</li>\n";
-    made += "</ul>\n";
-  }
-  return made + "</main>\n</body>\n</html>\n";
-}
-
-std::string escaped(const std::string& text) {
-  std::string made;
-  for (const char letter : text) {
-    switch (letter) {
-      case '&': made += "&amp;"; break;
-      case '<': made += "&lt;"; break;
-      case '>': made += "&gt;"; break;
-      case '"': made += "&quot;"; break;
-      default: made += letter;
-    }
-  }
-  return made;
-}
-
+// How many nodes could sign, through a year; the threshold as a line; red where it isn't reached.
 std::string timeline(const ChoiceReport& choice) {
   constexpr double top = 16;
   constexpr double bottom = 30;
@@ -346,62 +364,42 @@ std::string timeline(const ChoiceReport& choice) {
   return made + "</svg>\n";
 }
 
-std::string latencies(const std::vector<ChoiceReport>& choices) {
-  constexpr double top = 16;
-  constexpr double height = 300;
-  constexpr double bottom = 44;
-  constexpr double rarest = 4;  // one of 10^4
-  double least = 1e9;
-  double most = 1;
-  for (const ChoiceReport& choice : choices) {
-    for (const Share& share : choice.latencies) {
-      least = std::min(least, std::max(share.at, 0.1));
-      if (share.below < 1 - std::pow(10, -rarest)) most = std::max(most, share.at);
-    }
+std::string years(const AvailabilityReport& report) {
+  std::string made = "<h2>The worst year</h2>\n";
+  for (const ChoiceReport& one : report.choices) {
+    made += "<figure>\n<figcaption>" + said(one.choice) +
+            ": nodes that could sign, in the simulated year with the most time without signing. "
+            "Below the dashed line nothing is signed; such times are red.</figcaption>\n" +
+            timeline(one) + "</figure>\n";
   }
-  const double from = std::floor(std::log10(least) * 2) / 2;
-  const double to = std::max(from + 0.5, std::ceil(std::log10(most * 1.05) * 2) / 2);
-  const auto x = [&](double ms) {
-    const double place = (std::log10(std::max(ms, 0.1)) - from) / (to - from);
-    return left + std::clamp(place, 0.0, 1.0) * (width - left - right);
-  };
-  const auto y = [&](double above) {
-    const double place = above <= 0 ? rarest : std::min(rarest, -std::log10(above));
-    return top + place / rarest * (height - top - bottom);
-  };
-  std::string made = opened(height, "How long requests took",
-                            "For each choice, the share of requests that took longer than the time "
-                            "on the horizontal axis.");
-  const char* const names[] = {"all", "1 in 10", "1 in 100", "1 in 10³", "1 in 10⁴"};
-  for (int i = 0; i <= 4; ++i) {
-    const double above = std::pow(10, -i);
-    made += line(left, y(above), width - right, y(above), "grid");
-    made += label(left - 6, y(above) + 5, Anchor::end, names[i]);
+  return made;
+}
+
+}  // namespace
+
+std::string html(const AvailabilityReport& report) {
+  std::string made =
+      "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>" +
+      escaped(report.title) + ": what the quorum survives</title>\n" + style +
+      "</head>\n<body>\n<main>\n<h1>" + escaped(report.title) + "</h1>\n<p><strong>" +
+      escaped(report.answer) + "</strong></p>\n<p class=\"soft\">" + escaped(report.file) +
+      ", by quorate-sim availability</p>\n";
+  if (!report.holds()) {
+    made +=
+        "<p class=\"warn\" role=\"alert\">Simulation and formula differ by more than four standard "
+        "errors, or the protocol did otherwise than the count of nodes: one of the two is "
+        "wrong.</p>\n";
   }
-  for (int decade = static_cast<int>(std::floor(from)); decade <= static_cast<int>(to); ++decade) {
-    for (const int digit : {1, 2, 5}) {
-      const double ms = digit * std::pow(10, decade);
-      if (std::log10(ms) < from - 0.001 || std::log10(ms) > to + 0.001) continue;
-      made += line(x(ms), top, x(ms), height - bottom, "grid");
-      if (digit == 1 || to - from < 2.1) {
-        made += label(x(ms), height - bottom + 18, Anchor::middle,
-                      ms < 1 ? fixed(ms, 1) : fixed(ms, 0), digit == 1 ? "label" : "label minor");
-      }
-    }
+  made += headline(report.choices.front()) + lessons(report) + survives(report) +
+          stops(report.choices.front()) + shares(report) + speed(report) + years(report) +
+          formula(report);
+  if (!report.notes.empty()) {
+    made += "<h2>Notes</h2>\n<ul>\n";
+    for (const std::string& one : report.notes) made += "<li>" + escaped(one) + "</li>\n";
+    made += "</ul>\n";
   }
-  made += label((left + width - right) / 2, height - 6, Anchor::middle, "milliseconds");
-  for (std::size_t i = 0; i < choices.size(); ++i) {
-    if (choices[i].latencies.empty()) continue;
-    std::string path = "M" + at(x(choices[i].latencies.front().at)) + " " + at(y(1));
-    double before = 1;
-    for (const Share& share : choices[i].latencies) {
-      path += "L" + at(x(share.at)) + " " + at(y(before));
-      before = 1 - share.below;
-      path += "L" + at(x(share.at)) + " " + at(y(before));
-    }
-    made += "<path class=\"line line-" + std::to_string(i % 6) + "\" d=\"" + path + "\"/>\n";
-  }
-  return made + "</svg>\n";
+  return made + "</main>\n</body>\n</html>\n";
 }
 
 }  // namespace quorate::sim::availability::report

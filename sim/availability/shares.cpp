@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "sim/availability/analytic.h"
-#include "sim/availability/timeline.h"
 
 namespace quorate::sim::availability {
 namespace {

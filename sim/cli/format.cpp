@@ -248,6 +248,14 @@ std::string told_of_nodes(const RunPlan& plan, const std::string& subject,
   return out;
 }
 
+// What a promise says, by its id.
+std::string about_property(std::string_view id) {
+  for (const Property& property : properties) {
+    if (property.id == id) return property.about;
+  }
+  return "no promise of the list";
+}
+
 std::string told(const RunPlan& plan, const Violation& violation, const std::vector<Line>& lines) {
   const std::string subject = subject_of(violation, lines);
   std::vector<Line> about;
@@ -370,13 +378,6 @@ std::string progress_line(const SwarmReport& report, const SwarmOptions& options
   const SwarmFailure& last = report.failures.back();
   return out + std::to_string(report.failures.size()) + " FAILED, the last: " + last.property +
          ", seed " + std::to_string(last.seed);
-}
-
-std::string about_property(std::string_view id) {
-  for (const Property& property : properties) {
-    if (property.id == id) return property.about;
-  }
-  return "no promise of the list";
 }
 
 std::string text_of(const SwarmReport& report) {

@@ -23,8 +23,6 @@ std::string json_of(const RunResult& result, Layout layout = Layout::indented);
 std::string text_of(const SwarmReport& report);
 std::string json_of(const SwarmReport& report);
 std::string progress_line(const SwarmReport& report, const SwarmOptions& options);
-// What a promise says, by its id.
-std::string about_property(std::string_view id);
 
 // faults, strategies, properties, probes, bugs
 std::string list_of(std::string_view what);

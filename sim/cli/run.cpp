@@ -29,6 +29,44 @@
 namespace quorate::sim {
 namespace {
 
+constexpr std::size_t length_bytes = 4;
+
+// The name of the message in a whole frame; nothing for a piece of one.
+template <typename Message>
+std::string message_in(ByteView frame) {
+  Message message;
+  if (frame.size() <= length_bytes ||
+      !message.ParseFromArray(frame.data() + length_bytes,
+                              static_cast<int>(frame.size() - length_bytes))) {
+    return {};
+  }
+  const auto* field = Message::descriptor()->FindFieldByNumber(message.body_case());
+  return field == nullptr ? std::string() : field->name();
+}
+
+std::string dump(const nlohmann::json& line) {
+  return line.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+// What an event is, with what is in the frame where it is one: `asked: sign, 1021 bytes`.
+std::string event_text(std::string_view what, ByteView data) {
+  std::string text(what);
+  if (what != "asked" && what != "told") return text;
+  const std::string message =
+      what == "asked" ? message_in<wire::v1::Ask>(data) : message_in<wire::v1::Answer>(data);
+  return text + ": " + (message.empty() ? "a piece" : message) + ", " +
+         std::to_string(data.size()) + " bytes";
+}
+
+std::string event_json(Time time, std::string_view host, std::string_view what, ByteView data) {
+  nlohmann::json line = {{"at", time}, {"host", host}, {"event", event_text(what, data)}};
+  if (!data.empty()) {
+    const layout::Hash hash = layout::hash("traces", {data});
+    line["data"] = to_hex(ByteView(hash).first(8));
+  }
+  return dump(line);
+}
+
 struct RunCommand {
   Seed seed = 1;
   std::string bug;
@@ -204,20 +242,6 @@ class Repeats {
 };
 
 constexpr std::size_t told_before = 5;
-constexpr std::size_t length_bytes = 4;
-
-// The name of the message in a whole frame; nothing for a piece of one.
-template <typename Message>
-std::string message_in(ByteView frame) {
-  Message message;
-  if (frame.size() <= length_bytes ||
-      !message.ParseFromArray(frame.data() + length_bytes,
-                              static_cast<int>(frame.size() - length_bytes))) {
-    return {};
-  }
-  const auto* field = Message::descriptor()->FindFieldByNumber(message.body_case());
-  return field == nullptr ? std::string() : field->name();
-}
 
 std::string shown_event(const nlohmann::json& event, const char* whose) {
   const std::string data = event.value("data", "");
@@ -243,8 +267,8 @@ std::optional<nlohmann::json> next_event(const Lines& lines) {
   return std::nullopt;
 }
 
-std::string dump(const nlohmann::json& line) {
-  return line.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+std::string remark_json(Time time, std::string_view host, std::string_view text) {
+  return dump({{"at", time}, {"host", host}, {"remark", text}});
 }
 
 }  // namespace
@@ -360,28 +384,6 @@ RunOptions Telling::options() const {
               << std::flush;
   };
   return options;
-}
-
-std::string event_text(std::string_view what, ByteView data) {
-  std::string text(what);
-  if (what != "asked" && what != "told") return text;
-  const std::string message =
-      what == "asked" ? message_in<wire::v1::Ask>(data) : message_in<wire::v1::Answer>(data);
-  return text + ": " + (message.empty() ? "a piece" : message) + ", " +
-         std::to_string(data.size()) + " bytes";
-}
-
-std::string event_json(Time time, std::string_view host, std::string_view what, ByteView data) {
-  nlohmann::json line = {{"at", time}, {"host", host}, {"event", event_text(what, data)}};
-  if (!data.empty()) {
-    const layout::Hash hash = layout::hash("traces", {data});
-    line["data"] = to_hex(ByteView(hash).first(8));
-  }
-  return dump(line);
-}
-
-std::string remark_json(Time time, std::string_view host, std::string_view text) {
-  return dump({{"at", time}, {"host", host}, {"remark", text}});
 }
 
 std::optional<std::string> first_difference(const Lines& a, const Lines& b) {

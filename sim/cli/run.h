@@ -8,9 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "crypto/base/bytes.h"
 #include "sim/cli/run/simulation.h"
-#include "sim/world/queue.h"
 
 namespace quorate::sim {
 
@@ -37,12 +35,6 @@ bool is_about(std::string_view subject, std::string_view host, std::string_view 
 //
 //   {"at":12304000000,"data":"9fd2b1c07a11e680","event":"asked: sign, 1021 bytes","host":"node1"}
 //   {"at":12311000000,"host":"node1","remark":"#17 approved, leaf 41 -> partial"}
-
-// What an event is, with what is in the frame where it is one: `asked: sign, 1021 bytes`.
-std::string event_text(std::string_view what, ByteView data);
-
-std::string event_json(Time time, std::string_view host, std::string_view what, ByteView data);
-std::string remark_json(Time time, std::string_view host, std::string_view text);
 
 using Lines = std::function<std::optional<std::string>()>;  // the next one, until there is none
 

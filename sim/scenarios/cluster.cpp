@@ -5,7 +5,6 @@
 #include "node/setup/folder.h"
 #include "proto/statement/request.h"
 #include "sim/world/client_host.h"
-#include "sim/world/setting.h"
 
 namespace quorate::sim {
 namespace {

@@ -14,7 +14,6 @@
 #include "client/ceremony/leader.h"
 #include "client/signing/catch_up.h"
 #include "client/signing/commitment_cache.h"
-#include "client/signing/coordinator.h"
 #include "node/core/message.h"
 #include "proto/wire/frame.h"
 #include "proto/wire/quorate.pb.h"

@@ -11,7 +11,6 @@
 
 #include "client/ceremony/leader.h"
 #include "crypto/ed25519/signing_key.h"
-#include "node/core/core.h"
 #include "proto/statement/statement.h"
 #include "sim/world/stream.h"
 #include "sim/world/world.h"

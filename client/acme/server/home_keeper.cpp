@@ -9,7 +9,6 @@
 #include "client/operations/signing/failure.h"
 #include "client/operations/trust/home_lists.h"
 #include "client/rpc/catching_up.h"
-#include "client/status/report.h"
 #include "crypto/base/printable.h"
 
 namespace quorate::front_end {

@@ -3,7 +3,6 @@
 #include <charconv>
 
 #include "client/gateway/login/sessions.h"
-#include "platform/http/message.h"
 
 namespace quorate::login {
 namespace {

@@ -96,17 +96,17 @@ std::string attributes(Transport transport) {
          (transport == Transport::tls ? "; Secure" : "");
 }
 
+std::string cookie_name(Cookie cookie, Transport transport) {
+  return std::string(transport == Transport::tls ? "__Host-" : "") +
+         (cookie == Cookie::browser ? "quorate-browser" : "quorate-session");
+}
+
 }  // namespace
 
 CookieSecret draw_cookie(Entropy& entropy) {
   CookieSecret secret;
   entropy.fill(secret.writable());
   return secret;
-}
-
-std::string cookie_name(Cookie cookie, Transport transport) {
-  return std::string(transport == Transport::tls ? "__Host-" : "") +
-         (cookie == Cookie::browser ? "quorate-browser" : "quorate-session");
 }
 
 std::optional<CookieSecret> read_cookie(const http::Request& request, Cookie cookie,

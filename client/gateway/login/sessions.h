@@ -110,8 +110,6 @@ using CookieSecret = SecretBytes<32>;
 
 CookieSecret draw_cookie(Entropy& entropy);
 
-std::string cookie_name(Cookie cookie, Transport transport);
-
 // None where it is not there, is there twice, or has another form than ours.
 std::optional<CookieSecret> read_cookie(const http::Request& request, Cookie cookie,
                                         Transport transport);

@@ -40,9 +40,6 @@ namespace quorate::gateway {
 
 // A gateway's configuration in words, for whoever is about to rely on it.
 
-// Where it is asked, as proxies and sshd must be told. `folder`: of gateway.toml.
-std::filesystem::path absolute_socket(const Config& config, const std::filesystem::path& folder);
-
 // Lines that end with a line feed.
 std::string formatted(const Config& config, const TrustState& trust_state,
                       const std::filesystem::path& folder, std::uint64_t now_s);
@@ -180,6 +177,12 @@ Status Process::open_status(const fs::path& folder) {
   return Done{};
 }
 
+// Where it is asked, as proxies and sshd must be told. `folder`: of gateway.toml.
+std::filesystem::path absolute_socket(const Config& config, const std::filesystem::path& folder) {
+  std::error_code unknown;
+  return std::filesystem::absolute(folder / config.socket_file, unknown).lexically_normal();
+}
+
 // Says where they listen.
 Result<std::string> Process::open_servers(const fs::path& folder) {
   std::string bound;
@@ -310,11 +313,6 @@ Result<std::string> check(const fs::path& file) {
 Result<fs::path> socket_of(const fs::path& file) {
   QUORATE_TRY(const Config config, read_config(file));
   return config.socket_file.empty() ? fs::path() : absolute_socket(config, file.parent_path());
-}
-
-std::filesystem::path absolute_socket(const Config& config, const std::filesystem::path& folder) {
-  std::error_code unknown;
-  return std::filesystem::absolute(folder / config.socket_file, unknown).lexically_normal();
 }
 
 std::string formatted(const Config& config, const TrustState& trust_state,

@@ -162,6 +162,27 @@ CommandResult<attestation::Envelope> read_begun(const Path& file) {
   return usage(file.string() + " holds no attestation: " + envelope.error().message);
 }
 
+constexpr std::size_t digits_of_names = 16;
+
+Path request_file(const home::Home& home, ByteView statement) {
+  const std::string id = to_hex(statement::request_id(statement));
+  return home.requests() / (id.substr(0, digits_of_names) + ".request");
+}
+
+// The approvals in the kept request for this statement, if there is one.
+Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,
+                                                      const Bytes& statement) {
+  std::vector<request::Evidence> approvals;
+  const Path file = request_file(home, statement);
+  std::error_code ignored;
+  if (!std::filesystem::exists(file, ignored)) return approvals;
+  QUORATE_TRY(const request::Request kept, home::read_request(file));
+  for (const request::Evidence& one : kept.evidence) {
+    if (one.type == request::approval) approvals.push_back(one);
+  }
+  return approvals;
+}
+
 // Evidence for one root's statement. The token's nonce is the same for all of them.
 Result<std::vector<request::Evidence>> evidence_for(const home::Home& home,
                                                     const Credentials& credentials,
@@ -279,13 +300,6 @@ CommandResult<Prepared> prepare(const ClientOptions& options, const attestation:
   QUORATE_TRY(attestation::Envelope begun,
               params.begun ? read_begun(*params.begun) : compose(home, params, found));
   return Prepared{std::move(home), std::move(found), std::move(begun)};
-}
-
-constexpr std::size_t digits_of_names = 16;
-
-Path request_file(const home::Home& home, ByteView statement) {
-  const std::string id = to_hex(statement::request_id(statement));
-  return home.requests() / (id.substr(0, digits_of_names) + ".request");
 }
 
 Path attestation_file(const home::Home& home, const attestation::Envelope& envelope) {
@@ -439,19 +453,6 @@ CommandResult<CommandError> shortfall_of(const home::Home& home, const attest::G
                  begun.string() + " -o OUT`";
   problem.file = begun.string();
   return problem;
-}
-
-Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,
-                                                      const Bytes& statement) {
-  std::vector<request::Evidence> approvals;
-  const Path file = request_file(home, statement);
-  std::error_code ignored;
-  if (!std::filesystem::exists(file, ignored)) return approvals;
-  QUORATE_TRY(const request::Request kept, home::read_request(file));
-  for (const request::Evidence& one : kept.evidence) {
-    if (one.type == request::approval) approvals.push_back(one);
-  }
-  return approvals;
 }
 
 Result<Bytes> Voucher::vouch(const attestation::Root& root, ByteView pae) const {

@@ -58,8 +58,4 @@ std::string format_vouchers(const attest::Gathered& gathered);
 CommandResult<CommandError> shortfall_of(const home::Home& home, const attest::Gathered& gathered,
                                          const Path& policy_file);
 
-// The approvals in the kept request for this statement, if there is one.
-Result<std::vector<request::Evidence>> kept_approvals(const home::Home& home,
-                                                      const Bytes& statement);
-
 }  // namespace quorate::operations

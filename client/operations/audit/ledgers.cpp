@@ -17,6 +17,91 @@ audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node)
           node.identity, node.cosigner};
 }
 
+namespace {
+
+// The first line of a note is its origin, which has the quorum's name of that time.
+Result<record::Checkpoint> checkpoint_of(const audit::Replica& replica,
+                                         const ed25519::Point& identity) {
+  const std::string& note = replica.mark().held.note;
+  return record::open_note(note, note.substr(0, note.find('\n')), identity);
+}
+
+// The identity key that signed the copy's checkpoint. None if it is empty or damaged.
+std::optional<ed25519::Point> signer_of(const audit::Replica& replica, const home::Roster& roster) {
+  if (!replica.is_pulled()) return std::nullopt;
+  const home::RosterNode* node = roster.find(replica.node());
+  if (node != nullptr && checkpoint_of(replica, node->identity)) return node->identity;
+  Result<audit::Leaves> leaves = replica.leaves();
+  if (!leaves) return std::nullopt;
+  const auto first = record::decode_leaf(leaves->next().value_or(std::nullopt).value_or(Bytes()));
+  if (!first) return std::nullopt;
+  const auto named = ed25519::Point::parse(first->record.node);
+  if (!named || !checkpoint_of(replica, *named)) return std::nullopt;
+  return *named;
+}
+
+Path former_folder(const Client& client) { return client.home().audit() / "former"; }
+
+// Sorted; none where there is no such folder.
+std::vector<Path> paths_in(const Path& folder) {
+  std::vector<Path> paths;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator one(folder, failed), end; !failed && one != end;
+       one.increment(failed)) {
+    paths.push_back(one->path());
+  }
+  std::sort(paths.begin(), paths.end());
+  return paths;
+}
+
+// NODE.checkpoint of each copy.
+std::vector<Path> marks_of_copies(const Client& client) {
+  std::vector<Path> folders = paths_in(former_folder(client));
+  folders.push_back(client.home().audit());
+  std::vector<Path> marks;
+  for (const Path& folder : folders) {
+    for (const Path& file : paths_in(folder)) {
+      if (file.extension() == ".checkpoint" && !file.stem().has_extension()) marks.push_back(file);
+    }
+  }
+  return marks;
+}
+
+Result<LedgerCopy> open_signed_copy(const Path& folder, const std::string& name,
+                                    const home::Roster& roster) {
+  QUORATE_TRY(audit::Replica replica, audit::Replica::open(folder, name));
+  const std::optional<ed25519::Point> identity = signer_of(replica, roster);
+  if (!identity) return fail(Code::signature_invalid, "its node has not signed its checkpoint");
+  QUORATE_TRY(const record::Checkpoint checkpoint, checkpoint_of(replica, *identity));
+  if (replica.mark().held.frontier.tree() != checkpoint.tree)
+    return fail(Code::malformed, "its records are not those that were pulled");
+  const home::RosterNode* node = roster.find(name);
+  const bool is_former = node == nullptr || node->identity != *identity;
+  return LedgerCopy{std::move(replica), *identity, is_former};
+}
+
+Status check_records(const audit::Replica& replica) {
+  QUORATE_TRY(audit::Leaves leaves, replica.leaves());
+  for (audit::Frontier frontier;;) {
+    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
+    if (!leaf && frontier == replica.mark().held.frontier) return Done{};
+    if (!leaf) return fail(Code::malformed, "its records are not those that were pulled");
+    frontier.add(record::leaf_hash(*leaf));
+  }
+}
+
+std::string damage_of(Path file, const Error& why) {
+  return "the copy " + file.replace_extension().string() + ".* is damaged: " + why.message;
+}
+
+void tell_progress(const Client& client, const char* verb, const audit::Replica& copy,
+                   std::uint64_t done) {
+  client.observer().progress(verb + copy.node() + ": " + std::to_string(done) + " of " +
+                             std::to_string(copy.mark().held.frontier.size()) + " records");
+}
+
+}  // namespace
+
 CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client) {
   const std::vector<std::string>& names = client.options().nodes;
   std::vector<audit::Replica> replicas;
@@ -74,90 +159,6 @@ Persons persons_of(const record::Verdict& verdict, const audit::Texts& texts) {
 
 std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts) {
   return verdict.reason == record::Hash{} ? "" : audit::name_behind(texts, verdict.reason);
-}
-
-namespace {
-
-Path former_folder(const Client& client) { return client.home().audit() / "former"; }
-
-// Sorted; none where there is no such folder.
-std::vector<Path> paths_in(const Path& folder) {
-  std::vector<Path> paths;
-  std::error_code failed;
-  for (std::filesystem::directory_iterator one(folder, failed), end; !failed && one != end;
-       one.increment(failed)) {
-    paths.push_back(one->path());
-  }
-  std::sort(paths.begin(), paths.end());
-  return paths;
-}
-
-// NODE.checkpoint of each copy.
-std::vector<Path> marks_of_copies(const Client& client) {
-  std::vector<Path> folders = paths_in(former_folder(client));
-  folders.push_back(client.home().audit());
-  std::vector<Path> marks;
-  for (const Path& folder : folders) {
-    for (const Path& file : paths_in(folder)) {
-      if (file.extension() == ".checkpoint" && !file.stem().has_extension()) marks.push_back(file);
-    }
-  }
-  return marks;
-}
-
-// The first line of a note is its origin, which has the quorum's name of that time.
-Result<record::Checkpoint> checkpoint_of(const audit::Replica& replica,
-                                         const ed25519::Point& identity) {
-  const std::string& note = replica.mark().held.note;
-  return record::open_note(note, note.substr(0, note.find('\n')), identity);
-}
-
-Result<LedgerCopy> open_signed_copy(const Path& folder, const std::string& name,
-                                    const home::Roster& roster) {
-  QUORATE_TRY(audit::Replica replica, audit::Replica::open(folder, name));
-  const std::optional<ed25519::Point> identity = signer_of(replica, roster);
-  if (!identity) return fail(Code::signature_invalid, "its node has not signed its checkpoint");
-  QUORATE_TRY(const record::Checkpoint checkpoint, checkpoint_of(replica, *identity));
-  if (replica.mark().held.frontier.tree() != checkpoint.tree)
-    return fail(Code::malformed, "its records are not those that were pulled");
-  const home::RosterNode* node = roster.find(name);
-  const bool is_former = node == nullptr || node->identity != *identity;
-  return LedgerCopy{std::move(replica), *identity, is_former};
-}
-
-Status check_records(const audit::Replica& replica) {
-  QUORATE_TRY(audit::Leaves leaves, replica.leaves());
-  for (audit::Frontier frontier;;) {
-    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
-    if (!leaf && frontier == replica.mark().held.frontier) return Done{};
-    if (!leaf) return fail(Code::malformed, "its records are not those that were pulled");
-    frontier.add(record::leaf_hash(*leaf));
-  }
-}
-
-std::string damage_of(Path file, const Error& why) {
-  return "the copy " + file.replace_extension().string() + ".* is damaged: " + why.message;
-}
-
-void tell_progress(const Client& client, const char* verb, const audit::Replica& copy,
-                   std::uint64_t done) {
-  client.observer().progress(verb + copy.node() + ": " + std::to_string(done) + " of " +
-                             std::to_string(copy.mark().held.frontier.size()) + " records");
-}
-
-}  // namespace
-
-std::optional<ed25519::Point> signer_of(const audit::Replica& replica, const home::Roster& roster) {
-  if (!replica.is_pulled()) return std::nullopt;
-  const home::RosterNode* node = roster.find(replica.node());
-  if (node != nullptr && checkpoint_of(replica, node->identity)) return node->identity;
-  Result<audit::Leaves> leaves = replica.leaves();
-  if (!leaves) return std::nullopt;
-  const auto first = record::decode_leaf(leaves->next().value_or(std::nullopt).value_or(Bytes()));
-  if (!first) return std::nullopt;
-  const auto named = ed25519::Point::parse(first->record.node);
-  if (!named || !checkpoint_of(replica, *named)) return std::nullopt;
-  return *named;
 }
 
 CommandResult<Done> set_former_copies_aside(const Client& client) {

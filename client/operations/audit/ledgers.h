@@ -2,8 +2,6 @@
 
 #pragma once
 
-#include <set>
-
 #include "client/audit/erasable_texts.h"
 #include "client/audit/finding.h"
 #include "client/audit/ledger_copy.h"
@@ -86,9 +84,6 @@ std::string reason_of(const record::Verdict& verdict, const audit::Texts& texts)
 //
 //   HOME/audit/NODE.*                   as client/audit/ledger_copy.h says
 //   HOME/audit/former/IDENTITY/NODE.*   of a node whose name another one has taken
-
-// The identity key that signed the copy's checkpoint. None if it is empty or damaged.
-std::optional<ed25519::Point> signer_of(const audit::Replica& replica, const home::Roster& roster);
 
 // Moves each copy that the roster's node of that name did not sign to `former/`, and says so.
 CommandResult<Done> set_former_copies_aside(const Client& client);

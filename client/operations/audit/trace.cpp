@@ -278,6 +278,37 @@ CommandResult<Traced> attribute_x509(Traced traced,
       "certificates from an issuing CA are in no ledger: trace the certificate of that CA");
 }
 
+// Finds the root that signed a release, an X.509 certificate or a CRL. Fails if none of `roots` did.
+CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord>& roots) {
+  if (traced.x509_statement || !traced.x509_document.empty())
+    return attribute_x509(std::move(traced), roots);
+  for (const ceremony::EpochRecord& root : roots) {
+    if (!traced.openpgp_statement || root.root_id() != traced.root_id) continue;
+    if (const auto bytes = statement::to_be_signed(*traced.openpgp_statement, root.public_key()))
+      traced.document = layout::document(*bytes);
+  }
+  if (!traced.unattributed) return traced;
+  for (const ceremony::EpochRecord& root : roots) {
+    auto kind = statement::release_kind(root.purpose);
+    if (!kind) continue;
+    if (kind == statement::Kind::rpm && !traced.is_package) kind = statement::Kind::repomd;
+    for (const auto& [message, signature, file_hash] : *traced.unattributed) {
+      if (!openpgp::is_signed_by(root.public_key(), message, signature)) continue;
+      Traced found{std::string(title(*kind)), root.root_id(), layout::document(message),
+                   std::nullopt, ""};
+      if (file_hash.empty()) return found;
+      found.first_document = layout::document(file_hash);
+      if (openpgp::is_signed_by(root.public_key(), file_hash,
+                                ByteView(message).first(signature.size())))
+        return found;
+    }
+  }
+  return command_error(
+      {Code::signature_invalid, "NOT ACCOUNTED FOR: no root that is pinned here signed this"},
+      "if your users' tools accept it, it was signed with another key, or with a copy of an "
+      "imported key");
+}
+
 }  // namespace
 
 CommandResult<Trace> trace_artifact(Client& client, Traced artifact, bool is_offline) {
@@ -319,36 +350,6 @@ CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& o
   if (const auto other = file_type::wrong_file(text, file_type::Wanted::traceable))
     return usage(file.string() + ": " + *other);
   return trace_certificate(text, file);
-}
-
-CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord>& roots) {
-  if (traced.x509_statement || !traced.x509_document.empty())
-    return attribute_x509(std::move(traced), roots);
-  for (const ceremony::EpochRecord& root : roots) {
-    if (!traced.openpgp_statement || root.root_id() != traced.root_id) continue;
-    if (const auto bytes = statement::to_be_signed(*traced.openpgp_statement, root.public_key()))
-      traced.document = layout::document(*bytes);
-  }
-  if (!traced.unattributed) return traced;
-  for (const ceremony::EpochRecord& root : roots) {
-    auto kind = statement::release_kind(root.purpose);
-    if (!kind) continue;
-    if (kind == statement::Kind::rpm && !traced.is_package) kind = statement::Kind::repomd;
-    for (const auto& [message, signature, file_hash] : *traced.unattributed) {
-      if (!openpgp::is_signed_by(root.public_key(), message, signature)) continue;
-      Traced found{std::string(title(*kind)), root.root_id(), layout::document(message),
-                   std::nullopt, ""};
-      if (file_hash.empty()) return found;
-      found.first_document = layout::document(file_hash);
-      if (openpgp::is_signed_by(root.public_key(), file_hash,
-                                ByteView(message).first(signature.size())))
-        return found;
-    }
-  }
-  return command_error(
-      {Code::signature_invalid, "NOT ACCOUNTED FOR: no root that is pinned here signed this"},
-      "if your users' tools accept it, it was signed with another key, or with a copy of an "
-      "imported key");
 }
 
 }  // namespace quorate::operations

@@ -9,7 +9,6 @@
 #include "client/operations/base/client.h"
 #include "client/operations/releases/release_output.h"
 #include "proto/acme/evidence.h"
-#include "proto/ceremony/epoch_record.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::operations {
@@ -36,9 +35,6 @@ struct Traced {
 // `of` is the signed file for a detached signature; by default it is the signature's name without
 // `.sig`. Fails with `usage` for an unknown format, or if the signed file is missing.
 CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& of);
-
-// Finds the root that signed a release, an X.509 certificate or a CRL. Fails if none of `roots` did.
-CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::EpochRecord>& roots);
 
 struct TracedVerdict {
   ReadRecord read;

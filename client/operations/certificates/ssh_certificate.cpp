@@ -255,8 +255,7 @@ class Parser {
   std::map<std::string, std::string> extensions_;  // and their values
 };
 
-}  // namespace
-
+// Certifies one key. Without `params.output` no file is written: the result holds the certificate.
 CommandResult<SigningResult> issue_ssh_certificate(Client& client,
                                                    const SshCertificateParams& params,
                                                    const ssh::Line& key) {
@@ -265,6 +264,8 @@ CommandResult<SigningResult> issue_ssh_certificate(Client& client,
   QUORATE_TRY(const SigningJob job, ssh_job(whole, record, key, params.output.value_or("-")));
   return sign_or_save(client, record, params.request, job);
 }
+
+}  // namespace
 
 CommandResult<SigningResult> certify_ssh_key_files(Client& client,
                                                    const SshCertificateParams& params,

@@ -24,11 +24,6 @@ struct SshCertificateParams {
   bool wants_no_key_id = false;  // an empty `key_id` stays empty
 };
 
-// Certifies one key. Without `params.output` no file is written: the result holds the certificate.
-CommandResult<SigningResult> issue_ssh_certificate(Client& client,
-                                                   const SshCertificateParams& params,
-                                                   const ssh::Line& key);
-
 // Certifies the public key in each file. Without `params.output`, KEY.pub gets KEY-cert.pub.
 // Without files it is the key that asks, or for a host sshd's Ed25519 key.
 CommandResult<SigningResult> certify_ssh_key_files(Client& client,

@@ -98,6 +98,13 @@ bool waits_for_approval(const CommandResult<SigningResult>& result) {
   return !result && result.error().code == "pending";
 }
 
+// Whether a node's reason has these words.
+bool is_refused_with(const CommandError& error, std::string_view words) {
+  return std::ranges::any_of(error.nodes, [&](const NodeOutcome& node) {
+    return node.reason.find(words) != std::string::npos;
+  });
+}
+
 // A CSR for both usages nearly always has one of its hosts as its common name, and most profiles give
 // a client no common name. Only the nodes know theirs, so they are asked once more, without it.
 std::optional<x509::Leaf> without_common_name(const statement::Statement& asked,
@@ -113,6 +120,44 @@ std::optional<x509::Leaf> without_common_name(const statement::Statement& asked,
     return one.type == x509::AttributeType::common_name;
   });
   return less;
+}
+
+// The command that makes PKCS#12 of a certificate in PEM and its key.
+std::string pkcs12_command(const Path& target, const std::string& key) {
+  return "-o " + shell_word(Path(target).replace_extension(".pem").string()) +
+         ", then `openssl pkcs12 -export -in " +
+         shell_word(Path(target).replace_extension(".pem").string()) + " -inkey " +
+         shell_word(key) + " -out " + shell_word(target.string()) + "`";
+}
+
+Bytes der_of_signed(const Signed& made) {
+  return x509::assemble(made.signature.to_be_signed, made.record.public_key(),
+                        made.signature.bytes);
+}
+
+// Up to the trust anchor, which keytool wants when it takes a reply in.
+CommandResult<std::vector<Bytes>> with_whole_chain(Client& client, const Signed& made) {
+  const auto timeout = client.options().timeout();
+  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, made.record, timeout));
+  std::vector<Bytes> all = held ? held->chain.certificates : std::vector<Bytes>();
+  if (all.empty()) {
+    QUORATE_TRY(const HeldCertificate root, fetch_x509_root(client, made.record, timeout));
+    all.push_back(root.der);
+  }
+  all.insert(all.begin(), der_of_signed(made));
+  return all;
+}
+
+// With mode 600, and never over another file.
+CommandResult<Signed> write_pkcs12(Client& client, Signed made, const x509::NewKey& key,
+                                   const key_file::Wiped& passphrase) {
+  note_others(client.observer(), made.signature);
+  QUORATE_TRY(const std::vector<Bytes> all, with_whole_chain(client, made));
+  QUORATE_TRY(const Bytes content,
+              x509::pkcs12_of(all, key, passphrase, made.target.stem().string()));
+  QUORATE_CHECK(home::write_file(made.target, text_of(content), 0600, home::Existing::refuse));
+  made.artifact = artifact_of(made.record, made.statement, made.signature);
+  return made;
 }
 
 CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& params,
@@ -141,24 +186,6 @@ CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& para
   client.observer().warn("its new key waits in " + key_path.string() + ", without a passphrase");
   result.error().next += " with " + pkcs12_command(target, key_path.string());
   return result;
-}
-
-Bytes der_of_signed(const Signed& made) {
-  return x509::assemble(made.signature.to_be_signed, made.record.public_key(),
-                        made.signature.bytes);
-}
-
-// Up to the trust anchor, which keytool wants when it takes a reply in.
-CommandResult<std::vector<Bytes>> with_whole_chain(Client& client, const Signed& made) {
-  const auto timeout = client.options().timeout();
-  QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, made.record, timeout));
-  std::vector<Bytes> all = held ? held->chain.certificates : std::vector<Bytes>();
-  if (all.empty()) {
-    QUORATE_TRY(const HeldCertificate root, fetch_x509_root(client, made.record, timeout));
-    all.push_back(root.der);
-  }
-  all.insert(all.begin(), der_of_signed(made));
-  return all;
 }
 
 std::string way_to_ask_for_less(const CommandError& error, const x509::Leaf& leaf) {
@@ -263,13 +290,6 @@ CommandResult<X509Format> x509_format_of(const Path& target) {
   return X509Format::pem;
 }
 
-std::string pkcs12_command(const Path& target, const std::string& key) {
-  return "-o " + shell_word(Path(target).replace_extension(".pem").string()) +
-         ", then `openssl pkcs12 -export -in " +
-         shell_word(Path(target).replace_extension(".pem").string()) + " -inkey " +
-         shell_word(key) + " -out " + shell_word(target.string()) + "`";
-}
-
 CommandResult<X509Format> x509_format_without_key(const Path& target) {
   QUORATE_TRY(const X509Format format, x509_format_of(target));
   if (format != X509Format::pkcs12) return format;
@@ -295,23 +315,6 @@ CommandResult<Signed> write_x509(Client& client, Signed made, Overwrite overwrit
   QUORATE_CHECK(write_public_file(text_of(content), made.target, overwrite));
   made.artifact = artifact_of(made.record, made.statement, made.signature);
   return made;
-}
-
-CommandResult<Signed> write_pkcs12(Client& client, Signed made, const x509::NewKey& key,
-                                   const key_file::Wiped& passphrase) {
-  note_others(client.observer(), made.signature);
-  QUORATE_TRY(const std::vector<Bytes> all, with_whole_chain(client, made));
-  QUORATE_TRY(const Bytes content,
-              x509::pkcs12_of(all, key, passphrase, made.target.stem().string()));
-  QUORATE_CHECK(home::write_file(made.target, text_of(content), 0600, home::Existing::refuse));
-  made.artifact = artifact_of(made.record, made.statement, made.signature);
-  return made;
-}
-
-bool is_refused_with(const CommandError& error, std::string_view words) {
-  return std::ranges::any_of(error.nodes, [&](const NodeOutcome& node) {
-    return node.reason.find(words) != std::string::npos;
-  });
 }
 
 CommandError with_x509_advice(CommandError error, const statement::Statement& asked) {

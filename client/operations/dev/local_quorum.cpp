@@ -204,6 +204,10 @@ std::vector<std::string> arguments_of(const Path& dir, const std::optional<Rude>
   return arguments;
 }
 
+Path gateway_policy_file(const QuorumFolder& place) {
+  return place.client() / "gateway-policy.toml";
+}
+
 }  // namespace
 
 Result<Lock> Lock::take(const QuorumFolder& place) {
@@ -319,10 +323,6 @@ Result<std::vector<LocalNode>> start(const QuorumFolder& place, const std::optio
   }
   QUORATE_CHECK(wait_until_ready(place, roster, started));
   return started.keep();
-}
-
-Path gateway_policy_file(const QuorumFolder& place) {
-  return place.client() / "gateway-policy.toml";
 }
 
 Status write_gateway_policy(const QuorumFolder& place, const ceremony::EpochRecord& record) {

@@ -101,8 +101,6 @@ Result<std::vector<StoppedNode>> stop(const QuorumFolder& place);
 // What the nodes' profile for the root `access` allows, and the examples of `dev up` ask for.
 inline constexpr std::string_view gateway_name = "https://gateway.dev";
 
-Path gateway_policy_file(const QuorumFolder& place);
-
 // `record` is that of the root `access`. A file that is there stays as it is.
 Status write_gateway_policy(const QuorumFolder& place, const ceremony::EpochRecord& record);
 

@@ -8,7 +8,6 @@
 
 #include "client/home/files.h"
 #include "client/operations/base/successor.h"
-#include "client/operations/base/validity.h"
 #include "client/operations/certificates/ssh_certificate.h"
 #include "client/operations/join/join.h"
 #include "client/status/report.h"

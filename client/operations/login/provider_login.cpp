@@ -29,8 +29,6 @@ namespace quorate::operations {
 // The browser on this machine, and the port of loopback that it comes back to. Inside
 // client/operations/login only.
 
-std::string redirect_uri(std::uint16_t port);
-
 class BrowserReturn {
  public:
   // Listens on 127.0.0.1 for a browser that brings this `state`. Port 0 is any. Fails with `io`.
@@ -121,6 +119,10 @@ http::Answer plain_page(unsigned status, const std::string& text) {
           "text/plain; charset=utf-8",
           text + "\n",
           {{"Cache-Control", "no-store"}, {"X-Content-Type-Options", "nosniff"}}};
+}
+
+std::string redirect_uri(std::uint16_t port) {
+  return "http://127.0.0.1:" + std::to_string(port) + std::string(callback_path);
 }
 
 }  // namespace
@@ -264,10 +266,6 @@ CommandResult<TokenOrClosed> ProviderTrip::by_device(const Flow& flow) const {
 bool has_browser() {
   return !variable("BROWSER").empty() || !variable("DISPLAY").empty() ||
          !variable("WAYLAND_DISPLAY").empty();
-}
-
-std::string redirect_uri(std::uint16_t port) {
-  return "http://127.0.0.1:" + std::to_string(port) + std::string(callback_path);
 }
 
 struct BrowserReturn::Listening final : web::Service {

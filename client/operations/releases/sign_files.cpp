@@ -288,6 +288,56 @@ CommandResult<Done> other_content(const Path& file) {
                                  "out why they differ before you approve or sign"});
 }
 
+// The list of these files, in the deepest folder that holds them all. It leaves out SHA256SUMS, SHA512SUMS
+// and their signatures.
+CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
+                                        HashFunction function) {
+  const Path here = std::filesystem::current_path();
+  const auto whole = [&](const std::string& file) { return (here / file).lexically_normal(); };
+  Path folder = whole(files.front()).parent_path();
+  for (const std::string& file : files) {
+    if (!home::is_there(file))
+      return usage(printable(file) + " is no file", "name the files to list, not their folders");
+    while (*whole(file).lexically_relative(folder).begin() == "..") folder = folder.parent_path();
+  }
+  std::set<std::string> names;
+  for (const std::string& file : files) {
+    const std::string name = whole(file).lexically_relative(folder);
+    if (is_own_list(name)) continue;
+    QUORATE_CHECK(in_file(file, release::listed_name(name)));
+    names.insert(name);
+  }
+  if (names.empty() || names.size() > release::most_sums) {
+    return usage("a list of hashes has 1 to 1,000 files, and these are " +
+                 std::to_string(names.size()));
+  }
+  std::vector<release::ListedFile> sums;
+  for (const std::string& name : names) {
+    QUORATE_TRY(std::string hash, hash_in_hex(folder / name, function));
+    sums.push_back({name, function, std::move(hash)});
+  }
+  const Path list = folder / sums_name(function);
+  return text_input(statement::Kind::sums,
+                    Path(files.front()).is_absolute() ? list : list.lexically_relative(here),
+                    bytes_of(release::sums_text(sums)));
+}
+
+// Signs every .narinfo that the root has not signed yet. Calls the observer from several threads.
+CommandResult<SignedCache> sign_cache(Client& client, const ceremony::EpochRecord& record,
+                                      const SignParams& params) {
+  if (params.request.credentials.is_left_out) return usage("--unsigned works only with --save");
+  QUORATE_TRY(const std::string key_name, nix_key_name(client, record, params.written.key_name));
+  QUORATE_TRY(std::vector<Path> files, find_narinfos(params.files));
+  const std::size_t before = std::erase_if(
+      files, [&](const Path& file) { return has_signature(file, key_name, record.group_key()); });
+  CacheSigner signer(client, record, params);
+  if (!files.empty()) QUORATE_CHECK(signer.sign_all(files));
+  SignedCache out = signer.result();
+  out.signed_before = before;
+  out.not_signed = files.size() - out.signed_now;
+  return out;
+}
+
 }  // namespace
 
 CommandResult<statement::Statement> release_statement(const ceremony::EpochRecord& record,
@@ -392,21 +442,6 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
 // Signs a Nix binary cache, with one request for each store path. Each .narinfo is replaced
 // atomically, so the next run continues one that was interrupted.
 
-CommandResult<SignedCache> sign_cache(Client& client, const ceremony::EpochRecord& record,
-                                      const SignParams& params) {
-  if (params.request.credentials.is_left_out) return usage("--unsigned works only with --save");
-  QUORATE_TRY(const std::string key_name, nix_key_name(client, record, params.written.key_name));
-  QUORATE_TRY(std::vector<Path> files, find_narinfos(params.files));
-  const std::size_t before = std::erase_if(
-      files, [&](const Path& file) { return has_signature(file, key_name, record.group_key()); });
-  CacheSigner signer(client, record, params);
-  if (!files.empty()) QUORATE_CHECK(signer.sign_all(files));
-  SignedCache out = signer.result();
-  out.signed_before = before;
-  out.not_signed = files.size() - out.signed_now;
-  return out;
-}
-
 std::string sums_name(HashFunction function) {
   return function == HashFunction::sha256 ? "SHA256SUMS" : "SHA512SUMS";
 }
@@ -447,38 +482,6 @@ CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file,
   if (kind != Kind::nix) return text_input(kind, file, bytes_of(text));
   QUORATE_TRY(nix::NarInfo narinfo, in_file(file, nix::parse_narinfo(text)));
   return ReleaseInput{std::move(narinfo.info), file};
-}
-
-CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
-                                        HashFunction function) {
-  const Path here = std::filesystem::current_path();
-  const auto whole = [&](const std::string& file) { return (here / file).lexically_normal(); };
-  Path folder = whole(files.front()).parent_path();
-  for (const std::string& file : files) {
-    if (!home::is_there(file))
-      return usage(printable(file) + " is no file", "name the files to list, not their folders");
-    while (*whole(file).lexically_relative(folder).begin() == "..") folder = folder.parent_path();
-  }
-  std::set<std::string> names;
-  for (const std::string& file : files) {
-    const std::string name = whole(file).lexically_relative(folder);
-    if (is_own_list(name)) continue;
-    QUORATE_CHECK(in_file(file, release::listed_name(name)));
-    names.insert(name);
-  }
-  if (names.empty() || names.size() > release::most_sums) {
-    return usage("a list of hashes has 1 to 1,000 files, and these are " +
-                 std::to_string(names.size()));
-  }
-  std::vector<release::ListedFile> sums;
-  for (const std::string& name : names) {
-    QUORATE_TRY(std::string hash, hash_in_hex(folder / name, function));
-    sums.push_back({name, function, std::move(hash)});
-  }
-  const Path list = folder / sums_name(function);
-  return text_input(statement::Kind::sums,
-                    Path(files.front()).is_absolute() ? list : list.lexically_relative(here),
-                    bytes_of(release::sums_text(sums)));
 }
 
 CommandResult<Done> check_unchanged(const statement::Statement& statement, const Path& file) {

@@ -33,11 +33,6 @@ struct ReleaseInput {
 CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file,
                                          HashFunction function = HashFunction::sha256);
 
-// The list of these files, in the deepest folder that holds them all. It leaves out SHA256SUMS, SHA512SUMS
-// and their signatures.
-CommandResult<ReleaseInput> list_hashes(const std::vector<std::string>& files,
-                                        HashFunction function);
-
 // Refuses unless `file` has the content that the statement names. For a list of hashes it may be the folder
 // with the files.
 CommandResult<Done> check_same_content(const statement::Statement& statement, const Path& file);
@@ -79,8 +74,5 @@ CommandResult<SigningJob> file_job(const Client& client, const ceremony::EpochRe
                                    const SignParams& params, const Path& file);
 CommandResult<SigningJob> release_job(const Client& client, const ceremony::EpochRecord& record,
                                       const SignParams& params, ReleaseInput input);
-// Signs every .narinfo that the root has not signed yet. Calls the observer from several threads.
-CommandResult<SignedCache> sign_cache(Client& client, const ceremony::EpochRecord& record,
-                                      const SignParams& params);
 
 }  // namespace quorate::operations

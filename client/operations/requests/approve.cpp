@@ -199,6 +199,22 @@ CommandResult<Delivered> check_delivered(
       "give the same command again when `quorate status` shows them", std::move(others)});
 }
 
+// Puts `ask` to the root's members. Fails unless the pending requests of a threshold then show the
+// answer, which messages call `what`.
+CommandResult<Delivered> deliver(
+    Client& client, const WaitingRequest& waiting, const driver::InboxAsk& ask,
+    const std::string& what, const std::function<bool(const inbox::PendingRequest&)>& shows_it) {
+  const auto attempt = [&] {
+    return check_delivered(waiting, waiting.inboxes.ask_members(waiting.root, ask), what, shows_it);
+  };
+  CommandResult<Delivered> first = attempt();
+  if (first || first.error().exit != Exit::too_few) return first;
+  // Nodes close connections that were idle while the approver read; they open again by themselves.
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  quorum->run_for(reconnection_wait);
+  return attempt();
+}
+
 }  // namespace
 
 CommandResult<Approved> approve_request(const ClientOptions& options, const Observer& observer,
@@ -308,20 +324,6 @@ Fields names_of(const inbox::Summary& summary) {
                         reason.empty() ? person : joined(std::array{person, reason}, ": "));
   if (!summary.may_approve.empty()) fields.emplace_back("may approve", joined(summary.may_approve));
   return fields;
-}
-
-CommandResult<Delivered> deliver(
-    Client& client, const WaitingRequest& waiting, const driver::InboxAsk& ask,
-    const std::string& what, const std::function<bool(const inbox::PendingRequest&)>& shows_it) {
-  const auto attempt = [&] {
-    return check_delivered(waiting, waiting.inboxes.ask_members(waiting.root, ask), what, shows_it);
-  };
-  CommandResult<Delivered> first = attempt();
-  if (first || first.error().exit != Exit::too_few) return first;
-  // Nodes close connections that were idle while the approver read; they open again by themselves.
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  quorum->run_for(reconnection_wait);
-  return attempt();
 }
 
 }  // namespace quorate::operations

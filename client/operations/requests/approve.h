@@ -36,11 +36,6 @@ struct Delivered {
   inbox::Summary summary;  // of the nodes that took it
   std::vector<NodeOutcome> other_nodes;
 };
-// Puts `ask` to the root's members. Fails unless the pending requests of a threshold then show the
-// answer, which messages call `what`.
-CommandResult<Delivered> deliver(Client& client, const WaitingRequest& waiting,
-                                 const driver::InboxAsk& ask, const std::string& what,
-                                 const std::function<bool(const inbox::PendingRequest&)>& shows_it);
 
 struct ApprovalParams {
   Path file;                        // of the request

@@ -1,7 +1,6 @@
 #include "client/operations/revocation/revocation_entries.h"
 
 #include <algorithm>
-#include <map>
 #include <memory>
 
 #include "client/operations/base/validity.h"

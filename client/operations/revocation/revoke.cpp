@@ -31,11 +31,6 @@ struct RevocationOrder {
   bool is_renewal() const { return targets == 0 && !is_guessed; }
 };
 
-Status keep_order(const home::Home& home, const statement::Hash& list,
-                  const RevocationOrder& order);
-// None if it is missing or damaged.
-std::optional<RevocationOrder> kept_order(const home::Home& home, const statement::Hash& list);
-
 namespace {
 
 using revocation::Goal;
@@ -126,6 +121,34 @@ void write_results(Client& client, const ListRoot& root, const RevokeParams& par
   if (auto problem = renew_crls(client, root, crls, out.crls))
     add_failure(out, *std::move(problem), observer);
   root.held->folder().drop_unnamed_batches();
+}
+
+Path order_file(const home::Home& home, const statement::Hash& list) {
+  return home.requests() / (to_hex(list) + ".revoke");
+}
+
+template <typename Order>
+auto flags_of(Order& order) {
+  auto& params = order.params;
+  return std::array{&order.is_guessed,         &params.what.skips_ledgers,
+                    &params.what.takes_issued, &params.what.keeps_servers,
+                    &params.allows_gaps,       &params.wants_batches};
+}
+
+Status keep_order(const home::Home& home, const statement::Hash& list,
+                  const RevocationOrder& order) {
+  const RevokeParams& params = order.params;
+  std::error_code ignored;
+  const std::string to = params.to ? std::filesystem::absolute(*params.to, ignored).string() : "";
+  std::ostringstream text;
+  for (const bool* flag : flags_of(order)) text << *flag << ' ';
+  text << params.valid_s << ' ' << std::quoted(params.crl_profile) << ' ' << std::quoted(to) << ' '
+       << order.targets << ' ' << order.entries.size() << '\n';
+  for (const statement::RevocationEntry& entry : order.entries)
+    text << name(entry.type) << ' ' << entry.until << ' ' << std::quoted(entry.value) << '\n';
+  for (const std::string& name : params.what.spared)
+    text << "except 0 " << std::quoted(name) << '\n';
+  return home::write_file(order_file(home, list), text.str(), 0600, home::Existing::replace);
 }
 
 CommandResult<Revocation> run_revocation(Client& client, ListRoot& root,
@@ -220,18 +243,6 @@ CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
 }
 
 constexpr std::size_t largest_order = std::size_t{64} * 1024 * 1024;
-
-Path order_file(const home::Home& home, const statement::Hash& list) {
-  return home.requests() / (to_hex(list) + ".revoke");
-}
-
-template <typename Order>
-auto flags_of(Order& order) {
-  auto& params = order.params;
-  return std::array{&order.is_guessed,         &params.what.skips_ledgers,
-                    &params.what.takes_issued, &params.what.keeps_servers,
-                    &params.allows_gaps,       &params.wants_batches};
-}
 
 using revocation::Outcome;
 
@@ -381,6 +392,30 @@ CommandError in_doubt(const Outcome& outcome) {
       .value();
 }
 
+// None if it is missing or damaged.
+std::optional<RevocationOrder> kept_order(const home::Home& home, const statement::Hash& list) {
+  using Type = statement::RevocationType;
+  std::istringstream text(home::read_file(order_file(home, list), largest_order).value_or(""));
+  RevocationOrder order{{}};
+  RevokeParams& params = order.params;
+  std::string to;
+  std::size_t count = 0;
+  for (bool* flag : flags_of(order)) text >> *flag;
+  text >> params.valid_s >> std::quoted(params.crl_profile) >> std::quoted(to) >> order.targets >>
+      count;
+  if (!text) return std::nullopt;
+  if (!to.empty()) params.to = to;
+  statement::RevocationEntry entry{};
+  for (std::string word; text >> word >> entry.until >> std::quoted(entry.value);) {
+    if (word == "except") params.what.spared.push_back(entry.value);
+    for (const auto type : {Type::key, Type::person, Type::request, Type::serial}) {
+      if (name(type) == word) order.entries.push_back({type, entry.until, entry.value});
+    }
+  }
+  if (order.entries.size() != count || order.targets > count) return std::nullopt;
+  return order;
+}
+
 }  // namespace
 
 CommandResult<Revocation> revoke(Client& client, const RevokeParams& params) {
@@ -427,45 +462,6 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
         "run the same `quorate revoke` again");
   if (!out.signature) out.signature = signature;
   return out;
-}
-
-Status keep_order(const home::Home& home, const statement::Hash& list,
-                  const RevocationOrder& order) {
-  const RevokeParams& params = order.params;
-  std::error_code ignored;
-  const std::string to = params.to ? std::filesystem::absolute(*params.to, ignored).string() : "";
-  std::ostringstream text;
-  for (const bool* flag : flags_of(order)) text << *flag << ' ';
-  text << params.valid_s << ' ' << std::quoted(params.crl_profile) << ' ' << std::quoted(to) << ' '
-       << order.targets << ' ' << order.entries.size() << '\n';
-  for (const statement::RevocationEntry& entry : order.entries)
-    text << name(entry.type) << ' ' << entry.until << ' ' << std::quoted(entry.value) << '\n';
-  for (const std::string& name : params.what.spared)
-    text << "except 0 " << std::quoted(name) << '\n';
-  return home::write_file(order_file(home, list), text.str(), 0600, home::Existing::replace);
-}
-
-std::optional<RevocationOrder> kept_order(const home::Home& home, const statement::Hash& list) {
-  using Type = statement::RevocationType;
-  std::istringstream text(home::read_file(order_file(home, list), largest_order).value_or(""));
-  RevocationOrder order{{}};
-  RevokeParams& params = order.params;
-  std::string to;
-  std::size_t count = 0;
-  for (bool* flag : flags_of(order)) text >> *flag;
-  text >> params.valid_s >> std::quoted(params.crl_profile) >> std::quoted(to) >> order.targets >>
-      count;
-  if (!text) return std::nullopt;
-  if (!to.empty()) params.to = to;
-  statement::RevocationEntry entry{};
-  for (std::string word; text >> word >> entry.until >> std::quoted(entry.value);) {
-    if (word == "except") params.what.spared.push_back(entry.value);
-    for (const auto type : {Type::key, Type::person, Type::request, Type::serial}) {
-      if (name(type) == word) order.entries.push_back({type, entry.until, entry.value});
-    }
-  }
-  if (order.entries.size() != count || order.targets > count) return std::nullopt;
-  return order;
 }
 
 KeptRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <memory>
 
-#include "client/operations/audit/ledgers.h"
-
 namespace quorate::operations {
 namespace {
 

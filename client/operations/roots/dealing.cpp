@@ -10,7 +10,6 @@
 #include "crypto/base/system_entropy.h"
 #include "platform/text/utf8.h"
 #include "proto/ssh/armour.h"
-#include "proto/statement/release.h"
 
 namespace quorate::operations {
 namespace {

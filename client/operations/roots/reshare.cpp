@@ -219,6 +219,36 @@ CommandResult<Done> bring_lists(Client& client, home::HeldTrust& held, const Ide
   return Done{};
 }
 
+// Brings all nodes the bundles and lists. Fails with `too_few_holders` if one of `members` does not
+// know afterwards what is revoked.
+CommandResult<Done> publish_all_lists(Client& client, const Identities& members) {
+  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
+  if (check_has_chain(held)) QUORATE_CHECK(sync_bundles(client, held));
+  return bring_lists(client, held, members, 0);
+}
+
+// Fails, naming what is missing, unless the notes of the present members would count at each of `target`.
+CommandResult<Done> check_handover_would_work(Client& client, const Survey& survey,
+                                              const EpochRecord& base,
+                                              const ceremony::Side& target) {
+  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  driver::ConnectedNodes connected(*quorum, client.options().timeout());
+  const auto obstacles =
+      handover::try_notes(connected, driver::survey_of({base}, survey.answers), base, target);
+  if (obstacles.empty()) return Done{};
+  CommandError out{
+      Exit::refused, std::string(name(Code::note_invalid)),
+      "nothing was changed: after this reshare members could not learn what is revoked, "
+      "and would sign nothing",
+      ""};
+  for (const handover::Obstacle& obstacle : obstacles) {
+    auto [why, next] = describe(client, obstacle, base.root);
+    out.nodes.push_back({obstacle.member.name, out.code, std::move(why)});
+    if (out.next.empty()) out.next = std::move(next);
+  }
+  return Unexpected(std::move(out));
+}
+
 }  // namespace
 
 std::vector<std::string> republish(Client& client, const EpochRecord& record) {
@@ -382,12 +412,6 @@ CommandResult<Reshared> reshare_root(Client& client, const ReshareParams& params
   return Reshared{std::move(record), has_handover, std::move(undone)};
 }
 
-CommandResult<Done> publish_all_lists(Client& client, const Identities& members) {
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
-  if (check_has_chain(held)) QUORATE_CHECK(sync_bundles(client, held));
-  return bring_lists(client, held, members, 0);
-}
-
 CommandResult<Done> check_founders_know_lists(Client& client, const Survey& survey,
                                               const ceremony::Proposal& proposal) {
   if (!proposal.makes_key() && proposal.kind != ceremony::Kind::import) return Done{};
@@ -400,27 +424,6 @@ CommandResult<Done> check_founders_know_lists(Client& client, const Survey& surv
   // Those who sign a successor's first list must be able to check it.
   const bool signs_lists = fits_purpose(statement::Kind::revocation, proposal.purpose);
   return bring_lists(client, held, members, signs_lists ? 0 : proposal.target.threshold - 1U);
-}
-
-CommandResult<Done> check_handover_would_work(Client& client, const Survey& survey,
-                                              const EpochRecord& base,
-                                              const ceremony::Side& target) {
-  QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  driver::ConnectedNodes connected(*quorum, client.options().timeout());
-  const auto obstacles =
-      handover::try_notes(connected, driver::survey_of({base}, survey.answers), base, target);
-  if (obstacles.empty()) return Done{};
-  CommandError out{
-      Exit::refused, std::string(name(Code::note_invalid)),
-      "nothing was changed: after this reshare members could not learn what is revoked, "
-      "and would sign nothing",
-      ""};
-  for (const handover::Obstacle& obstacle : obstacles) {
-    auto [why, next] = describe(client, obstacle, base.root);
-    out.nodes.push_back({obstacle.member.name, out.code, std::move(why)});
-    if (out.next.empty()) out.next = std::move(next);
-  }
-  return Unexpected(std::move(out));
 }
 
 CommandResult<HandedOver> hand_over(Client& client, const std::string& name) {

@@ -6,7 +6,6 @@
 #include "client/home/proposals.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/revocation/revoked_in_ledgers.h"
-#include "client/operations/roots/lead_ceremony.h"
 #include "client/operations/roots/succession.h"
 
 namespace quorate::operations {

@@ -10,7 +10,6 @@
 #include "client/operations/roots/reshare.h"
 #include "client/operations/roots/trust_file.h"
 #include "client/operations/setup/renewal.h"
-#include "client/operations/trust/propose_bundle.h"
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 

@@ -2,7 +2,6 @@
 
 #include "proto/statement/build_krl.h"
 #include "proto/statement/revocation_list.h"
-#include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
 #include "proto/x509/read_certificate_and_crl.h"
 

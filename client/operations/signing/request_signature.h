@@ -128,8 +128,4 @@ struct Passes {
 // Before its ID token is fetched: nodes give a pass only to the client that a statement is bound to.
 Status bind_to_client(const Client& client, statement::Statement& statement);
 
-// Fails as a signature does if fewer than a threshold of the root's members give a pass.
-CommandResult<Passes> visit_members(Client& client, const ceremony::EpochRecord& root,
-                                    const request::Request& request);
-
 }  // namespace quorate::operations

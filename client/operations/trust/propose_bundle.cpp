@@ -320,6 +320,17 @@ std::optional<statement::BundleContents> attempted_bundle(const Path& file) {
   return *std::move(contents);
 }
 
+// Goes on with a file that propose_bundle() wrote in this home, without asking anybody.
+CommandResult<PublishedBundle> resume_bundle(Client& client, const BundleParams& params) {
+  QUORATE_TRY(HeldTrust held, HeldTrust::open(client.home()));
+  QUORATE_TRY(Envelope envelope, home::read_envelope(params.file, attestation::bundle_form));
+  QUORATE_TRY(BundleContents contents, statement::parse_bundle(envelope.payload));
+  if (const TrustChain::Link* const before = held.newest_bundle())
+    QUORATE_CHECK(statement::check_follows(contents, before->contents, before->envelope.payload));
+  return PendingBundle(client, held, params, params.file, std::move(envelope), std::move(contents))
+      .sign_and_publish(Proposer::this_client);
+}
+
 CommandResult<PublishedBundle> sign_next_bundle(Client& client, const RenewBundleParams& params,
                                                 const statement::BundleContents* before,
                                                 bool& is_resumed) {
@@ -350,6 +361,22 @@ CommandResult<PublishedBundle> sign_next_bundle(Client& client, const RenewBundl
   return made;
 }
 
+// Whether the bundle names other members or another threshold than one of these roots has.
+bool has_former_members(const statement::BundleContents& bundle,
+                        const std::vector<EpochRecord>& roots) {
+  const auto is_outdated = [&](const statement::TrustRoot& named) {
+    const auto record = std::ranges::find_if(
+        roots, [&](const EpochRecord& one) { return named.root_id() == one.root_id(); });
+    // An imported root stands there as a quorum of one, whoever its members are.
+    if (record == roots.end() || named.threshold <= 1) return false;
+    const ceremony::Side& now = record->members;
+    return named.threshold != now.threshold || named.members.size() != now.members.size() ||
+           std::ranges::any_of(named.members,
+                               [&](const auto& member) { return now.find(member) == nullptr; });
+  };
+  return std::ranges::any_of(bundle.roots, is_outdated);
+}
+
 }  // namespace
 
 CommandResult<std::string> draft_bundle(Client& client) {
@@ -374,16 +401,6 @@ CommandResult<PublishedBundle> propose_bundle(Client& client, const BundleParams
   Envelope envelope{std::string(statement::bundle_type), std::move(payload), {}};
   QUORATE_CHECK(home::write_envelope(output, envelope));
   return PendingBundle(client, held, params, output, std::move(envelope), std::move(contents))
-      .sign_and_publish(Proposer::this_client);
-}
-
-CommandResult<PublishedBundle> resume_bundle(Client& client, const BundleParams& params) {
-  QUORATE_TRY(HeldTrust held, HeldTrust::open(client.home()));
-  QUORATE_TRY(Envelope envelope, home::read_envelope(params.file, attestation::bundle_form));
-  QUORATE_TRY(BundleContents contents, statement::parse_bundle(envelope.payload));
-  if (const TrustChain::Link* const before = held.newest_bundle())
-    QUORATE_CHECK(statement::check_follows(contents, before->contents, before->envelope.payload));
-  return PendingBundle(client, held, params, params.file, std::move(envelope), std::move(contents))
       .sign_and_publish(Proposer::this_client);
 }
 
@@ -414,21 +431,6 @@ bool could_sign_bundles(const std::set<ed25519::Point>& nodes,
     return root.purpose == "bundle" &&
            std::ranges::count_if(root.members.members, is_among) >= root.members.threshold;
   });
-}
-
-bool has_former_members(const statement::BundleContents& bundle,
-                        const std::vector<EpochRecord>& roots) {
-  const auto is_outdated = [&](const statement::TrustRoot& named) {
-    const auto record = std::ranges::find_if(
-        roots, [&](const EpochRecord& one) { return named.root_id() == one.root_id(); });
-    // An imported root stands there as a quorum of one, whoever its members are.
-    if (record == roots.end() || named.threshold <= 1) return false;
-    const ceremony::Side& now = record->members;
-    return named.threshold != now.threshold || named.members.size() != now.members.size() ||
-           std::ranges::any_of(named.members,
-                               [&](const auto& member) { return now.find(member) == nullptr; });
-  };
-  return std::ranges::any_of(bundle.roots, is_outdated);
 }
 
 CommandResult<bool> follow_own_bundles(Client& client) {

@@ -31,9 +31,6 @@ struct PublishedBundle {
 CommandResult<PublishedBundle> propose_bundle(Client& client, const BundleParams& params,
                                               const Path& output, Overwrite overwrite);
 
-// Goes on with a file that propose_bundle() wrote in this home, without asking anybody.
-CommandResult<PublishedBundle> resume_bundle(Client& client, const BundleParams& params);
-
 // Shows the observer a bundle that somebody proposed, then signs and publishes it in the same way.
 CommandResult<PublishedBundle> sign_bundle(Client& client, const BundleParams& params,
                                            bool is_confirmed);
@@ -70,10 +67,6 @@ CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
 
 // Whether the nodes are a threshold of the members of a root of purpose `bundle`.
 bool could_sign_bundles(const std::set<ed25519::Point>& nodes,
-                        const std::vector<ceremony::EpochRecord>& roots);
-
-// Whether the bundle names other members or another threshold than one of these roots has.
-bool has_former_members(const statement::BundleContents& bundle,
                         const std::vector<ceremony::EpochRecord>& roots);
 
 }  // namespace quorate::operations

@@ -73,6 +73,12 @@ const Known* find(ReturnValue code) {
   return nullptr;
 }
 
+Remedy remedy_of(ReturnValue code) {
+  const Known* entry = find(code);
+  return entry == nullptr ? Remedy::suspect
+                          : entry->remedy;  // a vendor's own, or a later version's
+}
+
 }  // namespace
 
 Problem problem_of(std::string_view call, ReturnValue code) {
@@ -85,12 +91,6 @@ Problem problem_of(std::string_view call, ReturnValue code) {
   // Some say so of sessions, too.
   if (call == "C_OpenSession") return {Remedy::wait, code, std::move(text)};
   return {Remedy::suspect, code, text + " (is its store, or its audit log, full?)"};
-}
-
-Remedy remedy_of(ReturnValue code) {
-  const Known* entry = find(code);
-  return entry == nullptr ? Remedy::suspect
-                          : entry->remedy;  // a vendor's own, or a later version's
 }
 
 std::string name(ReturnValue code) {

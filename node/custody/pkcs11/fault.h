@@ -28,7 +28,6 @@ struct Problem {
 template <typename T>
 using Answer = Expected<T, Problem>;
 
-Remedy remedy_of(ReturnValue code);
 std::string name(ReturnValue code);
 // What a call answered, `C_Decrypt`: some codes mean another thing there than elsewhere.
 Problem problem_of(std::string_view call, ReturnValue code);

@@ -106,20 +106,10 @@ ByteArray<mac_size> mac(const DataKey& key, ByteView aad, ByteView ciphertext) {
   return out;
 }
 
-Answer<Bytes> encrypt_to(const RsaPublicKey& key, Way way, const DataKey& data_key) {
-  if (key.modulus.size() < shortest_modulus) {
-    return problem(Remedy::report, "the RSA key has less than 2048 bits");
-  }
-  std::optional<Bytes> encrypted =
-      oaep_encrypt(key, way == Way::oaep_sha1 ? OaepHash::sha1 : OaepHash::sha256, data_key);
-  if (!encrypted) {
-    return problem(Remedy::report, "nothing can be encrypted to the public half of the key pair");
-  }
-  return *std::move(encrypted);
-}
-
 using Number = Owned<BIGNUM, BN_free>;
+
 using PublicKey = Owned<EVP_PKEY, EVP_PKEY_free>;
+
 using Context = Owned<EVP_PKEY_CTX, EVP_PKEY_CTX_free>;
 
 Number number(ByteView magnitude) {
@@ -140,6 +130,54 @@ PublicKey public_key(const RsaPublicKey& key) {
   EVP_PKEY* made = nullptr;
   (void)EVP_PKEY_fromdata(context.get(), &made, EVP_PKEY_PUBLIC_KEY, parameters.get());
   return PublicKey(made);
+}
+
+// As long as the modulus; nothing where OpenSSL does not take the key.
+std::optional<Bytes> oaep_encrypt(const RsaPublicKey& key, OaepHash hash, const DataKey& data_key) {
+  const EVP_MD* digest = hash == OaepHash::sha1 ? EVP_sha1() : EVP_sha256();
+  const PublicKey openssl = public_key(key);
+  const Context context(openssl ? EVP_PKEY_CTX_new(openssl.get(), nullptr) : nullptr);
+  Bytes out(longest_modulus);
+  std::size_t size = out.size();
+  const bool is_encrypted =
+      context && EVP_PKEY_encrypt_init(context.get()) == 1 &&
+      EVP_PKEY_CTX_set_rsa_padding(context.get(), RSA_PKCS1_OAEP_PADDING) == 1 &&
+      EVP_PKEY_CTX_set_rsa_oaep_md(context.get(), digest) == 1 &&
+      EVP_PKEY_CTX_set_rsa_mgf1_md(context.get(), digest) == 1 &&
+      EVP_PKEY_encrypt(context.get(), out.data(), &size, data_key.expose().data(),
+                       data_key.expose().size()) == 1;
+  ERR_clear_error();
+  if (!is_encrypted) return std::nullopt;
+  out.resize(size);
+  return out;
+}
+
+Answer<Bytes> encrypt_to(const RsaPublicKey& key, Way way, const DataKey& data_key) {
+  if (key.modulus.size() < shortest_modulus) {
+    return problem(Remedy::report, "the RSA key has less than 2048 bits");
+  }
+  std::optional<Bytes> encrypted =
+      oaep_encrypt(key, way == Way::oaep_sha1 ? OaepHash::sha1 : OaepHash::sha256, data_key);
+  if (!encrypted) {
+    return problem(Remedy::report, "nothing can be encrypted to the public half of the key pair");
+  }
+  return *std::move(encrypted);
+}
+
+// The data key in what a token decrypted, padding (SHA-256) and all; nothing where there is none.
+std::optional<DataKey> oaep_remove(ByteView block, std::size_t modulus_size) {
+  DataKey data_key;
+// OpenSSL 3 has no other function for a block that somebody else decrypted.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+  const int size = RSA_padding_check_PKCS1_OAEP_mgf1(
+      data_key.writable().data(), static_cast<int>(data_key.writable().size()), block.data(),
+      static_cast<int>(block.size()), static_cast<int>(modulus_size), nullptr, 0, EVP_sha256(),
+      EVP_sha256());
+#pragma GCC diagnostic pop
+  ERR_clear_error();
+  if (size != static_cast<int>(data_key.expose().size())) return std::nullopt;
+  return data_key;
 }
 
 }  // namespace
@@ -292,40 +330,6 @@ Answer<const DataKey*> Session::mac_key() const {
     mac_key_ = std::make_unique<const DataKey>(*std::move(opened));
   }
   return mac_key_.get();
-}
-
-std::optional<Bytes> oaep_encrypt(const RsaPublicKey& key, OaepHash hash, const DataKey& data_key) {
-  const EVP_MD* digest = hash == OaepHash::sha1 ? EVP_sha1() : EVP_sha256();
-  const PublicKey openssl = public_key(key);
-  const Context context(openssl ? EVP_PKEY_CTX_new(openssl.get(), nullptr) : nullptr);
-  Bytes out(longest_modulus);
-  std::size_t size = out.size();
-  const bool is_encrypted =
-      context && EVP_PKEY_encrypt_init(context.get()) == 1 &&
-      EVP_PKEY_CTX_set_rsa_padding(context.get(), RSA_PKCS1_OAEP_PADDING) == 1 &&
-      EVP_PKEY_CTX_set_rsa_oaep_md(context.get(), digest) == 1 &&
-      EVP_PKEY_CTX_set_rsa_mgf1_md(context.get(), digest) == 1 &&
-      EVP_PKEY_encrypt(context.get(), out.data(), &size, data_key.expose().data(),
-                       data_key.expose().size()) == 1;
-  ERR_clear_error();
-  if (!is_encrypted) return std::nullopt;
-  out.resize(size);
-  return out;
-}
-
-std::optional<DataKey> oaep_remove(ByteView block, std::size_t modulus_size) {
-  DataKey data_key;
-// OpenSSL 3 has no other function for a block that somebody else decrypted.
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
-  const int size = RSA_padding_check_PKCS1_OAEP_mgf1(
-      data_key.writable().data(), static_cast<int>(data_key.writable().size()), block.data(),
-      static_cast<int>(block.size()), static_cast<int>(modulus_size), nullptr, 0, EVP_sha256(),
-      EVP_sha256());
-#pragma GCC diagnostic pop
-  ERR_clear_error();
-  if (size != static_cast<int>(data_key.expose().size())) return std::nullopt;
-  return data_key;
 }
 
 }  // namespace quorate::custody::pkcs11

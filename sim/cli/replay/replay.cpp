@@ -33,12 +33,6 @@ Status replay_client(recording::Reader& reader, const LinePrinter& tell, Report&
 Status replay_node(recording::Reader& reader, const std::filesystem::path& folder,
                    const LinePrinter& tell, Report& report);
 
-// `12.304 s`, since the first entry.
-std::string format_time(std::uint64_t time_ms, std::uint64_t begin_ms);
-
-// The first difference counts.
-void differs(Report& report, std::size_t entry, std::string what);
-
 // What takes the place of a node's secrets, none of which is in a recording. The module's own.
 
 // A token that keeps data keys as they are: what they protect is worth nothing.
@@ -83,6 +77,9 @@ Result<Report> replay(ByteView recording, const std::filesystem::path& folder,
   return report;
 }
 
+namespace {
+
+// `12.304 s`, since the first entry.
 std::string format_time(std::uint64_t time_ms, std::uint64_t begin_ms) {
   const std::uint64_t since = time_ms >= begin_ms ? time_ms - begin_ms : 0;
   std::string thousandths = std::to_string(since % 1000);
@@ -91,12 +88,6 @@ std::string format_time(std::uint64_t time_ms, std::uint64_t begin_ms) {
   if (text.size() < 11) text.insert(0, 11 - text.size(), ' ');
   return text;
 }
-
-void differs(Report& report, std::size_t entry, std::string what) {
-  if (!report.difference) report.difference = Difference{entry, std::move(what)};
-}
-
-namespace {
 
 using recording::ClientEntry;
 using recording::Entry;
@@ -129,6 +120,11 @@ Result<Entry> next_of(recording::Reader& reader, ClientEntry kind) {
                 "entry " + std::to_string(reader.count()) + " is of another kind than its place");
   }
   return *std::move(entry);
+}
+
+// The first difference counts.
+void differs(Report& report, std::size_t entry, std::string what) {
+  if (!report.difference) report.difference = Difference{entry, std::move(what)};
 }
 
 // One coordinator. Returns the task of the next, where the request went on in another epoch.

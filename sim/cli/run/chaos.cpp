@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/scenarios/oracle/promises.h"
-
 namespace quorate::sim {
 namespace {
 

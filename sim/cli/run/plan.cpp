@@ -225,6 +225,33 @@ constexpr std::array all = {
     FaultKind{"load-spike", "ten times the requests at once", false, 2, 10 * second, 5, 30},
 };
 
+// Changes and attacks. A ceremony takes a tenth of a second in a run of hours, so some of the plan's
+// faults and requests are moved into one.
+void add_changes(RunPlan& plan, const Overrides& overrides) {
+  // All are drawn, so that nothing moves when one is left out.
+  const std::vector<Change> changes = draw_changes(plan);
+  for (const Change& change : changes) {
+    if (!overrides.keep_changes || overrides.keep_changes->contains(change.id))
+      plan.changes.push_back(change);
+  }
+  add_epoch_attacks(plan, changes, overrides);
+
+  // Backups are restored by the operators, who count them; the others are load, and touch no epoch.
+  constexpr std::array left_out = {"disk-back", "left-ceremonies", "strangers", "load-spike"};
+  std::erase_if(plan.faults, [&](const Fault& fault) {
+    return std::ranges::count(left_out, fault.kind) > 0 ||
+           Stream(plan.seed, "plan/thinned/" + fault.kind).chance(percent(50));
+  });
+  const auto aim = [&](const std::string& id, Chance chance, Time& at) {
+    Stream stream(plan.seed, "plan/aim/" + id);
+    if (!stream.chance(chance)) return;
+    at = one_of(stream, changes).at;
+    at += stream.below(stream.chance(one_in(4)) ? 10 * second : ceremony_time);
+  };
+  for (Fault& fault : plan.faults) aim(fault.id, percent(40), fault.at);
+  for (Ask& ask : plan.asks) aim(ask.id, percent(60), ask.at);
+}
+
 }  // namespace
 
 Overrides with_kinds_of(const RunPlan& plan, Overrides overrides) {
@@ -314,31 +341,6 @@ void draw_quorum_with_epochs(RunPlan& plan, const Overrides& overrides) {
   }
   if (overrides.strategies) plan.strategies = *overrides.strategies;
   if (plan.strategies.empty()) plan.liars = 0;
-}
-
-void add_changes(RunPlan& plan, const Overrides& overrides) {
-  // All are drawn, so that nothing moves when one is left out.
-  const std::vector<Change> changes = draw_changes(plan);
-  for (const Change& change : changes) {
-    if (!overrides.keep_changes || overrides.keep_changes->contains(change.id))
-      plan.changes.push_back(change);
-  }
-  add_epoch_attacks(plan, changes, overrides);
-
-  // Backups are restored by the operators, who count them; the others are load, and touch no epoch.
-  constexpr std::array left_out = {"disk-back", "left-ceremonies", "strangers", "load-spike"};
-  std::erase_if(plan.faults, [&](const Fault& fault) {
-    return std::ranges::count(left_out, fault.kind) > 0 ||
-           Stream(plan.seed, "plan/thinned/" + fault.kind).chance(percent(50));
-  });
-  const auto aim = [&](const std::string& id, Chance chance, Time& at) {
-    Stream stream(plan.seed, "plan/aim/" + id);
-    if (!stream.chance(chance)) return;
-    at = one_of(stream, changes).at;
-    at += stream.below(stream.chance(one_in(4)) ? 10 * second : ceremony_time);
-  };
-  for (Fault& fault : plan.faults) aim(fault.id, percent(40), fault.at);
-  for (Ask& ask : plan.asks) aim(ask.id, percent(60), ask.at);
 }
 
 std::span<const FaultKind> fault_kinds() { return all; }

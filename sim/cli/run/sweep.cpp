@@ -25,9 +25,6 @@ struct SweptChanges {
   std::vector<Change> changes;  // one after the other
 };
 
-SweptRun run_swept_changes(const SweptChanges& what, Seed seed,
-                           const std::optional<CrashPoint>& point);
-
 // The sweeps of a root of 2 of 3 that stays in one epoch. The module's own.
 
 enum class SweptWork {
@@ -58,76 +55,6 @@ struct Sweep {
            (point.host < nodes ? ", operation " : ", token or answer ") + number;
   }
 };
-
-Sweep of_changes(const char* name, const SweptChanges& what) {
-  return {name, std::bind_front(run_swept_changes, what), 2 * what.machines, what.machines, 2};
-}
-
-const std::vector<Sweep>& all_sweeps() {
-  using Kind = Change::Kind;
-  using lists::SweptCommand;
-  const auto change = [](Kind kind) { return Change{std::string(name(kind)), 0, kind}; };
-  // 3 of 5 become 4 of 7: two leave, four come, and every operator is waited for.
-  const Change growth{.id = "reshare",
-                      .kind = Kind::reshare,
-                      .words_after = 100 * millisecond,
-                      .members = {2, 3, 4, 5, 6, 7, 8},
-                      .threshold = 4};
-  static const std::vector<Sweep> all = {
-      {"dkg", std::bind_front(run_swept, SweptWork::creation)},
-      {"ledger-copy", std::bind_front(run_swept, SweptWork::ledger_copy)},
-      {"signing", std::bind_front(run_swept, SweptWork::signing)},
-      of_changes("refresh", {2, 3, 3, {change(Kind::refresh)}}),
-      of_changes("reshare", {3, 5, 9, {growth}}),
-      of_changes("repair", {2, 3, 3, {change(Kind::repair)}}),
-      of_changes("import", {2, 3, 3, {change(Kind::import)}}),
-      of_changes("retire",
-                 {2, 3, 3, {change(Kind::drill), change(Kind::take_back), change(Kind::retire)}}),
-      {"revoke", std::bind_front(lists::run_swept, SweptCommand::revoke), 6},
-      {"reshare-handover", std::bind_front(lists::run_swept, SweptCommand::reshare), 6},
-      {"repair-handover", std::bind_front(lists::run_swept, SweptCommand::repair), 6},
-      {"archive", std::bind_front(years::run_swept, years::Swept::archive), 6},
-      {"migration", std::bind_front(years::run_swept, years::Swept::migration), 6},
-  };
-  return all;
-}
-
-void count_run(SweepReport& report, const SweptRun& run, const std::string& where) {
-  ++report.runs;
-  report.lost += run.lost.empty() ? 0U : 1U;
-  report.corrupt += run.corrupt.empty() ? 0U : 1U;
-  for (const std::string& what : {run.lost, run.corrupt}) {
-    if (!what.empty() && report.failures.size() < failures_told) {
-      report.failures.push_back(where + what);
-    }
-  }
-}
-
-SweepReport try_points(const Sweep& scenario, Cut cut, Seed seed, std::uint64_t most,
-                       const SweepProgress& progress) {
-  SweepReport report{scenario.name, cut, 0, 0, 0, 0, {}};
-  const SweptRun whole = scenario.run(seed, std::nullopt);
-  count_run(report, whole, "without a crash: ");
-  std::uint64_t all = 0;
-  for (const std::uint64_t operations : whole.operations) all += operations;
-  report.points = all;
-  const std::uint64_t runs =
-      most == 0 ? all : std::min(all, std::max<std::uint64_t>(most / scenario.weight, 1));
-  // Where they are few, each kind of cut has others.
-  const std::uint64_t shift =
-      scenario.weight > 1 ? (static_cast<std::uint64_t>(cut) + 1) * all / 6 : 0;
-  for (std::uint64_t i = 0; i < runs; ++i) {
-    std::uint64_t place = (i * all + shift) / runs;
-    std::size_t host = 0;
-    while (place >= whole.operations[host]) place -= whole.operations[host++];
-    const CrashPoint point{host, place + 1, cut};
-    const SweptRun run = scenario.run(seed, point);
-    QUORATE_INVARIANT(run.was_cut);  // up to the crash it is the same run
-    count_run(report, run, scenario.place(point) + ": ");
-    if (progress) progress(report, runs);
-  }
-  return report;
-}
 
 // CrashPoint::host counts the disks first, then the nodes' other points, then the leader.
 class ChangeRun final : public Witness {
@@ -256,6 +183,82 @@ class ChangeRun final : public Witness {
   SweptRun outcome_;
 };
 
+SweptRun run_swept_changes(const SweptChanges& what, Seed seed,
+                           const std::optional<CrashPoint>& point) {
+  begin_run(seed);
+  return ChangeRun(seed, what, point).go();
+}
+
+Sweep of_changes(const char* name, const SweptChanges& what) {
+  return {name, std::bind_front(run_swept_changes, what), 2 * what.machines, what.machines, 2};
+}
+
+const std::vector<Sweep>& all_sweeps() {
+  using Kind = Change::Kind;
+  using lists::SweptCommand;
+  const auto change = [](Kind kind) { return Change{std::string(name(kind)), 0, kind}; };
+  // 3 of 5 become 4 of 7: two leave, four come, and every operator is waited for.
+  const Change growth{.id = "reshare",
+                      .kind = Kind::reshare,
+                      .words_after = 100 * millisecond,
+                      .members = {2, 3, 4, 5, 6, 7, 8},
+                      .threshold = 4};
+  static const std::vector<Sweep> all = {
+      {"dkg", std::bind_front(run_swept, SweptWork::creation)},
+      {"ledger-copy", std::bind_front(run_swept, SweptWork::ledger_copy)},
+      {"signing", std::bind_front(run_swept, SweptWork::signing)},
+      of_changes("refresh", {2, 3, 3, {change(Kind::refresh)}}),
+      of_changes("reshare", {3, 5, 9, {growth}}),
+      of_changes("repair", {2, 3, 3, {change(Kind::repair)}}),
+      of_changes("import", {2, 3, 3, {change(Kind::import)}}),
+      of_changes("retire",
+                 {2, 3, 3, {change(Kind::drill), change(Kind::take_back), change(Kind::retire)}}),
+      {"revoke", std::bind_front(lists::run_swept, SweptCommand::revoke), 6},
+      {"reshare-handover", std::bind_front(lists::run_swept, SweptCommand::reshare), 6},
+      {"repair-handover", std::bind_front(lists::run_swept, SweptCommand::repair), 6},
+      {"archive", std::bind_front(years::run_swept, years::Swept::archive), 6},
+      {"migration", std::bind_front(years::run_swept, years::Swept::migration), 6},
+  };
+  return all;
+}
+
+void count_run(SweepReport& report, const SweptRun& run, const std::string& where) {
+  ++report.runs;
+  report.lost += run.lost.empty() ? 0U : 1U;
+  report.corrupt += run.corrupt.empty() ? 0U : 1U;
+  for (const std::string& what : {run.lost, run.corrupt}) {
+    if (!what.empty() && report.failures.size() < failures_told) {
+      report.failures.push_back(where + what);
+    }
+  }
+}
+
+SweepReport try_points(const Sweep& scenario, Cut cut, Seed seed, std::uint64_t most,
+                       const SweepProgress& progress) {
+  SweepReport report{scenario.name, cut, 0, 0, 0, 0, {}};
+  const SweptRun whole = scenario.run(seed, std::nullopt);
+  count_run(report, whole, "without a crash: ");
+  std::uint64_t all = 0;
+  for (const std::uint64_t operations : whole.operations) all += operations;
+  report.points = all;
+  const std::uint64_t runs =
+      most == 0 ? all : std::min(all, std::max<std::uint64_t>(most / scenario.weight, 1));
+  // Where they are few, each kind of cut has others.
+  const std::uint64_t shift =
+      scenario.weight > 1 ? (static_cast<std::uint64_t>(cut) + 1) * all / 6 : 0;
+  for (std::uint64_t i = 0; i < runs; ++i) {
+    std::uint64_t place = (i * all + shift) / runs;
+    std::size_t host = 0;
+    while (place >= whole.operations[host]) place -= whole.operations[host++];
+    const CrashPoint point{host, place + 1, cut};
+    const SweptRun run = scenario.run(seed, point);
+    QUORATE_INVARIANT(run.was_cut);  // up to the crash it is the same run
+    count_run(report, run, scenario.place(point) + ": ");
+    if (progress) progress(report, runs);
+  }
+  return report;
+}
+
 class SweptCluster final : public Witness {
  public:
   explicit SweptCluster(Seed seed) : cluster_(seed, {3, 3, 2, 1, 0, false, false}) {
@@ -355,12 +358,6 @@ std::vector<std::string> sweep_names() {
   std::vector<std::string> names;
   for (const Sweep& one : all_sweeps()) names.emplace_back(one.name);
   return names;
-}
-
-SweptRun run_swept_changes(const SweptChanges& what, Seed seed,
-                           const std::optional<CrashPoint>& point) {
-  begin_run(seed);
-  return ChangeRun(seed, what, point).go();
 }
 
 SweptRun run_swept(SweptWork work, Seed seed, const std::optional<CrashPoint>& point) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "sim/cli/run/plan.h"
 #include "sim/scenarios/acme/play.h"
 #include "sim/scenarios/people/play.h"
 #include "sim/scenarios/replicas/play.h"

@@ -26,15 +26,8 @@ std::size_t rank_of(const std::string& status) {
   return static_cast<std::size_t>(std::ranges::find(open, status) - open.begin());
 }
 
-}  // namespace
-
-bool is_served_since(const Surroundings& around, Party party, Time since) {
-  const RootHistory& history = around.cluster.roots.at(root_name);
-  return history.is_settled && history.changed_at < since &&
-         !around.cluster.named.contains(
-             acme::requester_name(around.internet.account_of(party).account()));
-}
-
+// Whether the promise holds for such an order: the names are the party's and sound, and `views` nodes
+// that hinder nobody have been well since then, and are not misled about any of them.
 bool must_end_well(const Surroundings& around, const Wanted& wanted, Time since) {
   if (!is_served_since(around, wanted.party, since)) return false;
   const Shape& shape = around.shape;
@@ -51,6 +44,15 @@ bool must_end_well(const Surroundings& around, const Wanted& wanted, Time since)
   Hosts able = around.cluster.members_of(around.cluster.newest(root_name));
   std::erase_if(able, [&](Host host) { return hindered.contains(host); });
   return able.size() >= shape.views;
+}
+
+}  // namespace
+
+bool is_served_since(const Surroundings& around, Party party, Time since) {
+  const RootHistory& history = around.cluster.roots.at(root_name);
+  return history.is_settled && history.changed_at < since &&
+         !around.cluster.named.contains(
+             acme::requester_name(around.internet.account_of(party).account()));
 }
 
 struct Applicant::Page {

@@ -31,9 +31,6 @@ struct Surroundings {
 
 // Whether the root has been in one epoch since then, and nobody has revoked the party's account.
 bool is_served_since(const Surroundings& around, Party party, Time since);
-// Whether the promise holds for such an order: the names are the party's and sound, and `views` nodes
-// that hinder nobody have been well since then, and are not misled about any of them.
-bool must_end_well(const Surroundings& around, const Wanted& wanted, Time since);
 
 class Applicant {
  public:

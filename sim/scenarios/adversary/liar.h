@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "crypto/frost/envelope.h"
-#include "proto/ceremony/signing_session.h"
 #include "proto/ceremony/transcript.h"
 #include "sim/scenarios/adversary/adversary.h"
 

@@ -5,7 +5,6 @@
 
 #include "client/rpc/catching_up.h"
 #include "client/rpc/connected_nodes.h"
-#include "client/signing/coordinator.h"
 #include "node/core/codec.h"
 
 namespace quorate::sim {

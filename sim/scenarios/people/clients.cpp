@@ -1,6 +1,5 @@
 #include "sim/scenarios/people/clients.h"
 
-#include "client/home/roster_updates.h"
 #include "crypto/base/base64url.h"
 #include "proto/oidc/login_offer.h"
 #include "proto/statement/request.h"
