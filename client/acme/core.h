@@ -94,7 +94,7 @@ struct Stamped {
   std::uint32_t methods;
   std::uint32_t views;
 };
-struct Sighted {
+struct Validated {
   AskId ask;
   layout::Signed validated;
 };
@@ -133,7 +133,7 @@ struct ListsFetched {
 };
 struct Tick {};  // the time of WakeAt has come
 
-using Event = std::variant<Requested, RootKnown, Stamped, Sighted, Refused, Silent, SignatureMade,
+using Event = std::variant<Requested, RootKnown, Stamped, Validated, Refused, Silent, SignatureMade,
                            SigningFailed, ListsFetched, Tick>;
 
 // Actions.

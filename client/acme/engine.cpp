@@ -172,7 +172,7 @@ void Engine::on(Stamped& event) {
   on_stamp(*asker, event);
 }
 
-void Engine::on(Sighted& event) {
+void Engine::on(Validated& event) {
   const std::optional<Asker> asker = take_asker(event.ask);
   if (!asker) return;
   if (asker->subject != Subject::validation) return on_no(*asker, {"", 0, "a wrong answer"});

@@ -177,7 +177,7 @@ class Engine {
   void on(Requested& event);
   void on(RootKnown& event);
   void on(Stamped& event);
-  void on(Sighted& event);
+  void on(Validated& event);
   void on(Refused& event);
   void on(Silent& event);
   void on(SignatureMade& event);

@@ -1,7 +1,7 @@
 # A node's part in the life of its roots: from an administrators' proposal to shares that sign, through hand-overs, to
 # their end.
 quorate_module(node/ceremony
-  SOURCES activation.cpp admission.cpp ceremonies.cpp dealing.cpp handovers.cpp held_root.cpp opening.cpp retiring.cpp
+  SOURCES activation.cpp admission.cpp ceremonies.cpp context.cpp dealing.cpp handovers.cpp held_root.cpp opening.cpp retiring.cpp
           shares.cpp token_keys.cpp
   PUBLIC quorate::crypto_ed25519 quorate::node_config quorate::node_custody quorate::node_ledger quorate::node_revocation
          quorate::node_store quorate::platform_containers quorate::proto_ceremony quorate::proto_wire

@@ -1,14 +1,10 @@
-// What a certificate may do. It proves who signed, not that anybody has a share; so a node takes an
-// epoch on only for the confirm that it has stored, and gives its share up only on the word of its
-// administrators and of its own quorum.
+#include "node/ceremony/activation.h"
 
 #include <algorithm>
 
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
-#include "node/ceremony/admission.h"
-#include "node/ceremony/ceremonies.h"
-#include "proto/ceremony/proposal.h"
+#include "proto/ceremony/handover.h"
 #include "proto/encoding/layout.h"
 
 namespace quorate::node {
@@ -17,17 +13,18 @@ using ceremony::Kind;
 using ceremony::Member;
 using ceremony::Side;
 using store::CeremonyState;
+using store::HandOverRow;
 using store::Mark;
 
 // A certificate as far as it is cheap to read. Its points come last: a second for 64 members.
-struct Ceremonies::Certified {
+struct Activation::Certified {
   const ceremony::Certificate& certificate;
   Proposal proposal;
   ceremony::Id id;
-  Record claimed;  // with the transcript that the confirms name, and the base's commitments
+  EpochRecord claimed;  // with the transcript that the confirms name, and the base's commitments
   Arithmetic& arithmetic;
 
-  Result<Record> verify() const {
+  Result<EpochRecord> verify() const {
     if (const auto signed_by_all = check_confirms(claimed, certificate.confirms); !signed_by_all) {
       return Unexpected(signed_by_all.error().error);
     }
@@ -59,21 +56,21 @@ struct Ceremonies::Certified {
   }
 };
 
-Ceremonies::Reply Ceremonies::on(const ceremony::ask::Activate& ask) {
+CeremonyReply Activation::on(const ceremony::ask::Activate& ask) {
   const ceremony::Certificate& certificate = ask.certificate;
   QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(certificate.proposal));
   QUORATE_CHECK(ceremony::check(proposal));
   if (certificate.confirms.empty()) return fail(Code::wrong_participants, "nobody has confirmed");
   QUORATE_TRY(const ceremony::Confirm first,
               ceremony::decode_confirm(certificate.confirms.front().body));
-  Record claimed = base_of(proposal);
+  EpochRecord claimed = base_of(proposal);
   claimed.members = proposal.target;
   claimed.transcript = first.transcript;
   const Certified certified{certificate, proposal, ceremony::id(proposal), std::move(claimed),
                             arithmetic_};
   const bool is_member = proposal.target.find(identity_.public_key()) != nullptr;
 
-  const HeldRoot* own = held(proposal.root);
+  const HeldRoot* own = roots_.find(proposal.root);
   const bool is_retired = own != nullptr && own->state == HeldRoot::State::retired;
   // An old copy of the database may have gone past an epoch that it never heard of. The id, which names
   // that share's key, is a hash over root and epoch: nothing needs verifying.
@@ -82,28 +79,29 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Activate& ask) {
   if (is_member && is_over && !store_.ceremonies().has_namesake(certified.id).value_or(true) &&
       custody_.has_key(custody::key_of_ceremony(custody::KeyKind::share, certified.id))
           .value_or(false)) {
-    QUORATE_CHECK(durably([&] {
+    QUORATE_CHECK(context_.durably([&] {
       return store_.marks().put({Mark::share_key_to_destroy, certified.id, proposal.root});
     }));
   }
   if (is_retired) QUORATE_CHECK(own->check_share());
-  QUORATE_TRY(const std::optional<Row> taken, store_.ceremonies().certified(first.transcript));
+  QUORATE_TRY(const std::optional<CeremonyRow> taken,
+              store_.ceremonies().certified(first.transcript));
   if (taken && taken->id == certified.id) return std::string(is_member ? "active" : "removed");
   QUORATE_CHECK(check_is_for_own_root(certified));
   if (own != nullptr && !is_newer(certified.claimed, own->record)) return supersede(certified);
   // What is written of the epoch that ends depends on whether the node still had its share.
   if (own != nullptr && own->state == HeldRoot::State::active) QUORATE_CHECK(own->check_share());
 
-  QUORATE_TRY(std::optional<Row> known, store_.ceremonies().find(certified.id));
+  QUORATE_TRY(std::optional<CeremonyRow> known, store_.ceremonies().find(certified.id));
   // Keys in the token are named after it, and some will be destroyed.
   QUORATE_TRY(const bool has_namesake, store_.ceremonies().has_namesake(certified.id));
   if (has_namesake) return refuse(Code::limits, "another ceremony has this name in the token");
-  Row row = known ? *std::move(known) : Row();
+  CeremonyRow row = known ? *std::move(known) : CeremonyRow();
   return is_member ? activate_member(certified, std::move(row))
                    : give_share_up(certified, std::move(row));
 }
 
-Ceremonies::Reply Ceremonies::supersede(const Certified& certified) {
+CeremonyReply Activation::supersede(const Certified& certified) {
   const Proposal& proposal = certified.proposal;
   QUORATE_TRY(const bool has_skipped, has_skipped_handover(proposal, certified.claimed));
   if (has_skipped) {
@@ -111,17 +109,17 @@ Ceremonies::Reply Ceremonies::supersede(const Certified& certified) {
     const ceremony::Certificate& certificate = certified.certificate;
     QUORATE_CHECK(consent_.administrators(ceremony::proposal_namespace, certificate.proposal,
                                           certificate.administrators));
-    QUORATE_TRY(const Record record, certified.verify());
-    QUORATE_CHECK(durably([&] { return write_skipped_handover(proposal, record); }));
+    QUORATE_TRY(const EpochRecord record, certified.verify());
+    QUORATE_CHECK(context_.durably([&] { return write_skipped_handover(proposal, record); }));
   }
   return std::string("superseded");
 }
 
-Status Ceremonies::check_is_for_own_root(const Certified& certified) {
+Status Activation::check_is_for_own_root(const Certified& certified) {
   const Proposal& proposal = certified.proposal;
   const bool has_key = !proposal.makes_key();
   const auto other = fail(Code::root_exists, "this node has another root called " + proposal.root);
-  if (const HeldRoot* own = held(proposal.root)) {
+  if (const HeldRoot* own = roots_.find(proposal.root)) {
     if (!has_key || !is_same_root(certified.claimed, own->record)) return other;
     if (proposal.is_imported() == own->life.is_imported()) return Done{};
     return fail(Code::base_differs, "whether a root was imported never changes");
@@ -133,13 +131,13 @@ Status Ceremonies::check_is_for_own_root(const Certified& certified) {
   return Done{};
 }
 
-Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row row) {
-  QUORATE_TRY(const Record record, certified.verify());
-  if (QUORATE_PLANTED(unstored_share) && unwritten_.contains(row.id))
-    row.candidate = unwritten_.at(row.id);
+CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRow row) {
+  QUORATE_TRY(const EpochRecord record, certified.verify());
+  if (QUORATE_PLANTED(unstored_share) && context_.unwritten.contains(row.id))
+    row.candidate = context_.unwritten.at(row.id);
   // The candidate was made for exactly this transcript, or it is not this epoch's share.
   const bool has_share = row.candidate && row.record == ceremony::encode(record);
-  const HeldRoot* own = held(record.root);
+  const HeldRoot* own = roots_.find(record.root);
   const std::uint64_t epoch = record.members.epoch;
   QUORATE_TRY(const bool is_spoiled, store_.marks().has(Mark::spoiled, certified.id));
   if (own == nullptr && !has_share && is_spoiled) {
@@ -147,9 +145,9 @@ Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row ro
                   "this node has confirmed another root called " + record.root + " since");
   }
   // A newcomer that has confirmed has a share to lose, though it has no root yet.
-  QUORATE_TRY(const std::vector<Row> others, store_.ceremonies().unfinished(record.root));
-  const bool awaits_certificate =
-      std::ranges::any_of(others, [](const Row& other) { return other.candidate.has_value(); });
+  QUORATE_TRY(const std::vector<CeremonyRow> others, store_.ceremonies().unfinished(record.root));
+  const bool awaits_certificate = std::ranges::any_of(
+      others, [](const CeremonyRow& other) { return other.candidate.has_value(); });
   // Who has nothing to lose believes a later epoch only where its token shows that it took part: a
   // made-up one would bar it from the true root.
   const custody::KeyId key = custody::key_of_ceremony(custody::KeyKind::share, certified.id);
@@ -164,11 +162,11 @@ Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row ro
     QUORATE_TRY(const bool is_marked, store_.marks().has(Mark::forgotten, certified.id));
     const bool is_newest = own != nullptr && epoch > own->life.forgotten_epoch;
     if (!is_marked && (is_newest || custody_.has_key(key).value_or(true))) {
-      stale_.insert(record.root);
-      QUORATE_CHECK(durably([&] {
+      roots_.mark_stale(record.root);
+      QUORATE_CHECK(context_.durably([&] {
         return store_.marks().put({Mark::forgotten, certified.id, record.root, epoch});
       }));
-      alarms_.push_back(what);
+      roots_.alarm(what);
     }
     return refuse(Code::rolled_back, what);
   }
@@ -178,21 +176,22 @@ Ceremonies::Reply Ceremonies::activate_member(const Certified& certified, Row ro
   }
   const Member* self = record.members.find(identity_.public_key());
   row.hello = certified.certificate.hellos[ceremony::position(record.members, self->index)];
-  QUORATE_CHECK(durably([&] { return write_epoch(certified, record, std::move(row)); }));
+  QUORATE_CHECK(context_.durably([&] { return write_epoch(certified, record, std::move(row)); }));
   return std::string("active");
 }
 
 // Its own quorum, and the one that this was reshared from: of two reshares of one base the newer
 // ends the older. To a newcomer the latter is the base of what it has not finished.
-Result<std::vector<Side>> Ceremonies::who_may_evict(const Certified& certified) {
+Result<std::vector<Side>> Activation::who_may_evict(const Certified& certified) {
   const std::string& root = certified.proposal.root;
-  const HeldRoot* own = held(root);
+  const HeldRoot* own = roots_.find(root);
   const bool is_member = own != nullptr && own->state != HeldRoot::State::removed;
-  QUORATE_TRY(const std::vector<Row> rows, is_member ? store_.ceremonies().reshares(root)
-                                                     : store_.ceremonies().unfinished(root));
+  QUORATE_TRY(const std::vector<CeremonyRow> rows, is_member
+                                                       ? store_.ceremonies().reshares(root)
+                                                       : store_.ceremonies().unfinished(root));
   std::vector<Side> quorums;
   std::uint64_t newest = 0;
-  for (const Row& row : rows) {
+  for (const CeremonyRow& row : rows) {
     if (is_member && row.state != CeremonyState::active) continue;
     QUORATE_TRY(const Proposal reshare, stored_proposal(row.proposal));
     if (reshare.kind != Kind::reshare || !is_same_root(base_of(reshare), certified.claimed) ||
@@ -203,14 +202,14 @@ Result<std::vector<Side>> Ceremonies::who_may_evict(const Certified& certified) 
     newest = reshare.target.epoch;
     quorums = {reshare.base};
     // No rival is open any more, and identity keys of machines long gone are easy to come by.
-    const std::uint64_t now_s = judging_time_s().value_or(UINT64_MAX);
+    const std::uint64_t now_s = context_.judging_time_s().value_or(UINT64_MAX);
     if (is_member && now_s >= reshare.not_after + ceremony::longest_window_s) quorums.clear();
   }
   if (own != nullptr) quorums.push_back(own->record.members);
   return quorums;
 }
 
-Ceremonies::Reply Ceremonies::give_share_up(const Certified& certified, Row row) {
+CeremonyReply Activation::give_share_up(const Certified& certified, CeremonyRow row) {
   const ceremony::Certificate& certificate = certified.certificate;
   const auto stranger =
       refuse(Code::not_a_member, "this node is not among the members of the proposal");
@@ -227,20 +226,21 @@ Ceremonies::Reply Ceremonies::give_share_up(const Certified& certified, Row row)
     if (!consents) return refuse(Code::administrators_missing, consents.error().message);
     QUORATE_CHECK(certified.check_dealt_by_one_of(quorums));
   }
-  QUORATE_TRY(const Record record, certified.verify());
+  QUORATE_TRY(const EpochRecord record, certified.verify());
   QUORATE_REACHED("ceremonies: left out");
   const bool has_consents = !row.proposal.empty();
   const auto writes = [&]() -> Status {
     if (!has_consents)
-      QUORATE_CHECK(
-          write_consents(certified.id, record.members.epoch, consents.value_or(Consents{})));
+      QUORATE_CHECK(context_.write_consents(certified.id, record.members.epoch,
+                                            consents.value_or(Consents{})));
     return write_epoch(certified, record, std::move(row));
   };
-  QUORATE_CHECK(durably(writes));
+  QUORATE_CHECK(context_.durably(writes));
   return std::string("removed");
 }
 
-Status Ceremonies::write_epoch(const Certified& certified, const Record& record, Row row) {
+Status Activation::write_epoch(const Certified& certified, const EpochRecord& record,
+                               CeremonyRow row) {
   const ceremony::Certificate& certificate = certified.certificate;
   if (!ceremony::is_of_first_protocol(certificate.proposal))
     QUORATE_CHECK(store_.bar_older_releases());
@@ -261,68 +261,45 @@ Status Ceremonies::write_epoch(const Certified& certified, const Record& record,
   QUORATE_CHECK(
       store_.roots().put({record.root, record.root_id(), row.id, row.record, row.candidate}));
   const auto event = row.hello ? record::CeremonyEvent::activated : record::CeremonyEvent::removed;
-  QUORATE_CHECK(
-      journal_.ceremony({row.id, event, record.members.epoch, record.transcript}, now_ms_));
+  QUORATE_CHECK(journal_.ceremony({row.id, event, record.members.epoch, record.transcript},
+                                  context_.now_ms()));
   QUORATE_CHECK(write_handover(certified.proposal, record));
-  return write_end_of_older(record.root, &record);
+  return context_.write_end_of_older(record.root, &record);
 }
 
-Status Ceremonies::write_share_given_up(Row& row) {
-  row.candidate.reset();
-  QUORATE_CHECK(store_.ceremonies().put(row));
-  if (QUORATE_PLANTED(old_share_keys_kept)) return Done{};
-  return store_.marks().put({Mark::share_key_to_destroy, row.id, row.root});
+Status Activation::write_handover(const Proposal& proposal, const EpochRecord& record) {
+  const HeldRoot* own = roots_.find(record.root);
+  const bool has_handover = handover::is_part_of(proposal);
+  const bool had_share = own != nullptr && own->state == HeldRoot::State::active;
+  // Of every epoch: the certificate of a reshare from it may come after that of a refresh.
+  if (had_share) {
+    QUORATE_CHECK(
+        store_.marks().put({store::Mark::held_to_the_end, own->record.transcript, record.root}));
+  }
+  const bool is_member = record.members.find(identity_.public_key()) != nullptr;
+  if (!has_handover) {
+    if (proposal.kind != ceremony::Kind::reshare || !is_member) return Done{};
+    return store_.handovers().end_waiting(record.root_id(), record.members.epoch,
+                                          HandOverRow::State::none);
+  }
+  const bool waits = is_member && !(QUORATE_PLANTED(stayers_do_not_wait) && had_share);
+  return store_.handovers().put({record.root_id(), record.transcript, record.members.epoch,
+                                 encode(proposal), context_.now_ms() / 1000,
+                                 waits ? HandOverRow::State::waiting : HandOverRow::State::none});
 }
 
-Status Ceremonies::write_end_of_older(const std::string& root, const Record* kept) {
-  stale_.insert(root);
-  if (const HeldRoot* own = held(root)) {
-    QUORATE_TRY(std::optional<Row> before, store_.ceremonies().find(own->life.ceremony));
-    if (before) QUORATE_CHECK(write_share_given_up(*before));
-  }
-  // Who catches up epoch by epoch may already receive in a reshare of a later one.
-  const auto goes_on = [&](const Record& record) {
-    return kept != nullptr && is_same_root(record, *kept) &&
-           (record == *kept || is_newer(record, *kept));
-  };
-  const auto has_living_base = [&](const Proposal& proposal) {
-    return !proposal.makes_key() && goes_on(base_of(proposal));
-  };
-
-  QUORATE_TRY(std::vector<Row> rows, store_.ceremonies().unfinished(root));
-  for (Row& row : rows) {
-    if (row.state != CeremonyState::confirmed) {
-      QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
-      if (has_living_base(proposal)) continue;
-      QUORATE_REACHED("ceremonies: superseded");
-      QUORATE_CHECK(write_abort(row, ceremony::AbortReason::superseded));
-    } else if (row.candidate) {
-      QUORATE_TRY(const Record confirmed, stored_record(row.record));
-      if (!goes_on(confirmed)) QUORATE_CHECK(write_share_given_up(row));
-    }
-  }
-
-  QUORATE_TRY(const std::vector<store::WaitingRow> waiting, store_.consents().waiting());
-  for (const store::WaitingRow& row : waiting) {
-    if (row.root != root) continue;
-    const Result<Proposal> proposal = stored_proposal(row.body);  // else it is a retirement
-    if (proposal ? has_living_base(*proposal) : kept != nullptr) continue;
-    QUORATE_CHECK(store_.consents().forget_waiting(row.id));
-  }
-  return write_end_of_forgotten(root, kept);
+Result<bool> Activation::has_skipped_handover(const Proposal& proposal,
+                                              const EpochRecord& claimed) {
+  if (!handover::is_part_of(proposal)) return false;
+  QUORATE_TRY(const auto rows, store_.handovers().of_root(claimed.root_id()));
+  if (std::ranges::count(rows, claimed.transcript, &HandOverRow::transcript) > 0) return false;
+  return store_.marks().has(store::Mark::held_to_the_end, proposal.base_transcript);
 }
 
-// An old copy of a database does not name the share keys that the token made after it.
-Status Ceremonies::write_end_of_forgotten(const std::string& root, const Record* kept) {
-  for (const Mark mark : {Mark::forgotten, Mark::share_key_unknown}) {
-    QUORATE_TRY(const std::vector<store::MarkRow> marked, store_.marks().of_root(mark, root));
-    for (const store::MarkRow& row : marked) {
-      if (kept != nullptr && row.number >= kept->members.epoch) continue;
-      QUORATE_CHECK(store_.marks().remove(mark, row.ceremony));
-      QUORATE_CHECK(store_.marks().put({Mark::share_key_to_destroy, row.ceremony, root}));
-    }
-  }
-  return Done{};
+Status Activation::write_skipped_handover(const Proposal& proposal, const EpochRecord& record) {
+  return store_.handovers().put({record.root_id(), record.transcript, record.members.epoch,
+                                 encode(proposal), context_.now_ms() / 1000,
+                                 HandOverRow::State::none});
 }
 
 }  // namespace quorate::node

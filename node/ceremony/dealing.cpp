@@ -1,18 +1,16 @@
-// Dealing and receiving: the steps that make something secret.
+#include "node/ceremony/dealing.h"
 
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
-#include "node/ceremony/admission.h"
-#include "node/ceremony/ceremonies.h"
-#include "node/ceremony/shares.h"
 #include "proto/ceremony/blame.h"
 #include "proto/ceremony/rsa_dealing.h"
 
 namespace quorate::node {
 
+using ceremony::EpochRecord;
 using ceremony::Kind;
 using ceremony::Member;
 using record::CeremonyEvent;
@@ -32,10 +30,9 @@ Unexpected<Refusal> other_inputs(std::string_view what) {
 }
 
 // Whether it has confirmed, or ended the ceremony by a complaint.
-bool has_answered_deals(const store::CeremonyRow& row) { return row.answer && !row.deals.empty(); }
+bool has_answered_deals(const CeremonyRow& row) { return row.answer && !row.deals.empty(); }
 
-Answered<CeremonyAnswer> answer_again(const store::CeremonyRow& row,
-                                      const std::vector<Signed>& messages) {
+CeremonyReply answer_again(const CeremonyRow& row, const std::vector<Signed>& messages) {
   std::vector<Signed> both = row.hellos;
   both.insert(both.end(), row.deals.begin(), row.deals.end());
   if (!are_same_bodies(row.deals, messages) && !are_same_bodies(both, messages))
@@ -61,14 +58,14 @@ const Signed& deal_of(const ceremony::Proposal& proposal, const std::vector<Sign
 
 }  // namespace
 
-Answered<ceremony::Hellos> Ceremonies::hear(const Row& row, const Proposal& proposal,
-                                            const std::vector<Signed>& hellos) {
+Answered<ceremony::Hellos> Dealing::hear(const CeremonyRow& row, const Proposal& proposal,
+                                         const std::vector<Signed>& hellos) {
   auto heard = ceremony::check_hellos(proposal, hellos);
   if (!heard) {
     const ceremony::Fault& fault = heard.error();
     if (!fault.guilty) return refuse(fault.error);
     // What its own signature proves can't be taken back: this ceremony will never end well.
-    QUORATE_CHECK(abort(row, ceremony::AbortReason::guilty_message));
+    QUORATE_CHECK(context_.abort(row, ceremony::AbortReason::guilty_message));
     return proven_by(hellos[ceremony::position(proposal.target, *fault.guilty)], fault);
   }
   const Member* self = proposal.target.find(identity_.public_key());
@@ -81,9 +78,9 @@ Answered<ceremony::Hellos> Ceremonies::hear(const Row& row, const Proposal& prop
   return *std::move(heard);
 }
 
-Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
-  QUORATE_TRY(Row row, find(ask.ceremony));
-  if (row.state == CeremonyState::aborted) return ended(row);
+CeremonyReply Dealing::on(const ceremony::ask::Hellos& ask) {
+  QUORATE_TRY(CeremonyRow row, context_.find(ask.ceremony));
+  if (row.state == CeremonyState::aborted) return context_.ended(row);
   if (row.deal) {
     if (are_same_bodies(row.hellos, ask.messages)) return *row.deal;
     return other_inputs("hellos");
@@ -95,10 +92,10 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
   if (proposal.has_rsa_dealer()) return open_random(std::move(row), proposal, ask.messages);
   const Member* self = proposal.dealers().find(identity_.public_key());
   if (self == nullptr) return refuse(Code::not_a_member, "this node has no share to deal");
-  QUORATE_CHECK(check_window(proposal));
-  const HeldRoot* own = held(proposal.root);
+  QUORATE_CHECK(context_.check_window(proposal));
+  const HeldRoot* own = roots_.find(proposal.root);
   if (proposal.kind != Kind::create) QUORATE_CHECK(check_has_base(own, proposal));
-  QUORATE_CHECK(check_fits(proposal));
+  QUORATE_CHECK(context_.check_fits(proposal));
   QUORATE_TRY(const ceremony::Hellos hellos, hear(row, proposal, ask.messages));
 
   custody::DealOrder order{row.id, self->index, proposal.target.threshold,
@@ -107,25 +104,25 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Hellos& ask) {
               deal_shares(custody_, arithmetic_, proposal, ask.messages, std::move(order), own));
   const ceremony::Deal body{row.id, hellos.hash, self->index, std::move(dealt)};
   return answer_hellos(std::move(row), proposal.target.epoch, ask.messages,
-                       sign(deal_label_of(proposal), ceremony::encode(body)));
+                       context_.sign(deal_label_of(proposal), ceremony::encode(body)));
 }
 
-Ceremonies::Reply Ceremonies::answer_hellos(Row row, std::uint64_t epoch,
-                                            const std::vector<Signed>& hellos, Signed message) {
+CeremonyReply Dealing::answer_hellos(CeremonyRow row, std::uint64_t epoch,
+                                     const std::vector<Signed>& hellos, Signed message) {
   row.hellos = hellos;
   row.deal = std::move(message);
   row.state = CeremonyState::dealt;
   const auto writes = [&]() -> Status {
     QUORATE_CHECK(store_.ceremonies().put(row));
-    return write_event(row.id, CeremonyEvent::deal, epoch, row.deal->body);
+    return context_.write_event(row.id, CeremonyEvent::deal, epoch, row.deal->body);
   };
-  QUORATE_CHECK(durably(writes));
+  QUORATE_CHECK(context_.durably(writes));
   return *row.deal;
 }
 
-Answered<Received> Ceremonies::receive(const Row& row, const std::vector<Signed>& messages) {
+Answered<Received> Dealing::receive(const CeremonyRow& row, const std::vector<Signed>& messages) {
   if (row.state != CeremonyState::hello_sent && row.state != CeremonyState::dealt)
-    return ended(row);
+    return context_.ended(row);
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
   if (proposal.has_rsa_dealer())
     return refuse(Code::malformed, "the one deal of an RSA root is not checked ahead");
@@ -142,8 +139,8 @@ Answered<Received> Ceremonies::receive(const Row& row, const std::vector<Signed>
     return refuse(Code::message_differs, "this node has not dealt yet: the hellos come first");
   }
   std::vector<Signed> deals(first_deal, messages.end());
-  QUORATE_CHECK(check_window(proposal));
-  QUORATE_CHECK(check_fits(proposal));
+  QUORATE_CHECK(context_.check_window(proposal));
+  QUORATE_CHECK(context_.check_fits(proposal));
   QUORATE_TRY(const ceremony::Hellos heard, hear(row, proposal, hellos));
 
   auto decoded = arithmetic_.result_of(proposal, {"each deal", deals, {heard.hash}},
@@ -154,7 +151,7 @@ Answered<Received> Ceremonies::receive(const Row& row, const std::vector<Signed>
     const ceremony::Fault& fault = decoded.error();
     if (!fault.guilty) return refuse(fault.error);
     if (is_needed(proposal, ceremony::Role::dealer))
-      QUORATE_CHECK(abort(row, ceremony::AbortReason::guilty_message));
+      QUORATE_CHECK(context_.abort(row, ceremony::AbortReason::guilty_message));
     return proven_by(deal_of(proposal, deals, *fault.guilty), fault);
   }
 
@@ -167,13 +164,13 @@ Answered<Received> Ceremonies::receive(const Row& row, const std::vector<Signed>
                     "the deal under this node's name is not the one that it sent");
     }
   }
-  const HeldRoot* refreshed = proposal.kind == Kind::refresh ? held(proposal.root) : nullptr;
+  const HeldRoot* refreshed = proposal.kind == Kind::refresh ? roots_.find(proposal.root) : nullptr;
   return Received{row.id,    proposal,          self->index,      row.receive_keys,
                   refreshed, std::move(hellos), std::move(deals), *std::move(decoded)};
 }
 
-Ceremonies::Reply Ceremonies::on(const ceremony::ask::Check& ask) {
-  QUORATE_TRY(const Row row, find(ask.ceremony));
+CeremonyReply Dealing::on(const ceremony::ask::Check& ask) {
+  QUORATE_TRY(const CeremonyRow row, context_.find(ask.ceremony));
   if (has_answered_deals(row)) {
     QUORATE_TRY(CeremonyAnswer before, answer_again(row, ask.messages));
     if (row.state == CeremonyState::aborted) return before;
@@ -185,8 +182,8 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Check& ask) {
   return std::string("checked");
 }
 
-Ceremonies::Reply Ceremonies::on(const ceremony::ask::Deals& ask) {
-  QUORATE_TRY(Row row, find(ask.ceremony));
+CeremonyReply Dealing::on(const ceremony::ask::Deals& ask) {
+  QUORATE_TRY(CeremonyRow row, context_.find(ask.ceremony));
   if (has_answered_deals(row)) return answer_again(row, ask.messages);
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
   if (proposal.has_rsa_dealer()) return receive_rsa(std::move(row), proposal, ask.messages);
@@ -202,81 +199,82 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Deals& ask) {
   return confirm(std::move(row), share.record, share.sealed);
 }
 
-Ceremonies::Reply Ceremonies::confirm(Row row, const Record& record, store::SealedShare share) {
+CeremonyReply Dealing::confirm(CeremonyRow row, const EpochRecord& record,
+                               store::SealedShare share) {
   const Member* self = record.members.find(identity_.public_key());
   row.record = ceremony::encode(record);
   row.candidate = std::move(share);
   row.receive_keys.clear();
-  row.answer = sign(ceremony::confirm_label,
-                    ceremony::encode(ceremony::Confirm{record.transcript, self->index}));
+  row.answer = context_.sign(ceremony::confirm_label,
+                             ceremony::encode(ceremony::Confirm{record.transcript, self->index}));
   row.state = CeremonyState::confirmed;
   const bool has_dealt = row.deal.has_value();
   QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
   if (proposal.has_rsa_dealer()) row.deal.reset();  // the opening: nobody is told it any more
-  if (QUORATE_PLANTED(unstored_share)) unwritten_[row.id] = *std::exchange(row.candidate, {});
+  if (QUORATE_PLANTED(unstored_share))
+    context_.unwritten[row.id] = *std::exchange(row.candidate, {});
   const std::uint64_t epoch = record.members.epoch;
   const auto writes = [&]() -> Status {
     // A spoiled creation has freed the name, and must not come back over this: else honest nodes
     // would have two roots of one name.
-    QUORATE_TRY(std::vector<Row> others, store_.ceremonies().unfinished(row.root));
-    for (Row& other : others) {
+    QUORATE_TRY(std::vector<CeremonyRow> others, store_.ceremonies().unfinished(row.root));
+    for (CeremonyRow& other : others) {
       if (!other.candidate || !ceremony::makes_key(other.proposal)) continue;
-      QUORATE_TRY(const Record created, stored_record(other.record));
-      if (!is_same_root(created, record)) QUORATE_CHECK(write_share_given_up(other));
+      QUORATE_TRY(const EpochRecord created, stored_record(other.record));
+      if (!is_same_root(created, record)) QUORATE_CHECK(context_.write_share_given_up(other));
     }
     QUORATE_CHECK(store_.ceremonies().put(row));
     QUORATE_CHECK(store_.marks().put({store::Mark::receive_key_to_destroy, row.id, row.root}));
-    if (const HeldRoot* own = held(row.root);
+    if (const HeldRoot* own = roots_.find(row.root);
         own != nullptr && QUORATE_PLANTED(share_destroyed_at_confirm)) {
       QUORATE_CHECK(
           store_.marks().put({store::Mark::share_key_to_destroy, own->life.ceremony, row.root}));
     }
     // Auditors want a deal before a confirm.
-    if (!has_dealt) QUORATE_CHECK(write_event(row.id, CeremonyEvent::deal, epoch, {}));
-    return journal_.ceremony({row.id, CeremonyEvent::confirm, epoch, record.transcript}, now_ms_);
+    if (!has_dealt) QUORATE_CHECK(context_.write_event(row.id, CeremonyEvent::deal, epoch, {}));
+    return journal_.ceremony({row.id, CeremonyEvent::confirm, epoch, record.transcript},
+                             context_.now_ms());
   };
-  QUORATE_CHECK(durably(writes));
+  QUORATE_CHECK(context_.durably(writes));
   return *row.answer;
 }
 
-Ceremonies::Reply Ceremonies::complain(Row row, const Received& received,
-                                       const custody::Accusation& accusation) {
+CeremonyReply Dealing::complain(CeremonyRow row, const Received& received,
+                                const custody::Accusation& accusation) {
   QUORATE_REACHED("ceremonies: complained");
   const Signed& accused = deal_of(received.proposal, received.deals, accusation.dealer);
   const ceremony::Complaint complaint{row.id, received.holder, accusation.dealer,
                                       ceremony::deal_body_hash(accused.body),
                                       accusation.receive_secret};
-  row.answer = sign(ceremony::complaint_label, ceremony::encode(complaint));
+  row.answer = context_.sign(ceremony::complaint_label, ceremony::encode(complaint));
   // Where the other dealers are enough nothing changes here: the deals come again without this one.
   if (is_needed(received.proposal, ceremony::Role::dealer)) {
     row.hellos = received.hellos;
     row.deals = received.deals;
-    QUORATE_CHECK(durably([&] { return write_ended(row, received.proposal); }));
+    QUORATE_CHECK(context_.durably([&] { return context_.write_ended(row, received.proposal); }));
   }
   return *row.answer;
 }
 
-// A member of an RSA root: it gives the dealer random bytes, and checks what it is dealt.
-
-Ceremonies::Reply Ceremonies::open_random(Row row, const Proposal& proposal,
-                                          const std::vector<Signed>& hellos) {
-  QUORATE_CHECK(check_window(proposal));
-  QUORATE_CHECK(check_fits(proposal));
+CeremonyReply Dealing::open_random(CeremonyRow row, const Proposal& proposal,
+                                   const std::vector<Signed>& hellos) {
+  QUORATE_CHECK(context_.check_window(proposal));
+  QUORATE_CHECK(context_.check_fits(proposal));
   QUORATE_TRY(const ceremony::Hellos heard, hear(row, proposal, hellos));
   QUORATE_TRY(const ByteArray<32> random, custody_.rsa_random(row.id, row.receive_keys));
   const ceremony::Opening opening{row.id, heard.hash,
                                   proposal.target.find(identity_.public_key())->index, random};
   return answer_hellos(std::move(row), proposal.target.epoch, hellos,
-                       sign(ceremony::opening_label, encode(opening)));
+                       context_.sign(ceremony::opening_label, encode(opening)));
 }
 
-Ceremonies::Reply Ceremonies::receive_rsa(Row row, const Proposal& proposal,
-                                          const std::vector<Signed>& deals) {
+CeremonyReply Dealing::receive_rsa(CeremonyRow row, const Proposal& proposal,
+                                   const std::vector<Signed>& deals) {
   if (row.state == store::CeremonyState::hello_sent)
     return refuse(Code::message_differs, "the hellos come before the deal");
-  if (row.state != store::CeremonyState::dealt) return ended(row);
-  QUORATE_CHECK(check_window(proposal));
-  QUORATE_CHECK(check_fits(proposal));
+  if (row.state != store::CeremonyState::dealt) return context_.ended(row);
+  QUORATE_CHECK(context_.check_window(proposal));
+  QUORATE_CHECK(context_.check_fits(proposal));
   QUORATE_TRY(const ceremony::Hellos heard, hear(row, proposal, row.hellos));
   const auto dealt = arithmetic_.result_of(proposal, {"whole key", deals, {heard.hash}},
                                            [proposal, hash = heard.hash, deals] {
@@ -284,7 +282,7 @@ Ceremonies::Reply Ceremonies::receive_rsa(Row row, const Proposal& proposal,
                                            });
   if (!dealt && !dealt.error().guilty) return refuse(dealt.error().error);
   if (!dealt) return refuse_deal(std::move(row), {Code::deal_invalid, dealt.error().error.message});
-  const Record& record = dealt->record;
+  const EpochRecord& record = dealt->record;
   if (proposal.makes_key()) {
     if (const Status is_new = check_key_is_new(store_, record); !is_new)
       return refuse_deal(std::move(row), is_new.error());
@@ -308,10 +306,10 @@ Ceremonies::Reply Ceremonies::receive_rsa(Row row, const Proposal& proposal,
 }
 
 // What the dealer has signed he can't take back. A token or disk that failed ends nothing.
-Ceremonies::Reply Ceremonies::refuse_deal(Row row, const Error& why) {
+CeremonyReply Dealing::refuse_deal(CeremonyRow row, const Error& why) {
   if (why.code != Code::deal_invalid) return refuse(why);
   QUORATE_TRY(const CeremonyAnswer aborted,
-              abort(std::move(row), ceremony::AbortReason::complaint));
+              context_.abort(std::move(row), ceremony::AbortReason::complaint));
   Refusal refusal{why};
   refusal.evidence = {std::get<Signed>(aborted)};
   return Unexpected(std::move(refusal));

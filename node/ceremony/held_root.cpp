@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
+#include "crypto/base/probe.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/statement/statement.h"
 
@@ -167,6 +168,114 @@ std::string_view name(HeldRoot::State state) {
     case HeldRoot::State::retired: return "retired";
   }
   QUORATE_INVARIANT(false);
+}
+
+Status HeldRoots::mark_all_stale() {
+  QUORATE_TRY(const std::vector<store::RootRow> rows, store_.roots().all());
+  for (const store::RootRow& row : rows) stale_.insert(row.name);
+  // A failover may take back a root that was read in a turn that failed.
+  for (const auto& [root_name, root] : roots_) stale_.insert(root_name);
+  has_changed_ = true;
+  return Done{};
+}
+
+Status HeldRoots::read(std::uint64_t now_ms) {
+  for (; !stale_.empty(); stale_.erase(stale_.begin())) {
+    QUORATE_TRY(const std::optional<store::RootRow> row, store_.roots().find(*stale_.begin()));
+    if (!row) {
+      if (is_replica()) follow_root(*stale_.begin(), nullptr, now_ms);
+      continue;
+    }
+    QUORATE_TRY(HeldRoot root, read_held_root(store_, *row, self_));
+    const HeldRoot* before = find(row->name);
+    if (before != nullptr && (before->record != root.record || !root.share)) {
+      custody_.drop_nonces(before->record.root_id());
+    }
+    if (is_replica()) {
+      follow_root(row->name, &root, now_ms);
+    } else {
+      look_for_share_key(root, now_ms);
+    }
+    roots_.insert_or_assign(row->name, std::move(root));
+    has_changed_ = true;
+  }
+  return Done{};
+}
+
+const HeldRoot* HeldRoots::find(const std::string& root) const {
+  const auto found = roots_.find(root);
+  return found == roots_.end() ? nullptr : &found->second;
+}
+
+void HeldRoots::look_for_keys(std::uint64_t now_ms) {
+  for (const std::string& root : std::set(unverified_)) look_for_share_key(roots_.at(root), now_ms);
+}
+
+void HeldRoots::look_for_share_key(HeldRoot& root, std::uint64_t now_ms) {
+  const Result<bool> is_there = root.share ? custody_.has_key(root.share->key()) : true;
+  if (is_there.value_or(false)) {
+    unverified_.erase(root.record.root);
+  } else {
+    unverified_.insert(root.record.root);
+  }
+  if (!is_there || !root.share) return;
+  if (is_replica()) {
+    note_key_at_replica(root, *is_there, now_ms);
+    return;
+  }
+  if (*is_there == (root.state == HeldRoot::State::active)) return;
+  root.state = *is_there ? HeldRoot::State::active : HeldRoot::State::rolled_back;
+  root.life.refuses_before = *is_there ? 0 : started_s_;
+  has_changed_ = true;
+  if (const Status share = root.check_share(); !share) {
+    QUORATE_REACHED("ceremonies: rolled back");
+    alarms_.push_back(share.error().message);
+  }
+}
+
+void HeldRoots::follow_root(const std::string& root, HeldRoot* next, std::uint64_t now_ms) {
+  const HeldRoot* const before = find(root);
+  const bool had_share = before != nullptr && before->share;
+  if (had_share && next != nullptr && next->share && next->share->key() == before->share->key()) {
+    // What the token has said of this key holds. All replicas would wait while it is asked again.
+    next->state = before->state;
+    next->life.refuses_before = before->life.refuses_before;
+    next->key_unseen_since_ms = before->key_unseen_since_ms;
+    return;
+  }
+  if (had_share) custody_.forget(before->share->key());
+  if (next != nullptr) {
+    look_for_share_key(*next, now_ms);
+  } else if (before != nullptr) {
+    custody_.drop_nonces(before->record.root_id());
+    unverified_.erase(root);
+    roots_.erase(root);
+    has_changed_ = true;
+  }
+}
+
+void HeldRoots::note_key_at_replica(HeldRoot& root, bool is_there, std::uint64_t now_ms) {
+  std::optional<std::uint64_t>& since_ms = root.key_unseen_since_ms;
+  if (is_there) {
+    if (!since_ms) return;
+    since_ms.reset();
+    root.state = HeldRoot::State::active;
+    root.life.refuses_before = 0;
+    custody_.forget(root.share->key());
+    has_changed_ = true;
+    return;
+  }
+  if (root.state != HeldRoot::State::active) return;
+  if (!since_ms || now_ms < *since_ms) {
+    since_ms = now_ms;
+    custody_.note_share_problem(root.share->key(), root.check_share().error());
+    has_changed_ = true;
+  } else if (now_ms - *since_ms >= key_timeout_ms) {
+    root.state = HeldRoot::State::rolled_back;
+    root.life.refuses_before = started_s_;
+    alarms_.push_back(root.check_share().error().message);
+    has_changed_ = true;
+  }
 }
 
 }  // namespace quorate::node

@@ -1,8 +1,10 @@
-// A root as this node has it: the newest record, and whether it can sign with it.
+// The roots as this node has them: the newest record of each, and whether it can sign with it.
 
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
 
 #include "node/custody/custody.h"
 #include "node/store/store.h"
@@ -60,5 +62,56 @@ std::string_view name(HeldRoot::State state);
 // Never `rolled_back`: that the token tells. Fails with `io`.
 Result<HeldRoot> read_held_root(store::Store& store, const store::RootRow& row,
                                 const ed25519::Point& identity);
+
+// Follows the store, and the token. Where the node has replicas, the others change both, and a token
+// of several machines may show a new key on one of them before it does on the next.
+class HeldRoots {
+ public:
+  // How long a replica waits for the token to show it a key that another may just have made. After
+  // that the root is `rolled_back` here until the key shows, or no repair could replace a lost one.
+  static constexpr std::uint64_t key_timeout_ms = 600'000;
+
+  HeldRoots(const ed25519::Point& self, store::Store& store, custody::Custody& custody)
+      : self_(self), store_(store), custody_(custody) {}
+
+  void start(std::uint64_t now_ms) { started_s_ = now_ms / 1000; }
+  std::uint64_t started_s() const { return started_s_; }
+
+  // The store may hold this root otherwise, or any. The next read() looks.
+  void mark_stale(const std::string& root) { stale_.insert(root); }
+  Status mark_all_stale();
+  Status read(std::uint64_t now_ms);
+
+  const std::map<std::string, HeldRoot>& all() const { return roots_; }
+  const HeldRoot* find(const std::string& root) const;
+  // Whether all() are others than at the last call.
+  bool take_change() { return std::exchange(has_changed_, false); }
+
+  // Whether the token has yet to show the key of this root's share, or of any.
+  bool is_unverified(const std::string& root) const { return unverified_.contains(root); }
+  bool awaits_key() const { return !unverified_.empty(); }
+  void look_for_keys(std::uint64_t now_ms);
+
+  // What an operator should hear of.
+  void alarm(std::string what) { alarms_.push_back(std::move(what)); }
+  std::vector<std::string> take_alarms() { return std::exchange(alarms_, {}); }
+
+ private:
+  bool is_replica() const { return store_.database().server() != nullptr; }
+  void look_for_share_key(HeldRoot& root, std::uint64_t now_ms);
+  // `next` is what the store now holds in the place of the root of that name; null: nothing.
+  void follow_root(const std::string& root, HeldRoot* next, std::uint64_t now_ms);
+  void note_key_at_replica(HeldRoot& root, bool is_there, std::uint64_t now_ms);
+
+  const ed25519::Point& self_;
+  store::Store& store_;
+  custody::Custody& custody_;
+  std::uint64_t started_s_ = 0;
+  std::map<std::string, HeldRoot> roots_;
+  std::set<std::string> stale_;
+  std::set<std::string> unverified_;
+  bool has_changed_ = false;
+  std::vector<std::string> alarms_;
+};
 
 }  // namespace quorate::node

@@ -3,9 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/probe.h"
-#include "node/ceremony/admission.h"
 #include "node/ceremony/ceremonies.h"
-#include "proto/ceremony/format.h"
 #include "proto/ceremony/rsa_dealing.h"
 #include "proto/statement/kinds.h"
 
@@ -33,28 +31,28 @@ CeremonyAnswer greeting(const store::CeremonyRow& row) {
 
 }  // namespace
 
-Ceremonies::Reply Ceremonies::on(const ceremony::ask::Open& ask) {
+CeremonyReply Ceremonies::on(const ceremony::ask::Open& ask) {
   QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(ask.proposal));
   if (!ask.operator_word.empty() && !proposal.needs_operators()) {
     return refuse(Code::malformed, "a ceremony of this kind takes no operator's signature");
   }
   const ceremony::Id id = ceremony::id(proposal);
-  QUORATE_TRY(const std::optional<Row> known, store_.ceremonies().find(id));
-  if (known && known->state == store::CeremonyState::aborted) return ended(*known);
+  QUORATE_TRY(const std::optional<CeremonyRow> known, store_.ceremonies().find(id));
+  if (known && known->state == store::CeremonyState::aborted) return context_.ended(*known);
   if (known) return greeting(*known);
 
   QUORATE_CHECK(ceremony::check(proposal));
   if (!is_purpose(proposal.purpose)) {
     return refuse(Code::limits, "no purpose is called " + proposal.purpose);
   }
-  QUORATE_CHECK(check_window(proposal));
+  QUORATE_CHECK(context_.check_window(proposal));
   const bool is_timed = proposal.kind == Kind::refresh && ask.administrators.empty();
   Consents consents;
   if (!is_timed) {
     QUORATE_TRY(consents, consent_.administrators(ceremony::proposal_namespace, ask.proposal,
                                                   ask.administrators));
   }
-  QUORATE_CHECK(check_fits(proposal));
+  QUORATE_CHECK(context_.check_fits(proposal));
   if (is_timed) QUORATE_CHECK(check_timed(proposal));
   QUORATE_CHECK(check_capacity(proposal.root, id));
   if (proposal.needs_operators()) {
@@ -63,36 +61,6 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Open& ask) {
         ask.operator_word, consents));
   }
   return begin(proposal, consents);
-}
-
-Status Ceremonies::check_fits(const Proposal& proposal) {
-  const HeldRoot* own = held(proposal.root);
-  const bool receives = proposal.target.find(identity_.public_key()) != nullptr;
-  const bool leaves = !receives && proposal.kind == Kind::reshare &&
-                      proposal.base.find(identity_.public_key()) != nullptr;
-  if (!receives && !leaves) {
-    return fail(Code::not_a_member, "this node is not among the members of the proposal");
-  }
-  if (leaves || proposal.kind == Kind::refresh) QUORATE_CHECK(check_has_base(own, proposal));
-  if (receives) QUORATE_CHECK(check_may_receive(store_, own, proposal));
-  if (receives && proposal.is_rsa() && proposal.kind != Kind::refresh)
-    QUORATE_CHECK(custody_.rsa_check_size(proposal.modulus_bits));
-  if (own == nullptr) return Done{};
-  QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
-  QUORATE_CHECK(check_no_rival(store_, proposal, now_s));
-  // A ceremony that it has forgotten would get a second hello.
-  if (own->state == HeldRoot::State::active && unverified_.contains(proposal.root)) {
-    return fail(Code::custody_unavailable,
-                "the token has not shown the key of this node's share yet");
-  }
-  QUORATE_TRY(const bool is_forgotten, store_.marks().has(Mark::forgotten, ceremony::id(proposal)));
-  if (is_forgotten || proposal.not_before < own->life.refuses_before) {
-    return fail(Code::rolled_back,
-                "this node runs on an old copy of its database, and takes no proposal"
-                " that began before its start, " +
-                    ceremony::format_minute(started_s_));
-  }
-  return Done{};
 }
 
 Result<store::Ceremonies::Open> Ceremonies::count_open(const std::string& root,
@@ -115,8 +83,8 @@ Status Ceremonies::check_capacity(const std::string& root, const ceremony::Id& i
 }
 
 Status Ceremonies::check_timed(const Proposal& proposal) {
-  QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
-  QUORATE_CHECK(check_timed_refresh(config_, roots_.at(proposal.root), proposal, now_s));
+  QUORATE_TRY(const std::uint64_t now_s, context_.judging_time_s());
+  QUORATE_CHECK(check_timed_refresh(config_, roots_.all().at(proposal.root), proposal, now_s));
   QUORATE_TRY(const store::Ceremonies::Open open, count_open(proposal.root, {}));
   if (open.of_root == 0) return Done{};
   return fail(
@@ -137,37 +105,17 @@ Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView word,
     QUORATE_REACHED("ceremonies: waits for the operator");
     QUORATE_CHECK(check_capacity(waiting.root, waiting.id));
     const auto writes = [&]() -> Status {
-      QUORATE_CHECK(write_end_of_timed(waiting.root));
+      QUORATE_CHECK(context_.write_end_of_timed(waiting.root));
       QUORATE_CHECK(store_.consents().put(waiting));
       return store_.consents().put(waiting.id, consents);
     };
-    QUORATE_CHECK(durably(writes));
+    QUORATE_CHECK(context_.durably(writes));
   }
   return Unexpected(consent.error());
 }
 
-Status Ceremonies::write_consents(const ceremony::Id& id, std::uint64_t epoch,
-                                  const Consents& consents) {
-  QUORATE_CHECK(store_.bar_older_releases());
-  QUORATE_CHECK(store_.consents().forget_waiting(id));
-  QUORATE_CHECK(store_.consents().put(id, consents));
-  if (consents.empty() || consents.back().role != store::Consent::Role::operator_) return Done{};
-  return write_event(id, CeremonyEvent::opened, epoch, consents.back().signature);
-}
-
-// What people have signed goes before what a timer began.
-Status Ceremonies::write_end_of_timed(const std::string& root) {
-  QUORATE_TRY(std::vector<Row> rows, store_.ceremonies().unfinished(root));
-  for (Row& row : rows) {
-    QUORATE_TRY(const bool is_timed, store_.marks().has(Mark::timed, row.id));
-    if (!is_timed || row.state == store::CeremonyState::confirmed) continue;
-    QUORATE_CHECK(write_abort(row, ceremony::AbortReason::superseded));
-  }
-  return Done{};
-}
-
-Ceremonies::Reply Ceremonies::begin(const Proposal& proposal, const Consents& consents) {
-  Row row;
+CeremonyReply Ceremonies::begin(const Proposal& proposal, const Consents& consents) {
+  CeremonyRow row;
   row.id = ceremony::id(proposal);
   row.proposal = ceremony::encode(proposal);
   row.root = proposal.root;
@@ -187,12 +135,12 @@ Ceremonies::Reply Ceremonies::begin(const Proposal& proposal, const Consents& co
       QUORATE_TRY(const ByteArray<32> random, custody_.rsa_random(row.id, keys.sealed));
       hello.random_hash = ceremony::random_hash(row.id, receiver->index, random);
     }
-    row.hello = sign(hello_label_of(proposal), ceremony::encode(hello));
+    row.hello = context_.sign(hello_label_of(proposal), ceremony::encode(hello));
     row.receive_keys = std::move(keys.sealed);
   }
 
   const auto write_timed = [&]() -> Status {
-    stale_.insert(row.root);
+    roots_.mark_stale(row.root);
     QUORATE_TRY(const auto before, store_.marks().of_root(Mark::timed, row.root));
     for (const store::MarkRow& over : before)
       QUORATE_CHECK(store_.marks().remove(Mark::timed, over.ceremony));
@@ -200,15 +148,18 @@ Ceremonies::Reply Ceremonies::begin(const Proposal& proposal, const Consents& co
   };
   const std::uint64_t epoch = proposal.target.epoch;
   const auto writes = [&]() -> Status {
-    QUORATE_CHECK(consents.empty() ? write_timed() : write_end_of_timed(row.root));
+    QUORATE_CHECK(consents.empty() ? write_timed() : context_.write_end_of_timed(row.root));
     QUORATE_CHECK(store_.ceremonies().put(row));
-    QUORATE_CHECK(journal_.ceremony({row.id, CeremonyEvent::opened, epoch, row.id}, now_ms_));
-    if (proposal.kind != Kind::create) QUORATE_CHECK(write_consents(row.id, epoch, consents));
+    QUORATE_CHECK(
+        journal_.ceremony({row.id, CeremonyEvent::opened, epoch, row.id}, context_.now_ms()));
+    if (proposal.kind != Kind::create)
+      QUORATE_CHECK(context_.write_consents(row.id, epoch, consents));
     if (!proposal.terms.empty()) QUORATE_CHECK(store_.bar_older_releases());
     // Auditors want a hello before a deal: who sends none records the hash of nothing.
-    return write_event(row.id, CeremonyEvent::hello, epoch, row.hello ? row.hello->body : Bytes());
+    return context_.write_event(row.id, CeremonyEvent::hello, epoch,
+                                row.hello ? row.hello->body : Bytes());
   };
-  QUORATE_CHECK(durably(writes));
+  QUORATE_CHECK(context_.durably(writes));
   return greeting(row);
 }
 

@@ -4,17 +4,16 @@
 
 #include "crypto/base/probe.h"
 #include "node/ceremony/ceremonies.h"
-#include "proto/ceremony/proposal.h"
 
 namespace quorate::node {
 
 using ceremony::Retirement;
 
-Ceremonies::Reply Ceremonies::on(const ceremony::ask::Retire& ask) {
+CeremonyReply Ceremonies::on(const ceremony::ask::Retire& ask) {
   QUORATE_TRY(const Retirement word, ceremony::decode_retirement(ask.retirement));
   QUORATE_TRY(const std::optional<std::string> root, store_.roots().name_of(word.root_id));
   if (!root) return refuse(Code::unknown_root, "this node has no share of that root");
-  const HeldRoot& own = roots_.at(*root);
+  const HeldRoot& own = roots_.all().at(*root);
   QUORATE_TRY(const auto taken, store_.retirements().of_root(word.root_id));
   const auto is_taken = [&](Retirement::What what) {
     const Bytes body = encode(Retirement{what, word.root_id, word.from, word.until});
@@ -38,7 +37,7 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Retire& ask) {
       return refuse(Code::operator_missing, "only this node's own operator takes it back here");
     consents.push_back(*consent);
   } else {
-    QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
+    QUORATE_TRY(const std::uint64_t now_s, context_.judging_time_s());
     if (now_s >= word.until) return refuse(Code::outside_window, "its time is over");
     QUORATE_TRY(consents, consent_.administrators(ceremony::retire_namespace, ask.retirement,
                                                   ask.administrators));
@@ -49,19 +48,19 @@ Ceremonies::Reply Ceremonies::on(const ceremony::ask::Retire& ask) {
       row.ends = std::max(row.ends, now_s + config_.retire_wait_s);
   }
 
-  stale_.insert(*root);
+  roots_.mark_stale(*root);
   const auto writes = [&]() -> Status {
     QUORATE_CHECK(store_.retirements().put(row));
-    QUORATE_CHECK(
-        write_event(id, record::CeremonyEvent::opened, own.record.members.epoch, row.body));
+    QUORATE_CHECK(context_.write_event(id, record::CeremonyEvent::opened, own.record.members.epoch,
+                                       row.body));
     for (const Retirement::What what : {Retirement::What::retire, Retirement::What::drill}) {
       if (!takes_back || is_taken(what)) continue;
       QUORATE_CHECK(store_.consents().forget_waiting(
           ceremony::id(Retirement{what, word.root_id, word.from, word.until})));
     }
-    return write_consents(id, own.record.members.epoch, consents);
+    return context_.write_consents(id, own.record.members.epoch, consents);
   };
-  QUORATE_CHECK(durably(writes));
+  QUORATE_CHECK(context_.durably(writes));
   return std::string(takes_back ? "taken_back" : "taken");
 }
 
@@ -80,15 +79,15 @@ void Ceremonies::watch_clock(std::uint64_t wall_ms, std::int64_t monotonic_ms) {
 // that somebody withheld would bring it back.
 Status Ceremonies::retire(const HeldRoot& root, const ceremony::TakenRetirement& taken) {
   QUORATE_REACHED("ceremonies: retired");
-  const Record& record = root.record;
+  const ceremony::EpochRecord& record = root.record;
   const Bytes body = encode(taken.retirement);
-  return durably([&]() -> Status {
-    QUORATE_CHECK(write_event(id(taken.retirement), record::CeremonyEvent::retired,
-                              record.members.epoch, body));
+  return context_.durably([&]() -> Status {
+    QUORATE_CHECK(context_.write_event(id(taken.retirement), record::CeremonyEvent::retired,
+                                       record.members.epoch, body));
     QUORATE_CHECK(store_.retirements().put({record.root_id(), body, taken.ends, true}));
     QUORATE_CHECK(store_.roots().put(
         {record.root, record.root_id(), root.life.ceremony, encode(record), std::nullopt}));
-    return write_end_of_older(record.root, nullptr);
+    return context_.write_end_of_older(record.root, nullptr);
   });
 }
 

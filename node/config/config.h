@@ -45,7 +45,7 @@ struct WebSettings {
 };
 
 // The limits that a large deployment must raise: [limits] of node.toml. Each replica counts for itself.
-// The others are constants, in node/core/limits.h.
+// The others are constants, in node/core/rate_limits.h.
 
 struct Limits {
   // Of a client.

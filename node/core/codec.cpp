@@ -276,7 +276,7 @@ void put(v1::Answer& answer, const Description& description) {
   wire::fit_description(answer);
 }
 
-void put(v1::Answer& answer, const PendingRequests& shown) {
+void put(v1::Answer& answer, const InboxAnswer& shown) {
   *answer.mutable_letters() = wire::message_of(shown.pending_requests);
 }
 
@@ -374,7 +374,7 @@ void put(v1::Answer& answer, const Stamped& stamped) {
   message.set_views(stamped.views);
 }
 
-void put(v1::Answer& answer, const Sighted& sighted) {
+void put(v1::Answer& answer, const Validated& sighted) {
   *answer.mutable_sighting() = wire::message_of(sighted.validated);
 }
 

@@ -4,11 +4,11 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
-#include "node/core/limits.h"
 #include "node/core/planted.h"
 #include "node/core/sharing.h"
 #include "node/ledger/migration.h"
 #include "proto/ledger/checkpoint.h"
+#include "proto/statement/release.h"
 #include "version.h"
 
 namespace quorate::node {
@@ -26,12 +26,26 @@ std::optional<std::string> warning_of_raising(std::uint64_t from_ms, std::uint64
          " s: what is old by this clock is now pruned, erased and archived";
 }
 
-}  // namespace
-
-// By the clock since boot, which counts the time that a machine sleeps. Nobody can set it either.
-Maintenance::Time Core::time_for_maintenance(const Now& now) {
-  return {now.wall_ms, static_cast<std::int64_t>(now.wall_ms) - now.clocks.wall_minus_boot_ms};
+template <typename T>
+Answer as_answer(Answered<T> answered) {
+  if (!answered) return Refused{std::move(answered).error()};
+  return *std::move(answered);
 }
+
+template <typename T>
+Answer as_answer(Result<T> result) {
+  if (!result) return Refused{refusal(result.error())};
+  return *std::move(result);
+}
+
+// None while a provider's keys are being fetched.
+template <typename T>
+std::optional<Answer> unless_parked(Answered<T> answered) {
+  if (!answered && answered.error().error.code == Code::provider_pending) return std::nullopt;
+  return as_answer(std::move(answered));
+}
+
+}  // namespace
 
 Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::HeldTrust held_trust,
            std::uint64_t latest_ms)
@@ -39,36 +53,8 @@ Core::Core(const Parts& parts, std::unique_ptr<ledger::Ledger> ledger, trust::He
       parts_{config_,       parts.identity, parts.cosigner,    parts.store,    parts.custody,
              parts.entropy, parts.spread,   parts.list_limits, parts.segments, parts.replica},
       ledger_(std::move(ledger)),
-      cosigner_(parts.store, ledger_->origin()),
       journal_(*ledger_, parts.identity, parts.entropy, latest_ms),
-      verdicts_(parts.store, *ledger_, journal_, parts.identity),
-      maintenance_(parts.store, *ledger_, parts.segments),
-      held_trust_(std::move(held_trust)),
-      ceremonies_(config_, parts.identity, parts.store, parts.custody, journal_, held_trust_),
-      handovers_(parts.identity, parts.store, held_trust_, ceremonies_),
-      cards_(parts.store, parts.identity, parts.cosigner.public_key()),
-      inbox_(parts.store),
-      passes_(signing::pair_life_ms),
-      sessions_(limits::session_window_ms, limits::remembered),
-      commits_(limits::second_ms, limits::remembered),
-      pairs_(limits::second_ms, limits::remembered),
-      strangers_(limits::minute_ms, limits::remembered),
-      refused_publishes_(limits::minute_ms, limits::remembered),
-      idle_publishes_(limits::minute_ms, limits::remembered),
-      notes_(limits::minute_ms, limits::remembered),
-      fetches_(limits::minute_ms, limits::remembered),
-      certificates_(limits::minute_ms, limits::remembered),
-      unapproved_(limits::minute_ms, limits::remembered),
-      all_refusals_(limits::minute_ms, 1),
-      approvals_(limits::minute_ms, limits::remembered),
-      stamps_(limits::minute_ms, limits::remembered),
-      asked_validations_(limits::minute_ms, limits::remembered),
-      validation_results_(limits::minute_ms, limits::remembered),
-      brought_cards_(limits::minute_ms, limits::remembered),
-      brought_requests_(limits::minute_ms, limits::remembered),
-      inbox_asks_(limits::minute_ms, limits::remembered),
-      trials_(limits::minute_ms, limits::remembered),
-      validations_(parts.identity) {}
+      held_trust_(std::move(held_trust)) {}
 
 Core::~Core() = default;
 
@@ -88,7 +74,7 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
     core.reset(new Core(parts, std::move(ledger), std::move(held_trust),
                         word == ClockWord::given ? 0 : latest));
   }
-  QUORATE_CHECK(core->take_policy_unrecorded(std::move(policy)));
+  QUORATE_CHECK(core->policy_.take_unrecorded(std::move(policy)));
   if (parts.earlier_card) core->cards_.continue_after(*parts.earlier_card, now.wall_ms / 1000);
   core->cards_.describe_self(core->config_, now.wall_ms / 1000);
   if (parts.replica) {
@@ -101,12 +87,11 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
 }
 
 Status Core::begin_serving(const Now& now, ClockWord word) {
-  store::Store& store = parts_.store;
   const bool is_vouched = word == ClockWord::given;
   const Maintenance::Time moment = time_for_maintenance(now);
   QUORATE_TRY(const ledger::Tree found, ledger_->tree());
   QUORATE_TRY(const std::uint64_t latest, ledger_->last_record_ms());
-  QUORATE_TRY(const auto horizon_ms, store::Horizon(store.database()).time_ms());
+  QUORATE_TRY(const auto horizon_ms, store::Horizon(store_.database()).time_ms());
   QUORATE_CHECK(
       maintenance_.load(moment, is_vouched ? Maintenance::Vouched::yes : Maintenance::Vouched::no));
   journal_.set_horizon_ms(maintenance_.horizon_ms());
@@ -115,17 +100,17 @@ Status Core::begin_serving(const Now& now, ClockWord word) {
     return fail(time.error().code,
                 time.error().message + ", or vouch for it once with --accept-clock");
   }
-  held_trust_.set_time(time_s(now));
+  held_trust_.set_time(time_s(journal_, now));
   ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
   QUORATE_CHECK(ceremonies_.start(now.wall_ms));
-  QUORATE_CHECK(inbox_.load());
+  QUORATE_CHECK(pending_.load());
   QUORATE_CHECK(cards_.load());
-  QUORATE_TRY(store::Transaction transaction, store.begin());
-  QUORATE_CHECK(migration::upgrade(store, found.size, std::min(latest, now.wall_ms)));
-  QUORATE_CHECK(store.verdicts().serials().load());
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  QUORATE_CHECK(migration::upgrade(store_, found.size, std::min(latest, now.wall_ms)));
+  QUORATE_CHECK(store_.verdicts().serials().load());
   QUORATE_CHECK(maintenance_.begin(moment));
   // They would not refill until the clock is where it wrongly was.
-  if (is_vouched) QUORATE_CHECK(store.buckets().forget_used(now.wall_ms + 1));
+  if (is_vouched) QUORATE_CHECK(store_.buckets().forget_used(now.wall_ms + 1));
   QUORATE_CHECK(record_start(now));
   QUORATE_CHECK(transaction.commit());
   if (auto warning = maintenance_.warning_of_lowering()) alarms_.push_back(*std::move(warning));
@@ -136,20 +121,58 @@ Status Core::begin_serving(const Now& now, ClockWord word) {
   // What expired meanwhile ends after the start: nothing stands between a stop and what the start
   // found.
   QUORATE_CHECK(ceremonies_.tidy(now.wall_ms));
-  QUORATE_CHECK(load_roots(now));
-  QUORATE_IF_PLANTED(nonces_on_disk, Planted::restore_nonces(*this));
-  QUORATE_IF_PLANTED(old_epoch_with_new_share, (void)Planted::take_confirmed_shares(*this));
+  QUORATE_CHECK(roots_.load(now));
+  QUORATE_IF_PLANTED(nonces_on_disk, PlantedInCore::restore_nonces(store_, parts_.custody));
+  QUORATE_IF_PLANTED(old_epoch_with_new_share,
+                     (void)PlantedInCore::take_confirmed_shares(roots_, parts_));
   return Done{};
 }
 
 Status Core::record_start(const Now& now) {
   QUORATE_TRY(const ledger::Tree found, ledger_->tree());
-  QUORATE_CHECK(journal_.start({std::string(version), policy_.policies(), found.size, found.root},
-                               now.wall_ms));
-  QUORATE_CHECK(record_people(policy_.people_json(), policy_.people_json(), found.size, now));
-  QUORATE_CHECK(keep_profiles(policy_, found.size));
+  QUORATE_CHECK(journal_.start(
+      {std::string(version), policy_.policy().policies(), found.size, found.root}, now.wall_ms));
+  QUORATE_CHECK(policy_.record_at_start(found.size, now));
   if (sharing_) QUORATE_CHECK(sharing_->set_settings());
   return journal_.seal();
+}
+
+Status Core::reload(Result<PolicyFiles> files, const config::NodeConfig& config, const Now& now) {
+  Status taken = Done{};
+  if (!files) {
+    taken = Unexpected(files.error());
+  } else if (sharing_) {
+    taken = sharing_->take_policy(*std::move(files), config, now);
+  } else {
+    taken = policy_.take(
+        *std::move(files), [] { return Status(Done{}); }, now);
+  }
+  policy_.note_reload(taken);
+  return taken;
+}
+
+// Only the policy can fail to be taken, so it goes first.
+Result<std::vector<std::string>> Core::reload_all(Result<NodeFiles> files, const Now& now) {
+  if (!files) return Unexpected(reload(Unexpected(files.error()), now).error());
+  config::Applied applied = config::apply_changes(config_, std::move(files->config));
+  QUORATE_CHECK(reload(std::move(files->policy), applied.config, now));
+  for (const config::Client& client : config_.clients) {
+    if (applied.config.find_client(client.identity) == nullptr)
+      parts_.custody.drop_nonces_of_peer(client.identity.bytes());
+  }
+  config_ = std::move(applied.config);
+  cards_.describe_self(config_, now.wall_ms / 1000);
+  return std::move(applied.needs_restart);
+}
+
+Admission Core::admission() const {
+  Admission out{{}, policy_.policy().admits_guests()};
+  for (const config::Client& client : config_.clients) out.clients.insert(client.identity);
+  return out;
+}
+
+health::Health Core::report_health(const Now& now) {
+  return sharing_ ? sharing_->report_health(now) : health_.report(now);
 }
 
 bool Core::take_news_of_roots() { return sharing_ && sharing_->take_news_of_roots(); }
@@ -157,15 +180,15 @@ bool Core::take_news_of_roots() { return sharing_ && sharing_->take_news_of_root
 std::vector<std::string> Core::take_alarms() {
   std::vector<std::string> alarms = std::exchange(alarms_, {});
   for (std::string& alarm : ceremonies_.take_alarms()) alarms.push_back(std::move(alarm));
-  if (auto failed = parts_.store.database().take_alarm()) alarms.push_back(*std::move(failed));
+  if (auto failed = store_.database().take_alarm()) alarms.push_back(*std::move(failed));
   return alarms;
 }
 
 Status Core::stop(const Now& now) { return sharing_ ? sharing_->stop(now) : record_stop(now); }
 
 Status Core::record_stop(const Now& now) {
-  QUORATE_CHECK(flush_refusals(now));
-  QUORATE_TRY(store::Transaction transaction, parts_.store.begin());
+  QUORATE_CHECK(verdict_writer_.record_count(now));
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
   QUORATE_CHECK(maintenance_.keep());
   QUORATE_CHECK(journal_.stop(now.wall_ms));
   QUORATE_CHECK(journal_.seal());
@@ -183,6 +206,13 @@ bool Core::work_on_maintenance(const Now& now) {
   return is_more_due;
 }
 
+std::optional<Answer> Core::handle_acme(const Asked& asked, const Now& now) {
+  if (sharing_) return sharing_->handle_acme(asked, now);
+  held_trust_.set_time(time_s(journal_, now));
+  (void)store_.database().recover();  // as in handle()
+  return acme_.answer(asked, now);
+}
+
 std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, const Now& now,
                                                 std::vector<RsaWork>* deferred,
                                                 std::vector<PostponedStep>* postponed) {
@@ -190,90 +220,105 @@ std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, con
                   : answer_all(asks, now, deferred, postponed);
 }
 
-Core::Slots Core::answer_all(std::span<const Asked> asks, const Now& now,
-                             std::vector<RsaWork>* deferred,
-                             std::vector<PostponedStep>* postponed) {
+Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
+                       std::vector<PostponedStep>* postponed) {
   Slots slots(asks.size());
   maintenance_.count_asks(asks.size());
   ceremonies_.watch_clock(now.wall_ms, now.clocks.monotonic_ms);
-  held_trust_.set_time(time_s(now));
-  handovers_.tidy(time_s(now));
+  held_trust_.set_time(time_s(journal_, now));
+  handovers_.tidy(time_s(journal_, now));
   // A file that failed once refuses to be read, too: without this the first ask after the disk is
   // well again would be refused. Where it is not well, whoever needs the disk says so.
-  (void)parts_.store.database().recover();
+  (void)store_.database().recover();
 
-  if (uncounted_refusals_ > 0 && uncounted_since_ms_ + limits::minute_ms <= now.wall_ms) {
-    // A disk that fails here would fail at the next verdict too. The node must still say so.
-    if (const Status flushed = flush_refusals(now); !flushed) {
-      for (std::size_t index = 0; index < asks.size(); ++index)
-        slots[index] = answer_without_disk(asks[index], flushed.error(), now);
-      return slots;
-    }
-  }
-  expire_ceremonies(now);
-  (void)load_roots(now);  // find_root() refuses while it fails
-  Batch batch;
+  // A disk that fails here would fail at the next verdict too. The node must still say so.
+  const Status disk =
+      verdict_writer_.is_count_due(now) ? verdict_writer_.record_count(now) : Done{};
+  Signing::Batch batch;
   batch.deferred = deferred;
-  decode_commitments(batch, asks);
-  if (sharing_) read_ahead(batch, asks, now);
+  if (disk) {
+    expire(now);
+    (void)roots_.load(now);  // no root signs while it fails
+    signing_.decode_commitments(batch, asks);
+    if (sharing_) signing_.read_ahead(batch, asks, guests_, now);
+  }
   std::vector<std::size_t> commits;
   for (std::size_t index = 0; index < asks.size(); ++index) {
-    const Point& client = asks[index].client;
-    if (const Answered<Done> admitted = admit(asks[index], now); !admitted) {
-      slots[index] = refused(admitted.error());
-      continue;
+    const Asked& asked = asks[index];
+    if (const Answered<Done> admitted = guests_.admit(asked, now); !admitted) {
+      slots[index] = Refused{admitted.error()};
+    } else if (!disk && !std::holds_alternative<Describe>(asked.ask)) {
+      slots[index] = Refused{refusal(disk.error())};
+    } else if (std::holds_alternative<Commit>(asked.ask)) {
+      commits.push_back(index);  // last: a new pair may displace one that this batch needs
+    } else if (const auto* const ask = std::get_if<SignAsk>(&asked.ask)) {
+      signing_.begin(batch, index, asked.client, *ask, now, slots);
+      if (QUORATE_SOMETIMES("core: batch of one")) signing_.commit_batch(batch, now, slots);
+    } else {
+      // After an ask that writes nothing, the batch goes on.
+      if (!is_for_acme(asked.ask) && !std::holds_alternative<Visit>(asked.ask))
+        signing_.commit_batch(batch, now, slots);
+      std::optional<BackgroundJob> job;
+      slots[index] = answer(asked, now, postponed != nullptr ? &job : nullptr);
+      if (postponed != nullptr && job) {
+        slots[index].reset();
+        postponed->push_back({index, *std::move(job)});
+      }
     }
-    std::visit(
-        [&](const auto& ask) {
-          using What = std::decay_t<decltype(ask)>;
-          if constexpr (std::is_same_v<What, Stamp> || std::is_same_v<What, Validate>) {
-            slots[index] = answer_acme(asks[index], now);  // writes nothing, so the batch goes on
-          } else if constexpr (std::is_same_v<What, Visit>) {
-            slots[index] = answer_visit(client, ask, now);  // the same
-          } else if constexpr (std::is_same_v<What, InboxAsk>) {
-            commit_batch(batch, now, slots);
-            slots[index] = answer_inbox(client, ask, now);
-          } else if constexpr (std::is_same_v<What, CeremonyAsk>) {
-            commit_batch(batch, now, slots);
-            std::optional<BackgroundJob> job;
-            slots[index] = answer(client, ask, now, postponed != nullptr ? &job : nullptr);
-            if (postponed != nullptr && job) {
-              slots[index].reset();
-              postponed->push_back({index, *std::move(job)});
-            }
-          } else if constexpr (std::is_same_v<What, Commit>) {
-            commits.push_back(index);  // last: a new pair may displace one that this batch needs
-          } else if constexpr (std::is_same_v<What, SignAsk>) {
-            begin_signing(batch, index, client, ask, now, slots);
-            if (QUORATE_SOMETIMES("core: batch of one")) commit_batch(batch, now, slots);
-          } else {
-            commit_batch(batch, now, slots);
-            slots[index] = answer(client, ask, now);
-          }
-        },
-        asks[index].ask);
   }
-  commit_batch(batch, now, slots);
-  answer_commits(asks, commits, now, slots);
-  for (const Asked& asked : asks) note_client(asked, now);
+  if (!disk) return slots;
+  signing_.commit_batch(batch, now, slots);
+  signing_.answer_commits(asks, commits, now, slots);
+  for (const Asked& asked : asks) {
+    if (!clients_.is_guest(asked.client)) roots_.note_client(asked, now);
+  }
   return slots;
 }
 
-Answer Core::answer_without_disk(const Asked& asked, const Error& failure, const Now& now) {
-  if (const Answered<Done> admitted = admit(asked, now); !admitted)
-    return refused(admitted.error());
-  const auto* describe = std::get_if<Describe>(&asked.ask);
-  return describe != nullptr ? answer(asked.client, *describe, now)
-                             : Answer(refused(refusal(failure)));
+std::optional<Answer> Core::answer(const Asked& asked, const Now& now,
+                                   std::optional<BackgroundJob>* job) {
+  const Point& client = asked.client;
+  const auto route = [&]<typename What>(const What& ask) -> std::optional<Answer> {
+    if constexpr (std::is_same_v<What, Describe>) {
+      Result<Description> described = describer_.answer(client, ask, now);
+      if (described && sharing_ && !clients_.is_guest(client))
+        sharing_->add_health(described->health, ask);
+      return as_answer(std::move(described));
+    } else if constexpr (std::is_same_v<What, Stamp> || std::is_same_v<What, Validate>) {
+      return acme_.answer(asked, now);
+    } else if constexpr (std::is_same_v<What, Visit>) {
+      return unless_parked(guests_.answer(client, ask, now));
+    } else if constexpr (std::is_same_v<What, InboxAsk>) {
+      return unless_parked(pending_.answer(client, ask, now));
+    } else if constexpr (std::is_same_v<What, CeremonyAsk>) {
+      return as_answer(ceremony_asks_.answer(client, ask, now, job));
+    } else if constexpr (std::is_same_v<What, Give> || std::is_same_v<What, Take>) {
+      return as_answer(ceremony_asks_.answer(client, ask, now));
+    } else if constexpr (std::is_same_v<What, Publish> || std::is_same_v<What, CardsAsk>) {
+      return as_answer(publishing_.answer(client, ask, now));
+    } else if constexpr (std::is_same_v<What, Held>) {
+      const bool is_audit = ask.type == statement::kept_statement_type;
+      return as_answer(is_audit ? audit_.held_statement(client, ask) : publishing_.answer(ask));
+    } else if constexpr (std::is_same_v<What, History>) {
+      return as_answer(audit_.answer(client, ask));
+    } else if constexpr (std::is_same_v<What, Cosign>) {
+      return as_answer(audit_.answer(ask, now));
+    } else if constexpr (std::is_same_v<What, Trial>) {
+      return as_answer(health_.answer(client, ask, now));
+    } else {
+      static_assert(std::is_same_v<What, Commit> || std::is_same_v<What, SignAsk>);
+      QUORATE_INVARIANT(false);  // those belong to a batch
+    }
+  };
+  return std::visit(route, asked.ask);
 }
 
 // Whoever led a ceremony may never come back: its key must not stay in the token for that. A disk
 // that fails here fails at the next step too, where it is answered for.
-void Core::expire_ceremonies(const Now& now) {
-  const std::uint64_t since_ms = ceremonies_expired_ms_;
-  if (now.wall_ms >= since_ms && now.wall_ms - since_ms < limits::minute_ms) return;
-  (void)inbox_.tidy(time_s(now));  // what has expired is not shown meanwhile
-  if (ceremonies_.tidy(now.wall_ms)) ceremonies_expired_ms_ = now.wall_ms;
+void Core::expire(const Now& now) {
+  if (now.wall_ms >= expired_ms_ && now.wall_ms - expired_ms_ < limits::minute_ms) return;
+  (void)pending_.tidy(time_s(journal_, now));  // what has expired is not shown meanwhile
+  if (ceremonies_.tidy(now.wall_ms)) expired_ms_ = now.wall_ms;
 }
 
 }  // namespace quorate::node

@@ -1,27 +1,18 @@
-// What a node tells about itself.
+#include "node/core/describe.h"
 
 #include <algorithm>
 
-#include "node/core/core.h"
+#include "node/core/guests.h"
+#include "proto/statement/x509.h"
+#include "proto/x509/read_certificate_and_crl.h"
 #include "version.h"
 
 namespace quorate::node {
-
 namespace {
 
 constexpr std::size_t ceremonies_described = 16;
 
 }  // namespace
-
-std::vector<details::Successor> Core::successors() const {
-  std::vector<details::Successor> all = policy_.successors();
-  for (details::Successor& one : all) {
-    for (const auto& [id, root] : roots_) {
-      if (root.record.root == one.by && root.state == Root::State::active) one.id = id;
-    }
-  }
-  return all;
-}
 
 details::Details Describe::readable(details::Details all) const {
   if (with_accounts) return all;
@@ -33,11 +24,21 @@ details::Details Describe::readable(details::Details all) const {
   return all;
 }
 
-details::Details Core::details_for(const ed25519::Point& client) const {
+std::vector<details::Successor> Describer::successors() const {
+  std::vector<details::Successor> all = policy_.successors();
+  for (details::Successor& one : all) {
+    for (const auto& [id, root] : roots_.all()) {
+      if (root.record.root == one.by && root.state == Root::State::active) one.id = id;
+    }
+  }
+  return all;
+}
+
+details::Details Describer::details_for(const ed25519::Point& client) const {
   details::Details told{
-      {config_.name}, policy_.profile_digests(), {}, policy_.logins(), successors()};
+      {parts_.config.name}, policy_.profile_digests(), {}, policy_.logins(), successors()};
   bool sees_members = true;  // the node itself
-  const config::Client* known = config_.find_client(client);
+  const config::Client* known = parts_.config.find_client(client);
   if (known != nullptr && client != parts_.identity.public_key()) {
     told.caller.client = known->name;
     for (const config::ClientRole role : known->roles) told.caller.roles.emplace_back(name(role));
@@ -47,19 +48,18 @@ details::Details Core::details_for(const ed25519::Point& client) const {
       told.caller.groups = policy_.groups_of(known->person);
       told.caller.keys = policy_.keys_of(known->person);
     }
-    sees_members = known->roles.contains(config::ClientRole::operator_) ||
-                   known->roles.contains(config::ClientRole::auditor);
+    sees_members = clients_.is_operator_or_auditor(client);
   }
   for (const details::GroupDigest& group : policy_.group_digests())
     told.groups.push_back(sees_members ? group : details::GroupDigest{group.name, group.hash});
-  for (const std::string& person : config_.people.names()) {
+  for (const std::string& person : parts_.config.people.names()) {
     if (sees_members && !policy_.has_person(person)) told.other_people.push_back(person);
   }
   return told;
 }
 
-Description Core::describe_from_memory(const ed25519::Point& client, const Describe& ask,
-                                       const Now& now) const {
+Description Describer::describe_from_memory(const ed25519::Point& client, const Describe& ask,
+                                            const Now& now) const {
   Description answer{parts_.identity.public_key().bytes(),
                      parts_.cosigner.public_key().bytes(),
                      parts_.config.name,
@@ -69,54 +69,93 @@ Description Core::describe_from_memory(const ed25519::Point& client, const Descr
                      parts_.custody.description(),
                      custody::formatted(parts_.custody.health()),
                      policy_.policies(),
-                     policy_trouble_,
+                     in_force_.trouble(),
                      {},
                      {}};
-  for (const auto& [id, root] : roots_) answer.roots.push_back(line_of(root, time_s(now)));
+  for (const auto& [id, root] : roots_.all())
+    answer.roots.push_back(roots_.line_of(root, time_s(journal_, now)));
   answer.refresh_every_s = parts_.config.refresh_every_s;
   if (ask.with_details) answer.details = ask.readable(details_for(client));
   return answer;
 }
 
-Answer Core::answer(const ed25519::Point& client, const Describe& ask, const Now& now) {
-  if (is_guest(client)) return describe_to_guest(ask, now);
+// What a login needs. It reads no database, and names no person, client, profile or fault.
+Description Describer::describe_to_guest(const Describe& ask, const Now& now) const {
+  Description out{};
+  out.identity = parts_.identity.public_key().bytes();
+  out.cosigner = parts_.cosigner.public_key().bytes();
+  out.name = parts_.config.name;
+  out.operator_name = parts_.config.operator_name;
+  out.custody_state = name(parts_.custody.health().state);
+  out.health.time_s = now.wall_ms / 1000;
+  std::set<ed25519::Point> members;
+  for (const auto& [id, root] : roots_.all()) {
+    if (!is_for_logins(policy_, root.record.root)) continue;
+    for (const ceremony::Member& member : root.record.members.members)
+      members.insert(member.identity);
+    RootLine line = roots_.line_of(root, time_s(journal_, now));
+    line.life.old_clients.clear();
+    line.life.turned_away.clear();
+    out.roots.push_back(std::move(line));
+  }
+  details::Details told{.caller = {}, .logins = policy_.logins(), .successors = successors()};
+  std::erase_if(told.successors, [this](const details::Successor& one) {
+    return !is_for_logins(policy_, one.root);
+  });
+  out.details = ask.readable(std::move(told));
+  if (ask.with_cards) out.cards = cards_.own_and(members);
+  return out;
+}
+
+Status Describer::add_certificates(RootLine& line, const Root& root, std::uint64_t now_s) {
+  const RootId id = root.record.root_id();
+  QUORATE_TRY(const Bytes stored, parts_.store.releases().certificate(id));
+  const auto own = x509::read_certificate(stored);
+  QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
+  QUORATE_TRY(const auto chain, RootCertificates(parts_.store, roots_).stored_chain(id));
+  line.ending =
+      x509::ending_of(own ? own->validity.valid_before : 0, terms, root.life.is_imported(), chain);
+  QUORATE_TRY(const auto servers, store::server_certificates(parts_.store.database(), id, now_s));
+  for (const store::ServerCertificate& server : servers) {
+    QUORATE_TRY(const bool revoked,
+                held_trust_.is_revoked(statement::RevocationType::person,
+                                       statement::entry_value(id, server.request_id)));
+    if (!revoked)
+      line.certificates.push_back({server.name, {server.valid_after, server.valid_before}});
+  }
+  return Done{};
+}
+
+Result<Description> Describer::answer(const ed25519::Point& client, const Describe& ask,
+                                      const Now& now) {
+  if (clients_.is_guest(client)) return describe_to_guest(ask, now);
   Description answer = describe_from_memory(client, ask, now);
   auto line = answer.roots.begin();
-  for (const auto& [id, root] : roots_) {
+  for (const auto& [id, root] : roots_.all()) {
     RootLine& own = *line++;
-    if (!ask.with_certificates || root.record.terms.empty()) continue;
-    if (const Status read = add_certificates(own, id, time_s(now)); !read)
-      return refused(refusal(read.error()));
+    if (ask.with_certificates && !root.record.terms.empty())
+      QUORATE_CHECK(add_certificates(own, root, time_s(journal_, now)));
   }
   if (ceremonies_.are_keys_left()) answer.custody += " (keys of old shares are not destroyed yet)";
-  answer.health = own_health(now);
-  if (sharing_) sharing_->add_health(answer.health, ask);
-  auto note = ledger_->note();
-  if (!note) return refused(refusal(note.error()));
-  answer.checkpoint = std::move(*note);
-  auto ceremonies = parts_.store.ceremonies().newest(ceremonies_described);
-  if (!ceremonies) return refused(refusal(ceremonies.error()));
-  for (store::CeremonyRow& row : *ceremonies) {
-    auto state = ceremonies_.state_of(row);
-    if (!state) return refused(refusal(state.error()));
-    answer.ceremonies.push_back({std::move(row.proposal), *std::move(state)});
+  answer.health = health_.report(now);
+  QUORATE_TRY(answer.checkpoint, ledger_.note());
+  QUORATE_TRY(auto ceremonies, parts_.store.ceremonies().newest(ceremonies_described));
+  for (store::CeremonyRow& row : ceremonies) {
+    QUORATE_TRY(std::string state, ceremonies_.state_of(row));
+    answer.ceremonies.push_back({std::move(row.proposal), std::move(state)});
   }
-  const auto waiting = parts_.store.consents().waiting();
-  if (!waiting) return refused(refusal(waiting.error()));
-  for (const store::WaitingRow& row : *waiting) {
+  QUORATE_TRY(const auto waiting, parts_.store.consents().waiting());
+  for (const store::WaitingRow& row : waiting) {
     if (!row.is_rejected) answer.waiting.push_back({row.id, row.what, row.root, row.not_after});
   }
   if (ask.with_cards) answer.cards = cards_.all();
-  if (ask.with_pending && client == parts_.identity.public_key()) {
-    auto pending_requests = pending_for(client, {}, now);
-    if (!pending_requests) return refused(refusal(pending_requests.error()));
-    answer.pending_requests = *std::move(pending_requests);
+  if (ask.with_pending && clients_.is_self(client)) {
+    QUORATE_TRY(answer.pending_requests, pending_.pending_for(client, {}, now));
   }
   std::vector<policy::AccessProfile> profiles = policy_.access_profiles();
   if (profiles.empty()) return answer;
-  auto references = held_trust_.references();
-  if (!references) return refused(refusal(references.error()));
-  answer.access = AccessTerms{*std::move(references), std::move(profiles)};
+  QUORATE_TRY(trust::References references, held_trust_.references());
+  answer.access = AccessTerms{std::move(references), std::move(profiles)};
   return answer;
 }
 

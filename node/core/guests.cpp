@@ -1,14 +1,8 @@
-// What a key may ask that the configuration does not have. Until it has shown a valid ID token, nothing
-// is written for it, it gets no nonce, and it counts against no limit that others share.
+#include "node/core/guests.h"
 
 #include <algorithm>
-#include <set>
 
-#include "node/core/judge.h"
-#include "node/core/limits.h"
-#include "proto/encoding/protocol.h"
 #include "proto/encoding/sha256.h"
-#include "proto/statement/request.h"
 
 namespace quorate::node {
 
@@ -27,19 +21,8 @@ Unexpected<Refusal> guest_is_hasty(const std::string& what) {
 
 }  // namespace
 
-Admission Core::admission() const {
-  Admission out{{}, policy_.admits_guests()};
-  for (const config::Client& client : config_.clients) out.clients.insert(client.identity);
-  return out;
-}
-
-// Under its own key the program asks for its status page, and hands in its operator's word.
-bool Core::is_guest(const Point& client) const {
-  return config_.find_client(client) == nullptr && client != parts_.identity.public_key();
-}
-
-Answered<Done> Core::may_ask(const Asked& asked, const Now& now) const {
-  if (!is_guest(asked.client)) return Done{};
+Answered<Done> Guests::may_ask(const Asked& asked, const Now& now) const {
+  if (!clients_.is_guest(asked.client)) return Done{};
   if (!policy_.admits_guests()) return refuse_guest("takes no guests");
   // A client that can't read details would not learn that it is a guest.
   const auto* describe = std::get_if<Describe>(&asked.ask);
@@ -60,9 +43,9 @@ Answered<Done> Core::may_ask(const Asked& asked, const Now& now) const {
   return refuse_guest("a guest's pass is good only for the request that it came with");
 }
 
-Answered<Done> Core::admit(const Asked& asked, const Now& now) {
-  if (!is_guest(asked.client)) return Done{};
-  if (Answered<Done> allowed = may_ask(asked, now); !allowed) return allowed;
+Answered<Done> Guests::admit(const Asked& asked, const Now& now) {
+  if (!clients_.is_guest(asked.client)) return Done{};
+  QUORATE_CHECK(may_ask(asked, now));
   const GuestPass* pass = passes_.find(asked.client, ticks(now));
   if (pass == nullptr) return Done{};  // the ask needs none
   if (std::holds_alternative<Commit>(asked.ask) && !passes_.count_pairs(*pass, ticks(now)))
@@ -74,18 +57,18 @@ Answered<Done> Core::admit(const Asked& asked, const Now& now) {
   return Done{};
 }
 
-std::optional<Answer> Core::answer_visit(const Point& client, const Visit& ask, const Now& now) {
-  if (!is_guest(client)) return Pass{Passes::life_s};  // it needs none
-  if (!passes_.may_visit(client, ticks(now))) return refused(guest_is_hasty("visit").value());
+Answered<Pass> Guests::answer(const Point& client, const Visit& ask, const Now& now) {
+  if (!clients_.is_guest(client)) return Pass{Passes::life_s};  // it needs none
+  if (!passes_.may_visit(client, ticks(now))) return guest_is_hasty("visit");
   Answered<GuestPass> pass = judge_visit(client, ask, now);
-  if (!pass && pass.error().error.code == Code::provider_pending) return std::nullopt;
   if (pass && !passes_.give(*pass)) pass = guest_is_hasty("of one person log in");
   if (pass) return Pass{Passes::life_s};
-  passes_.count_refused_visit(client, ticks(now));
-  return refused(std::move(pass).error());
+  if (pass.error().error.code != Code::provider_pending)
+    passes_.count_refused_visit(client, ticks(now));
+  return Unexpected(std::move(pass).error());
 }
 
-Answered<GuestPass> Core::judge_visit(const Point& client, const Visit& ask, const Now& now) {
+Answered<GuestPass> Guests::judge_visit(const Point& client, const Visit& ask, const Now& now) {
   QUORATE_TRY(const request::Request shown, request::decode(ask.request));
   // So a stranger's visit costs one verification at most.
   if (shown.evidence.size() != 1 || shown.evidence.front().type != request::oidc)
@@ -99,32 +82,30 @@ Answered<GuestPass> Core::judge_visit(const Point& client, const Visit& ask, con
   if (asked.chosen) return refuse_guest("a guest may not choose a serial");
   if (statement::guest_nonce(asked.nonce, client) != asked.nonce)
     return refuse_guest("a guest's request must be made for the key that brings it");
-  const auto root = roots_.find(asked.root_id);
-  if (root == roots_.end() || !is_for_logins(root->second.record.root))
+  const Root* const root = roots_.find(asked.root_id);
+  if (root == nullptr || !is_for_logins(policy_, root->record.root))
     return refuse(Code::unknown_root, "this node offers no login with that root");
-  Answered<Judged> judged = judge_unsigned(client, ask.request, asked.root_id, now);
-  if (!judged) return Unexpected(std::move(judged).error());
+  QUORATE_TRY(const Judged judged, judge_.judge_unsigned(client, ask.request, asked.root_id, now));
 
   const std::string issuer =
-      judged->requester ? judged->requester->requesters.front().token->issuer : "";
+      judged.requester ? judged.requester->requesters.front().token->issuer : "";
   // Before the policy's reasons, which are not for everybody who has some provider's token.
-  if (judged->requester && !policy_.admits_guests_of(issuer))
+  if (judged.requester && !policy_.admits_guests_of(issuer))
     return refuse_guest("takes no guests with tokens of that issuer");
-  if (!judged->status) return Unexpected(refused_by(*judged).refusal);
+  if (!judged.status) return Unexpected(judged.refused().refusal);
   // By its hash, which is all that an approval from before has.
   const std::string offered = policy_.login_profile(issuer);
   const auto& profiles = policy_.profile_digests();
   const auto profile = std::ranges::find(profiles, offered, &details::ProfileDigest::name);
-  if (profile == profiles.end() || profile->hash != judged->decision.profile)
+  if (profile == profiles.end() || profile->hash != judged.decision.profile)
     return refuse_guest("a guest may ask only under the profile " + offered);
-  return GuestPass{client,        judged->requester->person,     issuer,
+  return GuestPass{client,        judged.requester->person,      issuer,
                    asked.root_id, layout::sha256({ask.request}), ticks(now)};
 }
 
-// Whether a login names the root, or one that it replaces.
-bool Core::is_for_logins(const std::string& root) const {
-  const auto& steps = policy_.successors();
-  for (const details::Login& login : policy_.logins()) {
+bool is_for_logins(const policy::Policy& policy, const std::string& root) {
+  const auto& steps = policy.successors();
+  for (const details::Login& login : policy.logins()) {
     std::string step = login.root;
     for (std::size_t taken = 0; step != root && taken < steps.size(); ++taken) {
       const auto next = std::ranges::find(steps, step, &details::Successor::root);
@@ -134,33 +115,6 @@ bool Core::is_for_logins(const std::string& root) const {
     if (step == root) return true;
   }
   return false;
-}
-
-// What a login needs. It reads no database, and names no person, client, profile or fault.
-Description Core::describe_to_guest(const Describe& ask, const Now& now) const {
-  Description out{};
-  out.identity = parts_.identity.public_key().bytes();
-  out.cosigner = parts_.cosigner.public_key().bytes();
-  out.name = config_.name;
-  out.operator_name = config_.operator_name;
-  out.custody_state = name(parts_.custody.health().state);
-  out.health.time_s = now.wall_ms / 1000;
-  std::set<Point> members;
-  for (const auto& [id, root] : roots_) {
-    if (!is_for_logins(root.record.root)) continue;
-    for (const ceremony::Member& member : root.record.members.members)
-      members.insert(member.identity);
-    RootLine line = line_of(root, time_s(now));
-    line.life.old_clients.clear();
-    line.life.turned_away.clear();
-    out.roots.push_back(std::move(line));
-  }
-  details::Details told{.caller = {}, .logins = policy_.logins(), .successors = successors()};
-  std::erase_if(told.successors,
-                [this](const details::Successor& one) { return !is_for_logins(one.root); });
-  out.details = ask.readable(std::move(told));
-  if (ask.with_cards) out.cards = cards_.own_and(members);
-  return out;
 }
 
 }  // namespace quorate::node

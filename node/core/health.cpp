@@ -1,19 +1,14 @@
-// Every lasting reason for which this node refuses. Most are found without waiting for a request.
+#include "node/core/health.h"
 
 #include <algorithm>
 
 #include "crypto/base/hex.h"
-#include "node/core/judge.h"
-#include "node/core/limits.h"
-#include "node/policy/profile.h"
 #include "proto/encoding/layout.h"
+#include "proto/statement/x509.h"
 
 namespace quorate::node {
-
 namespace {
 
-// A provider is asked only when a token needs it, so nothing else would end the warning.
-constexpr std::uint64_t provider_failure_shown_ms = 10 * limits::minute_ms;
 // Other nodes may have signed the CRL since. While they have not, the timer asks again and again.
 constexpr std::uint64_t refused_crl_shown_ms = 10 * limits::minute_ms;
 
@@ -40,14 +35,10 @@ health::Fault fault_of_pinned_keys(const std::string& issuer, const std::string&
 
 }  // namespace
 
-health::Health Core::report_health(const Now& now) {
-  return sharing_ ? sharing_->report_health(now) : own_health(now);
-}
-
-health::Health Core::own_health(const Now& now) {
+health::Health HealthCheck::report(const Now& now) {
   health::Health out{now.wall_ms / 1000};
-  held_trust_.set_time(time_s(now));
-  const std::string disk = parts_.store.database().write_problem();
+  held_trust_.set_time(time_s(journal_, now));
+  const std::string disk = database_.write_problem();
   if (!disk.empty()) out.faults.push_back(fault_of_disk(disk));
   if (const auto time = journal_.judging_time_ms(now.wall_ms); !time) {
     out.faults.push_back({std::string(name(Code::clock_behind)), "",
@@ -57,30 +48,29 @@ health::Health Core::own_health(const Now& now) {
                           true});
   }
   Status read = add_health_of_roots(out, now);
-  if (read && are_roots_old_) read = fail(Code::io, "it can't read its roots");
+  if (read && roots_.are_old()) read = fail(Code::io, "it can't read its roots");
   if (!read && disk.empty()) out.faults.push_back(fault_of_database(read.error().message));
-  for (const auto& [issuer, fetch] : provider_fetches_) {
-    if (fetch.failure.empty() || ticks(now) - fetch.failed_ms > provider_failure_shown_ms) continue;
+  for (const std::string& failure : in_force_.failed_fetches(now)) {
     out.faults.push_back({std::string(name(Code::provider_unavailable)), "",
-                          "it could not fetch an identity provider's keys (" + fetch.failure +
+                          "it could not fetch an identity provider's keys (" + failure +
                               "): check that its machine reaches the [[issuer]] of policy.toml"});
   }
-  if (auto fault = fault_of_prober()) out.faults.push_back(*std::move(fault));
-  for (const std::string& issuer : stale_issuers_)
-    out.faults.push_back(fault_of_pinned_keys(issuer, parts_.config.name));
+  if (auto fault = acme_.fault_of_prober()) out.faults.push_back(*std::move(fault));
+  for (const std::string& issuer : in_force_.stale_issuers())
+    out.faults.push_back(fault_of_pinned_keys(issuer, config_.name));
   const Maintenance::Ages ages{config_.keep_texts_s, config_.archive_after_s};
   for (health::Fault& fault : maintenance_.faults({now.wall_ms, now.clocks.monotonic_ms}, ages))
     out.faults.push_back(std::move(fault));
   return out;
 }
 
-Status Core::add_health_of_roots(health::Health& out, const Now& now) {
-  const std::uint64_t now_s = time_s(now);
+Status HealthCheck::add_health_of_roots(health::Health& out, const Now& now) {
+  const std::uint64_t now_s = time_s(journal_, now);
   QUORATE_TRY(const trust::BundleState bundle, held_trust_.bundle_state());
   QUORATE_TRY(const bool is_list_stale, held_trust_.list_is_stale(now_s));
   bool is_in_use = false;
-  for (const auto& [id, root] : roots_) {
-    if (root.state == Root::State::removed || root.state == Root::State::retired) continue;
+  for (const auto& [id, root] : roots_.all()) {
+    if (root.is_given_up()) continue;
     is_in_use = true;
     if (root.turned_off_by(now_s) != nullptr) continue;
     if (auto fault = fault_of_root(root.record, is_list_stale, bundle.split))
@@ -92,16 +82,16 @@ Status Core::add_health_of_roots(health::Health& out, const Now& now) {
   QUORATE_CHECK(add_lists(out, now_s));
   if (out.lists.empty()) return Done{};  // a CRL is made of a list: this quorum has none yet
   // A root that is turned off signs CRLs, too.
-  for (const auto& [id, root] : roots_) {
-    if (root.state == Root::State::removed || root.state == Root::State::retired) continue;
+  for (const auto& [id, root] : roots_.all()) {
+    if (root.is_given_up()) continue;
     if (health::refusing(out.faults, root.record.root) != nullptr) continue;
     if (auto fault = fault_of_crl(root.record, ticks(now))) out.faults.push_back(*std::move(fault));
   }
   return Done{};
 }
 
-std::optional<health::Fault> Core::fault_of_crl(const ceremony::EpochRecord& record,
-                                                std::uint64_t now_ms) const {
+std::optional<health::Fault> HealthCheck::fault_of_crl(const ceremony::EpochRecord& record,
+                                                       std::uint64_t now_ms) const {
   if (!fits_purpose(statement::Kind::crl, record.purpose)) return std::nullopt;
   const std::string& root = record.root;
   const bool has_profile =
@@ -114,10 +104,10 @@ std::optional<health::Fault> Core::fault_of_crl(const ceremony::EpochRecord& rec
                              ", so it helps to revoke none of its certificates: add a [[profile]] "
                              "with root = \"" +
                              root + "\" and statement = \"crl\", and run `systemctl reload " +
-                             "quorate-node@" + parts_.config.name + "`"};
+                             "quorate-node@" + config_.name + "`"};
   }
-  const auto last = refused_crls_.find(record.root_id());
-  if (last == refused_crls_.end() || now_ms - last->second.at_ms > refused_crl_shown_ms)
+  const auto last = judge_.refused_crls().find(record.root_id());
+  if (last == judge_.refused_crls().end() || now_ms - last->second.at_ms > refused_crl_shown_ms)
     return std::nullopt;
   // Not the reason, which may name a person: the page is open to whoever reaches it.
   return health::Fault{"crl_refused", root,
@@ -127,8 +117,9 @@ std::optional<health::Fault> Core::fault_of_crl(const ceremony::EpochRecord& rec
                            "--renew` or `journalctl -u quorate-renew` says why"};
 }
 
-std::optional<health::Fault> Core::fault_of_root(const ceremony::EpochRecord& record,
-                                                 bool is_list_stale, std::uint64_t split) const {
+std::optional<health::Fault> HealthCheck::fault_of_root(const ceremony::EpochRecord& record,
+                                                        bool is_list_stale,
+                                                        std::uint64_t split) const {
   const std::string& root = record.root;
   bool has_profile = false;
   bool needs_fresh_list = true;
@@ -138,11 +129,11 @@ std::optional<health::Fault> Core::fault_of_root(const ceremony::EpochRecord& re
     needs_fresh_list = needs_fresh_list && profile.needs_fresh_list;
   }
   if (!has_profile) {
-    return health::Fault{
-        "no_profile", root,
-        "its policy.toml has no profile for root " + root + ": add a [[profile]] with root = \"" +
-            root + "\", and run `systemctl reload quorate-node@" + parts_.config.name + "`",
-        true};
+    return health::Fault{"no_profile", root,
+                         "its policy.toml has no profile for root " + root +
+                             ": add a [[profile]] with root = \"" + root +
+                             "\", and run `systemctl reload quorate-node@" + config_.name + "`",
+                         true};
   }
   if (split != 0 && (fits_purpose(statement::Kind::access, record.purpose) ||
                      fits_purpose(statement::Kind::bundle, record.purpose))) {
@@ -160,19 +151,19 @@ std::optional<health::Fault> Core::fault_of_root(const ceremony::EpochRecord& re
                        true};
 }
 
-Status Core::add_lists(health::Health& out, std::uint64_t now_s) {
+Status HealthCheck::add_lists(health::Health& out, std::uint64_t now_s) {
   QUORATE_TRY(const auto lists, held_trust_.newest_lists());
   QUORATE_TRY(const auto counting, held_trust_.counting_list());
   for (const trust::NewestList& list : lists) {
     std::string called = to_hex(list.root_id).substr(0, 16);
-    if (const auto own = roots_.find(list.root_id); own != roots_.end()) {
+    if (const Root* const own = roots_.find(list.root_id)) {
       // The last list of a retired or replaced root runs out, and matters only while no other has
       // taken over.
-      const bool is_replaced = std::ranges::count(policy_.successors(), own->second.record.root,
-                                                  &details::Successor::root) > 0;
+      const bool is_replaced =
+          std::ranges::count(policy_.successors(), own->record.root, &details::Successor::root) > 0;
       const bool counts = counting && counting->root_id == list.root_id;
-      if ((is_replaced || own->second.turned_off_by(now_s) != nullptr) && !counts) continue;
-      called = own->second.record.root;
+      if ((is_replaced || own->turned_off_by(now_s) != nullptr) && !counts) continue;
+      called = own->record.root;
     } else {
       QUORATE_TRY(const auto named, held_trust_.bundle_roots());
       for (const statement::TrustRoot& root : named) {
@@ -184,62 +175,73 @@ Status Core::add_lists(health::Health& out, std::uint64_t now_s) {
   return Done{};
 }
 
-std::vector<health::Fault> Core::faults_of_shares() const {
-  std::vector<health::Fault> out;
-  for (const auto& [id, root] : roots_) {
-    if (root.state == Root::State::removed || root.state == Root::State::retired) continue;
-    Status usable = root.check_share();
-    if (usable) usable = root.check_handed_over();
-    if (usable && root.share) {
-      const std::string problem = parts_.custody.share_problem(root.share->key());
-      if (!problem.empty()) usable = fail(Code::custody_unavailable, problem);
-    }
-    if (usable) continue;
-    out.push_back(
-        {std::string(name(usable.error().code)), root.record.root, usable.error().message, true});
-  }
-  return out;
-}
+// --- trials
 
-void Core::note_crl(const Judged& judged, const Root& root, std::uint64_t now_ms) {
-  // What a stranger is refused says nothing about the CRL.
-  if (!judged.requester || !is_crl(judged.statement->kind)) return;
-  if (judged.outcome() == record::Decision::refuse) {
-    refused_crls_[root.record.root_id()] = {judged.status.error().code, now_ms};
+Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& ask, const Now& now) {
+  if (!trials_.count(client.bytes(), limits::trials_a_minute, ticks(now)))
+    return limits::too_often("asks for trials");
+  const Root* const root = roots_.find(ask.root);
+  if (root == nullptr) return refuse(Code::unknown_root, "this node has no share of that root");
+  if (ask.kind > UINT8_MAX || (ask.key.empty() && !ask.request.empty()))
+    return refuse(Code::malformed, "a trial has a kind below 256, and a key if it has a request");
+  Status tried = Done{};
+  if (ask.key.empty()) {
+    tried = try_for_anybody(*root, ask.kind == 0
+                                       ? std::nullopt
+                                       : std::optional(static_cast<statement::Kind>(ask.kind)));
   } else {
-    refused_crls_.erase(root.record.root_id());
+    QUORATE_TRY(const ssh::PublicKey key, ssh::PublicKey::parse(ask.key));
+    // Nobody has signed with the key, and the answer tells what its owner may do. A client of node.toml
+    // belongs to no person, so nothing says which key is its own.
+    const config::Client* const known = config_.find_client(client);
+    if (known != nullptr && !known->person.empty() && known->person != policy_.person_of(key))
+      return refuse(Code::key_unknown, "that key is not of this client's person");
+    tried = try_for_key(*root, ask, key, now);
   }
+  if (tried) return Pass{0};
+  return refuse({tried.error().code, as_reason(tried.error().message)});
 }
 
-// A token under an unknown key can't be verified, and may be made up. So it is only a warning, which
-// the issuer's next good token ends.
-void Core::note_pinned_keys(const Judged& judged, std::uint64_t now_ms) {
-  const bool is_unknown = !judged.status && judged.status.error().code == Code::token_key_unknown;
-  if (!is_unknown && (!judged.requester || stale_issuers_.empty())) return;
-  for (const request::Evidence& evidence : judged.request.evidence) {
-    if (evidence.type != request::oidc) continue;
-    const auto token = oidc::Token::parse(std::string(evidence.data.begin(), evidence.data.end()));
-    const oidc::Issuer* const issuer = token ? providers_.issuer_of(*token) : nullptr;
-    if (issuer == nullptr || !issuer->is_pinned()) continue;
-    const bool has_key =
-        providers_.find(*issuer, token->key_id, token->algorithm, now_ms) != nullptr;
-    if (is_unknown && !has_key) stale_issuers_.insert(issuer->name);
-    if (!is_unknown && has_key) stale_issuers_.erase(issuer->name);
+Status HealthCheck::try_for_anybody(const Root& root, std::optional<statement::Kind> kind) {
+  QUORATE_CHECK(held_trust_.trusted());
+  const auto is_out = [this](const std::string& person, const std::optional<ssh::PublicKey>& key) {
+    return judge_.is_revoked(person, key).value_or(true);
+  };
+  if (kind) return policy_.check_somebody_can(root.record.root, kind, is_out);
+  std::set<std::string> administrators;
+  for (const auto& [key, person] : config_.people.keys()) {
+    if (config_.people.has_role(person, config::PersonRole::administrator) && !is_out(person, key))
+      administrators.insert(person);
   }
+  if (administrators.size() < config_.administrators_needed)
+    return fail(Code::administrators_missing,
+                "too few administrators are left who are not revoked");
+  const bool takes_orders =
+      std::ranges::any_of(policy_.contents().profiles, [&](const policy::Profile& profile) {
+        return profile.acme && profile.judges_for(root.record.root);
+      });
+  if (const auto fault = acme_.fault_of_prober(); fault && takes_orders)
+    return fail(Code::prober_unavailable, fault->words);
+  return policy_.check_somebody_can(root.record.root, kind, is_out);
 }
 
-std::vector<oidc::Fetch> Core::take_fetches() {
-  std::vector<oidc::Fetch> fetches = providers_.take_fetches();
-  for (const oidc::Fetch& fetch : fetches) provider_fetches_[fetch.name].ticket = fetch.ticket;
-  return fetches;
-}
-
-Status Core::fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer, const Now& now) {
-  Status taken = providers_.fetched(ticket, answer, ticks(now));
-  for (auto& [issuer, fetch] : provider_fetches_) {
-    if (fetch.ticket == ticket) fetch = {ticket, taken ? "" : taken.error().message, ticks(now)};
+Status HealthCheck::try_for_key(const Root& root, const Trial& ask, const ssh::PublicKey& key,
+                                const Now& now) {
+  const std::optional<std::string> person = policy_.person_of(key);
+  if (!person) return fail(Code::key_unknown, "this node's policy does not have that key");
+  if (ask.request.empty()) {
+    QUORATE_CHECK(judge_.check_not_revoked(*person, key));
+    if (policy_.has_profile_for(*person, root.record.root, static_cast<statement::Kind>(ask.kind)))
+      return Done{};
+    return fail(Code::requester_not_allowed, "no profile of this node lets that key ask for this");
   }
-  return taken;
+  QUORATE_TRY(const request::Request shown, request::decode(ask.request));
+  QUORATE_TRY(const statement::Statement asked, statement::parse(shown.statement));
+  // Other kinds would tell what was issued or released, and what a profile allows in detail.
+  if (!shown.evidence.empty() || (asked.kind != statement::Kind::revocation &&
+                                  asked.kind != statement::Kind::krl && !is_crl(asked.kind)))
+    return fail(Code::unknown_kind, "only a list, a KRL or a CRL can be tried, without evidence");
+  return judge_.judge_trial(*person, key, ask.request, root, now);
 }
 
 }  // namespace quorate::node

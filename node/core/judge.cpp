@@ -1,15 +1,15 @@
-// What this node thinks of a request.
-
 #include "node/core/judge.h"
 
 #include <algorithm>
 
+#include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
+#include "proto/acme/finalize.h"
+#include "proto/oidc/id_token_verifier.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/statement/build_krl.h"
 #include "proto/statement/release.h"
-
 #include "proto/statement/x509.h"
 
 namespace quorate::node {
@@ -18,6 +18,11 @@ using statement::Kind;
 using statement::Statement;
 
 namespace {
+
+// Evidence 5 stands alone in its request.
+request::Judgement subscriber_called(const std::string& person) {
+  return {person, {request::Requester{0, person, std::nullopt, std::nullopt}}, {}};
+}
 
 bool is_certificate(Kind kind) { return kind == Kind::ssh_user || kind == Kind::ssh_host; }
 
@@ -75,7 +80,26 @@ class Buckets final : public policy::Limits {
   mutable std::uint64_t longest_ms_ = 0;
 };
 
+// Without this check the second signature would be one over 64 bytes of anybody's choice and a comment.
+Status judge_first_signature(Judged& judged, const Root& root, ByteView first) {
+  const auto* file = std::get_if<minisign::File>(&judged.statement->body);
+  if (file == nullptr || first.size() != sizeof(ed25519::Signature))
+    return fail(Code::malformed, "`first` has 64 bytes, and is for minisign alone");
+  if (!ed25519::verifies(root.record.group_key(), file->blake2b, first))
+    return fail(Code::signature_invalid, "`first` is not this root's signature of the file");
+  append(judged.first, first);
+  judged.request_id = statement::comment_request_id(judged.statement_id, first);
+  return Done{};
+}
+
 }  // namespace
+
+std::string as_reason(std::string message) {
+  if (message.size() > record::reason_limit) message.resize(record::reason_limit);
+  std::replace_if(
+      message.begin(), message.end(), [](char c) { return c < 0x20 || c > 0x7e; }, '?');
+  return message;
+}
 
 Status check_fits_root(const Statement& asked, const ceremony::EpochRecord& root) {
   if (!fits_purpose(asked.kind, root.purpose)) {
@@ -87,30 +111,54 @@ Status check_fits_root(const Statement& asked, const ceremony::EpochRecord& root
   return fail(Code::unknown_root, "this root is called " + root.root + " here, not " + asked.root);
 }
 
-Core::Judged Core::judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
-                         const Time& time) {
+Demand demand_of(const policy::AcmeRules& rules, const ceremony::Side& members) {
+  return {
+      rules.method_bits(),
+      rules.views_needed(members.threshold, static_cast<std::uint32_t>(members.members.size()))};
+}
+
+bool Judged::lacks_only_approvals() const {
+  return is_about_approvals(status) && !to_be_signed.empty();
+}
+
+Refused Judged::refused() const {
+  Refused answer{Refusal{status.error(), wait_s}};
+  if (verdict) {
+    answer.verdict = record::encode(*verdict);
+    answer.salt = reason_salt;
+  }
+  return answer;
+}
+
+Judged Judge::judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
+                    const Time& time) {
   Judged judged{};
   judged.client = client.bytes();
   judged.status = judge_into(judged, root, ask, time);
   note_crl(judged, root, time.monotonic_ms);
-  note_pinned_keys(judged, time.monotonic_ms);
+  in_force_.note_pinned_keys(judged.request, judged.status, judged.requester.has_value(),
+                             time.monotonic_ms);
   return judged;
 }
 
-bool Core::Judged::lacks_only_approvals() const {
-  return is_about_approvals(status) && !to_be_signed.empty();
+void Judge::note_crl(const Judged& judged, const Root& root, std::uint64_t now_ms) {
+  // What a stranger is refused says nothing about the CRL.
+  if (!judged.requester || !is_crl(judged.statement->kind)) return;
+  if (judged.outcome() == record::Decision::refuse) {
+    refused_crls_[root.record.root_id()] = {judged.status.error().code, now_ms};
+  } else {
+    refused_crls_.erase(root.record.root_id());
+  }
 }
 
-Answered<Core::Judged> Core::judge_unsigned(const ed25519::Point& client, const Bytes& request,
-                                            const RootId& root_id, const Now& now) {
-  const auto held = roots_.find(root_id);
-  const std::uint64_t epoch = held != roots_.end() ? held->second.record.members.epoch : 0;
-  Answered<const Root*> root = find_root(root_id, epoch, &request, now);
-  if (!root) return Unexpected(std::move(root).error());
+Answered<Judged> Judge::judge_unsigned(const ed25519::Point& client, const Bytes& request,
+                                       const RootId& root_id, const Now& now) {
+  QUORATE_TRY(const Root* const root, roots_.current_signer(root_id, request, now));
+  const std::uint64_t epoch = root->record.members.epoch;
   QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
   Judged judged{};
   judged.client = client.bytes();
-  judged.status = judge_into(judged, **root, {request, root_id, epoch, {}}, {time_ms, ticks(now)});
+  judged.status = judge_into(judged, *root, {request, root_id, epoch, {}}, {time_ms, ticks(now)});
   if (judged.waits_for_provider()) return Unexpected(Refusal{judged.status.error()});
   if (!judged.status) {
     const Error error = refusal(judged.status.error()).error;
@@ -119,8 +167,40 @@ Answered<Core::Judged> Core::judge_unsigned(const ed25519::Point& client, const 
   return judged;
 }
 
-Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
-                        std::uint64_t time_ms) {
+Status Judge::judge_trial(const std::string& person, const ssh::PublicKey& key,
+                          const Bytes& request, const Root& root, const Now& now) {
+  const RootId id = root.record.root_id();
+  if (const auto signs = roots_.current_signer(id, request, now); !signs)
+    return Unexpected(signs.error().error);
+  QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
+  Judged judged{};
+  judged.is_trial = true;
+  judged.requester = {person, {{0, person, key, std::nullopt}}, {}};
+  return judge_into(judged, root, {request, id, root.record.members.epoch, {}},
+                    {time_ms, ticks(now)});
+}
+
+Answered<const policy::AcmeRules*> Judge::judge_order(const acme::Terms& terms,
+                                                      const statement::Statement& trial,
+                                                      const Now& now) {
+  Judged judged{};
+  judged.statement = trial;
+  judged.way = policy::Way::order;
+  judged.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
+  QUORATE_CHECK(check_not_revoked(judged.requester->person));
+  QUORATE_CHECK(check_not_revoked(acme::requester_name(terms.account)));
+  QUORATE_CHECK(to_be_signed(judged));  // what the root's terms forbid
+  QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
+  QUORATE_CHECK(judge_policy(judged, time_ms, policy::ListAdds::nothing));
+  if (!judged.decision.status)
+    return Unexpected(Refusal{refusal(judged.decision.status.error()).error, judged.wait_s});
+  const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);
+  QUORATE_INVARIANT(rules != nullptr);  // no other profile agrees to an order
+  return rules;
+}
+
+Status Judge::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
+                         std::uint64_t time_ms) {
   QUORATE_TRY(judged.request, request::decode(ask.request));
   if (request::has_acme(judged.request)) judged.way = policy::Way::finalize;
   QUORATE_TRY(Statement parsed, statement::parse(judged.request.statement));
@@ -143,8 +223,7 @@ Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
   if (!is_certificate(plain_kind(asked.kind))) return Done{};
   judged.serial = serial_of(asked, judged.request_id);
   if (std::ranges::any_of(judged.earlier, &StoredVerdict::is_approval)) return Done{};
-  QUORATE_TRY(const auto holder,
-              parts_.store.verdicts().serials().holder(asked.root_id, *judged.serial));
+  QUORATE_TRY(const auto holder, store_.verdicts().serials().holder(asked.root_id, *judged.serial));
   if (holder && holder->request_id != judged.request_id) {
     return fail(Code::serial_taken, std::string("another request has this serial already; ") +
                                         (asked.chosen ? "choose another" : "ask anew"));
@@ -154,10 +233,10 @@ Status Core::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
 
 // 2xx, with the tokens that an earlier verdict of this request lists: those are not judged for
 // their own expiry any more.
-Status Core::identify_requester(Judged& judged, const Time& time) {
+Status Judge::identify_requester(Judged& judged, const Time& time) {
   const Statement& asked = *judged.statement;
   const oidc::Verifier tokens(
-      providers_, {time.wall_ms / 1000, time.monotonic_ms},
+      in_force_.providers(), {time.wall_ms / 1000, time.monotonic_ms},
       [this](const std::string& issuer, const std::string& subject) {
         return policy_.person_of_token(issuer, subject);
       },
@@ -167,18 +246,41 @@ Status Core::identify_requester(Judged& judged, const Time& time) {
             judged.first.empty() ? judged.earlier : judged.earlier_of_first,
             [&](const StoredVerdict& one) { return std::ranges::count(one.listed, wanted) > 0; });
       });
-  const PeopleOfLists of_lists(policy_, parts_.config.people);
+  const PeopleOfLists of_lists(policy_, config_.people);
   const request::People& people =
       asked.kind == Kind::revocation ? static_cast<const request::People&>(of_lists) : policy_;
-  QUORATE_TRY(judged.requester,
-              is_root_certificate(asked.kind)
-                  ? request::judge_evidence(judged.request, asked, parts_.config.people,
-                                            request::NoTokens())
-                  : request::judge_evidence(judged.request, asked, people, tokens));
+  QUORATE_TRY(
+      judged.requester,
+      is_root_certificate(asked.kind)
+          ? request::judge_evidence(judged.request, asked, config_.people, request::NoTokens())
+          : request::judge_evidence(judged.request, asked, people, tokens));
   return Done{};
 }
 
-Status Core::judge_requester(Judged& judged, const Root& root, const Time& time) {
+Status Judge::identify_subscriber(Judged& judged, const Root& root, const Time& time) {
+  QUORATE_TRY(const acme::Evidence evidence, acme::evidence_in(judged.request));
+  const acme::Terms& terms = evidence.order.terms;
+  if (!validation_results_.count(judged.client, config_.limits.results_a_minute, time.monotonic_ms,
+                                 std::max(acme::count_results(evidence), limits::least_results))) {
+    judged.wait_s = busy_wait_s;
+    return fail(Code::busy, "this client brings too many sightings to verify");
+  }
+  QUORATE_CHECK(check_own_stamp(evidence.order, self_));
+  // The statement's time was checked, but whether it is this order's statement comes out last.
+  if (time.wall_ms / 1000 >= acme::end_of(terms)) return fail(Code::expired, "the order has ended");
+  // Where the profile has gone since the stamp, the policy refuses afterwards, and says why.
+  const ceremony::Side& members = root.record.members;
+  const policy::AcmeRules* const rules = policy_.acme_rules(terms.root, terms.profile);
+  QUORATE_CHECK(check_witnesses(evidence, self_, members,
+                                rules != nullptr ? demand_of(*rules, members)
+                                                 : Demand{~acme::Methods{0}, members.threshold}));
+  QUORATE_CHECK(acme::check_request(evidence, judged.request.statement));
+  judged.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
+  // The caller looks up the person. An account stays revoked when a policy gives it to somebody.
+  return check_not_revoked(acme::requester_name(terms.account));
+}
+
+Status Judge::judge_requester(Judged& judged, const Root& root, const Time& time) {
   if (!judged.is_trial) {
     QUORATE_CHECK(judged.way == policy::Way::finalize ? identify_subscriber(judged, root, time)
                                                       : identify_requester(judged, time));
@@ -196,7 +298,7 @@ Status Core::judge_requester(Judged& judged, const Root& root, const Time& time)
   return held_trust_.check_revoked(asked, judged.statement_id);
 }
 
-Status Core::judge_into(Judged& judged, const Root& root, const SignAsk& ask, const Time& time) {
+Status Judge::judge_into(Judged& judged, const Root& root, const SignAsk& ask, const Time& time) {
   QUORATE_CHECK(judge_form(judged, root, ask, time.wall_ms));
   QUORATE_CHECK(judge_requester(judged, root, time));
   const Statement& asked = *judged.statement;
@@ -225,7 +327,7 @@ Status Core::judge_into(Judged& judged, const Root& root, const SignAsk& ask, co
 
 // The policy needs to know what the list adds, and its refusals still come first. An administrator
 // comes last, so that he can be one of the approvers of a request that waits.
-Status Core::judge_list(Judged& judged, std::uint64_t time_ms) {
+Status Judge::judge_list(Judged& judged, std::uint64_t time_ms) {
   const auto added = held_trust_.check_list(*judged.statement);
   QUORATE_CHECK(
       judge_policy(judged, time_ms, added ? what_is_added(*added) : policy::ListAdds::nothing));
@@ -238,7 +340,7 @@ Status Core::judge_list(Judged& judged, std::uint64_t time_ms) {
 
 // An approval that was written before stands under the very policy file and revocation lists that
 // it was made under, as long as the approvals that it rests on.
-Status Core::find_stored_approval(Judged& judged, std::uint64_t time_ms) {
+Status Judge::find_stored_approval(Judged& judged, std::uint64_t time_ms) {
   QUORATE_TRY(judged.lists, held_trust_.trusted());
   // A name may have got other content since, and have become final: such a request is judged anew.
   if (has_names(judged.statement->kind)) return Done{};
@@ -253,7 +355,7 @@ Status Core::find_stored_approval(Judged& judged, std::uint64_t time_ms) {
 }
 
 // 3xx, and approvals. Fails with `io` only: what the policy says stands in judged.decision.
-Status Core::judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdds adds) {
+Status Judge::judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdds adds) {
   QUORATE_TRY(const bool is_stale, held_trust_.list_is_stale(time_ms / 1000));
   std::optional<Error> unread;
   const policy::Facts facts{*judged.statement,
@@ -267,12 +369,11 @@ Status Core::judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdd
                               return revoked.value_or(true);
                             },
                             [&](const std::string& name) {
-                              return parts_.store.releases().find_name(judged.statement->root_id,
-                                                                       name);
+                              return store_.releases().find_name(judged.statement->root_id, name);
                             },
                             adds,
                             judged.way};
-  const Buckets buckets(parts_.store.buckets(), time_ms);
+  const Buckets buckets(store_.buckets(), time_ms);
   const policy::NoLimits no_limits;
   const policy::Limits& limits = judged.was_approved ? static_cast<const policy::Limits&>(no_limits)
                                                      : static_cast<const policy::Limits&>(buckets);
@@ -284,7 +385,8 @@ Status Core::judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdd
   return Done{};
 }
 
-Result<bool> Core::is_revoked(const std::string& person, const std::optional<ssh::PublicKey>& key) {
+Result<bool> Judge::is_revoked(const std::string& person,
+                               const std::optional<ssh::PublicKey>& key) {
   QUORATE_TRY(const layout::Hash lists, held_trust_.trusted());
   if (lists == layout::Hash{}) return false;
   QUORATE_TRY(const bool by_name,
@@ -293,15 +395,15 @@ Result<bool> Core::is_revoked(const std::string& person, const std::optional<ssh
   return held_trust_.is_revoked(statement::RevocationType::key, key->fingerprint());
 }
 
-Status Core::check_not_revoked(const std::string& person,
-                               const std::optional<ssh::PublicKey>& key) {
+Status Judge::check_not_revoked(const std::string& person,
+                                const std::optional<ssh::PublicKey>& key) {
   if (QUORATE_PLANTED(revoked_account_orders) && person.starts_with("ACME:")) return Done{};
   QUORATE_TRY(const bool revoked, is_revoked(person, key));
   if (!revoked) return Done{};
   return fail(Code::revoked, person + " is on the revocation list, by name or by key");
 }
 
-Result<Bytes> Core::to_be_signed(const Judged& judged) {
+Result<Bytes> Judge::to_be_signed(const Judged& judged) {
   const Statement& asked = *judged.statement;
   if (!judged.first.empty())
     return minisign::commented(judged.first, std::get<minisign::File>(asked.body).comment);
@@ -309,12 +411,34 @@ Result<Bytes> Core::to_be_signed(const Judged& judged) {
     QUORATE_TRY(const Bytes krl, held_trust_.krl(asked));
     return statement::krl_to_be_signed(krl);
   }
-  const ceremony::EpochRecord& root = roots_.at(asked.root_id).record;
+  const ceremony::EpochRecord& root = roots_.all().at(asked.root_id).record;
   if (is_crl(asked.kind)) {
     QUORATE_TRY(const x509::Issuer issuer, x509::Issuer::of(root.public_key(), root.terms));
     return held_trust_.crl_to_be_signed(asked, issuer);
   }
   return statement::to_be_signed(asked, root.public_key(), root.terms);
+}
+
+std::optional<BackgroundJob> Judge::job_before(const Ask& ask) {
+  const auto* sign = std::get_if<SignAsk>(&ask);
+  const auto* trial = std::get_if<Trial>(&ask);
+  if (sign == nullptr && trial == nullptr) return std::nullopt;
+  const Root* const found = roots_.find(sign != nullptr ? sign->root : trial->root);
+  if (found == nullptr) return std::nullopt;
+  const ceremony::EpochRecord& root = found->record;
+  const bool signs_krls = fits_purpose(statement::Kind::krl, root.purpose);
+  const bool signs_crls = fits_purpose(statement::Kind::crl, root.purpose);
+  if ((!signs_krls && !signs_crls) || !held_trust_.has_long_list()) return std::nullopt;
+  const Result<request::Request> decoded =
+      request::decode(sign != nullptr ? sign->request : trial->request);
+  if (!decoded) return std::nullopt;
+  const Result<statement::Statement> asked = statement::parse(decoded->statement);
+  if (!asked || asked->root_id != root.root_id()) return std::nullopt;
+  if (signs_krls && asked->kind == statement::Kind::krl) return held_trust_.job_for_krl(*asked);
+  if (!signs_crls || !is_crl(asked->kind)) return std::nullopt;
+  const Result<x509::Issuer> issuer = x509::Issuer::of(root.public_key(), root.terms);
+  if (!issuer) return std::nullopt;
+  return held_trust_.job_for_crl(*asked, *issuer);
 }
 
 }  // namespace quorate::node

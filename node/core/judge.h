@@ -1,15 +1,18 @@
-// One request on its way through the judgement of this node. Inside node/core only.
+// What this node thinks of a request: who asks, whether they are revoked, what the policy says, and
+// which bytes would be signed. Judging writes nothing.
 
 #pragma once
 
 #include <optional>
 #include <vector>
 
-#include "node/core/core.h"
+#include "node/acme/domain_control.h"
+#include "node/core/policy_in_force.h"
+#include "node/core/rate_limits.h"
+#include "node/core/root_certificates.h"
+#include "node/ledger/stored_verdicts.h"
 #include "proto/ledger/receipt.h"
 #include "proto/statement/evidence.h"
-#include "proto/statement/request.h"
-#include "proto/statement/statement.h"
 
 namespace quorate::node {
 
@@ -20,7 +23,11 @@ std::string as_reason(std::string message);
 // `unknown_kind` unless the root's purpose has the statement's kind; `unknown_root` for another name.
 Status check_fits_root(const statement::Statement& asked, const ceremony::EpochRecord& root);
 
-struct Core::Judged {
+// What the witnesses of an ACME order must have seen.
+Demand demand_of(const policy::AcmeRules& rules, const ceremony::Side& members);
+
+// One request on its way through the judgement.
+struct Judged {
   ByteArray<32> client{};
   bool is_of_guest = false;
   bool is_trial = false;  // `requester` is only assumed, so nothing may follow from it
@@ -55,6 +62,8 @@ struct Core::Judged {
   bool waits_for_provider() const {
     return !status && status.error().code == Code::provider_pending;
   }
+  // Of one that is not approved. It has the verdict, if one was written.
+  Refused refused() const;
   std::uint32_t wait_s = 0;  // of `rate_limited` and `busy`
 
   layout::Hash lists{};  // the revocation lists that it was judged by
@@ -65,39 +74,86 @@ struct Core::Judged {
   ByteArray<16> reason_salt{};
 };
 
-// Commitments that fit the root, and hold an unused pair of this node. An RSA root has none.
-struct Core::Session {
-  std::optional<frost::Package> package{};  // still without its message
-  std::uint64_t made_s = 0;
-};
+class Judge {
+ public:
+  struct Time {
+    std::uint64_t wall_ms;       // to judge by: never behind what was recorded
+    std::uint64_t monotonic_ms;  // of the providers' keys
+  };
+  struct RefusedCrl {
+    Code code;
+    std::uint64_t at_ms;
+  };
 
-// One that has a verdict, on its way to its answer.
-struct Core::Entry {
-  std::size_t place;  // among the asks
-  const ed25519::Point& client;
-  const SignAsk& ask;
-  const Root& root;
-  Judged judged;
-  bool spends = false;                      // its commitment, in the verdict's transaction
-  std::uint64_t made_s = 0;                 // when the pool made that pair
-  std::optional<frost::Package> package{};  // of an Ed25519 root, until its partial is ordered
+  Judge(const config::NodeConfig& config, const ed25519::Point& self, store::Store& store,
+        const Journal& journal, StoredVerdicts& verdicts, trust::HeldTrust& held_trust,
+        PolicyInForce& in_force, const Roots& roots)
+      : config_(config),
+        self_(self),
+        store_(store),
+        journal_(journal),
+        verdicts_(verdicts),
+        held_trust_(held_trust),
+        in_force_(in_force),
+        roots_(roots) {}
 
-  const frost::Commitment& own() const;  // check_session() saw that it is there
-};
+  // For a signature. It notes the faults that show only when somebody asks.
+  [[nodiscard]] Judged judge(const Root& root, const ed25519::Point& client, const SignAsk& ask,
+                             const Time& time);
+  // As a signature in the active epoch would be judged. Nothing is charged or noted.
+  Answered<Judged> judge_unsigned(const ed25519::Point& client, const Bytes& request,
+                                  const RootId& root_id, const Now& now);
+  // The same for a request without evidence, as if this person had signed it with this key.
+  Status judge_trial(const std::string& person, const ssh::PublicKey& key, const Bytes& request,
+                     const Root& root, const Now& now);
+  // `trial` is the statement that would follow from the ACME order.
+  Answered<const policy::AcmeRules*> judge_order(const acme::Terms& terms,
+                                                 const statement::Statement& trial, const Now& now);
 
-// Requests that are answered together: their verdicts stand in one transaction, one checkpoint and
-// one sync make them durable, and only then does any answer leave.
-struct Core::Batch {
-  std::optional<store::Transaction> transaction;
-  std::vector<Entry> entries;
-  std::vector<RsaWork>* deferred = nullptr;
-  // Of each request for a signature, at its place among the asks.
-  std::vector<Result<std::vector<frost::Commitment>>> commitments;
+  Result<bool> is_revoked(const std::string& person, const std::optional<ssh::PublicKey>& key);
+  Status check_not_revoked(const std::string& person,
+                           const std::optional<ssh::PublicKey>& key = std::nullopt);
 
-  void end() {
-    entries.clear();
-    transaction.reset();  // rolls back what was not committed
-  }
+  // For an ask that would have a long CRL or KRL built. Nothing is judged.
+  std::optional<BackgroundJob> job_before(const Ask& ask);
+  // The roots whose last CRL was refused.
+  const std::map<RootId, RefusedCrl>& refused_crls() const { return refused_crls_; }
+
+ private:
+  // To each entry, what it is.
+  using ProtectedEntries = std::map<std::pair<statement::RevocationType, std::string>, std::string>;
+
+  Status judge_into(Judged& judged, const Root& root, const SignAsk& ask, const Time& time);
+  Status judge_form(Judged& judged, const Root& root, const SignAsk& ask, std::uint64_t time_ms);
+  Status identify_requester(Judged& judged, const Time& time);
+  Status identify_subscriber(Judged& judged, const Root& root, const Time& time);
+  Status judge_requester(Judged& judged, const Root& root, const Time& time);
+  Status find_stored_approval(Judged& judged, std::uint64_t time_ms);
+  Status judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdds adds);
+  Status judge_list(Judged& judged, std::uint64_t time_ms);
+  Result<Bytes> to_be_signed(const Judged& judged);
+  void note_crl(const Judged& judged, const Root& root, std::uint64_t now_ms);
+
+  // judge_administrators.cpp
+  Status judge_self_signature(Judged& judged, const Root& root, std::uint64_t time_ms);
+  Status count_administrators(Judged& judged, std::size_t needed, std::uint64_t time_ms);
+  Result<ProtectedEntries> protected_entries();
+  Result<bool> is_backed_by_administrator(const Judged& judged, std::uint64_t now_s);
+  Status check_protected(const Judged& judged, const std::vector<statement::RevocationEntry>& added,
+                         std::uint64_t now_s);
+
+  const config::NodeConfig& config_;
+  const ed25519::Point& self_;
+  store::Store& store_;
+  const Journal& journal_;
+  StoredVerdicts& verdicts_;
+  trust::HeldTrust& held_trust_;
+  PolicyInForce& in_force_;
+  const Roots& roots_;
+  const policy::Policy& policy_ = in_force_.policy();
+  RootCertificates certificates_{store_, roots_};
+  std::map<RootId, RefusedCrl> refused_crls_;
+  RateLimiter validation_results_ = limits::per_minute();  // to verify, per client
 };
 
 }  // namespace quorate::node

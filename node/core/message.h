@@ -19,6 +19,7 @@
 #include "proto/ceremony/certificate.h"
 #include "proto/ceremony/retirement.h"
 #include "proto/ceremony/signing_session.h"
+#include "proto/encoding/protocol.h"
 #include "proto/ledger/packed.h"
 #include "proto/wire/details.h"
 #include "proto/wire/health.h"
@@ -145,6 +146,13 @@ inline bool is_for_acme(const Ask& ask) {
   return std::holds_alternative<Stamp>(ask) || std::holds_alternative<Validate>(ask);
 }
 
+struct Asked {
+  ed25519::Point client;
+  Ask ask;
+  layout::Protocol protocol = layout::Protocol::v3;  // of its channel
+  std::uint64_t tag = 0;  // of a Validate: the caller's own number, which its EndedValidation has
+};
+
 // --- answers
 
 struct CertificateLine {
@@ -248,11 +256,11 @@ struct Stamped {
 };
 
 // The answer to a Validate that found the proof.
-struct Sighted {
+struct Validated {
   layout::Signed validated;  // its body is order id ‖ place ‖ seen
 };
 
-struct PendingRequests {
+struct InboxAnswer {
   std::vector<inbox::PendingRequest> pending_requests;  // that the client may see, the oldest first
 };
 
@@ -266,6 +274,9 @@ struct Pass {
 
 using Answer = std::variant<Description, Commitments, PartialAnswer, CeremonyAnswer, Refused,
                             HistoryAnswer, Published, Cosigned, Holding, Given, Lacking, Stamped,
-                            Sighted, PendingRequests, KnownCards, Pass>;
+                            Validated, InboxAnswer, KnownCards, Pass>;
+
+// One for each ask of a batch. An empty one has no answer yet.
+using Slots = std::vector<std::optional<Answer>>;
 
 }  // namespace quorate::node

@@ -12,7 +12,8 @@
 #include "crypto/ed25519/signing_key.h"
 #include "node/config/config.h"
 #include "node/custody/custody.h"
-#include "node/ledger/aging.h"
+#include "node/ledger/journal.h"
+#include "node/ledger/maintenance.h"
 #include "node/policy/policy.h"
 #include "node/replication/replica.h"
 #include "node/store/store.h"
@@ -32,6 +33,16 @@ struct Now {
 inline std::uint64_t ticks(const Now& now) {
   if (QUORATE_PLANTED(limits_by_wall_clock)) return now.wall_ms;
   return static_cast<std::uint64_t>(now.clocks.monotonic_ms);
+}
+
+// Unix seconds, never behind what was recorded.
+inline std::uint64_t time_s(const Journal& journal, const Now& now) {
+  return journal.judging_time_ms(now.wall_ms).value_or(now.wall_ms) / 1000;
+}
+
+// By the clock since boot, which counts the time that a machine sleeps. Nobody can set it either.
+inline Maintenance::Time time_for_maintenance(const Now& now) {
+  return {now.wall_ms, static_cast<std::int64_t>(now.wall_ms) - now.clocks.wall_minus_boot_ms};
 }
 
 // What lives as long as the core does, and longer.

@@ -2,24 +2,24 @@
 
 #pragma once
 
-#include "node/core/judge.h"
+#include "node/core/signing.h"
 #include "node/custody/planted.h"
 
 #if QUORATE_PLANT
 namespace quorate::node {
 
-struct Core::Planted {
+struct PlantedInCore {
   // receipt_before_commit: receipts are made while their batch may still be lost, and given out
   // whatever becomes of it.
-  static void commit_batch(Core& core, Batch& batch, const Now& now, Slots& slots);
+  static void commit_batch(Signing& signing, Signing::Batch& batch, const Now& now, Slots& slots);
 
   // nonces_on_disk: the pairs are kept like everything else.
-  static void save_nonces(Core& core);
-  static void restore_nonces(Core& core);
+  static void save_nonces(store::Store& store, custody::Custody& custody);
+  static void restore_nonces(store::Store& store, custody::Custody& custody);
 
   // old_epoch_with_new_share: a start takes the newest share that it finds, certified or not, and
   // checks its partials against that share.
-  static Status take_confirmed_shares(Core& core);
+  static Status take_confirmed_shares(Roots& roots, const Parts& parts);
 };
 
 }  // namespace quorate::node

@@ -136,8 +136,8 @@ AnswerLine line_of(const node::Holding& /*answer*/) { return {Kind::holding}; }
 AnswerLine line_of(const node::Given& /*answer*/) { return {Kind::handover}; }
 AnswerLine line_of(const node::Lacking& /*answer*/) { return {Kind::handover}; }
 AnswerLine line_of(const node::Stamped& /*answer*/) { return {Kind::stamped}; }
-AnswerLine line_of(const node::Sighted& /*answer*/) { return {Kind::validated}; }
-AnswerLine line_of(const node::PendingRequests& /*answer*/) { return {Kind::pending_requests}; }
+AnswerLine line_of(const node::Validated& /*answer*/) { return {Kind::validated}; }
+AnswerLine line_of(const node::InboxAnswer& /*answer*/) { return {Kind::pending_requests}; }
 AnswerLine line_of(const node::KnownCards& /*answer*/) { return {Kind::cards}; }
 AnswerLine line_of(const node::Pass& /*answer*/) { return {Kind::pass}; }
 

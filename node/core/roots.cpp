@@ -1,8 +1,7 @@
-// Which roots sign here, in which epoch, and which clients a change of that would hurt.
+#include "node/core/roots.h"
 
 #include <algorithm>
 
-#include "node/core/core.h"
 #include "proto/ceremony/format.h"
 #include "proto/statement/request.h"
 
@@ -49,8 +48,8 @@ bool has_confirmed(store::Store& store, const std::string& root, std::uint64_t e
 
 }  // namespace
 
-Status Core::load_roots(const Now& now) {
-  const bool were_old = std::exchange(are_roots_old_, true);
+Status Roots::load(const Now& now) {
+  const bool were_old = std::exchange(are_old_, true);
   QUORATE_CHECK(ceremonies_.update_roots(now.wall_ms));
   if (ceremonies_.take_change() || were_old) {
     std::map<RootId, Root> roots;
@@ -59,7 +58,7 @@ Status Core::load_roots(const Now& now) {
       const RootId& id = held.record.root_id();
       Root root{held, held.record.signs_in_sessions() ? std::optional(held.record.quorum())
                                                       : std::nullopt};
-      QUORATE_TRY(const auto seen, store::seen_clients(parts_.store.database(), id));
+      QUORATE_TRY(const auto seen, store::seen_clients(store_.database(), id));
       for (const SeenClient& client : seen)
         root.seen.emplace(std::pair(client.why, client.identity), client);
       roots.emplace(id, std::move(root));
@@ -68,30 +67,36 @@ Status Core::load_roots(const Now& now) {
     roots_ = std::move(roots);
     held_trust_.know_roots(std::move(known));
   }
-  are_roots_old_ = false;
+  are_old_ = false;
   return Done{};
 }
 
-std::uint64_t Core::time_s(const Now& now) const {
-  return journal_.judging_time_ms(now.wall_ms).value_or(now.wall_ms) / 1000;
+Status Roots::check_read() const {
+  if (are_old_) return fail(Code::io, "this node can't read its roots");
+  return Done{};
 }
 
-Answered<const Core::Root*> Core::find_root(const RootId& id, std::uint64_t epoch,
-                                            const Bytes* request, const Now& now) const {
-  if (are_roots_old_) return refuse(Code::ledger_unavailable, "this node can't read its roots");
+const Root* Roots::find(const RootId& id) const {
+  const auto found = roots_.find(id);
+  return found == roots_.end() ? nullptr : &found->second;
+}
+
+Answered<const Root*> Roots::signer(const RootId& id, std::uint64_t epoch, const Bytes* request,
+                                    const Now& now) const {
+  QUORATE_CHECK(check_read());
   const auto found = roots_.find(id);
   if (found == roots_.end())
     return refuse(Code::unknown_root, "this node has no share of that root");
   const Root& root = found->second;
   if (root.state == Root::State::retired) QUORATE_CHECK(root.check_share());
   const bool is_removed = root.state == Root::State::removed;
-  const auto* taken = root.turned_off_by(time_s(now));
+  const auto* taken = root.turned_off_by(time_s(journal_, now));
   if (taken != nullptr && !is_removed && !signs_while_turned_off(root.record, request)) {
     return refuse(Code::root_retired, why_turned_off(root.record.root, *taken));
   }
   const std::uint64_t active = root.record.members.epoch;
   if (epoch > active && epoch == root.life.forgotten_epoch &&
-      !has_confirmed(parts_.store, root.record.root, epoch)) {  // no certificate would help
+      !has_confirmed(store_, root.record.root, epoch)) {  // no certificate would help
     return refuse(Code::rolled_back,
                   "this node does not remember that epoch: `quorate status` says what to do");
   }
@@ -108,14 +113,20 @@ Answered<const Core::Root*> Core::find_root(const RootId& id, std::uint64_t epoc
   return &root;
 }
 
-void Core::note_client(const Asked& asked, const Now& now) {
+Answered<const Root*> Roots::current_signer(const RootId& id, const Bytes& request,
+                                            const Now& now) const {
+  const Root* const root = find(id);
+  return signer(id, root != nullptr ? root->record.members.epoch : 0, &request, now);
+}
+
+void Roots::note_client(const Asked& asked, const Now& now) {
   const auto* commit = std::get_if<Commit>(&asked.ask);
   const auto* sign = std::get_if<SignAsk>(&asked.ask);
-  if ((commit == nullptr && sign == nullptr) || is_guest(asked.client)) return;
+  if (commit == nullptr && sign == nullptr) return;
   const auto found = roots_.find(commit != nullptr ? commit->root : sign->root);
   if (found == roots_.end()) return;
   Root& root = found->second;
-  const std::uint64_t now_s = time_s(now);
+  const std::uint64_t now_s = time_s(journal_, now);
   const auto* taken = root.turned_off_by(now_s);
   if (taken != nullptr &&
       signs_while_turned_off(root.record, sign != nullptr ? &sign->request : nullptr))
@@ -136,23 +147,23 @@ void Core::note_client(const Asked& asked, const Now& now) {
       return;
   }
   // No answer rests on it: where the disk fails, the next ask tries again.
-  auto transaction = parts_.store.begin();
-  if (transaction && store::put_seen_client(parts_.store.database(), found->first, seen) &&
+  auto transaction = store_.begin();
+  if (transaction && store::put_seen_client(store_.database(), found->first, seen) &&
       transaction->commit()) {
     root.seen.insert_or_assign({seen.why, seen.identity}, seen);
   }
 }
 
-RootLine Core::line_of(const Root& root, std::uint64_t now_s) const {
+RootLine Roots::line_of(const Root& root, std::uint64_t now_s) const {
   RootLine line{ceremony::encode(root.record), std::string(name(root.state)), root.life};
   const auto* in_force = root.turned_off_by(now_s);
   if (root.state == Root::State::active) {
-    const std::string problem = root.share ? parts_.custody.share_problem(root.share->key()) : "";
+    const std::string problem = root.share ? custody_.share_problem(root.share->key()) : "";
     if (in_force != nullptr) line.state = "retiring";
     if (!root.life.handovers.empty()) line.state = name(Code::handover_pending);
     if (!problem.empty()) line.state = problem;
   }
-  line.life.refresh_due = root.refresh_due(parts_.config.refresh_every_s, now_s);
+  line.life.refresh_due = root.refresh_due(config_.refresh_every_s, now_s);
 
   std::uint64_t last_began = 0;
   for (const ceremony::TakenRetirement& taken : root.life.retirements) {
@@ -166,7 +177,7 @@ RootLine Core::line_of(const Root& root, std::uint64_t now_s) const {
   });
 
   if (root.seen.empty()) return line;
-  for (const config::Client& client : parts_.config.clients) {
+  for (const config::Client& client : config_.clients) {
     const auto old = root.seen.find({SeenClient::Why::old_release, client.identity.bytes()});
     if (old != root.seen.end() && old->second.period == root.record.members.epoch &&
         now_s < old->second.time_s + old_clients_remembered_s) {
@@ -177,6 +188,32 @@ RootLine Core::line_of(const Root& root, std::uint64_t now_s) const {
       line.life.turned_away.push_back(client.name);
   }
   return line;
+}
+
+std::vector<custody::RsaShareRef> Roots::rsa_shares() const {
+  std::vector<custody::RsaShareRef> shares;
+  for (const auto& [id, root] : roots_) {
+    if (root.record.algorithm() == ceremony::Algorithm::rsa && root.check_share())
+      shares.push_back(root.rsa_share());
+  }
+  return shares;
+}
+
+std::vector<health::Fault> Roots::faults_of_shares() const {
+  std::vector<health::Fault> out;
+  for (const auto& [id, root] : roots_) {
+    if (root.is_given_up()) continue;
+    Status usable = root.check_share();
+    if (usable) usable = root.check_handed_over();
+    if (usable && root.share) {
+      const std::string problem = custody_.share_problem(root.share->key());
+      if (!problem.empty()) usable = fail(Code::custody_unavailable, problem);
+    }
+    if (usable) continue;
+    out.push_back(
+        {std::string(name(usable.error().code)), root.record.root, usable.error().message, true});
+  }
+  return out;
 }
 
 }  // namespace quorate::node

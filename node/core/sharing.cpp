@@ -68,7 +68,8 @@ Core::Sharing::Sharing(Core& core, std::unique_ptr<replicas::Replica> replica, C
     : core_(core),
       replica_(std::move(replica)),
       word_(word),
-      settings_(hash_of_settings(core.policy_, core.pinned_keys_, core.config_)) {}
+      settings_(hash_of_settings(core.policy_.policy(), core.policy_.files().pinned_keys,
+                                 core.config_)) {}
 
 Result<std::unique_ptr<Core::Sharing>> Core::Sharing::open(Core& core, ClockWord word) {
   const Parts& parts = core.parts_;
@@ -88,9 +89,9 @@ Status Core::Sharing::try_to_start(const Now& now) {
 Status Core::Sharing::in_turn(Length length, const Now& now, const Work& work) {
   QUORATE_TRY(const Turn turn, replica_->begin(settings_, length, now.wall_ms));
   stale_ |= turn.stale;
-  core_.parts_.store.forget_turn();
+  core_.store_.forget_turn();
   Status done = work(turn);
-  core_.parts_.store.forget_turn();
+  core_.store_.forget_turn();
   Status ended = replica_->end();
   if (!ended) {
     is_memory_durable_ = false;
@@ -130,8 +131,8 @@ Status Core::Sharing::prepare_to_serve(const Turn& turn, const Now& now) {
   // Auditors take any other record after a stop for a forgery.
   if (ends_with_stop_) QUORATE_CHECK(write_start(now));
   // Last, since it may write. An idle replica drops the shares of ended epochs here.
-  if (core_.are_roots_old_ || core_.ceremonies_.awaits_key() || core_.ceremonies_.are_keys_left())
-    return core_.load_roots(now);
+  if (core_.roots_.are_old() || core_.ceremonies_.awaits_key() || core_.ceremonies_.are_keys_left())
+    return core_.roots_.load(now);
   return Done{};
 }
 
@@ -145,13 +146,13 @@ Status Core::Sharing::read_again(const Now& now) {
     (void)core_.held_trust_.trusted();
   }
   if (stale_.roots) {
-    core_.are_roots_old_ = true;
+    core_.roots_.mark_old();
     core_.handovers_.read_again();
     QUORATE_CHECK(core_.ceremonies_.read_again(now.wall_ms));
     has_news_of_roots_ = true;
   }
   stale_.roots = false;
-  if (stale_.inbox && !QUORATE_PLANTED(inbox_not_reread)) QUORATE_CHECK(core_.inbox_.load());
+  if (stale_.inbox && !QUORATE_PLANTED(inbox_not_reread)) QUORATE_CHECK(core_.pending_.load());
   stale_.inbox = false;
   if (stale_.cards) {
     QUORATE_CHECK(core_.cards_.load());
@@ -175,18 +176,17 @@ Status Core::Sharing::follow_ledger() {
 }
 
 Status Core::Sharing::write_start(const Now& now) {
-  QUORATE_TRY(store::Transaction transaction, core_.parts_.store.begin());
+  QUORATE_TRY(store::Transaction transaction, core_.store_.begin());
   QUORATE_CHECK(core_.record_start(now));
   QUORATE_CHECK(transaction.commit());
   ends_with_stop_ = false;
   return Done{};
 }
 
-Core::Slots Core::Sharing::handle(std::span<const Asked> asks, const Now& now,
-                                  std::vector<RsaWork>* deferred,
-                                  std::vector<PostponedStep>* postponed) {
+Slots Core::Sharing::handle(std::span<const Asked> asks, const Now& now,
+                            std::vector<RsaWork>* deferred, std::vector<PostponedStep>* postponed) {
   const bool is_long = std::ranges::any_of(asks, [&](const Asked& asked) {
-    return is_long_step(asked) && !core_.is_guest(asked.client);
+    return is_long_step(asked) && !core_.clients_.is_guest(asked.client);
   });
   Slots slots;
   std::vector<RsaWork> owed;
@@ -217,17 +217,17 @@ std::optional<Answer> Core::Sharing::handle_acme(const Asked& asked, const Now& 
 
 // Whoever asks how the node is hears why it refuses, and nothing that a failover could take back.
 Answer Core::Sharing::answer_unserved(const Asked& asked, const Error& why, const Now& now) const {
-  if (core_.is_guest(asked.client)) {
+  if (core_.clients_.is_guest(asked.client)) {
     // The reason names servers and replicas.
-    return core_.refused(refusal({why.code, "this node can't serve now; its operator sees why"}));
+    return Refused{refusal({why.code, "this node can't serve now; its operator sees why"})};
   }
   // A leader gives a ceremony up at `rolled_back`, but this one goes on when the database is back.
   if (why.code == Code::rolled_back && std::holds_alternative<CeremonyAsk>(asked.ask))
-    return core_.refused(refusal({Code::ledger_unavailable, why.message}));
+    return Refused{refusal({Code::ledger_unavailable, why.message})};
   const auto* const ask = std::get_if<Describe>(&asked.ask);
   // An older client would take a description without roots for a node that has none.
-  if (ask == nullptr || !ask->with_replicas) return core_.refused(refusal(why));
-  Description description = core_.describe_from_memory(asked.client, *ask, now);
+  if (ask == nullptr || !ask->with_replicas) return Refused{refusal(why)};
+  Description description = core_.describer_.describe_from_memory(asked.client, *ask, now);
   if (!is_memory_durable_) description.roots.clear();
   description.health = health_unserved(why, now);
   return description;
@@ -251,7 +251,7 @@ void Core::Sharing::add_health(health::Health& health, const Describe& ask) cons
 health::Health Core::Sharing::report_health(const Now& now) {
   health::Health out;
   const Status served = serve(Length::usual, now, [&](const Turn&) {
-    out = core_.own_health(now);
+    out = core_.health_.report(now);
     return Status(Done{});
   });
   if (!served) return health_unserved(served.error(), now);
@@ -295,22 +295,22 @@ Status Core::Sharing::take_policy(PolicyFiles files, const config::NodeConfig& c
                                   const Now& now) {
   const layout::Hash next = hash_of_settings(files.policy, files.pinned_keys, config);
   if (!has_started_) {
-    QUORATE_CHECK(core_.take_policy_unrecorded(std::move(files)));
+    QUORATE_CHECK(core_.policy_.take_unrecorded(std::move(files)));
     settings_ = next;
     was_reloaded_ = true;
     return Done{};
   }
-  PolicyFiles before{core_.policy_, core_.issuers_, core_.pinned_keys_};
+  PolicyFiles before = core_.policy_.files();
   const layout::Hash hash_before = settings_;
   Status taken = in_turn(Length::usual, now, [&](const Turn& turn) -> Status {
     if (turn.settings == settings_) {
       QUORATE_CHECK(prepare_to_serve(turn, now));
       settings_ = next;
-      return core_.take_policy(
+      return core_.policy_.take(
           std::move(files), [this] { return set_settings(); }, now);
     }
     QUORATE_CHECK(read_again(now));
-    QUORATE_CHECK(core_.take_policy_unrecorded(std::move(files)));
+    QUORATE_CHECK(core_.policy_.take_unrecorded(std::move(files)));
     settings_ = next;
     // This replica does not know the policy that is in force, so it can't record a change from that.
     return turn.settings == next ? Status(Done{}) : write_start(now);
@@ -318,7 +318,7 @@ Status Core::Sharing::take_policy(PolicyFiles files, const config::NodeConfig& c
   if (taken) return taken;
   // If the commit stands all the same, this replica now has other settings than the node, and says so.
   settings_ = hash_before;
-  QUORATE_CHECK(core_.take_policy_unrecorded(std::move(before)));
+  QUORATE_CHECK(core_.policy_.take_unrecorded(std::move(before)));
   return taken;
 }
 

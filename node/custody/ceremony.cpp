@@ -115,16 +115,11 @@ Result<ReceiveKeys> Custody::receive_keys(const CeremonyId& ceremony,
   return result;
 }
 
-Result<std::map<Identifier, dkg::ReceiveKey>> Custody::open_receive_keys(const CeremonyId& ceremony,
-                                                                         ByteView sealed) {
-  QUORATE_TRY(GuardedMemory secrets, open_blob(backend_, receive_keys_context(ceremony), sealed));
+Result<std::map<Identifier, dkg::ReceiveKey>> open_receive_keys(Backend& backend,
+                                                                const CeremonyId& ceremony,
+                                                                ByteView sealed) {
+  QUORATE_TRY(GuardedMemory secrets, open_blob(backend, receive_keys_context(ceremony), sealed));
   return read_receive_keys(std::move(secrets));
-}
-
-Result<dkg::ReceiveKey> Custody::only_receive_key(const CeremonyId& ceremony, ByteView sealed) {
-  QUORATE_TRY(auto keys, open_receive_keys(ceremony, sealed));
-  if (keys.size() != 1) return fail(Code::wrong_participants, "an RSA key has one dealer");
-  return std::move(keys.begin()->second);
 }
 
 Result<Deal> Custody::frost_deal(const DealOrder& order) {
@@ -134,7 +129,7 @@ Result<Deal> Custody::frost_deal(const DealOrder& order) {
       return Polynomial::draw(dkg::commitments_of_a_deal(order.sharing, order.threshold), entropy_);
     }
     QUORATE_INVARIANT(order.share.has_value());
-    QUORATE_TRY(frost::Share own, try_share(*order.share));
+    QUORATE_TRY(frost::Share own, try_share(backend_, *order.share));
     return Polynomial::draw(std::move(own.secret), order.threshold, entropy_);
   };
   QUORATE_TRY(const Polynomial polynomial, draw());
@@ -164,7 +159,7 @@ Result<std::variant<Candidate, Accusation>> Custody::frost_combine(const Combine
   SecretScalar sum = dkg::combine_shares(order.sharing, dealt.shares);
   if (order.sharing == dkg::Sharing::refresh) {
     QUORATE_INVARIANT(order.share.has_value());
-    QUORATE_TRY(const frost::Share before, try_share(*order.share));
+    QUORATE_TRY(const frost::Share before, try_share(backend_, *order.share));
     sum = sum + before.secret;
   }
 
@@ -184,7 +179,7 @@ Result<std::variant<Candidate, Accusation>> Custody::frost_combine(const Combine
               seal_blob(backend_, share_context(reference), sum.expose(), entropy_));
   // Whoever confirms says "I have my share": so look, and from what will be stored.
   reference.sealed = candidate.sealed;
-  QUORATE_CHECK(try_share(reference));
+  QUORATE_CHECK(try_share(backend_, reference));
   return candidate;
 }
 

@@ -41,13 +41,32 @@ Result<SecretBytes<32>> Custody::open_seed(Purpose purpose, ByteView sealed) {
   return open_key_blob(backend_, seed_context(backend_, purpose), sealed);
 }
 
+Result<Share> try_share(Backend& backend, const ShareRef& share) {
+  Result<SecretBytes<32>> opened = open_key_blob(backend, share_context(share), share.sealed);
+  if (!opened) {
+    return fail(opened.error().code, title(share) + ": " + opened.error().message);
+  }
+  const auto rotten = [&] {
+    QUORATE_REACHED("custody: share rotten");
+    return fail(Code::blob_damaged, title(share) +
+                                        " is not the one that the root's record names; " +
+                                        "the way out is `quorate root repair`");
+  };
+  Result<ed25519::SecretScalar> secret = ed25519::SecretScalar::parse(opened->writable());
+  if (!secret || secret->is_zero()) return rotten();
+  Share result{share.holder, share.epoch, *std::move(secret)};
+  // Signed with, a rotten share would make this node look guilty.
+  if (!frost::fits(result, share.verification_share)) return rotten();
+  return result;
+}
+
 Result<Share> Custody::open_share(const ShareRef& share, const Clocks& clocks) {
   const OpenShares::Name name{share.verification_share, share.holder, share.epoch, share.key};
   if (open_shares_.is_on()) {
     close_shares(clocks);
     if (auto kept = open_shares_.find(name, clocks.monotonic_ms)) return *std::move(kept);
   }
-  Result<Share> opened = try_share(share);
+  Result<Share> opened = try_share(backend_, share);
   if (opened) open_shares_.keep(name, *opened, clocks.monotonic_ms);
   note_problem(share.key, opened ? nullptr : &opened.error());
   return opened;
@@ -101,25 +120,6 @@ std::string Custody::share_problem(const KeyId& key) const {
   const std::lock_guard lock(problems_mutex_);
   const auto found = problems_.find(key);
   return found == problems_.end() ? std::string() : found->second;
-}
-
-Result<Share> Custody::try_share(const ShareRef& share) {
-  Result<SecretBytes<32>> opened = open_key_blob(backend_, share_context(share), share.sealed);
-  if (!opened) {
-    return fail(opened.error().code, title(share) + ": " + opened.error().message);
-  }
-  const auto rotten = [&] {
-    QUORATE_REACHED("custody: share rotten");
-    return fail(Code::blob_damaged, title(share) +
-                                        " is not the one that the root's record names; " +
-                                        "the way out is `quorate root repair`");
-  };
-  Result<ed25519::SecretScalar> secret = ed25519::SecretScalar::parse(opened->writable());
-  if (!secret || secret->is_zero()) return rotten();
-  Share result{share.holder, share.epoch, *std::move(secret)};
-  // Signed with, a rotten share would make this node look guilty.
-  if (!frost::fits(result, share.verification_share)) return rotten();
-  return result;
 }
 
 Result<std::vector<Commitment>> Custody::frost_nonces(const ShareRef& share, const PeerKey& peer,

@@ -338,29 +338,12 @@ class Custody {
   };
 
   Result<frost::Share> open_share(const ShareRef& share, const Clocks& clocks);
-  Result<frost::Share> try_share(const ShareRef& share);
   // Null: it went well.
   void note_problem(const KeyId& key, const Error* error);
-  // ceremony.cpp
-  Result<std::map<frost::Identifier, dkg::ReceiveKey>> open_receive_keys(const CeremonyId& ceremony,
-                                                                         ByteView sealed);
-  Result<dkg::ReceiveKey> only_receive_key(const CeremonyId& ceremony, ByteView sealed);
   // rsa.cpp
-  struct SubShares;
-  Result<SubShares> open_sub_shares(const RsaCombineOrder& order);
-  Result<RsaDraft> seal_draft(RsaDraft draft, const rsa::Share& share);
   Result<rsa::Share> open_for_dealing(const RsaShareRef& share);
   Result<GuardedMemory> open_rsa_share(const RsaShareRef& share);
   Result<Bytes> raise_in_token(const RsaShareRef& share, ByteView base);
-  // signing.cpp
-  Status check_order(const ShareRef& share, const PartialOrder& order, const Clocks& clocks);
-  Result<frost::Response> respond(const frost::Share& share, const NonceOwner& owner,
-                                  const frost::Package& package, const Clocks& clocks);
-  Result<frost::Commitment> replenish(const frost::Share& share, const NonceOwner& owner,
-                                      const Clocks& clocks);
-  std::vector<std::size_t> pairs_to_make(const ShareRef& share,
-                                         std::span<const PartialOrder> orders,
-                                         const Clocks& clocks);
 
   Backend& backend_;
   LockedEntropy entropy_;
@@ -373,8 +356,7 @@ class Custody {
   std::set<KeyId> resident_;  // shares that gave their known answer; under the same mutex
 };
 
-// Where each kind of blob belongs: key, purpose and context (CUSTODY section 4). Used by custody's
-// own sources.
+// --- inside node/custody only: where each kind of blob belongs (key, purpose and context)
 
 // `purpose` is identity or cosigner.
 BlobContext seed_context(const Backend& backend, Purpose purpose);
@@ -382,5 +364,11 @@ BlobContext seed_context(const Backend& backend, Purpose purpose);
 // open.
 BlobContext share_context(const ShareRef& share);
 BlobContext receive_keys_context(const CeremonyId& ceremony);
+
+// Opens a share and compares it with its verification share. Nothing is kept or noted.
+Result<frost::Share> try_share(Backend& backend, const ShareRef& share);
+Result<std::map<frost::Identifier, dkg::ReceiveKey>> open_receive_keys(Backend& backend,
+                                                                       const CeremonyId& ceremony,
+                                                                       ByteView sealed);
 
 }  // namespace quorate::custody

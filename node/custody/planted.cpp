@@ -71,7 +71,7 @@ void Custody::Planted::restore_nonces(Custody& custody, ByteView image) {
 
 Result<Bytes> Custody::Planted::seal_for_epoch(Custody& custody, ShareRef share,
                                                frost::Epoch epoch) {
-  QUORATE_TRY(const frost::Share opened, custody.try_share(share));
+  QUORATE_TRY(const frost::Share opened, try_share(custody.backend_, share));
   share.epoch = epoch;
   return seal_blob(custody.backend_, share_context(share), opened.secret.expose(),
                    custody.entropy_);

@@ -11,7 +11,6 @@
 #include "proto/encoding/layout.h"
 
 namespace quorate::custody {
-
 namespace {
 
 // What is sealed in the place of a share that the token holds.
@@ -70,6 +69,46 @@ Status check_known_answer(ResidentShares& token, const RsaShareRef& share) {
                      "\"sealed\" in node.toml, and a new root");
 }
 
+Result<dkg::ReceiveKey> only_receive_key(Backend& backend, const CeremonyId& ceremony,
+                                         ByteView sealed) {
+  QUORATE_TRY(auto keys, open_receive_keys(backend, ceremony, sealed));
+  if (keys.size() != 1) return fail(Code::wrong_participants, "an RSA key has one dealer");
+  return std::move(keys.begin()->second);
+}
+
+struct SubShares {
+  std::map<std::uint16_t, rsa::Share> by_dealer;
+  std::optional<Accusation> accusation;  // against the first who gave none that fits
+};
+
+Result<SubShares> open_sub_shares(Backend& backend, const RsaCombineOrder& order) {
+  QUORATE_TRY(const auto keys,
+              open_receive_keys(backend, order.ceremony, order.sealed_receive_keys));
+  SubShares opened;
+  for (const auto& [dealer, key] : keys) {
+    const auto deal = order.deals.find(dealer.number());
+    if (deal == order.deals.end()) continue;
+    auto share = rsa::open_sub_share(
+        order.change, {order.ceremony, dealer.number(), order.holder.number()}, deal->second, key);
+    if (!share) return SubShares{{}, Accusation{dealer, key.secret.expose()}};
+    opened.by_dealer.emplace(dealer.number(), *std::move(share));
+  }
+  return opened;
+}
+
+// Whoever confirms says "I have my share": so look, and from the bytes that rsa_keep() will store.
+Result<RsaDraft> seal_draft(Backend& backend, Entropy& entropy, RsaDraft draft,
+                            const rsa::Share& share) {
+  GuardedMemory secret((draft.share.sharing.share_bits + 7) / 8);
+  share.secret.write(secret.writable());
+  const BlobContext place = place_of_draft(draft);
+  QUORATE_TRY(draft.share.sealed, seal_blob(backend, place, secret.expose(), entropy));
+  QUORATE_TRY(const GuardedMemory opened, open_blob(backend, place, draft.share.sealed));
+  if (!rsa::check_kept_share(draft.share.sharing, read_share(draft.share, opened)))
+    return miscomputed(draft.share);
+  return draft;
+}
+
 }  // namespace
 
 BlobContext rsa_share_context(const RsaShareRef& share) {
@@ -83,7 +122,7 @@ BlobContext rsa_share_context(const RsaShareRef& share) {
 
 Result<ByteArray<32>> Custody::rsa_random(const CeremonyId& ceremony,
                                           ByteView sealed_receive_keys) {
-  QUORATE_TRY(const dkg::ReceiveKey key, only_receive_key(ceremony, sealed_receive_keys));
+  QUORATE_TRY(const dkg::ReceiveKey key, only_receive_key(backend_, ceremony, sealed_receive_keys));
   const Bytes input =
       layout::Writer().raw(bytes_of("quorate/rsa-random/v1")).u8(0).raw(ceremony).bytes();
   ByteArray<32> random;
@@ -95,13 +134,15 @@ Result<ByteArray<32>> Custody::rsa_random(const CeremonyId& ceremony,
 
 Result<RsaDraft> Custody::rsa_accept(const RsaDeal& deal) {
   QUORATE_CHECK(rsa::check_form(deal.sharing));
-  QUORATE_TRY(const dkg::ReceiveKey key, only_receive_key(deal.ceremony, deal.sealed_receive_keys));
+  QUORATE_TRY(const dkg::ReceiveKey key,
+              only_receive_key(backend_, deal.ceremony, deal.sealed_receive_keys));
   QUORATE_TRY(const rsa::Share share,
               rsa::open(deal.envelope, {deal.ceremony, rsa::shape_of(deal.sharing)},
                         deal.holder.number(), key));
   QUORATE_CHECK(rsa::check_share(deal.sharing, share));
   const KeyId share_key = key_of_ceremony(KeyKind::share, deal.ceremony);
-  return seal_draft({.ceremony = deal.ceremony,
+  return seal_draft(backend_, entropy_,
+                    {.ceremony = deal.ceremony,
                      .share = {deal.root, deal.epoch, deal.holder, deal.sharing, share_key, {}},
                      .may_be_resident = true},
                     share);
@@ -125,32 +166,13 @@ Result<rsa::SubDeal> Custody::rsa_deal(const DealOrder& order, const RsaShareRef
       order.ceremony, own, receivers, entropy_);
 }
 
-struct Custody::SubShares {
-  std::map<std::uint16_t, rsa::Share> by_dealer;
-  std::optional<Accusation> accusation;  // against the first who gave none that fits
-};
-
-Result<Custody::SubShares> Custody::open_sub_shares(const RsaCombineOrder& order) {
-  QUORATE_TRY(const auto keys, open_receive_keys(order.ceremony, order.sealed_receive_keys));
-  SubShares opened;
-  for (const auto& [dealer, key] : keys) {
-    const auto deal = order.deals.find(dealer.number());
-    if (deal == order.deals.end()) continue;
-    auto share = rsa::open_sub_share(
-        order.change, {order.ceremony, dealer.number(), order.holder.number()}, deal->second, key);
-    if (!share) return SubShares{{}, Accusation{dealer, key.secret.expose()}};
-    opened.by_dealer.emplace(dealer.number(), *std::move(share));
-  }
-  return opened;
-}
-
 Result<std::optional<Accusation>> Custody::rsa_check_deals(const RsaCombineOrder& order) {
-  QUORATE_TRY(const SubShares opened, open_sub_shares(order));
+  QUORATE_TRY(const SubShares opened, open_sub_shares(backend_, order));
   return opened.accusation;
 }
 
 Result<RsaDraft> Custody::rsa_combine(const RsaCombineOrder& order, const rsa::Sharing& next) {
-  QUORATE_TRY(const SubShares opened, open_sub_shares(order));
+  QUORATE_TRY(const SubShares opened, open_sub_shares(backend_, order));
   if (opened.accusation) return fail(Code::deal_invalid, "a dealer gave this node a wrong share");
   rsa::Share before{};
   if (order.share) {
@@ -160,22 +182,11 @@ Result<RsaDraft> Custody::rsa_combine(const RsaCombineOrder& order, const rsa::S
   QUORATE_CHECK(rsa::check_kept_share(next, share));
   const KeyId share_key = key_of_ceremony(KeyKind::share, order.ceremony);
   // A timer must not move a share to where it can never be refreshed again.
-  return seal_draft({.ceremony = order.ceremony,
+  return seal_draft(backend_, entropy_,
+                    {.ceremony = order.ceremony,
                      .share = {order.root, order.epoch, order.holder, next, share_key, {}},
                      .may_be_resident = !order.change.is_refresh},
                     share);
-}
-
-// Whoever confirms says "I have my share": so look, and from the bytes that rsa_keep() will store.
-Result<RsaDraft> Custody::seal_draft(RsaDraft draft, const rsa::Share& share) {
-  GuardedMemory secret((draft.share.sharing.share_bits + 7) / 8);
-  share.secret.write(secret.writable());
-  const BlobContext place = place_of_draft(draft);
-  QUORATE_TRY(draft.share.sealed, seal_blob(backend_, place, secret.expose(), entropy_));
-  QUORATE_TRY(const GuardedMemory opened, open_blob(backend_, place, draft.share.sealed));
-  if (!rsa::check_kept_share(draft.share.sharing, read_share(draft.share, opened)))
-    return miscomputed(draft.share);
-  return draft;
 }
 
 Result<RsaCandidate> Custody::rsa_keep(const RsaDraft& draft) {

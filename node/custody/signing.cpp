@@ -12,6 +12,63 @@
 #include "node/custody/custody.h"
 
 namespace quorate::custody {
+namespace {
+
+Status check_order(Custody& custody, const ShareRef& share, const PartialOrder& order,
+                   const Clocks& clocks) {
+  QUORATE_INVARIANT(order.package.group_key() ==
+                    share.group_key);  // both from the node's own store
+  if (order.package.epoch() != share.epoch)
+    return fail(Code::wrong_epoch, "the package is for another epoch of this root");
+  const frost::Commitment* own = order.package.find(share.holder);
+  if (own == nullptr)
+    return fail(Code::unknown_participant, "the package does not ask this member to sign");
+  QUORATE_CHECK(custody.check_nonce(share.root, share.epoch, order.peer, *own, clocks));
+  return Done{};
+}
+
+Result<frost::Response> respond(NoncePool& pool, std::mutex& mutex, const frost::Share& share,
+                                const NonceOwner& owner, const frost::Package& package,
+                                const Clocks& clocks) {
+  std::unique_lock lock(mutex);
+  // It may be gone by now: another order, or thread, was quicker.
+  QUORATE_TRY(frost::NoncePair pair, pool.take(owner, *package.find(share.holder), clocks));
+  lock.unlock();
+  QUORATE_TRY(frost::Response response, frost::respond(share, std::move(pair), package));
+  if (QUORATE_PLANTED(unchecked_partial) || QUORATE_SOMETIMES("fault: custody computes wrongly")) {
+    response.partial.value = response.partial.value + ed25519::Scalar::of(1);
+  }
+  return response;
+}
+
+Result<frost::Commitment> replenish(NoncePool& pool, std::mutex& mutex, Entropy& entropy,
+                                    const frost::Share& share, const NonceOwner& owner,
+                                    const Clocks& clocks) {
+  std::unique_lock lock(mutex);
+  QUORATE_CHECK(pool.room(owner, 1, GivesWay::old, clocks));
+  lock.unlock();  // the other slices need it
+  frost::NoncePair pair = frost::NoncePair::generate(share, entropy);
+  lock.lock();
+  QUORATE_TRY(const auto made,
+              pool.fill(owner, 1, GivesWay::old, clocks, [&] { return std::move(pair); }));
+  return made.front();
+}
+
+std::vector<std::size_t> pairs_to_make(NoncePool& pool, std::mutex& mutex, const ShareRef& share,
+                                       std::span<const PartialOrder> orders, const Clocks& clocks) {
+  std::map<PeerKey, bool> has_plenty;
+  std::vector<std::size_t> counts;
+  counts.reserve(orders.size());
+  const std::lock_guard lock(mutex);
+  for (const PartialOrder& order : orders) {
+    const auto [known, is_new] = has_plenty.try_emplace(order.peer);
+    if (is_new) known->second = pool.has_plenty({share.root, share.epoch, order.peer}, clocks);
+    counts.push_back(known->second ? std::min<std::size_t>(order.fresh, 1) : order.fresh);
+  }
+  return counts;
+}
+
+}  // namespace
 
 std::vector<Result<std::vector<frost::Commitment>>> Custody::decode_sessions(
     std::span<const EncodedSession> sessions) {
@@ -61,59 +118,6 @@ std::vector<Result<std::vector<frost::Commitment>>> Custody::decode_sessions(
   return out;
 }
 
-Status Custody::check_order(const ShareRef& share, const PartialOrder& order,
-                            const Clocks& clocks) {
-  QUORATE_INVARIANT(order.package.group_key() ==
-                    share.group_key);  // both from the node's own store
-  if (order.package.epoch() != share.epoch)
-    return fail(Code::wrong_epoch, "the package is for another epoch of this root");
-  const frost::Commitment* own = order.package.find(share.holder);
-  if (own == nullptr)
-    return fail(Code::unknown_participant, "the package does not ask this member to sign");
-  QUORATE_CHECK(check_nonce(share.root, share.epoch, order.peer, *own, clocks));
-  return Done{};
-}
-
-Result<frost::Response> Custody::respond(const frost::Share& share, const NonceOwner& owner,
-                                         const frost::Package& package, const Clocks& clocks) {
-  std::unique_lock lock(pool_mutex_);
-  // It may be gone by now: another order, or thread, was quicker.
-  QUORATE_TRY(frost::NoncePair pair, pool_.take(owner, *package.find(share.holder), clocks));
-  lock.unlock();
-  QUORATE_TRY(frost::Response response, frost::respond(share, std::move(pair), package));
-  if (QUORATE_PLANTED(unchecked_partial) || QUORATE_SOMETIMES("fault: custody computes wrongly")) {
-    response.partial.value = response.partial.value + ed25519::Scalar::of(1);
-  }
-  return response;
-}
-
-Result<frost::Commitment> Custody::replenish(const frost::Share& share, const NonceOwner& owner,
-                                             const Clocks& clocks) {
-  std::unique_lock lock(pool_mutex_);
-  QUORATE_CHECK(pool_.room(owner, 1, GivesWay::old, clocks));
-  lock.unlock();  // the other slices need it
-  frost::NoncePair pair = frost::NoncePair::generate(share, entropy_);
-  lock.lock();
-  QUORATE_TRY(const auto made,
-              pool_.fill(owner, 1, GivesWay::old, clocks, [&] { return std::move(pair); }));
-  return made.front();
-}
-
-std::vector<std::size_t> Custody::pairs_to_make(const ShareRef& share,
-                                                std::span<const PartialOrder> orders,
-                                                const Clocks& clocks) {
-  std::map<PeerKey, bool> has_plenty;
-  std::vector<std::size_t> counts;
-  counts.reserve(orders.size());
-  const std::lock_guard lock(pool_mutex_);
-  for (const PartialOrder& order : orders) {
-    const auto [known, is_new] = has_plenty.try_emplace(order.peer);
-    if (is_new) known->second = pool_.has_plenty({share.root, share.epoch, order.peer}, clocks);
-    counts.push_back(known->second ? std::min<std::size_t>(order.fresh, 1) : order.fresh);
-  }
-  return counts;
-}
-
 std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
                                                          std::span<const PartialOrder> orders,
                                                          const Clocks& clocks,
@@ -121,7 +125,7 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
   std::vector<Result<MadePartial>> out(orders.size(), fail(Code::internal, ""));
   std::vector<std::size_t> sound;
   for (std::size_t i = 0; i < orders.size(); ++i) {
-    if (const Status checked = check_order(share, orders[i], clocks)) {
+    if (const Status checked = check_order(*this, share, orders[i], clocks)) {
       sound.push_back(i);
     } else {
       out[i].error() = checked.error();
@@ -141,7 +145,8 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
     std::vector<frost::Response> responses;
     responses.reserve(slice.size());
     for (const std::size_t i : slice) {
-      if (const auto response = respond(*opened, owner_of(i), orders[i].package, clocks)) {
+      if (const auto response =
+              respond(pool_, pool_mutex_, *opened, owner_of(i), orders[i].package, clocks)) {
         out[i] = MadePartial{
             responses.emplace_back(*response).partial, {}, response->group_commitment.bytes()};
       } else {
@@ -162,12 +167,12 @@ std::vector<Result<MadePartial>> Custody::frost_partials(const ShareRef& share,
   });
   // Only now: a new pair may take the place of an old one that this batch needs.
   // In rounds, so that where room is short each answer has one.
-  const std::vector<std::size_t> fresh = pairs_to_make(share, orders, clocks);
+  const std::vector<std::size_t> fresh = pairs_to_make(pool_, pool_mutex_, share, orders, clocks);
   for (std::size_t round = 0; round < std::ranges::max(fresh); ++round) {
     spread(orders.size(), [&](std::size_t begin, std::size_t end) {
       for (std::size_t i = begin; i < end; ++i) {
         if (!out[i] || round >= fresh[i]) continue;
-        if (const auto pair = replenish(*opened, owner_of(i), clocks))
+        if (const auto pair = replenish(pool_, pool_mutex_, entropy_, *opened, owner_of(i), clocks))
           out[i]->fresh.push_back(*pair);
       }
     });

@@ -18,8 +18,10 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/signing_key.h"
 #include "node/ledger/ledger.h"
+#include "node/store/erasable_texts.h"
 #include "proto/ledger/receipt.h"
 #include "proto/ledger/record.h"
+#include "proto/ledger/salted_hash.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::ledger {
@@ -66,6 +68,26 @@ class Salts final : public Entropy {
 }  // namespace quorate::ledger
 
 namespace quorate::node {
+
+// Draws the salts of the salted hashes in one record, and remembers what each covers.
+class TextSalter {
+ public:
+  explicit TextSalter(Entropy& entropy) : entropy_(entropy) {}
+
+  record::Hash salted_hash(ByteView text) {
+    record::Salt salt;
+    entropy_.fill(salt);
+    const record::Hash hash = record::salted_hash(salt, text);
+    texts_.push_back({hash, salt, Bytes(text.begin(), text.end())});
+    return hash;
+  }
+  const std::vector<store::ErasableText>& texts() const { return texts_; }
+  std::vector<store::ErasableText> take() && { return std::move(texts_); }
+
+ private:
+  Entropy& entropy_;
+  std::vector<store::ErasableText> texts_;
+};
 
 class Journal {
  public:

@@ -15,7 +15,6 @@
 #include "proto/statement/x509.h"
 
 namespace quorate::node::trust {
-
 namespace {
 
 std::optional<NewestList> newest_of(const ListIndex& index, const RootId& root_id) {
@@ -62,6 +61,74 @@ Envelope envelope_of(BundleRow row) {
   return {std::string(statement::bundle_type), std::move(row.payload), std::move(row.signatures)};
 }
 
+Result<HeldTrust::Held> held_lists(Rows rows, const ListIndex& index, std::uint64_t now_s,
+                                   const RootId& root_id, const HeldTrust::Wanted& wanted) {
+  const RootLists& lists = index.of(root_id);
+  std::vector<const IndexedList*> some;
+  if (wanted.number == 0) {
+    for (const IndexedList& list : lists.newest) some.push_back(&list);
+  } else {
+    some = binding_older(lists, now_s);
+  }
+  HeldTrust::Held held{lists.number(), some.size()};
+  if (wanted.place >= some.size()) return held;
+  QUORATE_TRY(ListRow row, rows.list(root_id, some[wanted.place]->document));
+  held.envelope = envelope_of(std::move(row));
+  return held;
+}
+
+Result<HeldTrust::Held> held_bundles(Rows rows, const HeldTrust::Wanted& wanted) {
+  QUORATE_TRY(const std::optional<BundleRow> newest, rows.newest_bundle());
+  if (!newest) return HeldTrust::Held{};
+  const std::uint64_t version = wanted.number == 0 ? newest->version : wanted.number;
+  QUORATE_TRY(std::optional<BundleRow> first, rows.bundle(version));
+  QUORATE_TRY(std::optional<BundleRow> other, rows.split_bundle(version));
+  HeldTrust::Held held{newest->version};
+  for (std::optional<BundleRow>* row : {&first, &other}) {
+    if (*row && held.count++ == wanted.place) held.envelope = envelope_of(std::move(**row));
+  }
+  return held;
+}
+
+Status read_trusted_roots(Rows rows, const KnownRoots& roots, Summary& out) {
+  for (const auto& [root_id, root] : roots) {
+    if (root.purpose != statement::purpose(statement::Kind::revocation)) continue;
+    QUORATE_TRY(ssh::PublicKey key, statement::ed25519_root(root_id));
+    out.trusted_list_roots.emplace(root_id, std::move(key));
+  }
+  QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
+  for (const std::uint64_t version : versions) {
+    QUORATE_TRY(const std::optional<BundleRow> row, rows.bundle(version));
+    if (!row || out.trusted_list_roots.contains(row->list_root)) continue;
+    QUORATE_TRY(const statement::BundleContents bundle, statement::parse_bundle(row->payload));
+    out.trusted_list_roots.emplace(row->list_root, *bundle.find(bundle.revocation_root)->key);
+  }
+  QUORATE_TRY(const std::vector<TrustedRootRow> named, rows.trusted());
+  for (const TrustedRootRow& row : named) {
+    QUORATE_TRY(ssh::PublicKey key, ssh::PublicKey::parse(row.key));
+    out.trusted_list_roots.erase(row.root_id);
+    (row.is_forgotten ? out.forgotten_roots : out.trusted_list_roots)
+        .emplace(row.root_id, std::move(key));
+  }
+  return Done{};
+}
+
+Status read_counting_list(Rows rows, const KnownRoots& roots, const ListIndex& index,
+                          Summary& out) {
+  QUORATE_TRY(const std::optional<BundleRow> bundle, rows.newest_bundle());
+  if (bundle) out.counting = newest_of(index, bundle->list_root);
+  if (out.counting && out.counting->list == bundle->list) return Done{};
+  out.counting.reset();
+  for (const auto& [root_id, key] : out.trusted_list_roots) {
+    if (!out.counting && roots.contains(root_id)) out.counting = newest_of(index, root_id);
+  }
+  // Gateways go by the bundle's list, also while it has no number yet.
+  for (const auto& [root_id, key] : out.trusted_list_roots) {
+    if (!out.counting && !bundle) out.counting = newest_of(index, root_id);
+  }
+  return Done{};
+}
+
 }  // namespace
 
 Result<HeldTrust> HeldTrust::open(store::Database& database, const revocation::Limits& limits) {
@@ -104,7 +171,7 @@ Status HeldTrust::verify_if_due() {
   return Unexpected(*damage_);
 }
 
-Result<const HeldTrust::Summary*> HeldTrust::summary() {
+Result<const Summary*> HeldTrust::summary() {
   if (change_ && change_->rolled_back != database_->rolled_back()) {
     index_.reset();
     change_.reset();
@@ -121,50 +188,11 @@ Result<const HeldTrust::Summary*> HeldTrust::summary() {
   }
   Summary read;
   read.rolled_back = database_->rolled_back();
-  QUORATE_CHECK(read_trusted_roots(read));
-  QUORATE_CHECK(read_counting_list(read));
+  QUORATE_CHECK(read_trusted_roots(Rows(*database_), roots_, read));
+  QUORATE_CHECK(read_counting_list(Rows(*database_), roots_, *index_, read));
   read.trusted = hash_of_lists(*index_, read.trusted_list_roots);
   summary_ = std::move(read);
   return &*summary_;
-}
-
-Status HeldTrust::read_trusted_roots(Summary& out) {
-  Rows rows(*database_);
-  for (const auto& [root_id, root] : roots_) {
-    if (root.purpose != statement::purpose(statement::Kind::revocation)) continue;
-    QUORATE_TRY(ssh::PublicKey key, statement::ed25519_root(root_id));
-    out.trusted_list_roots.emplace(root_id, std::move(key));
-  }
-  QUORATE_TRY(const std::vector<std::uint64_t> versions, rows.bundle_versions());
-  for (const std::uint64_t version : versions) {
-    QUORATE_TRY(const std::optional<BundleRow> row, rows.bundle(version));
-    if (!row || out.trusted_list_roots.contains(row->list_root)) continue;
-    QUORATE_TRY(const statement::BundleContents bundle, statement::parse_bundle(row->payload));
-    out.trusted_list_roots.emplace(row->list_root, *bundle.find(bundle.revocation_root)->key);
-  }
-  QUORATE_TRY(const std::vector<TrustedRootRow> named, rows.trusted());
-  for (const TrustedRootRow& row : named) {
-    QUORATE_TRY(ssh::PublicKey key, ssh::PublicKey::parse(row.key));
-    out.trusted_list_roots.erase(row.root_id);
-    (row.is_forgotten ? out.forgotten_roots : out.trusted_list_roots)
-        .emplace(row.root_id, std::move(key));
-  }
-  return Done{};
-}
-
-Status HeldTrust::read_counting_list(Summary& out) {
-  QUORATE_TRY(const std::optional<BundleRow> bundle, Rows(*database_).newest_bundle());
-  if (bundle) out.counting = newest_of(*index_, bundle->list_root);
-  if (out.counting && out.counting->list == bundle->list) return Done{};
-  out.counting.reset();
-  for (const auto& [root_id, key] : out.trusted_list_roots) {
-    if (!out.counting && roots_.contains(root_id)) out.counting = newest_of(*index_, root_id);
-  }
-  // Gateways go by the bundle's list, also while it has no number yet.
-  for (const auto& [root_id, key] : out.trusted_list_roots) {
-    if (!out.counting && !bundle) out.counting = newest_of(*index_, root_id);
-  }
-  return Done{};
 }
 
 Result<revocation::ListRoots> HeldTrust::trusted_list_roots() {
@@ -294,7 +322,7 @@ Status HeldTrust::check_revoked(const Statement& statement,
 Result<HeldTrust::Held> HeldTrust::held(const Wanted& wanted) {
   if (wanted.type == statement::bundle_type) {
     if (!wanted.root.empty()) return fail(Code::malformed, "bundles are of no root");
-    return held_bundles(wanted);
+    return held_bundles(Rows(*database_), wanted);
   }
   const bool is_batch = wanted.type == statement::batch_type;
   if (wanted.type != statement::revocation_type && !is_batch)
@@ -307,40 +335,11 @@ Result<HeldTrust::Held> HeldTrust::held(const Wanted& wanted) {
   }
   std::copy(wanted.root.begin(), wanted.root.end(), id.begin());
   QUORATE_CHECK(summary());
-  if (!is_batch) return held_lists(id, wanted);
+  if (!is_batch) return held_lists(Rows(*database_), *index_, now_s_, id, wanted);
   if (!index_->batches().contains(id)) return Held{};
   if (wanted.place > 0) return Held{1, 1};
   QUORATE_TRY(std::optional<Bytes> batch, Rows(*database_).batch(id));
   return Held{1, 1, Envelope{wanted.type, std::move(batch).value_or(Bytes()), {}}};
-}
-
-Result<HeldTrust::Held> HeldTrust::held_lists(const RootId& root_id, const Wanted& wanted) {
-  const RootLists& lists = index_->of(root_id);
-  std::vector<const IndexedList*> some;
-  if (wanted.number == 0) {
-    for (const IndexedList& list : lists.newest) some.push_back(&list);
-  } else {
-    some = binding_older(lists, now_s_);
-  }
-  Held held{lists.number(), some.size()};
-  if (wanted.place >= some.size()) return held;
-  QUORATE_TRY(ListRow row, Rows(*database_).list(root_id, some[wanted.place]->document));
-  held.envelope = envelope_of(std::move(row));
-  return held;
-}
-
-Result<HeldTrust::Held> HeldTrust::held_bundles(const Wanted& wanted) {
-  Rows rows(*database_);
-  QUORATE_TRY(const std::optional<BundleRow> newest, rows.newest_bundle());
-  if (!newest) return Held{};
-  const std::uint64_t version = wanted.number == 0 ? newest->version : wanted.number;
-  QUORATE_TRY(std::optional<BundleRow> first, rows.bundle(version));
-  QUORATE_TRY(std::optional<BundleRow> other, rows.split_bundle(version));
-  Held held{newest->version};
-  for (std::optional<BundleRow>* row : {&first, &other}) {
-    if (*row && held.count++ == wanted.place) held.envelope = envelope_of(std::move(**row));
-  }
-  return held;
 }
 
 Result<std::vector<Envelope>> HeldTrust::all_that_binds() {

@@ -46,8 +46,7 @@ using statement::RevocationType;
 using statement::RootId;
 using statement::Statement;
 
-class ListIndex;  // list_index.h
-struct RootLists;
+struct Recipe;  // krl_and_crl.cpp
 
 // A root that this node is or was a member of.
 struct KnownRoot {
@@ -94,6 +93,16 @@ struct BundleState {
   std::uint64_t version = 0;  // of the newest; 0: there is none
   std::uint64_t expires = 0;
   std::uint64_t split = 0;  // a version of which two were published; 0: none
+};
+
+// What every request asks, and what it would take reading whole bundles to answer. Whatever changes
+// lists, bundles or roots resets it.
+struct Summary {
+  std::uint64_t rolled_back = 0;  // the database's count when it was read
+  revocation::ListRoots trusted_list_roots;
+  revocation::ListRoots forgotten_roots;
+  std::optional<NewestList> counting;
+  statement::Hash trusted{};
 };
 
 inline constexpr std::size_t signature_count_limit = 16;
@@ -253,39 +262,18 @@ class HeldTrust {
   HeldTrust(store::Database& database, const revocation::Limits& limits)
       : database_(&database), limits_(limits) {}
 
-  // What every request asks, and what it would take reading whole bundles to answer. Whatever changes
-  // lists, bundles or roots resets it.
-  struct Summary {
-    std::uint64_t rolled_back = 0;  // the database's count when it was read
-    revocation::ListRoots trusted_list_roots;
-    revocation::ListRoots forgotten_roots;
-    std::optional<NewestList> counting;
-    statement::Hash trusted{};
-  };
   // Also makes sure that `index_` is what the database holds.
   Result<const Summary*> summary();
   Status verify_if_due();
-  Status read_trusted_roots(Summary& out);
-  Status read_counting_list(Summary& out);
+
   void begin_change();  // of `index_` and the database together
   void forget_index();  // after a change of the database alone
 
-  Result<Held> held_lists(const RootId& root_id, const Wanted& wanted);
-  Result<Held> held_bundles(const Wanted& wanted);
   Result<Taken> take_batch(const Envelope& envelope, const ByteArray<32>& client);
-  Result<revocation::Author> author_of(const Envelope& envelope);
-  Status check_list_name(const RootId& root_id, const std::string& called);
-  Result<statement::Batches> batches_of(const RootLists& own,
-                                        const statement::RevocationContents& asked);
-  Status check_clock_mark(const Summary& known, const revocation::Entries& asked,
-                          bool is_new) const;
 
   // krl_and_crl.cpp
-  struct Recipe;
   Result<Recipe> krl_recipe(const Statement& statement);
   Result<Recipe> crl_recipe(const Statement& statement, const x509::Issuer& issuer);
-  Result<Bytes> built_by(const Recipe& recipe) const;
-  std::optional<BackgroundJob> job_for(const Result<Recipe>& recipe);
 
   // The database's counts at a change that is not known to be committed.
   struct Change {

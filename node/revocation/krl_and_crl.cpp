@@ -12,12 +12,19 @@
 
 namespace quorate::node::trust {
 
+using Build = std::function<Result<Bytes>()>;
+
+// `key` is a hash of all that the result depends on. Any client can have a recipe made, so only
+// `prepare` reads the list. It is called on the core's thread, while the statement is still there.
+struct Recipe {
+  BackgroundJobs::Key key;
+  std::function<Result<Build>()> prepare;
+};
+
 namespace {
 
 // In bytes. Reading a list takes about a millisecond for each 50 KiB.
 constexpr std::size_t longest_quick_list = std::size_t{64} * 1024;
-
-using Build = std::function<Result<Bytes>()>;
 
 Status check_is_only_newest(const std::vector<IndexedList>& held, const statement::Crl& asked) {
   if (held.empty())
@@ -60,17 +67,22 @@ Status check_lacks_nothing(const revocation::Entries& listed, std::uint64_t issu
   return Done{};
 }
 
+Result<Bytes> built_by(const BackgroundJobs& jobs, const Recipe& recipe) {
+  if (const auto* built = jobs.find<Result<Bytes>>(recipe.key)) return *built;
+  QUORATE_TRY(const Build build, recipe.prepare());
+  return build();
+}
+
+std::optional<BackgroundJob> job_for(BackgroundJobs& jobs, const Result<Recipe>& recipe) {
+  if (!recipe || jobs.find<Result<Bytes>>(recipe->key) != nullptr) return std::nullopt;
+  const Result<Build> build = recipe->prepare();
+  if (!build) return std::nullopt;
+  return jobs.job_for(recipe->key, *build);
+}
+
 }  // namespace
 
-// `key` is a hash of all that the result depends on. Any client can have a recipe made, so only
-// `prepare` reads the list. It is called on the core's thread, while the statement is still there.
-struct HeldTrust::Recipe {
-  BackgroundJobs::Key key;
-  std::function<Result<Build>()> prepare;
-};
-
-Result<HeldTrust::Recipe> HeldTrust::crl_recipe(const Statement& statement,
-                                                const x509::Issuer& issuer) {
+Result<Recipe> HeldTrust::crl_recipe(const Statement& statement, const x509::Issuer& issuer) {
   const auto& asked = std::get<statement::Crl>(statement.body);
   QUORATE_CHECK(summary());
   QUORATE_CHECK(check_is_only_newest(index_->of(asked.list_root).newest, asked));
@@ -92,7 +104,7 @@ Result<HeldTrust::Recipe> HeldTrust::crl_recipe(const Statement& statement,
   return Recipe{layout::sha256({inputs.bytes()}), prepare};
 }
 
-Result<HeldTrust::Recipe> HeldTrust::krl_recipe(const Statement& statement) {
+Result<Recipe> HeldTrust::krl_recipe(const Statement& statement) {
   const auto& asked = std::get<statement::Krl>(statement.body);
   QUORATE_CHECK(summary());
   const std::vector<IndexedList>& held = index_->of(statement.root_id).newest;
@@ -123,19 +135,6 @@ Result<HeldTrust::Recipe> HeldTrust::krl_recipe(const Statement& statement) {
   return Recipe{layout::sha256({inputs.bytes()}), prepare};
 }
 
-Result<Bytes> HeldTrust::built_by(const Recipe& recipe) const {
-  if (const auto* built = built_.find<Result<Bytes>>(recipe.key)) return *built;
-  QUORATE_TRY(const Build build, recipe.prepare());
-  return build();
-}
-
-std::optional<BackgroundJob> HeldTrust::job_for(const Result<Recipe>& recipe) {
-  if (!recipe || built_.find<Result<Bytes>>(recipe->key) != nullptr) return std::nullopt;
-  const Result<Build> build = recipe->prepare();
-  if (!build) return std::nullopt;
-  return built_.job_for(recipe->key, *build);
-}
-
 bool HeldTrust::has_long_list() {
   if (!summary()) return false;
   for (const auto& [root_id, lists] : index_->roots()) {
@@ -148,11 +147,11 @@ bool HeldTrust::has_long_list() {
 
 std::optional<BackgroundJob> HeldTrust::job_for_crl(const Statement& statement,
                                                     const x509::Issuer& issuer) {
-  return job_for(crl_recipe(statement, issuer));
+  return job_for(built_, crl_recipe(statement, issuer));
 }
 
 std::optional<BackgroundJob> HeldTrust::job_for_krl(const Statement& statement) {
-  return job_for(krl_recipe(statement));
+  return job_for(built_, krl_recipe(statement));
 }
 
 Result<Bytes> HeldTrust::crl_to_be_signed(const Statement& statement, const x509::Issuer& issuer) {
@@ -167,7 +166,7 @@ Result<Bytes> HeldTrust::crl_to_be_signed(const Statement& statement, const x509
   };
   QUORATE_CHECK(check_lacks_nothing(own.entries, own.issued(), *index_, known->trusted_list_roots,
                                     now_s_, is_for_this_crl));
-  return built_by(recipe);
+  return built_by(built_, recipe);
 }
 
 Result<Bytes> HeldTrust::krl(const Statement& statement) {
@@ -184,7 +183,7 @@ Result<Bytes> HeldTrust::krl(const Statement& statement) {
   };
   QUORATE_CHECK(check_lacks_nothing(own.newest.size() > 1 ? of_one : own.entries, list.issued,
                                     *index_, known->trusted_list_roots, now_s_, is_for_sshd));
-  return built_by(recipe);
+  return built_by(built_, recipe);
 }
 
 }  // namespace quorate::node::trust

@@ -40,27 +40,10 @@ Status check_capacity_for(const RootLists& held, const RevocationContents& list)
   return Done{};
 }
 
-}  // namespace
-
-Result<revocation::Author> HeldTrust::author_of(const Envelope& envelope) {
-  QUORATE_TRY(const Summary* const known, summary());
-  auto author =
-      revocation::find_author(known->trusted_list_roots, envelope.payload, envelope.signatures);
-  if (!author) {
-    if (revocation::find_author(known->forgotten_roots, envelope.payload, envelope.signatures))
-      return fail(Code::unknown_root,
-                  "this node's operator has told it to forget this root's lists");
-    if (known->trusted_list_roots.empty())
-      return fail(Code::unknown_root, "this node knows no root whose revocation lists it takes");
-    return fail(Code::signature_invalid, "not signed by a root whose lists count");
-  }
-  return *std::move(author);
-}
-
-Status HeldTrust::check_list_name(const RootId& root_id, const std::string& called) {
-  Rows rows(*database_);
+Status check_list_name(Rows rows, const KnownRoots& roots, const RootId& root_id,
+                       const std::string& called) {
   QUORATE_TRY(const std::optional<BundleRow> bundle, rows.newest_bundle());
-  if (bundle && bundle->list_root == root_id && !roots_.contains(root_id) && bundle->list != called)
+  if (bundle && bundle->list_root == root_id && !roots.contains(root_id) && bundle->list != called)
     return fail(Code::field_not_allowed, "list: the bundle's list is called " + bundle->list);
   QUORATE_TRY(const std::optional<std::string> name, rows.list_name(root_id));
   if (name && *name != called)
@@ -68,13 +51,30 @@ Status HeldTrust::check_list_name(const RootId& root_id, const std::string& call
   return Done{};
 }
 
+Result<revocation::Author> author_of(const Summary& known, const Envelope& envelope) {
+  auto author =
+      revocation::find_author(known.trusted_list_roots, envelope.payload, envelope.signatures);
+  if (!author) {
+    if (revocation::find_author(known.forgotten_roots, envelope.payload, envelope.signatures))
+      return fail(Code::unknown_root,
+                  "this node's operator has told it to forget this root's lists");
+    if (known.trusted_list_roots.empty())
+      return fail(Code::unknown_root, "this node knows no root whose revocation lists it takes");
+    return fail(Code::signature_invalid, "not signed by a root whose lists count");
+  }
+  return *std::move(author);
+}
+
+}  // namespace
+
 Result<Taken> HeldTrust::take_list(const Envelope& envelope, const HandedBatches* handed) {
   QUORATE_TRY(RevocationContents list, statement::parse_revocation(envelope.payload));
-  QUORATE_TRY(const revocation::Author author, author_of(envelope));
+  QUORATE_TRY(const Summary* const known, summary());
+  QUORATE_TRY(const revocation::Author author, author_of(*known, envelope));
   const RootLists& held = index_->of(author.root_id);
   // The givers are bound by this list, so its name counts for more than one that was only expected.
   if (handed == nullptr || !held.newest.empty())
-    QUORATE_CHECK(check_list_name(author.root_id, list.list));
+    QUORATE_CHECK(check_list_name(Rows(*database_), roots_, author.root_id, list.list));
   // A list that is never past its next update would never have to be renewed.
   QUORATE_CHECK(statement::check_times(list));
   const Hash document = statement::list_document(envelope.payload);
@@ -306,10 +306,8 @@ Status check_approved_entries(Rows& rows, const RootId& root_id, const Entries& 
   return check_nothing_is_lost(approved, asked, issued);
 }
 
-}  // namespace
-
-Result<statement::Batches> HeldTrust::batches_of(const RootLists& own,
-                                                 const RevocationContents& asked) {
+Result<statement::Batches> batches_of(const ListIndex& index, const OfferedBatches& offered,
+                                      const RootLists& own, const RevocationContents& asked) {
   statement::Batches batches;
   std::size_t count = 0;
   for (const RevocationEntry& entry : asked.entries) {
@@ -318,10 +316,10 @@ Result<statement::Batches> HeldTrust::batches_of(const RootLists& own,
     if (++count > revocation::most_batches_of_a_list)
       return fail(Code::list_full, "a revocation list names at most 256 batches");
     std::shared_ptr<const statement::Batch> batch;
-    if (const auto stored = index_->batches().find(name->hash); stored != index_->batches().end()) {
+    if (const auto stored = index.batches().find(name->hash); stored != index.batches().end()) {
       batch = stored->second;
-    } else if (const Bytes* offered = offered_.find(name->hash)) {
-      QUORATE_TRY(statement::Batch read, statement::decode_batch(*offered));
+    } else if (const Bytes* bytes = offered.find(name->hash)) {
+      QUORATE_TRY(statement::Batch read, statement::decode_batch(*bytes));
       batch = std::make_shared<const statement::Batch>(std::move(read));
     } else if (own.entries.find(entry.type, entry.value).until >= entry.until) {
       continue;  // an older release took the list that named it first
@@ -338,16 +336,17 @@ Result<statement::Batches> HeldTrust::batches_of(const RootLists& own,
 
 // While a held list is ahead of the clock, the mark must end a second after that list was issued.
 // At no other time may a list bring it: it would raise the numbers of CRLs at will.
-Status HeldTrust::check_clock_mark(const Summary& known, const Entries& asked, bool is_new) const {
+Status check_clock_mark(const ListIndex& index, std::uint64_t now_s,
+                        const revocation::ListRoots& trusted, const Entries& asked, bool is_new) {
   std::uint64_t ahead = 0;
-  for (const auto& [root_id, key] : known.trusted_list_roots) {
-    const RootLists& lists = index_->of(root_id);
+  for (const auto& [root_id, key] : trusted) {
+    const RootLists& lists = index.of(root_id);
     for (const auto* some : {&lists.newest, &lists.kept}) {
       for (const IndexedList& list : *some) ahead = std::max(ahead, list.contents.issued);
     }
   }
   const std::uint64_t until = asked.find(RevocationType::person, statement::clock_mark).until;
-  if (ahead <= now_s_ + revocation::ahead_s) {
+  if (ahead <= now_s + revocation::ahead_s) {
     if (!is_new) return Done{};
     return wrong_list("entries: X509:CLOCK is new, and this node holds no list of a wrong clock");
   }
@@ -355,6 +354,8 @@ Status HeldTrust::check_clock_mark(const Summary& known, const Entries& asked, b
   return wrong_list("entries: this node holds a list that was issued at " + std::to_string(ahead) +
                     ", ahead of its clock, so the next needs X509:CLOCK until a second later");
 }
+
+}  // namespace
 
 Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& statement) {
   const Bytes& payload = std::get<statement::RevocationList>(statement.body).payload;
@@ -369,7 +370,7 @@ Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& stat
   if (own.has(statement::list_document(payload))) return std::vector<RevocationEntry>();
   QUORATE_CHECK(check_follows_newest(own, list, now_s_));
 
-  QUORATE_TRY(const statement::Batches batches, batches_of(own, list));
+  QUORATE_TRY(const statement::Batches batches, batches_of(*index_, offered_, own, list));
   Entries asked;
   asked.add(list.entries, batches, Entries::Age::newest);
   QUORATE_CHECK(check_nothing_is_lost(own.entries, asked, list.issued));
@@ -393,8 +394,8 @@ Result<std::vector<RevocationEntry>> HeldTrust::check_list(const Statement& stat
       return entry.until > ended_s && theirs.find(entry.type, entry.value).until >= entry.until;
     });
   }
-  QUORATE_CHECK(
-      check_clock_mark(*known, asked, std::erase_if(added, statement::is_clock_mark) > 0));
+  QUORATE_CHECK(check_clock_mark(*index_, now_s_, known->trusted_list_roots, asked,
+                                 std::erase_if(added, statement::is_clock_mark) > 0));
   QUORATE_CHECK(check_capacity(own, list, payload.size(), limits_));
   QUORATE_CHECK(check_counts(asked, added, now_s_, limits_));
   return added;

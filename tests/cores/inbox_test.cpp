@@ -46,7 +46,7 @@ class Inboxes : public ::testing::Test {
   std::vector<inbox::PendingRequest> seen_by(const ed25519::Point& client,
                                              const Bytes& beginning = {}) {
     const auto answer = host().handle(client, node::InboxAsk{beginning}, world_.now());
-    return std::get<node::PendingRequests>(answer.value()).pending_requests;
+    return std::get<node::InboxAnswer>(answer.value()).pending_requests;
   }
   inbox::PendingRequest pending() { return seen_by(world_.desk.public_key(), id()).at(0); }
   node::Answer sign(const Bytes& bytes) { return world_.sign_with(0, *releases_, bytes); }
@@ -167,7 +167,7 @@ TEST_F(Inboxes, AnApprovalByAKeyThatWasDismissedIsNotPassedOn) {
                Person{ed25519::SigningKey::draw(world_.entropy)}.line("dave"));
   ASSERT_TRUE(host().reload(text, world_.now()));
   EXPECT_EQ(pending().request, request::encode(bare_));
-  EXPECT_TRUE(std::holds_alternative<node::PendingRequests>(bring(approved_by(world_.carol))));
+  EXPECT_TRUE(std::holds_alternative<node::InboxAnswer>(bring(approved_by(world_.carol))));
 }
 
 TEST_F(Inboxes, OnlyAnApproverDeclinesAndTheirReasonStaysText) {
@@ -185,7 +185,7 @@ TEST_F(Inboxes, OnlyAnApproverDeclinesAndTheirReasonStaysText) {
 
 TEST_F(Inboxes, ARequesterHasAShareUntilTheirLettersExpire) {
   for (std::size_t i = 0; i < node::Inbox::most_of_a_requester; ++i) {
-    ASSERT_TRUE(std::holds_alternative<node::PendingRequests>(bring(request::encode(bare_))));
+    ASSERT_TRUE(std::holds_alternative<node::InboxAnswer>(bring(request::encode(bare_))));
     next_request();
   }
   EXPECT_EQ(code_of(bring(request::encode(bare_))), Code::rate_limited);

@@ -237,7 +237,7 @@ class ScriptedFrontEnd {
     if (refuses(ask.ask, node.at_look, events)) return;
     const acme::OrderId id = acme::order_id(acme::decode_order(ask.order).value());
     const acme::Seen seen{acme::method_of_number(ask.method).value(), first_s, {}};
-    events.emplace_back(front_end::Sighted{
+    events.emplace_back(front_end::Validated{
         ask.ask,
         acme::sign_validation_result(node.forges ? first_root_ : node.key, id, ask.place, seen)});
   }

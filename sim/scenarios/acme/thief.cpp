@@ -89,7 +89,7 @@ std::optional<acme::ValidationResult> Thief::validation(Host host, const acme::O
                                      wake();
                                    });
   });
-  const auto* const sighted = reply ? std::get_if<node::Sighted>(&*reply) : nullptr;
+  const auto* const sighted = reply ? std::get_if<node::Validated>(&*reply) : nullptr;
   if (sighted == nullptr) return std::nullopt;
   return acme::verify_validation_result(sighted->validated, around_.cluster.identity(host),
                                         acme::order_id(order), index)

@@ -56,7 +56,7 @@ std::optional<node::Answer> Clients::ask(const std::string& who, Host host, cons
   if (!knows_address(who, host)) return std::nullopt;
   std::optional<node::Answer> answer = cluster_.ask(host, who, what);
   if (!answer) return answer;
-  if (const auto* shown = std::get_if<node::PendingRequests>(&*answer)) {
+  if (const auto* shown = std::get_if<node::InboxAnswer>(&*answer)) {
     for (const inbox::PendingRequest& pending : shown->pending_requests)
       oracle_.letter_acknowledged(host, pending);
   }
@@ -162,7 +162,7 @@ bool Clients::end_attempt(const std::string& who, bool is_signed) {
 void Clients::check_inboxes() {
   for (const Host host : members(files_root)) {
     const Cluster::Reply reply = cluster_.ask(host, desk, node::InboxAsk{});
-    const auto* const held = reply ? std::get_if<node::PendingRequests>(&*reply) : nullptr;
+    const auto* const held = reply ? std::get_if<node::InboxAnswer>(&*reply) : nullptr;
     if (held == nullptr || !cluster_.node(host).is_honest()) continue;
     oracle_.check_inbox(host, held->pending_requests, cluster_.node(host).latest_ms() / 1000 + 1);
     if (!held->pending_requests.empty()) cluster_.count("inboxes checked");
@@ -224,7 +224,7 @@ bool Clients::log_in(const std::string& guest) {
 std::vector<inbox::Held> Clients::ask_inboxes(const std::string& who, const node::InboxAsk& what) {
   std::vector<inbox::Held> held;
   for (const Host host : members(files_root)) {
-    const auto shown = ask_for<node::PendingRequests>(who, host, what);
+    const auto shown = ask_for<node::InboxAnswer>(who, host, what);
     if (!shown) continue;
     for (const inbox::PendingRequest& pending : shown->pending_requests)
       held.push_back({cluster_.name_of(host), pending});

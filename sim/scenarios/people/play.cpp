@@ -212,7 +212,7 @@ void Forger::falsify(Host host, const node::Ask& ask, node::Answer& answer) {
     answer = node::Refused{{{Code::requester_not_allowed, "not today"}}};
     return;
   }
-  if (for_inbox != nullptr) answer = node::PendingRequests{forged_requests(*for_inbox)};
+  if (for_inbox != nullptr) answer = node::InboxAnswer{forged_requests(*for_inbox)};
   if (auto* const told = std::get_if<node::Description>(&answer)) {
     forge_cards(host, *told);
     if (told->details) forge_offers(told->details->logins);

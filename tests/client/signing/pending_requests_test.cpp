@@ -18,7 +18,7 @@ using ::testing::IsEmpty;
 constexpr std::uint64_t noon = 1'800'000'000;
 constexpr std::size_t two = 2;
 
-class PendingRequests : public ::testing::Test {
+class InboxAnswer : public ::testing::Test {
  protected:
   request::Request asked_for(const std::string& label) const {
     const statement::Statement asked{statement::Kind::file,
@@ -74,7 +74,7 @@ class PendingRequests : public ::testing::Test {
   std::vector<Held> held = held_by_all();
 };
 
-TEST_F(PendingRequests, OneNodeChangesNothingOfWhatTheOthersSay) {
+TEST_F(InboxAnswer, OneNodeChangesNothingOfWhatTheOthersSay) {
   inbox::PendingRequest& lie = held[0].pending;
   lie.requester = "alice";
   lie.what = "harmless.txt";
@@ -95,7 +95,7 @@ TEST_F(PendingRequests, OneNodeChangesNothingOfWhatTheOthersSay) {
   EXPECT_FALSE(summary.is_hopeless);
 }
 
-TEST_F(PendingRequests, ANodeThatRepeatsALetterCountsOnce) {
+TEST_F(InboxAnswer, ANodeThatRepeatsALetterCountsOnce) {
   const std::vector<Summary> all = summarize_each(std::vector{held[0], held[0]}, two);
   ASSERT_EQ(all.size(), 1U);
   EXPECT_FALSE(all[0].is_confirmed);
@@ -103,21 +103,21 @@ TEST_F(PendingRequests, ANodeThatRepeatsALetterCountsOnce) {
   EXPECT_THAT(all[0].nodes, ElementsAre("alpha"));
 }
 
-TEST_F(PendingRequests, LettersOfDifferentRequestsDoNotConfirmEachOther) {
+TEST_F(InboxAnswer, LettersOfDifferentRequestsDoNotConfirmEachOther) {
   held[2].pending.id[0] ^= 1;
   const std::vector<Summary> all = summarize_each(held, two);
   ASSERT_EQ(all.size(), 2U);
   for (const Summary& one : all) EXPECT_EQ(one.is_confirmed, one.id == held[0].pending.id);
 }
 
-TEST_F(PendingRequests, AWaitIsHopelessWhenAThresholdKnowNobodyWhoCouldApprove) {
+TEST_F(InboxAnswer, AWaitIsHopelessWhenAThresholdKnowNobodyWhoCouldApprove) {
   held[0].pending.may_approve = held[1].pending.may_approve = {};
   EXPECT_TRUE(summarize(held, two).is_hopeless);
   held[0].pending.state = held[1].pending.state = inbox::State::ready;
   EXPECT_FALSE(summarize(held, two).is_hopeless);
 }
 
-TEST_F(PendingRequests, TypedTextCannotSteerATerminal) {
+TEST_F(InboxAnswer, TypedTextCannotSteerATerminal) {
   for (Held& one : held) {
     one.pending.what = "a\x1b[2J";
     one.pending.requester = "bob\r";
@@ -129,14 +129,14 @@ TEST_F(PendingRequests, TypedTextCannotSteerATerminal) {
   EXPECT_THAT(summary.declined, ElementsAre(inbox::Declined{"dave", "no\\x0acarol approved"}));
 }
 
-TEST_F(PendingRequests, NoNumberOfNodesCanPutAnotherRequestUnderAnId) {
+TEST_F(InboxAnswer, NoNumberOfNodesCanPutAnotherRequestUnderAnId) {
   held[0].pending.request = held[1].pending.request = request::encode(asked_for("other.tar"));
   EXPECT_EQ(request_of(held), release);
   held.pop_back();
   EXPECT_EQ(request_of(held), std::nullopt);
 }
 
-TEST_F(PendingRequests, AnApprovalThatOneNodeHasIsDoubtfulAndOneThatTwoHaveIsAgreed) {
+TEST_F(InboxAnswer, AnApprovalThatOneNodeHasIsDoubtfulAndOneThatTwoHaveIsAgreed) {
   const request::Evidence good = approval_by(carol, release);
   held[0].pending.request = request::encode(with(release, approval_by(stranger, release)));
   held[1].pending.request = held[2].pending.request = request::encode(with(release, good));
@@ -147,7 +147,7 @@ TEST_F(PendingRequests, AnApprovalThatOneNodeHasIsDoubtfulAndOneThatTwoHaveIsAgr
   EXPECT_TRUE(new_approvals(with(release, good), held, two, noon).agreed.empty());
 }
 
-TEST_F(PendingRequests, AnApprovalIsSoundOnlyForItsRequestWithItsSignatureAndInItsTime) {
+TEST_F(InboxAnswer, AnApprovalIsSoundOnlyForItsRequestWithItsSignatureAndInItsTime) {
   request::Evidence approval = approval_by(carol, release);
   EXPECT_TRUE(is_sound_approval(approval, release, noon));
   EXPECT_FALSE(is_sound_approval(approval, release, noon + 3'600));
@@ -156,7 +156,7 @@ TEST_F(PendingRequests, AnApprovalIsSoundOnlyForItsRequestWithItsSignatureAndInI
   EXPECT_FALSE(is_sound_approval(approval, release, noon));
 }
 
-TEST_F(PendingRequests, ANewApprovalTakesThePlaceOfOneThatHasExpired) {
+TEST_F(InboxAnswer, ANewApprovalTakesThePlaceOfOneThatHasExpired) {
   request::Request kept = with(release, approval_by(carol, release, noon + 60));
   const std::vector fresh{approval_by(carol, release)};
   EXPECT_TRUE(add_approvals(kept, fresh, noon + 120));

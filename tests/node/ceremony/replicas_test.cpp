@@ -253,7 +253,7 @@ TEST_F(RootsOfReplicas, AKeyThatIsNotSeenYetIsWaitedFor) {
 
 TEST_F(RootsOfReplicas, AKeyThatStaysAwayLeavesTheWayToARepair) {
   activate_elsewhere(2, next_ceremony);
-  EXPECT_EQ(root_after(node::Ceremonies::key_timeout_ms - 1000).state, HeldRoot::State::active);
+  EXPECT_EQ(root_after(node::HeldRoots::key_timeout_ms - 1000).state, HeldRoot::State::active);
   read_again();  // which does not begin the wait anew
   EXPECT_THAT(root_after(1000).check_share(), FailsWith(Code::rolled_back));
   read_again();

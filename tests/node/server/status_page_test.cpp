@@ -58,8 +58,8 @@ status::Overview validation(StatusPage& page,
 
 TEST(StatusPage, CountsLooksByMethodAndCode) {
   StatusPage page;
-  page.count_validation(acme::Method::http_01, Sighted{});
-  page.count_validation(acme::Method::http_01, Sighted{});
+  page.count_validation(acme::Method::http_01, Validated{});
+  page.count_validation(acme::Method::http_01, Validated{});
   page.count_validation(std::nullopt, Refused{{{Code::field_not_allowed, ""}}});
   const status::ValidationCounts counted = validation(page).validations;
   EXPECT_EQ(counted.at({"http-01", "seen"}), 2U);

@@ -1,18 +1,13 @@
-// Which requests this node keeps for approvers, what it adds to them, and whom it shows them.
-// A signature never rests on a pending request: the client collects the approvals, and they are
-// judged again.
+#include "node/core/pending_requests.h"
 
 #include <algorithm>
 
 #include "crypto/base/printable.h"
-#include "node/core/judge.h"
-#include "node/core/limits.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::node {
 
-using config::ClientRole;
 using config::PersonRole;
 using ed25519::Point;
 using inbox::State;
@@ -56,13 +51,14 @@ bool renews(const request::Approver& later, const request::Approver& counted) {
 
 // --- what is kept
 
-bool Core::is_administrator(const ssh::PublicKey& key) const {
+bool PendingRequests::is_administrator(const ssh::PublicKey& key) const {
   const std::optional<std::string> person = config_.people.person_of(key);
   return person && config_.people.has_role(*person, PersonRole::administrator);
 }
 
 // Only those that count, so that nobody else can use up a request's room for evidence.
-std::vector<KeptApproval> Core::approvals_to_keep(const Judged& judged, std::uint64_t now_s) const {
+std::vector<KeptApproval> PendingRequests::approvals_to_keep(const Judged& judged,
+                                                             std::uint64_t now_s) const {
   const statement::Kind kind = judged.statement->kind;
   const bool takes_administrators =
       is_root_certificate(kind) || kind == statement::Kind::revocation;
@@ -85,8 +81,8 @@ std::vector<KeptApproval> Core::approvals_to_keep(const Judged& judged, std::uin
 }
 
 // One by a key that is nobody's any more would have the whole request refused.
-Result<std::vector<KeptApproval>> Core::standing_approvals(const StoredRequest& pending,
-                                                           std::uint64_t now_s) {
+Result<std::vector<KeptApproval>> PendingRequests::standing_approvals(const StoredRequest& pending,
+                                                                      std::uint64_t now_s) {
   std::vector<KeptApproval> standing;
   for (const KeptApproval& one : pending.approvals) {
     // Only an administrator's can stand under a name that the policy never had.
@@ -94,19 +90,16 @@ Result<std::vector<KeptApproval>> Core::standing_approvals(const StoredRequest& 
         pending.profile.empty() || one.person.ends_with(" (node.toml)");
     const bool is_known =
         is_as_administrator ? is_administrator(one.key) : policy_.person_of(one.key) == one.person;
-    QUORATE_TRY(const bool revoked, is_revoked(one.person, one.key));
+    QUORATE_TRY(const bool revoked, judge_.is_revoked(one.person, one.key));
     if (is_known && !revoked && now_s < one.expires) standing.push_back(one);
   }
   return standing;
 }
 
-// After the verdict is durable. No answer rests on it, and a client that misses the pending request
-// brings it.
-void Core::note_pending(const Entry& entry, const Now& now) {
-  const Judged& judged = entry.judged;
+void PendingRequests::note_verdict(const Point& client, const Judged& judged, const Now& now) {
   if (judged.lacks_only_approvals() && judged.way == policy::Way::direct &&
-      !is_guest(entry.client)) {
-    (void)take_pending(entry.client, judged.request, now);
+      !clients_.is_guest(client)) {
+    (void)take_pending(client, judged.request, now);
     return;
   }
   const StoredRequest* kept = judged.status ? inbox_.find(judged.statement_id) : nullptr;
@@ -116,16 +109,15 @@ void Core::note_pending(const Entry& entry, const Now& now) {
   }
   StoredRequest pending = *kept;
   pending.state = State::signed_;
-  if (!judged.stored_approval) pending.approvals = approvals_to_keep(judged, time_s(now));
-  (void)inbox_.put(std::move(pending), without_approvals(judged.request), time_s(now));
+  if (!judged.stored_approval) pending.approvals = approvals_to_keep(judged, time_s(journal_, now));
+  (void)inbox_.put(std::move(pending), without_approvals(judged.request), time_s(journal_, now));
 }
 
 // Judges the request together with the approvals that are here, as a signature would.
-Answered<Done> Core::take_pending(const Point& client, request::Request brought, const Now& now) {
-  if (!brought_requests_.count(client.bytes(), limits::requests_brought_a_minute, ticks(now))) {
-    return Unexpected(
-        Refusal{{Code::busy, "this client brings requests too often"}, limits::minute_wait_s});
-  }
+Answered<Done> PendingRequests::take_pending(const Point& client, request::Request brought,
+                                             const Now& now) {
+  if (!brought_requests_.count(client.bytes(), limits::requests_brought_a_minute, ticks(now)))
+    return limits::too_often("brings requests");
   if (request::has_acme(brought))
     return refuse(Code::evidence_malformed, "an ACME order waits for no approvals");
   QUORATE_TRY(const statement::Statement asked, statement::parse(brought.statement));
@@ -133,23 +125,22 @@ Answered<Done> Core::take_pending(const Point& client, request::Request brought,
   const StoredRequest* before = inbox_.find(statement::request_id(brought.statement));
   std::vector<KeptApproval> standing;
   if (before != nullptr) {
-    QUORATE_TRY(standing, standing_approvals(*before, time_s(now)));
+    QUORATE_TRY(standing, standing_approvals(*before, time_s(journal_, now)));
     // Otherwise anybody could crowd out the approvals of others.
     if (!add_approvals(brought, standing))
       return refuse(Code::too_large, "that request has no room for the approvals that wait here");
   }
-  Answered<Judged> result = judge_unsigned(client, request::encode(brought), asked.root_id, now);
-  if (!result) return Unexpected(std::move(result).error());
-  Judged& judged = *result;
+  QUORATE_TRY(Judged judged,
+              judge_.judge_unsigned(client, request::encode(brought), asked.root_id, now));
   // An administrator comes last of all, and may be the next to approve.
   const bool lacks_administrator = before != nullptr && !judged.status &&
                                    judged.status.error().code == Code::administrator_needed;
   if (!judged.status && !judged.lacks_only_approvals() && !lacks_administrator)
-    return Unexpected(refused_by(judged).refusal);
+    return Unexpected(judged.refused().refusal);
   if (before != nullptr && before->requester != judged.requester->person)
     return refuse(Code::requesters_differ, "that statement waits here for another requester");
 
-  std::vector<KeptApproval> approvals = approvals_to_keep(judged, time_s(now));
+  std::vector<KeptApproval> approvals = approvals_to_keep(judged, time_s(journal_, now));
   if (before == nullptr && judged.status && approvals.empty()) return Done{};  // it needs none
   // A rule counts only as many as it needs. One that ends in a second must not displace one that lasts.
   QUORATE_TRY(const auto able, approvers_under(judged.decision.profile_name));
@@ -165,14 +156,14 @@ Answered<Done> Core::take_pending(const Point& client, request::Request brought,
   // count.
   Answered<Done> outcome = Done{};
   if (!judged.status && std::ranges::any_of(judged.requester->approvers, is_in_vain))
-    outcome = Unexpected(refused_by(judged).refusal);
+    outcome = Unexpected(judged.refused().refusal);
   QUORATE_CHECK(store_pending(client, judged, std::move(approvals), now));
-  QUORATE_CHECK(record_token(client, std::move(judged), now));
+  QUORATE_CHECK(record_token(std::move(judged), now));
   return outcome;
 }
 
-Status Core::store_pending(const Point& client, const Judged& judged,
-                           std::vector<KeptApproval> approvals, const Now& now) {
+Status PendingRequests::store_pending(const Point& client, const Judged& judged,
+                                      std::vector<KeptApproval> approvals, const Now& now) {
   const statement::Statement& asked = *judged.statement;
   const StoredRequest* before = inbox_.find(judged.statement_id);
   const bool is_new = before == nullptr;
@@ -180,7 +171,7 @@ Status Core::store_pending(const Point& client, const Judged& judged,
                                                  .requester = judged.requester->person,
                                                  .root = asked.root,
                                                  .what = in_one_line(asked),
-                                                 .since = time_s(now),
+                                                 .since = time_s(journal_, now),
                                                  .not_after = asked.not_after}
                                  : *before;
   pending.add_sender(client.bytes());
@@ -197,7 +188,8 @@ Status Core::store_pending(const Point& client, const Judged& judged,
     });
   }
   const bool is_news = is_new && pending.state == State::waiting;
-  QUORATE_CHECK(inbox_.put(std::move(pending), without_approvals(judged.request), time_s(now)));
+  QUORATE_CHECK(
+      inbox_.put(std::move(pending), without_approvals(judged.request), time_s(journal_, now)));
   if (is_news && newly_pending_.size() < inbox::most_pending)
     newly_pending_.push_back(judged.statement_id);
   return Done{};
@@ -205,27 +197,23 @@ Status Core::store_pending(const Point& client, const Judged& judged,
 
 // An ID token lasts minutes, and longer only where a pending verdict lists it. Without one, a node
 // that was not asked to sign would refuse all approvals that come later.
-Status Core::record_token(const Point& client, Judged judged, const Now& now) {
+Status PendingRequests::record_token(Judged judged, const Now& now) {
   const auto has_token = [](const request::Requester& one) { return one.token.has_value(); };
   if (!judged.is_pending() || std::ranges::none_of(judged.requester->requesters, has_token))
     return Done{};
   QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
-  const Root& root = roots_.at(judged.statement->root_id);
-  const SignAsk none{};
-  Entry entry{0, client, none, root, std::move(judged)};
-  Batch batch;
-  QUORATE_CHECK(write_verdict(batch, entry, time_ms, now));
-  if (!batch.transaction) return Done{};
+  const Root& root = roots_.all().at(judged.statement->root_id);
+  std::optional<store::Transaction> transaction;
+  QUORATE_CHECK(verdict_writer_.write(judged, root, std::nullopt, transaction, time_ms, now));
+  if (!transaction) return Done{};
   QUORATE_CHECK(journal_.seal());
-  return batch.transaction->commit();
+  return transaction->commit();
 }
 
-Answered<Done> Core::take_decline(const Point& client, const ByteArray<32>& id,
-                                  const Decline& decline, const Now& now) {
-  if (!brought_requests_.count(client.bytes(), limits::requests_brought_a_minute, ticks(now))) {
-    return Unexpected(
-        Refusal{{Code::busy, "this client declines too often"}, limits::minute_wait_s});
-  }
+Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArray<32>& id,
+                                             const Decline& decline, const Now& now) {
+  if (!brought_requests_.count(client.bytes(), limits::requests_brought_a_minute, ticks(now)))
+    return limits::too_often("declines");
   if (decline.reason.size() > inbox::longest_reason)
     return refuse(Code::too_large, "a reason has at most 256 bytes");
   QUORATE_TRY(const ssh::Sshsig signature, ssh::Sshsig::parse_blob(decline.signature));
@@ -240,11 +228,11 @@ Answered<Done> Core::take_decline(const Point& client, const ByteArray<32>& id,
   if (!person)
     return refuse(Code::key_unknown,
                   "the key " + signature.key.fingerprint() + " is nobody's here");
-  QUORATE_CHECK(check_not_revoked(*person, signature.key));
+  QUORATE_CHECK(judge_.check_not_revoked(*person, signature.key));
   QUORATE_TRY(const std::vector<std::string> approvers, approvers_under(pending.profile));
   if (*person == pending.requester || std::ranges::count(approvers, *person) == 0)
     return refuse(Code::requester_not_allowed, *person + " is no approver of that request");
-  QUORATE_TRY(const auto standing, standing_approvals(pending, time_s(now)));
+  QUORATE_TRY(const auto standing, standing_approvals(pending, time_s(journal_, now)));
   if (pending.state == State::signed_)
     return refuse(Code::requester_not_allowed, "that request is signed already");
   if (has_approved(standing, *person)) {
@@ -259,14 +247,14 @@ Answered<Done> Core::take_decline(const Point& client, const ByteArray<32>& id,
   }
   pending.add_sender(client.bytes());
   QUORATE_TRY(const Bytes bare, inbox_.request_of(id));
-  if (!bare.empty()) QUORATE_CHECK(inbox_.put(std::move(pending), bare, time_s(now)));
+  if (!bare.empty()) QUORATE_CHECK(inbox_.put(std::move(pending), bare, time_s(journal_, now)));
   return Done{};
 }
 
 // --- what is shown
 
 // Without those who are revoked by name.
-Result<std::vector<std::string>> Core::approvers_under(const std::string& profile) {
+Result<std::vector<std::string>> PendingRequests::approvers_under(const std::string& profile) {
   std::vector<std::string> named = policy_.approvers_of(profile, "");
   if (profile.empty()) {
     for (const std::string& person : config_.people.names()) {
@@ -275,16 +263,16 @@ Result<std::vector<std::string>> Core::approvers_under(const std::string& profil
   }
   std::vector<std::string> able;
   for (std::string& person : named) {
-    QUORATE_TRY(const bool revoked, is_revoked(person, std::nullopt));
+    QUORATE_TRY(const bool revoked, judge_.is_revoked(person, std::nullopt));
     if (!revoked) able.push_back(std::move(person));
   }
   return able;
 }
 
 // Under the policy, the lists and the time of now, which may not be those under which it came.
-Result<inbox::PendingRequest> Core::pending_of(const StoredRequest& kept,
-                                               const std::vector<std::string>& approvers,
-                                               std::uint64_t now_s) {
+Result<inbox::PendingRequest> PendingRequests::pending_of(const StoredRequest& kept,
+                                                          const std::vector<std::string>& approvers,
+                                                          std::uint64_t now_s) {
   inbox::PendingRequest out{kept.id,       {},        kept.state, printable(kept.requester),
                             kept.profile,  kept.root, kept.what,  kept.since,
                             kept.not_after};
@@ -307,14 +295,13 @@ Result<inbox::PendingRequest> Core::pending_of(const StoredRequest& kept,
   return out;
 }
 
-Result<std::vector<inbox::PendingRequest>> Core::pending_for(const Point& client, ByteView id,
-                                                             const Now& now) {
-  const config::Client* known = config_.find_client(client);
-  const bool sees_all = client == parts_.identity.public_key() ||
-                        (known != nullptr && (known->roles.contains(ClientRole::operator_) ||
-                                              known->roles.contains(ClientRole::auditor)));
+Result<std::vector<inbox::PendingRequest>> PendingRequests::pending_for(const Point& client,
+                                                                        ByteView id,
+                                                                        const Now& now) {
+  const config::Client* known = clients_.find(client);
+  const bool sees_all = clients_.is_self(client) || clients_.is_operator_or_auditor(client);
   const std::string person = known != nullptr ? known->person : "";
-  const std::uint64_t now_s = time_s(now);
+  const std::uint64_t now_s = time_s(journal_, now);
   std::map<std::string, std::vector<std::string>> approvers;  // by profile
   std::vector<inbox::PendingRequest> out;
   for (const StoredRequest& kept : inbox_.pending_requests()) {
@@ -330,7 +317,7 @@ Result<std::vector<inbox::PendingRequest>> Core::pending_for(const Point& client
     // Nobody is asked to approve for somebody who has left. A token alone names ISSUER:SUBJECT.
     const bool is_here = kept.requester.find(':') != std::string::npos ||
                          policy_.has_person(kept.requester) || config_.people.has(kept.requester);
-    QUORATE_TRY(const bool revoked, is_revoked(kept.requester, std::nullopt));
+    QUORATE_TRY(const bool revoked, judge_.is_revoked(kept.requester, std::nullopt));
     if (!is_here || revoked) continue;
     QUORATE_TRY(inbox::PendingRequest pending, pending_of(kept, able, now_s));
     out.push_back(std::move(pending));
@@ -339,7 +326,8 @@ Result<std::vector<inbox::PendingRequest>> Core::pending_for(const Point& client
 }
 
 // Empty where the row is gone or damaged.
-Result<Bytes> Core::request_with_approvals(const StoredRequest& kept, std::uint64_t now_s) {
+Result<Bytes> PendingRequests::request_with_approvals(const StoredRequest& kept,
+                                                      std::uint64_t now_s) {
   QUORATE_TRY(const Bytes bare, inbox_.request_of(kept.id));
   Result<request::Request> whole = request::decode(bare);
   if (!whole) return Bytes();
@@ -348,12 +336,10 @@ Result<Bytes> Core::request_with_approvals(const StoredRequest& kept, std::uint6
   return request::encode(*whole);
 }
 
-Answered<PendingRequests> Core::open_inbox(const Point& client, const InboxAsk& ask,
-                                           const Now& now) {
-  if (!inbox_asks_.count(client.bytes(), limits::inbox_asks_a_minute, ticks(now))) {
-    return Unexpected(
-        Refusal{{Code::busy, "this client asks for the inbox too often"}, limits::minute_wait_s});
-  }
+Answered<InboxAnswer> PendingRequests::answer(const Point& client, const InboxAsk& ask,
+                                              const Now& now) {
+  if (!inbox_asks_.count(client.bytes(), limits::inbox_asks_a_minute, ticks(now)))
+    return limits::too_often("asks for the inbox");
   ByteArray<32> id{};
   const bool brings = !ask.approved.empty() || ask.decline;
   if (ask.id.size() > id.size() || (brings && ask.id.size() < id.size()))
@@ -363,30 +349,19 @@ Answered<PendingRequests> Core::open_inbox(const Point& client, const InboxAsk& 
     QUORATE_TRY(request::Request brought, request::decode(ask.approved));
     if (statement::request_id(brought.statement) != id)
       return refuse(Code::malformed, "the request that is brought has another id");
-    Answered<Done> taken = take_pending(client, std::move(brought), now);
-    if (!taken) return Unexpected(std::move(taken).error());
+    QUORATE_CHECK(take_pending(client, std::move(brought), now));
   }
-  if (ask.decline) {
-    Answered<Done> taken = take_decline(client, id, *ask.decline, now);
-    if (!taken) return Unexpected(std::move(taken).error());
-  }
+  if (ask.decline) QUORATE_CHECK(take_decline(client, id, *ask.decline, now));
   QUORATE_TRY(std::vector<inbox::PendingRequest> pending_requests,
               pending_for(client, ask.id, now));
   if (!ask.id.empty() && pending_requests.size() == 1) {
     inbox::PendingRequest& only = pending_requests.front();
-    QUORATE_TRY(only.request, request_with_approvals(*inbox_.find(only.id), time_s(now)));
+    QUORATE_TRY(only.request, request_with_approvals(*inbox_.find(only.id), time_s(journal_, now)));
   }
-  return PendingRequests{std::move(pending_requests)};
+  return InboxAnswer{std::move(pending_requests)};
 }
 
-std::optional<Answer> Core::answer_inbox(const Point& client, const InboxAsk& ask, const Now& now) {
-  Answered<PendingRequests> pending_requests = open_inbox(client, ask, now);
-  if (pending_requests) return *std::move(pending_requests);
-  if (pending_requests.error().error.code == Code::provider_pending) return std::nullopt;
-  return refused(std::move(pending_requests).error());
-}
-
-std::vector<inbox::PendingRequest> Core::take_newly_pending() {
+std::vector<inbox::PendingRequest> PendingRequests::take_new() {
   std::vector<inbox::PendingRequest> out;
   for (const ByteArray<32>& id : std::exchange(newly_pending_, {})) {
     const StoredRequest* kept = inbox_.find(id);

@@ -1,11 +1,14 @@
 // How often one client, one person or one request may come to this node, and how many seconds it
-// tells whoever comes more often to wait (docs/protocol/signing.md). attempts.h counts.
+// tells whoever comes more often to wait (docs/protocol/signing.md).
 // Those that an operator may set are in node/config/config.h. Each replica counts for itself.
 
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+
+#include "platform/containers/rate_limiter.h"
+#include "proto/wire/refusal.h"
 
 namespace quorate::node::limits {
 
@@ -29,7 +32,7 @@ inline constexpr std::size_t cards_a_minute = 1024;     // that it brings
 inline constexpr std::size_t inbox_asks_a_minute = 3000;
 inline constexpr std::size_t requests_brought_a_minute = 240;  // requests, approvals and declines
 inline constexpr std::size_t trials_a_minute = 1200;
-// For guests, node/core/passes.h has the limits.
+// For guests, node/core/guests.h has the limits.
 // ACME evidence counts as at least so many validation results, for its JWS and its CSR. With the
 // usual limits each stamp leaves room for two tries.
 inline constexpr std::size_t least_results = 5;
@@ -42,5 +45,12 @@ inline constexpr std::size_t unapproved_a_minute_and_requester = 10;
 inline constexpr std::size_t refusals_a_minute = 60;
 // Pending ones too. Each ask for a request reads all its verdicts.
 inline constexpr std::size_t unapproved_of_request_and_requester = 64;
+
+inline RateLimiter per_second() { return {second_ms, remembered}; }
+inline RateLimiter per_minute() { return {minute_ms, remembered}; }
+
+inline Unexpected<Refusal> too_often(const std::string& what) {
+  return Unexpected(Refusal{{Code::busy, "this client " + what + " too often"}, minute_wait_s});
+}
 
 }  // namespace quorate::node::limits

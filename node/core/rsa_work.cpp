@@ -1,12 +1,10 @@
-// The answer of an RSA root, once the verdict is durable. Nothing is spent: the same request gets the same partial again.
+#include "node/core/rsa_work.h"
 
 #include "crypto/base/invariant.h"
-#include "node/core/judge.h"
 #include "node/custody/rsa.h"
 #include "proto/ceremony/rsa.h"
 
 namespace quorate::node {
-
 namespace {
 
 signing::RsaContext context_of(const RsaWork& work) {
@@ -64,36 +62,6 @@ std::vector<Answer> compute_partials(std::span<const RsaWork* const> together) {
     }
   }
   return answers;
-}
-
-void Core::sign_rsa(const Batch& batch, std::span<Entry* const> entries, Slots& slots) const {
-  std::vector<RsaWork> own;
-  std::vector<RsaWork>& all = batch.deferred != nullptr ? *batch.deferred : own;
-  for (const Entry* entry : entries) {
-    const custody::RsaShareRef share = entry->root.rsa_share();
-    all.push_back({entry->place, share, entry->judged.request_id, entry->judged.to_be_signed,
-                   record::encode(*entry->judged.verdict), entry->ask.wants_proof,
-                   parts_.custody.is_known_resident(share.key), &parts_.custody, &parts_.identity});
-    slots[entry->place] = PartialAnswer{{}, all.back().verdict, {}};
-  }
-  for (std::size_t next = 0; next < own.size();) {
-    std::vector<const RsaWork*> together = {&own[next++]};
-    while (next < own.size() && together.size() < RsaWork::most_together &&
-           together.front()->goes_with(own[next]))
-      together.push_back(&own[next++]);
-    std::vector<Answer> answers = compute_partials(together);
-    for (std::size_t i = 0; i < together.size(); ++i)
-      slots[together[i]->place] = std::move(answers[i]);
-  }
-}
-
-std::vector<custody::RsaShareRef> Core::rsa_shares() const {
-  std::vector<custody::RsaShareRef> shares;
-  for (const auto& [id, root] : roots_) {
-    if (root.record.algorithm() == ceremony::Algorithm::rsa && root.check_share())
-      shares.push_back(root.rsa_share());
-  }
-  return shares;
 }
 
 }  // namespace quorate::node

@@ -1,11 +1,11 @@
-// How this node writes down what it thinks of a request.
+#include "node/core/verdict_writer.h"
 
 #include <algorithm>
 
+#include "crypto/base/printable.h"
 #include "crypto/base/probe.h"
-#include "node/core/judge.h"
-#include "node/core/limits.h"
-#include "node/core/text_salter.h"
+#include "proto/release/sums.h"
+#include "proto/statement/release.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::node {
@@ -49,30 +49,9 @@ std::uint64_t stands_until(const statement::Statement& asked, const request::Jud
   return until;
 }
 
-}  // namespace
-
-bool Core::may_record(const Judged& judged, const Now& now) {
-  if (judged.outcome() == Decision::approve) return true;
-  // Anybody can have an ACME account, and would use up the records of everybody else's refusals.
-  // So would guests.
-  if (judged.way != policy::Way::direct || judged.is_of_guest) return false;
-  // Before a requester is known, whoever reaches the node could fill its disk.
-  if (!judged.requester || number(judged.status.error().code) >= 400) return false;
-  const auto written = std::ranges::count_if(judged.earlier, [&](const StoredVerdict& one) {
-    return !one.is_approval() && one.person == judged.requester->person;
-  });
-  if (static_cast<std::size_t>(written) >= limits::unapproved_of_request_and_requester)
-    return false;
-  if (!unapproved_.count(bytes_of(judged.requester->person),
-                         limits::unapproved_a_minute_and_requester, ticks(now))) {
-    return false;
-  }
-  return judged.is_pending() || all_refusals_.count({}, limits::refusals_a_minute, ticks(now));
-}
-
 // The newest verdict of this very outcome. Each is written once, but for pending ones, which are written
 // again when they list evidence that none before them listed.
-const StoredVerdict* Core::written_before(const Judged& judged, std::uint64_t revocation) {
+const StoredVerdict* written_before(const Judged& judged, std::uint64_t revocation) {
   if (judged.stored_approval) return &*judged.stored_approval;
   if (!judged.requester || judged.earlier.empty()) return nullptr;
   if (judged.is_pending()) {
@@ -94,22 +73,61 @@ const StoredVerdict* Core::written_before(const Judged& judged, std::uint64_t re
   return newest == judged.earlier.rend() ? nullptr : &*newest;
 }
 
-Status Core::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now) {
-  Judged& judged = entry.judged;
+// What a list replaces must not stay signable by its hash of the other function. No hash equals the
+// mark.
+Status withdraw_other_hashes(store::Releases& releases, const statement::Statement& asked) {
+  using enum release::HashFunction;
+  QUORATE_TRY(const release::Sums sums, release::parse_sums(release_text(asked)));
+  const auto listed = released_names(asked);
+  for (const release::ListedFile& file : sums.files) {
+    const std::string other = remembered_name(file.name, file.function == sha256 ? sha512 : sha256);
+    QUORATE_TRY(const auto before,
+                releases.find_name(asked.root_id, remembered_name(file.name, file.function)));
+    if (!before || before->content == file.hash || listed.contains(other)) continue;
+    // This list catches up with a replacement by the other function, or settles a doubt.
+    if (before->content == "in doubt") continue;
+    QUORATE_TRY(const auto twin, releases.find_name(asked.root_id, other));
+    if (twin) QUORATE_CHECK(releases.put_name(asked.root_id, other, {"in doubt", twin->since_s}));
+  }
+  return Done{};
+}
+
+}  // namespace
+
+bool VerdictWriter::may_record(const Judged& judged, const Now& now) {
+  if (judged.outcome() == Decision::approve) return true;
+  // Anybody can have an ACME account, and would use up the records of everybody else's refusals.
+  // So would guests.
+  if (judged.way != policy::Way::direct || judged.is_of_guest) return false;
+  // Before a requester is known, whoever reaches the node could fill its disk.
+  if (!judged.requester || number(judged.status.error().code) >= 400) return false;
+  const auto written = std::ranges::count_if(judged.earlier, [&](const StoredVerdict& one) {
+    return !one.is_approval() && one.person == judged.requester->person;
+  });
+  if (static_cast<std::size_t>(written) >= limits::unapproved_of_request_and_requester)
+    return false;
+  if (!unapproved_.count(bytes_of(judged.requester->person),
+                         limits::unapproved_a_minute_and_requester, ticks(now))) {
+    return false;
+  }
+  return judged.is_pending() || all_refusals_.count({}, limits::refusals_a_minute, ticks(now));
+}
+
+Status VerdictWriter::write(Judged& judged, const Root& root, const std::optional<Spent>& spent,
+                            std::optional<store::Transaction>& transaction, std::uint64_t time_ms,
+                            const Now& now) {
   QUORATE_TRY(const std::uint64_t revocation, held_trust_.revocation());
   const StoredVerdict* const before = written_before(judged, revocation);
   if (before == nullptr && !may_record(judged, now)) return Done{};
   if (before != nullptr) QUORATE_CHECK(verdicts_.check_in_ledger(*before));
-  if (!batch.transaction) {
-    QUORATE_TRY(store::Transaction transaction, parts_.store.begin());
-    batch.transaction.emplace(std::move(transaction));
+  if (!transaction) {
+    QUORATE_TRY(store::Transaction begun, store_.begin());
+    transaction.emplace(std::move(begun));
   }
   // First of all, so that a commitment that was spent before leaves nothing half-written behind.
-  if (entry.spends) {
-    QUORATE_CHECK(parts_.store.verdicts().spend(entry.made_s, entry.own().hiding.bytes()));
-  }
-  if (judged.status) QUORATE_CHECK(apply_approval(entry, time_ms));
-  if (before == nullptr) return write_new_verdict(entry, revocation, now);
+  if (spent) QUORATE_CHECK(store_.verdicts().spend(spent->made_s, spent->hiding));
+  if (judged.status) QUORATE_CHECK(apply_approval(judged, time_ms));
+  if (before == nullptr) return write_new_verdict(judged, root, revocation, now);
   if (judged.status && !judged.stored_approval) QUORATE_CHECK(renew_approval(*before, judged));
   judged.verdict = record::SignedVerdict{before->record, {}, {}};
   judged.leaf = before->leaf;
@@ -117,8 +135,8 @@ Status Core::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, co
   return Done{};
 }
 
-Status Core::write_new_verdict(Entry& entry, std::uint64_t revocation, const Now& now) {
-  Judged& judged = entry.judged;
+Status VerdictWriter::write_new_verdict(Judged& judged, const Root& root, std::uint64_t revocation,
+                                        const Now& now) {
   const statement::Statement& asked = *judged.statement;
   StoredVerdict stored;
   stored.person = judged.requester->person;
@@ -126,8 +144,8 @@ Status Core::write_new_verdict(Entry& entry, std::uint64_t revocation, const Now
   stored.lists = judged.lists;
   record::Verdict& verdict = stored.verdict;
   verdict.request_id = judged.request_id;
-  verdict.root_id = entry.root.record.root_id();
-  verdict.epoch = entry.root.record.members.epoch;
+  verdict.root_id = root.record.root_id();
+  verdict.epoch = root.record.members.epoch;
   verdict.kind = static_cast<std::uint8_t>(asked.kind);
   verdict.decision = judged.outcome();
   verdict.code = judged.code();
@@ -171,7 +189,7 @@ Status Core::write_new_verdict(Entry& entry, std::uint64_t revocation, const Now
 }
 
 // The same approval came out under another policy file or other lists.
-Status Core::renew_approval(StoredVerdict before, const Judged& judged) {
+Status VerdictWriter::renew_approval(StoredVerdict before, const Judged& judged) {
   QUORATE_REACHED("core: approval came out again under another policy or lists");
   before.policy_file = policy_.file_hash();
   before.lists = judged.lists;
@@ -181,21 +199,71 @@ Status Core::renew_approval(StoredVerdict before, const Judged& judged) {
 
 // What an approval changes beside its verdict: a list, bundle or release is remembered, and the limits
 // are charged.
-Status Core::apply_approval(const Entry& entry, std::uint64_t time_ms) {
-  const Judged& judged = entry.judged;
+Status VerdictWriter::apply_approval(const Judged& judged, std::uint64_t time_ms) {
   QUORATE_CHECK(held_trust_.remember(*judged.statement));
   QUORATE_CHECK(remember_release(judged, time_ms));
   if (judged.stored_approval || judged.was_approved) return Done{};
   QUORATE_CHECK(remember_server(judged, time_ms / 1000));
   for (const policy::Charge& charge : judged.decision.charges) {
-    QUORATE_CHECK(parts_.store.buckets().take(charge.bucket, charge.rate, time_ms));
+    QUORATE_CHECK(store_.buckets().take(charge.bucket, charge.rate, time_ms));
   }
   return Done{};
 }
 
-Status Core::flush_refusals(const Now& now) {
+Status VerdictWriter::remember_release(const Judged& judged, std::uint64_t time_ms) {
+  const statement::Statement& asked = *judged.statement;
+  if (!is_release(asked.kind) || judged.stored_approval) return Done{};
+  store::Releases releases = store_.releases();
+  // Packages and store paths come by the thousand, and have what was signed with them.
+  constexpr std::size_t largest_kept_path = std::size_t{8} * 1024;
+  const bool is_bulky =
+      asked.kind == statement::Kind::rpm ||
+      (asked.kind == statement::Kind::nix && judged.request.statement.size() > largest_kept_path);
+  if (!is_bulky) {
+    QUORATE_CHECK(
+        releases.put_statement(judged.request_id, {judged.request.statement, judged.first}));
+  }
+  // An old request that is sent again does not bring back what was replaced since.
+  if (judged.was_approved) return Done{};
+  if (asked.kind == statement::Kind::sums) QUORATE_CHECK(withdraw_other_hashes(releases, asked));
+  for (const auto& [name, content] : released_names(asked))
+    QUORATE_CHECK(releases.put_name(asked.root_id, name, {content, time_ms / 1000}));
+  return Done{};
+}
+
+Status VerdictWriter::remember_server(const Judged& judged, std::uint64_t now_s) {
+  const statement::Statement& asked = *judged.statement;
+  const x509::Holder* holder = holder_of(asked);
+  // The front end watches what ACME has issued: subscribers could fill this table.
+  if (holder == nullptr || judged.way != policy::Way::direct) return Done{};
+  std::string called = printable(holder->common_name());
+  if (const auto* leaf = std::get_if<x509::Leaf>(&asked.body)) {
+    if (!has_server(leaf->usages)) return Done{};
+    // No mailbox or UPN: people's names belong behind salted hashes, where they can be erased. Nor
+    // a URI's path, which may be one; and by its host alone one workload would hide the others.
+    const auto first = std::ranges::find_if(leaf->names, [](const x509::Name& name) {
+      return name.type == x509::NameType::host || name.type == x509::NameType::address;
+    });
+    if (first == leaf->names.end()) return Done{};
+    called = x509::text(*first);
+  }
+  const x509::Validity validity = *validity_of(asked);
+  return store::put_server_certificate(
+      store_.database(), asked.root_id,
+      {called, judged.request_id, validity.valid_after, validity.valid_before}, now_s);
+}
+
+void VerdictWriter::count_refusal(const Now& now) {
+  if (uncounted_refusals_++ == 0) uncounted_since_ms_ = now.wall_ms;
+}
+
+bool VerdictWriter::is_count_due(const Now& now) const {
+  return uncounted_refusals_ > 0 && uncounted_since_ms_ + limits::minute_ms <= now.wall_ms;
+}
+
+Status VerdictWriter::record_count(const Now& now) {
   if (uncounted_refusals_ == 0) return Done{};
-  QUORATE_TRY(store::Transaction transaction, parts_.store.begin());
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
   QUORATE_CHECK(journal_.refusals({uncounted_since_ms_, uncounted_refusals_}, now.wall_ms));
   QUORATE_CHECK(journal_.seal());
   QUORATE_CHECK(transaction.commit());

@@ -1,0 +1,216 @@
+#include "node/ceremony/context.h"
+
+#include "crypto/base/plant.h"
+#include "crypto/base/probe.h"
+#include "platform/text/calendar.h"
+#include "proto/ceremony/blame.h"
+#include "proto/ceremony/format.h"
+#include "proto/encoding/sha256.h"
+
+namespace quorate::node {
+
+using ceremony::AbortReason;
+using ceremony::EpochRecord;
+using ceremony::Kind;
+using ceremony::Proposal;
+using record::CeremonyEvent;
+using store::CeremonyState;
+using store::Mark;
+
+Result<std::uint64_t> CeremonyContext::judging_time_s() const {
+  QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now_ms_));
+  return time_ms / 1000;
+}
+
+Answered<CeremonyRow> CeremonyContext::find(const ceremony::Id& id) {
+  QUORATE_TRY(std::optional<CeremonyRow> row, store_.ceremonies().find(id));
+  if (!row) return refuse(Code::ceremony_unknown, "this node knows no ceremony of this id");
+  return *std::move(row);
+}
+
+Status CeremonyContext::check_window(const Proposal& proposal) const {
+  QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
+  if (now_s < proposal.not_before || now_s >= proposal.not_after) {
+    return fail(Code::outside_window,
+                "the proposal is good from " + std::to_string(proposal.not_before) + " until " +
+                    std::to_string(proposal.not_after) + " (unix seconds); here it is " +
+                    std::to_string(now_s) + ", which is " +
+                    (now_s < proposal.not_before
+                         ? calendar::format_span(proposal.not_before - now_s) + " too early"
+                         : calendar::format_span(now_s - proposal.not_after) + " too late"));
+  }
+  return Done{};
+}
+
+Status CeremonyContext::check_fits(const Proposal& proposal) {
+  const HeldRoot* own = roots_.find(proposal.root);
+  const bool receives = proposal.target.find(identity_.public_key()) != nullptr;
+  const bool leaves = !receives && proposal.kind == Kind::reshare &&
+                      proposal.base.find(identity_.public_key()) != nullptr;
+  if (!receives && !leaves) {
+    return fail(Code::not_a_member, "this node is not among the members of the proposal");
+  }
+  if (leaves || proposal.kind == Kind::refresh) QUORATE_CHECK(check_has_base(own, proposal));
+  if (receives) QUORATE_CHECK(check_may_receive(store_, own, proposal));
+  if (receives && proposal.is_rsa() && proposal.kind != Kind::refresh)
+    QUORATE_CHECK(custody_.rsa_check_size(proposal.modulus_bits));
+  if (own == nullptr) return Done{};
+  QUORATE_TRY(const std::uint64_t now_s, judging_time_s());
+  QUORATE_CHECK(check_no_rival(store_, proposal, now_s));
+  // A ceremony that it has forgotten would get a second hello.
+  if (own->state == HeldRoot::State::active && roots_.is_unverified(proposal.root)) {
+    return fail(Code::custody_unavailable,
+                "the token has not shown the key of this node's share yet");
+  }
+  QUORATE_TRY(const bool is_forgotten, store_.marks().has(Mark::forgotten, ceremony::id(proposal)));
+  if (is_forgotten || proposal.not_before < own->life.refuses_before) {
+    return fail(Code::rolled_back,
+                "this node runs on an old copy of its database, and takes no proposal"
+                " that began before its start, " +
+                    ceremony::format_minute(roots_.started_s()));
+  }
+  return Done{};
+}
+
+Signed CeremonyContext::sign(std::string_view label, Bytes body) const {
+  const ed25519::Signature signature = layout::sign(identity_, label, body);
+  return {std::move(body), signature};
+}
+
+Unexpected<Refusal> CeremonyContext::ended(const CeremonyRow& row) const {
+  Refusal over{{Code::ceremony_ended, "this ceremony ended here (" + std::string(name(row.state)) +
+                                          "); a new one needs a new proposal"}};
+  if (row.answer && ceremony::decode_abort(row.answer->body)) over.evidence = {*row.answer};
+  return Unexpected(std::move(over));
+}
+
+CeremonyReply CeremonyContext::abort(CeremonyRow row, AbortReason reason) {
+  if (row.state == CeremonyState::confirmed || row.state == CeremonyState::active) {
+    return refuse(Code::ceremony_ended,
+                  "this node has confirmed: nothing but its certificate leads out of that");
+  }
+  if (row.state != CeremonyState::aborted)
+    QUORATE_CHECK(durably([&] { return write_abort(row, reason); }));
+  return *row.answer;
+}
+
+Status CeremonyContext::durably(const std::function<Status()>& writes) {
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  QUORATE_CHECK(keys_.unmark_destroyed());
+  QUORATE_CHECK(writes());
+  QUORATE_CHECK(journal_.seal());
+  QUORATE_CHECK(transaction.commit());
+  keys_.destroy_marked(now_ms_ / 1000);
+  return Done{};
+}
+
+Status CeremonyContext::write_event(const ceremony::Id& id, record::CeremonyEvent event,
+                                    std::uint64_t epoch, ByteView body) {
+  return journal_.ceremony({id, event, epoch, layout::sha256({body})}, now_ms_);
+}
+
+Status CeremonyContext::write_consents(const ceremony::Id& id, std::uint64_t epoch,
+                                       const Consents& consents) {
+  QUORATE_CHECK(store_.bar_older_releases());
+  QUORATE_CHECK(store_.consents().forget_waiting(id));
+  QUORATE_CHECK(store_.consents().put(id, consents));
+  if (consents.empty() || consents.back().role != store::Consent::Role::operator_) return Done{};
+  return write_event(id, CeremonyEvent::opened, epoch, consents.back().signature);
+}
+
+Status CeremonyContext::write_abort(CeremonyRow& row, AbortReason reason) {
+  QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
+  const ceremony::Member* self =
+      (row.hello ? proposal.target : proposal.base).find(identity_.public_key());
+  if (self == nullptr) return fail(Code::io, "a stored ceremony is not this node's");
+  row.answer =
+      sign(ceremony::abort_label, ceremony::encode(ceremony::Abort{row.id, self->index, reason}));
+  row.deals.clear();
+  return write_ended(row, proposal);
+}
+
+Status CeremonyContext::write_ended(CeremonyRow& row, const Proposal& proposal) {
+  row.receive_keys.clear();
+  row.state = CeremonyState::aborted;
+  QUORATE_CHECK(store_.ceremonies().put(row));
+  if (row.hello) {
+    QUORATE_CHECK(store_.marks().put({Mark::receive_key_to_destroy, row.id, row.root}));
+    // A share may have been sealed, and a crash have come before the confirm. But to an old copy of the
+    // database the living share looks just so, and the right copy may still be found.
+    const Mark share =
+        roots_.is_unverified(row.root) ? Mark::share_key_unknown : Mark::share_key_to_destroy;
+    QUORATE_CHECK(store_.marks().put({share, row.id, row.root, proposal.target.epoch}));
+  }
+  return write_event(row.id, record::CeremonyEvent::abort, 0, row.answer->body);
+}
+
+// What people have signed goes before what a timer began.
+Status CeremonyContext::write_end_of_timed(const std::string& root) {
+  QUORATE_TRY(std::vector<CeremonyRow> rows, store_.ceremonies().unfinished(root));
+  for (CeremonyRow& row : rows) {
+    QUORATE_TRY(const bool is_timed, store_.marks().has(Mark::timed, row.id));
+    if (!is_timed || row.state == store::CeremonyState::confirmed) continue;
+    QUORATE_CHECK(write_abort(row, ceremony::AbortReason::superseded));
+  }
+  return Done{};
+}
+
+Status CeremonyContext::write_share_given_up(CeremonyRow& row) {
+  row.candidate.reset();
+  QUORATE_CHECK(store_.ceremonies().put(row));
+  if (QUORATE_PLANTED(old_share_keys_kept)) return Done{};
+  return store_.marks().put({Mark::share_key_to_destroy, row.id, row.root});
+}
+
+Status CeremonyContext::write_end_of_older(const std::string& root, const EpochRecord* kept) {
+  roots_.mark_stale(root);
+  if (const HeldRoot* own = roots_.find(root)) {
+    QUORATE_TRY(std::optional<CeremonyRow> before, store_.ceremonies().find(own->life.ceremony));
+    if (before) QUORATE_CHECK(write_share_given_up(*before));
+  }
+  // Who catches up epoch by epoch may already receive in a reshare of a later one.
+  const auto goes_on = [&](const EpochRecord& record) {
+    return kept != nullptr && is_same_root(record, *kept) &&
+           (record == *kept || is_newer(record, *kept));
+  };
+  const auto has_living_base = [&](const Proposal& proposal) {
+    return !proposal.makes_key() && goes_on(base_of(proposal));
+  };
+
+  QUORATE_TRY(std::vector<CeremonyRow> rows, store_.ceremonies().unfinished(root));
+  for (CeremonyRow& row : rows) {
+    if (row.state != CeremonyState::confirmed) {
+      QUORATE_TRY(const Proposal proposal, stored_proposal(row.proposal));
+      if (has_living_base(proposal)) continue;
+      QUORATE_REACHED("ceremonies: superseded");
+      QUORATE_CHECK(write_abort(row, ceremony::AbortReason::superseded));
+    } else if (row.candidate) {
+      QUORATE_TRY(const EpochRecord confirmed, stored_record(row.record));
+      if (!goes_on(confirmed)) QUORATE_CHECK(write_share_given_up(row));
+    }
+  }
+
+  QUORATE_TRY(const std::vector<store::WaitingRow> waiting, store_.consents().waiting());
+  for (const store::WaitingRow& row : waiting) {
+    if (row.root != root) continue;
+    const Result<Proposal> proposal = stored_proposal(row.body);  // else it is a retirement
+    if (proposal ? has_living_base(*proposal) : kept != nullptr) continue;
+    QUORATE_CHECK(store_.consents().forget_waiting(row.id));
+  }
+  return write_end_of_forgotten(root, kept);
+}
+
+// An old copy of a database does not name the share keys that the token made after it.
+Status CeremonyContext::write_end_of_forgotten(const std::string& root, const EpochRecord* kept) {
+  for (const Mark mark : {Mark::forgotten, Mark::share_key_unknown}) {
+    QUORATE_TRY(const std::vector<store::MarkRow> marked, store_.marks().of_root(mark, root));
+    for (const store::MarkRow& row : marked) {
+      if (kept != nullptr && row.number >= kept->members.epoch) continue;
+      QUORATE_CHECK(store_.marks().remove(mark, row.ceremony));
+      QUORATE_CHECK(store_.marks().put({Mark::share_key_to_destroy, row.ceremony, root}));
+    }
+  }
+  return Done{};
+}
+
+}  // namespace quorate::node

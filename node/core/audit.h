@@ -1,0 +1,37 @@
+// What auditors and other nodes get to see of the ledger.
+
+#pragma once
+
+#include "node/core/clients.h"
+#include "node/core/roots.h"
+#include "node/ledger/cosigner.h"
+
+namespace quorate::node {
+
+class Audit {
+ public:
+  Audit(const Clients& clients, const ed25519::SigningKey& cosigning_key, store::Store& store,
+        ledger::Ledger& ledger, const Roots& roots)
+      : clients_(clients),
+        cosigning_key_(cosigning_key),
+        store_(store),
+        ledger_(ledger),
+        roots_(roots) {}
+
+  Result<HistoryAnswer> answer(const ed25519::Point& client, const History& ask);
+  Result<Cosigned> answer(const Cosign& ask, const Now& now);
+  // The statement of a release, by its request id.
+  Result<Holding> held_statement(const ed25519::Point& client, const Held& ask);
+
+ private:
+  Status check_auditor(const ed25519::Point& client) const;
+
+  const Clients& clients_;
+  const ed25519::SigningKey& cosigning_key_;
+  store::Store& store_;
+  ledger::Ledger& ledger_;
+  const Roots& roots_;
+  ledger::Cosigner cosigner_{store_, ledger_.origin()};
+};
+
+}  // namespace quorate::node

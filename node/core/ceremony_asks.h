@@ -1,0 +1,40 @@
+// Who may ask which step of a ceremony or a hand-over, and how often. A certificate is for everybody
+// to fetch and to bring: when a leader dies, the next client that wants a signature finishes its round.
+
+#pragma once
+
+#include "node/core/clients.h"
+#include "node/core/publishing.h"
+
+namespace quorate::node {
+
+class CeremonyAsks {
+ public:
+  CeremonyAsks(const Clients& clients, const Journal& journal, Ceremonies& ceremonies,
+               HandOvers& handovers, Roots& roots, Publishing& publishing)
+      : clients_(clients),
+        journal_(journal),
+        ceremonies_(ceremonies),
+        handovers_(handovers),
+        roots_(roots),
+        publishing_(publishing) {}
+
+  // `job` as for Ceremonies::answer().
+  Answered<CeremonyAnswer> answer(const ed25519::Point& client, const CeremonyAsk& ask,
+                                  const Now& now, std::optional<BackgroundJob>* job);
+  Answered<Given> answer(const ed25519::Point& client, const Give& ask, const Now& now);
+  Answered<Lacking> answer(const ed25519::Point& client, const Take& ask, const Now& now);
+
+ private:
+  const Clients& clients_;
+  const Journal& journal_;
+  Ceremonies& ceremonies_;
+  HandOvers& handovers_;
+  Roots& roots_;
+  Publishing& publishing_;
+  RateLimiter fetches_ = limits::per_minute();  // per client, as the next two
+  RateLimiter refused_certificates_ = limits::per_minute();
+  RateLimiter notes_ = limits::per_minute();
+};
+
+}  // namespace quorate::node

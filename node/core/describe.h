@@ -1,0 +1,54 @@
+// What a node tells about itself.
+
+#pragma once
+
+#include "node/core/cards.h"
+#include "node/core/health.h"
+#include "node/core/pending_requests.h"
+
+namespace quorate::node {
+
+class Describer {
+ public:
+  Describer(const Parts& parts, const Clients& clients, ledger::Ledger& ledger,
+            const Journal& journal, trust::HeldTrust& held_trust, Ceremonies& ceremonies,
+            const PolicyInForce& in_force, const Roots& roots, const Cards& cards,
+            PendingRequests& pending, HealthCheck& health)
+      : parts_(parts),
+        clients_(clients),
+        ledger_(ledger),
+        journal_(journal),
+        held_trust_(held_trust),
+        ceremonies_(ceremonies),
+        in_force_(in_force),
+        roots_(roots),
+        cards_(cards),
+        pending_(pending),
+        health_(health) {}
+
+  Result<Description> answer(const ed25519::Point& client, const Describe& ask, const Now& now);
+  // The part that needs no database. Not for guests.
+  Description describe_from_memory(const ed25519::Point& client, const Describe& ask,
+                                   const Now& now) const;
+
+ private:
+  Description describe_to_guest(const Describe& ask, const Now& now) const;
+  details::Details details_for(const ed25519::Point& client) const;
+  std::vector<details::Successor> successors() const;
+  Status add_certificates(RootLine& line, const Root& root, std::uint64_t now_s);
+
+  const Parts& parts_;
+  const Clients& clients_;
+  ledger::Ledger& ledger_;
+  const Journal& journal_;
+  trust::HeldTrust& held_trust_;
+  Ceremonies& ceremonies_;
+  const PolicyInForce& in_force_;
+  const Roots& roots_;
+  const Cards& cards_;
+  PendingRequests& pending_;
+  HealthCheck& health_;
+  const policy::Policy& policy_ = in_force_.policy();
+};
+
+}  // namespace quorate::node

@@ -1,0 +1,52 @@
+// Whether this node would sign now: every lasting reason for which it refuses, and the trials of
+// `quorate status` and `quorate doctor`. Nothing is written, and no token is asked.
+
+#pragma once
+
+#include "node/core/acme.h"
+#include "node/ledger/maintenance.h"
+
+namespace quorate::node {
+
+class HealthCheck {
+ public:
+  HealthCheck(const config::NodeConfig& config, store::Database& database, const Journal& journal,
+              Maintenance& maintenance, trust::HeldTrust& held_trust, const PolicyInForce& in_force,
+              const Roots& roots, Judge& judge, const AcmeOrders& acme)
+      : config_(config),
+        database_(database),
+        journal_(journal),
+        maintenance_(maintenance),
+        held_trust_(held_trust),
+        in_force_(in_force),
+        roots_(roots),
+        judge_(judge),
+        acme_(acme) {}
+
+  health::Health report(const Now& now);
+  Answered<Pass> answer(const ed25519::Point& client, const Trial& ask, const Now& now);
+
+ private:
+  Status add_health_of_roots(health::Health& out, const Now& now);
+  Status add_lists(health::Health& out, std::uint64_t now_s);
+  std::optional<health::Fault> fault_of_root(const ceremony::EpochRecord& record,
+                                             bool is_list_stale, std::uint64_t split) const;
+  std::optional<health::Fault> fault_of_crl(const ceremony::EpochRecord& record,
+                                            std::uint64_t now_ms) const;
+  Status try_for_anybody(const Root& root, std::optional<statement::Kind> kind);
+  Status try_for_key(const Root& root, const Trial& ask, const ssh::PublicKey& key, const Now& now);
+
+  const config::NodeConfig& config_;
+  store::Database& database_;
+  const Journal& journal_;
+  Maintenance& maintenance_;
+  trust::HeldTrust& held_trust_;
+  const PolicyInForce& in_force_;
+  const Roots& roots_;
+  Judge& judge_;
+  const AcmeOrders& acme_;
+  const policy::Policy& policy_ = in_force_.policy();
+  RateLimiter trials_ = limits::per_minute();  // per client
+};
+
+}  // namespace quorate::node

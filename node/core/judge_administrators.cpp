@@ -1,0 +1,141 @@
+// The part of judge.h that is about what only administrators may have signed: a root's own
+// certificate, and some entries of revocation lists.
+
+#include <algorithm>
+
+#include "crypto/base/plant.h"
+#include "node/core/judge.h"
+#include "platform/text/utf8.h"
+#include "proto/statement/x509.h"
+#include "proto/x509/read_certificate_and_crl.h"
+
+namespace quorate::node {
+
+using config::PersonRole;
+using statement::RevocationType;
+
+namespace {
+
+Status check_self_signature(const openpgp::Certificate& held, const openpgp::SelfSignature& self,
+                            bool is_imported) {
+  // Whatever the former holder of a key brought here, it does not keep the key from being revoked.
+  if (self.revoked != openpgp::Revoked::no) return Done{};
+  // Which user ids an imported key has, and in which encoding, only its users' keyrings say.
+  if (is_imported) return held.check_created(self.created);
+  if (!utf8::is_printable(self.user_id))
+    return fail(Code::field_not_allowed, "user id: it must be printable UTF-8");
+  return held.check_fits(self);
+}
+
+}  // namespace
+
+Status Judge::judge_self_signature(Judged& judged, const Root& root, std::uint64_t time_ms) {
+  const std::string& person = judged.requester->person;
+  if (!config_.people.has_role(person, config::PersonRole::administrator))
+    return fail(Code::requester_not_allowed, person + " is no administrator of this node");
+  if (!judged.statement->profile.empty())
+    return fail(Code::profile_unknown, "a root's own certificate is signed under no profile");
+  QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
+  std::size_t needed = config_.administrators_needed;
+  if (const auto* self = std::get_if<openpgp::SelfSignature>(&judged.statement->body)) {
+    QUORATE_TRY(const openpgp::Certificate held, certificates_.openpgp_of(root, self->created));
+    QUORATE_CHECK(check_self_signature(held, *self, root.life.is_imported()));
+  } else if (const auto* chain = std::get_if<x509::Chain>(&judged.statement->body)) {
+    QUORATE_TRY(const bool is_known, certificates_.is_known_from_terms(*chain, root));
+    if (is_known) needed = 1;
+  } else {
+    QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
+    // Enough of them signed these times with the proposal.
+    if (validity_of(*judged.statement) == terms.validity) needed = 1;
+  }
+  return count_administrators(judged, needed, time_ms);
+}
+
+Status Judge::count_administrators(Judged& judged, std::size_t needed, std::uint64_t time_ms) {
+  std::set<std::string> counted = {judged.requester->person};
+  for (const request::Approver& approver : judged.requester->approvers) {
+    QUORATE_TRY(const bool revoked, is_revoked(approver.person, approver.key));
+    if (!revoked && request::check_time(approver.approval, time_ms / 1000) &&
+        config_.people.has_role(approver.person, config::PersonRole::administrator)) {
+      counted.insert(approver.person);
+    }
+  }
+  if (counted.size() >= needed) return Done{};
+  return fail(Code::approval_missing, "this node needs the approval of " +
+                                          std::to_string(needed - counted.size()) +
+                                          " more of its administrators");
+}
+
+// Whatever would end a root, or lock out those who could repair it.
+Result<Judge::ProtectedEntries> Judge::protected_entries() {
+  ProtectedEntries all;
+  const config::People& people = config_.people;
+  for (const auto& [key, person] : people.keys()) {
+    const bool is_administrator = people.has_role(person, PersonRole::administrator);
+    if (!is_administrator && !people.has_role(person, PersonRole::operator_)) continue;
+    const std::string who = is_administrator ? "an administrator" : "an operator";
+    all[{RevocationType::person, person}] = who + " in this node's node.toml";
+    all[{RevocationType::key, key.fingerprint()}] =
+        "the key of " + who + " in this node's node.toml";
+  }
+  QUORATE_TRY(const std::vector<statement::TrustRoot> named, held_trust_.bundle_roots());
+  for (const statement::TrustRoot& root : named) {
+    if (root.key)
+      all[{RevocationType::key, root.key->fingerprint()}] = "the key of the root " + root.name;
+  }
+  for (const auto& [id, root] : roots_.all()) {
+    const std::string& root_name = root.record.root;
+    all[{RevocationType::key, root.record.public_key().fingerprint()}] =
+        "the key of the root " + root_name;
+    if (root.record.terms.empty()) continue;
+    QUORATE_TRY(const Bytes stored, store_.releases().certificate(id));
+    if (const auto own = x509::read_certificate(stored)) {
+      all[{RevocationType::person, statement::entry_value({id, own->serial})}] =
+          "the own certificate of the root " + root_name;
+    }
+    QUORATE_TRY(const auto held, certificates_.stored_chain(id));
+    // The serial that a parent gave is on the parent's CRL, and means nothing on this root's.
+    if (!held || held->chain.certificates.size() != 1 || !intermediates(held->chain).empty())
+      continue;
+    QUORATE_TRY(const auto imported, x509::read_certificate(held->chain.certificates.front()));
+    all[{RevocationType::person, statement::entry_value({id, imported.serial})}] =
+        "the imported certificate of the root " + root_name;
+  }
+  return all;
+}
+
+Result<bool> Judge::is_backed_by_administrator(const Judged& judged, std::uint64_t now_s) {
+  std::vector<ssh::PublicKey> keys;
+  for (const request::Requester& one : judged.requester->requesters) {
+    if (one.key) keys.push_back(*one.key);
+  }
+  for (const request::Approver& one : judged.requester->approvers) {
+    if (request::check_time(one.approval, now_s)) keys.push_back(one.key);
+  }
+  for (const ssh::PublicKey& key : keys) {
+    const std::optional<std::string> person = config_.people.person_of(key);
+    if (!person || !config_.people.has_role(*person, PersonRole::administrator)) continue;
+    QUORATE_TRY(const bool revoked, is_revoked(*person, key));
+    if (!revoked) return true;
+  }
+  return false;
+}
+
+Status Judge::check_protected(const Judged& judged,
+                              const std::vector<statement::RevocationEntry>& added,
+                              std::uint64_t now_s) {
+  if (added.empty() || QUORATE_PLANTED(keeper_ends_root)) return Done{};
+  QUORATE_TRY(const ProtectedEntries all, protected_entries());
+  for (const statement::RevocationEntry& entry : added) {
+    const auto found = all.find({entry.type, entry.value});
+    if (found == all.end()) continue;
+    QUORATE_TRY(const bool is_backed, is_backed_by_administrator(judged, now_s));
+    if (is_backed) return Done{};
+    return fail(Code::administrator_needed,
+                entry.value + " is " + found->second +
+                    ": only an administrator of node.toml can have it revoked");
+  }
+  return Done{};
+}
+
+}  // namespace quorate::node

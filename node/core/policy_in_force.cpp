@@ -1,0 +1,135 @@
+#include "node/core/policy_in_force.h"
+
+#include "crypto/base/printable.h"
+#include "node/core/rate_limits.h"
+
+namespace quorate::node {
+
+// The salted hash in force is used again, so that a start does not store all people once more.
+Status PolicyInForce::record_people(const std::string& before, const std::string& now_json,
+                                    std::uint64_t from, const Now& now) {
+  store::Texts texts(store_.database());
+  TextSalter salter(journal_.salts());
+  QUORATE_TRY(std::optional<store::ErasableText> in_force, texts.people_in_force());
+  const auto keep = [&](const std::string& people) -> Result<record::Hash> {
+    if (!in_force || text_of(in_force->text) != people ||
+        record::salted_hash(in_force->salt, in_force->text) != in_force->salted_hash) {
+      salter.salted_hash(bytes_of(people));
+      in_force = salter.texts().back();
+      QUORATE_CHECK(texts.keep_shared(store::Texts::Shared::people, {&*in_force, 1}, from));
+    }
+    return in_force->salted_hash;
+  };
+  QUORATE_TRY(const record::Hash hash_before, keep(before));
+  QUORATE_TRY(const record::Hash hash_now, keep(now_json));
+  return journal_.people({hash_before, hash_now}, now.wall_ms);
+}
+
+// Verdicts have a profile's hash.
+Status PolicyInForce::keep_profiles(const policy::Policy& policy, std::uint64_t from) {
+  std::vector<store::ErasableText> texts;
+  for (const std::string& json : policy.certificate_profiles()) {
+    const ByteView bytes = bytes_of(json);
+    texts.push_back({record::profile_hash(bytes), {}, Bytes(bytes.begin(), bytes.end())});
+  }
+  return store::Texts(store_.database()).keep_shared(store::Texts::Shared::profiles, texts, from);
+}
+
+Status PolicyInForce::take(PolicyFiles files, const std::function<Status()>& beside,
+                           const Now& now) {
+  const policy::Policy& next = files.policy;
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  if (next.policies() != policy().policies()) {
+    QUORATE_CHECK(journal_.policy_change({policy().policies(), next.policies()}, now.wall_ms));
+  }
+  if (next.people_json() != policy().people_json()) {
+    QUORATE_TRY(const ledger::Tree tree, ledger_.tree());
+    // The record of the change is the last that needs the people before it.
+    QUORATE_CHECK(record_people(policy().people_json(), next.people_json(), tree.size + 1, now));
+  }
+  QUORATE_TRY(const ledger::Tree recorded, ledger_.tree());
+  QUORATE_CHECK(keep_profiles(next, recorded.size));
+  QUORATE_CHECK(beside());
+  QUORATE_CHECK(journal_.seal());
+  // Keys that are pinned and broken refuse the whole policy, before anything of it is written.
+  QUORATE_CHECK(providers_.configure(files.issuers, files.pinned_keys));
+  // A commit that fails with the disk may stand, and with it the record of the change: then the new
+  // policy is in force, and nothing is judged by it before the database has recovered.
+  const store::Database& database = store_.database();
+  const std::uint64_t rolled_back = database.rolled_back();
+  if (Status durable = transaction.commit(); !durable && database.rolled_back() != rolled_back) {
+    QUORATE_CHECK(providers_.configure(files_.issuers, files_.pinned_keys));
+    return durable;
+  }
+  put_in_force(std::move(files));
+  return Done{};
+}
+
+Status PolicyInForce::take_unrecorded(PolicyFiles files) {
+  QUORATE_CHECK(providers_.configure(files.issuers, files.pinned_keys));
+  put_in_force(std::move(files));
+  return Done{};
+}
+
+Status PolicyInForce::record_at_start(std::uint64_t from, const Now& now) {
+  QUORATE_CHECK(record_people(policy().people_json(), policy().people_json(), from, now));
+  return keep_profiles(policy(), from);
+}
+
+void PolicyInForce::put_in_force(PolicyFiles files) {
+  files_ = std::move(files);
+  stale_issuers_.clear();
+}
+
+void PolicyInForce::note_reload(const Status& taken) {
+  trouble_ = taken ? std::string() : taken.error().message;
+  // It may quote the file, and must fit into every description of this node.
+  constexpr std::size_t longest = 4096;
+  if (trouble_.size() > longest) trouble_ = printable(trouble_.substr(0, longest));
+}
+
+std::vector<oidc::Fetch> PolicyInForce::take_fetches() {
+  std::vector<oidc::Fetch> fetches = providers_.take_fetches();
+  for (const oidc::Fetch& fetch : fetches) provider_fetches_[fetch.name].ticket = fetch.ticket;
+  return fetches;
+}
+
+Status PolicyInForce::fetched(std::uint64_t ticket, const Result<oidc::Documents>& answer,
+                              const Now& now) {
+  Status taken = providers_.fetched(ticket, answer, ticks(now));
+  for (auto& [issuer, fetch] : provider_fetches_) {
+    if (fetch.ticket == ticket) fetch = {ticket, taken ? "" : taken.error().message, ticks(now)};
+  }
+  return taken;
+}
+
+std::vector<std::string> PolicyInForce::failed_fetches(const Now& now) const {
+  // A provider is asked only when a token needs it, so nothing else would end the warning.
+  constexpr std::uint64_t shown_ms = 10 * limits::minute_ms;
+  std::vector<std::string> failures;
+  for (const auto& [issuer, fetch] : provider_fetches_) {
+    if (!fetch.failure.empty() && ticks(now) - fetch.failed_ms <= shown_ms)
+      failures.push_back(fetch.failure);
+  }
+  return failures;
+}
+
+// A token under an unknown key can't be verified, and may be made up. So it is only a warning, which
+// the issuer's next good token ends.
+void PolicyInForce::note_pinned_keys(const request::Request& request, const Status& judged,
+                                     bool is_known, std::uint64_t now_ms) {
+  const bool is_unknown = !judged && judged.error().code == Code::token_key_unknown;
+  if (!is_unknown && (!is_known || stale_issuers_.empty())) return;
+  for (const request::Evidence& evidence : request.evidence) {
+    if (evidence.type != request::oidc) continue;
+    const auto token = oidc::Token::parse(std::string(evidence.data.begin(), evidence.data.end()));
+    const oidc::Issuer* const issuer = token ? providers_.issuer_of(*token) : nullptr;
+    if (issuer == nullptr || !issuer->is_pinned()) continue;
+    const bool has_key =
+        providers_.find(*issuer, token->key_id, token->algorithm, now_ms) != nullptr;
+    if (is_unknown && !has_key) stale_issuers_.insert(issuer->name);
+    if (!is_unknown && has_key) stale_issuers_.erase(issuer->name);
+  }
+}
+
+}  // namespace quorate::node

@@ -1,0 +1,440 @@
+#include "node/core/signing.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "crypto/base/invariant.h"
+#include "crypto/base/plant.h"
+#include "crypto/base/probe.h"
+#include "node/core/planted.h"
+
+namespace quorate::node {
+
+using ed25519::Point;
+
+namespace {
+
+// One signature for all, and each gets its place under it.
+void sign_as_one_slice(const ed25519::SigningKey& identity,
+                       std::span<PartialAnswer* const> answers) {
+  if (answers.empty()) return;
+  std::vector<Bytes> bodies;
+  bodies.reserve(answers.size());
+  for (PartialAnswer* answer : answers) bodies.push_back(std::move(answer->partial.body));
+  signing::SignedSlice slice = signing::sign_slice(identity, bodies);
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    answers[i]->partial = {std::move(bodies[i]), slice.signature};
+    answers[i]->brief->slice = std::move(slice.places[i]);
+  }
+}
+
+Error as_recorded(const Error& cause) {
+  Error error = refusal(cause).error;
+  error.message = as_reason(std::move(error.message));
+  return error;
+}
+
+void add_keys_of_request(const SignAsk& ask, store::Verdicts::Ahead& ahead) {
+  const Result<request::Request> decoded = request::decode(ask.request);
+  if (!decoded) return;
+  const Result<statement::Statement> asked = statement::parse(decoded->statement);
+  if (!asked) return;
+  const layout::Hash id = statement::request_id(decoded->statement);
+  ahead.requests.emplace_back(asked->not_after, id);
+  const statement::Kind kind = plain_kind(asked->kind);
+  if (kind == statement::Kind::ssh_user || kind == statement::Kind::ssh_host)
+    ahead.serials.emplace_back(asked->root_id, serial_of(*asked, id));
+}
+
+void refuse_batch(Signing::Batch& batch, const Refused& answer, Slots& slots) {
+  for (const Signing::Entry& entry : batch.entries) slots[entry.place] = answer;
+  batch.end();  // what is not durable is not said
+}
+
+}  // namespace
+
+const frost::Commitment& Signing::Entry::own() const {
+  const frost::Commitment* const found = package ? package->find(root.share->holder) : nullptr;
+  QUORATE_INVARIANT(found != nullptr);
+  return *found;
+}
+
+custody::Clocks Signing::clocks_for_pairs(const Now& now) const {
+  return {now.clocks.monotonic_ms, now.clocks.wall_minus_boot_ms, time_s(journal_, now)};
+}
+
+// Points are decoded twice as fast where many are, so this is done before any ask has its turn.
+void Signing::decode_commitments(Batch& batch, std::span<const Asked> asks) {
+  std::vector<custody::EncodedSession> sessions;
+  std::vector<std::size_t> places;
+  batch.commitments.resize(asks.size());
+  for (std::size_t place = 0; place < asks.size(); ++place) {
+    const auto* const ask = std::get_if<SignAsk>(&asks[place].ask);
+    if (ask == nullptr) continue;
+    if (!ask->commitments) {
+      batch.commitments[place] = Unexpected(ask->commitments.error());
+    } else if (!ask->commitments->empty()) {
+      sessions.push_back(
+          {{ask->root, frost::Epoch{ask->epoch}, asks[place].client.bytes()}, *ask->commitments});
+      places.push_back(place);
+    }
+  }
+  if (sessions.empty()) return;
+  spread_(sessions.size(), [&](std::size_t begin, std::size_t end) {
+    auto decoded = custody_.decode_sessions(std::span(sessions).subspan(begin, end - begin));
+    for (std::size_t i = begin; i < end; ++i)
+      batch.commitments[places[i]] = std::move(decoded[i - begin]);
+  });
+}
+
+void Signing::read_ahead(const Batch& batch, std::span<const Asked> asks, const Guests& guests,
+                         const Now& now) {
+  store::Verdicts::Ahead ahead;
+  for (std::size_t index = 0; index < asks.size(); ++index) {
+    const auto* const ask = std::get_if<SignAsk>(&asks[index].ask);
+    const Root* const found = ask != nullptr ? roots_.find(ask->root) : nullptr;
+    if (found == nullptr || !guests.may_ask(asks[index], now)) continue;
+    add_keys_of_request(*ask, ahead);
+    const Root& root = *found;
+    const auto& commitments = batch.commitments[index];
+    if (!root.quorum || !root.share || !commitments) continue;
+    const auto own =
+        std::ranges::find(*commitments, root.share->holder, &frost::Commitment::signer);
+    if (own == commitments->end()) continue;
+    const Result<std::uint64_t> made_s = custody_.check_nonce(
+        ask->root, root.quorum->epoch, asks[index].client.bytes(), *own, now.clocks);
+    if (made_s) ahead.nonces.emplace_back(*made_s, own->hiding.bytes());
+  }
+  // Where it fails, so will the queries in its place, and each ask is refused with the reason.
+  if (!ahead.requests.empty()) (void)store_.verdicts().read_ahead(ahead);
+}
+
+Result<Signing::Session> Signing::check_session(const Root& root, const Point& client,
+                                                Result<std::vector<frost::Commitment>> commitments,
+                                                const Now& now) {
+  if (!commitments) return fail(Code::commitments_malformed, commitments.error().message);
+  if (!root.record.signs_in_sessions()) {
+    if (commitments->empty()) return Session{};
+    return fail(Code::commitments_malformed, "an RSA root signs without commitments");
+  }
+  // Exactly t, ascending, members only: before anything is judged or spent.
+  auto package = frost::Package::make(*root.quorum, {}, *std::move(commitments));
+  if (!package) return fail(Code::commitments_malformed, package.error().message);
+  const frost::Commitment* own = package->find(root.share->holder);
+  if (own == nullptr) {
+    return fail(Code::commitments_malformed, "this session is not for this node");
+  }
+  const Result<std::uint64_t> made_s = custody_.check_nonce(
+      root.record.root_id(), root.quorum->epoch, client.bytes(), *own, now.clocks);
+  if (!made_s) {
+    return fail(Code::nonce_unknown,
+                "this node does not hold that commitment unused: it was used,"
+                " is too old, or is from before a restart");
+  }
+  return Session{*std::move(package), *made_s};
+}
+
+void Signing::begin(Batch& batch, std::size_t place, const Point& client, const SignAsk& ask,
+                    const Now& now, Slots& slots) {
+  const Answered<const Root*> found = roots_.signer(ask.root, ask.epoch, &ask.request, now);
+  if (!found) {
+    slots[place] = Refused{found.error()};
+    return;
+  }
+  const Root& root = **found;
+  Result<Session> session = check_session(root, client, std::move(batch.commitments[place]), now);
+  if (!session) {
+    Refused answer = Refused{refusal(session.error())};
+    answer.fresh = fresh_commitments(root, client, now);
+    slots[place] = std::move(answer);
+    return;
+  }
+  const Result<std::uint64_t> time_ms = journal_.judging_time_ms(now.wall_ms);
+  if (!time_ms) {
+    slots[place] = Refused{refusal(time_ms.error())};
+    return;
+  }
+  // Verifying what nobody signed costs this node's time, and the client nothing.
+  if (strangers_.is_full(client.bytes(), limits::strangers_a_minute, ticks(now))) {
+    QUORATE_REACHED("core: too much evidence of strangers");
+    Refusal busy{{Code::busy, "this client brought too much evidence that is nobody's"}};
+    busy.wait_s = limits::minute_wait_s;
+    slots[place] = Refused{std::move(busy)};
+    return;
+  }
+  Entry entry{place, client, ask, root, judge_.judge(root, client, ask, {*time_ms, ticks(now)})};
+  entry.made_s = session->made_s;
+  entry.package = std::move(session->package);
+  Judged& judged = entry.judged;
+  judged.is_of_guest = clients_.is_guest(client);
+  if (judged.waits_for_provider()) {
+    QUORATE_REACHED("core: parked until a provider's keys are there");
+    return;  // the place stays empty: it is asked again
+  }
+  if (judged.status) {
+    if (const Answered<Done> open = check_limits(entry, now); !open) {
+      slots[place] = Refused{open.error()};
+      return;
+    }
+    // A token that is away costs no nonce: nothing is spent, in the pool or on disk.
+    entry.spends =
+        root.record.signs_in_sessions() && custody_.health().state == custody::State::ready;
+  } else {
+    count_stranger(entry, now);
+    judged.status = Unexpected(as_recorded(judged.status.error()));
+  }
+  std::optional<VerdictWriter::Spent> spent;
+  if (entry.spends) spent = {entry.made_s, entry.own().hiding.bytes()};
+  if (const Status written =
+          verdict_writer_.write(judged, root, spent, batch.transaction, *time_ms, now);
+      !written) {
+    const Refused answer = Refused{refusal(written.error())};
+    if (written.error().code == Code::nonce_spent) {
+      QUORATE_REACHED("core: commitment spent on disk");
+    } else {
+      refuse_batch(batch, answer, slots);
+    }
+    slots[place] = answer;
+    return;
+  }
+  if (!judged.verdict) {
+    QUORATE_REACHED("core: refusal only counted");
+    verdict_writer_.count_refusal(now);
+    slots[place] = judged.refused();
+    return;
+  }
+  // Else a batch of asks for one request would hold as many copies of its verdicts.
+  judged.earlier = std::vector<StoredVerdict>();
+  judged.earlier_of_first = std::vector<StoredVerdict>();
+  batch.entries.push_back(std::move(entry));
+}
+
+// Of a request that was not approved.
+void Signing::count_stranger(const Entry& entry, const Now& now) {
+  const Judged& judged = entry.judged;
+  const bool is_stranger = !judged.requester && number(judged.status.error().code) >= 200 &&
+                           number(judged.status.error().code) < 300;
+  // A front end speaks for many, of whom none may shut the others out. Its validation results have
+  // a limit.
+  const bool is_subscriber = judged.way == policy::Way::finalize &&
+                             clients_.has_role(entry.client, config::ClientRole::acme);
+  if (is_stranger && !is_subscriber) {
+    (void)strangers_.count(entry.client.bytes(), limits::strangers_a_minute, ticks(now));
+  }
+}
+
+Answered<Done> Signing::check_limits(const Entry& entry, const Now& now) {
+  ByteArray<64> session_key;
+  std::ranges::copy(entry.judged.request_id, session_key.begin());
+  std::ranges::copy(entry.client.bytes(), session_key.begin() + 32);
+  const ceremony::Side& quorum = entry.root.record.members;
+  const std::size_t most_sessions = 5 * quorum.members.size() - quorum.threshold + 1;
+  if (!sessions_.count(session_key, most_sessions, ticks(now))) {
+    QUORATE_REACHED("core: too many sessions");
+    return refuse(Code::too_many_sessions,
+                  "this client opened " + std::to_string(most_sessions) +
+                      " sessions for this request within ten minutes; wait, or ask anew");
+  }
+  const std::string& person = entry.judged.requester->person;
+  if (!approvals_.count(bytes_of(person), limits_.approvals_a_minute, ticks(now))) {
+    Refusal limited{{Code::rate_limited, person +
+                                             " was given as many signatures as this node gives one"
+                                             " person in a minute; ask again later"}};
+    limited.wait_s = limits::approvals_wait_s;
+    return Unexpected(std::move(limited));
+  }
+  return Done{};
+}
+
+void Signing::commit_batch(Batch& batch, const Now& now, Slots& slots) {
+  if (!batch.transaction) return;
+  QUORATE_IF_PLANTED(receipt_before_commit,
+                     return PlantedInCore::commit_batch(*this, batch, now, slots));
+  Status durable = journal_.seal();
+  if (durable) durable = batch.transaction->commit();
+  if (!durable) {
+    QUORATE_REACHED("core: commit failed");
+    refuse_batch(batch, Refused{refusal(durable.error())}, slots);
+    return;
+  }
+  answer_durable(batch, now, slots);
+  for (const Entry& entry : batch.entries) pending_.note_verdict(entry.client, entry.judged, now);
+  batch.end();
+}
+
+void Signing::answer_durable(Batch& batch, const Now& now, Slots& slots) {
+  std::map<RootId, std::vector<Entry*>> approved;
+  std::vector<Entry*> of_rsa;
+  ledger::Ledger::RangeRoots read;
+  for (Entry& entry : batch.entries) {
+    Judged& judged = entry.judged;
+    auto receipt = journal_.receipt(judged.leaf, &read);
+    if (!receipt) {
+      slots[entry.place] = Refused{refusal(receipt.error())};
+      continue;
+    }
+    judged.verdict->receipt = *std::move(receipt);
+    if (!judged.status) {
+      journal_.sign(*judged.verdict);
+      slots[entry.place] = judged.refused();
+    } else if (entry.root.record.signs_in_sessions() && !entry.spends) {
+      QUORATE_REACHED("core: token away when the verdict was written");
+      slots[entry.place] =
+          refused_after_approval(entry, {Code::custody_unavailable, custody_.health().advice}, now);
+    } else {
+      switch (entry.root.record.algorithm()) {
+        case ceremony::Algorithm::ed25519: approved[entry.ask.root].push_back(&entry); break;
+        case ceremony::Algorithm::rsa: journal_.sign(*judged.verdict); of_rsa.push_back(&entry);
+      }
+    }
+  }
+  for (const auto& [root, entries] : approved) sign_partials(entries, now, slots);
+  sign_rsa(batch, of_rsa, slots);
+}
+
+Refused Signing::refused_after_approval(Entry& entry, const Error& error, const Now& now) {
+  journal_.sign(*entry.judged.verdict);
+  Refused answer = Refused{refusal(error)};
+  answer.verdict = record::encode(*entry.judged.verdict);
+  if (answer.refusal.error.code == Code::nonce_unknown)
+    answer.fresh = fresh_commitments(entry.root, entry.client, now);
+  return answer;
+}
+
+// All of one root.
+void Signing::sign_partials(std::span<Entry* const> entries, const Now& now, Slots& slots) {
+  const Root& root = entries.front()->root;
+  std::vector<custody::PartialOrder> orders;
+  orders.reserve(entries.size());
+  for (Entry* entry : entries) {
+    entry->package->set_message(entry->judged.to_be_signed);
+    orders.push_back({entry->client.bytes(), *std::exchange(entry->package, std::nullopt),
+                      clients_.is_guest(entry->client) || QUORATE_SOMETIMES("core: no fresh pairs")
+                          ? 0
+                          : fresh_pairs});
+  }
+  auto made = custody_.frost_partials(root.share_ref(), orders, clocks_for_pairs(now), spread_);
+  const ByteArray<16> boot = custody_.nonce_boot_id();
+  const RootId root_id = root.record.root_id();
+  spread_(entries.size(), [&](std::size_t begin, std::size_t end) {
+    std::vector<PartialAnswer*> brief;
+    for (std::size_t i = begin; i < end; ++i) {
+      if (!made[i]) continue;
+      Entry& entry = *entries[i];
+      auto& answer = std::get<PartialAnswer>(slots[entry.place].emplace(PartialAnswer{}));
+      answer.partial.body =
+          signing::encode({signing::session(root_id, orders[i].package), made[i]->partial});
+      if (entry.ask.is_brief) {
+        answer.brief = signing::Brief{{}, made[i]->group_commitment};
+        brief.push_back(&answer);
+      } else {
+        answer.partial.signature =
+            layout::sign(identity_, signing::partial_label, answer.partial.body);
+        journal_.sign(*entry.judged.verdict);
+      }
+      answer.verdict = record::encode(*entry.judged.verdict);
+      if (!made[i]->fresh.empty())
+        answer.fresh = {root_id, root.record.members.epoch, boot, std::move(made[i]->fresh)};
+    }
+    sign_as_one_slice(identity_, brief);
+  });
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    if (!made[i])
+      slots[entries[i]->place] = refused_after_approval(*entries[i], made[i].error(), now);
+  }
+}
+
+// Nothing is spent: the same request gets the same partial again.
+void Signing::sign_rsa(const Batch& batch, std::span<Entry* const> entries, Slots& slots) const {
+  std::vector<RsaWork> own;
+  std::vector<RsaWork>& all = batch.deferred != nullptr ? *batch.deferred : own;
+  for (const Entry* entry : entries) {
+    const custody::RsaShareRef share = entry->root.rsa_share();
+    all.push_back({entry->place, share, entry->judged.request_id, entry->judged.to_be_signed,
+                   record::encode(*entry->judged.verdict), entry->ask.wants_proof,
+                   custody_.is_known_resident(share.key), &custody_, &identity_});
+    slots[entry->place] = PartialAnswer{{}, all.back().verdict, {}};
+  }
+  for (std::size_t next = 0; next < own.size();) {
+    std::vector<const RsaWork*> together = {&own[next++]};
+    while (next < own.size() && together.size() < RsaWork::most_together &&
+           together.front()->goes_with(own[next]))
+      together.push_back(&own[next++]);
+    std::vector<Answer> answers = compute_partials(together);
+    for (std::size_t i = 0; i < together.size(); ++i)
+      slots[together[i]->place] = std::move(answers[i]);
+  }
+}
+
+// --- commitments: those that are asked for, and those that come with a refusal
+
+std::optional<Commitments> Signing::fresh_commitments(const Root& root, const Point& client,
+                                                      const Now& now) {
+  if (!root.record.signs_in_sessions() || clients_.is_guest(client) ||
+      QUORATE_SOMETIMES("core: no fresh pairs"))
+    return std::nullopt;
+  auto pairs = custody_.frost_nonces(root.share_ref(), client.bytes(), fresh_pairs,
+                                     clocks_for_pairs(now), custody::GivesWay::old);
+  // Without them the client asks again; an answer that is ready must not be lost for their sake.
+  if (!pairs) return std::nullopt;
+  return Commitments{root.record.root_id(), root.record.members.epoch, custody_.nonce_boot_id(),
+                     std::move(*pairs)};
+}
+
+Answered<const Root*> Signing::admit_commit(const Point& client, const Commit& ask,
+                                            const Now& now) {
+  const Answered<const Root*> root = roots_.signer(ask.root, ask.epoch, nullptr, now);
+  if (!root) return root;
+  if (!(*root)->record.signs_in_sessions())
+    return refuse(Code::commitments_malformed, "an RSA root signs without commitments");
+  if (ask.count < 1 || ask.count > signing::most_pairs)
+    return refuse(Code::malformed, "a client may ask for 1 to 64 pairs at a time");
+  if (!commits_.count(client.bytes(), limits_.commits_a_second, ticks(now)) ||
+      QUORATE_SOMETIMES("core: busy")) {
+    return Unexpected(refusal({Code::busy, "this client asks for commitments too often"}));
+  }
+  if (!pairs_.count(client.bytes(), limits_.pairs_a_second, ticks(now), ask.count)) {
+    return Unexpected(refusal({Code::busy, "this client asks for too many commitments at once"}));
+  }
+  return root;
+}
+
+// A client sends such an ask with each request to a node that was slow. If each cost a sync and an
+// unsealing, that node would stay slow.
+void Signing::answer_commits(std::span<const Asked> asks, std::span<const std::size_t> places,
+                             const Now& now, Slots& slots) {
+  struct OfRoot {
+    const Root* root = nullptr;
+    std::vector<std::size_t> places;
+    std::vector<custody::NonceOrder> orders;
+  };
+  std::map<RootId, OfRoot> admitted;
+  for (const std::size_t index : places) {
+    const Point& client = asks[index].client;
+    const auto& ask = std::get<Commit>(asks[index].ask);
+    const Answered<const Root*> root = admit_commit(client, ask, now);
+    if (!root) {
+      slots[index] = Refused{root.error()};
+      continue;
+    }
+    OfRoot& of_root = admitted[ask.root];
+    of_root.root = *root;
+    of_root.places.push_back(index);
+    of_root.orders.push_back({client.bytes(), clients_.is_guest(client)
+                                                  ? std::min(ask.count, Passes::pairs_at_once)
+                                                  : ask.count});
+  }
+  for (const auto& [id, of_root] : admitted) {
+    auto made =
+        custody_.frost_nonces(of_root.root->share_ref(), of_root.orders, clocks_for_pairs(now));
+    QUORATE_IF_PLANTED(nonces_on_disk, PlantedInCore::save_nonces(store_, custody_));
+    for (std::size_t i = 0; i < made.size(); ++i) {
+      slots[of_root.places[i]] =
+          made[i] ? Answer(Commitments{id, of_root.root->record.members.epoch,
+                                       custody_.nonce_boot_id(), *std::move(made[i])})
+                  : Answer(Refused{refusal(made[i].error())});
+    }
+  }
+}
+
+}  // namespace quorate::node
