@@ -8,28 +8,10 @@
 
 namespace quorate::front_end {
 
-// Statements with their parameters. Inside client/acme only.
-
 // Of each kind, in one step of sweep(). So no request waits long behind one.
 inline constexpr std::size_t rows_per_sweep = 64;
 // After its end.
 inline constexpr std::uint64_t certificate_kept_s = std::uint64_t{8} * 86'400;
-
-template <typename Value>
-void bind_value(store::Query& query, int parameter, const Value& value) {
-  if constexpr (std::is_integral_v<Value> || std::is_enum_v<Value>) {
-    query.bind(parameter, static_cast<std::int64_t>(value));
-  } else if constexpr (std::is_same_v<Value, std::optional<Id>>) {
-    value ? query.bind(parameter, ByteView(*value)) : query.bind_null(parameter);
-  } else {
-    query.bind(parameter, value);
-  }
-}
-
-template <typename Number = std::uint64_t>
-Number number_at(const store::Query& row, int column) {
-  return static_cast<Number>(row.integer(column));
-}
 
 inline Id id_at(const store::Query& row, int column) {
   const Bytes bytes = row.blob(column);
@@ -39,7 +21,7 @@ inline Id id_at(const store::Query& row, int column) {
 }
 
 inline Id only_id(const store::Query& row) { return id_at(row, 0); }
-inline std::uint64_t only_number(const store::Query& row) { return number_at(row, 0); }
+inline std::uint64_t only_number(const store::Query& row) { return row.number(0); }
 
 template <typename Row>
 std::optional<Row> first_of(std::vector<Row> rows) {
@@ -51,9 +33,7 @@ template <typename Each, typename... Values>
 void Store::select(const char* sql, const Each& each, const Values&... values) {
   if (failure_) return;
   holds([&]() -> Status {
-    QUORATE_TRY(store::Query query, database_->query(sql));
-    [[maybe_unused]] int parameter = 0;
-    (bind_value(query, ++parameter, values), ...);
+    QUORATE_TRY(store::Query query, database_->select(sql, values...));
     for (;;) {
       QUORATE_TRY(const bool has_row, query.step());
       if (!has_row) return Done{};
@@ -161,9 +141,9 @@ OrderRow order_row(const store::Query& row) {
           .echo = row.text(8),
           .subscriber = row.text(9),
           .views = row.blob(10),
-          .methods = number_at<std::uint32_t>(row, 12),
-          .ends_s = number_at(row, 3),
-          .state = number_at<State>(row, 4),
+          .methods = row.number<std::uint32_t>(12),
+          .ends_s = row.number(3),
+          .state = row.number<State>(4),
           .problem = row.text(13),
           .jwk = row.text(11),
           .jws = row.text(14),
@@ -172,10 +152,10 @@ OrderRow order_row(const store::Query& row) {
 
 AuthorizationRow authorization_row(const store::Query& row) {
   return {.order = id_at(row, 0),
-          .place = number_at<std::uint8_t>(row, 2),
-          .method = number_at<std::uint8_t>(row, 3),
-          .state = number_at<State>(row, 4),
-          .validated_s = number_at(row, 5),
+          .place = row.number<std::uint8_t>(2),
+          .method = row.number<std::uint8_t>(3),
+          .state = row.number<State>(4),
+          .validated_s = row.number(5),
           .problem = row.text(6),
           .results = row.blob(7)};
 }
@@ -188,8 +168,8 @@ CertificateRow certificate_row(const store::Query& row) {
           .names = id_at(row, 5),
           .profile = row.text(6),
           .node_profile = row.text(7),
-          .valid_after_s = number_at(row, 8),
-          .valid_before_s = number_at(row, 9),
+          .valid_after_s = row.number(8),
+          .valid_before_s = row.number(9),
           .der = row.blob(13),
           .issuers = row.text(14)};
 }
@@ -198,14 +178,14 @@ RevocationRow revocation_row(const store::Query& row) {
   return {.root = id_at(row, 1),
           .serial = row.blob(2),
           .request = row.blob(8),
-          .asked_s = number_at(row, 3),
-          .valid_before_s = number_at(row, 4),
+          .asked_s = row.number(3),
+          .valid_before_s = row.number(4),
           .lost_key = row.is_null(7) ? std::nullopt : std::optional(id_at(row, 7)),
           .subscriber = row.text(9)};
 }
 
 LateCertificate late_certificate(const store::Query& row) {
-  return {number_at(row, 0), row.blob(1), number_at(row, 2)};
+  return {row.number(0), row.blob(1), row.number(2)};
 }
 
 }  // namespace
@@ -425,7 +405,7 @@ void Store::add(const CertificateRow& certificate) {
 std::map<std::string, std::uint64_t> Store::unrenewed() {
   std::map<std::string, std::uint64_t> counts;
   select("SELECT * FROM unrenewed",
-         [&](const store::Query& row) { counts[row.text(0)] = number_at(row, 1); });
+         [&](const store::Query& row) { counts[row.text(0)] = row.number(1); });
   return counts;
 }
 

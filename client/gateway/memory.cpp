@@ -47,12 +47,8 @@ Result<std::unique_ptr<Memory>> Memory::open(const std::filesystem::path& file,
                                              store::Files& files) {
   QUORATE_TRY(std::unique_ptr<store::Database> database, store::Sqlite::open(file, files));
   std::unique_ptr<Memory> memory(new Memory(std::move(database)));
-  std::int64_t found = 0;
-  {
-    QUORATE_TRY(Query query, memory->database_->query("PRAGMA user_version"));
-    QUORATE_TRY(const bool has_row, query.step());
-    if (has_row) found = query.integer(0);
-  }
+  QUORATE_TRY(const std::int64_t found,
+              memory->database_->value_or(std::int64_t{0}, "PRAGMA user_version"));
   if (found == 0) {
     QUORATE_CHECK(memory->create_tables());
   } else if (found != version) {
@@ -72,15 +68,13 @@ Status Memory::create_tables() {
 }
 
 Result<std::uint64_t> Memory::fact(std::string_view name) {
-  QUORATE_TRY(Query query, database_->query("SELECT value FROM fact WHERE name = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, name).step());
-  return has_row ? static_cast<std::uint64_t>(query.integer(0)) : std::uint64_t{0};
+  return database_->value_or(std::uint64_t{0}, "SELECT value FROM fact WHERE name = ?1", name);
 }
 
 Status Memory::put_fact(std::string_view name, std::uint64_t value) {
-  QUORATE_TRY(Query query, database_->query("INSERT INTO fact VALUES (?1, ?2)"
-                                            " ON CONFLICT DO UPDATE SET value = excluded.value"));
-  return query.bind(1, name).bind(2, as_integer(value)).run();
+  return database_->run(
+      "INSERT INTO fact VALUES (?1, ?2) ON CONFLICT DO UPDATE SET value = excluded.value", name,
+      as_integer(value));
 }
 
 Status Memory::begin(std::uint64_t now_s) {
@@ -104,8 +98,7 @@ Status Memory::step_back() {
 Status Memory::end_sessions(std::uint64_t over_s) {
   for (const char* sql :
        {"DELETE FROM session WHERE until <= ?1", "DELETE FROM certificate WHERE until <= ?1"}) {
-    QUORATE_TRY(Query query, database_->query(sql));
-    QUORATE_CHECK(query.bind(1, as_integer(over_s)).run());
+    QUORATE_CHECK(database_->run(sql, as_integer(over_s)));
   }
   return Done{};
 }
@@ -128,16 +121,14 @@ Status Memory::forget() {
 
 // What has expired can be forgotten once it is written down that it was.
 Status Memory::forget_used() {
-  QUORATE_TRY(Query find, database_->query("SELECT max(until) FROM used WHERE until < ?1"));
-  QUORATE_TRY(const bool has_row, find.bind(1, as_integer(now_s_)).step());
-  if (!has_row || find.is_null(0)) return Done{};
-  const auto last_s = static_cast<std::uint64_t>(find.integer(0));
-  find.reset();
+  QUORATE_TRY(const auto last_s,
+              database_->value<std::uint64_t>("SELECT max(until) FROM used WHERE until < ?1",
+                                              as_integer(now_s_)));
+  if (!last_s) return Done{};
   // What was forgotten by a clock far ahead may have been later.
-  forgotten_until_s_ = std::max(forgotten_until_s_, last_s + 1);
+  forgotten_until_s_ = std::max(forgotten_until_s_, *last_s + 1);
   QUORATE_CHECK(put_fact(forgotten, forgotten_until_s_));
-  QUORATE_TRY(Query forget, database_->query("DELETE FROM used WHERE until < ?1"));
-  return forget.bind(1, as_integer(now_s_)).run();
+  return database_->run("DELETE FROM used WHERE until < ?1", as_integer(now_s_));
 }
 
 Status Memory::commit() {
@@ -170,61 +161,49 @@ void Memory::restore() {
 Result<Memory::Answer> Memory::remember(const std::string& jti, std::uint64_t until_s) {
   QUORATE_CHECK(write());
   if (until_s < std::max(forgotten_until_s_, restored_until_s_)) return Answer::forgotten;
-  QUORATE_TRY(Query find, database_->query("SELECT 1 FROM used WHERE jti = ?1"));
-  QUORATE_TRY(const bool is_there, find.bind(1, jti).step());
+  QUORATE_TRY(const bool is_there, database_->has_row("SELECT 1 FROM used WHERE jti = ?1", jti));
   if (is_there) return Answer::seen;
-  QUORATE_TRY(Query insert, database_->query("INSERT INTO used VALUES (?1, ?2)"));
-  QUORATE_CHECK(insert.bind(1, jti).bind(2, as_integer(until_s)).run());
+  QUORATE_CHECK(database_->run("INSERT INTO used VALUES (?1, ?2)", jti, as_integer(until_s)));
   return Answer::fresh;
 }
 
 Status Memory::keep(const layout::Hash& secret, const KeptSession& session) {
   QUORATE_CHECK(write());
-  QUORATE_TRY(Query insert,
-              database_->query("INSERT INTO session VALUES (?1, ?2, ?3, ?4, ?5, ?6)"));
-  return insert.bind(1, ByteView(secret))
-      .bind(2, session.envelope)
-      .bind(3, static_cast<std::int64_t>(session.key.kind))
-      .bind(4, session.key.thumbprint)
-      .bind(5, static_cast<std::int64_t>(session.proof))
-      .bind(6, as_integer(session.expires_s))
-      .run();
+  return database_->run("INSERT INTO session VALUES (?1, ?2, ?3, ?4, ?5, ?6)", secret,
+                        session.envelope, session.key.kind, session.key.thumbprint, session.proof,
+                        as_integer(session.expires_s));
 }
 
 Result<std::optional<KeptSession>> Memory::session(const layout::Hash& secret) {
   using Kind = statement::AccessPayload::Confirmation;
-  QUORATE_TRY(Query find, database_->query("SELECT envelope, key_kind, thumbprint, proof, until"
-                                           " FROM session WHERE secret = ?1"));
-  QUORATE_TRY(const bool is_there, find.bind(1, ByteView(secret)).step());
+  QUORATE_TRY(
+      Query find,
+      database_->select(
+          "SELECT envelope, key_kind, thumbprint, proof, until FROM session WHERE secret = ?1",
+          secret));
+  QUORATE_TRY(const bool is_there, find.step());
   if (!is_there) return std::optional<KeptSession>{};
   KeptSession session;
   session.envelope = find.text(0);
   session.key = {static_cast<Kind>(find.integer(1)), find.text(2)};
   session.proof = static_cast<KeptSession::Proof>(find.integer(3));
-  session.expires_s = static_cast<std::uint64_t>(find.integer(4));
+  session.expires_s = find.number(4);
   return std::optional(std::move(session));
 }
 
 Status Memory::keep_certificate(const std::string& ca, std::uint64_t serial,
                                 const std::string& envelope, std::uint64_t expires_s) {
   QUORATE_CHECK(write());
-  QUORATE_TRY(Query insert,
-              database_->query("INSERT INTO certificate VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO"
-                               " UPDATE SET envelope = excluded.envelope, until = excluded.until"));
-  return insert.bind(1, ca)
-      .bind(2, static_cast<std::int64_t>(serial))
-      .bind(3, envelope)
-      .bind(4, as_integer(expires_s))
-      .run();
+  return database_->run(
+      "INSERT INTO certificate VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET envelope = "
+      "excluded.envelope, until = excluded.until",
+      ca, serial, envelope, as_integer(expires_s));
 }
 
 Result<std::optional<std::string>> Memory::of_certificate(const std::string& ca,
                                                           std::uint64_t serial) {
-  QUORATE_TRY(Query find, database_->query("SELECT envelope FROM certificate"
-                                           " WHERE ca = ?1 AND serial = ?2"));
-  QUORATE_TRY(const bool is_there,
-              find.bind(1, ca).bind(2, static_cast<std::int64_t>(serial)).step());
-  return is_there ? std::optional(find.text(0)) : std::nullopt;
+  return database_->value<std::string>(
+      "SELECT envelope FROM certificate WHERE ca = ?1 AND serial = ?2", ca, serial);
 }
 
 Status Memory::keep(Trust kind, const std::vector<std::string>& envelopes) {
@@ -232,9 +211,8 @@ Status Memory::keep(Trust kind, const std::vector<std::string>& envelopes) {
   if (envelopes.empty()) return Done{};
   const auto write_all = [&]() -> Status {
     for (const std::string& envelope : envelopes) {
-      QUORATE_TRY(Query insert,
-                  database_->query("INSERT INTO trust (kind, envelope) VALUES (?1, ?2)"));
-      QUORATE_CHECK(insert.bind(1, static_cast<std::int64_t>(kind)).bind(2, envelope).run());
+      QUORATE_CHECK(
+          database_->run("INSERT INTO trust (kind, envelope) VALUES (?1, ?2)", kind, envelope));
     }
     return Done{};
   };
@@ -247,15 +225,8 @@ Status Memory::keep(Trust kind, const std::vector<std::string>& envelopes) {
 }
 
 Result<std::vector<std::string>> Memory::kept(Trust kind) {
-  QUORATE_TRY(Query find,
-              database_->query("SELECT envelope FROM trust WHERE kind = ?1 ORDER BY id"));
-  find.bind(1, static_cast<std::int64_t>(kind));
-  std::vector<std::string> envelopes;
-  for (;;) {
-    QUORATE_TRY(const bool has_row, find.step());
-    if (!has_row) return envelopes;
-    envelopes.push_back(find.text(0));
-  }
+  return database_->all(store::row_of<std::string>,
+                        "SELECT envelope FROM trust WHERE kind = ?1 ORDER BY id", kind);
 }
 
 Status Memory::forget_until(std::uint64_t until_s) {

@@ -36,10 +36,8 @@ bool has_checked_time(const record::Record& record) {
 }
 
 Result<bool> is_in_found(store::Database& database, const store::Texts::Found& row) {
-  QUORATE_TRY(store::Query query,
-              database.query("SELECT 1 FROM found WHERE run = ?1 AND id = ?2 AND leaf = ?3"));
-  query.bind(1, as_row(row.leaf / store::Texts::leaves_of_run)).bind(2, row.id);
-  return query.bind(3, as_row(row.leaf)).step();
+  return database.has_row("SELECT 1 FROM found WHERE run = ?1 AND id = ?2 AND leaf = ?3",
+                          row.leaf / store::Texts::leaves_of_run, row.id, row.leaf);
 }
 
 }  // namespace
@@ -421,10 +419,8 @@ Status Aging::finish_segment() {
 }
 
 Result<std::uint64_t> Aging::first_in_database() {
-  QUORATE_TRY(store::Query first, store_.database().query("SELECT min(number) FROM leaf"));
-  QUORATE_TRY(const bool has_row, first.step());
-  if (!has_row || first.is_null(0)) return std::numeric_limits<std::uint64_t>::max();
-  return as_number(first.integer(0));
+  return store_.database().value_or(std::numeric_limits<std::uint64_t>::max(),
+                                    "SELECT min(number) FROM leaf");
 }
 
 Result<bool> Aging::delete_moved_rows(std::uint64_t seen_by_all) {
@@ -443,13 +439,10 @@ Result<bool> Aging::delete_moved_rows(std::uint64_t seen_by_all) {
 
 Status Aging::delete_rows(unsigned level, std::uint64_t from, std::uint64_t to) {
   QUORATE_TRY(store::Transaction transaction, store_.begin());
-  const auto delete_range = [&](const char* sql, std::uint64_t first, std::uint64_t end) -> Status {
-    QUORATE_TRY(store::Query query, store_.database().query(sql));
-    return query.bind(1, as_row(first)).bind(2, as_row(end)).run();
-  };
-  QUORATE_CHECK(delete_range("DELETE FROM leaf WHERE number >= ?1 AND number < ?2", from, to));
+  store::Database& database = store_.database();
+  QUORATE_CHECK(database.run("DELETE FROM leaf WHERE number >= ?1 AND number < ?2", from, to));
   // The hash over the segment is the first of those that stay.
-  QUORATE_CHECK(delete_range("DELETE FROM subtree WHERE number >= ?1 AND number < ?2",
+  QUORATE_CHECK(database.run("DELETE FROM subtree WHERE number >= ?1 AND number < ?2",
                              subtrees_of(from),
                              std::min(subtrees_of(to), row_of(level, from >> level))));
   QUORATE_CHECK(texts_.erase(from, to));

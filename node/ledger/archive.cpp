@@ -7,9 +7,6 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
-#include "node/store/columns.h"
-#include "node/store/exactly.h"
-#include "node/store/read_rows.h"
 #include "proto/encoding/layout.h"
 #include "proto/ledger/merkle_tree.h"
 
@@ -31,19 +28,16 @@ constexpr std::string_view fact_of_complaints = "archive-complaints";
 constexpr std::uint64_t most_claims = std::uint64_t{1} << 62;
 
 Result<std::uint64_t> read_count(store::Database& database, std::string_view fact) {
-  QUORATE_TRY(store::Query query, database.query("SELECT value FROM fact WHERE name = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, fact).step());
-  if (!has_row) return std::uint64_t{0};
-  QUORATE_TRY(const ByteArray<8> stored, store::exactly<8>(query.blob(0)));
-  return layout::Reader(stored).u64("count");
+  QUORATE_TRY(const auto stored,
+              database.value<ByteArray<8>>("SELECT value FROM fact WHERE name = ?1", fact));
+  if (!stored) return std::uint64_t{0};
+  return layout::Reader(*stored).u64("count");
 }
 
 Status put_count(store::Database& database, std::string_view fact, std::uint64_t count) {
-  layout::Writer value;
-  value.u64(count);
-  QUORATE_TRY(store::Query query, database.query("INSERT INTO fact (name, value) VALUES (?1, ?2)"
-                                                 " ON CONFLICT (name) DO UPDATE SET value = ?2"));
-  return query.bind(1, fact).bind(2, ByteView(value.bytes())).run();
+  return database.run(
+      "INSERT INTO fact (name, value) VALUES (?1, ?2) ON CONFLICT (name) DO UPDATE SET value = ?2",
+      fact, layout::Writer().u64(count).bytes());
 }
 
 Status commit_count(store::Database& database, std::string_view fact, std::uint64_t count) {
@@ -143,43 +137,35 @@ Status Archive::note(const Segment& segment, std::uint64_t erased) {
   QUORATE_TRY(const Extent all, extent());
   if (segment.number != all.segments) return table_changed();
   extent_is_of_.reset();
-  QUORATE_TRY(store::Query query,
-              database_.query("INSERT INTO segment (number, level, erased) VALUES (?1, ?2, ?3)"));
-  query.bind(1, store::as_bits(segment.number)).bind(2, store::as_bits(segment.level));
-  return query.bind(3, store::as_bits(erased)).run();
+  return database_.run("INSERT INTO segment (number, level, erased) VALUES (?1, ?2, ?3)",
+                       segment.number, segment.level, erased);
 }
 
 Result<std::uint64_t> Archive::erased(std::uint64_t segment) {
-  QUORATE_TRY(store::Query query, database_.query("SELECT erased FROM segment WHERE number = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, store::as_bits(segment)).step());
-  if (!has_row) return table_changed();
-  return static_cast<std::uint64_t>(query.integer(0));
+  QUORATE_TRY(const auto count, database_.value<std::uint64_t>(
+                                    "SELECT erased FROM segment WHERE number = ?1", segment));
+  if (!count) return table_changed();
+  return *count;
 }
 
 Status Archive::set_erased(std::uint64_t segment, std::uint64_t leaves) {
   forget_read();
-  QUORATE_TRY(store::Query query,
-              database_.query("UPDATE segment SET erased = ?2 WHERE number = ?1"));
-  return query.bind(1, store::as_bits(segment)).bind(2, store::as_bits(leaves)).run();
+  return database_.run("UPDATE segment SET erased = ?2 WHERE number = ?1", segment, leaves);
 }
 
 Result<std::vector<std::uint64_t>> Archive::segments_with_texts() {
   QUORATE_TRY(const Extent all, extent());
-  QUORATE_TRY(store::Query query,
-              database_.query("SELECT number FROM segment WHERE erased < ?1 ORDER BY number DESC"));
-  query.bind(1, std::int64_t{1} << all.level);
-  return store::read_rows<std::uint64_t>(query, [](const store::Query& row) {
-    return Result<std::uint64_t>(static_cast<std::uint64_t>(row.integer(0)));
-  });
+  return database_.all(store::row_of<std::uint64_t>,
+                       "SELECT number FROM segment WHERE erased < ?1 ORDER BY number DESC",
+                       std::int64_t{1} << all.level);
 }
 
 Result<std::uint64_t> Archive::next_with_texts(std::uint64_t from) {
   QUORATE_TRY(const Extent all, extent());
-  QUORATE_TRY(store::Query query, database_.query("SELECT number FROM segment WHERE number >= ?1"
-                                                  " AND erased < ?2 ORDER BY number LIMIT 1"));
-  query.bind(1, store::as_bits(from)).bind(2, std::int64_t{1} << all.level);
-  QUORATE_TRY(const bool has_row, query.step());
-  return has_row ? static_cast<std::uint64_t>(query.integer(0)) : all.segments;
+  return database_.value_or(
+      all.segments,
+      "SELECT number FROM segment WHERE number >= ?1 AND erased < ?2 ORDER BY number LIMIT 1", from,
+      std::int64_t{1} << all.level);
 }
 
 Status Archive::remove_for_good(const std::vector<std::string>& names) {

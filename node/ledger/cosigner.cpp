@@ -4,7 +4,6 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/probe.h"
 #include "node/ledger/merkle_proofs.h"
-#include "node/store/read_rows.h"
 #include "proto/encoding/layout.h"
 
 namespace quorate::ledger {
@@ -80,9 +79,10 @@ Result<Cosigner::Answer> Cosigner::cosign(const Asked& asked,
 }
 
 Result<std::optional<Cosigner::Held>> Cosigner::held(const ed25519::Point& identity) {
-  QUORATE_TRY(store::Query query, store_.database().query("SELECT origin, note FROM cosigned WHERE"
-                                                          " identity = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, identity.bytes()).step());
+  QUORATE_TRY(store::Query query,
+              store_.database().select("SELECT origin, note FROM cosigned WHERE identity = ?1",
+                                       identity.bytes()));
+  QUORATE_TRY(const bool has_row, query.step());
   if (!has_row) return std::optional<Held>();
   Held held{{}, query.text(1)};
   auto checkpoint = record::open_note(held.note, query.text(0), identity);
@@ -98,23 +98,16 @@ Status Cosigner::remember(const ed25519::Point& identity, const std::string& ori
                           const std::string& note) {
   QUORATE_INVARIANT(!store_.database().is_in_transaction());
   QUORATE_TRY(store::Transaction transaction, store_.begin());
-  {
-    QUORATE_TRY(store::Query put,
-                store_.database().query("INSERT INTO cosigned (identity, origin, note) VALUES (?1,"
-                                        " ?2, ?3) ON CONFLICT (identity) DO UPDATE SET origin ="
-                                        " ?2, note = ?3"));
-    QUORATE_CHECK(put.bind(1, identity.bytes()).bind(2, origin).bind(3, note).run());
-  }
+  QUORATE_CHECK(
+      store_.database().run("INSERT INTO cosigned (identity, origin, note) VALUES (?1, ?2, ?3) ON "
+                            "CONFLICT (identity) DO UPDATE SET origin = ?2, note = ?3",
+                            identity.bytes(), origin, note));
   return transaction.commit();
 }
 
 Result<std::vector<std::pair<Bytes, std::string>>> cosigned_origins(store::Store& store) {
-  using Named = std::pair<Bytes, std::string>;
-  QUORATE_TRY(store::Query query,
-              store.database().query("SELECT identity, origin FROM cosigned ORDER BY identity"));
-  return store::read_rows<Named>(query, [](const store::Query& row) -> Result<Named> {
-    return Named(row.blob(0), row.text(1));
-  });
+  return store.database().all(store::row_of<std::pair<Bytes, std::string>, Bytes, std::string>,
+                              "SELECT identity, origin FROM cosigned ORDER BY identity");
 }
 
 }  // namespace quorate::ledger

@@ -105,10 +105,7 @@ Result<Ledger::Edge> Ledger::load_edge(std::uint64_t size, RangeRoots read) {
 }
 
 Result<std::optional<std::string>> Ledger::stored_note() {
-  QUORATE_TRY(store::Query query, database_.query("SELECT note FROM checkpoint"));
-  QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row) return std::optional<std::string>();
-  return std::optional<std::string>(query.text(0));
+  return database_.value<std::string>("SELECT note FROM checkpoint");
 }
 
 Result<Ledger::Memory> Ledger::load() {
@@ -159,7 +156,7 @@ Result<std::uint64_t> Ledger::append(const record::Salt& salt, ByteView record) 
   const Bytes data = record::leaf(salt, record);
   QUORATE_TRY(store::Query insert,
               database_.query("INSERT INTO leaf (number, data) VALUES (?1, ?2)"));
-  QUORATE_CHECK(insert.bind(1, as_row(index)).bind_view(2, data).run());
+  QUORATE_CHECK(insert.bind(1, index).bind_view(2, data).run());
   const Hash of_leaf = record::leaf_hash(data);
   Hash hash = of_leaf;
   unsigned level = 0;
@@ -168,7 +165,7 @@ Result<std::uint64_t> Ledger::append(const record::Salt& salt, ByteView record) 
     const std::uint64_t row = row_of(level + 1, index >> (level + 1));
     QUORATE_TRY(store::Query insert_subtree,
                 database_.query("INSERT INTO subtree (number, hash) VALUES (?1, ?2)"));
-    QUORATE_CHECK(insert_subtree.bind(1, as_row(row)).bind_view(2, hash).run());
+    QUORATE_CHECK(insert_subtree.bind(1, row).bind_view(2, hash).run());
     newest.subtrees.push_back(hash);
   }
   newest.salts.push_back(salt);
@@ -184,10 +181,10 @@ Status Ledger::seal(const ed25519::SigningKey& identity) {
   if (memory->sealed == memory->edge.size) return Done{};
   const Hash root = memory->edge.root(&memory->newest.tails);
   std::string note = record::sign_note({origin_, {memory->edge.size, root}}, identity);
-  QUORATE_TRY(store::Query put, database_.query("INSERT INTO checkpoint (number, note) VALUES (1,"
-                                                " ?1) ON CONFLICT (number) DO UPDATE SET note ="
-                                                " ?1"));
-  QUORATE_CHECK(put.bind(1, note).run());
+  QUORATE_CHECK(
+      database_.run("INSERT INTO checkpoint (number, note) VALUES (1, ?1) ON CONFLICT (number) DO "
+                    "UPDATE SET note = ?1",
+                    note));
   memory->note = std::move(note);
   memory->sealed = memory->edge.size;
   return Done{};

@@ -100,8 +100,9 @@ Result<Bytes> Ledger::leaf_bytes(std::uint64_t index) {
     QUORATE_TRY(const ByteView leaf, archive_.leaf(index));
     return Bytes(leaf.begin(), leaf.end());
   }
-  QUORATE_TRY(store::Query query, database_.query("SELECT data FROM leaf WHERE number = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, as_row(index)).step());
+  QUORATE_TRY(store::Query query,
+              database_.select("SELECT data FROM leaf WHERE number = ?1", index));
+  QUORATE_TRY(const bool has_row, query.step());
   if (!has_row) return rewritten(leaves_named(0, index) + " is missing");
   return query.blob(0);
 }
@@ -115,8 +116,9 @@ Result<Hash> Ledger::subtree(unsigned level, std::uint64_t number) {
   if (level < archived.level && (number << level) < archived.leaves()) {
     return archive_.subtree(level, number);
   }
-  QUORATE_TRY(store::Query query, database_.query("SELECT hash FROM subtree WHERE number = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, as_row(row_of(level, number))).step());
+  QUORATE_TRY(store::Query query, database_.select("SELECT hash FROM subtree WHERE number = ?1",
+                                                   row_of(level, number)));
+  QUORATE_TRY(const bool has_row, query.step());
   if (!has_row) return rewritten("the hash over " + leaves_named(level, number) + " is missing");
   return hash_in(query, 0, leaves_named(level, number));
 }

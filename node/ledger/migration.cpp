@@ -3,8 +3,6 @@
 #include <algorithm>
 
 #include "node/ledger/stored_verdicts.h"
-#include "node/store/columns.h"
-#include "node/store/exactly.h"
 
 namespace quorate::node::migration {
 namespace {
@@ -17,13 +15,14 @@ Result<std::vector<RowSignatures::Listed>> listed_with(store::Store& store,
                                                        const record::Verdict& verdict,
                                                        std::int64_t leaf) {
   std::vector<RowSignatures::Listed> listed;
-  QUORATE_TRY(Query earlier, store.database().query("SELECT 1 FROM verdict WHERE request_id = ?1"
-                                                    " AND +leaf < ?2 LIMIT 1"));
-  QUORATE_TRY(const bool has_earlier, earlier.bind(1, verdict.request_id).bind(2, leaf).step());
+  QUORATE_TRY(
+      const bool has_earlier,
+      store.database().has_row("SELECT 1 FROM verdict WHERE request_id = ?1 AND +leaf < ?2 LIMIT 1",
+                               verdict.request_id, leaf));
   if (has_earlier) return listed;
   QUORATE_TRY(Query query,
-              store.database().query("SELECT evidence, vouched FROM listed WHERE request_id = ?1"));
-  query.bind(1, verdict.request_id);
+              store.database().select("SELECT evidence, vouched FROM listed WHERE request_id = ?1",
+                                      verdict.request_id));
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
     if (!has_row) return listed;
@@ -48,41 +47,36 @@ Status copy_verdicts(store::Store& store, std::uint64_t ended_before_s) {
     row.person = old.text(2);
     row.policy_file = exactly<32>(old.view(3)).value_or(layout::Hash{});
     row.lists = exactly<32>(old.view(4)).value_or(layout::Hash{});
-    row.stands_until = static_cast<std::uint64_t>(old.integer(5));
+    row.stands_until = old.number(5);
     row.reason_salt = exactly<16>(old.view(6)).value_or(record::Salt{});
     RowSignatures signatures;
     signatures.verdict = exactly<64>(old.view(7)).value_or(ed25519::Signature{});
     signatures.vouched = exactly<64>(old.view(8)).value_or(ed25519::Signature{});
     QUORATE_TRY(signatures.listed, listed_with(store, *verdict, old.integer(0)));
     put_signatures(row, signatures);
-    QUORATE_CHECK(store.verdicts().put(verdict->not_after, verdict->request_id,
-                                       static_cast<std::uint64_t>(old.integer(0)), row));
+    QUORATE_CHECK(
+        store.verdicts().put(verdict->not_after, verdict->request_id, old.number(0), row));
   }
 }
 
-using store::as_bits;
 using store::Query;
 
 // Over the row of the same leaf, where pruning has not come to it yet.
 Status put_old_rows(store::Database& database, const StoredVerdict& stored,
                     const RowSignatures& signatures) {
   const record::Verdict& verdict = stored.verdict;
-  QUORATE_TRY(
-      Query put,
-      database.query("REPLACE INTO verdict (request_id, decision, code, profile, revocation,"
-                     " policy_file, record, signature, reason_salt, person, leaf, lists,"
-                     " stands_until, vouched) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9,"
-                     " ?10, ?11, ?12, ?13, ?14)"));
-  put.bind(1, verdict.request_id).bind(2, static_cast<std::int64_t>(verdict.decision));
-  put.bind(3, std::int64_t{verdict.code}).bind(4, verdict.profile);
-  put.bind(5, as_bits(verdict.revocation)).bind(6, stored.policy_file).bind(7, stored.record);
-  put.bind(8, signatures.verdict).bind(9, stored.reason_salt).bind(10, stored.person);
-  put.bind(11, as_bits(stored.leaf)).bind(12, stored.lists).bind(13, as_bits(stored.stands_until));
-  QUORATE_CHECK(put.bind(14, signatures.vouched).run());
+  QUORATE_CHECK(database.run(
+      "REPLACE INTO verdict (request_id, decision, code, profile, revocation, policy_file, record, "
+      "signature, reason_salt, person, leaf, lists, stands_until, vouched) VALUES (?1, ?2, ?3, ?4, "
+      "?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14)",
+      verdict.request_id, verdict.decision, verdict.code, verdict.profile, verdict.revocation,
+      stored.policy_file, stored.record, signatures.verdict, stored.reason_salt, stored.person,
+      stored.leaf, stored.lists, stored.stands_until, signatures.vouched));
   for (const RowSignatures::Listed& one : signatures.listed) {
-    QUORATE_TRY(Query list, database.query("INSERT INTO listed (request_id, evidence, vouched)"
-                                           " VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING"));
-    QUORATE_CHECK(list.bind(1, verdict.request_id).bind(2, one.id).bind(3, one.vouched).run());
+    QUORATE_CHECK(
+        database.run("INSERT INTO listed (request_id, evidence, vouched) VALUES (?1, ?2, ?3) ON "
+                     "CONFLICT DO NOTHING",
+                     verdict.request_id, one.id, one.vouched));
   }
   return Done{};
 }
@@ -94,7 +88,7 @@ Result<std::uint64_t> write_verdicts_back(store::Store& store, ledger::Ledger& l
   for (std::uint64_t written = 0;; ++written) {
     QUORATE_TRY(const bool has_row, leaves.step());
     if (!has_row) return written;
-    const auto leaf = static_cast<std::uint64_t>(leaves.integer(0));
+    const auto leaf = leaves.number(0);
     QUORATE_TRY(store::AnswerRow row, store.verdicts().answer(leaf));
     QUORATE_TRY(record::Leaf stands, ledger.leaf(leaf));
     QUORATE_TRY(const StoredVerdict stored, key.open(leaf, std::move(stands), std::move(row)));
@@ -107,8 +101,7 @@ Status write_serials_back(store::Store& store, ledger::Ledger& ledger) {
   for (;;) {
     QUORATE_TRY(const bool has_row, live.step());
     if (!has_row) return Done{};
-    QUORATE_TRY(const record::Leaf stands,
-                ledger.leaf(static_cast<std::uint64_t>(live.integer(0))));
+    QUORATE_TRY(const record::Leaf stands, ledger.leaf(live.number(0)));
     const auto* verdict = std::get_if<record::Verdict>(&stands.record.body);
     if (verdict == nullptr) {
       return fail(Code::ledger_rewritten, "a stored serial names leaf " +
@@ -116,14 +109,13 @@ Status write_serials_back(store::Store& store, ledger::Ledger& ledger) {
                                               ", which is no verdict");
     }
     QUORATE_TRY(const auto root_id, store::exactly<32>(live.view(1)));
-    QUORATE_CHECK(store.verdicts().serials().take_for_ever(
-        root_id, static_cast<std::uint64_t>(live.integer(2)), verdict->request_id));
+    QUORATE_CHECK(
+        store.verdicts().serials().take_for_ever(root_id, live.number(2), verdict->request_id));
   }
 }
 
 Status check_has_no_batch(store::Database& database) {
-  QUORATE_TRY(Query batches, database.query("SELECT 1 FROM holding_batch"));
-  QUORATE_TRY(const bool has_one, batches.step());
+  QUORATE_TRY(const bool has_one, database.has_row("SELECT 1 FROM holding_batch"));
   if (!has_one) return Done{};
   return fail(
       Code::usage,

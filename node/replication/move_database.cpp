@@ -156,9 +156,8 @@ Result<std::uint64_t> count_rows(Database& file) {
   std::uint64_t all = 0;
   for (const Table& table : store::all_tables()) {
     const std::string sql = "SELECT count(*) FROM " + std::string(table.name);
-    QUORATE_TRY(Query query, file.query(sql.c_str()));
-    QUORATE_TRY(const bool has_row, query.step());
-    if (has_row) all += static_cast<std::uint64_t>(query.integer(0));
+    QUORATE_TRY(const std::uint64_t rows, file.value_or(std::uint64_t{0}, sql.c_str()));
+    all += rows;
   }
   return all;
 }

@@ -58,8 +58,6 @@ constexpr int first_of_replica = 10;
 // Tells whether there is a replica. Its id would not: SQLite's substr() of an empty blob is NULL.
 constexpr int starts_of_replica = 14;
 
-std::int64_t as_column(std::uint64_t number) { return static_cast<std::int64_t>(number); }
-
 Unexpected<Error> damaged_table(const std::string& table) {
   return fail(Code::io, "the table `" + table +
                             "` is not as the replicas wrote it: undo what was done to it, or "
@@ -178,8 +176,7 @@ Result<bool> has_head(Database& database) {
       database.dialect() == store::Dialect::sqlite
           ? "SELECT name FROM sqlite_master WHERE type = 'table' AND name = 'head'"
           : "SELECT 1::bigint WHERE to_regclass('head') IS NOT NULL";
-  QUORATE_TRY(Query query, database.query(sql));
-  return query.step();
+  return database.has_row(sql);
 }
 
 Status create_rows(Database& database, const std::string& origin, const Id& copy) {
@@ -187,10 +184,10 @@ Status create_rows(Database& database, const std::string& origin, const Id& copy
   for (const char* table : is_sqlite ? sqlite_tables : postgres_tables) {
     QUORATE_CHECK(database.run(table));
   }
-  QUORATE_TRY(Query insert,
-              database.query("INSERT INTO head (number, origin, copy_id, enabled, turn, settings,"
-                             " round, round_id, run) VALUES (1, ?1, ?2, 0, 0, ?3, 0, ?4, ?4)"));
-  return insert.bind(1, origin).bind(2, copy).bind(3, layout::Hash{}).bind(4, Id{}).run();
+  return database.run(
+      "INSERT INTO head (number, origin, copy_id, enabled, turn, settings, round, round_id, run) "
+      "VALUES (1, ?1, ?2, 0, 0, ?3, 0, ?4, ?4)",
+      origin, copy, layout::Hash{}, Id{});
 }
 
 Status drop_rows(Database& database) {
@@ -216,25 +213,21 @@ Result<View> read_view(Database& database) {
 }
 
 Result<bool> is_struck_off(Database& database, const Id& replica) {
-  QUORATE_TRY(Query query,
-              database.query("SELECT id FROM replica WHERE id = ?1 AND struck_off <> 0"));
-  return query.bind(1, replica).step();
+  return database.has_row("SELECT id FROM replica WHERE id = ?1 AND struck_off <> 0", replica);
 }
 
 Result<bool> has_change(Database& database, const Change& change) {
-  QUORATE_TRY(Query query, database.query("SELECT id FROM change WHERE number = ?1 AND id = ?2"));
-  return query.bind(1, as_column(change.number)).bind(2, change.id).step();
+  return database.has_row("SELECT id FROM change WHERE number = ?1 AND id = ?2", change.number,
+                          change.id);
 }
 
 Result<Topics> topics_after(Database& database, std::uint64_t change) {
-  QUORATE_TRY(Query query, database.query("SELECT DISTINCT topics FROM change WHERE number > ?1"));
-  query.bind(1, as_column(change));
+  QUORATE_TRY(const auto each,
+              database.all(store::row_of<Topics>,
+                           "SELECT DISTINCT topics FROM change WHERE number > ?1", change));
   Topics topics = 0;
-  for (;;) {
-    QUORATE_TRY(const bool has_row, query.step());
-    if (!has_row) return topics;
-    topics |= static_cast<Topics>(query.integer(0));
-  }
+  for (const Topics some : each) topics |= some;
+  return topics;
 }
 
 Status count_commit(Database& database) {
@@ -246,43 +239,33 @@ Status put_enabled(Database& database) {
 }
 
 Status put_settings(Database& database, const layout::Hash& settings) {
-  QUORATE_TRY(Query update, database.query("UPDATE head SET settings = ?1 WHERE number = 1"));
-  return update.bind(1, settings).run();
+  return database.run("UPDATE head SET settings = ?1 WHERE number = 1", settings);
 }
 
 Status put_round(Database& database, const Round& round, ByteView run) {
-  QUORATE_TRY(Query update, database.query("UPDATE head SET round = ?1, round_id = ?2, run = ?3"
-                                           " WHERE number = 1"));
-  return update.bind(1, as_column(round.number)).bind(2, round.id).bind(3, run).run();
+  return database.run("UPDATE head SET round = ?1, round_id = ?2, run = ?3 WHERE number = 1",
+                      round.number, round.id, run);
 }
 
 Status put_row(Database& database, const Row& row) {
-  QUORATE_TRY(
-      Query put,
-      database.query("INSERT INTO replica (id, name, release_name, process, starts, heard, proved,"
-                     " missing, settings, clock_offset, noted, struck_off)"
-                     " VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, 0)"
-                     " ON CONFLICT (id) DO UPDATE SET name = ?2, release_name = ?3, process = ?4,"
-                     " starts = ?5, heard = ?6, proved = ?7, missing = ?8, settings = ?9,"
-                     " clock_offset = ?10, noted = ?11"));
   Bytes noted;
   for (const Id& id : row.noted) append(noted, id);
-  put.bind(1, row.id).bind(2, row.name).bind(3, row.release).bind(4, row.process);
-  put.bind(5, as_column(row.start)).bind(6, as_column(row.heard_ms)).bind(7, row.proved);
-  put.bind(8, row.missing).bind(9, row.settings).bind(10, row.clock_offset_ms).bind(11, noted);
-  return put.run();
+  return database.run(
+      "INSERT INTO replica (id, name, release_name, process, starts, heard, proved, missing, "
+      "settings, clock_offset, noted, struck_off) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, "
+      "?11, 0) ON CONFLICT (id) DO UPDATE SET name = ?2, release_name = ?3, process = ?4, starts = "
+      "?5, heard = ?6, proved = ?7, missing = ?8, settings = ?9, clock_offset = ?10, noted = ?11",
+      row.id, row.name, row.release, row.process, row.start, row.heard_ms, row.proved, row.missing,
+      row.settings, row.clock_offset_ms, noted);
 }
 
 Status put_struck_off(Database& database, const Id& replica) {
-  QUORATE_TRY(Query update, database.query("UPDATE replica SET struck_off = 1 WHERE id = ?1"));
-  return update.bind(1, replica).run();
+  return database.run("UPDATE replica SET struck_off = 1 WHERE id = ?1", replica);
 }
 
 Status add_change(Database& database, const Change& change, Topics topics) {
-  QUORATE_TRY(Query insert,
-              database.query("INSERT INTO change (number, id, topics) VALUES (?1, ?2, ?3)"));
-  insert.bind(1, as_column(change.number)).bind(2, change.id).bind(3, as_column(topics));
-  return insert.run();
+  return database.run("INSERT INTO change (number, id, topics) VALUES (?1, ?2, ?3)", change.number,
+                      change.id, topics);
 }
 
 }  // namespace quorate::replicas

@@ -57,7 +57,7 @@ class Rows {
 
   Status create_tables();
 
-  // --- lists: rows.cpp
+  // --- lists
 
   // Of which there are lists or entries.
   Result<std::vector<RootId>> list_roots();
@@ -120,10 +120,6 @@ class Rows {
   Status put_trusted_bundle(const Hash& hash);
 
  private:
-  Result<std::optional<Hash>> one_hash(store::Query& query);
-  Status run(const char* sql, std::uint64_t number);
-  Status run(const char* sql, const ByteArray<32>& id);
-
   store::Database& database_;
 };
 

@@ -1,8 +1,6 @@
 #include "node/store/ceremonies.h"
 
 #include "crypto/base/invariant.h"
-#include "node/store/exactly.h"
-#include "node/store/read_rows.h"
 #include "proto/encoding/layout.h"
 
 namespace quorate::store {
@@ -47,7 +45,7 @@ Result<CeremonyRow> read(const Query& row) {
   QUORATE_TRY(ceremony.id, exactly<32>(row.view(0)));
   ceremony.proposal = row.blob(1);
   ceremony.root = row.text(2);
-  ceremony.not_after = static_cast<std::uint64_t>(row.integer(3));
+  ceremony.not_after = row.number(3);
   const std::int64_t state = row.integer(4);
   if (state < 1 || state > 5) return fail(Code::io, "a ceremony of no known state");
   ceremony.state = static_cast<CeremonyState>(state);
@@ -73,15 +71,11 @@ Result<CeremonyRow> read(const Query& row) {
   return ceremony;
 }
 
-Result<std::vector<CeremonyRow>> read_all(Query& query) {
-  return read_rows<CeremonyRow>(query, read);
-}
-
-Result<std::optional<CeremonyRow>> read_first(Query& query) {
-  QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row) return std::optional<CeremonyRow>();
-  QUORATE_TRY(CeremonyRow row, read(query));
-  return std::optional(std::move(row));
+Result<HandOverRow> read_handover(const Query& row) {
+  if (row.integer(5) < 0 || row.integer(5) > static_cast<int>(HandOverRow::State::done))
+    return fail(Code::io, "a stored hand-over is damaged");
+  return row_of<HandOverRow, Hash, Hash, std::uint64_t, Bytes, std::uint64_t, HandOverRow::State>(
+      row);
 }
 
 }  // namespace
@@ -99,8 +93,7 @@ std::string_view name(CeremonyState state) {
 
 Result<std::optional<CeremonyRow>> Ceremonies::find(const Hash& id) {
   static const std::string sql = std::string(columns) + "WHERE id = ?1";
-  QUORATE_TRY(Query query, database_.query(sql.c_str()));
-  return read_first(query.bind(1, id));
+  return database_.first(read, sql.c_str(), id);
 }
 
 Result<std::optional<CeremonyRow>> Ceremonies::certified(const Hash& transcript) {
@@ -111,15 +104,13 @@ Result<std::optional<CeremonyRow>> Ceremonies::certified(const Hash& transcript)
       std::string(columns) +
       "WHERE substr(record, length(record) - 31) = ?1 AND +state = 4 ORDER BY number";
   const std::string& sql = database_.dialect() == Dialect::sqlite ? on_sqlite : on_postgres;
-  QUORATE_TRY(Query query, database_.query(sql.c_str()));
-  return read_first(query.bind(1, transcript));
+  return database_.first(read, sql.c_str(), transcript);
 }
 
 Result<std::vector<CeremonyRow>> Ceremonies::unfinished(const std::string& root) {
   static const std::string sql =
       std::string(columns) + "WHERE state IN (1, 2, 3) AND root = ?1 ORDER BY number";
-  QUORATE_TRY(Query query, database_.query(sql.c_str()));
-  return read_all(query.bind(1, root));
+  return database_.all(read, sql.c_str(), root);
 }
 
 Result<std::vector<CeremonyRow>> Ceremonies::reshares(const std::string& root) {
@@ -127,80 +118,51 @@ Result<std::vector<CeremonyRow>> Ceremonies::reshares(const std::string& root) {
       std::string(columns) +
       "WHERE state IN (1, 2, 3, 4, 5) AND root = ?1 AND substr(proposal, 2, 1) IN (?2, ?3)"
       " ORDER BY state, number";
-  QUORATE_TRY(Query query, database_.query(sql.c_str()));
-  return read_all(query.bind(1, root).bind(2, ByteArray<1>{0x03}).bind(3, ByteArray<1>{0x83}));
+  return database_.all(read, sql.c_str(), root, ByteArray<1>{0x03}, ByteArray<1>{0x83});
 }
 
 Result<std::vector<CeremonyRow>> Ceremonies::of_state(CeremonyState state) {
   static const std::string sql = std::string(columns) + "WHERE state = ?1 ORDER BY root, number";
-  QUORATE_TRY(Query query, database_.query(sql.c_str()));
-  query.bind(1, static_cast<std::int64_t>(state));
-  return read_all(query);
+  return database_.all(read, sql.c_str(), state);
 }
 
 Result<Ceremonies::Open> Ceremonies::count_open(const std::string& root) {
-  QUORATE_TRY(Query query, database_.query("SELECT count(*), count(CASE WHEN root = ?1 THEN 1 END)"
-                                           " FROM ceremony WHERE state IN (1, 2)"));
-  query.bind(1, root);
-  QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row) return fail(Code::io, "the node's database gave no count of its open ceremonies");
-  return Open{static_cast<std::size_t>(query.integer(1)),
-              static_cast<std::size_t>(query.integer(0))};
+  const auto read_open = row_of<Open, std::size_t, std::size_t>;
+  QUORATE_TRY(const auto open, database_.first(read_open,
+                                               "SELECT count(CASE WHEN root = ?1 THEN 1 END), "
+                                               "count(*) FROM ceremony WHERE state IN (1, 2)",
+                                               root));
+  if (!open) return fail(Code::io, "the node's database gave no count of its open ceremonies");
+  return *open;
 }
 
 Result<bool> Ceremonies::has_namesake(const Hash& id) {
-  QUORATE_TRY(Query query, database_.query("SELECT 1 FROM ceremony WHERE substr(id, 1, 16) = ?1"
-                                           " AND id <> ?2"));
-  return query.bind(1, ByteView(id).first(16)).bind(2, id).step();
+  return database_.has_row("SELECT 1 FROM ceremony WHERE substr(id, 1, 16) = ?1 AND id <> ?2",
+                           ByteView(id).first(16), id);
 }
 
 Result<std::vector<CeremonyRow>> Ceremonies::newest(std::size_t most) {
   static const std::string sql = std::string(columns) + "ORDER BY number DESC LIMIT ?1";
-  QUORATE_TRY(Query query, database_.query(sql.c_str()));
-  query.bind(1, static_cast<std::int64_t>(most));
-  return read_all(query);
+  return database_.all(read, sql.c_str(), most);
 }
 
 Status Ceremonies::put(const CeremonyRow& row) {
-  QUORATE_TRY(Query query,
-              database_.query(
-                  "INSERT INTO ceremony (number, id, proposal, root, not_after, state, hello,"
-                  " receive_keys, hellos, deal, deals, answer, record, candidate_key, candidate,"
-                  " confirms) VALUES ((SELECT coalesce(max(number), 0) + 1 FROM ceremony),"
-                  " ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15)"
-                  " ON CONFLICT (id) DO UPDATE SET state = ?5, receive_keys = ?7, hellos = ?8,"
-                  " deal = ?9, deals = ?10, answer = ?11, record = ?12, candidate_key = ?13,"
-                  " candidate = ?14, confirms = ?15"));
-  query.bind(1, row.id)
-      .bind(2, row.proposal)
-      .bind(3, row.root)
-      .bind(4, static_cast<std::int64_t>(row.not_after))
-      .bind(5, static_cast<std::int64_t>(row.state))
-      .bind(6, encode(row.hello))
-      .bind(7, row.receive_keys)
-      .bind(8, encode(row.hellos))
-      .bind(9, encode(row.deal))
-      .bind(10, encode(row.deals))
-      .bind(11, encode(row.answer))
-      .bind(12, row.record)
-      .bind(15, encode(row.confirms));
-  if (row.candidate) {
-    query.bind(13, row.candidate->key_id).bind(14, row.candidate->blob);
-  } else {
-    query.bind_null(13).bind_null(14);
-  }
-  return query.run();
+  return database_.run(
+      "INSERT INTO ceremony (number, id, proposal, root, not_after, state, hello, receive_keys, "
+      "hellos, deal, deals, answer, record, candidate_key, candidate, confirms) VALUES ((SELECT "
+      "coalesce(max(number), 0) + 1 FROM ceremony), ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, "
+      "?12, ?13, ?14, ?15) ON CONFLICT (id) DO UPDATE SET state = ?5, receive_keys = ?7, hellos = "
+      "?8, deal = ?9, deals = ?10, answer = ?11, record = ?12, candidate_key = ?13, candidate = "
+      "?14, confirms = ?15",
+      row.id, row.proposal, row.root, row.not_after, row.state, encode(row.hello), row.receive_keys,
+      encode(row.hellos), encode(row.deal), encode(row.deals), encode(row.answer), row.record,
+      key_of(row.candidate), blob_of(row.candidate), encode(row.confirms));
 }
 
 Result<std::vector<MarkRow>> Marks::all(Mark mark) {
-  QUORATE_TRY(
-      Query query,
-      database_.query("SELECT ceremony, root, number FROM mark WHERE mark = ?1 ORDER BY ceremony"));
-  query.bind(1, static_cast<std::int64_t>(mark));
-  return read_rows<MarkRow>(query, [&](const Query& row) -> Result<MarkRow> {
-    QUORATE_TRY(const layout::Hash ceremony, exactly<32>(row.blob(0)));
-    return MarkRow{mark, ceremony, row.text(1), static_cast<std::uint64_t>(row.integer(2))};
-  });
+  return database_.all(
+      row_of<MarkRow, Mark, Hash, std::string, std::uint64_t>,
+      "SELECT mark, ceremony, root, number FROM mark WHERE mark = ?1 ORDER BY ceremony", mark);
 }
 
 Result<std::vector<MarkRow>> Marks::of_root(Mark mark, const std::string& root) {
@@ -210,57 +172,40 @@ Result<std::vector<MarkRow>> Marks::of_root(Mark mark, const std::string& root) 
 }
 
 Result<bool> Marks::has(Mark mark, const layout::Hash& ceremony) {
-  QUORATE_TRY(Query query, database_.query("SELECT 1 FROM mark WHERE mark = ?1 AND ceremony = ?2"));
-  return query.bind(1, static_cast<std::int64_t>(mark)).bind(2, ceremony).step();
+  return database_.has_row("SELECT 1 FROM mark WHERE mark = ?1 AND ceremony = ?2", mark, ceremony);
 }
 
 Status Marks::put(const MarkRow& row) {
-  QUORATE_TRY(Query query, database_.query("INSERT INTO mark (mark, ceremony, root, number)"
-                                           " VALUES (?1, ?2, ?3, ?4) ON CONFLICT (mark, ceremony)"
-                                           " DO UPDATE SET root = ?3, number = ?4"));
-  query.bind(1, static_cast<std::int64_t>(row.mark)).bind(2, row.ceremony).bind(3, row.root);
-  return query.bind(4, static_cast<std::int64_t>(row.number)).run();
+  return database_.run(
+      "INSERT INTO mark (mark, ceremony, root, number) VALUES (?1, ?2, ?3, ?4) ON CONFLICT (mark, "
+      "ceremony) DO UPDATE SET root = ?3, number = ?4",
+      row.mark, row.ceremony, row.root, row.number);
 }
 
 Status Marks::remove(Mark mark, const layout::Hash& ceremony) {
-  QUORATE_TRY(Query query, database_.query("DELETE FROM mark WHERE mark = ?1 AND ceremony = ?2"));
-  return query.bind(1, static_cast<std::int64_t>(mark)).bind(2, ceremony).run();
+  return database_.run("DELETE FROM mark WHERE mark = ?1 AND ceremony = ?2", mark, ceremony);
 }
 
 Status Consents::put(const layout::Hash& id, const std::vector<Consent>& consents) {
-  QUORATE_TRY(Query before, database_.query("DELETE FROM consent WHERE id = ?1"));
-  QUORATE_CHECK(before.bind(1, id).run());
+  QUORATE_CHECK(database_.run("DELETE FROM consent WHERE id = ?1", id));
   std::int64_t index = 0;
   for (const Consent& consent : consents) {
-    QUORATE_TRY(Query query,
-                database_.query("INSERT INTO consent (id, place, role, person, signature)"
-                                " VALUES (?1, ?2, ?3, ?4, ?5)"));
-    query.bind(1, id).bind(2, index++).bind(3, static_cast<std::int64_t>(consent.role));
-    QUORATE_CHECK(query.bind(4, consent.person).bind(5, consent.signature).run());
+    QUORATE_CHECK(database_.run(
+        "INSERT INTO consent (id, place, role, person, signature) VALUES (?1, ?2, ?3, ?4, ?5)", id,
+        index++, consent.role, consent.person, consent.signature));
   }
   return Done{};
 }
 
 Result<std::vector<Bytes>> Consents::administrators(const layout::Hash& id) {
-  QUORATE_TRY(
-      Query query,
-      database_.query("SELECT signature FROM consent WHERE id = ?1 AND role = 1 ORDER BY place"));
-  return read_rows<Bytes>(query.bind(1, id),
-                          [](const Query& row) -> Result<Bytes> { return row.blob(0); });
+  return database_.all(
+      row_of<Bytes>, "SELECT signature FROM consent WHERE id = ?1 AND role = 1 ORDER BY place", id);
 }
 
 Result<std::vector<WaitingRow>> Consents::waiting() {
-  QUORATE_TRY(Query query, database_.query("SELECT id, what, root, body, not_after, rejected"
-                                           " FROM waiting ORDER BY not_after, id"));
-  return read_rows<WaitingRow>(query, [](const Query& row) -> Result<WaitingRow> {
-    QUORATE_TRY(const layout::Hash id, exactly<32>(row.blob(0)));
-    return WaitingRow{id,
-                      row.text(1),
-                      row.text(2),
-                      row.blob(3),
-                      static_cast<std::uint64_t>(row.integer(4)),
-                      row.integer(5) != 0};
-  });
+  return database_.all(
+      row_of<WaitingRow, Hash, std::string, std::string, Bytes, std::uint64_t, bool>,
+      "SELECT id, what, root, body, not_after, rejected FROM waiting ORDER BY not_after, id");
 }
 
 Result<std::optional<WaitingRow>> Consents::waiting(const layout::Hash& id) {
@@ -272,75 +217,50 @@ Result<std::optional<WaitingRow>> Consents::waiting(const layout::Hash& id) {
 }
 
 Status Consents::put(const WaitingRow& row) {
-  QUORATE_TRY(Query query,
-              database_.query(
-                  "INSERT INTO waiting (id, what, root, body, not_after, rejected)"
-                  " VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON CONFLICT (id)"
-                  " DO UPDATE SET what = ?2, root = ?3, body = ?4, not_after = ?5, rejected = ?6"));
-  query.bind(1, row.id).bind(2, row.what).bind(3, row.root).bind(4, row.body);
-  query.bind(5, static_cast<std::int64_t>(row.not_after));
-  return query.bind(6, static_cast<std::int64_t>(row.is_rejected)).run();
+  return database_.run(
+      "INSERT INTO waiting (id, what, root, body, not_after, rejected) VALUES (?1, ?2, ?3, ?4, ?5, "
+      "?6) ON CONFLICT (id) DO UPDATE SET what = ?2, root = ?3, body = ?4, not_after = ?5, "
+      "rejected = ?6",
+      row.id, row.what, row.root, row.body, row.not_after, row.is_rejected);
 }
 
 Status Consents::forget_waiting(const layout::Hash& id) {
-  QUORATE_TRY(Query query, database_.query("DELETE FROM waiting WHERE id = ?1"));
-  QUORATE_CHECK(query.bind(1, id).run());
+  QUORATE_CHECK(database_.run("DELETE FROM waiting WHERE id = ?1", id));
   return put(id, {});
 }
 
 Result<std::vector<HandOverRow>> HandOvers::of_root(const ByteArray<32>& root_id) {
-  QUORATE_TRY(Query query,
-              database_.query("SELECT transcript, epoch, proposal, since, state FROM handover"
-                              " WHERE root_id = ?1 ORDER BY epoch DESC, transcript"));
-  return read_rows<HandOverRow>(
-      query.bind(1, root_id), [&](const Query& row) -> Result<HandOverRow> {
-        QUORATE_TRY(const ByteArray<32> transcript, exactly<32>(row.blob(0)));
-        if (row.integer(4) < 0 || row.integer(4) > static_cast<int>(HandOverRow::State::done))
-          return fail(Code::io, "a stored hand-over is damaged");
-        return HandOverRow{root_id,
-                           transcript,
-                           static_cast<std::uint64_t>(row.integer(1)),
-                           row.blob(2),
-                           static_cast<std::uint64_t>(row.integer(3)),
-                           static_cast<HandOverRow::State>(row.integer(4))};
-      });
+  return database_.all(read_handover,
+                       "SELECT root_id, transcript, epoch, proposal, since, state FROM handover "
+                       "WHERE root_id = ?1 ORDER BY epoch DESC, transcript",
+                       root_id);
 }
 
 Status HandOvers::put(const HandOverRow& row) {
-  QUORATE_TRY(
-      Query query,
-      database_.query("INSERT INTO handover (root_id, transcript, epoch, proposal, since, state)"
-                      " VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON CONFLICT DO NOTHING"));
-  query.bind(1, row.root_id).bind(2, row.transcript).bind(3, static_cast<std::int64_t>(row.epoch));
-  query.bind(4, row.proposal).bind(5, static_cast<std::int64_t>(row.since_s));
-  return query.bind(6, static_cast<std::int64_t>(row.state)).run();
+  return database_.run(
+      "INSERT INTO handover (root_id, transcript, epoch, proposal, since, state) VALUES (?1, ?2, "
+      "?3, ?4, ?5, ?6) ON CONFLICT DO NOTHING",
+      row.root_id, row.transcript, row.epoch, row.proposal, row.since_s, row.state);
 }
 
 Status HandOvers::end_waiting(const ByteArray<32>& root_id, std::uint64_t epoch,
                               HandOverRow::State state) {
-  QUORATE_TRY(Query query, database_.query("UPDATE handover SET state = ?3"
-                                           " WHERE root_id = ?1 AND epoch <= ?2 AND state = 1"));
-  query.bind(1, root_id).bind(2, static_cast<std::int64_t>(epoch));
-  return query.bind(3, static_cast<std::int64_t>(state)).run();
+  return database_.run(
+      "UPDATE handover SET state = ?3 WHERE root_id = ?1 AND epoch <= ?2 AND state = 1", root_id,
+      epoch, state);
 }
 
 Result<std::vector<RetirementRow>> Retirements::of_root(const ByteArray<32>& root_id) {
-  QUORATE_TRY(
-      Query query,
-      database_.query("SELECT body, ends, done FROM retirement WHERE root_id = ?1 ORDER BY body"));
-  return read_rows<RetirementRow>(
-      query.bind(1, root_id), [&](const Query& row) -> Result<RetirementRow> {
-        return RetirementRow{root_id, row.blob(0), static_cast<std::uint64_t>(row.integer(1)),
-                             row.integer(2) != 0};
-      });
+  return database_.all(
+      row_of<RetirementRow, Hash, Bytes, std::uint64_t, bool>,
+      "SELECT root_id, body, ends, done FROM retirement WHERE root_id = ?1 ORDER BY body", root_id);
 }
 
 Status Retirements::put(const RetirementRow& row) {
-  QUORATE_TRY(Query query, database_.query("INSERT INTO retirement (root_id, body, ends, done)"
-                                           " VALUES (?1, ?2, ?3, ?4) ON CONFLICT (root_id, body)"
-                                           " DO UPDATE SET ends = ?3, done = ?4"));
-  query.bind(1, row.root_id).bind(2, row.body).bind(3, static_cast<std::int64_t>(row.ends));
-  return query.bind(4, static_cast<std::int64_t>(row.is_done)).run();
+  return database_.run(
+      "INSERT INTO retirement (root_id, body, ends, done) VALUES (?1, ?2, ?3, ?4) ON CONFLICT "
+      "(root_id, body) DO UPDATE SET ends = ?3, done = ?4",
+      row.root_id, row.body, row.ends, row.is_done);
 }
 
 }  // namespace quorate::store

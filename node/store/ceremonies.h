@@ -34,6 +34,14 @@ struct SealedShare {
   Bytes blob;
 };
 
+// Its two columns.
+inline std::optional<ByteView> key_of(const std::optional<SealedShare>& share) {
+  return share ? std::optional<ByteView>(share->key_id) : std::nullopt;
+}
+inline std::optional<ByteView> blob_of(const std::optional<SealedShare>& share) {
+  return share ? std::optional<ByteView>(share->blob) : std::nullopt;
+}
+
 struct CeremonyRow {
   Hash id{};
   Bytes proposal;

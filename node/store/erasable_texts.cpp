@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <limits>
 
-#include "node/store/columns.h"
-#include "node/store/exactly.h"
-#include "node/store/read_rows.h"
 #include "proto/ledger/salted_hash.h"
 
 namespace quorate::store {
@@ -13,10 +10,6 @@ namespace {
 
 constexpr ByteArray<16> without_salt{};
 constexpr std::uint64_t beyond_all_leaves = std::numeric_limits<std::int64_t>::max();
-
-std::uint64_t leaf_in_column(const Query& row, int column) {
-  return static_cast<std::uint64_t>(row.integer(column));
-}
 
 template <typename AnyText>
 record::PackedTexts stored_form(std::span<const AnyText> texts) {
@@ -47,12 +40,18 @@ Result<std::optional<Bytes>> first_statement_in_rows(Query& query) {
   }
 }
 
+Result<ErasableText> read_without_text(const Query& row) {
+  ErasableText text{};
+  QUORATE_CHECK(row.read(text.salted_hash, text.salt));
+  return text;
+}
+
 // Says how many texts there were.
 Result<std::uint64_t> erase_texts_at_once(Database& database, std::uint64_t from,
                                           std::uint64_t to) {
-  QUORATE_TRY(Query query,
-              database.query("DELETE FROM text WHERE leaf >= ?1 AND leaf < ?2 RETURNING texts"));
-  query.bind(1, as_bits(from)).bind(2, as_bits(to));
+  QUORATE_TRY(
+      Query query,
+      database.select("DELETE FROM text WHERE leaf >= ?1 AND leaf < ?2 RETURNING texts", from, to));
   std::uint64_t erased = 0;
   for (;;) {
     QUORATE_TRY(const bool has_row, query.step());
@@ -63,19 +62,13 @@ Result<std::uint64_t> erase_texts_at_once(Database& database, std::uint64_t from
   }
 }
 
-// Of a query for one min(); beyond_all_leaves where there is none.
-Result<std::uint64_t> least_of(Database& database, const char* sql) {
-  QUORATE_TRY(Query query, database.query(sql));
-  QUORATE_TRY(const bool has_row, query.step());
-  return has_row && !query.is_null(0) ? leaf_in_column(query, 0) : beyond_all_leaves;
-}
-
 Result<std::uint64_t> first_run_of_found(Database& database) {
-  return least_of(database, "SELECT min(run) FROM found");
+  return database.value_or(beyond_all_leaves, "SELECT min(run) FROM found");
 }
 
 Result<std::uint64_t> first_run_of_texts(Database& database) {
-  QUORATE_TRY(const std::uint64_t leaf, least_of(database, "SELECT min(leaf) FROM text"));
+  QUORATE_TRY(const std::uint64_t leaf,
+              database.value_or(beyond_all_leaves, "SELECT min(leaf) FROM text"));
   return leaf / Texts::leaves_of_run;
 }
 
@@ -108,21 +101,21 @@ Status Texts::keep(std::uint64_t leaf, std::span<const ErasableText> texts) {
   const record::PackedTexts stored = stored_form(texts);
   QUORATE_TRY(Query query,
               database_.query("INSERT INTO text (leaf, request_id, texts) VALUES (?1, ?2, ?3)"));
-  return query.bind(1, as_bits(leaf)).bind_view(2, request_id).bind_view(3, stored.bytes()).run();
+  return query.bind(1, leaf).bind_view(2, request_id).bind_view(3, stored.bytes()).run();
 }
 
 Result<Texts::Range> Texts::range(std::uint64_t from) {
   QUORATE_TRY(Pages rows, Pages::from(database_,
                                       "SELECT leaf, texts FROM text WHERE leaf >= ?1"
                                       " ORDER BY leaf LIMIT ?2",
-                                      as_bits(from)));
+                                      static_cast<std::int64_t>(from)));
   return Range(std::move(rows));
 }
 
 Result<ByteView> Texts::Range::of(std::uint64_t leaf) {
   while (!at_ || *at_ < leaf) {
     QUORATE_TRY(const bool has_row, rows_.step());
-    at_ = has_row ? leaf_in_column(rows_.row(), 0) : beyond_all_leaves;
+    at_ = has_row ? rows_.row().number(0) : beyond_all_leaves;
   }
   return *at_ == leaf ? rows_.row().view(1) : ByteView();
 }
@@ -140,22 +133,18 @@ Result<std::uint64_t> Texts::erase(std::uint64_t from, std::uint64_t to) {
 }
 
 Status Texts::keep_shared(Shared kind, std::span<const ErasableText> texts, std::uint64_t from) {
-  QUORATE_TRY(Query in_force, database_.query("SELECT hash, salt FROM shared_text"
-                                              " WHERE until IS NULL ORDER BY number"));
-  QUORATE_TRY(const std::vector<ErasableText> before,
-              read_rows<ErasableText>(in_force, [](const Query& row) -> Result<ErasableText> {
-                QUORATE_TRY(const Hash hash, exactly<32>(row.blob(0)));
-                QUORATE_TRY(const ByteArray<16> salt, exactly<16>(row.blob(1)));
-                return ErasableText{hash, salt, {}};
-              }));
+  QUORATE_TRY(
+      const std::vector<ErasableText> before,
+      database_.all(read_without_text,
+                    "SELECT hash, salt FROM shared_text WHERE until IS NULL ORDER BY number"));
   const auto is_among = [](std::span<const ErasableText> all, const ErasableText& one) {
     return std::ranges::find(all, one.salted_hash, &ErasableText::salted_hash) != all.end();
   };
   for (const ErasableText& text : before) {
     const Shared its_kind = text.salt == without_salt ? Shared::profiles : Shared::people;
     if (its_kind != kind || is_among(texts, text)) continue;
-    QUORATE_TRY(Query end, database_.query("UPDATE shared_text SET until = ?2 WHERE hash = ?1"));
-    QUORATE_CHECK(end.bind(1, text.salted_hash).bind(2, as_bits(from)).run());
+    QUORATE_CHECK(
+        database_.run("UPDATE shared_text SET until = ?2 WHERE hash = ?1", text.salted_hash, from));
   }
   for (const ErasableText& text : texts) {
     if (is_among(before, text)) continue;
@@ -164,46 +153,33 @@ Status Texts::keep_shared(Shared kind, std::span<const ErasableText> texts, std:
                                 " VALUES ((SELECT coalesce(max(number), 0) + 1"
                                 " FROM shared_text), ?1, ?2, ?3, ?4) ON CONFLICT (hash)"
                                 " DO UPDATE SET until = NULL"));
-    put.bind(1, text.salted_hash).bind(2, as_bits(from > 0 ? from - 1 : 0));
+    put.bind(1, text.salted_hash).bind(2, from > 0 ? from - 1 : 0);
     QUORATE_CHECK(put.bind(3, text.salt).bind_view(4, text.text).run());
   }
   return Done{};
 }
 
 Result<std::optional<ErasableText>> Texts::people_in_force() {
-  QUORATE_TRY(Query query, database_.query("SELECT hash, salt, text FROM shared_text WHERE until"
-                                           " IS NULL AND salt <> ?1 ORDER BY number DESC LIMIT 1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, without_salt).step());
-  if (!has_row) return std::optional<ErasableText>();
-  QUORATE_TRY(const Hash hash, exactly<32>(query.blob(0)));
-  QUORATE_TRY(const ByteArray<16> salt, exactly<16>(query.blob(1)));
-  return std::optional<ErasableText>(ErasableText{hash, salt, query.blob(2)});
+  return database_.first(row_of<ErasableText, Hash, ByteArray<16>, Bytes>,
+                         "SELECT hash, salt, text FROM shared_text WHERE until IS NULL AND salt <> "
+                         "?1 ORDER BY number DESC LIMIT 1",
+                         without_salt);
 }
 
 Result<std::optional<Text>> Texts::find(const Hash& salted_hash) {
-  QUORATE_TRY(Query query,
-              database_.query("SELECT salt, text FROM shared_text WHERE hash = ?1"
-                              " UNION ALL SELECT salt, text FROM veiled WHERE veil = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, salted_hash).step());
-  if (!has_row) return std::optional<Text>();
-  QUORATE_TRY(const ByteArray<16> salt, exactly<16>(query.blob(0)));
-  return std::optional<Text>(Text{salt, query.blob(1)});
+  return database_.first(row_of<Text, ByteArray<16>, Bytes>,
+                         "SELECT salt, text FROM shared_text WHERE hash = ?1 UNION ALL SELECT "
+                         "salt, text FROM veiled WHERE veil = ?1",
+                         salted_hash);
 }
 
 Result<std::vector<Texts::InForce>> Texts::shared() {
-  QUORATE_TRY(Query query,
-              database_.query("SELECT hash, since, until FROM shared_text ORDER BY number"));
-  return read_rows<InForce>(query, [](const Query& row) -> Result<InForce> {
-    QUORATE_TRY(const Hash hash, exactly<32>(row.blob(0)));
-    InForce text{hash, leaf_in_column(row, 1), std::nullopt};
-    if (!row.is_null(2)) text.until = leaf_in_column(row, 2);
-    return text;
-  });
+  return database_.all(row_of<InForce, Hash, std::uint64_t, std::optional<std::uint64_t>>,
+                       "SELECT hash, since, until FROM shared_text ORDER BY number");
 }
 
 Status Texts::erase_shared(const Hash& hash) {
-  QUORATE_TRY(Query query, database_.query("DELETE FROM shared_text WHERE hash = ?1"));
-  return query.bind(1, hash).run();
+  return database_.run("DELETE FROM shared_text WHERE hash = ?1", hash);
 }
 
 Result<std::optional<Bytes>> Texts::statement(const Hash& request_id) {
@@ -211,38 +187,37 @@ Result<std::optional<Bytes>> Texts::statement(const Hash& request_id) {
   QUORATE_TRY(const std::uint64_t first_run, first_run_of_found(database_));
   if (const std::uint64_t runs = covered / leaves_of_run; runs > first_run) {
     // One look-up for each run, the newest first.
-    QUORATE_TRY(Query indexed,
-                database_.query("WITH RECURSIVE runs (n) AS (SELECT CAST(?1 AS bigint) UNION ALL"
-                                " SELECT n - 1 FROM runs WHERE n > ?2) SELECT (SELECT texts FROM"
-                                " found CROSS JOIN text WHERE run = n AND id = ?3 AND"
-                                " text.leaf = found.leaf AND request_id = ?4 LIMIT 1) FROM runs"));
-    indexed.bind(1, as_bits(runs - 1)).bind(2, as_bits(first_run));
-    indexed.bind(3, short_id(request_id)).bind(4, request_id);
+    QUORATE_TRY(
+        Query indexed,
+        database_.select(
+            "WITH RECURSIVE runs (n) AS (SELECT CAST(?1 AS bigint) UNION ALL SELECT n - 1 FROM "
+            "runs WHERE n > ?2) SELECT (SELECT texts FROM found CROSS JOIN text WHERE run = n AND "
+            "id = ?3 AND text.leaf = found.leaf AND request_id = ?4 LIMIT 1) FROM runs",
+            runs - 1, first_run, short_id(request_id), request_id));
     QUORATE_TRY(auto statement, first_statement_in_rows(indexed));
     if (statement) return statement;
   }
   QUORATE_TRY(Query newer, database_.query("SELECT texts FROM text WHERE leaf >= ?1 AND"
                                            " request_id = ?2 ORDER BY leaf DESC LIMIT 1"));
-  return first_statement_in_rows(newer.bind(1, as_bits(covered)).bind(2, request_id));
+  return first_statement_in_rows(newer.bind(1, covered).bind(2, request_id));
 }
 
 Result<std::vector<Texts::Found>> Texts::statements_in(std::uint64_t from, std::uint64_t to) {
-  QUORATE_TRY(Query query, database_.query("SELECT request_id, leaf FROM text WHERE leaf >= ?1 AND"
-                                           " leaf < ?2 AND length(request_id) = 32 ORDER BY leaf"));
-  query.bind(1, as_bits(from)).bind(2, as_bits(to));
-  return read_rows<Found>(query, [](const Query& row) -> Result<Found> {
-    QUORATE_TRY(const Hash request_id, exactly<32>(row.blob(0)));
-    return Found{short_id(request_id), leaf_in_column(row, 1)};
-  });
+  const auto read = +[](const Query& row) -> Result<Found> {
+    QUORATE_TRY(const Hash request_id, exactly<32>(row.view(0)));
+    return Found{short_id(request_id), row.number(1)};
+  };
+  return database_.all(read,
+                       "SELECT request_id, leaf FROM text WHERE leaf >= ?1 AND leaf < ?2 AND "
+                       "length(request_id) = 32 ORDER BY leaf",
+                       from, to);
 }
 
 Status Texts::put_found(std::span<const Found> rows) {
-  QUORATE_TRY(Query query, database_.query("INSERT INTO found (run, id, leaf) VALUES (?1, ?2, ?3)"
-                                           " ON CONFLICT DO NOTHING"));
   for (const Found& row : rows) {
-    query.bind(1, as_bits(row.leaf / leaves_of_run)).bind(2, row.id);
-    QUORATE_CHECK(query.bind(3, as_bits(row.leaf)).run());
-    query.reset();
+    QUORATE_CHECK(database_.run(
+        "INSERT INTO found (run, id, leaf) VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING",
+        row.leaf / leaves_of_run, row.id, row.leaf));
   }
   return Done{};
 }
@@ -256,51 +231,46 @@ Result<bool> Texts::has_idle_found() {
 
 Status Texts::drop_idle_found(std::uint64_t most_rows) {
   QUORATE_TRY(const std::uint64_t first_needed, first_run_of_texts(database_));
+  using Key = std::array<std::int64_t, 3>;
+  const auto read_key = row_of<Key, std::int64_t, std::int64_t, std::int64_t>;
   // In two statements: with this one as a subquery, SQLite would go through the whole run.
-  QUORATE_TRY(Query last,
-              database_.query("SELECT run, id, leaf FROM (SELECT run, id, leaf FROM found"
-                              " WHERE run < ?1 ORDER BY run, id, leaf LIMIT ?2) AS slice"
-                              " ORDER BY run DESC, id DESC, leaf DESC LIMIT 1"));
-  QUORATE_TRY(const bool has_row,
-              last.bind(1, as_bits(first_needed)).bind(2, as_bits(most_rows)).step());
-  if (!has_row) return Done{};
-  QUORATE_TRY(Query query,
-              database_.query("DELETE FROM found WHERE (run, id, leaf) <= (?1, ?2, ?3)"));
-  query.bind(1, last.integer(0)).bind(2, last.integer(1)).bind(3, last.integer(2));
-  last.reset();
-  return query.run();
+  QUORATE_TRY(
+      const std::optional<Key> last,
+      database_.first(
+          read_key,
+          "SELECT run, id, leaf FROM (SELECT run, id, leaf FROM found WHERE run < ?1 ORDER BY run, "
+          "id, leaf LIMIT ?2) AS slice ORDER BY run DESC, id DESC, leaf DESC LIMIT 1",
+          first_needed, most_rows));
+  if (!last) return Done{};
+  return database_.run("DELETE FROM found WHERE (run, id, leaf) <= (?1, ?2, ?3)", last->at(0),
+                       last->at(1), last->at(2));
 }
 
 Result<std::uint64_t> Texts::mark(Mark mark) {
-  QUORATE_TRY(Query query, database_.query("SELECT leaf FROM text_mark WHERE mark = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, static_cast<std::int64_t>(mark)).step());
-  if (has_row) return leaf_in_column(query, 0);
-  return mark == Mark::old_texts ? beyond_all_leaves : std::uint64_t{0};
+  return database_.value_or(mark == Mark::old_texts ? beyond_all_leaves : std::uint64_t{0},
+                            "SELECT leaf FROM text_mark WHERE mark = ?1", mark);
 }
 
 Status Texts::set_mark(Mark mark, std::uint64_t leaf) {
-  QUORATE_TRY(Query query, database_.query("INSERT INTO text_mark (mark, leaf) VALUES (?1, ?2)"
-                                           " ON CONFLICT (mark) DO UPDATE SET leaf = ?2"));
-  return query.bind(1, static_cast<std::int64_t>(mark)).bind(2, as_bits(leaf)).run();
+  return database_.run(
+      "INSERT INTO text_mark (mark, leaf) VALUES (?1, ?2) ON CONFLICT (mark) DO UPDATE SET leaf = "
+      "?2",
+      mark, leaf);
 }
 
 Result<bool> Texts::erase_old_text(const Hash& salted_hash) {
-  QUORATE_TRY(Query query, database_.query("DELETE FROM veiled WHERE veil = ?1"));
-  QUORATE_TRY(const std::uint64_t erased, query.bind(1, salted_hash).run_and_count());
+  QUORATE_TRY(const std::uint64_t erased,
+              database_.run_and_count("DELETE FROM veiled WHERE veil = ?1", salted_hash));
   return erased > 0;
 }
 
-Result<bool> Texts::has_old_text() {
-  QUORATE_TRY(Query query, database_.query("SELECT 1 FROM veiled LIMIT 1"));
-  return query.step();
-}
+Result<bool> Texts::has_old_text() { return database_.has_row("SELECT 1 FROM veiled LIMIT 1"); }
 
 Status Texts::erase_any_old_text(std::uint64_t most_rows) {
-  QUORATE_TRY(Query query,
-              database_.query("DELETE FROM veiled WHERE veil <= (SELECT veil FROM (SELECT veil"
-                              " FROM veiled ORDER BY veil LIMIT ?1) AS slice"
-                              " ORDER BY veil DESC LIMIT 1)"));
-  return query.bind(1, as_bits(most_rows)).run();
+  return database_.run(
+      "DELETE FROM veiled WHERE veil <= (SELECT veil FROM (SELECT veil FROM veiled ORDER BY veil "
+      "LIMIT ?1) AS slice ORDER BY veil DESC LIMIT 1)",
+      most_rows);
 }
 
 Status Texts::begin_at(std::uint64_t ledger_size) { return set_mark(Mark::old_texts, ledger_size); }
@@ -312,7 +282,8 @@ Status Texts::put_old_text(const Hash& salted_hash, const Text& text) {
 }
 
 Status Texts::write_back() {
-  QUORATE_TRY(const std::uint64_t segment, least_of(database_, "SELECT min(number) FROM segment"));
+  QUORATE_TRY(const std::uint64_t segment,
+              database_.value_or(beyond_all_leaves, "SELECT min(number) FROM segment"));
   if (segment != beyond_all_leaves) return fail(Code::usage, why_archive_bars_way_back);
   QUORATE_TRY(Query rows, database_.query("SELECT request_id, texts FROM text"));
   for (;;) {

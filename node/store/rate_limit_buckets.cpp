@@ -5,7 +5,6 @@
 
 #include "crypto/base/invariant.h"
 #include "crypto/base/plant.h"
-#include "node/store/columns.h"
 
 namespace quorate::store {
 namespace {
@@ -64,27 +63,19 @@ Result<std::optional<Buckets::Stored>> Buckets::find(const std::string& name) {
     const auto& known = known_.get();
     if (const auto row = known.find(name); row != known.end()) return row->second;
   }
-  QUORATE_TRY(Query query,
-              database_.query("SELECT owed, seconds, updated_ms FROM bucket WHERE name = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, name).step());
-  std::optional<Stored> stored;
-  if (has_row) {
-    stored = Stored{static_cast<std::uint64_t>(query.integer(0)),
-                    static_cast<std::uint64_t>(query.integer(1)),
-                    static_cast<std::uint64_t>(query.integer(2))};
-  }
+  const auto read_row = row_of<Stored, std::uint64_t, std::uint64_t, std::uint64_t>;
+  QUORATE_TRY(const std::optional<Stored> stored,
+              database_.first(
+                  read_row, "SELECT owed, seconds, updated_ms FROM bucket WHERE name = ?1", name));
   if (is_shared) known_.get().emplace(name, stored);
   return stored;
 }
 
 Status Buckets::write(const std::string& name, const Taken& taken) {
-  QUORATE_TRY(Query query,
-              database_.query("INSERT INTO bucket (name, owed, seconds, updated_ms, full_ms)"
-                              " VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (name) DO UPDATE SET"
-                              " owed = ?2, seconds = ?3, updated_ms = ?4, full_ms = ?5"));
-  query.bind(1, name).bind(2, as_bits(taken.stored.owed)).bind(3, as_bits(taken.stored.seconds));
-  query.bind(4, as_bits(taken.stored.updated_ms)).bind(5, as_bits(taken.full_ms));
-  QUORATE_CHECK(query.run());
+  QUORATE_CHECK(database_.run(
+      "INSERT INTO bucket (name, owed, seconds, updated_ms, full_ms) VALUES (?1, ?2, ?3, ?4, ?5) "
+      "ON CONFLICT (name) DO UPDATE SET owed = ?2, seconds = ?3, updated_ms = ?4, full_ms = ?5",
+      name, taken.stored.owed, taken.stored.seconds, taken.stored.updated_ms, taken.full_ms));
   if (database_.server() != nullptr) known_.get().insert_or_assign(name, taken.stored);
   return Done{};
 }
@@ -132,9 +123,8 @@ Status Buckets::take(const std::string& name, const Rate& rate, std::uint64_t no
 
 Status Buckets::forget_used(std::uint64_t from_ms, std::uint64_t to_ms) {
   known_.forget();
-  QUORATE_TRY(Query query,
-              database_.query("DELETE FROM bucket WHERE updated_ms >= ?1 AND updated_ms < ?2"));
-  return query.bind(1, as_bits(from_ms)).bind(2, as_bits(to_ms)).run();
+  return database_.run("DELETE FROM bucket WHERE updated_ms >= ?1 AND updated_ms < ?2", from_ms,
+                       to_ms);
 }
 
 // Memory may keep a bucket that this deletes: a full one gives what a new one gives.
@@ -147,13 +137,12 @@ Status Buckets::forget_full(std::uint64_t now_ms) {
   const std::int64_t full_by_ms =
       static_cast<std::int64_t>(now_ms) - (database_.server() != nullptr ? replicas_apart_ms : 0);
   // Of an IN, PostgreSQL may make a join that reads the whole table.
-  QUORATE_TRY(Query query,
-              database_.query(database_.dialect() == Dialect::sqlite
-                                  ? "DELETE FROM bucket WHERE name IN (SELECT name FROM bucket"
-                                    " WHERE full_ms <= ?1 LIMIT ?2)"
-                                  : "DELETE FROM bucket WHERE name = ANY (ARRAY(SELECT name FROM"
-                                    " bucket WHERE full_ms <= ?1 ORDER BY full_ms LIMIT ?2))"));
-  return query.bind(1, full_by_ms).bind(2, std::exchange(to_forget_, 0)).run();
+  return database_.run(database_.dialect() == Dialect::sqlite
+                           ? "DELETE FROM bucket WHERE name IN (SELECT name FROM bucket WHERE "
+                             "full_ms <= ?1 LIMIT ?2)"
+                           : "DELETE FROM bucket WHERE name = ANY (ARRAY(SELECT name FROM bucket "
+                             "WHERE full_ms <= ?1 ORDER BY full_ms LIMIT ?2))",
+                       full_by_ms, std::exchange(to_forget_, 0));
 }
 
 }  // namespace quorate::store

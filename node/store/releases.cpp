@@ -7,34 +7,25 @@
 namespace quorate::store {
 
 Result<std::optional<ReleasedName>> Releases::find_name(const Id& root, const std::string& name) {
-  QUORATE_TRY(
-      Query query,
-      database_.query("SELECT content, since FROM released WHERE root_id = ?1 AND name = ?2"));
-  QUORATE_TRY(const bool has_row, query.bind(1, root).bind(2, name).step());
-  if (!has_row) return std::nullopt;
-  return ReleasedName{query.text(0), static_cast<std::uint64_t>(query.integer(1))};
+  return database_.first(row_of<ReleasedName, std::string, std::uint64_t>,
+                         "SELECT content, since FROM released WHERE root_id = ?1 AND name = ?2",
+                         root, name);
 }
 
 Status Releases::put_name(const Id& root, const std::string& name, const ReleasedName& released) {
-  QUORATE_TRY(Query query, database_.query("INSERT INTO released (root_id, name, content, since)"
-                                           " VALUES (?1, ?2, ?3, ?4) ON CONFLICT (root_id, name)"
-                                           " DO UPDATE SET content = ?3"));
-  return query.bind(1, root)
-      .bind(2, name)
-      .bind(3, released.content)
-      .bind(4, static_cast<std::int64_t>(released.since_s))
-      .run();
+  return database_.run(
+      "INSERT INTO released (root_id, name, content, since) VALUES (?1, ?2, ?3, ?4) ON CONFLICT "
+      "(root_id, name) DO UPDATE SET content = ?3",
+      root, name, released.content, released.since_s);
 }
 
 Status Releases::merge_name(const Id& root, const std::string& name, const ReleasedName& released) {
-  QUORATE_TRY(Query query, database_.query("INSERT INTO released (root_id, name, content, since)"
-                                           " VALUES (?1, ?2, ?3, ?4) ON CONFLICT (root_id, name)"
-                                           " DO UPDATE SET since = CASE WHEN released.since < ?4"
-                                           " THEN released.since ELSE ?4 END,"
-                                           " content = CASE WHEN released.content = ?3"
-                                           " THEN released.content ELSE 'in doubt' END"));
-  query.bind(1, root).bind(2, name).bind(3, released.content);
-  return query.bind(4, static_cast<std::int64_t>(released.since_s)).run();
+  return database_.run(
+      "INSERT INTO released (root_id, name, content, since) VALUES (?1, ?2, ?3, ?4) ON CONFLICT "
+      "(root_id, name) DO UPDATE SET since = CASE WHEN released.since < ?4 THEN released.since "
+      "ELSE ?4 END, content = CASE WHEN released.content = ?3 THEN released.content ELSE 'in "
+      "doubt' END",
+      root, name, released.content, released.since_s);
 }
 
 Result<std::vector<std::pair<std::string, ReleasedName>>> Releases::names(const Id& root) {
@@ -51,8 +42,7 @@ Result<std::vector<std::pair<std::string, ReleasedName>>> Releases::names(const 
       QUORATE_TRY(const bool has_row, query.step());
       if (!has_row) break;
       if (rows == 0 && !all.empty() && query.text(0) == last) continue;
-      all.emplace_back(query.text(0),
-                       ReleasedName{query.text(1), static_cast<std::uint64_t>(query.integer(2))});
+      all.emplace_back(query.text(0), ReleasedName{query.text(1), query.number(2)});
     }
     if (rows < Pages::most_rows) return all;
     query.reset();
@@ -61,41 +51,40 @@ Result<std::vector<std::pair<std::string, ReleasedName>>> Releases::names(const 
 
 Result<std::optional<KeptStatement>> Releases::find_statement(const Id& request) {
   QUORATE_TRY(
-      Query query,
-      database_.query("SELECT statement, first FROM kept_statement WHERE request_id = ?1"
-                      " UNION ALL SELECT text, NULL FROM veiled WHERE veil = ?1 AND salt = ?2"));
-  QUORATE_TRY(const bool has_row, query.bind(1, request).bind(2, ByteArray<16>{}).step());
-  if (has_row) return KeptStatement{query.blob(0), query.blob(1)};
+      auto kept,
+      database_.first(row_of<KeptStatement, Bytes, Bytes>,
+                      "SELECT statement, first FROM kept_statement WHERE request_id = ?1 UNION ALL "
+                      "SELECT text, NULL FROM veiled WHERE veil = ?1 AND salt = ?2",
+                      request, ByteArray<16>{}));
+  if (kept) return kept;
   QUORATE_TRY(std::optional<Bytes> statement, Texts(database_).statement(request));
   if (!statement) return std::nullopt;
   return KeptStatement{*std::move(statement), {}};
 }
 
 Status Releases::put_statement(const Id& request, const KeptStatement& kept) {
-  QUORATE_TRY(Query query,
-              database_.query("INSERT INTO kept_statement (request_id, first, statement)"
-                              " VALUES (?1, ?2, ?3) ON CONFLICT DO NOTHING"));
-  return query.bind(1, request).bind(2, kept.first).bind(3, kept.statement).run();
+  return database_.run(
+      "INSERT INTO kept_statement (request_id, first, statement) VALUES (?1, ?2, ?3) ON CONFLICT "
+      "DO NOTHING",
+      request, kept.first, kept.statement);
 }
 
 Result<bool> Releases::erase_statement(const Id& request) {
-  QUORATE_TRY(Query query, database_.query("DELETE FROM kept_statement WHERE request_id = ?1"));
-  QUORATE_TRY(const std::uint64_t erased, query.bind(1, request).run_and_count());
+  QUORATE_TRY(const std::uint64_t erased,
+              database_.run_and_count("DELETE FROM kept_statement WHERE request_id = ?1", request));
   return erased > 0;
 }
 
 Result<Bytes> Releases::certificate(const Id& root) {
-  QUORATE_TRY(Query query,
-              database_.query("SELECT certificate FROM root_certificate WHERE root_id = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, root).step());
-  return has_row ? query.blob(0) : Bytes();
+  return database_.value_or(Bytes(), "SELECT certificate FROM root_certificate WHERE root_id = ?1",
+                            root);
 }
 
 Status Releases::put_certificate(const Id& root, ByteView certificate) {
-  QUORATE_TRY(Query query,
-              database_.query("INSERT INTO root_certificate (root_id, certificate) VALUES (?1, ?2)"
-                              " ON CONFLICT (root_id) DO UPDATE SET certificate = ?2"));
-  return query.bind(1, root).bind(2, certificate).run();
+  return database_.run(
+      "INSERT INTO root_certificate (root_id, certificate) VALUES (?1, ?2) ON CONFLICT (root_id) "
+      "DO UPDATE SET certificate = ?2",
+      root, certificate);
 }
 
 // Among the certificates, under an id that no root has: so the tables stay as earlier releases know them.

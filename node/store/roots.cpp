@@ -3,8 +3,6 @@
 #include <algorithm>
 
 #include "crypto/base/printable.h"
-#include "node/store/exactly.h"
-#include "node/store/read_rows.h"
 
 namespace quorate::store {
 namespace {
@@ -39,117 +37,81 @@ std::int64_t a_week_before(std::uint64_t now_s) {
 }  // namespace
 
 Result<std::vector<RootRow>> Roots::all() {
-  QUORATE_TRY(Query query,
-              database_.query("SELECT name, root_id, ceremony, record, share_key, share FROM root"
-                              " ORDER BY name"));
-  return read_rows<RootRow>(query, read_root);
+  return database_.all(
+      read_root,
+      "SELECT name, root_id, ceremony, record, share_key, share FROM root ORDER BY name");
 }
 
 Result<std::optional<std::string>> Roots::name_of(const ByteArray<32>& root_id) {
-  QUORATE_TRY(Query query, database_.query("SELECT name FROM root WHERE root_id = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, root_id).step());
-  if (!has_row) return std::optional<std::string>();
-  QUORATE_TRY(std::string name, read_root_name(query));
-  return std::optional(std::move(name));
+  return database_.first(read_root_name, "SELECT name FROM root WHERE root_id = ?1", root_id);
 }
 
 Result<std::optional<RootRow>> Roots::find(const std::string& name) {
-  QUORATE_TRY(Query query,
-              database_.query("SELECT name, root_id, ceremony, record, share_key, share FROM root"
-                              " WHERE name = ?1"));
-  query.bind(1, name);
-  QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row) return std::optional<RootRow>();
-  QUORATE_TRY(RootRow row, read_root(query));
-  return std::optional<RootRow>(std::move(row));
+  return database_.first(
+      read_root,
+      "SELECT name, root_id, ceremony, record, share_key, share FROM root WHERE name = ?1", name);
 }
 
 Status Roots::put(const RootRow& row) {
-  QUORATE_TRY(Query query,
-              database_.query("INSERT INTO root (name, root_id, ceremony, record, share_key, share)"
-                              " VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON CONFLICT (name) DO UPDATE SET"
-                              " root_id = ?2, ceremony = ?3, record = ?4, share_key = ?5,"
-                              " share = ?6"));
-  query.bind(1, row.name).bind(2, row.root_id).bind(3, row.ceremony).bind(4, row.record);
-  if (row.share) {
-    query.bind(5, row.share->key_id).bind(6, row.share->blob);
-  } else {
-    query.bind_null(5).bind_null(6);
-  }
-  return query.run();
+  return database_.run(
+      "INSERT INTO root (name, root_id, ceremony, record, share_key, share) VALUES (?1, ?2, ?3, "
+      "?4, ?5, ?6) ON CONFLICT (name) DO UPDATE SET root_id = ?2, ceremony = ?3, record = ?4, "
+      "share_key = ?5, share = ?6",
+      row.name, row.root_id, row.ceremony, row.record, key_of(row.share), blob_of(row.share));
 }
 
 Result<std::vector<SeenClient>> seen_clients(Database& database, const ByteArray<32>& root_id) {
-  QUORATE_TRY(Query query, database.query("SELECT why, identity, period, time FROM seen_client"
-                                          " WHERE root_id = ?1 ORDER BY why, identity"));
-  return read_rows<SeenClient>(query.bind(1, root_id), [](const Query& row) -> Result<SeenClient> {
-    QUORATE_TRY(const auto identity, exactly<32>(row.blob(1)));
-    return SeenClient{static_cast<SeenClient::Why>(row.integer(0)), identity,
-                      static_cast<std::uint64_t>(row.integer(2)),
-                      static_cast<std::uint64_t>(row.integer(3))};
-  });
+  return database.all(
+      row_of<SeenClient, SeenClient::Why, ByteArray<32>, std::uint64_t, std::uint64_t>,
+      "SELECT why, identity, period, time FROM seen_client WHERE root_id = ?1 ORDER BY why, "
+      "identity",
+      root_id);
 }
 
 Status put_seen_client(Database& database, const ByteArray<32>& root_id, const SeenClient& client) {
-  QUORATE_TRY(Query query,
-              database.query("INSERT INTO seen_client (root_id, why, identity, period, time)"
-                             " VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (root_id, why, identity)"
-                             " DO UPDATE SET period = ?4, time = ?5"));
-  query.bind(1, root_id).bind(2, static_cast<std::int64_t>(client.why)).bind(3, client.identity);
-  query.bind(4, static_cast<std::int64_t>(client.period));
-  return query.bind(5, static_cast<std::int64_t>(client.time_s)).run();
+  return database.run(
+      "INSERT INTO seen_client (root_id, why, identity, period, time) VALUES (?1, ?2, ?3, ?4, ?5) "
+      "ON CONFLICT (root_id, why, identity) DO UPDATE SET period = ?4, time = ?5",
+      root_id, client.why, client.identity, client.period, client.time_s);
 }
 
 Result<std::vector<ServerCertificate>> server_certificates(Database& database,
                                                            const ByteArray<32>& root_id,
                                                            std::uint64_t now_s) {
-  QUORATE_TRY(
-      Query query,
-      database.query(
-          "SELECT name, request_id, valid_after, valid_before FROM server_certificate WHERE "
-          "root_id = ?1 AND valid_before > ?2 ORDER BY valid_before, name LIMIT 1000"));
-  query.bind(1, root_id).bind(2, a_week_before(now_s));
-  return read_rows<ServerCertificate>(query, [](const Query& row) -> Result<ServerCertificate> {
-    QUORATE_TRY(const auto request_id, exactly<32>(row.blob(1)));
-    return ServerCertificate{row.text(0), request_id, static_cast<std::uint64_t>(row.integer(2)),
-                             static_cast<std::uint64_t>(row.integer(3))};
-  });
+  return database.all(
+      row_of<ServerCertificate, std::string, ByteArray<32>, std::uint64_t, std::uint64_t>,
+      "SELECT name, request_id, valid_after, valid_before FROM server_certificate WHERE root_id = "
+      "?1 AND valid_before > ?2 ORDER BY valid_before, name LIMIT 1000",
+      root_id, a_week_before(now_s));
 }
 
 Status put_server_certificate(Database& database, const ByteArray<32>& root_id,
                               const ServerCertificate& certificate, std::uint64_t now_s) {
-  QUORATE_TRY(
-      Query forget,
-      database.query("DELETE FROM server_certificate WHERE root_id = ?1 AND valid_before <= ?2"));
-  QUORATE_CHECK(forget.bind(1, root_id).bind(2, a_week_before(now_s)).run());
-  QUORATE_TRY(
-      Query put,
-      database.query(
-          "INSERT INTO server_certificate (root_id, name, request_id, valid_after, valid_before)"
-          " VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (root_id, name)"
-          " DO UPDATE SET request_id = ?3, valid_after = ?4, valid_before = ?5"
-          " WHERE server_certificate.valid_after <= ?4"));
-  put.bind(1, root_id).bind(2, certificate.name).bind(3, certificate.request_id);
-  put.bind(4, static_cast<std::int64_t>(certificate.valid_after));
-  return put.bind(5, static_cast<std::int64_t>(certificate.valid_before)).run();
+  QUORATE_CHECK(
+      database.run("DELETE FROM server_certificate WHERE root_id = ?1 AND valid_before <= ?2",
+                   root_id, a_week_before(now_s)));
+  return database.run(
+      "INSERT INTO server_certificate (root_id, name, request_id, valid_after, valid_before) "
+      "VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (root_id, name) DO UPDATE SET request_id = ?3, "
+      "valid_after = ?4, valid_before = ?5 WHERE server_certificate.valid_after <= ?4",
+      root_id, certificate.name, certificate.request_id, certificate.valid_after,
+      certificate.valid_before);
 }
 
 Result<std::vector<layout::Signed>> node_cards(Database& database) {
-  QUORATE_TRY(Query query, database.query("SELECT body, signature FROM node_card ORDER BY rowid"));
-  return read_rows<layout::Signed>(query, [](const Query& row) -> Result<layout::Signed> {
+  const auto read = +[](const Query& row) -> Result<layout::Signed> {
     // A signature of another size verifies no better than zeros.
     return layout::Signed{row.blob(0), exactly<64>(row.blob(1)).value_or(ByteArray<64>{})};
-  });
+  };
+  return database.all(read, "SELECT body, signature FROM node_card ORDER BY rowid");
 }
 
 Status put_node_cards(Database& database, const std::vector<layout::Signed>& cards) {
   QUORATE_CHECK(database.run("DELETE FROM node_card"));
   std::int64_t index = 0;
   for (const layout::Signed& one : cards) {
-    QUORATE_TRY(
-        Query query,
-        database.query("INSERT INTO node_card (rowid, body, signature) VALUES (?1, ?2, ?3)"));
-    QUORATE_CHECK(query.bind(1, ++index).bind(2, one.body).bind(3, one.signature).run());
+    QUORATE_CHECK(database.run("INSERT INTO node_card (rowid, body, signature) VALUES (?1, ?2, ?3)",
+                               ++index, one.body, one.signature));
   }
   return Done{};
 }

@@ -8,9 +8,6 @@
 
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
-#include "node/store/columns.h"
-#include "node/store/exactly.h"
-#include "node/store/read_rows.h"
 #include "proto/encoding/layout.h"
 
 namespace quorate::store::serial_packs {
@@ -87,10 +84,9 @@ Status Serials::load() {
   live_.clear();
   unsure_.clear();
   size_ = 0;
-  QUORATE_TRY(Query derived, database_.query("SELECT 1 FROM serial WHERE serial < 0 OR"
-                                             " serial >= ?1 LIMIT 1"));
-  QUORATE_TRY(has_derived_for_ever_, derived.bind(1, as_bits(first_derived)).step());
-  derived.reset();
+  QUORATE_TRY(has_derived_for_ever_,
+              database_.has_row("SELECT 1 FROM serial WHERE serial < 0 OR serial >= ?1 LIMIT 1",
+                                first_derived));
   QUORATE_TRY(serial_packs::Parts all, serial_packs::read(database_));
   std::array<std::vector<std::uint64_t>, 256> groups;  // of one part, each for a bucket
   for (auto& [root_id, parts] : all) {
@@ -121,8 +117,8 @@ Status Serials::settle() {
     // In two rounds, since one serial may have been freed and taken again.
     for (const Row& row : unsure_) set_live(row, false);
     for (const Row& row : unsure_) {
-      query.bind(1, row.valid_before).bind(2, row.leaf).bind(3, row.root_id);
-      QUORATE_TRY(const bool is_there, query.bind(4, as_bits(row.serial)).step());
+      QUORATE_TRY(const bool is_there,
+                  query.bind_all(row.valid_before, row.leaf, row.root_id, row.serial).step());
       query.reset();
       if (is_there) set_live(row, true);
     }
@@ -141,11 +137,10 @@ Serials::Taken* Serials::known(const Id& root_id, std::uint64_t serial) {
 
 Result<Serials::Taken> Serials::look_up(const Id& root_id, std::uint64_t serial) {
   if (const Taken* const taken = known(root_id, serial)) return *taken;
-  QUORATE_TRY(
-      Query query,
-      database_.query("SELECT request_id FROM serial WHERE root_id = ?1 AND serial = ?2"
-                      " UNION ALL SELECT NULL FROM live WHERE root_id = ?1 AND serial = ?2"));
-  query.bind(1, root_id).bind(2, as_bits(serial));
+  QUORATE_TRY(Query query,
+              database_.select("SELECT request_id FROM serial WHERE root_id = ?1 AND serial = ?2 "
+                               "UNION ALL SELECT NULL FROM live WHERE root_id = ?1 AND serial = ?2",
+                               root_id, serial));
   for (Taken taken;;) {
     QUORATE_TRY(const bool has_row, query.step());
     if (!has_row) return taken;
@@ -165,23 +160,20 @@ Result<std::optional<Serials::Holder>> Serials::holder(const Id& root_id, std::u
   }
   QUORATE_CHECK(settle());
   if (serial < first_derived || has_derived_for_ever_) {
-    QUORATE_TRY(Query query, database_.query("SELECT request_id FROM serial WHERE root_id = ?1 AND"
-                                             " serial = ?2"));
-    QUORATE_TRY(const bool has_row, query.bind(1, root_id).bind(2, as_bits(serial)).step());
-    if (has_row) {
-      QUORATE_TRY(const Id request_id, exactly<32>(query.view(0)));
-      return std::optional<Holder>(Holder{request_id});
-    }
+    QUORATE_TRY(
+        const auto request_id,
+        database_.value<Id>("SELECT request_id FROM serial WHERE root_id = ?1 AND serial = ?2",
+                            root_id, serial));
+    if (request_id) return std::optional<Holder>(Holder{request_id});
   }
   if (!is_live(root_id, serial)) return std::optional<Holder>();
   return std::optional<Holder>(Holder{std::nullopt});
 }
 
 Status Serials::put_live(const Row& row) {
-  QUORATE_TRY(Query query, database_.query("INSERT INTO live (valid_before, leaf, root_id, serial)"
-                                           " VALUES (?1, ?2, ?3, ?4)"));
-  query.bind(1, row.valid_before).bind(2, row.leaf).bind(3, row.root_id);
-  return query.bind(4, as_bits(row.serial)).run();
+  return database_.run(
+      "INSERT INTO live (valid_before, leaf, root_id, serial) VALUES (?1, ?2, ?3, ?4)",
+      row.valid_before, row.leaf, row.root_id, row.serial);
 }
 
 Status Serials::take_shared(const Certificate& certificate, const Id& request_id,
@@ -190,7 +182,8 @@ Status Serials::take_shared(const Certificate& certificate, const Id& request_id
   if (serial < first_derived) return take_for_ever(root_id, serial, request_id);
   QUORATE_TRY(const Taken before, look_up(root_id, serial));
   if (before.is_live || before.for_ever_by) return Done{};
-  QUORATE_CHECK(put_live({as_time(valid_before), as_bits(leaf), root_id, serial}));
+  QUORATE_CHECK(
+      put_live({as_time(valid_before), static_cast<std::int64_t>(leaf), root_id, serial}));
   if (Taken* const taken = known(root_id, serial)) taken->is_live = true;
   return Done{};
 }
@@ -201,8 +194,8 @@ Status Serials::take(const Certificate& certificate, const Id& request_id, std::
   if (is_live(certificate.root_id, certificate.serial)) return Done{};
   if (certificate.serial < first_derived || size_ >= most_in_memory_)
     return take_for_ever(certificate.root_id, certificate.serial, request_id);
-  const Row row{as_time(certificate.valid_before), as_bits(leaf), certificate.root_id,
-                certificate.serial};
+  const Row row{as_time(certificate.valid_before), static_cast<std::int64_t>(leaf),
+                certificate.root_id, certificate.serial};
   QUORATE_CHECK(put_live(row));
   unsure_.push_back(row);
   set_live(row, true);
@@ -211,10 +204,10 @@ Status Serials::take(const Certificate& certificate, const Id& request_id, std::
 
 Status Serials::take_for_ever(const Id& root_id, std::uint64_t serial, const Id& request_id) {
   if (serial >= first_derived) has_derived_for_ever_ = true;
-  QUORATE_TRY(Query query,
-              database_.query("INSERT INTO serial (root_id, serial, request_id)"
-                              " VALUES (?1, ?2, ?3) ON CONFLICT (root_id, serial) DO NOTHING"));
-  QUORATE_CHECK(query.bind(1, root_id).bind(2, as_bits(serial)).bind(3, request_id).run());
+  QUORATE_CHECK(
+      database_.run("INSERT INTO serial (root_id, serial, request_id) VALUES (?1, ?2, ?3) ON "
+                    "CONFLICT (root_id, serial) DO NOTHING",
+                    root_id, serial, request_id));
   Taken* const taken = known(root_id, serial);
   if (taken != nullptr && !taken->for_ever_by) taken->for_ever_by = request_id;
   return Done{};
@@ -224,19 +217,15 @@ Result<std::size_t> Serials::prune(std::uint64_t horizon_s, std::size_t most) {
   if (horizon_s <= kept_s) return std::size_t{0};
   const bool is_shared = database_.server() != nullptr;
   if (!is_shared) QUORATE_CHECK(settle());
-  QUORATE_TRY(Query due,
-              database_.query("SELECT valid_before, leaf, root_id, serial FROM live WHERE"
-                              " valid_before < ?1 ORDER BY valid_before, leaf LIMIT ?2"));
-  due.bind(1, as_time(horizon_s - kept_s)).bind(2, as_time(most));
-  const auto read = [](const Query& row) -> Result<Row> {
-    QUORATE_TRY(const Id root_id, exactly<32>(row.view(2)));
-    return Row{row.integer(0), row.integer(1), root_id, static_cast<std::uint64_t>(row.integer(3))};
-  };
-  QUORATE_TRY(const std::vector<Row> rows, read_rows<Row>(due, read));
+  const auto read = row_of<Row, std::int64_t, std::int64_t, Id, std::uint64_t>;
+  QUORATE_TRY(const std::vector<Row> rows,
+              database_.all(read,
+                            "SELECT valid_before, leaf, root_id, serial FROM live WHERE "
+                            "valid_before < ?1 ORDER BY valid_before, leaf LIMIT ?2",
+                            as_time(horizon_s - kept_s), as_time(most)));
   if (rows.empty()) return std::size_t{0};
-  QUORATE_TRY(Query query,
-              database_.query("DELETE FROM live WHERE (valid_before, leaf) <= (?1, ?2)"));
-  QUORATE_CHECK(query.bind(1, rows.back().valid_before).bind(2, rows.back().leaf).run());
+  QUORATE_CHECK(database_.run("DELETE FROM live WHERE (valid_before, leaf) <= (?1, ?2)",
+                              rows.back().valid_before, rows.back().leaf));
   if (is_shared) {
     known_.forget();
     return rows.size();
@@ -316,9 +305,8 @@ Status put(Database& database, const RootId& root_id, std::vector<Entry> entries
   std::ranges::nth_element(entries, entries.begin() + std::ssize(entries) / 2);
   layout::Writer out;
   for (const auto& [end, serial] : entries) out.u32(end).u64(serial);
-  QUORATE_TRY(Query query, database.query("INSERT INTO live_pack VALUES (?1, ?2, ?3)"));
-  query.bind(1, std::int64_t{entries[entries.size() / 2].first});
-  return query.bind(2, root_id).bind(3, out.bytes()).run();
+  return database.run("INSERT INTO live_pack VALUES (?1, ?2, ?3)",
+                      entries[entries.size() / 2].first, root_id, out.bytes());
 }
 
 constexpr const char* all_rows = "SELECT root_id, serial, valid_before FROM live";
@@ -361,8 +349,7 @@ Status update(Database& database, std::size_t live_rows) {
                                       : put(database, root_id, std::exchange(pack, {}));
   }));
   for (auto& [root_id, pack] : packs) QUORATE_CHECK(put(database, root_id, std::move(pack)));
-  QUORATE_TRY(Query thinned, database.query(("DELETE FROM live_pack" + due).c_str()));
-  QUORATE_CHECK(thinned.bind(1, std::int64_t{first}).run());
+  QUORATE_CHECK(database.run(("DELETE FROM live_pack" + due).c_str(), first));
   return database.run("DELETE FROM live_new");
 }
 

@@ -4,10 +4,10 @@
 #include <array>
 
 #include "crypto/base/invariant.h"
-#include "node/store/exactly.h"
 #include "node/store/tables.h"
 #include "platform/sql/files.h"
 #include "platform/sql/sqlite.h"
+#include "proto/encoding/layout.h"
 #include "proto/ledger/record.h"
 
 namespace quorate::store {
@@ -263,8 +263,7 @@ Result<std::unique_ptr<Store>> Store::create(std::unique_ptr<Database> database,
   if (also) QUORATE_CHECK(also(empty));
   if (is_postgres) {
     QUORATE_CHECK(run_each(empty, postgres_schema()));
-    QUORATE_TRY(Query query, empty.query("INSERT INTO layout (number) VALUES (?1)"));
-    QUORATE_CHECK(query.bind(1, newest_layout).run());
+    QUORATE_CHECK(empty.run("INSERT INTO layout (number) VALUES (?1)", newest_layout));
   } else {
     QUORATE_CHECK(store->add_first_tables());
     QUORATE_CHECK(add_tables_of_trust(empty));
@@ -323,37 +322,26 @@ Status Store::add_later_tables() {
 }
 
 Status Store::add_tables_of_epochs() {
-  {
-    QUORATE_TRY(Query query,
-                database_->query(
-                    "SELECT 1 FROM sqlite_master WHERE name IN ('consent',"
-                    " 'waiting', 'mark', 'retirement', 'seen_client', 'ceremony_by_transcript')"));
-    QUORATE_TRY(const bool are_there, query.step());
-    if (are_there) return Done{};
-  }
+  QUORATE_TRY(const bool are_there,
+              database_->has_row("SELECT 1 FROM sqlite_master WHERE name IN ('consent', 'waiting', "
+                                 "'mark', 'retirement', 'seen_client', 'ceremony_by_transcript')"));
+  if (are_there) return Done{};
   QUORATE_CHECK(run_each(*database_, tables_of_epochs));
   return database_->run(mark_keys_left);
 }
 
 Status Store::add_tables(std::string_view sql) {
-  {
-    QUORATE_TRY(
-        Query query,
-        database_->query("SELECT 1 FROM sqlite_master"
-                         " WHERE instr(?1, 'CREATE ' || upper(type) || ' ' || name || ' ')"));
-    const std::string text(sql);
-    QUORATE_TRY(const bool is_one_there, query.bind(1, text).step());
-    if (is_one_there) return check_tables(sql);
-  }
-  return run_each(*database_, sql);
+  QUORATE_TRY(const bool is_one_there,
+              database_->has_row("SELECT 1 FROM sqlite_master WHERE instr(?1, 'CREATE ' || "
+                                 "upper(type) || ' ' || name || ' ')",
+                                 sql));
+  return is_one_there ? check_tables(sql) : run_each(*database_, sql);
 }
 
 Result<std::int64_t> Store::layout_number() {
   const bool is_file = database_->dialect() == Dialect::sqlite;
-  QUORATE_TRY(Query query,
-              database_->query(is_file ? "PRAGMA user_version" : "SELECT max(number) FROM layout"));
-  QUORATE_TRY(const bool has_row, query.step());
-  return has_row ? query.integer(0) : std::int64_t{0};
+  return database_->value_or(std::int64_t{0},
+                             is_file ? "PRAGMA user_version" : "SELECT max(number) FROM layout");
 }
 
 Status Store::bar_all_releases(ByteView copy_id) {
@@ -428,25 +416,20 @@ void Store::forget_turn() {
 }
 
 Result<std::optional<Bytes>> Store::fact(std::string_view name) {
-  QUORATE_TRY(Query query, database_->query("SELECT value FROM fact WHERE name = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, name).step());
-  if (!has_row) return std::optional<Bytes>();
-  return std::optional<Bytes>(query.blob(0));
+  return database_->value<Bytes>("SELECT value FROM fact WHERE name = ?1", name);
 }
 
 Status Store::put_fact(std::string_view name, ByteView value) {
-  QUORATE_TRY(Query query, database_->query("INSERT INTO fact (name, value) VALUES (?1, ?2)"
-                                            " ON CONFLICT (name) DO UPDATE SET value = ?2"));
-  return query.bind(1, name).bind(2, value).run();
+  return database_->run(
+      "INSERT INTO fact (name, value) VALUES (?1, ?2) ON CONFLICT (name) DO UPDATE SET value = ?2",
+      name, value);
 }
 
 Result<std::optional<std::uint64_t>> Horizon::time_ms() {
-  QUORATE_TRY(Query query, database_.query("SELECT value FROM fact WHERE name = 'horizon'"));
-  QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row) return std::optional<std::uint64_t>();
-  QUORATE_TRY(const ByteArray<8> big_endian, exactly<8>(query.blob(0)));
-  std::uint64_t time = 0;
-  for (const std::uint8_t byte : big_endian) time = time << 8 | byte;
+  QUORATE_TRY(const auto big_endian,
+              database_.value<ByteArray<8>>("SELECT value FROM fact WHERE name = 'horizon'"));
+  if (!big_endian) return std::optional<std::uint64_t>();
+  QUORATE_TRY(const std::uint64_t time, layout::Reader(*big_endian).u64("the horizon"));
   return std::optional(time);
 }
 
@@ -458,12 +441,10 @@ Status Horizon::begin_at(std::uint64_t at_ms) {
 }
 
 Status Horizon::put(std::uint64_t at_ms) {
-  ByteArray<8> big_endian{};
-  for (std::size_t i = big_endian.size(); i-- > 0; at_ms >>= 8)
-    big_endian[i] = static_cast<std::uint8_t>(at_ms);
-  QUORATE_TRY(Query query, database_.query("INSERT INTO fact (name, value) VALUES ('horizon', ?1)"
-                                           " ON CONFLICT (name) DO UPDATE SET value = ?1"));
-  return query.bind(1, big_endian).run();
+  return database_.run(
+      "INSERT INTO fact (name, value) VALUES ('horizon', ?1) ON CONFLICT (name) DO UPDATE SET "
+      "value = ?1",
+      layout::Writer().u64(at_ms).bytes());
 }
 
 // From the leaves, since stored answers are pruned. The newest of them are never in the archive.

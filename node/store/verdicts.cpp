@@ -3,11 +3,8 @@
 #include <algorithm>
 
 #include "crypto/base/plant.h"
-#include "node/store/columns.h"
 #include "node/store/erasable_texts.h"
-#include "node/store/exactly.h"
 #include "node/store/pages.h"
-#include "node/store/read_rows.h"
 #include "proto/ledger/record.h"
 
 namespace quorate::store {
@@ -22,28 +19,9 @@ Unexpected<Error> answer_rewritten(std::uint64_t leaf, const char* what) {
                   std::to_string(leaf) + " " + what);
 }
 
-template <std::size_t n>
-bool read_fixed_column(const Query& row, int column, ByteArray<n>& out) {
-  const ByteView bytes = row.view(column);
-  if (bytes.size() != n) return false;
-  std::copy(bytes.begin(), bytes.end(), out.begin());
-  return true;
-}
-
 Query& bind_answer(Query& query, std::uint64_t leaf, const AnswerRow& row) {
-  query.bind(1, as_bits(leaf)).bind(2, row.person).bind(3, row.policy_file).bind(4, row.lists);
-  query.bind(5, as_bits(row.stands_until)).bind(6, row.reason_salt).bind(7, row.listed);
-  return query.bind(8, row.proof);
-}
-
-Status delete_by_number(Database& database, const char* sql, std::int64_t number) {
-  QUORATE_TRY(Query query, database.query(sql));
-  return query.bind(1, number).run();
-}
-
-Result<bool> has_any_row(Database& database, const char* sql) {
-  QUORATE_TRY(Query query, database.query(sql));
-  return query.step();
+  return query.bind_all(leaf, row.person, row.policy_file, row.lists, row.stands_until,
+                        row.reason_salt, row.listed, row.proof);
 }
 
 Status check_old_verdicts(Database& database, std::uint64_t size,
@@ -55,7 +33,7 @@ Status check_old_verdicts(Database& database, std::uint64_t size,
   for (;;) {
     QUORATE_TRY(const bool has_row, old.step());
     if (!has_row) return Done{};
-    const auto leaf = static_cast<std::uint64_t>(old.row().integer(0));
+    const auto leaf = old.row().number(0);
     if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
     QUORATE_TRY(const Bytes stands, record_of(leaf));
     if (stands != old.row().blob(1))
@@ -128,38 +106,30 @@ Result<std::vector<std::uint64_t>> Verdicts::leaves_of(std::uint64_t not_after,
 }
 
 Result<std::vector<std::uint64_t>> Verdicts::query_leaves(const Asked& key) {
-  QUORATE_TRY(Query query, database_.query("SELECT leaf FROM asked WHERE not_after = ?1 AND"
-                                           " request = ?2 ORDER BY leaf"));
-  query.bind(1, key.first).bind(2, key.second);
-  return read_rows<std::uint64_t>(query, [](const Query& row) -> Result<std::uint64_t> {
-    return static_cast<std::uint64_t>(row.integer(0));
-  });
+  return database_.all(row_of<std::uint64_t>,
+                       "SELECT leaf FROM asked WHERE not_after = ?1 AND request = ?2 ORDER BY leaf",
+                       key.first, key.second);
 }
 
 Result<AnswerRow> Verdicts::answer(std::uint64_t leaf) {
   QUORATE_TRY(Query query,
-              database_.query("SELECT person, policy_file, lists, stands_until,"
-                              " reason_salt, listed, proof FROM answer WHERE leaf = ?1"));
-  QUORATE_TRY(const bool has_row, query.bind(1, as_bits(leaf)).step());
+              database_.select("SELECT person, policy_file, lists, stands_until, reason_salt, "
+                               "listed, proof FROM answer WHERE leaf = ?1",
+                               leaf));
+  QUORATE_TRY(const bool has_row, query.step());
   if (!has_row) return answer_rewritten(leaf, "is missing");
   AnswerRow row;
-  if (!read_fixed_column(query, 1, row.policy_file) || !read_fixed_column(query, 2, row.lists) ||
-      !read_fixed_column(query, 4, row.reason_salt)) {
+  if (!query.read(row.person, row.policy_file, row.lists, row.stands_until, row.reason_salt,
+                  row.listed, row.proof))
     return answer_rewritten(leaf, "has a column of a wrong size");
-  }
-  row.person = query.text(0);
-  row.stands_until = static_cast<std::uint64_t>(query.integer(3));
-  row.listed = query.blob(5);
-  row.proof = query.blob(6);
   return row;
 }
 
 Status Verdicts::put(std::uint64_t not_after, const Hash& request_id, std::uint64_t leaf,
                      const AnswerRow& row) {
-  QUORATE_TRY(Query asked,
-              database_.query("INSERT INTO asked (not_after, request, leaf) VALUES (?1, ?2, ?3)"));
   const Asked key{as_time(not_after), short_id(request_id)};
-  QUORATE_CHECK(asked.bind(1, key.first).bind(2, key.second).bind(3, as_bits(leaf)).run());
+  QUORATE_CHECK(database_.run("INSERT INTO asked (not_after, request, leaf) VALUES (?1, ?2, ?3)",
+                              key.first, key.second, leaf));
   known_.get().unanswered = {};
   auto& known = known_.get().leaves;
   if (const auto found = known.find(key); found != known.end())
@@ -185,112 +155,104 @@ Status Verdicts::spend(std::uint64_t made_s, const ByteArray<32>& hiding) {
   auto& known = known_.get().is_spent;
   const auto found = known.find(key);
   if (found == known.end()) {
-    QUORATE_TRY(Query insert, database_.query("INSERT INTO spent_nonce (made, hiding)"
-                                              " VALUES (?1, ?2) ON CONFLICT DO NOTHING"));
     QUORATE_TRY(const std::uint64_t inserted,
-                insert.bind(1, key.first).bind(2, hiding).run_and_count());
+                database_.run_and_count(
+                    "INSERT INTO spent_nonce (made, hiding) VALUES (?1, ?2) ON CONFLICT DO NOTHING",
+                    key.first, hiding));
     if (inserted == 1) return Done{};
   } else if (!std::exchange(found->second, true)) {
     // Without ON CONFLICT: should the row be there after all, the commit fails.
-    QUORATE_TRY(Query insert,
-                database_.query("INSERT INTO spent_nonce (made, hiding) VALUES (?1, ?2)"));
-    return insert.bind(1, key.first).bind(2, hiding).run();
+    return database_.run("INSERT INTO spent_nonce (made, hiding) VALUES (?1, ?2)", key.first,
+                         hiding);
   }
   return fail(Code::nonce_spent,
               "this commitment was spent before: was this machine resumed from a snapshot?");
 }
 
 Status Verdicts::note_pruned(std::int64_t leaf) {
-  QUORATE_TRY(
-      Query query,
-      database_.query("INSERT INTO pruned (number, leaf) VALUES (1, ?1) ON CONFLICT (number)"
-                      " DO UPDATE SET leaf = ?1 WHERE pruned.leaf < ?1"));
-  return query.bind(1, leaf).run();
+  return database_.run(
+      "INSERT INTO pruned (number, leaf) VALUES (1, ?1) ON CONFLICT (number) DO UPDATE SET leaf = "
+      "?1 WHERE pruned.leaf < ?1",
+      leaf);
 }
 
 Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t most) {
   using Key = std::array<std::int64_t, 3>;
-  QUORATE_TRY(Query due,
-              database_.query("SELECT not_after, request, leaf FROM asked WHERE"
-                              " not_after < ?1 ORDER BY not_after, request, leaf LIMIT ?2"));
-  due.bind(1, as_time(before_s)).bind(2, as_time(most));
-  const auto read = [](const Query& row) -> Result<Key> {
-    return Key{row.integer(0), row.integer(1), row.integer(2)};
-  };
-  QUORATE_TRY(const std::vector<Key> keys, read_rows<Key>(due, read));
+  const auto read = row_of<Key, std::int64_t, std::int64_t, std::int64_t>;
+  QUORATE_TRY(const std::vector<Key> keys,
+              database_.all(read,
+                            "SELECT not_after, request, leaf FROM asked WHERE not_after < ?1 ORDER "
+                            "BY not_after, request, leaf LIMIT ?2",
+                            as_time(before_s), as_time(most)));
   if (keys.empty()) return std::size_t{0};
   known_.forget();
   const Key& last = keys.back();
   // Of an IN, PostgreSQL may make a join that reads the whole table.
-  QUORATE_TRY(Query answers,
-              database_.query(database_.dialect() == Dialect::sqlite
-                                  ? "DELETE FROM answer WHERE leaf IN (SELECT leaf FROM asked WHERE"
-                                    " (not_after, request, leaf) <= (?1, ?2, ?3)) RETURNING leaf"
-                                  : "DELETE FROM answer WHERE leaf = ANY (ARRAY(SELECT leaf FROM"
-                                    " asked WHERE (not_after, request, leaf) <= (?1, ?2, ?3)))"
-                                    " RETURNING leaf"));
-  answers.bind(1, last[0]).bind(2, last[1]).bind(3, last[2]);
+  QUORATE_TRY(
+      Query answers,
+      database_.select(database_.dialect() == Dialect::sqlite
+                           ? "DELETE FROM answer WHERE leaf IN (SELECT leaf FROM asked WHERE "
+                             "(not_after, request, leaf) <= (?1, ?2, ?3)) RETURNING leaf"
+                           : "DELETE FROM answer WHERE leaf = ANY (ARRAY(SELECT leaf FROM asked "
+                             "WHERE (not_after, request, leaf) <= (?1, ?2, ?3))) RETURNING leaf",
+                       last[0], last[1], last[2]));
   std::int64_t highest = -1;
   for (;;) {
     QUORATE_TRY(const bool has_row, answers.step());
     if (!has_row) break;
     highest = std::max(highest, answers.integer(0));
   }
-  QUORATE_TRY(Query asked, database_.query("DELETE FROM asked WHERE (not_after, request, leaf) <="
-                                           " (?1, ?2, ?3)"));
-  QUORATE_CHECK(asked.bind(1, last[0]).bind(2, last[1]).bind(3, last[2]).run());
+  QUORATE_CHECK(database_.run("DELETE FROM asked WHERE (not_after, request, leaf) <= (?1, ?2, ?3)",
+                              last[0], last[1], last[2]));
   if (highest >= 0) QUORATE_CHECK(note_pruned(highest));
   return keys.size();
 }
 
 Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t most) {
-  QUORATE_TRY(Query due, database_.query("SELECT made, hiding FROM spent_nonce WHERE made < ?1"
-                                         " ORDER BY made, hiding LIMIT ?2"));
-  due.bind(1, as_time(before_s)).bind(2, as_time(most));
   using Key = std::pair<std::int64_t, Bytes>;
-  const auto read = [](const Query& row) -> Result<Key> {
-    return Key(row.integer(0), row.blob(1));
-  };
-  QUORATE_TRY(const std::vector<Key> keys, read_rows<Key>(due, read));
+  const auto read = row_of<Key, std::int64_t, Bytes>;
+  QUORATE_TRY(
+      const std::vector<Key> keys,
+      database_.all(
+          read,
+          "SELECT made, hiding FROM spent_nonce WHERE made < ?1 ORDER BY made, hiding LIMIT ?2",
+          as_time(before_s), as_time(most)));
   if (keys.empty()) return std::size_t{0};
   known_.forget();
-  QUORATE_TRY(Query query,
-              database_.query("DELETE FROM spent_nonce WHERE (made, hiding) <= (?1, ?2)"));
-  QUORATE_CHECK(query.bind(1, keys.back().first).bind(2, keys.back().second).run());
+  QUORATE_CHECK(database_.run("DELETE FROM spent_nonce WHERE (made, hiding) <= (?1, ?2)",
+                              keys.back().first, keys.back().second));
   return keys.size();
 }
 
 // The migration has copied what is needed. No pair outlives the process that made it.
 Result<bool> Verdicts::prune_old_tables(std::size_t most) {
-  QUORATE_TRY(const bool has_spent, has_any_row(database_, "SELECT 1 FROM spent LIMIT 1"));
+  QUORATE_TRY(const bool has_spent, database_.has_row("SELECT 1 FROM spent LIMIT 1"));
   if (has_spent) {
     QUORATE_CHECK(
-        delete_by_number(database_,
-                         "DELETE FROM spent WHERE hiding <= (SELECT hiding FROM (SELECT hiding"
-                         " FROM spent ORDER BY hiding LIMIT ?1) AS slice"
-                         " ORDER BY hiding DESC LIMIT 1)",
-                         as_time(most)));
+        database_.run("DELETE FROM spent WHERE hiding <= (SELECT hiding FROM (SELECT hiding"
+                      " FROM spent ORDER BY hiding LIMIT ?1) AS slice"
+                      " ORDER BY hiding DESC LIMIT 1)",
+                      as_time(most)));
     return true;
   }
-  QUORATE_TRY(const bool has_listed, has_any_row(database_, "SELECT 1 FROM listed LIMIT 1"));
+  QUORATE_TRY(const bool has_listed, database_.has_row("SELECT 1 FROM listed LIMIT 1"));
   if (has_listed) {
     QUORATE_CHECK(
-        delete_by_number(database_,
-                         "DELETE FROM listed"
-                         " WHERE (request_id, evidence) <= (SELECT request_id, evidence"
-                         " FROM (SELECT request_id, evidence FROM listed"
-                         " ORDER BY 1, 2 LIMIT ?1) AS slice ORDER BY 1 DESC, 2 DESC LIMIT 1)",
-                         as_time(most)));
+        database_.run("DELETE FROM listed"
+                      " WHERE (request_id, evidence) <= (SELECT request_id, evidence"
+                      " FROM (SELECT request_id, evidence FROM listed"
+                      " ORDER BY 1, 2 LIMIT ?1) AS slice ORDER BY 1 DESC, 2 DESC LIMIT 1)",
+                      as_time(most)));
     return true;
   }
-  QUORATE_TRY(Query due, database_.query("SELECT max(leaf) FROM (SELECT leaf FROM verdict ORDER BY"
-                                         " leaf LIMIT ?1) AS oldest"));
-  QUORATE_TRY(const bool has_row, due.bind(1, as_time(most / weight_of_old_verdict + 1)).step());
-  if (!has_row || due.is_null(0)) return false;
-  const std::int64_t highest = due.integer(0);
-  due.reset();
-  QUORATE_CHECK(delete_by_number(database_, "DELETE FROM verdict WHERE leaf <= ?1", highest));
-  QUORATE_CHECK(note_pruned(highest));
+  QUORATE_TRY(
+      const auto highest,
+      database_.value<std::int64_t>(
+          "SELECT max(leaf) FROM (SELECT leaf FROM verdict ORDER BY leaf LIMIT ?1) AS oldest",
+          as_time(most / weight_of_old_verdict + 1)));
+  if (!highest) return false;
+  QUORATE_CHECK(database_.run("DELETE FROM verdict WHERE leaf <= ?1", *highest));
+  QUORATE_CHECK(note_pruned(*highest));
   return true;
 }
 
@@ -307,60 +269,51 @@ Result<bool> Verdicts::prune(std::uint64_t horizon_s, std::size_t most_rows) {
 
 Result<bool> Verdicts::is_unanswered(std::int64_t leaf) {
   if (const auto [from, to] = known_.get().unanswered; from <= leaf && leaf < to) return true;
-  QUORATE_TRY(Query query,
-              database_.query("SELECT min(leaf) FROM (SELECT min(leaf) AS leaf FROM answer"
-                              " WHERE leaf >= ?1 UNION ALL SELECT min(leaf) FROM verdict"
-                              " WHERE leaf >= ?1) AS each_table"));
-  QUORATE_TRY(const bool has_row, query.bind(1, leaf).step());
-  const std::int64_t next = has_row && !query.is_null(0) ? query.integer(0) : INT64_MAX;
+  QUORATE_TRY(const std::int64_t next,
+              database_.value_or(
+                  INT64_MAX,
+                  "SELECT min(leaf) FROM (SELECT min(leaf) AS leaf FROM answer WHERE leaf >= ?1 "
+                  "UNION ALL SELECT min(leaf) FROM verdict WHERE leaf >= ?1) AS each_table",
+                  leaf));
   known_.get().unanswered = {leaf, next};
   return leaf < next;
 }
 
 Result<std::size_t> Verdicts::erase_of_leaf(std::uint64_t leaf) {
-  const std::int64_t number = as_bits(leaf);
+  const std::int64_t number = static_cast<std::int64_t>(leaf);
   if (database_.server() != nullptr) {
     QUORATE_TRY(const bool has_none, is_unanswered(number));
     if (has_none) return std::size_t{0};
   }
   known_.forget();
-  QUORATE_TRY(Query old, database_.query("SELECT request_id FROM verdict WHERE leaf = ?1"));
-  QUORATE_TRY(const bool was_old, old.bind(1, number).step());
-  if (was_old) {
-    QUORATE_TRY(Query unlist, database_.query("DELETE FROM listed WHERE request_id = ?1"));
-    unlist.bind(1, old.view(0));
-    old.reset();
-    QUORATE_CHECK(unlist.run());
-    QUORATE_CHECK(delete_by_number(database_, "DELETE FROM verdict WHERE leaf = ?1", number));
+  QUORATE_TRY(const auto old,
+              database_.value<Bytes>("SELECT request_id FROM verdict WHERE leaf = ?1", number));
+  if (old) {
+    QUORATE_CHECK(database_.run("DELETE FROM listed WHERE request_id = ?1", *old));
+    QUORATE_CHECK(database_.run("DELETE FROM verdict WHERE leaf = ?1", number));
   }
-  QUORATE_TRY(Query erase, database_.query("DELETE FROM answer WHERE leaf = ?1"));
-  QUORATE_TRY(const std::uint64_t count, erase.bind(1, number).run_and_count());
+  QUORATE_TRY(const std::uint64_t count,
+              database_.run_and_count("DELETE FROM answer WHERE leaf = ?1", number));
   const auto erased = static_cast<std::size_t>(count);
-  if (erased == 0) return std::size_t{was_old ? 1U : 0U};
+  if (erased == 0) return std::size_t{old ? 1U : 0U};
 
   // A leaf that has gone to the archive is long over, and pruning takes its row of `asked`.
-  QUORATE_TRY(Query stands, database_.query("SELECT data FROM leaf WHERE number = ?1"));
-  QUORATE_TRY(const bool has_leaf, stands.bind(1, number).step());
+  QUORATE_TRY(Query stands, database_.select("SELECT data FROM leaf WHERE number = ?1", number));
+  QUORATE_TRY(const bool has_leaf, stands.step());
   if (!has_leaf) return erased;
   const auto decoded = record::decode_leaf(stands.view(0));
   const auto* verdict = decoded ? std::get_if<record::Verdict>(&decoded->record.body) : nullptr;
   if (verdict == nullptr) return erased;
-  QUORATE_TRY(Query asked, database_.query("DELETE FROM asked WHERE not_after = ?1 AND"
-                                           " request = ?2 AND leaf = ?3"));
-  asked.bind(1, as_time(verdict->not_after)).bind(2, short_id(verdict->request_id));
-  QUORATE_CHECK(asked.bind(3, number).run());
+  QUORATE_CHECK(
+      database_.run("DELETE FROM asked WHERE not_after = ?1 AND request = ?2 AND leaf = ?3",
+                    as_time(verdict->not_after), short_id(verdict->request_id), number));
   return erased;
 }
 
 Result<std::optional<std::uint64_t>> Verdicts::highest_leaf() {
-  QUORATE_TRY(
-      Query query,
-      database_.query("SELECT max(leaf) FROM (SELECT max(leaf) AS leaf FROM answer UNION ALL"
-                      " SELECT max(leaf) FROM verdict UNION ALL SELECT leaf FROM pruned)"
-                      " AS each_table"));
-  QUORATE_TRY(const bool has_row, query.step());
-  if (!has_row || query.is_null(0)) return std::optional<std::uint64_t>();
-  return std::optional<std::uint64_t>(static_cast<std::uint64_t>(query.integer(0)));
+  return database_.value<std::uint64_t>(
+      "SELECT max(leaf) FROM (SELECT max(leaf) AS leaf FROM answer UNION ALL SELECT max(leaf) FROM "
+      "verdict UNION ALL SELECT leaf FROM pruned) AS each_table");
 }
 
 Status Verdicts::check_found(const Ahead& requests, const std::vector<std::uint64_t>& leaves) {
@@ -393,7 +346,7 @@ Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
   for (;;) {
     QUORATE_TRY(const bool has_row, answers.step());
     if (!has_row) return check_gathered();
-    const auto leaf = static_cast<std::uint64_t>(answers.row().integer(0));
+    const auto leaf = answers.row().number(0);
     if (leaf >= size) return answer_rewritten(leaf, "names no leaf");
     QUORATE_TRY(const Bytes stands, record_of(leaf));
     const auto decoded = record::decode(stands);
@@ -435,11 +388,14 @@ void Verdicts::forget_turn() {
 Status Verdicts::read_at_once(Known& known, Serials::Known& serials) {
   const auto first = [](const auto& key) { return key.first; };
   const auto second = [](const auto& key) { return key.second; };
-  QUORATE_TRY(Query query, database_.query(keys_of_batch));
-  query.bind(1, array_of_keys(known.leaves, first)).bind(2, array_of_keys(known.leaves, second));
-  query.bind(3, array_of_keys(serials, [](const auto& key) { return as_bits(key.second); }));
-  query.bind(4, row_of_keys(serials, first));
-  query.bind(5, array_of_keys(known.is_spent, first)).bind(6, row_of_keys(known.is_spent, second));
+  QUORATE_TRY(
+      Query query,
+      database_.select(
+          keys_of_batch, array_of_keys(known.leaves, first), array_of_keys(known.leaves, second),
+          array_of_keys(serials,
+                        [](const auto& key) { return static_cast<std::int64_t>(key.second); }),
+          row_of_keys(serials, first), array_of_keys(known.is_spent, first),
+          row_of_keys(known.is_spent, second)));
 
   const ByIndex leaves_at(known.leaves);
   const ByIndex taken_at(serials);
@@ -451,7 +407,7 @@ Status Verdicts::read_at_once(Known& known, Serials::Known& serials) {
     const std::int64_t index = query.integer(1);
     if (table == in_asked) {
       QUORATE_TRY(auto* const leaves, leaves_at.at(index));
-      leaves->push_back(static_cast<std::uint64_t>(query.integer(2)));
+      leaves->push_back(query.number(2));
     } else if (table == in_serial) {
       QUORATE_TRY(auto* const taken, taken_at.at(index));
       QUORATE_TRY(taken->for_ever_by, exactly<32>(query.view(3)));

@@ -9,11 +9,6 @@ Bytes Query::blob(int column) const {
 
 std::string Query::text(int column) const { return std::string(text_of(view(column))); }
 
-Status Database::run(const char* sql) {
-  QUORATE_TRY(Query statement, query(sql));
-  return statement.run();
-}
-
 Status Database::begin() {
   if (watch_ != nullptr) QUORATE_CHECK(watch_->before_begin());
   QUORATE_CHECK(begin_transaction());

@@ -1,5 +1,5 @@
 // A SQL database with errors as Results, behind one of two drivers: platform/sql, a file of this
-// process alone, and platform/postgres, a server that several processes share (database.h).
+// process alone, and platform/postgres, a server that several processes share (Server, below).
 //
 // A statement is written once for both, with parameters ?1, ?2. What differs silently stays out of
 // it: rowids, substr() from the end, booleans as numbers, INSERT OR. PostgreSQL's tables hold
@@ -9,12 +9,15 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
+#include <vector>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
@@ -22,7 +25,25 @@
 
 namespace quorate::store {
 
-class Server;  // database.h
+class Server;
+
+// Our numbers are unsigned, and SQL's are signed: they are bound and read bit for bit. This is for what
+// must keep its order, so that "for ever" stays the latest.
+inline std::int64_t as_time(std::uint64_t value) {
+  return static_cast<std::int64_t>(std::min<std::uint64_t>(value, INT64_MAX));
+}
+
+// A column that has a fixed size, or was written by nobody of us.
+template <std::size_t n>
+Result<ByteArray<n>> exactly(ByteView bytes) {
+  if (bytes.size() != n) return fail(Code::io, "a row of the node's database has a wrong size");
+  ByteArray<n> out;
+  std::ranges::copy(bytes, out.begin());
+  return out;
+}
+
+template <typename T>
+concept Number = std::is_integral_v<T> || std::is_enum_v<T>;
 
 // A driver's side of a Query, which describes these calls.
 class Statement {
@@ -69,8 +90,19 @@ class Query {
     statement_->bind_text(parameter, text);
     return *this;
   }
-  Query& bind(int parameter, std::int64_t integer) {
-    statement_->bind_integer(parameter, integer);
+  Query& bind(int parameter, Number auto number) {
+    statement_->bind_integer(parameter, static_cast<std::int64_t>(number));
+    return *this;
+  }
+  template <typename T>
+  Query& bind(int parameter, const std::optional<T>& value) {
+    return value ? bind(parameter, *value) : bind_null(parameter);
+  }
+  // To ?1, ?2 and so on.
+  template <typename... Values>
+  Query& bind_all(const Values&... values) {
+    [[maybe_unused]] int parameter = 0;
+    (bind(++parameter, values), ...);
     return *this;
   }
   Query& bind_null(int parameter) {
@@ -101,11 +133,55 @@ class Query {
   ByteView view(int column) const { return statement_->view(column); }
   std::string text(int column) const;
   std::int64_t integer(int column) const { return statement_->integer(column); }  // NULL: 0
+  template <Number T = std::uint64_t>
+  T number(int column) const {
+    return static_cast<T>(integer(column));
+  }
   bool is_null(int column) const { return statement_->is_null(column); }
 
+  // The first columns, into Bytes, strings, numbers, arrays of bytes, and optionals of those for NULL.
+  // Fails with `io` where an array has another size.
+  template <typename... Values>
+  Status read(Values&... values) const {
+    Status status = Done{};
+    int column = 0;
+    (read_column(column++, values, status), ...);
+    return status;
+  }
+
  private:
+  void read_column(int column, Bytes& out, Status& /*status*/) const { out = blob(column); }
+  void read_column(int column, std::string& out, Status& /*status*/) const { out = text(column); }
+  template <Number T>
+  void read_column(int column, T& out, Status& /*status*/) const {
+    out = number<T>(column);
+  }
+  template <std::size_t n>
+  void read_column(int column, ByteArray<n>& out, Status& status) const {
+    const Result<ByteArray<n>> stored = exactly<n>(view(column));
+    if (stored) out = *stored;
+    if (!stored) status = Unexpected(stored.error());
+  }
+  template <typename T>
+  void read_column(int column, std::optional<T>& out, Status& status) const {
+    if (!is_null(column)) read_column(column, out.emplace(), status);
+  }
+
   Statement* statement_;
 };
+
+// A Row whose members are the first columns, which have these types. Without any, Row is the type of
+// the first column.
+template <typename Row, typename... Columns>
+Result<Row> row_of(const Query& query) {
+  std::conditional_t<sizeof...(Columns) == 0, std::tuple<Row>, std::tuple<Columns...>> values{};
+  QUORATE_CHECK(std::apply([&](auto&... each) { return query.read(each...); }, values));
+  if constexpr (sizeof...(Columns) == 0) {
+    return std::get<0>(std::move(values));
+  } else {
+    return std::apply([](auto&... each) { return Row{std::move(each)...}; }, values);
+  }
+}
 
 // Takes part in every transaction of a database that several processes share. Where a call fails, so
 // does begin() or commit().
@@ -145,7 +221,60 @@ class Database {
   // the next query of the same text, so no text may be made of values. Queries die before their
   // database.
   virtual Result<Query> query(const char* sql) = 0;
-  Status run(const char* sql);
+  // These do the same, with `values` as ?1, ?2 and so on.
+  template <typename... Values>
+  Result<Query> select(const char* sql, const Values&... values) {
+    Result<Query> made = query(sql);
+    if (made) made->bind_all(values...);
+    return made;
+  }
+  template <typename... Values>
+  Status run(const char* sql, const Values&... values) {
+    QUORATE_TRY(Query made, select(sql, values...));
+    return made.run();
+  }
+  template <typename... Values>
+  Result<std::uint64_t> run_and_count(const char* sql, const Values&... values) {
+    QUORATE_TRY(Query made, select(sql, values...));
+    return made.run_and_count();
+  }
+  template <typename... Values>
+  Result<bool> has_row(const char* sql, const Values&... values) {
+    QUORATE_TRY(Query made, select(sql, values...));
+    return made.step();
+  }
+  // What `read` makes of the first row, and of all.
+  template <typename Row, typename... Values>
+  Result<std::optional<Row>> first(Result<Row> (*read)(const Query&), const char* sql,
+                                   const Values&... values) {
+    QUORATE_TRY(Query made, select(sql, values...));
+    QUORATE_TRY(const bool is_there, made.step());
+    if (!is_there) return std::optional<Row>();
+    QUORATE_TRY(Row row, read(made));
+    return std::optional<Row>(std::in_place, std::move(row));
+  }
+  template <typename Row, typename... Values>
+  Result<std::vector<Row>> all(Result<Row> (*read)(const Query&), const char* sql,
+                               const Values&... values) {
+    QUORATE_TRY(Query made, select(sql, values...));
+    for (std::vector<Row> rows;;) {
+      QUORATE_TRY(const bool is_there, made.step());
+      if (!is_there) return rows;
+      QUORATE_TRY(Row row, read(made));
+      rows.push_back(std::move(row));
+    }
+  }
+  // The first column of the first row. None where there is no row, or NULL.
+  template <typename T, typename... Values>
+  Result<std::optional<T>> value(const char* sql, const Values&... values) {
+    QUORATE_TRY(auto row, first(row_of<std::optional<T>>, sql, values...));
+    return row ? *std::move(row) : std::optional<T>();
+  }
+  template <typename T, typename... Values>
+  Result<T> value_or(T otherwise, const char* sql, const Values&... values) {
+    QUORATE_TRY(std::optional<T> found, value<T>(sql, values...));
+    return std::move(found).value_or(std::move(otherwise));
+  }
 
   // Everything between begin() and commit() is durable when commit() succeeds. Where that fails, all
   // of it stands or nothing does, and nobody may be told of it.

@@ -2,7 +2,6 @@
 
 #include <random>
 
-#include "node/store/columns.h"
 #include "tests/node/store/test_database.h"
 
 namespace quorate::store {
@@ -34,8 +33,8 @@ class SerialPacks : public WithStore {
     commit([&]() -> Status {
       const Serials::Certificate next = draw();
       QUORATE_TRY(Query query, database().query("INSERT INTO live VALUES (?1, ?2, ?3, ?4)"));
-      query.bind(1, as_time(next.valid_before)).bind(2, as_bits(all_.size())).bind(3, next.root_id);
-      return query.bind(4, as_bits(next.serial)).run();
+      query.bind(1, as_time(next.valid_before)).bind(2, all_.size()).bind(3, next.root_id);
+      return query.bind(4, next.serial).run();
     });
   }
   void prune_before(std::uint64_t end_s) {
