@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sodium/utils.h>
-#include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
@@ -27,6 +26,8 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "platform/net/unix_socket.h"
+#include "platform/os/clock.h"
+#include "platform/os/durable.h"
 #include "platform/os/open_file.h"
 #include "proto/ssh/ssh_buffer.h"
 
@@ -101,11 +102,7 @@ namespace {
 
 constexpr std::string_view speaker = "quorate agent: ";
 
-Time time_now() {
-  using namespace std::chrono;
-  return {static_cast<std::uint64_t>(steady_clock::now().time_since_epoch() / milliseconds(1)),
-          static_cast<std::uint64_t>(system_clock::now().time_since_epoch() / seconds(1))};
-}
+Time time_now() { return {steady_ms(), unix_s()}; }
 
 // No file where nobody listens.
 OpenFile connect_to(const std::filesystem::path& path) {
@@ -397,7 +394,7 @@ Result<Listening> listen_at(const std::filesystem::path& path) {
   const std::string lock_path = path.string() + ".lock";
   OpenFile lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
   if (lock.number() < 0) return failed();
-  if (::flock(lock.number(), LOCK_EX | LOCK_NB) != 0) {
+  if (!lock_file(lock, IfLocked::give_up)) {
     return fail(Code::configuration, "an agent runs at " + path.string() + " already");
   }
   QUORATE_TRY(OpenFile socket, listener::listen_at(path, 0600));

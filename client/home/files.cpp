@@ -1,7 +1,6 @@
 #include "client/home/files.h"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -10,6 +9,8 @@
 #include <cerrno>
 #include <cstdlib>
 #include <system_error>
+
+#include "platform/os/durable.h"
 
 namespace quorate::home {
 namespace {
@@ -82,11 +83,7 @@ Status write_parts(const Path& path, std::initializer_list<std::string_view> par
     ::unlink(temporary.c_str());
     return status;
   }
-  // The name is as durable as the content only when the folder is.
-  const Path parent = path.has_parent_path() ? path.parent_path() : Path(".");
-  const OpenFile folder(::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.number() < 0 || ::fsync(folder.number()) != 0) return cannot("sync", parent);
-  return Done{};
+  return sync_folder(path.parent_path());
 }
 
 Result<AppendFile> AppendFile::open(const Path& path, std::uint64_t size, Shorter shorter) {
@@ -195,11 +192,8 @@ Result<OpenFile> lock_folder(const Path& folder) {
   QUORATE_CHECK(make_folder(folder));
   const Path path = folder / ".lock";
   OpenFile file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  while (file.number() >= 0) {
-    if (::flock(file.number(), LOCK_EX) == 0) return file;
-    if (errno != EINTR) break;
-  }
-  return cannot("lock", path);
+  if (file.number() < 0 || !lock_file(file, IfLocked::wait)) return cannot("lock", path);
+  return file;
 }
 
 Result<MappedFile> MappedFile::open(const Path& path) {

@@ -7,4 +7,4 @@ quorate_module(client/rpc
   PUBLIC quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_signing quorate::crypto_base
          quorate::crypto_ed25519 quorate::proto_attestation quorate::proto_ceremony quorate::proto_encoding quorate::proto_io
          quorate::proto_statement quorate::proto_wire Boost::headers Threads::Threads
-  PRIVATE quorate::platform_text quorate::proto_ledger nlohmann_json::nlohmann_json sodium)
+  PRIVATE quorate::platform_text quorate::proto_ledger nlohmann_json::nlohmann_json sodium quorate::platform_os)

@@ -8,6 +8,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "crypto/base/printable.h"
+#include "platform/os/clock.h"
 #include "proto/wire/decode.h"
 
 namespace quorate::driver {
@@ -116,8 +117,7 @@ void Connection::ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answ
   QUORATE_INVARIANT(stream_ != nullptr && !opened_);
   if (ask.has_describe() && !end_ && protocol() >= layout::Protocol::v3) {
     // Here, and not where the ask is made: it may have waited long for this connection.
-    ask.mutable_describe()->set_time_s(static_cast<std::uint64_t>(
-        std::chrono::system_clock::to_time_t(std::chrono::system_clock::now())));
+    ask.mutable_describe()->set_time_s(unix_s());
     ask.mutable_describe()->clear_features();
     for (const std::string_view feature : {layout::accounts_feature, layout::cards_feature,
                                            layout::details_feature, layout::replicas_feature}) {

@@ -10,6 +10,7 @@
 #include "client/rpc/connection.h"
 #include "client/rpc/roster_keeper.h"
 #include "crypto/base/invariant.h"
+#include "platform/os/clock.h"
 #include "proto/io/tls_pinning.h"
 #include "proto/wire/quorate.pb.h"
 
@@ -136,10 +137,7 @@ Link* NodeConnections::find(const ed25519::Point& identity) const {
   return nullptr;
 }
 
-std::uint64_t NodeConnections::now_ms() {
-  const auto since = std::chrono::steady_clock::now().time_since_epoch();
-  return static_cast<std::uint64_t>(std::chrono::duration_cast<Milliseconds>(since).count());
-}
+std::uint64_t NodeConnections::now_ms() { return steady_ms(); }
 
 void NodeConnections::run_until(const std::function<bool()>& is_done) {
   QUORATE_INVARIANT(own_loop_ != nullptr);

@@ -4,6 +4,7 @@
 
 #include "client/rpc/round.h"
 #include "crypto/base/hex.h"
+#include "platform/os/clock.h"
 #include "proto/encoding/protocol.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
@@ -13,11 +14,6 @@ namespace quorate::driver {
 namespace {
 
 constexpr int most_roots_overheard = 64;
-
-std::uint64_t wall_clock_s() {
-  return static_cast<std::uint64_t>(
-      std::chrono::system_clock::to_time_t(std::chrono::system_clock::now()));
-}
 
 // `not_pinned` also stands for a node with another key than the roster's, so the words decide.
 bool turns_client_away(const Error& why) {
@@ -92,8 +88,7 @@ void RosterKeeper::on_description(NodeConnections& quorum, const Link& link,
   if (!take_cards_of(*heard, *cards)) return;
 
   // A new address is of use at once: somebody may be waiting for that node.
-  const home::Learned ahead =
-      roster::follow(written_, learned_, {*earlier_, {}, heard_, wall_clock_s()});
+  const home::Learned ahead = roster::follow(written_, learned_, {*earlier_, {}, heard_, unix_s()});
   home::Roster moved = home::merged(written_, ahead);
   std::erase_if(moved.nodes, [&](const home::RosterNode& node) {
     return roster().find(node.identity) == nullptr;
@@ -159,7 +154,7 @@ void RosterKeeper::note(const Link& link, Known known) {
 
 std::optional<home::RosterNode> RosterKeeper::candidate(const ed25519::Point& identity) const {
   if (!meets_new_members_) return std::nullopt;
-  const auto* const newest = roster::newest_card(identity, written_.quorum, heard_, wall_clock_s());
+  const auto* const newest = roster::newest_card(identity, written_.quorum, heard_, unix_s());
   if (newest == nullptr) return std::nullopt;
   std::optional<home::RosterNode> node = roster::entry_for(newest->card, roster(), learned_);
   if (node) node->is_learned = true;
@@ -230,7 +225,7 @@ void RosterKeeper::learn(NodeConnections& quorum) {
   const std::vector<ceremony::EpochRecord> records = proven(quorum);
   add_earlier_records(records);
   home::Learned learned =
-      roster::follow(written_, learned_, {records, *earlier_, heard_, wall_clock_s()});
+      roster::follow(written_, learned_, {records, *earlier_, heard_, unix_s()});
   note_addresses_in_use(quorum, learned);
   earlier_ = records;
   if (learned != learned_) {
@@ -292,7 +287,7 @@ std::vector<std::string> RosterKeeper::carry_cards(NodeConnections& quorum,
     Link* const link = quorum.find(node.identity);
     if (heard == heard_.end() || link == nullptr) continue;
     std::vector<layout::Signed> lacking =
-        roster::cards_lacking(*heard, written_.quorum, sources, wall_clock_s());
+        roster::cards_lacking(*heard, written_.quorum, sources, unix_s());
     // These may be of nodes that only a proposal names so far.
     for (const layout::Signed& one : more) {
       if (std::ranges::count(said->cards, one) == 0 && std::ranges::count(lacking, one) == 0 &&

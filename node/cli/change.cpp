@@ -1,7 +1,6 @@
 #include "node/cli/change.h"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -14,6 +13,7 @@
 #include "node/cli/node_process.h"
 #include "node/policy/format.h"
 #include "node/server/directory.h"
+#include "platform/os/durable.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 
@@ -104,9 +104,7 @@ Result<std::string> read_card_text(const std::string& file) {
 Result<OpenFile> lock_directory(const fs::path& directory) {
   OpenFile lock(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (lock.number() < 0) return cannot("open", directory.string());
-  while (::flock(lock.number(), LOCK_EX) != 0) {
-    if (errno != EINTR) return cannot("lock", directory.string());
-  }
+  if (!lock_file(lock, IfLocked::wait)) return cannot("lock", directory.string());
   return lock;
 }
 

@@ -28,7 +28,7 @@ Result<std::string> sign_card_anew(const fs::path& directory, const config::Node
   custody::Custody custody(*backend, entropy);
   QUORATE_TRY(const Keys keys, open_keys(custody, *store));
   QUORATE_TRY(std::string text, signed_card_text(config, keys, issued_s));
-  QUORATE_CHECK(write_replacing(directory / card_file, text, 0644));
+  QUORATE_CHECK(write_replacing(directory / card_file, bytes_of(text), 0644));
   return text;
 }
 

@@ -172,7 +172,7 @@ bool is_written_in_place(const std::string& file) {
 
 Result<Bytes> write_output(const std::string& file, ByteView content) {
   if (!is_written_in_place(file)) {
-    QUORATE_CHECK(write_replacing(file, text_of(content), 0644));
+    QUORATE_CHECK(write_replacing(file, bytes_of(text_of(content)), 0644));
     return Bytes();
   }
   const OpenFile opened(::open(file.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));

@@ -142,7 +142,9 @@ Plan plan_dismissal(const fs::path& directory, const folder::Folder& now,
   const auto keep_last_files = [directory, last_files]() -> Status {
     // A full disk must not keep somebody in, so this may fail.
     for (const auto& [name, text] : last_files) {
-      if (const Status kept = write_replacing(dismissed_file(directory, name), text, 0644); !kept)
+      if (const Status kept =
+              write_replacing(dismissed_file(directory, name), bytes_of(text), 0644);
+          !kept)
         tell("warning: " + kept.error().message);
     }
     return Done{};

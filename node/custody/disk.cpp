@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "platform/os/durable.h"
 #include "platform/os/open_file.h"
 
 namespace quorate::custody::file {
@@ -13,39 +14,11 @@ namespace {
 
 using std::filesystem::path;
 
-Status write_and_sync(const path& target, ByteView content) {
-  const OpenFile file(
-      ::open(target.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
-  if (file.number() < 0) return cannot("create", target);
-  for (ByteView rest = content; !rest.empty();) {
-    const ssize_t written = ::write(file.number(), rest.data(), rest.size());
-    if (written < 0) return cannot("write", target);
-    rest = rest.subspan(static_cast<std::size_t>(written));
-  }
-  if (::fsync(file.number()) != 0) return cannot("sync", target);
-  return Done{};
-}
-
 }  // namespace
-
-Status sync_folder(const path& folder) {
-  const OpenFile open_folder(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (open_folder.number() < 0 || ::fsync(open_folder.number()) != 0) {
-    return cannot("sync the folder", folder);
-  }
-  return Done{};
-}
-
-Status write_file(const path& target, ByteView content) {
-  const path beside = target.string() + ".new";
-  QUORATE_CHECK(write_and_sync(beside, content));
-  if (::rename(beside.c_str(), target.c_str()) != 0) return cannot("rename to", target);
-  return sync_folder(target.parent_path());
-}
 
 Status write_file_once(const path& target, ByteView content, const std::string& unique) {
   const path beside = target.string() + "." + unique;
-  Status written = write_and_sync(beside, content);
+  Status written = write_new(beside, content, 0600);
   // Unlike rename(), link() replaces nothing, on a network's file system too.
   if (written && ::link(beside.c_str(), target.c_str()) != 0 && errno != EEXIST) {
     written = cannot("create", target);

@@ -1,5 +1,4 @@
-// Small files that survive a power cut: written beside, synced, renamed, and the folder synced too.
-// Used by the file backend's own sources; what passes through is never secret in the clear.
+// The file backend's files. What passes through is never secret in the clear.
 
 #pragma once
 
@@ -11,18 +10,12 @@
 
 namespace quorate::custody::file {
 
-// Replaces what is there. Mode 0600. Fails with `io`.
-Status write_file(const std::filesystem::path& path, ByteView content);
-
 // For a file that several processes may make at once: the first one's stays. `unique` is part of the
 // name under which it is written, and no other process has the same. Fails with `io`.
 Status write_file_once(const std::filesystem::path& path, ByteView content,
                        const std::string& unique);
-// What the two calls above leave of this file if they are interrupted. Not synced. Fails with `io`.
+// Removes what an interrupted write has left of this file. Not synced. Fails with `io`.
 Status remove_unfinished(const std::filesystem::path& path);
-
-// Fails with `io`.
-Status sync_folder(const std::filesystem::path& folder);
 
 // Fails with `key_missing` when there is no such file, `io` when it can't be read or is larger than
 // `limit`.

@@ -9,6 +9,7 @@
 #include "crypto/base/invariant.h"
 #include "node/custody/disk.h"
 #include "node/custody/sealed_blob.h"
+#include "platform/os/durable.h"
 #include "proto/encoding/layout.h"
 
 namespace quorate::custody::file {
@@ -161,7 +162,7 @@ class FileBackend final : public Backend {
     Bytes content(4);
     std::copy_n("QFK1", 4, content.begin());
     append(content, box(passphrase_key_, fresh, key_file_aad(key), entropy));
-    if (!is_shared_) return write_file(key_path(directory_, key), content);
+    if (!is_shared_) return write_replacing(key_path(directory_, key), content, 0600);
     const ByteView nonce = ByteView(content).subspan(4, nonce_size);
     return write_file_once(key_path(directory_, key), content, to_hex(nonce));
   }
@@ -243,7 +244,8 @@ Status initialize(const path& directory, ByteView passphrase, const Argon2Cost& 
   FileBackend backend(directory, header.seal_key, std::move(passphrase_key));
   QUORATE_CHECK(backend.create_key(header.seal_key, entropy));
   QUORATE_TRY(header.canary, seal_canary(backend, header.seal_key, entropy));
-  return write_file(header_path(directory), encode(header));  // last: without it nothing is there
+  return write_replacing(header_path(directory), encode(header),
+                         0600);  // last: without it nothing is there
 }
 
 Result<std::unique_ptr<Backend>> open(const path& directory, ByteView passphrase) {

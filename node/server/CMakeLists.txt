@@ -2,7 +2,7 @@
 # program. Decides nothing.
 quorate_module(node/server
   SOURCES batch_threads.cpp server.cpp handshakes.cpp acme_driver.cpp rsa_queue.cpp test_modes.cpp rudeness.cpp
-          health_watch.cpp worker.cpp init.cpp directory.cpp clocks.cpp database.cpp running_node.cpp page_server.cpp
+          health_watch.cpp worker.cpp init.cpp directory.cpp database.cpp running_node.cpp page_server.cpp
           recorder.cpp run.cpp maintenance_driver.cpp waiting_folder.cpp notifier.cpp log_messages.cpp status_page.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::node_config quorate::node_core quorate::node_custody
          quorate::node_ledger quorate::node_policy quorate::node_replication quorate::node_setup quorate::node_store

@@ -2,15 +2,15 @@
 
 #pragma once
 
-#include <ctime>
-
-#include <cstdint>
-
 #include "node/core/core.h"
+#include "platform/os/clock.h"
 
 namespace quorate::node {
 
-std::int64_t read_clock_us(clockid_t clock);
-Now read_clocks();
+inline Now read_clocks() {
+  const std::int64_t wall = read_clock_us(CLOCK_REALTIME) / 1000;
+  return {static_cast<std::uint64_t>(wall),
+          {read_clock_us(CLOCK_MONOTONIC) / 1000, wall - read_clock_us(CLOCK_BOOTTIME) / 1000}};
+}
 
 }  // namespace quorate::node

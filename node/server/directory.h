@@ -18,7 +18,7 @@
 #include "node/config/config.h"
 #include "node/custody/custody.h"
 #include "node/store/store.h"
-#include "platform/os/open_file.h"
+#include "platform/os/durable.h"
 #include "platform/text/settings.h"
 #include "proto/wire/cards.h"
 
@@ -33,11 +33,6 @@ Result<config::NodeConfig> read_config(const std::filesystem::path& directory);
 // Reads the file `anchors` of [validation], and finds the prober's path from the node's folder.
 // Fails with `configuration`.
 Status complete_validation(config::NodeConfig& config, const std::filesystem::path& directory);
-
-// Refuses to write over anything. Durable when it returns. Fails with `io`.
-Status write_new(const std::filesystem::path& file, std::string_view content, unsigned mode);
-// Whole or not at all, and durable when it returns. Fails with `io`.
-Status write_replacing(const std::filesystem::path& file, std::string_view content, unsigned mode);
 
 // The node's own keys and its custody, as they lie in its directory between `init` and `run`.
 

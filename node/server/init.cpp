@@ -106,7 +106,7 @@ Result<Made> make_passphrase(const InitOptions& options, Entropy& entropy) {
     auto* characters = reinterpret_cast<char*>(text.writable().data());
     sodium_bin2base64(characters, text.writable().size(), random.expose().data(), 24,
                       sodium_base64_VARIANT_URLSAFE_NO_PADDING);
-    QUORATE_CHECK(write_new(options.directory / "passphrase", characters, 0600));
+    QUORATE_CHECK(write_new(options.directory / "passphrase", bytes_of(characters), 0600));
   }
   const custody::PinSource source{custody::pin_file_in(options.directory, made.settings.pin_file)};
   QUORATE_TRY(const custody::Pin passphrase, custody::read_pin(source));
@@ -129,10 +129,12 @@ Status write_first_files(const fs::path& directory, const setup::FirstFiles& fil
       if (path == "node.toml") continue;
       std::error_code ignored;  // writing into it says what is wrong
       fs::create_directories((directory / path).parent_path(), ignored);
-      if (path != folder::people_folder) QUORATE_CHECK(write_new(directory / path, text, 0644));
+      if (path != folder::people_folder)
+        QUORATE_CHECK(write_new(directory / path, bytes_of(text), 0644));
     }
   }
-  QUORATE_CHECK(write_replacing(directory / "node.toml", files.folder.texts.at("node.toml"), 0644));
+  QUORATE_CHECK(
+      write_replacing(directory / "node.toml", bytes_of(files.folder.texts.at("node.toml")), 0644));
   // An adopted policy may name files that this machine lacks.
   QUORATE_CHECK(folder::load(directory));
   return Done{};
@@ -157,7 +159,8 @@ Result<Initialized> init_in(const InitOptions& options, std::optional<SealKey>& 
   QUORATE_TRY(const Keys secret, open_keys(custody, *store));
   QUORATE_TRY(const std::string card_text,
               signed_card_text(files.folder.config, secret, read_clocks().wall_ms / 1000));
-  if (!card_text.empty()) QUORATE_CHECK(write_new(options.directory / card_file, card_text, 0644));
+  if (!card_text.empty())
+    QUORATE_CHECK(write_new(options.directory / card_file, bytes_of(card_text), 0644));
   QUORATE_CHECK(write_first_files(options.directory, files));
   return Initialized{keys,      custody.description(), made.mode,       made.passed_over,
                      made.note, options.listen,        options.address, card_text};

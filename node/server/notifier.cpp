@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -170,16 +169,12 @@ std::vector<std::string> variables_of(const Event& event) {
 }
 
 Outcome run_program(Program program, const std::atomic<bool>& is_stopping) {
-  // A file, unlike a pipe, does not care whether the program reads it.
-  const OpenFile input(::memfd_create("event", MFD_CLOEXEC));
+  const Result<OpenFile> input = memory_file(bytes_of(program.input));
   std::array<int, 2> ends{};
-  if (input.number() < 0 || !write_all(input.number(), bytes_of(program.input)) ||
-      ::lseek(input.number(), 0, SEEK_SET) != 0 || ::pipe2(ends.data(), O_CLOEXEC) != 0) {
-    return not_started(errno);
-  }
+  if (!input || ::pipe2(ends.data(), O_CLOEXEC) != 0) return not_started(errno);
   OpenFile printed(ends[0]);
   pid_t child = 0;
-  if (const int error = spawn(program, input, OpenFile(ends[1]), child); error != 0)
+  if (const int error = spawn(program, *input, OpenFile(ends[1]), child); error != 0)
     return not_started(error);
 
   const auto deadline = std::chrono::steady_clock::now() + program.time_limit;

@@ -65,7 +65,7 @@ std::string as_shell_word(const std::string& text) {
 Status keep_card_file(const std::filesystem::path& file, const layout::Signed& own) {
   QUORATE_TRY(const std::string text, card::format(own));
   if (const Result<std::string> before = read_text(file); before && *before == text) return Done{};
-  return write_replacing(file, text, 0644);
+  return write_replacing(file, bytes_of(text), 0644);
 }
 
 void log_what_was_read(const folder::Folder& read) {

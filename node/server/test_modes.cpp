@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "platform/net/listen.h"
+#include "platform/os/clock.h"
 #include "proto/wire/refusal.h"
 
 namespace quorate::node {
@@ -57,13 +58,6 @@ namespace {
 
 constexpr std::chrono::milliseconds between_looks(50);
 
-// The nodes of a quorum share one machine, and so one clock that never goes back.
-std::uint64_t now_ms() {
-  const auto since = std::chrono::steady_clock::now().time_since_epoch();
-  return static_cast<std::uint64_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
-}
-
 AskKind kind_of(const wire::v1::Ask& ask) {
   if (ask.has_commit()) return AskKind::commit;
   return ask.has_sign() ? AskKind::sign : AskKind::other;
@@ -92,7 +86,7 @@ RudeService::~RudeService() = default;
 void RudeService::ask(const Caller& caller, wire::v1::Ask ask, Reply reply) {
   const AskKind kind = kind_of(ask);
   is_in_use_ = is_in_use_ || kind != AskKind::other;
-  RudeAction what = action(rudeness_, now_ms(), kind, counts_[kind]++);
+  RudeAction what = action(rudeness_, steady_ms(), kind, counts_[kind]++);
   // An RSA root has no nonce to forget.
   if (what.what == RudeAction::What::nonce_unknown && ask.sign().commitments().empty())
     what.what = RudeAction::What::pass;
@@ -189,7 +183,7 @@ void RudeService::stop() {
 
 void RudeService::look() {
   if (!changed_) return;
-  const bool is_away = is_in_use_ && spell_at(rudeness_, now_ms()) == Outage::away;
+  const bool is_away = is_in_use_ && spell_at(rudeness_, steady_ms()) == Outage::away;
   if (is_away != is_away_) {
     is_away_ = is_away;
     if (is_away) ++absences_;

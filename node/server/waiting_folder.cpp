@@ -31,7 +31,7 @@ Status hand_over(const fs::path& file, std::string_view content) {
   if (before && *before == content) return Done{};
   const fs::path beside = fs::path(file).concat(".new");
   discard(beside);
-  QUORATE_CHECK(write_new(beside, content, 0644));
+  QUORATE_CHECK(write_new(beside, bytes_of(content), 0644));
   std::error_code failed;
   fs::permissions(beside, fs::perms::others_read,
                   fs::perm_options::add | fs::perm_options::nofollow, failed);

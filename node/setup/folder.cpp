@@ -15,6 +15,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/os/durable.h"
 #include "platform/os/open_file.h"
 #include "platform/text/json_depth.h"
 #include "platform/text/settings.h"
@@ -299,27 +300,12 @@ bool stays_inside(const fs::path& path) {
          std::none_of(path.begin(), path.end(), [](const fs::path& part) { return part == ".."; });
 }
 
-Status sync_folder(const fs::path& folder) {
-  const OpenFile open(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (open.number() < 0 || ::fsync(open.number()) != 0) return cannot("sync", folder.string());
-  return Done{};
-}
-
 Status replace_file(const fs::path& file, const std::string& text) {
   const fs::path hidden = file.parent_path() / ("." + file.filename().string() + "." +
                                                 std::to_string(::getpid()) + ".tmp");
   struct stat before {};
   const mode_t mode = ::stat(file.c_str(), &before) == 0 ? before.st_mode & 0777 : 0644;
-  (void)::unlink(hidden.c_str());  // of a killed process that had this id
-  const OpenFile out(::open(hidden.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-  if (out.number() >= 0 && write_all(out.number(), bytes_of(text)) &&
-      ::fchmod(out.number(), mode) == 0 && ::fsync(out.number()) == 0 &&
-      std::rename(hidden.c_str(), file.c_str()) == 0) {
-    return Done{};
-  }
-  const Status failed = cannot("write", file.string());
-  (void)::unlink(hidden.c_str());
-  return failed;
+  return write_replacing(file, bytes_of(text), mode, Umask::ignored, hidden);
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
-# Files and processes of the operating system: an open file that is closed once and read with a limit, another program,
-# and this one's heap.
+# What programs need of the operating system: files that are read with a limit, written durably and locked, other
+# programs, the clocks, and the heap.
 quorate_module(platform/os
-  SOURCES heap.cpp open_file.cpp process.cpp
+  SOURCES durable.cpp heap.cpp open_file.cpp process.cpp
   PUBLIC quorate::crypto_base
   PRIVATE quorate::platform_text)

@@ -1,6 +1,7 @@
 #include "platform/os/open_file.h"
 
 #include <fcntl.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -100,6 +101,14 @@ Result<std::optional<std::string>> read_line(std::istream& in, const std::string
     line += c;
   }
   return line.empty() ? std::optional<std::string>() : std::optional(std::move(line));
+}
+
+Result<OpenFile> memory_file(ByteView content) {
+  OpenFile file(::memfd_create("quorate", MFD_CLOEXEC));
+  if (file.number() < 0 || !write_all(file.number(), content) ||
+      ::lseek(file.number(), 0, SEEK_SET) != 0)
+    return cannot("make", "a file in memory (see `ulimit -n` and `free`)");
+  return file;
 }
 
 bool write_all(int file, ByteView bytes) {

@@ -54,6 +54,10 @@ Status check_file_size(const std::string& path, std::size_t limit);
 Result<std::optional<std::string>> read_line(std::istream& in, const std::string& name,
                                              std::size_t limit);
 
+// A file in memory with this content, open at its start. Unlike a pipe, it lets neither a program nor
+// its caller wait for the other to read. Fails with `io`; errno then says why.
+Result<OpenFile> memory_file(ByteView content = {});
+
 // Goes on after signals and short writes. Where it fails, errno says why.
 [[nodiscard]] bool write_all(int file, ByteView bytes);
 

@@ -65,27 +65,26 @@ void Spawning::start_own_session() {
                              POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
 }
 
-int Spawning::start(std::vector<std::string>& words, char* const* environment, pid_t& child) {
+int Spawning::start(const char* program, std::vector<std::string>& words, char* const* environment,
+                    pid_t& child) {
   if (error_ != 0) return error_;
-  return ::posix_spawnp(&child, words.front().c_str(), &actions_, &attributes_,
-                        pointers_to(words).data(), environment);
+  return ::posix_spawnp(&child, program, &actions_, &attributes_, pointers_to(words).data(),
+                        environment);
 }
 
 int Spawning::run(std::vector<std::string> words, pid_t& child) {
-  return start(words, environ, child);
+  return start(words.front().c_str(), words, environ, child);
 }
 
 int Spawning::run_shell(const std::string& command, std::vector<std::string> environment,
                         pid_t& child) {
-  if (error_ != 0) return error_;
   std::vector<std::string> words = {"sh", "-c", command};
-  return ::posix_spawn(&child, "/bin/sh", &actions_, &attributes_, pointers_to(words).data(),
-                       pointers_to(environment).data());
+  return start("/bin/sh", words, pointers_to(environment).data(), child);
 }
 
 int Spawning::run(std::vector<std::string> words, std::vector<std::string> environment,
                   pid_t& child) {
-  return start(words, pointers_to(environment).data(), child);
+  return start(words.front().c_str(), words, pointers_to(environment).data(), child);
 }
 
 std::optional<int> wait_for(pid_t child) {

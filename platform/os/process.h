@@ -44,7 +44,8 @@ class Spawning {
 
  private:
   void keep_first(int error);
-  int start(std::vector<std::string>& words, char* const* environment, pid_t& child);
+  int start(const char* program, std::vector<std::string>& words, char* const* environment,
+            pid_t& child);
 
   posix_spawn_file_actions_t actions_{};
   posix_spawnattr_t attributes_{};
@@ -54,7 +55,7 @@ class Spawning {
 // Until it has ended: its status as waitpid() has it, or none where that fails.
 std::optional<int> wait_for(pid_t child);
 
-// A file that stands for one process, even after its pid is used again. Needs Linux 5.3.
+// A pidfd is a file that stands for one process, even after its pid is used again. Needs Linux 5.3.
 // These are system calls because glibc has functions for them only from 2.36 on.
 
 // It becomes readable when the process ends. Where it can't be opened, errno says why.

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <signal.h>
-#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -22,18 +21,6 @@ std::string reason(int error) { return std::generic_category().message(error); }
 Status fill(const OpenFile& file, ByteView content) {
   if (!write_all(file.number(), content)) return cannot("fill", "a temporary file");
   return Done{};
-}
-
-// A file in memory. The message goes in and the signature comes out through such files and not
-// through pipes, so neither side ever waits for the other to read.
-Result<OpenFile> memory_file(const char* label, ByteView content) {
-  OpenFile file(::memfd_create(label, MFD_CLOEXEC));
-  if (file.number() < 0) return fail(Code::io, "can't make a file in memory: " + reason(errno));
-  QUORATE_CHECK(fill(file, content));
-  if (::lseek(file.number(), 0, SEEK_SET) != 0) {
-    return fail(Code::io, "can't rewind a file in memory: " + reason(errno));
-  }
-  return file;
 }
 
 std::string content_of(const OpenFile& file) {
@@ -77,7 +64,7 @@ Status check_key(const std::filesystem::path& key) {
 // On a terminal the tool speaks for itself: it asks for a touch there, and must be seen at once.
 Result<OpenFile> listen_to(process::Spawning& spawning) {
   if (::isatty(STDERR_FILENO) == 1) return OpenFile();
-  QUORATE_TRY(OpenFile complaints, memory_file("complaints", {}));
+  QUORATE_TRY(OpenFile complaints, memory_file());
   spawning.give(complaints, STDERR_FILENO);
   return complaints;
 }
@@ -143,8 +130,8 @@ std::string file_content(const std::filesystem::path& path) {
 
 Result<SshKeygen> SshKeygen::start(ToSign to_sign) {
   QUORATE_CHECK(check_key(to_sign.key));
-  QUORATE_TRY(const OpenFile in, memory_file("message", to_sign.message));
-  QUORATE_TRY(OpenFile out, memory_file("signature", {}));
+  QUORATE_TRY(const OpenFile in, memory_file(to_sign.message));
+  QUORATE_TRY(OpenFile out, memory_file());
   process::Spawning spawning;
   spawning.give(in, STDIN_FILENO);
   spawning.give(out, STDOUT_FILENO);

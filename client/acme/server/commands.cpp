@@ -4,7 +4,6 @@
 #include <sodium.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
-#include <sys/file.h>
 #include <sys/resource.h>
 
 #include <boost/asio/signal_set.hpp>
@@ -22,6 +21,7 @@
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/net/systemd.h"
+#include "platform/os/durable.h"
 #include "platform/os/open_file.h"
 #include "proto/statement/statement.h"
 
@@ -77,7 +77,7 @@ Result<OpenFile> lock_folder(const Path& folder) {
   const Path path = folder / "run.lock";
   OpenFile file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (file.number() < 0) return cannot("open", path.string());
-  if (::flock(file.number(), LOCK_EX | LOCK_NB) == 0) return file;
+  if (lock_file(file, IfLocked::give_up)) return file;
   if (errno != EWOULDBLOCK) return cannot("lock", path.string());
   return fail(Code::usage, "another `quorate-acme run` uses " + folder.string());
 }

@@ -18,6 +18,7 @@
 #include "crypto/base/system_entropy.h"
 #include "platform/net/listen.h"
 #include "platform/net/server.h"
+#include "platform/os/clock.h"
 #include "proto/io/status_endpoint.h"
 #include "proto/statement/statement.h"
 #include "version.h"
@@ -63,12 +64,6 @@ namespace {
 
 namespace asio = boost::asio;
 namespace fs = std::filesystem;
-
-std::uint64_t unix_ms() {
-  const auto since = std::chrono::system_clock::now().time_since_epoch();
-  return static_cast<std::uint64_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
-}
 
 bool is_same(const Root& one, const Root& other) {
   const auto is_same_member = [](const Member& a, const Member& b) {

@@ -3,6 +3,7 @@
 #include <boost/asio/post.hpp>
 
 #include "client/home/files.h"
+#include "platform/os/clock.h"
 #include "platform/os/open_file.h"
 #include "platform/text/utf8.h"
 
@@ -12,13 +13,7 @@ namespace {
 constexpr std::chrono::milliseconds patience{1500};
 constexpr std::size_t longest_secret = 4096;
 
-Moment now() {
-  using std::chrono::duration_cast;
-  const auto unix = std::chrono::system_clock::now().time_since_epoch();
-  const auto steady = std::chrono::steady_clock::now().time_since_epoch();
-  return {static_cast<std::uint64_t>(duration_cast<std::chrono::seconds>(unix).count()),
-          static_cast<std::uint64_t>(duration_cast<std::chrono::milliseconds>(steady).count())};
-}
+Moment now() { return {unix_s(), steady_ms()}; }
 
 FindTarget aims_of(const gateway::Config& config) {
   return [&config](const Site& site, const Destination& wanted) -> std::optional<LoginTarget> {

@@ -30,6 +30,7 @@
 #include "platform/net/listen.h"
 #include "platform/net/server.h"
 #include "platform/net/systemd.h"
+#include "platform/os/clock.h"
 #include "platform/os/heap.h"
 #include "platform/os/open_file.h"
 #include "platform/text/settings.h"
@@ -48,12 +49,6 @@ namespace {
 
 namespace asio = boost::asio;
 namespace fs = std::filesystem;
-
-std::uint64_t unix_time_s() {
-  timespec time{};
-  QUORATE_INVARIANT(clock_gettime(CLOCK_REALTIME, &time) == 0);
-  return static_cast<std::uint64_t>(time.tv_sec);
-}
 
 Result<Config> read_config(const fs::path& file) {
   const Result<std::string> text = read_path(file, settings::file_limit, Pipes::read);
@@ -96,7 +91,7 @@ class LogBook final : public Witness {
   }
   // One line for many: who can make us busy must not fill the disk as well.
   void turned_away() override {
-    const std::uint64_t now_s = unix_time_s();
+    const std::uint64_t now_s = unix_s();
     const std::lock_guard lock(mutex_);
     ++turned_away_;
     if (now_s == last_s_) return;
@@ -227,13 +222,13 @@ Status Process::run(const RunOptions& options) {
   QUORATE_TRY(memory_, Memory::open(folder / config_.memory_file));
   if (options.restored == Restored::yes) {
     // As long as verify() has anything remembered that it allows at this moment, and a second.
-    QUORATE_CHECK(memory_->forget_until(unix_time_s() + statement::longest_access_s +
+    QUORATE_CHECK(memory_->forget_until(unix_s() + statement::longest_access_s +
                                         2 * attestation::largest_skew_s + 1));
   }
   refresher_ = std::make_unique<Refresher>(config_, folder, write_to_log);
   QUORATE_TRY(auto trust_state, refresher_->begin(*memory_));
   judge_ = std::make_unique<Judge>(config_, *memory_, entropy_);
-  gateway_ = std::make_unique<Gateway>(io_, config_, *judge_, *memory_, unix_time_s);
+  gateway_ = std::make_unique<Gateway>(io_, config_, *judge_, *memory_, unix_s);
   gateway_->add(log_);  // first: what it fails to write is no decision for the others
   gateway_->add(*refresher_);
   gateway_->learn(std::move(trust_state));
@@ -307,7 +302,7 @@ Result<std::string> check(const fs::path& file) {
     notes +=
         attestation::format_browsers({provider.name, provider.identifier}, trust_state->policy);
   }
-  return formatted(config, *trust_state, file.parent_path(), unix_time_s()) + notes;
+  return formatted(config, *trust_state, file.parent_path(), unix_s()) + notes;
 }
 
 Result<fs::path> socket_of(const fs::path& file) {

@@ -1,6 +1,5 @@
 #include "client/gateway/server/sshd.h"
 
-#include <sys/mman.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -45,12 +44,8 @@ struct Said {
 };
 
 Result<Said> run_sshd(const std::vector<std::string>& words) {
-  // Not pipes: it could fill one while we wait for the other.
-  const OpenFile out(::memfd_create("out", MFD_CLOEXEC));
-  const OpenFile err(::memfd_create("err", MFD_CLOEXEC));
-  if (out.number() < 0 || err.number() < 0) {
-    return fail(Code::io, "no temporary file: " + std::generic_category().message(errno));
-  }
+  QUORATE_TRY(const OpenFile out, memory_file());
+  QUORATE_TRY(const OpenFile err, memory_file());
   process::Spawning spawning;
   spawning.give(out, STDOUT_FILENO);
   spawning.give(err, STDERR_FILENO);

@@ -7,18 +7,13 @@
 #include "client/rpc/roster_keeper.h"
 #include "client/status/report.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/os/clock.h"
 #include "platform/text/strings.h"
 #include "proto/status/page.h"
 #include "version.h"
 
 namespace quorate::gateway {
 namespace {
-
-std::uint64_t now_ms() {
-  const auto since = std::chrono::system_clock::now().time_since_epoch();
-  return static_cast<std::uint64_t>(
-      std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
-}
 
 std::vector<status::Document> documents_of(const TrustState& trust_state) {
   std::vector<status::Document> found;
@@ -74,7 +69,7 @@ StatusPage::StatusPage(std::string name, Knows knows, std::unique_ptr<Quorums> q
     : name_(std::move(name)),
       knows_(std::move(knows)),
       quorums_(std::move(quorums)),
-      started_ms_(now_ms()),
+      started_ms_(unix_ms()),
       endpoint_([this](const status::Endpoint::Tell& tell) { tell(overview()); },
                 status::Endpoint::For::loopback) {}
 
@@ -91,7 +86,7 @@ void StatusPage::saw(const Record& record) {
          joined(record.decision.vouched())});
 }
 
-void StatusPage::turned_away() { count({now_ms(), status::Outcome::refused, "unavailable", ""}); }
+void StatusPage::turned_away() { count({unix_ms(), status::Outcome::refused, "unavailable", ""}); }
 
 // Only its memory and its log raise any.
 void StatusPage::alarm(const std::string& what) {
@@ -109,7 +104,7 @@ status::Overview StatusPage::overview() const {
   overview.name = name_;
   overview.about = "access gateway";
   overview.version = std::string(version);
-  overview.now_ms = now_ms();
+  overview.now_ms = unix_ms();
   overview.started_ms = started_ms_;
   if (const auto trust_state = knows_()) overview.documents = documents_of(*trust_state);
   if (quorums_) {
@@ -148,11 +143,11 @@ struct Quorums::Watched {
     const home::SeenNotes before = home::SeenLedgers(home).notes();
     const driver::UpdatedRoots found = status::look_at(**quorum, home, keeper->roster(), patience);
     const home::Roster& roster = keeper->roster();  // with what that has learned
-    const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
+    const std::uint64_t now_s = unix_s();
     // What can't be read of the home is left out: the nodes' own words still count.
     const auto blames = status::blames_of(home, roster);
     const status::StatusReport report =
-        status::judge(identity.public_key(), roster, found, static_cast<std::uint64_t>(now),
+        status::judge(identity.public_key(), roster, found, now_s,
                       status::see_heads(home, roster, found.answers, before),
                       blames.value_or(status::BlameFiles{}));
     status::show(report, home, roster, seen);

@@ -1,7 +1,6 @@
 // Pulling: all ledgers at once, several pages of each in flight, then every node's checkpoint to every other.
 
 #include <fcntl.h>
-#include <sys/file.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -18,6 +17,7 @@
 #include "client/rpc/round.h"
 #include "client/rpc/timer.h"
 #include "crypto/base/hex.h"
+#include "platform/os/durable.h"
 
 namespace quorate::operations {
 namespace {
@@ -45,8 +45,7 @@ struct Puller {
 Result<std::optional<OpenFile>> try_lock(const Path& path, int flags) {
   OpenFile lock(::open(path.c_str(), O_RDONLY | O_CLOEXEC | flags, 0600));
   if (lock.number() < 0) return cannot("open", path);
-  if (::flock(lock.number(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
-    return std::optional<OpenFile>();
+  if (!lock_file(lock, IfLocked::give_up) && errno == EWOULDBLOCK) return std::optional<OpenFile>();
   return std::optional<OpenFile>(std::move(lock));
 }
 

@@ -8,6 +8,7 @@
 #include "client/rpc/roster_keeper.h"
 #include "client/status/report.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/os/clock.h"
 #include "platform/text/strings.h"
 
 namespace quorate::operations {
@@ -231,11 +232,7 @@ std::string node_name(const home::Roster& roster, const ed25519::Point& identity
   return status::name_of(roster, identity);
 }
 
-std::uint64_t now_s() {
-  const auto since = std::chrono::system_clock::now().time_since_epoch();
-  return static_cast<std::uint64_t>(
-      std::chrono::duration_cast<std::chrono::seconds>(since).count());
-}
+std::uint64_t now_s() { return unix_s(); }
 
 // Client::default_root().
 

@@ -1,7 +1,6 @@
 #include "client/operations/certificates/x509_renewal.h"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -16,6 +15,7 @@
 #include "client/operations/signing/default_root.h"
 #include "client/revocation/list_exchange.h"
 #include "crypto/base/printable.h"
+#include "platform/os/durable.h"
 #include "platform/os/open_file.h"
 #include "platform/os/process.h"
 #include "platform/text/strings.h"
@@ -384,7 +384,8 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
   // Of two runs at once, the second finds nothing due.
   OpenFile folder(::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (folder.number() < 0) return cannot("read", file.parent_path());
-  ::flock(folder.number(), LOCK_EX);  // where a file system can't, both renew, which does no harm
+  // Where a file system can't lock, both renew, which does no harm.
+  (void)lock_file(folder, IfLocked::wait);
   QUORATE_TRY(const Installed old, read_installed(file));
   const x509::Validity& validity = old.certificate.validity;
   QUORATE_TRY(const std::uint64_t due_s, renewal_time(client.observer(), validity, renewal.before));

@@ -1,7 +1,6 @@
 #include "client/operations/dev/local_quorum.h"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -16,6 +15,7 @@
 #include "client/rpc/description.h"
 #include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
+#include "platform/os/durable.h"
 #include "platform/text/json_depth.h"
 #include "platform/text/settings.h"
 
@@ -218,7 +218,7 @@ Result<Lock> Lock::take(const QuorumFolder& place) {
     const std::string why = failed ? failed.message() : std::system_category().message(errno);
     return fail(Code::io, "can't write to " + place.folder().string() + ": " + why);
   }
-  if (flock(file.number(), LOCK_EX | LOCK_NB) != 0) {
+  if (!lock_file(file, IfLocked::give_up)) {
     return fail(Code::usage, "another `quorate dev` is running in " + place.folder().string());
   }
   return Lock(std::move(file));

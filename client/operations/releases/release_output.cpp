@@ -1,6 +1,5 @@
 #include "client/operations/releases/release_output.h"
 
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -21,10 +20,8 @@ namespace {
 // --beside: the user's gpg signs the same text in the same form, so that both signatures fit into one armour.
 CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string& key,
                                               const openpgp::Suite& suite) {
-  const OpenFile in(::memfd_create("text", MFD_CLOEXEC));
-  const OpenFile out(::memfd_create("signature", MFD_CLOEXEC));
-  QUORATE_CHECK(key_file::write_whole(in.number(), bytes_of(text)));
-  ::lseek(in.number(), 0, SEEK_SET);
+  QUORATE_TRY(const OpenFile in, memory_file(bytes_of(text)));
+  QUORATE_TRY(const OpenFile out, memory_file());
   process::Spawning spawning;
   spawning.give(in, STDIN_FILENO);
   spawning.give(out, STDOUT_FILENO);

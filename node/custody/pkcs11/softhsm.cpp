@@ -10,11 +10,12 @@
 #include <fcntl.h>
 #include <spawn.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "crypto/base/invariant.h"
 #include "node/custody/guarded.h"
+#include "platform/os/durable.h"
+#include "platform/os/process.h"
 
 extern char** environ;
 
@@ -35,31 +36,18 @@ std::string softhsm_module() {
   return found == places.end() ? places.front() : *found;
 }
 
-Unexpected<Error> failed(const std::string& what) {
-  return fail(Code::io, "can't " + what + ": " + std::generic_category().message(errno));
-}
-
-// A new file of our own, 0600.
-Status write_new(const path& file, ByteView content) {
-  const int descriptor = ::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  if (descriptor < 0) {
-    if (errno == EEXIST) return fail(Code::configuration, file.string() + " exists already");
-    return failed("create " + file.string());
-  }
-  const bool written =
-      ::write(descriptor, content.data(), content.size()) == static_cast<ssize_t>(content.size()) &&
-      ::fsync(descriptor) == 0;
-  if (::close(descriptor) != 0 || !written) return failed("write " + file.string());
-  return Done{};
+Status write_private(const path& file, ByteView content) {
+  Status written = write_new(file, content, 0600);
+  if (!written && errno == EEXIST)
+    return fail(Code::configuration, file.string() + " exists already");
+  return written;
 }
 
 Status sync(const path& file, int flags) {
-  const int descriptor = ::open(file.c_str(), O_RDONLY | O_CLOEXEC | flags);
+  const OpenFile opened(::open(file.c_str(), O_RDONLY | O_CLOEXEC | flags));
   // The module removes files of its own at any time.
-  if (descriptor < 0) return errno == ENOENT ? Status(Done{}) : failed("open " + file.string());
-  const bool is_synced = ::fsync(descriptor) == 0;
-  (void)::close(descriptor);
-  if (!is_synced) return failed("sync " + file.string());
+  if (opened.number() < 0) return errno == ENOENT ? Status(Done{}) : cannot("open", file);
+  if (::fsync(opened.number()) != 0) return cannot("sync", file);
   return Done{};
 }
 
@@ -75,7 +63,8 @@ GuardedMemory draw_pin(Entropy& entropy) {
   return pin;
 }
 
-// Runs a program to its end; its output joins ours. Fails with tool_failed.
+// Runs a program to its end; its output joins ours. Fails with tool_failed. Not by
+// process::Spawning, which would copy the PINs into plain memory.
 Status run(const std::vector<const char*>& arguments, const std::string& variable) {
   std::vector<char*> argv;
   argv.reserve(arguments.size() + 1);
@@ -101,11 +90,7 @@ Status run(const std::vector<const char*>& arguments, const std::string& variabl
                                        std::generic_category().message(error) +
                                        "; it comes with Debian's package softhsm2");
   }
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0) {
-    if (errno != EINTR) return failed("wait for " + program);
-  }
-  if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) {
+  if (process::wait_for(child) != 0) {
     return fail(Code::tool_failed, program + " could not make the token");
   }
   return Done{};
@@ -127,7 +112,7 @@ Result<std::string> serial_of_only_token(const path& tokens) {
   return digits.substr(16);
 }
 
-Status sync_folder(const path& folder) {
+Status sync_all_in(const path& folder) {
   std::error_code error;
   for (std::filesystem::recursive_directory_iterator entry(folder, error), end;
        !error && entry != end; entry.increment(error)) {
@@ -142,7 +127,7 @@ Status sync_folder(const path& folder) {
 }  // namespace
 
 Status sync_token(const std::optional<path>& folder) {
-  if (folder) return sync_folder(*folder);
+  if (folder) return sync_all_in(*folder);
   ::sync();
   return Done{};
 }
@@ -155,16 +140,16 @@ Result<TokenUri> make_softhsm_token(const path& directory, const std::string& la
   const path pin_file = directory / "pin";
   if (::mkdir(folder.c_str(), 0700) != 0) {
     if (errno == EEXIST) return fail(Code::configuration, folder.string() + " exists already");
-    return failed("create " + folder.string());
+    return cannot("create", folder);
   }
   const std::string settings =
       "directories.tokendir = " + std::filesystem::absolute(folder).string() +
       "\nobjectstore.backend = file\nlog.level = ERROR\n";
-  QUORATE_CHECK(write_new(configuration, bytes_of(settings)));
+  QUORATE_CHECK(write_private(configuration, bytes_of(settings)));
   const GuardedMemory pin = draw_pin(entropy);
   // Nobody needs the officer's PIN again: a SoftHSM token is made anew rather than unlocked.
   const GuardedMemory officer_pin = draw_pin(entropy);
-  QUORATE_CHECK(write_new(pin_file, pin.expose().first(pin_length)));
+  QUORATE_CHECK(write_private(pin_file, pin.expose().first(pin_length)));
   // The PINs stand in the program's arguments for the moment that it runs: it takes them no other
   // way without a terminal.
   QUORATE_CHECK(run({"softhsm2-util", "--init-token", "--free", "--label", label.c_str(),
