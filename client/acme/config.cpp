@@ -16,14 +16,7 @@ namespace {
 
 // An order is refused where its certificate would last less.
 constexpr std::uint64_t shortest_profile_s = 600;
-
-Result<std::string> read_name(Section& section, std::string_view key) {
-  QUORATE_TRY(std::string name, section.text(key));
-  if (!layout::is_name(name)) {
-    return section.expected(key, "1 to 63 of a-z, 0-9 and -, not beginning with -");
-  }
-  return name;
-}
+constexpr std::string_view listen_example = "[::]:443";
 
 Result<std::string> read_path(Section& section, std::string_view key) {
   QUORATE_TRY(std::string path, section.text(key));
@@ -31,16 +24,9 @@ Result<std::string> read_path(Section& section, std::string_view key) {
   return path;
 }
 
-Result<settings::Address> read_listen(Section& section) {
-  QUORATE_TRY(const std::string text, section.text("listen"));
-  Result<settings::Address> address = settings::parse_address(text);
-  if (!address) return section.expected("listen", R"(HOST:PORT, as in "[::]:443")");
-  return address;
-}
-
 Result<RootSettings> read_root(Section& section, const Config& config) {
   RootSettings root;
-  QUORATE_TRY(root.name, read_name(section, "name"));
+  QUORATE_TRY(root.name, section.text("name", layout::is_name, layout::name_rule));
   if (config.root(root.name) != nullptr) {
     return section.expected("name", "a name that no other [[root]] has");
   }
@@ -59,13 +45,13 @@ Result<RootSettings> read_root(Section& section, const Config& config) {
 
 Result<Source> read_source(Section& section, const Config& config) {
   Source source;
-  QUORATE_TRY(source.root, read_name(section, "root"));
+  QUORATE_TRY(source.root, section.text("root", layout::is_name, layout::name_rule));
   if (config.root(source.root) == nullptr) {
     settings::Words names;
     for (const RootSettings& root : config.roots) names.emplace_back(root.name);
     return section.expected_word("root", source.root, names);
   }
-  QUORATE_TRY(source.profile, read_name(section, "profile"));
+  QUORATE_TRY(source.profile, section.text("profile", layout::is_name, layout::name_rule));
   QUORATE_CHECK(section.finish());
   return source;
 }
@@ -81,7 +67,7 @@ Result<bool> read_has_client(Section& section) {
 
 Result<Profile> read_profile(Section& section, const Config& config) {
   Profile profile;
-  QUORATE_TRY(profile.name, read_name(section, "name"));
+  QUORATE_TRY(profile.name, section.text("name", layout::is_name, layout::name_rule));
   if (config.profile(profile.name) != nullptr) {
     return section.expected("name", "a name that no other [[profile]] has");
   }
@@ -90,8 +76,7 @@ Result<Profile> read_profile(Section& section, const Config& config) {
     return section.expected("validity", R"(a duration from "10m" to "366d")");
   }
   QUORATE_TRY(profile.is_for_clients_too, read_has_client(section));
-  QUORATE_TRY(const std::optional<bool> common_name, section.truth_if_present("common_name"));
-  profile.has_common_name = common_name.value_or(false);
+  QUORATE_TRY(profile.has_common_name, section.truth_or("common_name", false));
   QUORATE_TRY(std::vector<Section> sources, section.sections("from"));
   for (Section& one : sources) {
     QUORATE_TRY(Source source, read_source(one, config));
@@ -144,15 +129,6 @@ Result<Limits> read_limits(Section& file) {
   return limits;
 }
 
-Result<std::optional<WebSettings>> read_web(Section& file) {
-  if (!file.has("web")) return std::optional<WebSettings>();
-  QUORATE_TRY(Section section, file.section("web"));
-  QUORATE_TRY(settings::Address listen, read_listen(section));
-  QUORATE_TRY(const std::optional<bool> is_public, section.truth_if_present("public"));
-  QUORATE_CHECK(section.finish());
-  return std::optional(WebSettings{std::move(listen), is_public.value_or(false)});
-}
-
 Status read_roots_and_profiles(Section& file, Config& config) {
   QUORATE_TRY(std::vector<Section> roots, file.sections("root"));
   for (Section& section : roots) {
@@ -192,15 +168,14 @@ Result<Config> parse_config(std::string_view text, const std::string& file) {
   if (!origin) return top.expected("url", origin.error().message);
   config.url = origin->url;
   config.host = origin->host;
-  QUORATE_TRY(config.listen, read_listen(top));
+  QUORATE_TRY(config.listen, top.address("listen", listen_example, settings::Brackets::needed));
   QUORATE_TRY(config.identity, top.text_or("identity", ""));
   if (top.has("identity") && !x509::is_host(config.identity)) {
     return top.expected("identity", R"(a host name in lower case, as in "ca.corp.example")");
   }
-  QUORATE_TRY(const std::optional<bool> invitations, top.truth_if_present("invitations"));
-  config.needs_invitations = invitations.value_or(false);
+  QUORATE_TRY(config.needs_invitations, top.truth_or("invitations", false));
   QUORATE_TRY(config.limits, read_limits(top));
-  QUORATE_TRY(config.web, read_web(top));
+  QUORATE_TRY(config.web, settings::read_web(top, listen_example, settings::Brackets::needed));
   QUORATE_CHECK(read_roots_and_profiles(top, config));
   QUORATE_TRY(config.tls, read_tls(top, config));
   QUORATE_CHECK(top.finish());

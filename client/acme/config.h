@@ -56,11 +56,6 @@ struct Limits {
 };
 
 // The status page and the metrics.
-struct WebSettings {
-  settings::Address listen;
-  bool is_public = false;  // as in node.toml
-};
-
 struct Config {
   std::string url;   // `https://acme.corp.example:8443`: no path, and no slash at its end
   std::string host;  // of `url`: a name in lower case, or an address without brackets
@@ -69,7 +64,7 @@ struct Config {
   std::string identity;  // the CA's name in CAA records; may be empty
   bool needs_invitations = false;
   Limits limits;
-  std::optional<WebSettings> web;
+  std::optional<settings::Web> web;
   std::vector<RootSettings> roots;  // at least one
   std::vector<Profile> profiles;    // at least one; the first is the default
 

@@ -25,11 +25,10 @@ Status read_listen(Section& file, Config& config) {
     return file.wrong(
         "expected `socket`, a file, or `listen`, HOST:PORT: where the gateway listens");
   }
-  QUORATE_TRY(const std::string listen, file.text("listen"));
-  const auto address = settings::parse_address(listen, settings::Brackets::may_be_missing);
-  if (!address) return file.expected("listen", "HOST:PORT, as in \"127.0.0.1:8180\"");
-  config.listen_host = address->host;
-  config.listen_port = address->port;
+  QUORATE_TRY(const settings::Address address,
+              file.address("listen", "127.0.0.1:8180", settings::Brackets::may_be_missing));
+  config.listen_host = address.host;
+  config.listen_port = address.port;
   return Done{};
 }
 

@@ -358,8 +358,7 @@ Result<Route> read_route(Section& section, std::vector<std::string>& notes) {
   QUORATE_CHECK(read_methods(section, route, notes));
   QUORATE_TRY(route.resource, some_text(section, "resource"));
   QUORATE_TRY(route.action, some_text(section, "action"));
-  QUORATE_TRY(const auto slashes, section.truth_if_present("escaped_slashes"));
-  route.takes_escaped_slashes = slashes.value_or(false);
+  QUORATE_TRY(route.takes_escaped_slashes, section.truth_or("escaped_slashes", false));
   QUORATE_CHECK(section.finish());
   return route;
 }

@@ -18,9 +18,7 @@ constexpr std::size_t longest_text = 255;
 constexpr std::string_view name_rule = "a name: 1 to 63 of a-z, 0-9 and -, beginning with no -";
 
 Result<std::string> read_name(Section& section, std::string_view key) {
-  QUORATE_TRY(std::string value, section.text(key));
-  if (!layout::is_name(value)) return section.expected(key, name_rule);
-  return value;
+  return section.text(key, layout::is_name, name_rule);
 }
 
 Result<std::string> read_printable(Section& section, std::string_view key) {
@@ -78,8 +76,8 @@ Result<RosterNode> read_roster_node(Section& section) {
 
 Result<Roster> parse_roster(std::string_view text, std::string_view file) {
   QUORATE_TRY(Section top, Section::parse(text, std::string(file)));
-  QUORATE_TRY(const std::int64_t version, top.integer("version", 1, 1));
-  (void)version;  // there is one
+  QUORATE_CHECK(top.integer("version", 1, 1));
+
   Roster roster;
   QUORATE_TRY(roster.quorum, read_name(top, "quorum"));
   QUORATE_TRY(std::vector<Section> nodes, top.sections("node"));

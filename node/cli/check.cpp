@@ -61,13 +61,13 @@ Status check_issuer_files(const PolicyFiles& files) {
   return Done{};
 }
 
-void check_web(const config::WebSettings& web, Findings& findings) {
-  const Result<listener::Endpoint> place = listener::resolve(web.host, web.port);
+void check_web(const settings::Web& web, Findings& findings) {
+  const Result<listener::Endpoint> place = listener::resolve(web.listen.host, web.listen.port);
   if (!place) {
     findings.warnings.push_back("[web]: " + place.error().message);
   } else if (!web.is_public && !place->address.address().is_loopback()) {
     findings.mistakes.push_back("node.toml: [web] listens on a loopback address only, not on " +
-                                web.host + ", unless you set `public = true`");
+                                web.listen.host + ", unless you set `public = true`");
   }
 }
 

@@ -24,21 +24,7 @@ using settings::Section;
 
 namespace {
 
-constexpr std::string_view name_rule = "1 to 63 of a-z, 0-9 and -, not beginning with -";
-
-Result<std::string> read_name(Section& section, std::string_view key) {
-  QUORATE_TRY(std::string name, section.text(key));
-  if (!layout::is_name(name)) return section.expected(key, name_rule);
-  return name;
-}
-
-Result<settings::Address> read_listen(Section& section) {
-  QUORATE_TRY(const std::string text, section.text("listen"));
-  Result<settings::Address> address =
-      settings::parse_address(text, settings::Brackets::may_be_missing);
-  if (!address) return section.expected("listen", "HOST:PORT, as in \"127.0.0.1:7201\"");
-  return address;
-}
+constexpr std::string_view listen_example = "127.0.0.1:7201";
 
 Status read_address(Section& section, NodeConfig& config) {
   QUORATE_TRY(const std::optional<std::string> text, section.text_if_present("address"));
@@ -91,15 +77,6 @@ Status read_ages(Section& section, const std::string& file, NodeConfig& config) 
   return Done{};
 }
 
-Result<std::optional<WebSettings>> read_web(Section& file) {
-  if (!file.has("web")) return std::optional<WebSettings>();
-  QUORATE_TRY(Section section, file.section("web"));
-  QUORATE_TRY(settings::Address listen, read_listen(section));
-  QUORATE_TRY(const std::optional<bool> is_public, section.truth_if_present("public"));
-  QUORATE_CHECK(section.finish());
-  return std::optional(WebSettings{std::move(listen.host), listen.port, is_public.value_or(false)});
-}
-
 Result<std::uint64_t> read_share_exposure(Section& section) {
   constexpr std::string_view seconds = "seconds:";
   constexpr std::uint64_t most_s = 86'400;
@@ -119,8 +96,7 @@ Result<std::uint64_t> read_share_exposure(Section& section) {
 Status read_memory(Section& file, NodeConfig& config) {
   if (!file.has("memory")) return Done{};
   QUORATE_TRY(Section section, file.section("memory"));
-  QUORATE_TRY(const std::optional<bool> requires_lock, section.truth_if_present("require_lock"));
-  config.requires_memory_lock = requires_lock.value_or(false);
+  QUORATE_TRY(config.requires_memory_lock, section.truth_or("require_lock", false));
   return section.finish();
 }
 
@@ -303,13 +279,6 @@ Result<std::vector<probe::Zone>> read_zones(settings::Section& parent) {
   return zones;
 }
 
-Result<std::uint16_t> read_port(settings::Section& section, std::string_view key,
-                                std::uint16_t otherwise) {
-  if (!section.has(key)) return otherwise;
-  QUORATE_TRY(const std::int64_t port, section.integer(key, 1, UINT16_MAX));
-  return static_cast<std::uint16_t>(port);
-}
-
 // An empty `anchors` would turn DNSSEC off without a word.
 Result<std::string> read_path_or(settings::Section& section, std::string_view key,
                                  std::string_view otherwise) {
@@ -378,8 +347,7 @@ Status read_database(settings::Section& top, NodeConfig& config) {
   if (password_file && (password_file->empty() || has_control_character(*password_file)))
     return top.expected(password_key, "a path");
   // It becomes a part of a file's name.
-  if (replica && !layout::is_name(*replica))
-    return top.expected("replica", "1 to 63 of a-z, 0-9 and -, not beginning with -");
+  if (replica && !layout::is_name(*replica)) return top.expected("replica", layout::name_rule);
   config.database =
       DatabaseSettings{*std::move(url), password_file.value_or(""), replica.value_or("")};
   return Done{};
@@ -390,9 +358,8 @@ Status read_limits(settings::Section& top, const std::string& file, NodeConfig& 
   QUORATE_TRY(settings::Section section, top.section("limits"));
   Limits& limits = config.limits;
   for (const LimitKey& one : limit_keys) {
-    if (!section.has(one.key)) continue;
-    QUORATE_TRY(const std::int64_t value, section.integer(one.key, one.least, one.most));
-    limits.*one.member = static_cast<std::size_t>(value);
+    std::size_t& limit = limits.*one.member;
+    QUORATE_TRY(limit, section.integer_or(one.key, one.least, one.most, limit));
   }
   for (const LimitKey& one : limit_keys) {
     if (one.of_all == nullptr || !section.has(one.key) || limits.*one.member <= limits.*one.of_all)
@@ -432,8 +399,8 @@ Status read_validation(settings::Section& file, NodeConfig& config) {
               read_parsed(section, "reach", "networks", networks_limit, validation::parse_network));
   QUORATE_TRY(read.prober,
               read_path_or(section, "prober", validation::default_prober(config.name)));
-  QUORATE_TRY(read.http_port, read_port(section, "http_port", read.http_port));
-  QUORATE_TRY(read.tls_port, read_port(section, "tls_port", read.tls_port));
+  QUORATE_TRY(read.http_port, section.integer_or("http_port", 1, UINT16_MAX, read.http_port));
+  QUORATE_TRY(read.tls_port, section.integer_or("tls_port", 1, UINT16_MAX, read.tls_port));
   QUORATE_TRY(const auto ports, section.integers("redirect_ports", 1, UINT16_MAX));
   for (const std::int64_t port : ports)
     read.redirect_ports.push_back(static_cast<std::uint16_t>(port));
@@ -476,29 +443,28 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file,
   QUORATE_TRY(Section section, Section::parse(text, file));
   NodeConfig config;
   QUORATE_CHECK(section.integer("version", 1, 1));
-  QUORATE_TRY(config.name, read_name(section, "name"));
-  QUORATE_TRY(config.quorum, read_name(section, "quorum"));
-  QUORATE_TRY(config.operator_name, read_name(section, "operator"));
-  QUORATE_TRY(settings::Address listen, read_listen(section));
+  QUORATE_TRY(config.name, section.text("name", layout::is_name, layout::name_rule));
+  QUORATE_TRY(config.quorum, section.text("quorum", layout::is_name, layout::name_rule));
+  QUORATE_TRY(config.operator_name, section.text("operator", layout::is_name, layout::name_rule));
+  QUORATE_TRY(settings::Address listen,
+              section.address("listen", listen_example, settings::Brackets::may_be_missing));
   config.listen_host = std::move(listen.host);
   config.listen_port = listen.port;
   QUORATE_CHECK(read_address(section, config));
   QUORATE_TRY(config.on_waiting, read_on_waiting(section));
-  QUORATE_TRY(const std::int64_t needed, section.integer("administrators_needed", 1, 16));
-  config.administrators_needed = static_cast<std::size_t>(needed);
+  QUORATE_TRY(config.administrators_needed,
+              section.integer<std::size_t>("administrators_needed", 1, 16));
   QUORATE_TRY(config.refresh_every_s, section.duration_s_or("refresh_every", 0));
   QUORATE_TRY(config.retire_wait_s, section.duration_s_or("retire_wait", config.retire_wait_s));
   QUORATE_CHECK(read_ages(section, file, config));
-  if (section.has("threads")) {
-    QUORATE_TRY(const std::int64_t threads, section.integer("threads", 1, 64));
-    config.threads = static_cast<std::size_t>(threads);
-  }
+  QUORATE_TRY(config.threads, section.integer_or("threads", 1, 64, config.threads));
   QUORATE_CHECK(read_database(section, config));
   QUORATE_CHECK(read_limits(section, file, config));
   QUORATE_CHECK(read_custody(section, config.custody));
   QUORATE_CHECK(read_memory(section, config));
   QUORATE_CHECK(read_validation(section, config));
-  QUORATE_TRY(config.web, read_web(section));
+  QUORATE_TRY(config.web,
+              settings::read_web(section, listen_example, settings::Brackets::may_be_missing));
   QUORATE_CHECK(read_each(section, file, "client", read_client, config));
   QUORATE_CHECK(read_each(section, file, "person", read_person, config));
   if (section.has("allow")) {
@@ -564,9 +530,7 @@ Result<std::string> initial_text(const InitialConfig& initial) {
 }
 
 Result<std::string> read_person_name(Section& section) {
-  QUORATE_TRY(std::string name, section.text("name"));
-  if (!card::is_person_name(name)) return section.expected("name", card::person_name_rule);
-  return name;
+  return section.text("name", card::is_person_name, card::person_name_rule);
 }
 
 // Which keys of node.toml a running node can take.

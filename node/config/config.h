@@ -35,15 +35,6 @@ struct DatabaseSettings {
 
 // [web] in node.toml: where the node's status page and its metrics are.
 
-struct WebSettings {
-  std::string host;
-  std::uint16_t port = 0;
-  // Whoever reaches the address may read them. Without this word it must be a loopback address.
-  bool is_public = false;
-
-  friend bool operator==(const WebSettings&, const WebSettings&) = default;
-};
-
 // The limits that a large deployment must raise: [limits] of node.toml. Each replica counts for itself.
 // The others are constants, in node/core/rate_limits.h.
 
@@ -110,7 +101,7 @@ struct NodeConfig {
   std::string listen_host;
   std::uint16_t listen_port = 0;
   std::optional<settings::Address> address;  // where clients reach it, if that is not `listen`
-  std::optional<WebSettings> web;
+  std::optional<settings::Web> web;
   // The program to run when a request waits for approvals, and its arguments. No shell reads them.
   // Empty: none. The program's path is as the file has it.
   std::vector<std::string> on_waiting;

@@ -35,7 +35,7 @@ std::optional<card::NodeCard> implied_card(const config::NodeConfig& config,
   if (address.is_every_address()) return std::nullopt;
   std::optional<settings::Address> web;
   if (config.web && config.web->is_public) {
-    web = settings::Address{config.web->host, config.web->port};
+    web = config.web->listen;
     if (web->is_every_address()) web->host = address.host;
   }
   return card::NodeCard{config.quorum, config.name, config.operator_name, address, web, identity,

@@ -17,7 +17,6 @@
 namespace quorate::policy {
 namespace {
 
-constexpr std::string_view name_rule = "1 to 63 of a-z, 0-9 and -, not beginning with -";
 constexpr Longest longest_age{86'400, "1d"};
 constexpr std::size_t claim_limit = 255;
 // What no group chooses by.
@@ -164,7 +163,7 @@ Status read_naming(Section& section, oidc::Issuer& issuer) {
   QUORATE_TRY(const std::vector<Item> accounts, section.items("system_accounts"));
   for (const Item& account : accounts) {
     if (!layout::is_name(account.text))
-      return section.expected("system_accounts", account, name_rule);
+      return section.expected("system_accounts", account, layout::name_rule);
     issuer.system_accounts.insert(account.text);
   }
   return Done{};
@@ -224,9 +223,7 @@ Status read_members(Section& section, const std::string& file, Group& group, Con
 }  // namespace
 
 Result<std::string> read_name(Section& section, std::string_view key) {
-  QUORATE_TRY(std::string name, section.text(key));
-  if (!layout::is_name(name)) return section.expected(key, name_rule);
-  return name;
+  return section.text(key, layout::is_name, layout::name_rule);
 }
 
 Result<std::string> read_new_name(Section& section, const std::string& file,

@@ -69,8 +69,7 @@ Status read_requester(Section& file, Profile& profile, const Contents& contents)
 Status read_approval(Section& section, Profile& profile, const Contents& contents) {
   ApprovalRule rule{};
   rule.line = section.line();
-  QUORATE_TRY(const std::int64_t count, section.integer("count", 1, most_approvals));
-  rule.count = static_cast<std::uint64_t>(count);
+  QUORATE_TRY(rule.count, section.integer<std::uint64_t>("count", 1, most_approvals));
   QUORATE_TRY(rule.groups, read_groups(section, contents));
   rule.within_s = longest_approval.seconds;
   if (section.has("within")) {
@@ -138,8 +137,8 @@ Status read_head(Section& section, Profile& profile, Contents& contents) {
   if (section.has("life")) {
     QUORATE_TRY(profile.life_s, read_duration(section, "life", longest_life));
   }
-  QUORATE_TRY(const std::optional<bool> fresh, section.truth_if_present("needs_fresh_list"));
-  profile.needs_fresh_list = fresh.value_or(profile.kind == Kind::access);
+  QUORATE_TRY(profile.needs_fresh_list,
+              section.truth_or("needs_fresh_list", profile.kind == Kind::access));
   return Done{};
 }
 

@@ -115,8 +115,7 @@ Result<std::vector<OptionRule>> read_options(Section& section, std::string_view 
 Status read_source_address(Section& section, SshRules& rules) {
   if (!section.has("source_address")) return Done{};
   QUORATE_TRY(Section inner, section.section("source_address"));
-  QUORATE_TRY(const std::optional<bool> required, inner.truth_if_present("required"));
-  rules.source_address_required = required.value_or(false);
+  QUORATE_TRY(rules.source_address_required, inner.truth_or("required", false));
   if (inner.has("within")) {
     QUORATE_TRY(const std::vector<Item> items, read_list(inner, "within", "one network"));
     for (const Item& item : items) {
@@ -440,8 +439,7 @@ Result<RulesPointer> read_ssh(Section& section, const Profile& profile) {
                            "vendors' options with their domain, as in \"name@example.com\""));
   QUORATE_CHECK(read_source_address(section, rules));
   QUORATE_CHECK(read_force_command(section, rules));
-  QUORATE_TRY(const std::optional<bool> chosen, section.truth_if_present("chosen_serials"));
-  rules.allows_chosen_serials = chosen.value_or(false);
+  QUORATE_TRY(rules.allows_chosen_serials, section.truth_or("chosen_serials", false));
   QUORATE_CHECK(section.finish());
   return std::make_shared<SshRules>(std::move(rules));
 }

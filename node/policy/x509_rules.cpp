@@ -137,11 +137,6 @@ Result<std::vector<std::string>> read_common_names(Section& section) {
   return patterns;
 }
 
-Result<bool> is_turned_on(Section& section, std::string_view key) {
-  QUORATE_TRY(const std::optional<bool> truth, section.truth_if_present(key));
-  return truth.value_or(false);
-}
-
 Result<std::vector<Template>> read_name_rules(Section& section, std::string_view key,
                                               const NameForm& form) {
   QUORATE_TRY(const std::vector<Item> items, section.items(key));
@@ -179,8 +174,8 @@ Status read_leaf_rules(Section& section, const Profile& profile, X509Rules& rule
   if (profile.acme && !has_server(rules.usages))
     return section.expected("usages", "`server` among them: ACME proves control of servers' names");
   QUORATE_TRY(rules.dns, read_name_rules(section, "dns", host_form));
-  QUORATE_TRY(rules.allows_wildcards, is_turned_on(section, "wildcards"));
-  QUORATE_TRY(rules.allows_underscores, is_turned_on(section, "underscores"));
+  QUORATE_TRY(rules.allows_wildcards, section.truth_or("wildcards", false));
+  QUORATE_TRY(rules.allows_underscores, section.truth_or("underscores", false));
   QUORATE_TRY(rules.email, read_name_rules(section, "email", mailbox_form));
   QUORATE_TRY(rules.uri, read_name_rules(section, "uri", uri_form));
   QUORATE_TRY(rules.upn, read_name_rules(section, "upn", upn_form));
@@ -534,7 +529,7 @@ Result<RulesPointer> read_x509(Section& section, const Profile& profile) {
   }
   QUORATE_TRY(rules.organizations, read_name_rules(section, "organizations", attribute_form));
   QUORATE_TRY(rules.subject, read_subject(section));
-  QUORATE_TRY(rules.has_free_placeholders, is_turned_on(section, "free_placeholders"));
+  QUORATE_TRY(rules.has_free_placeholders, section.truth_or("free_placeholders", false));
   const bool is_issuing = profile.kind == statement::Kind::issuing_ca;
   QUORATE_TRY(
       rules.max_validity_s,

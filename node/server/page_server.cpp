@@ -8,7 +8,7 @@
 
 namespace quorate::node {
 
-PageServer::PageServer(boost::asio::io_context& io, config::WebSettings settings,
+PageServer::PageServer(boost::asio::io_context& io, quorate::settings::Web settings,
                        status::Endpoint::Look look, ReadyRoute::Obstacle obstacle,
                        StartupWait patience, GiveUp give_up)
     : io_(io),
@@ -19,14 +19,14 @@ PageServer::PageServer(boost::asio::io_context& io, config::WebSettings settings
       give_up_(std::move(give_up)),
       pause_(io) {}
 
-void PageServer::open() { take(listener::resolve(settings_.host, settings_.port)); }
+void PageServer::open() { take(listener::resolve(settings_.listen.host, settings_.listen.port)); }
 
 void PageServer::take(const Result<listener::Endpoint>& place) {
   if (!place) return try_again_after(place.error());
   if (!place->address.address().is_loopback() && !settings_.is_public) {
     return give_up_(
         {Code::configuration,
-         "node.toml: [web] listens on a loopback address only, not on " + settings_.host +
+         "node.toml: [web] listens on a loopback address only, not on " + settings_.listen.host +
              "; to show the page to everybody who can reach that address, set `public = true`"});
   }
   if (const Status up = listener::check_is_up(*place); !up) return try_again_after(up.error());
@@ -41,7 +41,8 @@ void PageServer::try_again_after(const Error& error) {
   pause_.async_wait([this](const boost::system::error_code& cancelled) {
     if (cancelled) return;
     boost::asio::post(*lookups_, [this] {
-      const Result<listener::Endpoint> place = listener::resolve(settings_.host, settings_.port);
+      const Result<listener::Endpoint> place =
+          listener::resolve(settings_.listen.host, settings_.listen.port);
       boost::asio::post(io_, [this, place] { take(place); });
     });
   });

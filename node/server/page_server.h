@@ -66,8 +66,9 @@ class PageServer {
  public:
   using GiveUp = std::function<void(const Error&)>;
 
-  PageServer(boost::asio::io_context& io, config::WebSettings settings, status::Endpoint::Look look,
-             ReadyRoute::Obstacle obstacle, StartupWait patience, GiveUp give_up);
+  PageServer(boost::asio::io_context& io, quorate::settings::Web settings,
+             status::Endpoint::Look look, ReadyRoute::Obstacle obstacle, StartupWait patience,
+             GiveUp give_up);
 
   // Tries at once, and then for as long as `io` runs and the patience lasts. Calls `give_up` when
   // that ends, when the port is taken, or when the address is not loopback and not `public`.
@@ -79,7 +80,7 @@ class PageServer {
   Status serve(const listener::Endpoint& place);
 
   boost::asio::io_context& io_;
-  config::WebSettings settings_;
+  quorate::settings::Web settings_;
   status::Endpoint::Look look_;
   ReadyRoute::Obstacle obstacle_;
   StartupWait patience_;

@@ -198,8 +198,7 @@ Result<Export> parse_export(std::string_view text, const std::string& file) {
   Export read;
   QUORATE_TRY(read.quorum, read_export_name(top, "quorum"));
   QUORATE_TRY(read.node, read_export_name(top, "node"));
-  QUORATE_TRY(const std::int64_t needed, top.integer("administrators_needed", 1, 16));
-  read.administrators_needed = static_cast<std::size_t>(needed);
+  QUORATE_TRY(read.administrators_needed, top.integer<std::size_t>("administrators_needed", 1, 16));
   QUORATE_TRY(read.retire_wait_s, top.duration_s("retire_wait"));
   QUORATE_TRY(read.refresh_every_s, top.duration_s_or("refresh_every", 0));
   QUORATE_TRY(read.sections, top.text_or("sections", ""));

@@ -443,7 +443,33 @@ Result<std::string> Section::text_or(std::string_view key, std::string_view othe
   return text(key);
 }
 
-Result<std::int64_t> Section::integer(std::string_view key, std::int64_t least, std::int64_t most) {
+Result<std::string> Section::text(std::string_view key, bool (*holds)(std::string_view),
+                                  std::string_view rule) {
+  QUORATE_TRY(std::string value, text(key));
+  if (!holds(value)) return expected(key, rule);
+  return value;
+}
+
+Result<Address> Section::address(std::string_view key, std::string_view example,
+                                 Brackets brackets) {
+  QUORATE_TRY(const std::string written, text(key));
+  Result<Address> read = parse_address(written, brackets);
+  if (!read) return expected(key, "HOST:PORT, as in " + in_quotes(example));
+  return read;
+}
+
+Result<std::optional<Web>> read_web(Section& file, std::string_view example, Brackets brackets) {
+  std::optional<Web> web;
+  if (!file.has("web")) return web;
+  QUORATE_TRY(Section section, file.section("web"));
+  QUORATE_TRY(web.emplace().listen, section.address("listen", example, brackets));
+  QUORATE_TRY(web->is_public, section.truth_or("public", false));
+  QUORATE_CHECK(section.finish());
+  return web;
+}
+
+Result<std::int64_t> Section::integer_between(std::string_view key, std::int64_t least,
+                                              std::int64_t most) {
   const toml::node* node = position_->ask(key);
   const auto* value = node == nullptr ? nullptr : node->as_integer();
   if (value == nullptr || value->get() < least || value->get() > most) {
@@ -465,6 +491,11 @@ Result<std::optional<bool>> Section::truth_if_present(std::string_view key) {
   const auto* value = node->as_boolean();
   if (value == nullptr) return expected(key, "true or false, without quotes");
   return std::optional<bool>(value->get());
+}
+
+Result<bool> Section::truth_or(std::string_view key, bool otherwise) {
+  QUORATE_TRY(const std::optional<bool> truth, truth_if_present(key));
+  return truth.value_or(otherwise);
 }
 
 Result<std::vector<std::int64_t>> Section::integers(std::string_view key, std::int64_t least,

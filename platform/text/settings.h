@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "crypto/base/result.h"
+#include "platform/text/address.h"
 
 namespace quorate::settings {
 
@@ -74,8 +75,21 @@ class Section {
 
   Result<std::string> text(std::string_view key);
   Result<std::string> text_or(std::string_view key, std::string_view otherwise);
-  // `least` <= value <= `most`.
-  Result<std::int64_t> integer(std::string_view key, std::int64_t least, std::int64_t most);
+  // A text of which `holds` is true. `rule` says in words what is expected.
+  Result<std::string> text(std::string_view key, bool (*holds)(std::string_view),
+                           std::string_view rule);
+  // `least` <= value <= `most`. T can hold both.
+  template <typename T = std::int64_t>
+  Result<T> integer(std::string_view key, std::int64_t least, std::int64_t most) {
+    QUORATE_TRY(const std::int64_t value, integer_between(key, least, most));
+    return static_cast<T>(value);
+  }
+  template <typename T>
+  Result<T> integer_or(std::string_view key, std::int64_t least, std::int64_t most, T otherwise) {
+    if (!has(key)) return otherwise;
+    return integer<T>(key, least, most);
+  }
+
   // An array of such; empty where the key is absent.
   Result<std::vector<std::int64_t>> integers(std::string_view key, std::int64_t least,
                                              std::int64_t most);
@@ -86,6 +100,9 @@ class Section {
   Result<std::optional<std::string>> text_if_present(std::string_view key);
   // `true` or `false`; none where the key is absent.
   Result<std::optional<bool>> truth_if_present(std::string_view key);
+  Result<bool> truth_or(std::string_view key, bool otherwise);
+  // HOST:PORT. The error shows `example`.
+  Result<Address> address(std::string_view key, std::string_view example, Brackets brackets);
   // [key], or `key = { … }`
   Result<Section> section(std::string_view key);
   // [[key]], or `key = [{ … }, …]`; none where the key is absent. More than `usual_sections` are
@@ -121,7 +138,19 @@ class Section {
  private:
   struct Position;
   explicit Section(std::unique_ptr<Position> position);
+  Result<std::int64_t> integer_between(std::string_view key, std::int64_t least, std::int64_t most);
   std::unique_ptr<Position> position_;
 };
+
+// `[web]`: where a program serves its status page and its metrics.
+struct Web {
+  Address listen;
+  // Whoever reaches the address may read them. Without this word it must be a loopback address.
+  bool is_public = false;
+
+  friend bool operator==(const Web&, const Web&) = default;
+};
+// None where the file has no such section. The other two are as for Section::address().
+Result<std::optional<Web>> read_web(Section& file, std::string_view example, Brackets brackets);
 
 }  // namespace quorate::settings

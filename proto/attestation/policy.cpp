@@ -158,8 +158,7 @@ Status read_members(Section& section, TrustRoot& root) {
     root.members.push_back(*point);
   }
   const auto most = static_cast<std::int64_t>(members.size());
-  QUORATE_TRY(const std::int64_t threshold, section.integer("t", 1, most));
-  root.threshold = static_cast<std::uint64_t>(threshold);
+  QUORATE_TRY(root.threshold, section.integer<std::uint64_t>("t", 1, most));
   return Done{};
 }
 
@@ -213,8 +212,8 @@ Status PolicyReader::read_require() {
   out_.rule_ = *std::move(parsed);
   if (require_.has("distinct_operators")) {
     constexpr auto most = static_cast<std::int64_t>(statement::trust_root_limit);
-    QUORATE_TRY(const std::int64_t count, require_.integer("distinct_operators", 1, most));
-    out_.distinct_operators_ = static_cast<std::uint64_t>(count);
+    QUORATE_TRY(out_.distinct_operators_,
+                require_.integer<std::uint64_t>("distinct_operators", 1, most));
   }
   QUORATE_TRY(out_.max_life_s_, require_.duration_s_or("max_life", statement::longest_access_s));
   if (out_.max_life_s_ > statement::longest_access_s) {

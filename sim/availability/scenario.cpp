@@ -98,16 +98,14 @@ Result<Maintenance> maintenance(Section section) {
           "at", "\"Sun 03:00\" where `every` is whole weeks, or \"03:00\" where it is whole days");
     }
   }
-  QUORATE_TRY(const std::optional<bool> careful, section.truth_if_present("careful"));
-  made.careful = careful.value_or(false);
+  QUORATE_TRY(made.careful, section.truth_or("careful", false));
   QUORATE_CHECK(section.finish());
   return made;
 }
 
 Result<Slowness> slowness(Section section) {
   Slowness made{};
-  QUORATE_TRY(const std::int64_t factor, section.integer("factor", 2, 100'000));
-  made.factor = static_cast<std::uint64_t>(factor);
+  QUORATE_TRY(made.factor, section.integer<std::uint64_t>("factor", 2, 100'000));
   if (section.has("mtbf") || section.has("mttr")) {
     QUORATE_TRY(made.phases, breaking(section));
   }
@@ -270,8 +268,7 @@ Status read_node(Section& section, const Files& files, Node& node) {
     QUORATE_TRY(Section inner, section.section("slow"));
     QUORATE_TRY(node.slow, slowness(std::move(inner)));
   }
-  QUORATE_TRY(const std::optional<bool> lies, section.truth_if_present("byzantine"));
-  node.lies = lies.value_or(node.lies);
+  QUORATE_TRY(node.lies, section.truth_or("byzantine", node.lies));
   QUORATE_CHECK(optional_duration(section, "rtt", node.rtt));
   QUORATE_CHECK(optional_duration(section, "jitter", node.jitter));
   QUORATE_CHECK(optional_duration(section, "sign", node.sign));
@@ -378,8 +375,7 @@ Status read_upgrade(Section& file, Scenario& scenario) {
   QUORATE_TRY(made.step, duration(section, "step"));
   QUORATE_TRY(made.lasts, positive(section, "lasts"));
   QUORATE_TRY(made.noticed, positive(section, "noticed"));
-  QUORATE_TRY(const std::int64_t botched, section.integer("botched_percent", 0, 100));
-  made.botched_percent = static_cast<std::uint64_t>(botched);
+  QUORATE_TRY(made.botched_percent, section.integer<std::uint64_t>("botched_percent", 0, 100));
   const Time longest = made.step * scenario.nodes.size() + std::max(made.lasts, made.noticed);
   if (made.every < longest) {
     return section.expected("every", "longer than all nodes' steps together, and `noticed`");
@@ -409,10 +405,7 @@ Status read_load(Section& file, Load& load) {
   if (!file.has("load")) return Done{};
   QUORATE_TRY(Section section, file.section("load"));
   QUORATE_CHECK(read_rate(section, load));
-  if (section.has("burst")) {
-    QUORATE_TRY(const std::int64_t burst, section.integer("burst", 0, 1000));
-    load.burst = static_cast<std::uint64_t>(burst);
-  }
+  QUORATE_TRY(load.burst, section.integer_or("burst", 0, 1000, load.burst));
   QUORATE_CHECK(optional_duration(section, "deadline", load.deadline));
   if (load.deadline < 10 * millisecond || load.deadline > hour) {
     return section.expected("deadline", "10 ms to an hour");
@@ -428,14 +421,8 @@ Status read_load(Section& file, Load& load) {
 Status read_run(Section& file, Scenario& scenario) {
   if (!file.has("run")) return Done{};
   QUORATE_TRY(Section section, file.section("run"));
-  if (section.has("years")) {
-    QUORATE_TRY(const std::int64_t years, section.integer("years", 1, 500));
-    scenario.years = static_cast<std::uint64_t>(years);
-  }
-  if (section.has("seeds")) {
-    QUORATE_TRY(const std::int64_t seeds, section.integer("seeds", 1, 10'000));
-    scenario.seeds = static_cast<std::uint64_t>(seeds);
-  }
+  QUORATE_TRY(scenario.years, section.integer_or("years", 1, 500, scenario.years));
+  QUORATE_TRY(scenario.seeds, section.integer_or("seeds", 1, 10'000, scenario.seeds));
   QUORATE_TRY(const std::vector<settings::Item> compare, section.items("compare"));
   for (const settings::Item& item : compare) {
     const std::optional<Threshold> choice = threshold_of(item.text);
@@ -478,14 +465,12 @@ Result<Scenario> load(std::string_view text, const std::string& file_name, const
   Scenario scenario{};
   scenario.file = file_name;
   QUORATE_TRY(scenario.title, file.text_or("title", file_name));
-  QUORATE_TRY(const std::optional<bool> is_guessed, file.truth_if_present("guessed"));
-  scenario.is_guessed = is_guessed.value_or(false);
+  QUORATE_TRY(scenario.is_guessed, file.truth_or("guessed", false));
   QUORATE_TRY(Section root, file.section("root"));
   QUORATE_CHECK(read_nodes(file, files, scenario));
   const auto most = static_cast<std::int64_t>(scenario.nodes.size());
   if (most < 2) return file.expected("node", "at least two nodes");
-  QUORATE_TRY(const std::int64_t threshold, root.integer("threshold", 2, most));
-  scenario.threshold = static_cast<std::uint16_t>(threshold);
+  QUORATE_TRY(scenario.threshold, root.integer<std::uint16_t>("threshold", 2, most));
   QUORATE_TRY(const std::string algorithm, root.text_or("algorithm", "ed25519"));
   if (algorithm != "ed25519") {
     return root.expected("algorithm", "\"ed25519\", the only one there is");

@@ -300,10 +300,7 @@ Result<LastLogin> load_last_login(const home::Home& home) {
   QUORATE_TRY(last.key, file.text_or("key", ""));
   QUORATE_TRY(last.access.ca_file, file.text_or("ca_file", ""));
   QUORATE_TRY(last.access.client_secret, file.text_or("client_secret", ""));
-  if (file.has("port")) {
-    QUORATE_TRY(const std::int64_t port, file.integer("port", 1, UINT16_MAX));
-    last.access.port = static_cast<std::uint16_t>(port);
-  }
+  QUORATE_TRY(last.access.port, file.integer_or("port", 1, UINT16_MAX, last.access.port));
   QUORATE_TRY(const std::optional<bool> device_flow, file.truth_if_present("device_flow"));
   last.has_useless_device_flow = !device_flow.value_or(true);
   QUORATE_CHECK(file.finish());

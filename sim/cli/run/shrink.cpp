@@ -303,8 +303,7 @@ template <typename T>
 Status read_number(Section& from, std::string_view key, std::int64_t least, std::int64_t most,
                    std::optional<T>& into) {
   if (!from.has(key)) return {};
-  QUORATE_TRY(const std::int64_t number, from.integer(key, least, most));
-  into = static_cast<T>(number);
+  QUORATE_TRY(into, from.integer<T>(key, least, most));
   return {};
 }
 

@@ -174,7 +174,7 @@ TEST(NodeConfig, ServesNoPageUntilItIsToldWhere) {
   EXPECT_FALSE(parse(valid(), "node.toml").value().web);
   const std::string text = valid() + "[web]\nlisten = \"[::1]:9201\"\n";
   EXPECT_EQ(complaint(text), "accepted");
-  EXPECT_EQ(parse(text, "node.toml").value().web, (WebSettings{"::1", 9201, false}));
+  EXPECT_EQ(parse(text, "node.toml").value().web, (settings::Web{{"::1", 9201}, false}));
   EXPECT_NE(complaint(valid() + "[web]\npublic = true\n").find("`listen` is missing"),
             std::string::npos);
 }
