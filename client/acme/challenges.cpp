@@ -24,9 +24,9 @@ constexpr std::uint64_t pause_after_silence_ms = 1'000;
 constexpr std::uint64_t queue_poll_ms = 200;
 
 Validator* validator_at(Validation& validation, const NodeKey& node) {
-  const auto found = std::find_if(validation.lookers.begin(), validation.lookers.end(),
+  const auto found = std::find_if(validation.validators.begin(), validation.validators.end(),
                                   [&](const Validator& one) { return one.node == node; });
-  return found == validation.lookers.end() ? nullptr : &*found;
+  return found == validation.validators.end() ? nullptr : &*found;
 }
 
 // How long until a node that said this is asked again; none: it is not.
@@ -50,10 +50,10 @@ Result<acme::ValidationResult> validation_result_in(const layout::Signed& answer
                                                     const Validation& validation,
                                                     const NodeKey& node) {
   QUORATE_TRY(const ed25519::Point key, ed25519::Point::parse(node));
-  QUORATE_TRY(acme::ValidationResult validated,
+  QUORATE_TRY(acme::ValidationResult result,
               acme::verify_validation_result(answer, key, validation.order, validation.place));
-  if (validated.seen.method != validation.method) return fail(Code::malformed, "another method");
-  return validated;
+  if (result.seen.method != validation.method) return fail(Code::malformed, "another method");
+  return result;
 }
 
 // Under way or waiting for their turn: each takes memory.
@@ -75,7 +75,7 @@ std::uint64_t Engine::begin_validation(const StoredOrder& order, std::size_t pla
   for (const Member& member : root.members) {
     for (const OrderWitness& one : witnesses) {
       if (one.witness.node != member.key) continue;
-      validation.lookers.push_back({member.key, member.name, one.views});
+      validation.validators.push_back({member.key, member.name, one.views});
       validation_queues_[member.key].add(validation.subscriber, number);
     }
   }
@@ -114,7 +114,8 @@ void Engine::send_validations() {
   if (has_waiting) timers_.set({Subject::node_validations, 0}, now_.steady_ms + queue_poll_ms);
 }
 
-void Engine::on_look(const Asker& asker, const std::variant<layout::Signed, NodeSaid>& answer) {
+void Engine::on_validation(const Asker& asker,
+                           const std::variant<layout::Signed, NodeSaid>& answer) {
   validation_queues_[asker.node].finish(asker.subscriber);
   const auto found = validations_.find(asker.number);
   Validator* validator =
@@ -124,10 +125,10 @@ void Engine::on_look(const Asker& asker, const std::variant<layout::Signed, Node
   NodeSaid said{"", 0, "its sighting is wrong"};
   if (const auto* refusal = std::get_if<NodeSaid>(&answer)) {
     said = *refusal;
-  } else if (auto validated =
+  } else if (auto result =
                  validation_result_in(std::get<layout::Signed>(answer), validation, asker.node)) {
     validator->step = Step::saw;
-    validator->validated = *std::move(validated);
+    validator->result = *std::move(result);
     return advance_validation(asker.number);
   }
   const std::optional<std::uint64_t> pause_ms =
@@ -146,7 +147,7 @@ void Engine::advance_validation(std::uint64_t number) {
   const std::uint64_t now_ms = now_.steady_ms;
   std::vector<std::uint8_t> saw;
   std::vector<std::uint8_t> can_see;
-  for (const Validator& validator : validation.lookers) {
+  for (const Validator& validator : validation.validators) {
     if (validator.step == Step::saw) saw.push_back(validator.views);
     if (validator.step != Step::gave_up) can_see.push_back(validator.views);
   }
@@ -162,7 +163,7 @@ void Engine::advance_validation(std::uint64_t number) {
   std::set<std::uint64_t> times_ms;
   if (validation.call) times_ms.insert(validation.answer_ms);
   if (validation.closes_ms) times_ms.insert(*validation.closes_ms);
-  for (Validator& validator : validation.lookers) {
+  for (Validator& validator : validation.validators) {
     if (validator.step != Step::resting) continue;
     if (now_ms < validator.again_ms) {
       times_ms.insert(validator.again_ms);
@@ -178,8 +179,8 @@ void Engine::advance_validation(std::uint64_t number) {
 void Engine::accept_name(std::uint64_t number) {
   const Validation& validation = validations_.at(number);
   ValidationResults results;
-  for (const Validator& validator : validation.lookers) {
-    if (validator.step == Step::saw) results.emplace(validator.node, validator.validated);
+  for (const Validator& validator : validation.validators) {
+    if (validator.step == Step::saw) results.emplace(validator.node, validator.result);
   }
   store_.put(AuthorizationRow{validation.order, validation.place,
                               static_cast<std::uint8_t>(validation.method), State::valid,
@@ -189,7 +190,7 @@ void Engine::accept_name(std::uint64_t number) {
   for (auto other = validation_numbers_.lower_bound({validation.order, 0});
        other != validation_numbers_.end() && other->first.first == validation.order; ++other) {
     if (other->second == number) continue;
-    for (Validator& validator : validations_.at(other->second).lookers) {
+    for (Validator& validator : validations_.at(other->second).validators) {
       if (results.contains(validator.node) || validator.step == Step::gave_up) continue;
       if (validator.step == Step::saw || !validator.said) {
         validator.said = NodeSaid{validator.name, 0, "did not see another name of this order"};
@@ -205,7 +206,7 @@ void Engine::reject_name(std::uint64_t number) {
   const Validation& validation = validations_.at(number);
   std::vector<std::string> saw;
   std::vector<NodeSaid> said;
-  for (const Validator& validator : validation.lookers) {
+  for (const Validator& validator : validation.validators) {
     if (validator.step == Step::saw) {
       saw.push_back(validator.name);
     } else if (validator.said) {
@@ -231,11 +232,11 @@ void Engine::reject_name(std::uint64_t number) {
 
 void Engine::count_differing_views(const Validation& validation) {
   std::vector<std::string> saw;
-  for (const Validator& validator : validation.lookers) {
+  for (const Validator& validator : validation.validators) {
     if (validator.step == Step::saw) saw.push_back(validator.name);
   }
   if (saw.empty()) return;
-  for (const Validator& validator : validation.lookers) {
+  for (const Validator& validator : validation.validators) {
     if (validator.step == Step::saw || !validator.said) continue;
     const std::uint32_t code = validator.said->code;
     if (code != number(Code::caa_forbids) && code != number(Code::proof_absent)) continue;

@@ -96,7 +96,7 @@ struct Stamped {
 };
 struct Validated {
   AskId ask;
-  layout::Signed validated;
+  layout::Signed result;
 };
 struct Refused {  // to AskStamp or AskValidation
   AskId ask;

@@ -176,7 +176,7 @@ void Engine::on(Validated& event) {
   const std::optional<Asker> asker = take_asker(event.ask);
   if (!asker) return;
   if (asker->subject != Subject::validation) return on_no(*asker, {"", 0, "a wrong answer"});
-  on_look(*asker, std::move(event.validated));
+  on_validation(*asker, std::move(event.result));
 }
 
 void Engine::on(Refused& event) {
@@ -232,7 +232,7 @@ std::optional<Asker> Engine::take_asker(AskId ask) {
 }
 
 void Engine::on_no(const Asker& asker, NodeSaid said) {
-  if (asker.subject == Subject::validation) return on_look(asker, std::move(said));
+  if (asker.subject == Subject::validation) return on_validation(asker, std::move(said));
   if (asker.subject == Subject::issuance) return on_no_signature(asker.number, {});
   const auto opening = openings_.find(asker.number);
   if (opening == openings_.end()) return;

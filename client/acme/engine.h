@@ -104,7 +104,7 @@ struct Validator {
   std::uint64_t again_ms = 0;  // while it rests
   std::size_t misses = 0;      // how often it looked and found no proof
   std::optional<NodeSaid> said = {};
-  acme::ValidationResult validated = {};
+  acme::ValidationResult result = {};
 };
 
 // A challenge that was answered.
@@ -115,7 +115,7 @@ struct Validation {
   std::string root;
   std::size_t threshold;
   std::string subscriber;
-  std::vector<Validator> lookers = {};
+  std::vector<Validator> validators = {};
   std::optional<CallId> call = {};  // waits for the outcome, until `answer_ms`
   std::uint64_t answer_ms = 0;
   std::optional<std::uint64_t> closes_ms = {};  // once enough have seen it
@@ -240,7 +240,7 @@ class Engine {
   // challenges.cpp
   std::uint64_t begin_validation(const StoredOrder& order, std::size_t place, const Root& root);
   void send_validations();
-  void on_look(const Asker& asker, const std::variant<layout::Signed, NodeSaid>& answer);
+  void on_validation(const Asker& asker, const std::variant<layout::Signed, NodeSaid>& answer);
   void advance_validation(std::uint64_t number);
   void accept_name(std::uint64_t number);
   void reject_name(std::uint64_t number);

@@ -67,7 +67,7 @@ bool suffice(const std::vector<std::uint8_t>& views, std::size_t threshold) {
 
 Bytes encode_results(const ValidationResults& results) {
   layout::Writer out;
-  for (const auto& [node, validated] : results) acme::write(out.raw(node), validated);
+  for (const auto& [node, result] : results) acme::write(out.raw(node), result);
   return std::move(out).bytes();
 }
 

@@ -12,7 +12,7 @@ namespace {
 // When it is lost, others that were asked may still say why: one refusal seldom comes alone.
 constexpr std::uint64_t settle_ms = 2000;
 // How long a step of a reshare waits for those whom it can do without.
-constexpr std::uint64_t patience_ms = 2000;
+constexpr std::uint64_t wait_for_leavers_ms = 2000;
 
 }  // namespace
 
@@ -91,14 +91,14 @@ void Leader::advance() {
     }
     ask(member, *question);
   }
-  if (are_leavers_asked) patient_until_ = now_ + patience_ms;
+  if (are_leavers_asked) patient_until_ = now_ + wait_for_leavers_ms;
   say_progress();
   if (step_ == Step::activate && is_complete()) finish(result());
 }
 
 void Leader::enter(Step step) {
   step_ = step;
-  patient_until_ = is_reshare() ? now_ + patience_ms : 0;
+  patient_until_ = is_reshare() ? now_ + wait_for_leavers_ms : 0;
   // Nobody's operator is waited for when a share is to be given up.
   for (auto& [who, member] : members_) {
     if (step == Step::activate && !member.lacks_operator.empty()) member.ask_again_at.reset();

@@ -42,7 +42,7 @@ struct CertificateOptions {
 Result<Csr> read_csr(ByteView file);
 // Takes a CSR's key, names, usages and common name. Tools fill in the rest of a subject unasked, and
 // Kubernetes takes an organization for a group, so that is left out unless it is wished for. Refuses a
-// CSR that is for something which it would not get, unless the wishes say what it gets instead.
+// CSR that is for something which it would not get, unless the options say what it gets instead.
 Result<Applicant> applicant_for(const std::optional<Csr>& csr, const CertificateOptions& options);
 
 // Without usages it is a server where it has a host or an address, or a common name with a dot. Where

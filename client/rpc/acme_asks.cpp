@@ -26,9 +26,9 @@ AcmeAnswer acme_answer(const wire::v1::Ask& ask, const wire::v1::Answer& answer)
   }
   if (!ask.has_look() || !answer.has_sighting())
     return Error{Code::malformed, "it answered something else than it was asked"};
-  Result<layout::Signed> validated = wire::decode(answer.sighting());
-  if (!validated) return std::move(validated).error();
-  return *std::move(validated);
+  Result<layout::Signed> result = wire::decode(answer.sighting());
+  if (!result) return std::move(result).error();
+  return *std::move(result);
 }
 
 }  // namespace

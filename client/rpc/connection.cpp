@@ -112,7 +112,7 @@ void Connection::ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answ
   ask.set_id(id);
   OpenAsk& asked = open_.try_emplace(open_.end(), id, io_)->second;
   asked.answered = std::move(answered);
-  asked.patience = deadline;
+  asked.timeout = deadline;
   asked.deadline.after(deadline, [this, id] { give_up(id); });
   QUORATE_INVARIANT(stream_ != nullptr && !opened_);
   if (ask.has_describe() && !end_ && protocol() >= layout::Protocol::v3) {
@@ -169,7 +169,7 @@ void Connection::give_up(std::uint64_t id) {
   if (asked == open_.end()) return;
   const auto self = shared_from_this();  // who is told may let go of it
   answer(id, fail(Code::timed_out, name() + " gave no answer within " +
-                                       std::to_string(asked->second.patience.count()) + " ms"));
+                                       std::to_string(asked->second.timeout.count()) + " ms"));
 }
 
 void Connection::answer(std::uint64_t id, Result<wire::v1::Answer> result) {

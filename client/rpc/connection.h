@@ -80,7 +80,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   struct OpenAsk {
     explicit OpenAsk(boost::asio::io_context& io) : deadline(io) {}
     Answered answered;
-    std::chrono::milliseconds patience{};
+    std::chrono::milliseconds timeout{};
     Timer deadline;
   };
 

@@ -7,7 +7,7 @@ namespace quorate::driver {
 Round::Round(NodeConnections& quorum, std::vector<Question> questions, Terms terms,
              std::function<void(Answers)> settled)
     : questions_(std::move(questions)),
-      patience_(terms.patience),
+      wait_policy_(terms.wait_policy),
       enough_(terms.enough),
       settled_(std::move(settled)),
       deadline_(quorum.loop()) {
@@ -52,7 +52,7 @@ bool Round::is_settled() const {
   const auto is_there = [](const auto& answer) { return answer.has_value(); };
   if (static_cast<std::size_t>(std::ranges::count_if(answers_, is_there)) >= enough_) return true;
   for (std::size_t i = 0; i < answers_.size(); ++i) {
-    const bool is_given_up = patience_ == WaitPolicy::first_failure && failures_[i].has_value();
+    const bool is_given_up = wait_policy_ == WaitPolicy::first_failure && failures_[i].has_value();
     if (!answers_[i] && !is_given_up) return false;
   }
   return true;
@@ -74,9 +74,9 @@ void Round::settle() {
 }
 
 Answers ask_all(NodeConnections& quorum, std::vector<Question> questions, Milliseconds timeout,
-                WaitPolicy patience, std::size_t enough) {
+                WaitPolicy wait_policy, std::size_t enough) {
   std::optional<Answers> out;
-  const Round round(quorum, std::move(questions), {timeout, patience, enough},
+  const Round round(quorum, std::move(questions), {timeout, wait_policy, enough},
                     [&](Answers answers) { out = std::move(answers); });
   quorum.run_until([&] { return out.has_value(); });
   return *std::move(out);

@@ -29,7 +29,7 @@ class Round {
  public:
   struct Terms {
     Milliseconds timeout;
-    WaitPolicy patience;
+    WaitPolicy wait_policy;
     std::size_t enough = SIZE_MAX;  // with so many answers, the other nodes are not waited for
   };
   Round(NodeConnections& quorum, std::vector<Question> questions, Terms terms,
@@ -47,7 +47,7 @@ class Round {
   void settle();
 
   std::vector<Question> questions_;
-  WaitPolicy patience_;
+  WaitPolicy wait_policy_;
   std::size_t enough_;
   std::function<void(Answers)> settled_;
   Timer deadline_;
@@ -57,6 +57,6 @@ class Round {
 
 // A round on a quorum's own loop, which it runs until everybody answered.
 Answers ask_all(NodeConnections& quorum, std::vector<Question> questions, Milliseconds timeout,
-                WaitPolicy patience, std::size_t enough = SIZE_MAX);
+                WaitPolicy wait_policy, std::size_t enough = SIZE_MAX);
 
 }  // namespace quorate::driver

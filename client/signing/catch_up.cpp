@@ -355,7 +355,7 @@ bool CatchUp::fetch(const EpochRecord& record, const EpochRecord& head) {
       node.about = record;
       ask(node, Open::fetch, {who, Fetch{record.transcript}});
     }
-    may_come = may_come || now_ < node.asked_at + patience_ms;
+    may_come = may_come || now_ < node.asked_at + slow_node_wait_ms;
   }
   is_fetching_ = is_fetching_ || may_come;
   return may_come;
@@ -368,7 +368,7 @@ void CatchUp::ask(Node& node, Open open, Question question) {
 }
 
 bool CatchUp::is_awaited(const Node& node) const {
-  const bool is_in_time = now_ < node.asked_at + patience_ms;
+  const bool is_in_time = now_ < node.asked_at + slow_node_wait_ms;
   switch (node.open) {
     case Open::nothing: return false;
     case Open::describe: return is_in_time || !node.brought.empty();
@@ -393,7 +393,7 @@ bool CatchUp::is_settled_for(const std::set<Point>& these) const {
 std::optional<std::uint64_t> CatchUp::wake_at() const {
   std::optional<std::uint64_t> soonest;
   for (const auto& [who, node] : nodes_) {
-    const std::uint64_t due = node.asked_at + patience_ms;
+    const std::uint64_t due = node.asked_at + slow_node_wait_ms;
     if (node.open != Open::nothing && due > now_) soonest = std::min(soonest.value_or(due), due);
   }
   return soonest;

@@ -71,7 +71,7 @@ class Certificates {
 };
 
 // How long a first description or a fetch is waited for. A later answer still counts.
-inline constexpr std::uint64_t patience_ms = 3000;
+inline constexpr std::uint64_t slow_node_wait_ms = 3000;
 inline constexpr std::uint64_t no_epoch = std::numeric_limits<std::uint64_t>::max();
 
 // What a node's description says of one root: driver::standing_of().

@@ -91,7 +91,7 @@ struct Reconnected {  // after Lost. A first connection needs no event
   Identifier node;
 };
 struct Tick {};      // the time of WakeAt has come
-struct Deadline {};  // the caller's patience is over
+struct Deadline {};  // the caller's time is over
 
 using Event = std::variant<Start, CommitmentsArrived, PartialArrived, Refused, MalformedAnswer,
                            Lost, Reconnected, Tick, Deadline>;

@@ -278,7 +278,7 @@ std::optional<std::size_t> Follower::failure() const {
   };
   const bool lacks_witness =
       !lost_.empty() && is_overtaken(attempts_[current_]) && is_overtaken(attempts_.back());
-  if (!is_late_ && lacks_witness && now_ < started_at_ + patience_ms) return std::nullopt;
+  if (!is_late_ && lacks_witness && now_ < started_at_ + slow_node_wait_ms) return std::nullopt;
   std::size_t best = current_;
   for (std::size_t i = 0; i < attempts_.size(); ++i) {
     if (is_running(attempts_[i])) return std::nullopt;
@@ -323,8 +323,8 @@ void Follower::plan_wake() {
   std::optional<std::uint64_t> soonest = catch_up_ ? catch_up_->wake_at() : std::nullopt;
   const auto consider = [&](std::uint64_t due) { soonest = std::min(soonest.value_or(due), due); };
   if (!catch_up_ && has_others()) consider(started_at_ + look_around_ms);
-  if (attempts_[current_].failed && now_ < started_at_ + patience_ms)
-    consider(started_at_ + patience_ms);
+  if (attempts_[current_].failed && now_ < started_at_ + slow_node_wait_ms)
+    consider(started_at_ + slow_node_wait_ms);
   if (last_word_) consider(signed_at_ + linger_ms);
   for (const Attempt& one : attempts_) {
     if (is_running(one) && one.wake_at) consider(*one.wake_at);

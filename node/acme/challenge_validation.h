@@ -119,7 +119,7 @@ struct ProbeToSend {
 struct EndedValidation {
   std::uint64_t tag;  // as it was begun
   acme::Method method;
-  Answered<layout::Signed> validated;
+  Answered<layout::Signed> result;
 };
 
 // To be done in this order.

@@ -26,7 +26,7 @@ class Arithmetic {
     std::vector<ByteView> others{};
   };
 
-  // Around each step. `errand` null: the step computes by itself.
+  // Around each step. `job` null: the step computes by itself.
   void begin_step(std::optional<BackgroundJob>* job) { job_ = job; }
   void end_step();
   // Drops all results, and waits for no background job that was given out.

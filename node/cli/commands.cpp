@@ -12,13 +12,13 @@ namespace quorate::node {
 
 Result<std::unique_ptr<store::Store>> store_to_change(const std::filesystem::path& directory) {
   // `ledger erase` says nothing to the server while it rewrites a file of the archive.
-  constexpr store::Server::Timeouts patience{.wait_ms = 30'000, .idle_ms = 600'000};
+  constexpr store::Server::Timeouts timeouts{.wait_ms = 30'000, .idle_ms = 600'000};
   QUORATE_TRY(std::unique_ptr<store::Store> store, store_of_stopped(directory));
   store::Database& database = store->database();
   if (database.server() == nullptr) return store;
   QUORATE_TRY(const config::NodeConfig config, read_config(directory));
   QUORATE_TRY(const replicas::Own own, own_replica(directory, config));
-  QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(patience));
+  QUORATE_TRY(const store::Server::Locked locked, database.server()->lock(timeouts));
   QUORATE_TRY(const ed25519::Point identity, public_identity(*store));
   QUORATE_TRY(
       const auto opened,

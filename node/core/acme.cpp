@@ -38,8 +38,8 @@ Refused as_answer(Refusal refusal) {
 }  // namespace
 
 Answer answer_of(const EndedValidation& ended) {
-  if (!ended.validated) return as_answer(ended.validated.error());
-  return Validated{*ended.validated};
+  if (!ended.result) return as_answer(ended.result.error());
+  return Validated{*ended.result};
 }
 
 std::optional<Answer> AcmeOrders::answer(const Asked& asked, const Now& now) {

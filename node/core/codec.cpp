@@ -374,8 +374,8 @@ void put(v1::Answer& answer, const Stamped& stamped) {
   message.set_views(stamped.views);
 }
 
-void put(v1::Answer& answer, const Validated& sighted) {
-  *answer.mutable_sighting() = wire::message_of(sighted.validated);
+void put(v1::Answer& answer, const Validated& passed) {
+  *answer.mutable_sighting() = wire::message_of(passed.result);
 }
 
 void put(v1::Answer& answer, const Refused& refused) {

@@ -257,7 +257,7 @@ struct Stamped {
 
 // The answer to a Validate that found the proof.
 struct Validated {
-  layout::Signed validated;  // its body is order id ‖ place ‖ seen
+  layout::Signed result;  // its body is order id ‖ place ‖ seen
 };
 
 struct InboxAnswer {

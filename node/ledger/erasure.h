@@ -52,7 +52,7 @@ class RowEraser {
   RowEraser(store::Store& store, Erased& erased)
       : store_(store), erased_(erased), gathers_(store.database().server() != nullptr) {}
 
-  // What stands for one record in other tables than `text`, but for its profile. `may_be_veiled`: it is
+  // What stands for one record in other tables than `text`, but for its profile. `may_be_old_text`: it is
   // from before layout 4. The leaves ascend from call to call.
   Status erase_beside(std::uint64_t index, const record::Record& record, bool may_be_old_text);
   Status erase_statement(const Hash& request_id);

@@ -13,7 +13,7 @@ namespace {
 
 // Reading everything again verifies all revocation lists. If that outlasted the usual time, the turn
 // would fail and leave everything stale, for ever.
-store::Server::Timeouts patience_for(Length length, const Stale& stale) {
+store::Server::Timeouts timeouts_for(Length length, const Stale& stale) {
   const bool is_all_stale =
       stale.ledger && stale.roots && stale.trust && stale.inbox && stale.cards;
   const bool is_long = length == Length::ceremony || is_all_stale;
@@ -79,7 +79,7 @@ Result<Replica::Turn> Replica::Turns::enter(Length length) {
   refusal_.reset();
   has_failed_ = false;
   has_committed_ = false;
-  Result<store::Server::Locked> locked = server_.lock(patience_for(length, stale_));
+  Result<store::Server::Locked> locked = server_.lock(timeouts_for(length, stale_));
   if (!locked) {
     was_locked_out_ = true;
     if (locked.error().code != Code::busy) return fail_turn(unavailable(locked.error()));

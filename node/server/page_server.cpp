@@ -10,12 +10,12 @@ namespace quorate::node {
 
 PageServer::PageServer(boost::asio::io_context& io, quorate::settings::Web settings,
                        status::Endpoint::Look look, ReadyRoute::Obstacle obstacle,
-                       StartupWait patience, GiveUp give_up)
+                       StartupWait startup_wait, GiveUp give_up)
     : io_(io),
       settings_(std::move(settings)),
       look_(std::move(look)),
       obstacle_(std::move(obstacle)),
-      patience_(std::move(patience)),
+      startup_wait_(std::move(startup_wait)),
       give_up_(std::move(give_up)),
       pause_(io) {}
 
@@ -35,7 +35,7 @@ void PageServer::take(const Result<listener::Endpoint>& place) {
 
 void PageServer::try_again_after(const Error& error) {
   const Error of_page{error.code, "status page: " + error.message};
-  if (!patience_.bears(of_page)) return give_up_(of_page);
+  if (!startup_wait_.bears(of_page)) return give_up_(of_page);
   if (!lookups_) lookups_.emplace(std::size_t{1});
   pause_.expires_after(retry_pause);
   pause_.async_wait([this](const boost::system::error_code& cancelled) {

@@ -67,10 +67,10 @@ class PageServer {
   using GiveUp = std::function<void(const Error&)>;
 
   PageServer(boost::asio::io_context& io, quorate::settings::Web settings,
-             status::Endpoint::Look look, ReadyRoute::Obstacle obstacle, StartupWait patience,
+             status::Endpoint::Look look, ReadyRoute::Obstacle obstacle, StartupWait startup_wait,
              GiveUp give_up);
 
-  // Tries at once, and then for as long as `io` runs and the patience lasts. Calls `give_up` when
+  // Tries at once, and then for as long as `io` runs and `startup_wait` allows. Calls `give_up` when
   // that ends, when the port is taken, or when the address is not loopback and not `public`.
   void open();
 
@@ -83,7 +83,7 @@ class PageServer {
   quorate::settings::Web settings_;
   status::Endpoint::Look look_;
   ReadyRoute::Obstacle obstacle_;
-  StartupWait patience_;
+  StartupWait startup_wait_;
   GiveUp give_up_;
   std::unique_ptr<status::Endpoint> endpoint_;
   std::unique_ptr<ReadyRoute> route_;

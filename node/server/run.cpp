@@ -185,9 +185,9 @@ bool RunningNode::has_lost_database() { return replica_ && !store_->fact(token_f
 
 // Tries until `attempt` no longer fails with `passing`, the wait is over, or the node is told to stop.
 Status RunningNode::wait_out(Code passing, const std::function<Status()>& attempt) {
-  for (StartupWait patience(options_.wait); !is_stopping_;) {
+  for (StartupWait startup_wait(options_.wait); !is_stopping_;) {
     Status done = attempt();
-    if (done || done.error().code != passing || !patience.bears(done.error())) return done;
+    if (done || done.error().code != passing || !startup_wait.bears(done.error())) return done;
     io_.restart();
     io_.run_for(retry_pause);
   }

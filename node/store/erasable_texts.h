@@ -66,7 +66,7 @@ class Texts {
 
   // --- the texts of one verdict
 
-  // In the record's order. One without a salt is the statement, and its `veil` the request id.
+  // In the record's order. One without a salt is the statement, and its salted hash the request id.
   Status keep(std::uint64_t leaf, std::span<const ErasableText> texts);
 
   // Reads the rows of `text` in their order.

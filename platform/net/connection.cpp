@@ -175,8 +175,8 @@ void Connection::dismiss(Answer answer, std::function<void()> ended) {
   open([this, answer = std::move(answer)] { write(answer); });
 }
 
-void Connection::close_after(Clock::duration patience) {
-  deadline_ = Clock::now() + patience;
+void Connection::close_after(Clock::duration timeout) {
+  deadline_ = Clock::now() + timeout;
   if (deadline_ < watch_.expiry()) watch_deadline();
 }
 

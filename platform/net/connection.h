@@ -86,7 +86,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   using Parser = boost::beast::http::request_parser<boost::beast::http::string_body>;
   using ErrorCode = boost::beast::error_code;
 
-  void close_after(Clock::duration patience);
+  void close_after(Clock::duration timeout);
   void watch_deadline();
   void open(std::function<void()> opened);
   void wait();

@@ -324,13 +324,13 @@ Result<std::unique_ptr<Connection>> start_session_at(const Url& url, const Host&
   return connection;
 }
 
-Result<Server::Locked> give_up_waiting(Connection& connection, const Server::Timeouts& patience) {
+Result<Server::Locked> give_up_waiting(Connection& connection, const Server::Timeouts& timeouts) {
   // The lock may have come just as the time ran out.
   give_lock_back(connection);
   // Where the role may not do that, the answer is the same.
-  (void)connection.exchange({with_milliseconds(end_frozen_holder, patience.idle_ms)}, prompt_ms);
+  (void)connection.exchange({with_milliseconds(end_frozen_holder, timeouts.idle_ms)}, prompt_ms);
   return fail(Code::busy, "another process has kept the lock of the node's database for " +
-                              std::to_string(patience.wait_ms) +
+                              std::to_string(timeouts.wait_ms) +
                               " ms: try again. If that lasts, look for a command or replica that "
                               "hangs, or a commit that waits for a standby");
 }
@@ -514,15 +514,15 @@ Result<std::unique_ptr<Connection>> start_session(const Url& url, const Settings
   return Unexpected(std::move(all));
 }
 
-Result<Server::Locked> take_lock(Connection& connection, const Server::Timeouts& patience,
+Result<Server::Locked> take_lock(Connection& connection, const Server::Timeouts& timeouts,
                                  std::uint64_t silence_ms) {
   // The idle time is committed first. An error after the lock has come would undo it, but not the lock.
   const Result<std::vector<Rows>> answers = connection.exchange(
-      {Command("BEGIN"), with_milliseconds(set_idle_time, patience.idle_ms), Command("COMMIT"),
-       with_milliseconds(wait_for_lock, patience.wait_ms), Command(read_facts)},
-      patience.wait_ms + std::min(silence_ms, prompt_ms));
+      {Command("BEGIN"), with_milliseconds(set_idle_time, timeouts.idle_ms), Command("COMMIT"),
+       with_milliseconds(wait_for_lock, timeouts.wait_ms), Command(read_facts)},
+      timeouts.wait_ms + std::min(silence_ms, prompt_ms));
   if (!answers && connection.is_open() && connection.failed_state() == "55P03")
-    return give_up_waiting(connection, patience);
+    return give_up_waiting(connection, timeouts);
   if (!answers) return Unexpected(answers.error());
   const Rows& facts = answers->back();
   QUORATE_CHECK(check_facts(facts, connection));

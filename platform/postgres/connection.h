@@ -101,7 +101,7 @@ Result<std::unique_ptr<Connection>> start_session(const Url& url, const Settings
 
 // One round trip. Fails as Server::lock(); after any failure but `busy` the connection must be closed.
 // Leaves `connection` of the answer to the caller.
-Result<Server::Locked> take_lock(Connection& connection, const Server::Timeouts& patience,
+Result<Server::Locked> take_lock(Connection& connection, const Server::Timeouts& timeouts,
                                  std::uint64_t silence_ms);
 // Whether the server still takes writes and keeps its commits. Not within a transaction.
 Status check_session(Connection& connection, std::uint64_t silence_ms);

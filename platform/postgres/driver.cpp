@@ -45,16 +45,16 @@ Unexpected<Error> Driver::pause(const Error& why) {
   return Unexpected(absence_);
 }
 
-Result<Server::Locked> Driver::lock(const Timeouts& patience) {
+Result<Server::Locked> Driver::lock(const Timeouts& timeouts) {
   QUORATE_INVARIANT(!lock_ && !is_in_transaction());
   if (is_connected() && is_snapshot_) return only_a_snapshot();
   for (;;) {
     const bool is_old = is_connected();
     QUORATE_CHECK(connect());
-    Result<Locked> locked = take_lock(*connection_, patience, settings_.silence_ms);
+    Result<Locked> locked = take_lock(*connection_, timeouts, settings_.silence_ms);
     if (locked) {
       locked->connection = connections_;
-      lock_ = patience;
+      lock_ = timeouts;
       return locked;
     }
     if (locked.error().code == Code::busy) return locked;

@@ -31,7 +31,7 @@ class Driver final : public Database, public Server {
   Result<std::uint64_t> size_bytes() override;
 
   Status connect() override;
-  Result<Locked> lock(const Timeouts& patience) override;
+  Result<Locked> lock(const Timeouts& timeouts) override;
   void unlock() override;
   Status check_lock() override;
   Result<std::set<std::string>> changed_tables() override;

@@ -364,7 +364,7 @@ class Server {
   // Connects if need be, also where the old connection turns out to be dead. Checks the server's
   // settings each time. Fails as connect() does, and with `busy` where another process kept the lock.
   // Neither within a transaction nor with the lock held.
-  virtual Result<Locked> lock(const Timeouts& patience) = 0;
+  virtual Result<Locked> lock(const Timeouts& timeouts) = 0;
   // Does nothing where it is not held. Not within a transaction.
   virtual void unlock() = 0;
   // Asks the server whether this process still has the lock. Fails with `io` where not.

@@ -17,12 +17,12 @@ Result<Witness> read_witness(layout::Reader& in, const Terms& terms) {
   Witness out{};
   QUORATE_TRY(out.node, in.array<32>("a witness"));
   for (const x509::Name& one : terms.names) {
-    QUORATE_TRY(ValidationResult validated, read_validation_result(in));
-    if (!has(methods_for(one), validated.seen.method)) {
-      return fail(Code::malformed, std::string(name(validated.seen.method)) + " can't prove `" +
-                                       x509::text(one) + "`");
+    QUORATE_TRY(ValidationResult result, read_validation_result(in));
+    if (!has(methods_for(one), result.seen.method)) {
+      return fail(Code::malformed,
+                  std::string(name(result.seen.method)) + " can't prove `" + x509::text(one) + "`");
     }
-    out.results.push_back(std::move(validated));
+    out.results.push_back(std::move(result));
   }
   return out;
 }
@@ -68,9 +68,8 @@ Result<Seen> read_seen(layout::Reader& in) {
 }
 
 bool is_validation_result(const ed25519::Point& node, const OrderId& id, std::size_t index,
-                          const ValidationResult& validated) {
-  return layout::verifies(node, seen_label, result_body(id, index, validated.seen),
-                          validated.signature);
+                          const ValidationResult& result) {
+  return layout::verifies(node, seen_label, result_body(id, index, result.seen), result.signature);
 }
 
 }  // namespace
@@ -81,7 +80,7 @@ Bytes encode(const Evidence& evidence) {
   out.count(evidence.witnesses.size());
   for (const Witness& witness : evidence.witnesses) {
     out.raw(witness.node);
-    for (const ValidationResult& validated : witness.results) write(out, validated);
+    for (const ValidationResult& result : witness.results) write(out, result);
   }
   return std::move(out).bytes();
 }
@@ -183,9 +182,9 @@ Result<ValidationResult> verify_validation_result(const layout::Signed& answer,
   return out;
 }
 
-void write(layout::Writer& out, const ValidationResult& validated) {
-  write_seen(out, validated.seen);
-  out.raw(validated.signature);
+void write(layout::Writer& out, const ValidationResult& result) {
+  write_seen(out, result.seen);
+  out.raw(result.signature);
 }
 
 Result<ValidationResult> read_validation_result(layout::Reader& in) {
@@ -195,9 +194,9 @@ Result<ValidationResult> read_validation_result(layout::Reader& in) {
   return out;
 }
 
-Bytes encode(const ValidationResult& validated) {
+Bytes encode(const ValidationResult& result) {
   layout::Writer out;
-  write(out, validated);
+  write(out, result);
   return std::move(out).bytes();
 }
 

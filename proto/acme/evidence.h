@@ -60,9 +60,9 @@ Result<ValidationResult> verify_validation_result(const layout::Signed& answer,
                                                   std::size_t index);
 
 // For evidence, and for storing one. The readers verify nothing: `malformed`, `too_large`.
-void write(layout::Writer& out, const ValidationResult& validated);
+void write(layout::Writer& out, const ValidationResult& result);
 Result<ValidationResult> read_validation_result(layout::Reader& in);
-Bytes encode(const ValidationResult& validated);
+Bytes encode(const ValidationResult& result);
 Result<ValidationResult> decode_result(ByteView bytes);
 
 inline constexpr std::size_t results_limit = 400;  // of all witnesses together

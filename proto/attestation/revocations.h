@@ -113,7 +113,7 @@ class HeldLists {
 class MissingLists {
  public:
   // Longer than it takes to publish a list, and to fetch it.
-  static constexpr std::uint64_t patience_s = 300;
+  static constexpr std::uint64_t longest_wait_s = 300;
   // Numbers that are remembered. The lowest stay: no made-up one can push out the next.
   static constexpr std::size_t limit = 64;
 

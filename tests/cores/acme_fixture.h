@@ -122,7 +122,7 @@ acme = { )" + keys + " }\n" + more;
       const ed25519::Point& witness = hosts[host]->identity();
       evidence.witnesses.push_back(
           {witness.bytes(),
-           {acme::verify_validation_result(std::get<node::Validated>(answer).validated, witness,
+           {acme::verify_validation_result(std::get<node::Validated>(answer).result, witness,
                                            acme::order_id(order), 0)
                 .value()}});
     }

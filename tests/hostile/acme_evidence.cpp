@@ -103,11 +103,11 @@ Table acme_evidence() {
   };
   const auto witnessed_by = [&](std::uint8_t count) {
     return with([&](acme::Evidence& it) {
-      const acme::ValidationResult validated = it.witnesses[0].results[0];
+      const acme::ValidationResult result = it.witnesses[0].results[0];
       it.order.terms.names = numbered_hosts(100, "example");
       it.witnesses.clear();
       for (std::uint8_t i = 0; i < count; ++i)
-        it.witnesses.push_back({{i}, std::vector<acme::ValidationResult>(100, validated)});
+        it.witnesses.push_back({{i}, std::vector<acme::ValidationResult>(100, result)});
     });
   };
   constexpr Code code = Code::evidence_malformed;

@@ -95,8 +95,8 @@ void QuorumLinks::on_answer(AskId ask, const NodeKey& node, driver::AcmeAnswer a
   if (std::exchange(is_silent_[node], is_silent) != is_silent) listener_.changed();
   if (auto* given = std::get_if<driver::StampGiven>(&answer)) {
     listener_.tell(Stamped{ask, std::move(given->stamp), given->methods, given->views});
-  } else if (auto* validated = std::get_if<layout::Signed>(&answer)) {
-    listener_.tell(Validated{ask, std::move(*validated)});
+  } else if (auto* result = std::get_if<layout::Signed>(&answer)) {
+    listener_.tell(Validated{ask, std::move(*result)});
   } else if (auto* refused = std::get_if<driver::AcmeRefusal>(&answer)) {
     if (epochs::hints_at_another_epoch(refused->code) ||
         refused->code == number(Code::handover_pending))

@@ -12,10 +12,10 @@
 // `to` is the rest of the query, as it stands: nginx can't encode `$request_uri`. Whatever it says
 // is a page of the site that the browser is at.
 //
-//   auto reply = desk.visit(request, now);        an answer, or what to wait for
-//   for (const Task& task : desk.logins().take_tasks()) …
-//   …  after each event, and at last with Patience::ended:
-//   std::optional<Answer> answer = desk.answer(waiter, patience, now);
+//   auto reply = handler.visit(request, now);        an answer, or what to wait for
+//   for (const Task& task : handler.logins().take_tasks()) …
+//   …  after each event, and at last with WaitState::ended:
+//   std::optional<Answer> answer = handler.answer(waiter, wait, now);
 //
 // And for the gateway's decisions, which treat a session as any attestation: session_of().
 
@@ -68,8 +68,8 @@ class LoginHandler {
   // The header `Host` says at which site the browser is.
   std::variant<Answer, Waiter> visit(const http::Request& request, Moment now);
 
-  // None while there is nothing to say and the patience lasts; afterwards always an answer.
-  std::optional<Answer> answer(const Waiter& waiter, WaitState patience, Moment now);
+  // None while there is nothing to say and the wait lasts; afterwards always an answer.
+  std::optional<Answer> answer(const Waiter& waiter, WaitState wait, Moment now);
 
   // For tasks, and what came of them.
   Logins& logins() { return logins_; }

@@ -10,7 +10,7 @@
 namespace quorate::login {
 namespace {
 
-constexpr std::chrono::milliseconds patience{1500};
+constexpr std::chrono::milliseconds longest_hold{1500};
 constexpr std::size_t longest_secret = 4096;
 
 Moment now() { return {unix_s(), steady_ms()}; }
@@ -100,9 +100,9 @@ void LoginPages::hold(Waiter waiter, Reply reply) {
                    .emplace(number, Held{std::move(waiter), std::move(reply),
                                          boost::asio::steady_timer(io_)})
                    .first->second;
-  held.patience.expires_after(patience);
+  held.timer.expires_after(longest_hold);
   // By number: a timer that has run out calls, though its owner was answered since.
-  held.patience.async_wait([this, number](boost::system::error_code /*cancelled*/) {
+  held.timer.async_wait([this, number](boost::system::error_code /*cancelled*/) {
     const auto found = held_.find(number);
     if (found == held_.end()) return;
     found->second.reply(*handler_.answer(found->second.waiter, WaitState::ended, now()));

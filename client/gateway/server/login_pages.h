@@ -1,4 +1,4 @@
-// The login pages at work: browsers' requests to the desk (client/gateway/login), what the desk
+// The login pages at work: browsers' requests to the login handler (client/gateway/login), what the login handler
 // wants done to the provider and the roots, and the answers back. Decides nothing.
 //
 //   QUORATE_TRY(auto login, LoginPages::open(io, {settings, config, folder}, gateway, entropy, log));
@@ -52,7 +52,7 @@ class LoginPages final : public web::Service, public gateway::Browsers {
   struct Held {
     Waiter waiter;
     Reply reply;
-    boost::asio::steady_timer patience;
+    boost::asio::steady_timer timer;
   };
 
   LoginPages(boost::asio::io_context& io, const gateway::Config& config, Settings settings,
@@ -60,7 +60,7 @@ class LoginPages final : public web::Service, public gateway::Browsers {
              Entropy& entropy, Log log);
 
   void hold(Waiter waiter, Reply reply);
-  // After whatever has happened: what the desk wants done, and who can be answered now.
+  // After whatever has happened: what the login handler wants done, and who can be answered now.
   void go_on();
   void perform(const oidc::Fetch& task);
   void perform(const AskToken& task);

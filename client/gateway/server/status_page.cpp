@@ -29,7 +29,7 @@ std::vector<status::Document> documents_of(const TrustState& trust_state) {
   return found;
 }
 
-constexpr std::chrono::seconds patience(3);  // stopping may take a few times as long
+constexpr std::chrono::seconds node_timeout(3);  // stopping may take a few times as long
 
 // The page shows a member that the roster lacks, and a node that turns the gateway away.
 Result<std::shared_ptr<driver::RosterKeeper>> open_keeper(const home::Home& home) {
@@ -141,7 +141,8 @@ struct Quorums::Watched {
     if (!quorum) return;
     (*quorum)->keep_roster(keeper);
     const home::SeenNotes before = home::SeenLedgers(home).notes();
-    const driver::UpdatedRoots found = status::look_at(**quorum, home, keeper->roster(), patience);
+    const driver::UpdatedRoots found =
+        status::look_at(**quorum, home, keeper->roster(), node_timeout);
     const home::Roster& roster = keeper->roster();  // with what that has learned
     const std::uint64_t now_s = unix_s();
     // What can't be read of the home is left out: the nodes' own words still count.

@@ -255,9 +255,9 @@ Status Stopping::ask() const {
   return fail(Code::io, "can't stop a process: " + message_of(errno));
 }
 
-Result<Stopped> Stopping::wait(std::chrono::milliseconds patience) {
+Result<Stopped> Stopping::wait(std::chrono::milliseconds timeout) {
   pollfd ended{pidfd_.number(), POLLIN, 0};
-  if (poll(&ended, 1, static_cast<int>(patience.count())) > 0) return Stopped::on_request;
+  if (poll(&ended, 1, static_cast<int>(timeout.count())) > 0) return Stopped::on_request;
   if (!process::send_signal(pidfd_, SIGKILL) && errno != ESRCH) {
     return fail(Code::io, "can't end a process: " + message_of(errno));
   }

@@ -55,14 +55,14 @@ enum class Stopped { on_request, by_force };
 //
 //   Stopping::of(process)   and then look whether it is still who it was
 //   ask()                   SIGTERM
-//   wait(patience)          SIGKILL when it takes longer
+//   wait(timeout)           SIGKILL when it takes longer
 //
 // All fail with `io`.
 class Stopping {
  public:
   static Result<Stopping> of(pid_t process);
   Status ask() const;
-  Result<Stopped> wait(std::chrono::milliseconds patience);
+  Result<Stopped> wait(std::chrono::milliseconds timeout);
 
  private:
   explicit Stopping(OpenFile pidfd) : pidfd_(std::move(pidfd)) {}

@@ -2,7 +2,7 @@
 // and each operator accepts all of them with one command.
 //
 //   QUORATE_TRY(auto opened, open_ceremonies(client, survey, plans, signers));
-//   wait_for_operators(client, survey, signers, opened, patience, lead);
+//   wait_for_operators(client, survey, signers, opened, timeout, lead);
 //
 // `lead` calls lead_ceremony() with those `signers`, which resumes the ceremony and asks nobody to sign.
 

@@ -142,7 +142,7 @@ bool is_anybody_not_pinned(const driver::NodeConnections& quorum) {
   });
 }
 
-constexpr std::chrono::seconds patience(2);
+constexpr std::chrono::seconds certificate_timeout(2);
 
 std::vector<driver::Link*> links_of(driver::NodeConnections& quorum,
                                     const ceremony::EpochRecord& record,
@@ -162,8 +162,8 @@ std::optional<ceremony::Certificate> certificate_of(Client& client,
   if (kept) return *std::move(kept);
   const CommandResult<driver::NodeConnections*> quorum = client.quorum();
   if (!quorum) return std::nullopt;
-  Result<ceremony::Certificate> fetched =
-      driver::fetch_certificate(**quorum, links_of(**quorum, record, honest), record, patience);
+  Result<ceremony::Certificate> fetched = driver::fetch_certificate(
+      **quorum, links_of(**quorum, record, honest), record, certificate_timeout);
   if (!fetched) return std::nullopt;
   // Kept for the next time; the evidence does not need that.
   if (const auto pinned = client.known_roots().pin(*fetched); !pinned) {

@@ -91,7 +91,7 @@ CommandResult<Signature> sign_as_it_is(Client& client, const ceremony::EpochReco
                                        const statement::Statement& statement,
                                        const request::Request& request,
                                        const std::optional<Path>& file);
-// Adds the request's approvals to its file, since a node may drop its letter. Only warns if
+// Adds the request's approvals to its file, since a node may drop a pending request. Only warns if
 // that fails.
 void keep_approvals(const Client& client, const Path& file, const request::Request& request);
 Path pending_file(const Client& client, const request::Request& request);

@@ -18,8 +18,8 @@ template <typename T>
 class JobFor final : public Job {
  public:
   using Step = std::function<Answer<T>(Session&)>;
-  JobFor(Step step, Code declined, std::chrono::milliseconds patience)
-      : step_(std::move(step)), declined_(declined), patience_(patience) {}
+  JobFor(Step step, Code declined, std::chrono::milliseconds timeout)
+      : step_(std::move(step)), declined_(declined), timeout_(timeout) {}
 
   std::optional<Problem> attempt(Session& session) override {
     Answer<T> answer = step_(session);
@@ -28,13 +28,13 @@ class JobFor final : public Job {
     return std::nullopt;
   }
   Code declined() const override { return declined_; }
-  std::chrono::milliseconds patience() const override { return patience_; }
+  std::chrono::milliseconds timeout() const override { return timeout_; }
   T take() { return *std::move(result_); }
 
  private:
   Step step_;
   Code declined_;
-  std::chrono::milliseconds patience_;
+  std::chrono::milliseconds timeout_;
   std::optional<T> result_;
 };
 
@@ -148,8 +148,8 @@ class TokenBackend final : public Backend, private ResidentShares {
       if (existing->empty()) QUORATE_CHECK(session.generate(key));
       return Done{};
     };
-    const auto patience = is_pair ? pair_timeout : std::chrono::milliseconds{};
-    QUORATE_CHECK(run<Done>(create, Code::token_suspect, patience));
+    const auto timeout = is_pair ? pair_timeout : std::chrono::milliseconds{};
+    QUORATE_CHECK(run<Done>(create, Code::token_suspect, timeout));
     // What the node promises next rests on this key: it must outlast a power cut.
     return sync_token(engine_->connection().config().token_folder);
   }
@@ -291,8 +291,8 @@ class TokenBackend final : public Backend, private ResidentShares {
   // The engine outlives every job: the thread that works on one holds it.
   template <typename T>
   Result<T> run(typename JobFor<T>::Step step, Code declined = Code::token_suspect,
-                std::chrono::milliseconds patience = {}) {
-    const auto job = std::make_shared<JobFor<T>>(std::move(step), declined, patience);
+                std::chrono::milliseconds timeout = {}) {
+    const auto job = std::make_shared<JobFor<T>>(std::move(step), declined, timeout);
     QUORATE_CHECK(engine_->run(job));
     return job->take();
   }

@@ -96,7 +96,7 @@ Status Engine::run(const std::shared_ptr<Job>& job) {
   const auto is = [&](Job::Phase phase) { return job->phase_ == phase; };
   progress_.wait_for(lock, deadline, [&] { return !is(Job::Phase::waiting); });
   if (!is(Job::Phase::waiting)) {
-    progress_.wait_for(lock, std::max(deadline, job->patience()),
+    progress_.wait_for(lock, std::max(deadline, job->timeout()),
                        [&] { return is(Job::Phase::done); });
   }
   if (is(Job::Phase::done)) return std::move(job->status_);

@@ -72,9 +72,9 @@ class Job {
   // What it means when the token is well (the canary opens) and still fails this job.
   virtual Code declined() const { return Code::token_suspect; }
   // How long it may run where that is longer than the deadline.
-  virtual std::chrono::milliseconds patience() const { return {}; }
+  virtual std::chrono::milliseconds timeout() const { return {}; }
   // Then it says nothing of how the token is, and some tokens do nothing else meanwhile.
-  bool is_long() const { return patience() > std::chrono::milliseconds{}; }
+  bool is_long() const { return timeout() > std::chrono::milliseconds{}; }
 
  private:
   friend class Engine;

@@ -11,7 +11,7 @@
 namespace quorate::custody::pkcs11 {
 namespace {
 
-constexpr std::chrono::milliseconds patience{5000};
+constexpr std::chrono::milliseconds module_timeout{5000};
 
 // A token, logged in, and what is to be done there.
 struct Site {
@@ -250,11 +250,11 @@ Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin_so
   void* functions = shim ? shim(module->functions()) : module->functions();
 
   // Begun anew if it runs already: a token made since then shows only after that.
-  QUORATE_CHECK(module->restart(module->generation(), patience));
+  QUORATE_CHECK(module->restart(module->generation(), module_timeout));
   TokenKeys keys;
   std::uint64_t generation = 0;
   {
-    QUORATE_TRY(const Module::Use use, module->use(patience));
+    QUORATE_TRY(const Module::Use use, module->use(module_timeout));
     generation = use.generation();
     QUORATE_TRY(const Site site, log_in(functions, token, pin, use, &entropy));
     QUORATE_TRY(keys, choose(site, params));
@@ -270,8 +270,8 @@ Result<TokenKeys> init_token_keys(const TokenUri& token, const PinSource& pin_so
   // As the next start of the node will find it: a key that is only in the module's memory would be
   // gone with this process.
   const auto look_afresh = [&]() -> Status {
-    QUORATE_CHECK(module->restart(generation, patience));
-    QUORATE_TRY(const Module::Use use, module->use(patience));
+    QUORATE_CHECK(module->restart(generation, module_timeout));
+    QUORATE_TRY(const Module::Use use, module->use(module_timeout));
     QUORATE_TRY(const Site site, log_in(functions, token, pin, use, &entropy));
     return look_again(site, keys.sealing);
   };
@@ -290,7 +290,7 @@ Status remove_token_keys(const TokenUri& token, const PinSource& pin_source, con
     QUORATE_TRY(const Pin pin, read_pin(pin_source));
     QUORATE_TRY(const std::shared_ptr<Module> module, Module::load(token.module_path));
     void* functions = shim ? shim(module->functions()) : module->functions();
-    QUORATE_TRY(const Module::Use use, module->use(patience));
+    QUORATE_TRY(const Module::Use use, module->use(module_timeout));
     QUORATE_TRY(const Site site, log_in(functions, token, pin, use, nullptr));
     return remove_key(site, sealing);
   };

@@ -15,10 +15,10 @@
 namespace quorate::sim {
 namespace {
 
-constexpr Seed secrets_every = 8;       // P10 looks at every byte that is written: not in every run
-constexpr Time peace = 30 * second;     // in which the first roots are made
-constexpr Time rest = 3 * minute;       // after all has healed
-constexpr Time patience = 60 * second;  // of a client
+constexpr Seed secrets_every = 8;    // P10 looks at every byte that is written: not in every run
+constexpr Time peace = 30 * second;  // in which the first roots are made
+constexpr Time rest = 3 * minute;    // after all has healed
+constexpr Time client_timeout = 60 * second;  // of a client
 constexpr Time liveness_bound = 30 * second;  // of a request after that
 
 struct RootWanted {
@@ -159,7 +159,7 @@ class Run {
   void lead(const std::string& root, const std::string& purpose) {
     ceremony_leader::Plan plan = cluster_.propose(root, purpose);
     proposed_.push_back({root, plan, false});
-    clients_.front()->lead(std::move(plan), ceremony_leader::Begin::anew, patience);
+    clients_.front()->lead(std::move(plan), ceremony_leader::Begin::anew, client_timeout);
   }
 
   void plan_changes() {
@@ -179,7 +179,7 @@ class Run {
   // Clients must get their signatures before any operator has tidied up, and afterwards.
   void settle_changes() {
     operators_->stop();
-    run_until(world_.queue.now() + patience);
+    run_until(world_.queue.now() + client_timeout);
     operators_->turn_roots_on();
     for (const auto& [name, workload] : workloads_) {
       if (!cluster_.is_over()) workload->settle();
@@ -278,13 +278,13 @@ class Run {
     } else {
       observer_.must_not_be_signed(request.statement);
     }
-    clients_[ask.client]->sign(request, patience, ask.keeps_pairs);
+    clients_[ask.client]->sign(request, client_timeout, ask.keeps_pairs);
     remember(params.is_allowed ? approved_ : unapproved_, request);
     return request;
   }
   void send_again(Request request, std::size_t client, bool keeps_pairs = false) {
     request.number = next_request_++;
-    clients_[client % clients_.size()]->sign(std::move(request), patience, keeps_pairs);
+    clients_[client % clients_.size()]->sign(std::move(request), client_timeout, keeps_pairs);
   }
   void send_with_approvals_of_another(const Ask& ask, const ceremony::EpochRecord& releases,
                                       const Person& requester) {
@@ -292,11 +292,11 @@ class Run {
     Request honest = setting_.request(next_request_++, releases, setting_.file(releases, now_s()),
                                       requester, 1, now_s());
     observer_.may_be_signed(honest.statement);
-    client.sign(honest, patience, false);
+    client.sign(honest, client_timeout, false);
     Request other = setting_.with_approvals_of(next_request_++, releases,
                                                setting_.file(releases, now_s()), requester, honest);
     observer_.must_not_be_signed(other.statement);
-    client.sign(std::move(other), patience, false);
+    client.sign(std::move(other), client_timeout, false);
   }
 
   void ask_for_certificate(const Ask& ask) {
@@ -367,7 +367,7 @@ class Run {
   void finish_ceremonies() {
     if (rsa_) {
       rsa_->resume();
-      run_until(world_.queue.now() + patience + second);
+      run_until(world_.queue.now() + client_timeout + second);
     }
     for (const Proposed& proposed : proposed_) {
       std::size_t active = 0;
@@ -381,8 +381,8 @@ class Run {
         if (row && *row) ++active;
       }
       if (active == honest || (active == 0 && proposed.is_rogue)) continue;
-      clients_.front()->lead(proposed.plan, ceremony_leader::Begin::resume, patience);
-      run_until(world_.queue.now() + patience + second);
+      clients_.front()->lead(proposed.plan, ceremony_leader::Begin::resume, client_timeout);
+      run_until(world_.queue.now() + client_timeout + second);
     }
   }
 
@@ -400,9 +400,9 @@ class Run {
           setting_.requester(), name == "releases" ? 1 : 0, now_s());
       observer_.may_be_signed(request.statement);
       probes.emplace_back(request.number, name);
-      clients_.back()->sign(std::move(request), patience, false);
+      clients_.back()->sign(std::move(request), client_timeout, false);
     }
-    run_until(world_.queue.now() + patience + second);
+    run_until(world_.queue.now() + client_timeout + second);
     if (!observer_.violations().empty()) return;
     for (const auto& [number, root] : probes) {
       const auto end = observer_.ended.find(number);

@@ -180,9 +180,9 @@ front_end::Event FrontEndHost::event_of(front_end::AskId ask, Host host,
     if (lie > 2) event.views = lie == 3 ? 0 : 1000;
     return event;
   }
-  if (const auto* sighted = std::get_if<node::Validated>(&*reply)) {
-    front_end::Validated event{ask, sighted->validated};
-    if (lies) event.validated.signature.front() ^= 1U;
+  if (const auto* passed = std::get_if<node::Validated>(&*reply)) {
+    front_end::Validated event{ask, passed->result};
+    if (lies) event.result.signature.front() ^= 1U;
     return event;
   }
   const node::Refusal& refusal = std::get<node::Refused>(*reply).refusal;

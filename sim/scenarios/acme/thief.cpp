@@ -89,9 +89,9 @@ std::optional<acme::ValidationResult> Thief::validation(Host host, const acme::O
                                      wake();
                                    });
   });
-  const auto* const sighted = reply ? std::get_if<node::Validated>(&*reply) : nullptr;
-  if (sighted == nullptr) return std::nullopt;
-  return acme::verify_validation_result(sighted->validated, around_.cluster.identity(host),
+  const auto* const passed = reply ? std::get_if<node::Validated>(&*reply) : nullptr;
+  if (passed == nullptr) return std::nullopt;
+  return acme::verify_validation_result(passed->result, around_.cluster.identity(host),
                                         acme::order_id(order), index)
       .value();
 }
@@ -120,8 +120,8 @@ std::vector<acme::Witness> Thief::gather_witnesses(Party party, const acme::Orde
   for (const Host host : honest_) {
     acme::Witness witness{around_.cluster.identity(host).bytes(), {}};
     for (std::size_t index = 0; index < order.terms.names.size(); ++index) {
-      if (auto validated = validation(host, order, index, method))
-        witness.results.push_back(*std::move(validated));
+      if (auto result = validation(host, order, index, method))
+        witness.results.push_back(*std::move(result));
     }
     if (witness.results.size() == order.terms.names.size()) witnesses.push_back(std::move(witness));
   }
@@ -205,9 +205,9 @@ void Thief::move_results() {
   Filled filled = finalize(Party::thief, order, names);
   filled.evidence.witnesses = forge_witnesses(order);
   for (const Host host : honest_) {
-    if (const auto validated = validation(host, proven, index, acme::Method::http_01)) {
+    if (const auto result = validation(host, proven, index, acme::Method::http_01)) {
       filled.evidence.witnesses.push_back(
-          {around_.cluster.identity(host).bytes(), std::vector(names.size(), *validated)});
+          {around_.cluster.identity(host).bytes(), std::vector(names.size(), *result)});
     }
   }
   try_to_get(std::move(filled));

@@ -14,7 +14,7 @@ namespace v1 = wire::v1;
 namespace {
 
 // Of a search for epochs, by its own clock.
-constexpr std::uint64_t patience_ms = 10'000;
+constexpr std::uint64_t command_timeout_ms = 10'000;
 
 Step step_of(const v1::Ask& message) {
   if (message.has_publish()) return Step::publish;
@@ -158,8 +158,8 @@ bool Command::follow(EpochRecord& pin, const std::vector<driver::NodeDescription
       }
     }
     if (news.size() > 1 || core.is_settled()) continue;
-    time_ms = std::max(time_ms + 1, core.wake_at().value_or(patience_ms));
-    if (time_ms < patience_ms) news.emplace_back(epochs::Tick{});
+    time_ms = std::max(time_ms + 1, core.wake_at().value_or(command_timeout_ms));
+    if (time_ms < command_timeout_ms) news.emplace_back(epochs::Tick{});
   }
   pin = core.newest();
   return has_asked;

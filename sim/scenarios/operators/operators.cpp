@@ -251,7 +251,7 @@ void Operators::attempt(const Running& running) {
   if (is_stopped_) return;
   ++running->attempts;
   if (running->proposal || running->change.kind == Kind::import) return lead(running);
-  running->client->catch_up(newest(running->root).record, patience,
+  running->client->catch_up(newest(running->root).record, command_timeout,
                             [this, running] { lead(running); });
 }
 
@@ -270,7 +270,7 @@ void Operators::lead(const Running& running) {
     const ceremony::ask::Open accept{plan.proposal, plan.administrators,
                                      std::exchange(plan.operator_word, {})};
     world_.queue.in(running->change.words_after,
-                    [this, accept] { clients_.back()->ask_all(accept, patience); });
+                    [this, accept] { clients_.back()->ask_all(accept, command_timeout); });
   }
   LeaderHooks hooks;
   hooks.dies = [this, running] { return dies(*running); };
@@ -285,7 +285,7 @@ void Operators::lead(const Running& running) {
     }
     return dies(*running) ? std::nullopt : running->holders_deal;
   };
-  running->client->lead(std::move(plan), begin, patience, std::move(hooks));
+  running->client->lead(std::move(plan), begin, command_timeout, std::move(hooks));
 }
 
 void Operators::add_rival(const Running& running, const ceremony_leader::Plan& plan) {
@@ -295,7 +295,7 @@ void Operators::add_rival(const Running& running, const ceremony_leader::Plan& p
   ClientHost* other = running->client == clients_.front() ? clients_.back() : clients_.front();
   if (change.rival == Change::Rival::same_proposal || change.kind == Kind::import) {
     const Begin begin = running->stream.chance(percent(50)) ? Begin::resume : Begin::anew;
-    world_.queue.in(delay, [other, plan, begin] { other->lead(plan, begin, patience); });
+    world_.queue.in(delay, [other, plan, begin] { other->lead(plan, begin, command_timeout); });
     return;
   }
   const Running rival = command({change.id + "/rival"});
@@ -344,8 +344,8 @@ void Operators::send(ClientHost& client, const Retirement& word, std::function<v
     ask.administrators = {person.sshsig(ceremony::retire_namespace, ask.retirement)};
   // Twice: the connection to a node that lost its power is silent at first.
   const Activities::Span span = world_.activities.begin(Activity::retirement);
-  client.ask_all(ask, patience, [&client, ask, span, then = std::move(then)] {
-    client.ask_all(ask, patience, [span, then] {
+  client.ask_all(ask, command_timeout, [&client, ask, span, then = std::move(then)] {
+    client.ask_all(ask, command_timeout, [span, then] {
       if (then) then();
     });
   });
@@ -391,13 +391,13 @@ void Operators::turn_roots_on() {
   for (const ceremony::Retirement& word : to_take_back_) {
     if (now_s() < word.until) take_back(*clients_.front(), word);
   }
-  run_for(2 * patience);
+  run_for(2 * command_timeout);
 }
 
 void Operators::catch_up() {
   for (const auto& [root, epochs] : promises_.epochs())
-    clients_.front()->catch_up(epochs.back().record, patience, [] {});
-  run_for(patience);
+    clients_.front()->catch_up(epochs.back().record, command_timeout, [] {});
+  run_for(command_timeout);
 }
 
 void Operators::repair(const std::string& root) {
@@ -428,7 +428,7 @@ void Operators::repair(const std::string& root) {
   const Running running = command(change);
   running->root = root;
   lead(running);
-  run_for(patience + second);
+  run_for(command_timeout + second);
   if (!running->is_finished && promises_.violations().empty()) {
     promises_.violate("P5", world_.queue.now(),
                       "all is well again, and root " + root +
@@ -451,8 +451,8 @@ void Operators::bring_missed_certificates() {
             has_missed || (is_over && node->token.card().keys.contains(epoch.share_key()) &&
                            !promises_.has_forgotten(*node, epoch));
         if (!has_missed) continue;
-        clients_.front()->ask_all(ceremony::ask::Activate{epoch.certificate}, patience);
-        run_for(patience);
+        clients_.front()->ask_all(ceremony::ask::Activate{epoch.certificate}, command_timeout);
+        run_for(command_timeout);
       }
     }
   }

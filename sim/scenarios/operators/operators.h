@@ -102,7 +102,7 @@ class Operators {
   void bring_missed_certificates();
   void repair(const std::string& root);
 
-  static constexpr Time patience = 15 * second;  // of a command
+  static constexpr Time command_timeout = 15 * second;  // of a command
   static constexpr int most_attempts = 3;
 
   World& world_;

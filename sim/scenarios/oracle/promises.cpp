@@ -47,7 +47,7 @@ void Promises::judged(NodeHost& node, std::span<const node::Asked> asks,
     violate("P13", node.world().queue.now(), node.name() + ": " + *unbounded);
   }
   // A replica is also busy while another has the lock.
-  const auto impatient = nodes_[&node].patience.judged(node.now(), asks, answers);
+  const auto impatient = nodes_[&node].limits.judged(node.now(), asks, answers);
   if (impatient && !node.has_replicas()) {
     violate("P5", node.world().queue.now(), node.name() + " was " + *impatient);
   }
@@ -206,7 +206,7 @@ void Promises::started(NodeHost& node) {
   if (!node.is_honest()) return;
   const Time now = node.world().queue.now();
   OfNode& known = nodes_[&node];
-  known.patience = {};
+  known.limits = {};
   known.leaves_at_start = node.core().ledger().tree().value_or(ledger::Tree{}).size;
   // Where its operator vouched for the clock, this is less than before.
   known.recorded_ms = node.core().ledger().last_record_ms().value_or(0);

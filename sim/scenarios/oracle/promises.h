@@ -171,7 +171,7 @@ class Promises : public Witness {
     std::map<Key, Key> statements;  // request id -> statement
     std::uint64_t recorded_ms = 0;  // the latest time in its records, as far as verdicts show it
     std::uint64_t leaves_at_start = 0;
-    FairLimits patience;
+    FairLimits limits;
   };
   void check_partial(NodeHost& node, const node::SignAsk& ask, const node::PartialAnswer& answer);
   void check_nonce(NodeHost& node, const node::SignAsk& ask, const node::PartialAnswer& answer);

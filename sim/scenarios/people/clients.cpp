@@ -58,7 +58,7 @@ std::optional<node::Answer> Clients::ask(const std::string& who, Host host, cons
   if (!answer) return answer;
   if (const auto* shown = std::get_if<node::InboxAnswer>(&*answer)) {
     for (const inbox::PendingRequest& pending : shown->pending_requests)
-      oracle_.letter_acknowledged(host, pending);
+      oracle_.pending_acknowledged(host, pending);
   }
   forger_.falsify(host, what, *answer);
   return answer;

@@ -133,7 +133,7 @@ void Oracle::check_offer(const details::Login& offer) {
     violate_("P21", "a client follows a login that no honest node offers, at " + offer.issuer);
 }
 
-void Oracle::letter_acknowledged(Host host, const inbox::PendingRequest& pending) {
+void Oracle::pending_acknowledged(Host host, const inbox::PendingRequest& pending) {
   if (hostile_.contains(host)) return;
   excuse_lapsed_approval(host, acknowledged_[host][pending.id] = pending);
 }

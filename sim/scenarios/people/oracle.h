@@ -81,8 +81,8 @@ class Oracle {
   void check_offer(const details::Login& offer);
 
   // --- P22
-  void letter_acknowledged(Host host, const inbox::PendingRequest& pending);
-  // Letters that end by `latest_s` may be gone.
+  void pending_acknowledged(Host host, const inbox::PendingRequest& pending);
+  // Pending requests that end by `latest_s` may be gone.
   void check_inbox(Host host, const std::vector<inbox::PendingRequest>& all,
                    std::uint64_t latest_s = 0);
 

@@ -177,14 +177,14 @@ Status Connection::connect() {
   return Done{};
 }
 
-Result<store::Server::Locked> Connection::lock(const Timeouts& patience) {
+Result<store::Server::Locked> Connection::lock(const Timeouts& timeouts) {
   QUORATE_INVARIANT(!is_in_transaction() && !has_lock());
   reach(Point::lock);
   QUORATE_CHECK(connect());
   if (instance_->holder_ != nullptr)
     return fail(Code::busy, "another replica keeps the database's lock");
   instance_->holder_ = this;
-  idle_ms_ = patience.idle_ms;
+  idle_ms_ = timeouts.idle_ms;
   const std::string run_name = instance_->name_ + "/" + std::to_string(instance_->starts_);
   return Locked{connections_, Bytes(run_name.begin(), run_name.end()), wiring_.server_ms()};
 }

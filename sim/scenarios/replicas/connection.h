@@ -125,7 +125,7 @@ class Connection final : public store::Database, public store::Server {
   // --- store::Server
 
   Status connect() override;
-  Result<Locked> lock(const Timeouts& patience) override;
+  Result<Locked> lock(const Timeouts& timeouts) override;
   void unlock() override;
   Status check_lock() override;
   Result<std::set<std::string>> changed_tables() override;

@@ -116,7 +116,7 @@ TEST_F(Trust, IsNotGivenBackByANewRootForTheList) {
 
 // Somebody keeps list 2 from the gateway, and a statement says that there is one.
 TEST_F(Trust, LastsForMinutesWithoutAListThatIsKnownToExist) {
-  constexpr std::uint64_t later = now + attestation::MissingLists::patience_s;
+  constexpr std::uint64_t later = now + attestation::MissingLists::longest_wait_s;
   take_list(1, now + 900);
   learn();
   person_.statement["rev"]["number"] = 2;

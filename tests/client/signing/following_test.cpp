@@ -113,7 +113,7 @@ TEST_F(MovingRoot, AFarEpochWithoutACertificateHidesNothing) {
   EXPECT_TRUE(signs());
   EXPECT_EQ(waited_ms, 0u);
   EXPECT_EQ(catch_up(first).newest(), second);
-  EXPECT_LE(waited_ms, patience_ms);
+  EXPECT_LE(waited_ms, slow_node_wait_ms);
 }
 
 TEST_F(MovingRoot, AForgedCertificateIsNeitherPinnedNorWaitedFor) {

@@ -87,9 +87,9 @@ TEST(AcmeSighting, HoldsOnlyForItsNodeOrderAndPlace) {
   const ed25519::Point& node = it.nodes[0].public_key();
   const Seen seen{Method::dns_01, Ordered::opened, {}};
   const layout::Signed answer = sign_validation_result(it.nodes[0], id, 1, seen);
-  const ValidationResult validated = verify_validation_result(answer, node, id, 1).value();
-  EXPECT_EQ(validated.seen, seen);
-  EXPECT_EQ(decode_result(encode(validated)).value(), validated);
+  const ValidationResult result = verify_validation_result(answer, node, id, 1).value();
+  EXPECT_EQ(result.seen, seen);
+  EXPECT_EQ(decode_result(encode(result)).value(), result);
   EXPECT_THAT(verify_validation_result(answer, node, id, 0), FailsWith(Code::signature_invalid));
   EXPECT_THAT(verify_validation_result(answer, node, OrderId{}, 1),
               FailsWith(Code::signature_invalid));

@@ -97,7 +97,7 @@ TEST(Revocations, KeepWhoStoodOnTheListOfARootBeforeForAsLongAsItSaid) {
 }
 
 TEST(MissingLists, AreOverdueSomeMinutesAfterTheFirstStatementThatNamesThem) {
-  constexpr std::uint64_t patience = MissingLists::patience_s;
+  constexpr std::uint64_t patience = MissingLists::longest_wait_s;
   MissingLists missing;
   EXPECT_FALSE(missing.is_overdue({4, 4, today}));
   EXPECT_FALSE(missing.is_overdue({5, 4, today}));
@@ -112,7 +112,7 @@ TEST(MissingLists, AreOverdueSomeMinutesAfterTheFirstStatementThatNamesThem) {
 
 // People and providers sign what they are shown, also a number that there never was.
 TEST(MissingLists, ThatNeverWereShutTheDoorForNobodyElse) {
-  constexpr std::uint64_t later = today + MissingLists::patience_s;
+  constexpr std::uint64_t later = today + MissingLists::longest_wait_s;
   MissingLists missing;
   for (std::uint64_t i = 0; i < 2 * MissingLists::limit; ++i) {
     EXPECT_FALSE(missing.is_overdue({1'000'000 - i, 4, today}));

@@ -155,7 +155,7 @@ TEST_F(PeopleOracle, SeesALetterAnApprovalOrADeclineThatACrashHasLost) {
   inbox::PendingRequest whole = bare;
   whole.approved_by = {"cleo"};
   whole.declined = {{"dan", "no"}};
-  oracle_.letter_acknowledged(0, whole);
+  oracle_.pending_acknowledged(0, whole);
   oracle_.check_inbox(0, {whole});
   EXPECT_EQ(broken(), "");
   oracle_.check_inbox(0, {});
