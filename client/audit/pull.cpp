@@ -202,7 +202,7 @@ Result<std::optional<Finding>> Cosigning::prove(const Page& page) {
   return std::nullopt;
 }
 
-Result<CosignOutcome> Cosigning::judge(const CosignAnswer& answer) {
+Result<CosignOutcome> Cosigning::judge(const wire::Cosigned& answer) {
   QUORATE_TRY(const record::Checkpoint shown,
               record::open_note(ask_.checkpoint, of_.origin, of_.identity));
   if (!answer.contradicted.empty()) {

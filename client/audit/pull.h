@@ -30,6 +30,7 @@
 #include "proto/ledger/checkpoint.h"
 #include "proto/ledger/merkle_tree.h"
 #include "proto/ledger/packed.h"
+#include "proto/wire/messages.h"
 
 namespace quorate::audit {
 
@@ -151,18 +152,6 @@ class Pull {
 // first can't show two histories without a witness. The node that cosigns asks for a proof from the
 // tree it cosigned before; whoever carries the checkpoint brings it.
 
-struct CosignAsk {
-  std::string checkpoint;
-  std::uint64_t from;  // 0: no proof
-  std::vector<Hash> consistency;
-};
-
-struct CosignAnswer {
-  std::uint64_t size;
-  std::string cosignature;
-  std::string contradicted;
-};
-
 struct CosignedNote {
   std::string note;  // the checkpoint, with both signatures
 };
@@ -177,13 +166,13 @@ class Cosigning {
   // `of` signed the note; `by` is to cosign it.
   Cosigning(Node of, Node by, std::string note);
 
-  CosignAsk ask() const { return ask_; }
+  wire::Cosign ask() const { return ask_; }
   // The page that `NeedsProof` asked for: it brings the newest checkpoint and the proof to it. A
   // finding where that is smaller than a checkpoint that was cosigned before, and shown here.
   // `malformed`, `signature_invalid`.
   Result<std::optional<Finding>> prove(const Page& page);
   // Fails where the answer proves nothing: `malformed`, `signature_invalid`.
-  Result<CosignOutcome> judge(const CosignAnswer& answer);
+  Result<CosignOutcome> judge(const wire::Cosigned& answer);
 
  private:
   struct Earlier {
@@ -194,9 +183,9 @@ class Cosigning {
 
   Node of_;
   Node by_;
-  CosignAsk ask_;
-  std::optional<Earlier> earlier_;   // what `by_` holds against it
-  std::optional<CosignAsk> failed_;  // the last proof that did not hold
+  wire::Cosign ask_;
+  std::optional<Earlier> earlier_;      // what `by_` holds against it
+  std::optional<wire::Cosign> failed_;  // the last proof that did not hold
 };
 
 // Whether the note is a checkpoint of `of` that `by` cosigned, and when.

@@ -169,15 +169,15 @@ Status Nodes::activate(const Node& node, const ceremony::Certificate& certificat
 }
 
 std::vector<Status> Nodes::try_out(std::span<const Node> asked, const Trial& trial) {
-  wire::v1::Ask message;
-  wire::v1::Trial& fields = *message.mutable_trial();
-  fields.set_root(std::string(text_of(trial.root_id)));
+  v1::Ask message;
+  v1::Trial& fields = *message.mutable_trial();
+  fields.set_root(wire::field(trial.root));
   fields.set_kind(trial.kind);
-  fields.set_key(std::string(text_of(trial.key)));
-  fields.set_request(std::string(text_of(trial.request)));
+  fields.set_key(wire::field(trial.key));
+  fields.set_request(wire::field(trial.request));
   std::vector<Status> out;
   for (const auto& answer : ask(asked, message))
-    out.push_back(check_answer(answer, wire::v1::Answer::kPass));
+    out.push_back(check_answer(answer, v1::Answer::kPass));
   return out;
 }
 

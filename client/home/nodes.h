@@ -15,27 +15,19 @@
 #include "proto/ceremony/certificate.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/retirement.h"
-
-namespace quorate::wire::v1 {
-
-class Answer;
-class Ask;
-
-}  // namespace quorate::wire::v1
+#include "proto/wire/forward.h"
+#include "proto/wire/messages.h"
 
 namespace quorate::nodes {
+
+using wire::Trial;
+using wire::WantedHolding;
 
 struct Node {
   std::string name;
   ed25519::Point identity;
 };
 
-struct WantedHolding {
-  std::string type;          // of the payload
-  Bytes root = {};           // a list's root id, a batch's hash
-  std::uint64_t number = 0;  // 0: the newest. A bundle's version; of lists 1: the older that bind
-  std::uint32_t place = 0;   // of several
-};
 struct Holding {
   std::uint64_t newest = 0;  // 0: it holds none
   std::uint32_t count = 0;   // of the number asked for
@@ -50,14 +42,6 @@ struct Reshare {
 struct Taking {
   Result<std::vector<layout::Hash>> lacking;  // empty: the hand-over is done
   std::optional<layout::Signed> wrong_note = {};
-};
-
-// Whether a node would sign now: `Trial` in proto/wire/quorate.proto.
-struct Trial {
-  ByteArray<32> root_id;
-  std::uint8_t kind = 0;
-  Bytes key = {};
-  Bytes request = {};
 };
 
 // Answers come in the order of `asked`. A refusal is an error, as a node that is out of reach is.

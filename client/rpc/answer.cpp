@@ -14,13 +14,10 @@ using wire::v1::Answer;
 
 Result<std::vector<audit::Hash>> decode_hashes(
     const google::protobuf::RepeatedPtrField<std::string>& fields) {
-  std::vector<audit::Hash> hashes(static_cast<std::size_t>(fields.size()));
-  for (std::size_t i = 0; i < hashes.size(); ++i) {
-    const std::string& field = fields[static_cast<int>(i)];
-    if (field.size() != hashes[i].size()) {
-      return fail(Code::malformed, "a hash of a consistency proof has not 32 bytes");
-    }
-    std::ranges::copy(wire::view(field), hashes[i].begin());
+  std::vector<audit::Hash> hashes;
+  for (const std::string& field : fields) {
+    QUORATE_TRY(hashes.emplace_back(),
+                wire::read_array<32>(field, "a hash of a consistency proof has not 32 bytes"));
   }
   return hashes;
 }
@@ -31,10 +28,8 @@ Result<coordinator::Fresh> decode_fresh(const ceremony::EpochRecord& record,
                             message.epoch() == record.members.epoch;
   if (!is_asked_for) return fail(Code::malformed, "it sent commitments of another root or epoch");
   coordinator::Fresh fresh;
-  if (message.boot().size() != fresh.boot.size()) {
-    return fail(Code::malformed, "the boot id it sent has not 16 bytes");
-  }
-  std::ranges::copy(wire::view(message.boot()), fresh.boot.begin());
+  QUORATE_TRY(fresh.boot,
+              wire::read_array<16>(message.boot(), "the boot id it sent has not 16 bytes"));
   QUORATE_TRY(fresh.pairs, wire::still_encoded(message.pairs()));
   return fresh;
 }
@@ -49,8 +44,7 @@ Result<coordinator::Event> decode_partial(const ceremony::EpochRecord& record,
   } else if (message.has_brief()) {
     QUORATE_TRY(event.brief, wire::decode(message.brief()));
   }
-  const ByteView verdict = wire::view(message.verdict());
-  event.verdict.assign(verdict.begin(), verdict.end());
+  event.verdict = wire::copied(message.verdict());
   if (message.has_fresh()) {
     QUORATE_TRY(event.fresh, decode_fresh(record, message.fresh()));
   }
@@ -65,8 +59,7 @@ Result<coordinator::Event> decode_refusal(const ceremony::EpochRecord& record,
   if (message.has_fresh()) {
     QUORATE_TRY(event.fresh, decode_fresh(record, message.fresh()));
   }
-  const ByteView verdict = wire::view(message.verdict());
-  event.verdict.assign(verdict.begin(), verdict.end());
+  event.verdict = wire::copied(message.verdict());
   if (message.salt().size() == event.salt.size()) {
     std::ranges::copy(wire::view(message.salt()), event.salt.begin());
   }
@@ -91,9 +84,7 @@ Result<ceremony_leader::Event> decode_ceremony(frost::Identifier member, const A
     return ceremony_leader::Refused{member, refused.code(), printable(refused.reason()),
                                     refused.wait_s(), std::move(evidence)};
   }
-  if (!answer.has_ceremony()) {
-    return fail(Code::malformed, "it answered something else than it was asked");
-  }
+  QUORATE_CHECK(expect_body(answer, Answer::kCeremony));
   const wire::v1::CeremonyAnswer& ceremony = answer.ceremony();
   if (ceremony.has_known()) {
     QUORATE_TRY(auto known, wire::decode(ceremony.known()));
@@ -209,10 +200,7 @@ wire::v1::Ask history_ask(const audit::HistoryAsk& ask, HistoryForm form) {
 }
 
 Result<audit::Page> decode_history(const Answer& answer) {
-  if (answer.has_refused()) return Unexpected<Error>(refusal(answer.refused()));
-  if (!answer.has_history()) {
-    return fail(Code::malformed, "it answered something else than it was asked");
-  }
+  QUORATE_CHECK(expect_body(answer, Answer::kHistory));
   const wire::v1::HistoryAnswer& history = answer.history();
   audit::Page page;
   page.checkpoint = history.checkpoint();
@@ -226,17 +214,14 @@ Result<audit::Page> decode_history(const Answer& answer) {
     return fail(Code::malformed, "it packed only some of its leaves and texts");
   for (const std::string& leaf : history.leaves()) page.leaves.add(wire::view(leaf));
   for (const wire::v1::Text& text : history.texts()) {
-    record::TextView erasable{{}, wire::view(text.text())};
-    if (text.salt().size() != erasable.salt.size()) {
-      return fail(Code::malformed, "the salt of a text has not 16 bytes");
-    }
-    std::ranges::copy(wire::view(text.salt()), erasable.salt.begin());
-    page.texts.add(erasable);
+    QUORATE_TRY(const record::Salt salt,
+                wire::read_array<16>(text.salt(), "the salt of a text has not 16 bytes"));
+    page.texts.add({salt, wire::view(text.text())});
   }
   return page;
 }
 
-wire::v1::Ask cosign_ask(const audit::CosignAsk& ask) {
+wire::v1::Ask cosign_ask(const wire::Cosign& ask) {
   wire::v1::Ask out;
   wire::v1::Cosign& cosign = *out.mutable_cosign();
   cosign.set_checkpoint(ask.checkpoint);
@@ -245,13 +230,10 @@ wire::v1::Ask cosign_ask(const audit::CosignAsk& ask) {
   return out;
 }
 
-Result<audit::CosignAnswer> decode_cosigned(const Answer& answer) {
-  if (answer.has_refused()) return Unexpected<Error>(refusal(answer.refused()));
-  if (!answer.has_cosigned()) {
-    return fail(Code::malformed, "it answered something else than it was asked");
-  }
+Result<wire::Cosigned> decode_cosigned(const Answer& answer) {
+  QUORATE_CHECK(expect_body(answer, Answer::kCosigned));
   const wire::v1::Cosigned& cosigned = answer.cosigned();
-  return audit::CosignAnswer{cosigned.size(), cosigned.cosignature(), cosigned.contradicted()};
+  return wire::Cosigned{cosigned.size(), cosigned.cosignature(), cosigned.contradicted()};
 }
 
 wire::v1::Ask signing_ask(const ceremony::EpochRecord& record, ByteView request,
@@ -269,6 +251,12 @@ wire::v1::Ask ceremony_ask(const ceremony::Ask& ask) {
   wire::v1::Ask out;
   std::visit([&](const auto& step) { put(*out.mutable_ceremony(), step); }, ask);
   return out;
+}
+
+Status expect_body(const Answer& answer, Answer::BodyCase body) {
+  if (answer.has_refused()) return Unexpected<Error>(refusal(answer.refused()));
+  if (answer.body_case() == body) return Done{};
+  return fail(Code::malformed, "it answered something else than it was asked");
 }
 
 Error refusal(const wire::v1::Refused& refused) {

@@ -20,10 +20,12 @@ ceremony_leader::Event ceremony_event(frost::Identifier member, const wire::v1::
 
 // To History and Cosign. A refusal is an error here: there is nothing else to make of it.
 Result<audit::Page> decode_history(const wire::v1::Answer& answer);
-Result<audit::CosignAnswer> decode_cosigned(const wire::v1::Answer& answer);
+Result<wire::Cosigned> decode_cosigned(const wire::v1::Answer& answer);
 
 // What a node refused with, as an error: `requester_not_allowed: nobody knows you`.
 Error refusal(const wire::v1::Refused& refused);
+// That error, or `malformed` where the answer has another body.
+Status expect_body(const wire::v1::Answer& answer, wire::v1::Answer::BodyCase body);
 
 // The other way.
 wire::v1::Ask commit_ask(const ceremony::EpochRecord& record);
@@ -35,6 +37,6 @@ wire::v1::Ask ceremony_ask(const ceremony::Ask& ask);
 // `packed` only for a node that has named that feature.
 enum class HistoryForm { plain, packed };
 wire::v1::Ask history_ask(const audit::HistoryAsk& ask, HistoryForm form = HistoryForm::plain);
-wire::v1::Ask cosign_ask(const audit::CosignAsk& ask);
+wire::v1::Ask cosign_ask(const wire::Cosign& ask);
 
 }  // namespace quorate::driver

@@ -5,6 +5,7 @@
 #include "client/rpc/answer.h"
 #include "client/rpc/connected_nodes.h"
 #include "client/rpc/round.h"
+#include "proto/wire/decode.h"
 
 namespace quorate::driver {
 namespace {
@@ -27,27 +28,25 @@ std::optional<ceremony::Id> ceremony_of(const wire::v1::Answer& answer, const Li
 wire::v1::Ask inbox_message(const InboxAsk& ask) {
   wire::v1::Ask message;
   wire::v1::Inbox& inbox = *message.mutable_inbox();
-  inbox.set_id(std::string(text_of(ask.id)));
-  inbox.set_approved(std::string(text_of(ask.approved)));
+  inbox.set_id(wire::field(ask.id));
+  inbox.set_approved(wire::field(ask.approved));
   if (ask.decline) {
     inbox.mutable_decline()->set_reason(ask.decline->reason);
-    inbox.mutable_decline()->set_signature(std::string(text_of(ask.decline->signature)));
+    inbox.mutable_decline()->set_signature(wire::field(ask.decline->signature));
   }
   return message;
 }
 
 Result<std::vector<inbox::PendingRequest>> pending_in(const Result<wire::v1::Answer>& answer) {
   if (!answer) return Unexpected<Error>(answer.error());
-  if (answer->has_refused()) return Unexpected<Error>(refusal(answer->refused()));
-  if (answer->has_letters()) return wire::decode(answer->letters());
-  return fail(Code::malformed, "it answered something else than it was asked");
+  QUORATE_CHECK(expect_body(*answer, wire::v1::Answer::kLetters));
+  return wire::decode(answer->letters());
 }
 
 Result<std::uint32_t> pass_in(const Result<wire::v1::Answer>& answer) {
   if (!answer) return Unexpected<Error>(answer.error());
-  if (answer->has_refused()) return Unexpected<Error>(refusal(answer->refused()));
-  if (answer->has_pass()) return answer->pass().lasts_s();
-  return fail(Code::malformed, "it answered something else than it was asked");
+  QUORATE_CHECK(expect_body(*answer, wire::v1::Answer::kPass));
+  return answer->pass().lasts_s();
 }
 
 }  // namespace
@@ -129,7 +128,7 @@ std::vector<NodeInbox> ask_inboxes(NodeConnections& quorum,
 std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescription>& described,
                             ByteView request, Milliseconds timeout) {
   wire::v1::Ask ask;
-  ask.mutable_visit()->set_request(std::string(text_of(request)));
+  ask.mutable_visit()->set_request(wire::field(request));
   std::vector<NodePass> out;
   std::vector<Question> questions;
   std::vector<std::size_t> indexes;

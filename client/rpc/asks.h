@@ -55,15 +55,7 @@ std::vector<NodeTaken> publish(NodeConnections& quorum, const std::vector<home::
 
 // Asks the nodes which requests wait for approvals, and brings them an approver's answer.
 
-struct InboxAsk {
-  struct Decline {
-    std::string reason;
-    Bytes signature;  // SSHSIG blob over inbox::decline_message()
-  };
-  Bytes id{};        // the beginning of a request id; empty: all, without their bytes
-  Bytes approved{};  // the encoded request `id`, with a further approval
-  std::optional<Decline> decline{};
-};
+using wire::InboxAsk;
 
 struct NodeInbox {
   home::RosterNode node;

@@ -20,10 +20,8 @@ namespace {
 constexpr int most_roots = 64;
 
 Result<Description> description_of(const wire::v1::Answer& answer, const home::RosterNode& node) {
-  if (answer.has_refused()) return Unexpected<Error>(refusal(answer.refused()));
-  if (answer.has_description()) return decode(answer.description(), node);
-  Error other{Code::malformed, "it answered something else than it was asked"};
-  return Unexpected(std::move(other));
+  QUORATE_CHECK(expect_body(answer, wire::v1::Answer::kDescription));
+  return decode(answer.description(), node);
 }
 
 using nlohmann::json;
@@ -72,21 +70,14 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
   if (!std::ranges::equal(wire::view(message.identity()), node.identity.bytes())) {
     return fail(Code::not_pinned, "it names another identity key than its channel has");
   }
-  Description out{printable(message.name()),
-                  printable(message.operator_()),
-                  printable(message.version()),
-                  printable(message.custody()),
-                  printable(message.custody_state()),
-                  {},
-                  {},
-                  {},
-                  {},
-                  {},
-                  {}};
-  if (message.policies().size() != out.policies.size()) {
-    return fail(Code::malformed, "the hash of its policies has not 32 bytes");
-  }
-  std::ranges::copy(wire::view(message.policies()), out.policies.begin());
+  Description out;
+  out.name = printable(message.name());
+  out.operator_name = printable(message.operator_());
+  out.version = printable(message.version());
+  out.custody = printable(message.custody());
+  out.custody_state = printable(message.custody_state());
+  QUORATE_TRY(out.policies, wire::read_array<32>(message.policies(),
+                                                 "the hash of its policies has not 32 bytes"));
   out.policy_trouble = printable(message.policy_trouble());
   out.checkpoint = message.checkpoint();
   out.rude = printable(message.rude());

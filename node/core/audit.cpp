@@ -12,7 +12,7 @@ Status Audit::check_auditor(const Point& client) const {
               "this node shows its ledger only to clients with the role \"auditor\"");
 }
 
-Result<Holding> Audit::held_statement(const Point& client, const Held& ask) {
+Result<Holding> Audit::held_statement(const Point& client, const WantedHolding& ask) {
   QUORATE_CHECK(check_auditor(client));
   layout::Reader in(ask.root);
   QUORATE_TRY(const layout::Hash id, in.array<32>("the request id"));

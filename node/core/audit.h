@@ -21,7 +21,7 @@ class Audit {
   Result<HistoryAnswer> answer(const ed25519::Point& client, const History& ask);
   Result<Cosigned> answer(const Cosign& ask, const Now& now);
   // The statement of a release, by its request id.
-  Result<Holding> held_statement(const ed25519::Point& client, const Held& ask);
+  Result<Holding> held_statement(const ed25519::Point& client, const WantedHolding& ask);
 
  private:
   Status check_auditor(const ed25519::Point& client) const;

@@ -183,8 +183,8 @@ Result<Ask> decode(const v1::Ask& message) {
       return Ask(std::move(ask));
     }
     case v1::Ask::kHeld:
-      return Ask(Held{message.held().type(), wire::copied(message.held().root()),
-                      message.held().number(), message.held().place()});
+      return Ask(WantedHolding{message.held().type(), wire::copied(message.held().root()),
+                               message.held().number(), message.held().place()});
     case v1::Ask::kGive: return decode_give(message.give());
     case v1::Ask::kTake: return decode_take(message.take());
     case v1::Ask::kStamp: return Ask(Stamp{wire::copied(message.stamp().terms())});
@@ -204,8 +204,6 @@ Result<Ask> decode(const v1::Ask& message) {
   }
   return fail(Code::malformed, "an ask without a body");
 }
-
-namespace v1 = wire::v1;
 
 namespace {
 

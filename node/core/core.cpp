@@ -296,7 +296,7 @@ std::optional<Answer> Core::answer(const Asked& asked, const Now& now,
       return as_answer(ceremony_asks_.answer(client, ask, now));
     } else if constexpr (std::is_same_v<What, Publish> || std::is_same_v<What, CardsAsk>) {
       return as_answer(publishing_.answer(client, ask, now));
-    } else if constexpr (std::is_same_v<What, Held>) {
+    } else if constexpr (std::is_same_v<What, WantedHolding>) {
       const bool is_audit = ask.type == statement::kept_statement_type;
       return as_answer(is_audit ? audit_.held_statement(client, ask) : publishing_.answer(ask));
     } else if constexpr (std::is_same_v<What, History>) {

@@ -23,6 +23,7 @@
 #include "proto/ledger/packed.h"
 #include "proto/wire/details.h"
 #include "proto/wire/health.h"
+#include "proto/wire/messages.h"
 #include "proto/wire/pending_request.h"
 #include "proto/wire/refusal.h"
 #include "proto/x509/chain.h"
@@ -30,6 +31,13 @@
 namespace quorate::node {
 
 using RootId = ByteArray<32>;
+
+using wire::Cosign;
+using wire::Cosigned;
+using wire::Decline;
+using wire::InboxAsk;
+using wire::Trial;
+using wire::WantedHolding;
 
 // --- asks
 
@@ -81,21 +89,6 @@ struct Publish {
   std::vector<Bytes> signatures;
 };
 
-// Another node's checkpoint, for this node's cosignature.
-struct Cosign {
-  std::string checkpoint;
-  std::uint64_t from;
-  std::vector<ByteArray<32>> consistency;
-};
-
-// A revocation list or bundle that the node holds, for whoever has an older one.
-struct Held {
-  std::string type;      // as of Publish
-  Bytes root;            // a list's root id, a batch's hash; empty for bundles
-  std::uint64_t number;  // 0: the newest. A bundle's version; of lists 1: the older that bind
-  std::uint32_t place;   // of several: from 0
-};
-
 // The terms of a new ACME order, for this node's signature. For clients with the role `acme`.
 struct Stamp {
   Bytes terms;
@@ -108,19 +101,6 @@ struct Validate {
   std::uint32_t method;  // as it came: the core refuses one that it does not know
 };
 
-// An approver's word that they will not approve.
-struct Decline {
-  std::string reason;
-  Bytes signature;  // SSHSIG blob over inbox::decline_message()
-};
-
-// Which requests wait for approvals. What it brings is taken first, and needs the whole id.
-struct InboxAsk {
-  Bytes id{};        // the beginning of a request id; empty: all
-  Bytes approved{};  // that request, with approvals or without; empty: none is brought
-  std::optional<Decline> decline{};
-};
-
 // Nodes' cards, for this node to pass on. None: the client only asks for those that it has.
 struct CardsAsk {
   std::vector<layout::Signed> cards{};
@@ -131,16 +111,9 @@ struct Visit {
   Bytes request;
 };
 
-// Whether the node would sign now: this request if that key asked, or else something of this kind.
-struct Trial {
-  RootId root;
-  std::uint32_t kind = 0;  // 0: any
-  Bytes key{};             // empty: anybody's
-  Bytes request{};
-};
-
-using Ask = std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publish, Cosign, Held,
-                         Give, Take, Stamp, Validate, InboxAsk, CardsAsk, Visit, Trial>;
+using Ask =
+    std::variant<Describe, Commit, SignAsk, CeremonyAsk, History, Publish, Cosign, WantedHolding,
+                 Give, Take, Stamp, Validate, InboxAsk, CardsAsk, Visit, Trial>;
 
 inline bool is_for_acme(const Ask& ask) {
   return std::holds_alternative<Stamp>(ask) || std::holds_alternative<Validate>(ask);
@@ -235,12 +208,6 @@ struct HistoryAnswer {
 
 struct Published {
   std::uint64_t number;  // the newest the node holds now
-};
-
-struct Cosigned {
-  std::uint64_t size;  // of the largest tree of that origin cosigned here before, or 0
-  std::string cosignature;
-  std::string contradicted;
 };
 
 struct Holding {

@@ -40,7 +40,7 @@ Answered<Published> Publishing::answer(const Point& client, const Publish& ask, 
   return Published{taken->number};
 }
 
-Result<Holding> Publishing::answer(const Held& ask) {
+Result<Holding> Publishing::answer(const WantedHolding& ask) {
   if (ask.type == openpgp::certificate_type || ask.type == x509::certificate_type ||
       ask.type == x509::chain_type)
     return certificates_.held(ask);

@@ -23,7 +23,7 @@ class Publishing {
         alarms_(alarms) {}
 
   Answered<Published> answer(const ed25519::Point& client, const Publish& ask, const Now& now);
-  Result<Holding> answer(const Held& ask);
+  Result<Holding> answer(const WantedHolding& ask);
   Answered<KnownCards> answer(const ed25519::Point& client, const CardsAsk& ask, const Now& now);
 
   // In a transaction of the caller's, and against no limit.

@@ -100,7 +100,7 @@ Result<bool> RootCertificates::is_known_from_terms(const x509::Chain& chain, con
          x509::common_validity(chain) == terms.validity;
 }
 
-Result<Holding> RootCertificates::held(const Held& ask) {
+Result<Holding> RootCertificates::held(const WantedHolding& ask) {
   layout::Reader in(ask.root);
   QUORATE_TRY(const RootId id, in.array<32>("the root id"));
   QUORATE_CHECK(in.finish("the root id"));

@@ -17,7 +17,7 @@ class RootCertificates {
   Result<trust::Taken> take_x509(const Publish& ask, std::uint64_t now_s);
   Result<trust::Taken> take_chain(const Publish& ask, std::uint64_t now_s);
 
-  Result<Holding> held(const Held& ask);
+  Result<Holding> held(const WantedHolding& ask);
   // `created` is believed only of an imported key that has no certificate here yet.
   Result<openpgp::Certificate> openpgp_of(const Root& root, std::uint64_t created);
   Result<std::optional<x509::SignedChain>> stored_chain(const RootId& id);

@@ -22,6 +22,10 @@ record::PackedTexts stored_form(std::span<const AnyText> texts) {
   return packed;
 }
 
+Unexpected<Error> damaged_texts() {
+  return fail(Code::io, "the stored texts of a record are damaged");
+}
+
 Result<std::optional<Bytes>> statement_among(ByteView stored) {
   QUORATE_TRY(std::vector<Text> texts, decode_texts(stored));
   const auto statement = std::ranges::find(texts, without_salt, &Text::salt);
@@ -77,14 +81,16 @@ Result<std::uint64_t> first_run_of_texts(Database& database) {
 Bytes encode_texts(std::span<const Text> texts) { return stored_form(texts).bytes(); }
 
 Result<std::vector<Text>> decode_texts(ByteView stored) {
-  record::PackedTexts texts;
-  QUORATE_CHECK(add_stored_texts(stored, texts));
-  return record::unpacked(texts);
+  std::vector<Text> texts;
+  while (const auto one = record::PackedTexts::take_first(stored))
+    texts.push_back({one->salt, {one->text.begin(), one->text.end()}});
+  if (stored.empty()) return texts;
+  return damaged_texts();
 }
 
 Status add_stored_texts(ByteView stored, record::PackedTexts& texts) {
   if (texts.add_encoded(stored)) return Done{};
-  return fail(Code::io, "the stored texts of a record are damaged");
+  return damaged_texts();
 }
 
 std::int64_t short_id(const Hash& request_id) {

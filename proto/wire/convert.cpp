@@ -12,25 +12,16 @@
 namespace quorate::wire {
 namespace {
 
-Result<ByteArray<32>> read_32_bytes(ByteView bytes, std::string_view what) {
-  ByteArray<32> out;
-  if (bytes.size() != out.size()) return fail(Code::malformed, std::string(what) + " has 32 bytes");
-  std::copy(bytes.begin(), bytes.end(), out.begin());
-  return out;
-}
-
 Result<frost::EncodedCommitment> read_commitment(const v1::Commitment& message) {
   QUORATE_TRY(const frost::Identifier signer, frost::Identifier::make(message.participant()));
-  QUORATE_TRY(const ByteArray<32> hiding, read_32_bytes(view(message.hiding()), "a point"));
-  QUORATE_TRY(const ByteArray<32> binding, read_32_bytes(view(message.binding()), "a point"));
+  QUORATE_TRY(const ByteArray<32> hiding, read_array<32>(message.hiding(), "a point has 32 bytes"));
+  QUORATE_TRY(const ByteArray<32> binding,
+              read_array<32>(message.binding(), "a point has 32 bytes"));
   return frost::EncodedCommitment{signer, hiding, binding};
 }
 
 Result<ceremony::Id> ceremony_id(const std::string& bytes) {
-  ceremony::Id id;
-  if (bytes.size() != id.size()) return fail(Code::malformed, "a ceremony's id has 32 bytes");
-  std::ranges::copy(view(bytes), id.begin());
-  return id;
+  return read_array<32>(bytes, "a ceremony's id has 32 bytes");
 }
 
 // A replica that can't use its database describes itself by a fault alone. Without that, it would seem
@@ -124,8 +115,8 @@ Result<signing::Brief> decode(const v1::Brief& message) {
   if (path.size() % 32 != 0 || path.size() / 32 > signing::slice_path_limit)
     return fail(Code::malformed, "a slice's path has at most 32 hashes of 32 bytes");
   signing::Brief out{{message.size(), {}, message.place(), {}}, {}};
-  QUORATE_TRY(out.slice.root, read_32_bytes(view(message.root()), "a slice's root"));
-  QUORATE_TRY(out.named_r, read_32_bytes(view(message.named_r()), "a named R"));
+  QUORATE_TRY(out.slice.root, read_array<32>(message.root(), "a slice's root has 32 bytes"));
+  QUORATE_TRY(out.named_r, read_array<32>(message.named_r(), "a named R has 32 bytes"));
   out.slice.path.resize(path.size() / 32);
   for (std::size_t i = 0; i < out.slice.path.size(); ++i)
     std::ranges::copy(path.subspan(32 * i, 32), out.slice.path[i].begin());

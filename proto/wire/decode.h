@@ -12,6 +12,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <string>
 
 #include "crypto/base/bytes.h"
@@ -32,5 +33,14 @@ Bytes encode(const google::protobuf::Message& message);
 inline ByteView view(const std::string& field) { return bytes_of(field); }
 inline Bytes copied(const std::string& field) { return Bytes(field.begin(), field.end()); }
 inline std::string field(ByteView bytes) { return std::string(text_of(bytes)); }
+
+// A field of a fixed size. Any other is `malformed`, with this message.
+template <std::size_t n>
+Result<ByteArray<n>> read_array(const std::string& field, std::string_view otherwise) {
+  if (field.size() != n) return fail(Code::malformed, std::string(otherwise));
+  ByteArray<n> out;
+  std::ranges::copy(view(field), out.begin());
+  return out;
+}
 
 }  // namespace quorate::wire

@@ -5,6 +5,7 @@
 
 #include "crypto/base/printable.h"
 #include "proto/encoding/layout.h"
+#include "proto/wire/decode.h"
 #include "proto/wire/frame.h"
 #include "proto/wire/shape.h"
 
@@ -52,11 +53,7 @@ Result<std::string> read_name(const std::string& text, std::string_view what) {
 }
 
 Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view what) {
-  ByteArray<32> out{};
-  if (bytes.size() != out.size())
-    return fail(Code::malformed, std::string(what) + " does not have 32 bytes");
-  std::ranges::copy(bytes_of(bytes), out.begin());
-  return out;
+  return read_array<32>(bytes, std::string(what) + " does not have 32 bytes");
 }
 
 Status check_most(int count, std::size_t most, std::string_view what) {

@@ -10,6 +10,18 @@
 
 namespace quorate::health {
 
+namespace {
+
+constexpr std::size_t longest_word = 32;
+
+// Of a fault's code, and of a replica's state.
+bool is_word(std::string_view text) {
+  return !text.empty() && text.size() <= longest_word &&
+         std::ranges::all_of(text, [](char c) { return c == '_' || (c >= 'a' && c <= 'z'); });
+}
+
+}  // namespace
+
 const Fault* refusing(const std::vector<Fault>& faults, std::string_view root) {
   for (const Fault& fault : faults) {
     if (fault.refuses && (fault.root.empty() || fault.root == root)) return &fault;
@@ -24,12 +36,6 @@ namespace {
 
 constexpr int most_faults_or_lists = 256;
 constexpr std::size_t longest_fault_words = 1024;
-constexpr std::size_t longest_fault_code = 32;
-
-bool is_fault_code(std::string_view text) {
-  return !text.empty() && text.size() <= longest_fault_code &&
-         std::ranges::all_of(text, [](char c) { return c == '_' || (c >= 'a' && c <= 'z'); });
-}
 
 }  // namespace
 
@@ -38,7 +44,7 @@ Result<health::Health> decode(const v1::Health& message) {
     return fail(Code::too_large, "it reports more faults or lists than any node has");
   health::Health out{message.time_s(), {}, {}, message.bundle_version(), message.bundle_expires()};
   for (const v1::Fault& fault : message.faults()) {
-    if (!is_fault_code(fault.code()) || !(fault.root().empty() || layout::is_name(fault.root())))
+    if (!health::is_word(fault.code()) || !(fault.root().empty() || layout::is_name(fault.root())))
       return fail(Code::malformed, "it reports a fault whose code or root is no name");
     out.faults.push_back({fault.code(), fault.root(),
                           printable(fault.words().substr(0, longest_fault_words)),
@@ -93,23 +99,18 @@ namespace quorate::health {
 namespace {
 
 constexpr std::size_t longest_name = 255;
-constexpr std::size_t longest_state = 32;
-constexpr std::size_t longest_release = 64;
 
-bool is_state(std::string_view text) {
-  return !text.empty() && text.size() <= longest_state &&
-         std::ranges::all_of(text, [](char c) { return c == '_' || (c >= 'a' && c <= 'z'); });
-}
+constexpr std::size_t longest_release = 64;
 
 Result<Replica> read_replica(layout::Reader& reader) {
   Replica one;
   QUORATE_TRY(one.name, reader.text(longest_name, "a replica's name"));
-  QUORATE_TRY(one.state, reader.text(longest_state, "a replica's state"));
+  QUORATE_TRY(one.state, reader.text(longest_word, "a replica's state"));
   QUORATE_TRY(one.release, reader.text(longest_release, "a replica's release"));
   QUORATE_TRY(one.heard_s, reader.u64("when a replica was heard"));
   QUORATE_TRY(const std::uint8_t is_self, reader.u8("whether a replica is the one that answers"));
   if (one.name.empty()) return fail(Code::malformed, "a replica has no name");
-  if (!is_state(one.state)) return fail(Code::malformed, "a replica's state is no word");
+  if (!is_word(one.state)) return fail(Code::malformed, "a replica's state is no word");
   if (is_self > 1) return fail(Code::malformed, "whether a replica answers is 0 or 1");
   one.is_self = is_self == 1;
   return one;
@@ -128,7 +129,7 @@ Bytes encode_replicas(std::vector<Replica> replicas) {
   layout::Writer writer;
   writer.count(by_name.size());
   for (const auto& [name, one] : by_name) {
-    writer.text(name).text(is_state(one->state) ? one->state : "unknown");
+    writer.text(name).text(is_word(one->state) ? one->state : "unknown");
     writer.text(printable(one->release).substr(0, longest_release));
     writer.u64(one->heard_s).u8(one->is_self ? 1 : 0);
   }

@@ -106,9 +106,9 @@ TEST_F(Guests, SomebodyInTheGroupHasThatOneRequestSigned) {
 
 TEST_F(Guests, APassIsGoodForNothingElseAndEnds) {
   ASSERT_TRUE(visits(login_by("dana")));
-  for (const node::Ask& other :
-       std::vector<node::Ask>{node::Commit{files_->root_id(), 1, 1}, node::InboxAsk{},
-                              node::CardsAsk{}, node::Held{}, node::Publish{}, node::Cosign{}}) {
+  for (const node::Ask& other : std::vector<node::Ask>{
+           node::Commit{files_->root_id(), 1, 1}, node::InboxAsk{}, node::CardsAsk{},
+           node::WantedHolding{}, node::Publish{}, node::Cosign{}}) {
     EXPECT_EQ(code_of(ask(other)), Code::requester_not_allowed) << other.index();
   }
   world_.clock_ms += std::uint64_t{node::Passes::life_s} * 1000;

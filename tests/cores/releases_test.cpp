@@ -230,7 +230,7 @@ TEST_F(Releasing, TheTextIsForAuditorsUntilItIsErasedAndTheNameStays) {
   ASSERT_TRUE(allow("sums", "files = ['*']\nfinal_after = '1h'"));
   const auto asked = list('a');
   ASSERT_EQ(ask(asked), "signed");
-  node::Held wanted{"statement", {}, 0, 0};
+  node::WantedHolding wanted{"statement", {}, 0, 0};
   append(wanted.root, statement::request_id(encode(asked)));
   Host& host = *world_.hosts[0];
   EXPECT_EQ(std::get<node::Holding>(world_.ask(0, wanted)).envelope.value().payload, encode(asked));

@@ -160,8 +160,8 @@ TEST_F(Revocation, ListOfOthersLeavesSigningAsItIsAndStandsInVerdicts) {
 }
 
 TEST_F(Revocation, NodesGiveTheNewestListToWhoeverAsks) {
-  const node::Held ask{std::string(statement::revocation_type), bytes(revocations_->root_id()), 0,
-                       0};
+  const node::WantedHolding ask{std::string(statement::revocation_type),
+                                bytes(revocations_->root_id()), 0, 0};
   const auto nothing = std::get<node::Holding>(world_.ask(0, ask));
   EXPECT_EQ(nothing.newest, 0u);
   EXPECT_FALSE(nothing.envelope.has_value());
@@ -173,8 +173,9 @@ TEST_F(Revocation, NodesGiveTheNewestListToWhoeverAsks) {
   ASSERT_TRUE(held.envelope.has_value());
   EXPECT_EQ(text_of(held.envelope->payload), text);
   EXPECT_EQ(held.envelope->signatures.size(), 1u);
-  EXPECT_EQ(code_of(world_.ask(0, node::Held{ask.type, {}, 0, 0})), Code::malformed);
-  EXPECT_EQ(code_of(world_.ask(0, node::Held{"text/plain", ask.root, 0, 0})), Code::unknown_kind);
+  EXPECT_EQ(code_of(world_.ask(0, node::WantedHolding{ask.type, {}, 0, 0})), Code::malformed);
+  EXPECT_EQ(code_of(world_.ask(0, node::WantedHolding{"text/plain", ask.root, 0, 0})),
+            Code::unknown_kind);
 }
 
 TEST_F(Revocation, WhoStandsOnItIsRefusedAlsoWhatWasApprovedBefore) {

@@ -80,7 +80,7 @@ x509 = { usages = ["server"], dns = ["*.corp.example", "bank.example"], max_vali
   Bytes held(std::string_view type = x509::certificate_type) {
     const statement::RootId id = root_->root_id();
     const auto holding = std::get<node::Holding>(
-        world_.ask(0, node::Held{std::string(type), Bytes(id.begin(), id.end()), 0, 0}));
+        world_.ask(0, node::WantedHolding{std::string(type), Bytes(id.begin(), id.end()), 0, 0}));
     return holding.envelope ? holding.envelope->payload : Bytes();
   }
   node::RootLine line() {

@@ -154,7 +154,7 @@ std::variant<Answer, Waiter> LoginHandler::come_back(const Site& site, const Req
                 set_cookie(Cookie::browser, site.transport(), secret)};
 }
 
-std::optional<Answer> LoginHandler::answer(const Waiter& waiter, WaitState wait, Moment now) {
+std::optional<Answer> LoginHandler::answer(const Waiter& waiter, WaitState state, Moment now) {
   const Login* login = logins_.find(waiter.login, waiter.browser, now);
   if (login == nullptr) {
     return pages_.failed(*waiter.site, waiter.to,
@@ -169,7 +169,7 @@ std::optional<Answer> LoginHandler::answer(const Waiter& waiter, WaitState wait,
         "Set-Cookie", set_cookie(Cookie::session, login->site->transport(), login->secret.cookie));
   } else if (login->step == Step::failed) {
     out = pages_.failed(*login->site, login->to, *login->failure, login->roots);
-  } else if (wait == WaitState::ended) {
+  } else if (state == WaitState::ended) {
     out = Pages::redirect(std::string(wait_path) + "?login=" + std::to_string(waiter.login));
   }
   if (out && !waiter.new_cookie.empty()) out->headers.emplace_back("Set-Cookie", waiter.new_cookie);

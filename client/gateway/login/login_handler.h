@@ -15,7 +15,7 @@
 //   auto reply = handler.visit(request, now);        an answer, or what to wait for
 //   for (const Task& task : handler.logins().take_tasks()) …
 //   …  after each event, and at last with WaitState::ended:
-//   std::optional<Answer> answer = handler.answer(waiter, wait, now);
+//   std::optional<Answer> answer = handler.answer(waiter, state, now);
 //
 // And for the gateway's decisions, which treat a session as any attestation: session_of().
 
@@ -69,7 +69,7 @@ class LoginHandler {
   std::variant<Answer, Waiter> visit(const http::Request& request, Moment now);
 
   // None while there is nothing to say and the wait lasts; afterwards always an answer.
-  std::optional<Answer> answer(const Waiter& waiter, WaitState wait, Moment now);
+  std::optional<Answer> answer(const Waiter& waiter, WaitState state, Moment now);
 
   // For tasks, and what came of them.
   Logins& logins() { return logins_; }

@@ -404,7 +404,7 @@ class Pulling {
 
   Result<audit::CosignOutcome> judge(Pair& pair, const Result<wire::v1::Answer>& answer) {
     if (!answer) return Unexpected<Error>(answer.error());
-    QUORATE_TRY(const audit::CosignAnswer said, driver::decode_cosigned(*answer));
+    QUORATE_TRY(const wire::Cosigned said, driver::decode_cosigned(*answer));
     return pair.cosigning.judge(said);
   }
 

@@ -263,7 +263,7 @@ CommandResult<DeclinedAtNodes> decline_waiting(Client& client, const DeclinePara
               ssh_keygen::sign({std::string(inbox::decline_namespace), key,
                                 inbox::decline_message(waiting.summary.id, params.reason)}));
   driver::InboxAsk ask = ask_about(waiting.summary.id);
-  ask.decline = driver::InboxAsk::Decline{params.reason, sshsig.blob()};
+  ask.decline = wire::Decline{params.reason, sshsig.blob()};
   QUORATE_TRY(Delivered delivered, deliver(client, waiting, ask, "your decline",
                                            [](const inbox::PendingRequest& pending) {
                                              return !pending.declined.empty();
