@@ -1,7 +1,8 @@
-#include "client/cli/acme.h"
+// `quorate acme account`: an ACME account's THUMB and the records that name it, from its key alone.
 
 #include <sodium/utils.h>
 
+#include "client/cli/commands.h"
 #include "client/home/files.h"
 #include "crypto/base/printable.h"
 #include "proto/acme/order.h"

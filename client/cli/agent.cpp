@@ -1,10 +1,11 @@
-#include "client/cli/agent.h"
+// `quorate agent`: an SSH agent that gets certificates and signatures from the quorum.
 
 #include <algorithm>
 #include <cstdlib>
 #include <map>
 
 #include "client/cli/agent_server.h"
+#include "client/cli/commands.h"
 #include "client/cli/signing.h"
 #include "client/home/request_file.h"
 #include "client/operations/base/validity.h"

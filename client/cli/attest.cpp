@@ -1,10 +1,12 @@
-#include "client/cli/attest.h"
+// `quorate attest`, `quorate verify` and `quorate policy lint`.
 
 #include <algorithm>
 
+#include "client/cli/commands.h"
 #include "client/cli/console.h"
 #include "client/cli/signing.h"
 #include "client/operations/attest/attest.h"
+#include "client/operations/attest/verify_attestations.h"
 #include "client/operations/signing/job.h"
 #include "client/rpc/attest/gather.h"
 #include "crypto/base/hex.h"

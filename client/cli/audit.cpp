@@ -1,10 +1,10 @@
-#include "client/cli/audit.h"
+// `quorate audit`.
 
 #include <unistd.h>
 #include <algorithm>
 #include <cstdlib>
 
-#include "client/cli/blame.h"
+#include "client/cli/commands.h"
 #include "client/cli/format_audit.h"
 #include "client/cli/long_result.h"
 #include "client/home/defaults.h"

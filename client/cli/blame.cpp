@@ -1,8 +1,8 @@
+// `quorate audit verify --blame FILE`: checks the proof that a node lied.
+//
 // quorate blame: which nodes lied to this client, and the proofs.
 
-#include "client/cli/blame.h"
-
-#include "client/cli/status.h"
+#include "client/cli/commands.h"
 #include "client/home/blames.h"
 #include "client/home/roster_updates.h"
 #include "client/home/seen_ledgers.h"

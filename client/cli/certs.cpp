@@ -1,10 +1,11 @@
+// `quorate certs`.
+//
 // quorate certs: which certificates exist, and which of them must be renewed.
-
-#include "client/cli/certs.h"
 
 #include <algorithm>
 #include <array>
 
+#include "client/cli/commands.h"
 #include "client/cli/long_result.h"
 #include "client/home/files.h"
 #include "client/operations/base/validity.h"

@@ -1,7 +1,8 @@
-#include "client/cli/dev.h"
+// `quorate dev`: starts and stops a quorum on this machine, for trying Quorate out.
 
 #include <algorithm>
 
+#include "client/cli/commands.h"
 #include "client/home/files.h"
 #include "client/operations/dev/acme.h"
 #include "client/operations/dev/local_quorum.h"

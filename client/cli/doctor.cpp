@@ -1,9 +1,10 @@
+// `quorate doctor`.
+//
 // quorate doctor: what is wrong with this home and its quorum, and who should type what.
-
-#include "client/cli/doctor.h"
 
 #include <algorithm>
 
+#include "client/cli/commands.h"
 #include "client/operations/doctor/examine.h"
 #include "client/status/diagnosis.h"
 

@@ -1,9 +1,10 @@
+// `quorate join` and `quorate defaults`, which make and change a home.
+//
 // quorate join: makes the home, and prints the card for the operators.
-
-#include "client/cli/join.h"
 
 #include <algorithm>
 
+#include "client/cli/commands.h"
 #include "client/operations/join/join.h"
 #include "client/operations/signing/job.h"
 #include "crypto/base/hex.h"

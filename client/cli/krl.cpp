@@ -1,9 +1,9 @@
 // quorate krl make, install and show.
 
 #include "client/operations/revocation/krl.h"
+#include "client/cli/commands.h"
 #include "client/cli/revoke.h"
 #include "client/cli/signing.h"
-#include "client/cli/trust.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::cli {

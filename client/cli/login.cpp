@@ -1,7 +1,8 @@
-#include "client/cli/login.h"
+// `quorate login`: an SSH certificate for whom the identity provider vouches.
 
 #include <iostream>
 
+#include "client/cli/commands.h"
 #include "client/cli/signing.h"
 #include "client/operations/login/login.h"
 #include "platform/os/open_file.h"

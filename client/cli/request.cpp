@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "client/cli/commands.h"
 #include "client/cli/revoke.h"
 #include "client/cli/root_certify.h"
-#include "client/cli/sign.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/requests/complete.h"
 #include "crypto/base/hex.h"

@@ -8,10 +8,6 @@
 
 namespace quorate::cli {
 
-void add_request(CLI::App& program, Chosen& chosen);
-// `approve` and `decline`
-void add_approve(CLI::App& program, Chosen& chosen);
-
 // Formats the requests that wait at the nodes, and an approver's answers to them.
 
 Json json_of(const inbox::Summary& summary);

@@ -4,8 +4,8 @@
 #include <thread>
 #include <utility>
 
+#include "client/cli/commands.h"
 #include "client/cli/signing.h"
-#include "client/cli/trust.h"
 #include "client/operations/base/validity.h"
 #include "proto/acme/origin.h"
 #include "proto/statement/statement.h"

@@ -7,9 +7,6 @@
 
 namespace quorate::cli {
 
-void add_revoke(CLI::App& program, Chosen& chosen);
-void add_krl(CLI::App& program, Chosen& chosen);
-
 // Also its failure, if it has one. `json` has further members for the result.
 Exit print_revocation(const Console& console, const Revocation& done, Json json = Json::object());
 

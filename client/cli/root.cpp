@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "client/cli/commands.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/releases/release_key.h"
 #include "client/operations/roots/survey.h"

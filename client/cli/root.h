@@ -10,9 +10,6 @@
 
 namespace quorate::cli {
 
-void add_root(CLI::App& program, Chosen& chosen);
-void add_dealer(CLI::App& program, Chosen& chosen);
-
 // The commands under `quorate root` that have files of their own.
 void add_root_create(CLI::App& root, Chosen& chosen);
 void add_root_deal(CLI::App& root, Chosen& chosen);

@@ -4,6 +4,7 @@
 #include <set>
 #include <thread>
 
+#include "client/cli/commands.h"
 #include "client/cli/root.h"
 #include "client/operations/roots/dealing.h"
 #include "client/operations/roots/import.h"

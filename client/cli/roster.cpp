@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/cli/join.h"
+#include "client/cli/commands.h"
 #include "client/home/roster_updates.h"
 #include "client/operations/base/roster_changes.h"
 #include "crypto/base/hex.h"

@@ -1,4 +1,4 @@
-#include "client/cli/setup.h"
+// `quorate setup`: roots, timer, alerts.
 
 #include <grp.h>
 #include <sys/stat.h>
@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "client/cli/commands.h"
 #include "client/cli/root.h"
 #include "client/cli/signing.h"
 #include "client/operations/dev/process.h"

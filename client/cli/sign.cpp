@@ -1,6 +1,8 @@
-#include "client/cli/sign.h"
+// `quorate sign`: signs files and releases.
 
+#include "client/cli/commands.h"
 #include "client/cli/signing.h"
+#include "client/operations/releases/release_output.h"
 #include "client/operations/releases/sign_files.h"
 #include "client/operations/signing/default_root.h"
 

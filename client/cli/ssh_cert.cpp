@@ -1,5 +1,6 @@
-#include "client/cli/ssh_cert.h"
+// `quorate ssh-cert`: issues SSH certificates.
 
+#include "client/cli/commands.h"
 #include "client/cli/signing.h"
 #include "client/operations/certificates/ssh_certificate.h"
 #include "client/operations/signing/default_root.h"

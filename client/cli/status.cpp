@@ -1,9 +1,10 @@
+// `quorate status`, `quorate blame` and `quorate introduce`.
+//
 // quorate status: which nodes answer, and how many more failures each root survives.
-
-#include "client/cli/status.h"
 
 #include <algorithm>
 
+#include "client/cli/commands.h"
 #include "client/cli/format_status.h"
 #include "client/home/files.h"
 #include "client/home/home.h"

@@ -1,7 +1,8 @@
-#include "client/cli/trust.h"
+// `quorate trust`.
 
 #include <algorithm>
 
+#include "client/cli/commands.h"
 #include "client/cli/signing.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/trust/follow_trust.h"

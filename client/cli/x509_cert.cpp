@@ -1,5 +1,6 @@
-#include "client/cli/x509_cert.h"
+// `quorate x509-cert`: issues and renews TLS certificates.
 
+#include "client/cli/commands.h"
 #include "client/cli/signing.h"
 #include "client/keys/applicant.h"
 #include "client/keys/passphrase.h"

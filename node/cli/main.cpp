@@ -4,10 +4,8 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdio>
-#include <exception>
 #include <string>
 
-#include <sodium.h>
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
@@ -38,19 +36,15 @@ using quorate::node::exit_refused;
 using quorate::node::InitArguments;
 using quorate::node::RunOptions;
 
-constexpr int exit_configuration = 2;
-constexpr int exit_internal = 70;
+using quorate::command_line::exit_internal;
+using quorate::command_line::exit_usage;
 
-// If standard error is closed, only the exit code can report the failure.
-void complain(const char* what) {
-  static_cast<void>(
-      std::fprintf(stderr, "quorate-node: %s\n", quorate::printable_lines(what).c_str()));
-}
+void complain(const std::string& what) { quorate::command_line::complain("quorate-node", what); }
 
 int report(const Error& error) {
-  complain(error.message.c_str());
+  complain(error.message);
   if (error.code == Code::internal) return exit_internal;
-  return error.code == Code::clock_behind ? exit_refused : exit_configuration;
+  return error.code == Code::clock_behind ? exit_refused : exit_usage;
 }
 
 // Not in a release: there `run` knows no such option.
@@ -369,12 +363,12 @@ int report_failure(const CLI::App& app, const Error& error, bool as_json) {
                                  {"reason", error.message}};
     quorate::node::print_json_line(failure);
   } else {
-    complain(error.message.c_str());
+    complain(error.message);
   }
-  return is_rewritten ? exit_refused : exit_configuration;
+  return is_rewritten ? exit_refused : exit_usage;
 }
 
-int quorate_node(int argc, char** argv) {
+int run_command_line(int argc, char** argv) {
   CLI::App app(
       "A node of Quorate. It holds one share of each root, protected by its own HSM, and signs "
       "what its own policy allows.",
@@ -422,24 +416,19 @@ int quorate_node(int argc, char** argv) {
   return done ? 0 : report(done.error());
 }
 
-}  // namespace
-
-int main(int argc, char** argv) {
-  if (sodium_init() < 0) {
-    complain("can't initialize libsodium");
-    return exit_internal;
-  }
+int quorate_node(int argc, char** argv) {
   quorate::SystemEntropy entropy;
   quorate::draw_key_of_hash_tables(entropy);
   // Before anything secret is read, and whatever the command is.
   if (const auto locked = quorate::custody::lock_down_process(); !locked) {
-    complain(locked.error().message.c_str());
+    complain(locked.error().message);
     return exit_internal;
   }
-  try {
-    return quorate_node(argc, argv);
-  } catch (const std::exception& error) {
-    complain((std::string("internal error: ") + error.what()).c_str());
-    return exit_internal;
-  }
+  return run_command_line(argc, argv);
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  return quorate::command_line::run_program("quorate-node", quorate_node, argc, argv);
 }

@@ -3,7 +3,6 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
-#include <exception>
 #include <string>
 
 #include <unistd.h>
@@ -19,11 +18,11 @@
 
 namespace {
 
-constexpr int exit_configuration = 2;
-constexpr int exit_internal = 70;
+using quorate::command_line::exit_internal;
+using quorate::command_line::exit_usage;
 
 int report(const std::string& what, int exit) {
-  static_cast<void>(std::fprintf(stderr, "quorate-prober: %s\n", what.c_str()));
+  quorate::command_line::complain("quorate-prober", what);
   return exit;
 }
 
@@ -38,7 +37,7 @@ int run(const std::string& path, unsigned mode) {
 
   const auto socket =
       path.empty() ? quorate::prober::inherited_socket() : quorate::listener::listen_at(path, mode);
-  if (!socket) return report(socket.error().message, exit_configuration);
+  if (!socket) return report(socket.error().message, exit_usage);
   if (const auto serving = quorate::prober::serve(socket->number()); !serving)
     return report(serving.error().message, exit_internal);
   std::printf("quorate-prober is ready on %s\n", path.empty() ? "systemd's socket" : path.c_str());
@@ -81,9 +80,5 @@ int quorate_prober(int argc, char** argv) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  try {
-    return quorate_prober(argc, argv);
-  } catch (const std::exception& error) {
-    return report(std::string("internal error: ") + error.what(), exit_internal);
-  }
+  return quorate::command_line::run_program("quorate-prober", quorate_prober, argc, argv);
 }

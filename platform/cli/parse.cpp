@@ -2,10 +2,12 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <exception>
 #include <iostream>
 #include <system_error>
 #include <vector>
 
+#include <sodium/core.h>
 #include <CLI/CLI.hpp>
 
 #include "platform/cli/command.h"
@@ -15,7 +17,6 @@
 namespace quorate::command_line {
 namespace {
 
-constexpr int exit_usage = 2;
 constexpr int exit_any_text = 1;
 
 // The command that the line names, and those above it: `quorate`, `quorate root`, ...
@@ -158,6 +159,20 @@ std::optional<int> parse_or_explain(CLI::App& program, int argc, const char* con
   const std::optional<Ended> ended = parse(program, argc, argv);
   if (!ended) return std::nullopt;
   return print_mistake(program.get_name(), *ended);
+}
+
+void complain(std::string_view program, std::string_view what) {
+  std::cerr << std::string(program) + ": " + printable_lines(what) + "\n";
+}
+
+int run_program(std::string_view program, int (*run)(int, char**), int argc, char** argv) {
+  try {
+    if (sodium_init() >= 0) return run(argc, argv);
+    complain(program, "libsodium does not start");
+  } catch (const std::exception& error) {
+    complain(program, std::string("internal error: ") + error.what());
+  }
+  return exit_internal;
 }
 
 int exit_after_output(std::string_view program, int exit) {

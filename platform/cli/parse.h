@@ -27,6 +27,17 @@ class App;
 
 namespace quorate::command_line {
 
+inline constexpr int exit_usage = 2;  // a mistake in the command line or a file
+inline constexpr int exit_internal = 70;
+inline constexpr int exit_try_again = 75;  // the service manager starts the program again
+
+// `PROGRAM: WHAT` on standard error, made printable. If that is closed, only the exit code can report a failure.
+void complain(std::string_view program, std::string_view what);
+
+// For main(): starts libsodium, runs the program, and reports an exception as an internal error.
+[[nodiscard]] int run_program(std::string_view program, int (*run)(int, char**), int argc,
+                              char** argv);
+
 // A line after which there is nothing to run.
 struct Ended {
   int exit;                  // 0, as after --help; 2: the line is wrong

@@ -1,10 +1,8 @@
 // quorate-acme: speaks ACME to web servers, and leaves every decision to the nodes. See --help.
 
 #include <cstdio>
-#include <exception>
 #include <string>
 
-#include <sodium.h>
 #include <CLI/CLI.hpp>
 
 #include "client/acme/server/commands.h"
@@ -17,12 +15,12 @@ namespace {
 namespace commands = quorate::acme_program;
 using quorate::Code;
 
-constexpr int exit_configuration = 2;
-constexpr int exit_internal = 70;
-constexpr int exit_try_again = 75;
+using quorate::command_line::exit_internal;
+using quorate::command_line::exit_try_again;
+using quorate::command_line::exit_usage;
 
 void complain(const std::string& what) {
-  static_cast<void>(std::fprintf(stderr, "quorate-acme: %s\n", quorate::printable(what).c_str()));
+  quorate::command_line::complain("quorate-acme", quorate::printable(what));
 }
 
 int print(const quorate::Result<commands::Printed>& result, bool as_json) {
@@ -32,7 +30,7 @@ int print(const quorate::Result<commands::Printed>& result, bool as_json) {
   } else {
     complain(result.error().message);
     out.json = commands::json_of(result.error());
-    out.exit = result.error().code == Code::internal ? exit_internal : exit_configuration;
+    out.exit = result.error().code == Code::internal ? exit_internal : exit_usage;
   }
   static_cast<void>(std::fputs((as_json ? out.json + "\n" : out.text).c_str(), stdout));
   return quorate::command_line::exit_after_output("quorate-acme", out.exit);
@@ -44,7 +42,7 @@ int serve(const commands::Path& folder) {
   complain(done.error().message);
   // A disk, or a port that somebody else has: no file that a person must mend.
   if (done.error().code == Code::io) return exit_try_again;
-  return done.error().code == Code::internal ? exit_internal : exit_configuration;
+  return done.error().code == Code::internal ? exit_internal : exit_usage;
 }
 
 CLI::App& add_command(CLI::App& app, const std::string& name, const std::string& what,
@@ -149,14 +147,5 @@ int quorate_acme(int argc, char** argv) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  try {
-    if (sodium_init() < 0) {
-      complain("libsodium does not start");
-      return exit_internal;
-    }
-    return quorate_acme(argc, argv);
-  } catch (const std::exception& error) {
-    complain(std::string("internal error: ") + error.what());
-    return exit_internal;
-  }
+  return quorate::command_line::run_program("quorate-acme", quorate_acme, argc, argv);
 }

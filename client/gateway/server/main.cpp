@@ -2,13 +2,11 @@
 
 #include <unistd.h>
 #include <cstdio>
-#include <exception>
 #include <filesystem>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include <sodium.h>
 #include <CLI/CLI.hpp>
 
 #include "client/gateway/server/run.h"
@@ -22,22 +20,20 @@ using quorate::Code;
 using quorate::gateway::SshdQuestion;
 
 constexpr int exit_refused = 1;
-constexpr int exit_configuration = 2;
-constexpr int exit_internal = 70;
-constexpr int exit_try_again = 75;
+using quorate::command_line::exit_internal;
+using quorate::command_line::exit_try_again;
+using quorate::command_line::exit_usage;
 // sshd waits for as long as we take; a signal then ends us, and nobody gets in.
 constexpr unsigned sshd_timeout_s = 5;
 
-void complain(const std::string& what) {
-  static_cast<void>(std::fprintf(stderr, "quorate-gateway: %s\n", what.c_str()));
-}
+void complain(const std::string& what) { quorate::command_line::complain("quorate-gateway", what); }
 
 int report(const quorate::Error& error) {
   complain(error.message);
   // A disk, or a place that somebody else listens on: no file that a person must mend. The service
   // tries again, or whoever took the place in our absence would have kept us out for good.
   if (error.code == Code::io) return exit_try_again;
-  return error.code == Code::internal ? exit_internal : exit_configuration;
+  return error.code == Code::internal ? exit_internal : exit_usage;
 }
 
 int answer_sshd(const SshdQuestion& question) {
@@ -152,18 +148,8 @@ int quorate_gateway(int argc, char** argv) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  try {
-    // Before anything is set up: sshd asks several times for one login.
-    if (argc == 6 && std::string_view(argv[1]) == "sshd-principals") {
-      return answer_sshd({argv[2], argv[3], argv[4], argv[5]});
-    }
-    if (sodium_init() < 0) {
-      complain("libsodium does not start");
-      return exit_internal;
-    }
-    return quorate_gateway(argc, argv);
-  } catch (const std::exception& error) {
-    complain(std::string("internal error: ") + error.what());
-    return exit_internal;
-  }
+  // Before anything is set up: sshd asks several times for one login.
+  if (argc == 6 && std::string_view(argv[1]) == "sshd-principals")
+    return answer_sshd({argv[2], argv[3], argv[4], argv[5]});
+  return quorate::command_line::run_program("quorate-gateway", quorate_gateway, argc, argv);
 }
