@@ -8,7 +8,7 @@
 #include "crypto/base/entropy.h"
 #include "crypto/ed25519/signing_key.h"
 #include "crypto/rsa/private_key.h"
-#include "proto/ceremony/rsa_dealing.h"
+#include "proto/ceremony/rsa.h"
 
 namespace quorate::ceremony_leader {
 

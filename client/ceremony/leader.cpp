@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "proto/ceremony/rsa_dealing.h"
+#include "proto/ceremony/rsa.h"
 
 namespace quorate::ceremony_leader {
 

@@ -34,7 +34,6 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "proto/ceremony/blame.h"
-#include "proto/ceremony/certificate.h"
 #include "proto/ceremony/transcript.h"
 
 namespace quorate::ceremony_leader {

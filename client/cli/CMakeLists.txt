@@ -2,9 +2,9 @@
 # ssh-keygen.
 quorate_module(client/cli
   # What prints whole ledgers.
-  SOURCES audit.cpp format_audit.cpp long_result.cpp certs.cpp
+  SOURCES audit.cpp format_audit.cpp console.cpp certs.cpp
   COLD run.cpp arguments.cpp  # side by side, so that one unit parses CLI11
-       acme.cpp agent.cpp agent_server.cpp attest.cpp blame.cpp console.cpp dev.cpp doctor.cpp format_status.cpp
+       acme.cpp agent.cpp agent_server.cpp attest.cpp blame.cpp dev.cpp doctor.cpp format_status.cpp
        git_wrappers.cpp join.cpp krl.cpp login.cpp request.cpp revoke.cpp root.cpp root_accept.cpp root_certify.cpp
        root_create.cpp root_refresh_and_reshare.cpp root_retire.cpp roster.cpp setup.cpp sign.cpp signing.cpp ssh_cert.cpp
        status.cpp trust.cpp x509_cert.cpp

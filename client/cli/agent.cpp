@@ -11,7 +11,7 @@
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/ssh_certificate.h"
 #include "client/operations/certificates/usual_names.h"
-#include "client/operations/signing/default_root.h"
+#include "client/operations/signing/job.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"

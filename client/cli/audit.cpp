@@ -5,8 +5,8 @@
 #include <cstdlib>
 
 #include "client/cli/commands.h"
+#include "client/cli/console.h"
 #include "client/cli/format_audit.h"
-#include "client/cli/long_result.h"
 #include "client/home/defaults.h"
 #include "client/operations/audit/find_records.h"
 #include "client/operations/audit/verify_ledgers.h"

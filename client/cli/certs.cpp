@@ -6,12 +6,12 @@
 #include <array>
 
 #include "client/cli/commands.h"
-#include "client/cli/long_result.h"
+#include "client/cli/console.h"
 #include "client/home/files.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/revocation/list_certificates.h"
-#include "client/revocation/certificate.h"
 #include "client/revocation/inventory.h"
+#include "client/revocation/issued_certificate.h"
 #include "crypto/base/hex.h"
 #include "platform/text/calendar.h"
 #include "platform/text/strings.h"

@@ -6,10 +6,9 @@
 #include <chrono>
 #include <memory>
 #include <mutex>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
-
-#include <nlohmann/json.hpp>
 
 #include "client/operations/base/client.h"
 
@@ -35,7 +34,7 @@ class Console final : public Observer {
 
   // Writes the text or the JSON, as the style says.
   void result(std::string_view words, const Json& json) const;
-  // Writes it as it is, whatever the style: for long_result.h.
+  // Writes it as it is, whatever the style: for console.h.
   void part_of_result(std::string_view text) const;
   // One of many results, as JSON on a line of its own, whatever the style.
   void line(const Json& json) const;
@@ -82,5 +81,41 @@ std::string padded(std::string_view text, std::size_t width);
 
 Json json_of(const NodeOutcome& node);
 Json json_of(const CommandError& problem);
+
+// A result that may not fit in memory. It is written piece by piece, and comes out as
+// Console::result() would write it whole.
+//
+//   LongResult out(console);
+//   out.words("3 songs\n");                               these count in the style `text`
+//   out.begin_list("songs"); out.item(json); ...          and these in the style `json`
+//   out.members({{"complete", true}});
+//   out.finish();
+
+class LongResult {
+ public:
+  explicit LongResult(const Console& console) : console_(console) {}
+
+  bool is_json() const { return console_.style() == Style::json; }
+
+  void words(std::string_view text);
+
+  // A member of the object. The list ends where the next member begins.
+  void begin_list(const std::string& name);
+  void item(const Json& json);
+  void members(const Json& object);
+
+  void finish();
+
+ private:
+  void begin_member(const std::string& name);
+  void end_list();
+  void add_json(const Json& json, std::string_view indent);
+  void add(std::string_view text);
+
+  const Console& console_;
+  std::string waiting_;
+  bool has_member_ = false;
+  enum class List { none, empty, begun } list_ = List::none;
+};
 
 }  // namespace quorate::cli

@@ -6,7 +6,7 @@
 
 #include "client/cli/commands.h"
 #include "client/operations/doctor/examine.h"
-#include "client/status/diagnosis.h"
+#include "client/status/doctor_checks.h"
 
 namespace quorate::cli {
 namespace {

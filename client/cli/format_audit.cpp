@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/cli/long_result.h"
+#include "client/cli/console.h"
 #include "client/cli/signing.h"
 #include "crypto/base/hex.h"
 #include "platform/text/strings.h"

@@ -4,7 +4,7 @@
 #include "client/cli/signing.h"
 #include "client/operations/releases/release_output.h"
 #include "client/operations/releases/sign_files.h"
-#include "client/operations/signing/default_root.h"
+#include "client/operations/signing/job.h"
 
 namespace quorate::cli {
 namespace {

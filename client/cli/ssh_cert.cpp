@@ -3,7 +3,7 @@
 #include "client/cli/commands.h"
 #include "client/cli/signing.h"
 #include "client/operations/certificates/ssh_certificate.h"
-#include "client/operations/signing/default_root.h"
+#include "client/operations/signing/job.h"
 
 namespace quorate::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include "client/operations/certificates/usual_names.h"
 #include "client/operations/certificates/x509_certificate.h"
 #include "client/operations/certificates/x509_renewal.h"
-#include "client/operations/signing/default_root.h"
+#include "client/operations/signing/job.h"
 #include "crypto/base/printable.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/statement.h"

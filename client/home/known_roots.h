@@ -17,8 +17,8 @@
 #include "client/home/home.h"
 #include "client/home/roster.h"
 #include "crypto/base/result.h"
-#include "proto/ceremony/certificate.h"
 #include "proto/ceremony/epoch_record.h"
+#include "proto/ceremony/transcript.h"
 
 namespace quorate::home {
 

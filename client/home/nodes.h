@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "proto/attestation/dsse_envelope.h"
-#include "proto/ceremony/certificate.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/retirement.h"
+#include "proto/ceremony/transcript.h"
 #include "proto/wire/forward.h"
 #include "proto/wire/messages.h"
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "client/home/home.h"
-#include "proto/ceremony/certificate.h"
+#include "proto/ceremony/transcript.h"
 
 namespace quorate::home {
 

@@ -7,11 +7,23 @@
 #include <string>
 #include <vector>
 
-#include "client/keys/new_key.h"
+#include "client/keys/passphrase.h"
+#include "proto/ssh/ssh_key.h"
 #include "proto/x509/chain.h"
 #include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::x509 {
+
+// The key of a server or a person who brings none.
+
+struct NewKey {
+  ssh::PublicKey public_key;
+  key_file::Wiped pem;  // PKCS#8
+};
+
+// Also in the spellings of other tools: `P-256`, `rsa:4096`, `rsa`. Empty: the default. From OpenSSL's
+// generator: no protocol rests on it, and nothing replays it. `usage`, `tool_failed`.
+Result<NewKey> make_key(std::string_view type);
 
 // Chains in files: as a parent hands them out, and as they stand behind a server's certificate.
 

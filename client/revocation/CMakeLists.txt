@@ -1,7 +1,7 @@
 # Revoking: which certificates exist by the ledgers, what belongs on the next list and the next trust bundle, and who
 # holds them.
 quorate_module(client/revocation
-  SOURCES certificate.cpp certificate_selection.cpp certificates.cpp inventory.cpp known_people.cpp ledger_coverage.cpp
+  SOURCES issued_certificate.cpp certificate_selection.cpp ledger_certificates.cpp inventory.cpp known_people.cpp ledger_coverage.cpp
           ledger_search.cpp list_exchange.cpp next_bundle.cpp next_list.cpp persons.cpp revocable.cpp revocable_x509.cpp
           revoking.cpp search_terms.cpp subscribers.cpp
   PUBLIC quorate::client_home quorate::crypto_base quorate::crypto_ed25519 quorate::platform_containers

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/revocation/certificates.h"
+#include "client/revocation/ledger_certificates.h"
 #include "crypto/base/hex.h"
 #include "platform/text/strings.h"
 

@@ -19,7 +19,7 @@
 #include <string>
 #include <vector>
 
-#include "client/revocation/certificate.h"
+#include "client/revocation/issued_certificate.h"
 #include "client/revocation/ledger_search.h"
 
 namespace quorate::certs {

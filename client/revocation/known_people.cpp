@@ -9,7 +9,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/json_depth.h"
 #include "platform/text/strings.h"
-#include "proto/acme/account.h"
+#include "proto/acme/order.h"
 #include "proto/encoding/layout.h"
 #include "proto/oidc/id_token.h"
 #include "proto/statement/evidence.h"

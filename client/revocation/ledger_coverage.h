@@ -19,7 +19,7 @@
 #include <string>
 #include <vector>
 
-#include "client/revocation/certificate.h"
+#include "client/revocation/issued_certificate.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ledger/record.h"
 #include "proto/x509/fields.h"

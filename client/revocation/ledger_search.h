@@ -8,7 +8,7 @@
 //   QUORATE_TRY(report, LedgerSearch({revoked}, roots, now_s, room).run(read, counted));
 //
 // ledger_coverage.h says how many ledgers it takes, persons.h who is who, persons.h whose a certificate is, and
-// certificates.h what is entered for it.
+// ledger_certificates.h what is entered for it.
 
 #pragma once
 
@@ -16,8 +16,8 @@
 #include <string>
 #include <vector>
 
-#include "client/revocation/certificate.h"
-#include "client/revocation/certificates.h"
+#include "client/revocation/issued_certificate.h"
+#include "client/revocation/ledger_certificates.h"
 #include "client/revocation/ledger_coverage.h"
 #include "client/revocation/persons.h"
 

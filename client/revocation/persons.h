@@ -36,7 +36,7 @@
 #include <string>
 #include <vector>
 
-#include "client/revocation/certificate.h"
+#include "client/revocation/issued_certificate.h"
 #include "client/revocation/known_people.h"
 #include "client/revocation/ledger_coverage.h"
 

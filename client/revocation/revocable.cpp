@@ -7,7 +7,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
-#include "proto/acme/account.h"
+#include "proto/acme/order.h"
 #include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"
 

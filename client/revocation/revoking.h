@@ -24,7 +24,7 @@
 #include <vector>
 
 #include "client/home/nodes.h"
-#include "client/revocation/certificate.h"
+#include "client/revocation/issued_certificate.h"
 #include "client/revocation/list_exchange.h"
 #include "client/revocation/next_list.h"
 #include "proto/statement/trust_bundle.h"

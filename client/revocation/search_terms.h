@@ -13,7 +13,7 @@
 
 #pragma once
 
-#include "client/revocation/certificate.h"
+#include "client/revocation/issued_certificate.h"
 #include "client/revocation/ledger_search.h"
 
 namespace quorate::trust {

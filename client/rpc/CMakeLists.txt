@@ -1,7 +1,7 @@
 # The client's side of sockets and time: connections to nodes, on which it performs the cores' actions and gathers
 # attestations. Decides nothing.
 quorate_module(client/rpc
-  SOURCES description.cpp acme_asks.cpp answer.cpp catching_up.cpp asks.cpp connected_nodes.cpp connection.cpp leading.cpp
+  SOURCES description.cpp acme_asks.cpp answer.cpp catching_up.cpp asks.cpp connection.cpp leading.cpp
           node_connections.cpp roster_keeper.cpp round.cpp showing.cpp signing.cpp timer.cpp attest/gather.cpp
           attest/discovery.cpp attest/payload.cpp
   PUBLIC quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_signing quorate::crypto_base

@@ -5,7 +5,6 @@
 #include "crypto/base/printable.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
-#include "proto/wire/shape.h"
 
 namespace quorate::driver {
 namespace {

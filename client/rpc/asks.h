@@ -15,8 +15,8 @@
 #include "client/rpc/node_connections.h"
 #include "crypto/base/result.h"
 #include "proto/attestation/dsse_envelope.h"
-#include "proto/ceremony/certificate.h"
 #include "proto/ceremony/epoch_record.h"
+#include "proto/ceremony/transcript.h"
 #include "proto/wire/pending_request.h"
 
 namespace quorate::driver {
@@ -83,5 +83,30 @@ struct NodePass {
 // counts as one that gave a pass without end. `request` is encoded, with its ID token.
 std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescription>& described,
                             ByteView request, Milliseconds timeout);
+
+// client/home over a client's connections.
+
+class ConnectedNodes final : public nodes::Nodes {
+ public:
+  // `quorum` runs its own loop, and outlives this. `timeout` is for each question.
+  ConnectedNodes(NodeConnections& quorum, Milliseconds timeout)
+      : quorum_(quorum), timeout_(timeout) {}
+
+  std::vector<nodes::Node> all() const override;
+  // As driver::describe(), but it does not wait for a node that has timed out before.
+  std::vector<NodeDescription> describe();
+  // From now on a question ends with so many answers. The other nodes count as timed out.
+  void be_content_with(std::size_t answers) { enough_ = answers; }
+
+ private:
+  Answers carry(std::span<const nodes::Node> asked, const wire::v1::Ask& ask) override;
+
+  NodeConnections& quorum_;
+  Milliseconds timeout_;
+  std::size_t enough_ = SIZE_MAX;
+};
+
+nodes::Survey survey_of(std::vector<ceremony::EpochRecord> roots,
+                        const std::vector<NodeDescription>& answers);
 
 }  // namespace quorate::driver

@@ -29,8 +29,8 @@
 #include <variant>
 #include <vector>
 
-#include "proto/ceremony/certificate.h"
 #include "proto/ceremony/epoch_record.h"
+#include "proto/ceremony/transcript.h"
 
 namespace quorate::epochs {
 

@@ -55,7 +55,7 @@ class Ceremonies {
   // nothing, and may come before start(). Fails with `io`.
   Status read_again(std::uint64_t now_ms);
 
-  // One step: proto/ceremony/certificate.h says what each is answered with. With `job`, which is empty, a step
+  // One step: proto/ceremony/transcript.h says what each is answered with. With `job`, which is empty, a step
   // may put one there. Its answer then means nothing: ask again after the background job.
   CeremonyReply answer(const ceremony::Ask& ask, std::uint64_t now_ms,
                        std::optional<BackgroundJob>* job = nullptr);

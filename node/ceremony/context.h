@@ -7,9 +7,9 @@
 #include <variant>
 
 #include "node/ceremony/admission.h"
-#include "node/ceremony/token_keys.h"
+#include "node/ceremony/shares.h"
 #include "node/ledger/journal.h"
-#include "proto/ceremony/certificate.h"
+#include "proto/ceremony/transcript.h"
 #include "proto/wire/refusal.h"
 
 namespace quorate::node {

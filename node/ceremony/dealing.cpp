@@ -6,7 +6,7 @@
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "proto/ceremony/blame.h"
-#include "proto/ceremony/rsa_dealing.h"
+#include "proto/ceremony/rsa.h"
 
 namespace quorate::node {
 

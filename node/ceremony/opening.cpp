@@ -4,7 +4,7 @@
 
 #include "crypto/base/probe.h"
 #include "node/ceremony/ceremonies.h"
-#include "proto/ceremony/rsa_dealing.h"
+#include "proto/ceremony/rsa.h"
 #include "proto/statement/kinds.h"
 
 namespace quorate::node {

@@ -6,7 +6,7 @@
 
 #include "crypto/base/hex.h"
 #include "node/cli/change.h"
-#include "node/cli/json_line.h"
+#include "node/cli/commands.h"
 #include "node/cli/node_process.h"
 #include "node/custody/pin.h"
 #include "node/custody/pkcs11/config.h"

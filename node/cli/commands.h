@@ -5,7 +5,9 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <iostream>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
@@ -100,5 +102,10 @@ Result<std::unique_ptr<store::Store>> store_to_change(const std::filesystem::pat
 
 // Lets the replicas go on. From their next turn on they notice if the database loses the change.
 Status finish_change(store::Store& store);
+
+// What a command prints with --json. Bytes that are no UTF-8, as in a file's name, become U+FFFD.
+inline void print_json_line(const nlohmann::json& said) {
+  std::cout << said.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+}
 
 }  // namespace quorate::node

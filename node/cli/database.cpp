@@ -8,7 +8,7 @@
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
 #include "node/cli/change.h"
-#include "node/cli/json_line.h"
+#include "node/cli/commands.h"
 #include "node/cli/node_process.h"
 #include "node/replication/administer.h"
 #include "node/replication/move_database.h"

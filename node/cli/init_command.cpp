@@ -8,7 +8,6 @@
 #include "crypto/base/hex.h"
 #include "node/cli/change.h"
 #include "node/cli/commands.h"
-#include "node/cli/json_line.h"
 #include "node/cli/owner.h"
 #include "node/server/directory.h"
 #include "node/setup/people.h"

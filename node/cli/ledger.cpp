@@ -9,7 +9,6 @@
 #include "crypto/base/system_entropy.h"
 #include "node/cli/change.h"
 #include "node/cli/commands.h"
-#include "node/cli/json_line.h"
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/ledger/erasure.h"
 #include "node/ledger/ledger.h"

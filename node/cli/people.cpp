@@ -7,7 +7,7 @@
 
 #include "crypto/base/printable.h"
 #include "node/cli/change.h"
-#include "node/cli/json_line.h"
+#include "node/cli/commands.h"
 #include "node/cli/owner.h"
 #include "node/policy/format.h"
 #include "node/policy/profile.h"

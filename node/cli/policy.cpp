@@ -6,7 +6,6 @@
 
 #include "crypto/base/hex.h"
 #include "node/cli/commands.h"
-#include "node/cli/json_line.h"
 #include "node/policy/explain.h"
 #include "node/policy/format.h"
 #include "node/server/clocks.h"

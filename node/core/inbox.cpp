@@ -1,9 +1,11 @@
 #include "node/core/inbox.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 #include "node/store/pending_requests.h"
+#include "proto/encoding/layout.h"
 
 namespace quorate::node {
 
@@ -80,6 +82,106 @@ Status Inbox::tidy(std::uint64_t now_s) {
   QUORATE_CHECK(transaction.commit());
   std::erase_if(pending_, has_expired);
   return Done{};
+}
+
+namespace {
+
+constexpr std::uint8_t notes_version = 1;
+constexpr std::size_t longest_note = std::size_t{64} * 1024;
+constexpr std::size_t longest_line = 200;
+
+// The fields of statement::describe() that tell one request from the next.
+constexpr std::array<std::string_view, 9> telling_fields = {
+    "principals", "claimed name",    "names",      "issues ALONE for", "tag",
+    "package",    "trusted comment", "store path", "primary user id"};
+
+Result<std::string> read_note(layout::Reader& in) {
+  QUORATE_TRY(const ByteView text, in.blob(longest_note, "a text"));
+  return std::string(text_of(text));
+}
+
+Result<KeptApproval> read_kept_approval(layout::Reader& in) {
+  QUORATE_TRY(std::string person, read_note(in));
+  QUORATE_TRY(const ByteView blob, in.blob(longest_note, "a key"));
+  auto key = ssh::PublicKey::parse(blob);
+  if (!key) return fail(Code::malformed, key.error().message);
+  QUORATE_TRY(const std::uint64_t expires, in.u64("expires"));
+  QUORATE_TRY(const ByteView evidence, in.blob(longest_note, "an approval"));
+  return KeptApproval{std::move(person), *std::move(key), expires,
+                      Bytes(evidence.begin(), evidence.end())};
+}
+
+Status read_lists(layout::Reader& in, StoredRequest& out) {
+  QUORATE_TRY(const std::uint16_t approvals, in.count(inbox::most_names, "approvals"));
+  for (std::uint16_t i = 0; i < approvals; ++i) {
+    QUORATE_TRY(KeptApproval approval, read_kept_approval(in));
+    out.approvals.push_back(std::move(approval));
+  }
+  QUORATE_TRY(const std::uint16_t declines, in.count(inbox::most_names, "declines"));
+  out.declined.resize(declines);
+  for (inbox::Declined& one : out.declined) {
+    QUORATE_TRY(one.person, read_note(in));
+    QUORATE_TRY(one.reason, read_note(in));
+  }
+  QUORATE_TRY(const std::uint16_t senders, in.count(StoredRequest::most_senders, "senders"));
+  out.senders.resize(senders);
+  for (ByteArray<32>& one : out.senders) {
+    QUORATE_TRY(one, in.array<32>("a sender"));
+  }
+  return Done{};
+}
+
+}  // namespace
+
+void StoredRequest::add_sender(const ByteArray<32>& client) {
+  if (senders.size() < most_senders && std::ranges::count(senders, client) == 0)
+    senders.push_back(client);
+}
+
+Bytes encode_notes(const StoredRequest& pending) {
+  layout::Writer out;
+  out.u8(notes_version).raw(pending.id).u8(static_cast<std::uint8_t>(pending.state));
+  out.blob(bytes_of(pending.requester)).str(pending.profile).str(pending.root);
+  out.blob(bytes_of(pending.what)).u64(pending.since).u64(pending.not_after);
+  out.count(pending.approvals.size());
+  for (const KeptApproval& one : pending.approvals)
+    out.blob(bytes_of(one.person)).blob(one.key.blob()).u64(one.expires).blob(one.evidence);
+  out.count(pending.declined.size());
+  for (const inbox::Declined& one : pending.declined)
+    out.blob(bytes_of(one.person)).blob(bytes_of(one.reason));
+  out.count(pending.senders.size());
+  for (const ByteArray<32>& one : pending.senders) out.raw(one);
+  return std::move(out).bytes();
+}
+
+Result<StoredRequest> decode_notes(ByteView notes) {
+  layout::Reader in(notes);
+  StoredRequest out;
+  QUORATE_TRY(const std::uint8_t version, in.u8("version"));
+  QUORATE_TRY(out.id, in.array<32>("id"));
+  QUORATE_TRY(const std::uint8_t state, in.u8("state"));
+  if (version != notes_version || state > static_cast<std::uint8_t>(inbox::State::signed_))
+    return fail(Code::malformed, "a letter of another release");
+  out.state = static_cast<inbox::State>(state);
+  QUORATE_TRY(out.requester, read_note(in));
+  QUORATE_TRY(out.profile, in.name_or_empty("profile"));
+  QUORATE_TRY(out.root, in.name("root"));
+  QUORATE_TRY(out.what, read_note(in));
+  QUORATE_TRY(out.since, in.u64("since"));
+  QUORATE_TRY(out.not_after, in.u64("not_after"));
+  QUORATE_CHECK(read_lists(in, out));
+  QUORATE_CHECK(in.finish("a letter"));
+  return out;
+}
+
+std::string in_one_line(const statement::Statement& asked) {
+  std::string line(statement::title(asked.kind));
+  for (const auto& [field, value] : statement::describe(asked)) {
+    if (value.empty() || std::ranges::count(telling_fields, field) == 0) continue;
+    line += " for " + value;
+    break;
+  }
+  return line.size() <= longest_line ? line : line.substr(0, longest_line - 3) + "...";
 }
 
 }  // namespace quorate::node

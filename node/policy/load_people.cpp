@@ -7,7 +7,7 @@
 #include "node/policy/load.h"
 #include "node/policy/rules.h"
 #include "platform/text/strings.h"
-#include "proto/acme/account.h"
+#include "proto/acme/order.h"
 #include "proto/encoding/labelled.h"
 #include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"

@@ -7,7 +7,7 @@
 #include "node/policy/rules.h"
 #include "node/policy/selection.h"
 #include "platform/text/strings.h"
-#include "proto/acme/account.h"
+#include "proto/acme/order.h"
 #include "proto/encoding/sha256.h"
 #include "proto/statement/kinds.h"
 

@@ -11,7 +11,6 @@
 
 #include "crypto/base/owned.h"
 #include "node/prober/probes.h"
-#include "node/prober/socket.h"
 #include "platform/text/strings.h"
 #include "proto/acme/probe.h"
 #include "proto/encoding/layout.h"

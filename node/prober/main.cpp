@@ -8,8 +8,8 @@
 #include <unistd.h>
 #include <CLI/CLI.hpp>
 
+#include "node/prober/probes.h"
 #include "node/prober/server.h"
-#include "node/prober/socket.h"
 #include "platform/cli/parse.h"
 #include "platform/net/systemd.h"
 #include "platform/net/unix_socket.h"

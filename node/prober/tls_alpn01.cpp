@@ -11,7 +11,6 @@
 
 #include "crypto/base/owned.h"
 #include "node/prober/probes.h"
-#include "node/prober/socket.h"
 
 namespace quorate::prober {
 namespace {

@@ -5,7 +5,6 @@
 #include "crypto/base/printable.h"
 #include "node/replication/proof.h"
 #include "node/replication/rows.h"
-#include "node/replication/states.h"
 #include "platform/text/strings.h"
 
 namespace quorate::replicas {

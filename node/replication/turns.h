@@ -16,7 +16,6 @@
 #include "node/replication/proof.h"
 #include "node/replication/replica.h"
 #include "node/replication/rows.h"
-#include "node/replication/states.h"
 #include "platform/sql/database.h"
 
 namespace quorate::replicas {

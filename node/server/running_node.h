@@ -15,7 +15,6 @@
 #include "crypto/base/system_entropy.h"
 #include "node/core/core.h"
 #include "node/server/acme_driver.h"
-#include "node/server/batch_threads.h"
 #include "node/server/database.h"
 #include "node/server/directory.h"
 #include "node/server/health_watch.h"

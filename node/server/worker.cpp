@@ -1,6 +1,10 @@
 #include "node/server/worker.h"
 
+#include <sched.h>
+
 #include <algorithm>
+#include <boost/asio/post.hpp>
+#include <future>
 
 #include "crypto/base/invariant.h"
 #include "proto/statement/release.h"
@@ -11,6 +15,15 @@ namespace {
 // For a statement that it does not have, a node searches its newest texts and every segment.
 bool is_search_for_statement(const wire::v1::Ask& ask) {
   return ask.has_held() && ask.held().type() == statement::kept_statement_type;
+}
+
+// Waking a thread costs as much as one or two of them.
+constexpr std::size_t smallest_slice = 4;
+
+std::size_t usual_threads() {
+  cpu_set_t usable;
+  if (::sched_getaffinity(0, sizeof usable, &usable) != 0) return 1;
+  return static_cast<std::size_t>(std::clamp(CPU_COUNT(&usable) - 1, 1, 8));
 }
 
 }  // namespace
@@ -210,6 +223,23 @@ wire::v1::Answer Worker::come_again(Code code, const std::string& why) const {
       refusal({code, why + "; ask again in " + std::to_string(limits_.wait_s) + " s"});
   answer.mutable_refused()->set_wait_s(limits_.wait_s);
   return answer;
+}
+
+BatchThreads::BatchThreads(std::size_t threads)
+    : threads_(threads == 0 ? usual_threads() : threads) {}
+
+void BatchThreads::spread(std::size_t count,
+                          const std::function<void(std::size_t, std::size_t)>& work) {
+  const std::size_t slices = std::clamp<std::size_t>(count / smallest_slice, 1, threads_);
+  if (slices > 1 && !pool_) pool_.emplace(threads_ - 1);
+  std::vector<std::future<void>> others;
+  for (std::size_t i = 1; i < slices; ++i) {
+    std::packaged_task<void()> task([&, i] { work(count * i / slices, count * (i + 1) / slices); });
+    others.push_back(task.get_future());
+    boost::asio::post(*pool_, [task = std::move(task)]() mutable { task(); });
+  }
+  work(0, count / slices);
+  for (std::future<void>& other : others) other.get();
 }
 
 }  // namespace quorate::server

@@ -24,6 +24,7 @@
 
 #pragma once
 
+#include <boost/asio/thread_pool.hpp>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
@@ -132,6 +133,23 @@ class Worker : public Service {
   std::deque<Waiting> parked_;
   bool is_stopping_ = false;
   std::thread thread_;
+};
+
+// Threads that compute slices of a batch beside the worker's own.
+
+class BatchThreads {
+ public:
+  // With the caller's. 0: one for each processor that this process may use but the sockets' one, and at most 8.
+  explicit BatchThreads(std::size_t threads);
+
+  // Calls work(begin, end) for slices that make up [0, count), and returns when all have.
+  void spread(std::size_t count, const std::function<void(std::size_t, std::size_t)>& work);
+
+  std::size_t count() const { return threads_; }
+
+ private:
+  std::size_t threads_;
+  std::optional<boost::asio::thread_pool> pool_;
 };
 
 }  // namespace quorate::server

@@ -5,7 +5,6 @@
 #include "crypto/frost/aggregator.h"
 #include "crypto/rsa/partial.h"
 #include "proto/ceremony/rsa.h"
-#include "proto/ceremony/rsa_dealing.h"
 #include "proto/encoding/layout.h"
 #include "proto/ssh/armour.h"
 

@@ -19,7 +19,6 @@
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
 #include "crypto/frost/package.h"
-#include "proto/ceremony/certificate.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/signing_session.h"
 #include "proto/ceremony/transcript.h"

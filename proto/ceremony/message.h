@@ -42,7 +42,7 @@ struct Hello {
   Id ceremony;
   frost::Identifier sender;
   std::vector<dkg::ReceivePublicKey> receive_keys;
-  std::optional<layout::Hash> random_hash{};  // of an RSA root: rsa_dealing.h
+  std::optional<layout::Hash> random_hash{};  // of an RSA root: rsa.h
 };
 
 // Of an Ed25519 root.

@@ -5,7 +5,7 @@
 
 #include "crypto/rsa/primes.h"
 #include "proto/ceremony/epoch_record.h"
-#include "proto/ceremony/rsa_dealing.h"
+#include "proto/ceremony/rsa.h"
 #include "proto/statement/statement.h"
 #include "proto/x509/fields.h"
 

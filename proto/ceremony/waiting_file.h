@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "proto/ceremony/certificate.h"
+#include "proto/ceremony/transcript.h"
 
 namespace quorate::ceremony {
 

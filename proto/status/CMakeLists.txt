@@ -1,6 +1,6 @@
 # What a node or a gateway shows of itself: to people as a page, to Prometheus as numbers.
 quorate_module(proto/status
-  SOURCES tally.cpp
-  COLD metrics.cpp overview.cpp page.cpp root_life.cpp
+  SOURCES overview.cpp
+  COLD metrics.cpp page.cpp root_life.cpp
   PUBLIC quorate::platform_text quorate::proto_ceremony quorate::proto_wire quorate::proto_x509
   PRIVATE quorate::crypto_rsa quorate::proto_statement PkgConfig::prometheus sodium)

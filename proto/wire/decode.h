@@ -1,7 +1,7 @@
 // From what arrived to what a core can hold. docs/protocol/wire.md, "Channel".
 //
 // Decoding is strict and happens once, at the door. In this order:
-//   1. a walk over the raw bytes along the schema (shape.h): refuses more than 8,192 fields at all
+//   1. a walk over the raw bytes along the schema (decode.h): refuses more than 8,192 fields at all
 //      depths together, before protobuf makes objects of them, unknown fields, wrong wire types and
 //      unset oneofs
 //   2. protobuf's own decoding, which refuses what is no UTF-8 in a `string`
@@ -12,8 +12,12 @@
 
 #pragma once
 
+#include <google/protobuf/descriptor.h>
+#include <google/protobuf/message.h>
+
 #include <algorithm>
 #include <string>
+#include <string_view>
 
 #include "crypto/base/bytes.h"
 #include "crypto/base/result.h"
@@ -42,5 +46,29 @@ Result<ByteArray<n>> read_array(const std::string& field, std::string_view other
   std::ranges::copy(view(field), out.begin());
   return out;
 }
+
+// The walk over a raw message, before protobuf sees it: along the schema, at every depth, without
+// making a single object. One megabyte of empty submessages would become fifty of objects.
+
+constexpr std::size_t most_fields = 8'192;
+
+// Refuses with
+//   too_large   more than most_fields fields, counted at all depths together
+//   malformed   a field the schema does not know, or with another wire type than its own; a length
+//               that leads out of its message; a oneof with nothing set
+// What it accepts may still not be canonical: see decode.h.
+Status check_shape(ByteView message, const google::protobuf::Descriptor& type);
+
+// What the writers and readers of texts and long lists share. Inside proto/wire only.
+
+// Whether a peer would take an answer that holds this message, by its size and by its count of fields.
+bool fits_frame(const google::protobuf::Message& message);
+
+// `malformed` unless the text is printable ASCII, or a name. `what` is what the error calls it.
+Result<std::string> read_printable(const std::string& text, std::string_view what);
+Result<std::string> read_name(const std::string& text, std::string_view what);
+Result<ByteArray<32>> read_hash(const std::string& bytes, std::string_view what);
+// `too_large` for a list with more items.
+Status check_most(int count, std::size_t most, std::string_view what);
 
 }  // namespace quorate::wire

@@ -7,7 +7,6 @@
 
 #include "crypto/base/printable.h"
 #include "proto/wire/decode.h"
-#include "proto/wire/fitting.h"
 #include "proto/wire/quorate.pb.h"
 
 namespace quorate::wire {

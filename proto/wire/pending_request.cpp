@@ -8,7 +8,6 @@
 #include "platform/text/calendar.h"
 #include "proto/encoding/layout.h"
 #include "proto/wire/decode.h"
-#include "proto/wire/fitting.h"
 #include "proto/wire/quorate.pb.h"
 
 namespace quorate::inbox {

@@ -76,7 +76,7 @@ FAMILIES = (
            "If a finding proves harmless, run `quorate audit explain ID --reason TEXT`. Later audits still list it, and pass.",
            "In an audit", (Use("client/audit/finding.cpp", rf"case Kind::\w+: return {CODE}"),)),
     Family("States of a replica", "node/replication/states.toml", "`quorate status` and `quorate-node database status` show these.",
-           "As a replica's state", (Use("node/replication/states.cpp", rf"return {CODE};"),)),
+           "As a replica's state", (Use("node/replication/rows.cpp", rf"return {CODE};"),)),
 )
 
 

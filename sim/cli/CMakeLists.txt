@@ -1,8 +1,8 @@
 # The simulator's two programs: runs, swarms, sweeps, planted bugs, shrinking and replays. One code is linked once with
 # the transparent group and once with the real one; quorate-sim --mode real runs the other.
 quorate_module(sim/cli
-  SOURCES availability.cpp hashes.cpp program.cpp progress.cpp replay.cpp run.cpp shrink.cpp format.cpp sweep.cpp mutants.cpp
-  APART run/attackers.cpp run/chaos.cpp run/visits.cpp run/plan.cpp run/rsa_roots.cpp run/simulation.cpp run/workloads.cpp
+  SOURCES availability.cpp hashes.cpp program.cpp commands.cpp replay.cpp run.cpp shrink.cpp format.cpp sweep.cpp mutants.cpp
+  APART run/simulation.cpp run/chaos.cpp run/visits.cpp run/plan.cpp run/rsa_roots.cpp run/workloads.cpp
         run/shrink.cpp run/child.cpp run/mutants.cpp run/swarm.cpp run/sweep.cpp
   APART replay/replay.cpp
   PUBLIC quorate::client_audit quorate::client_ceremony quorate::crypto_base quorate::crypto_rsa quorate::node_core

@@ -13,7 +13,6 @@
 #include "sim/availability/report.h"
 #include "sim/availability/scenario.h"
 #include "sim/cli/commands.h"
-#include "sim/cli/progress.h"
 #include "sim/cli/run/simulation.h"
 
 namespace quorate::sim {

@@ -20,7 +20,6 @@
 #include "proto/wire/quorate.pb.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/format.h"
-#include "sim/cli/progress.h"
 #include "sim/cli/run/shrink.h"
 #include "sim/cli/run/swarm.h"
 #include "sim/cli/run/workloads.h"

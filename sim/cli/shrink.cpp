@@ -8,7 +8,6 @@
 #include "platform/text/strings.h"
 #include "sim/cli/commands.h"
 #include "sim/cli/format.h"
-#include "sim/cli/progress.h"
 #include "sim/cli/run/shrink.h"
 
 namespace quorate::sim {

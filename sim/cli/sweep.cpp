@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/cli/commands.h"
-#include "sim/cli/progress.h"
 #include "sim/cli/run/simulation.h"
 #include "sim/cli/run/sweep.h"
 

@@ -7,7 +7,7 @@ quorate_module(sim/scenarios
           operators/operators.cpp
   APART cluster.cpp swept.cpp sample_requests.cpp commands/command.cpp commands/roots.cpp revocation/keeper.cpp
         revocation/oracle.cpp revocation/scenes.cpp revocation/stage.cpp
-  APART acme/applicant.cpp acme/front_end_host.cpp acme/internet.cpp acme/oracle.cpp acme/play.cpp acme/shape.cpp
+  APART acme/applicant.cpp acme/front_end_host.cpp acme/internet.cpp acme/oracle.cpp acme/play.cpp
         acme/thief.cpp people/clients.cpp people/play.cpp people/oracle.cpp people/staff.cpp
   APART replicas/clients.cpp replicas/connection.cpp replicas/faults.cpp replicas/oracle.cpp replicas/play.cpp
         replicas/site.cpp years/play.cpp

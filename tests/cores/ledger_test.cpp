@@ -11,7 +11,6 @@
 #include "proto/ceremony/signing_session.h"
 #include "proto/ledger/receipt.h"
 #include "proto/wire/decode.h"
-#include "proto/wire/shape.h"
 #include "tests/cores/quorum_fixture.h"
 
 namespace quorate::testing {

@@ -6,7 +6,7 @@
 #include "client/ceremony/dealer.h"
 #include "client/ceremony/proposal.h"
 #include "crypto/rsa/envelope.h"
-#include "proto/ceremony/rsa_dealing.h"
+#include "proto/ceremony/rsa.h"
 #include "tests/cores/quorum_fixture.h"
 #include "tests/support/rsa_vectors.h"
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "proto/ceremony/certificate.h"
+#include "proto/ceremony/transcript.h"
 #include "tests/cores/confirmed_ceremony.h"
 #include "tests/cores/quorum_fixture.h"
 #include "tests/support/failing_disk.h"

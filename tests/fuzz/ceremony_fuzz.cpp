@@ -9,7 +9,7 @@
 #include "proto/ceremony/message.h"
 #include "proto/ceremony/proposal.h"
 #include "proto/ceremony/retirement.h"
-#include "proto/ceremony/rsa_dealing.h"
+#include "proto/ceremony/rsa.h"
 #include "proto/ceremony/waiting_file.h"
 #include "proto/ssh/armour.h"
 #include "tests/fuzz/promise.h"

@@ -1,6 +1,6 @@
 // Signed messages and account keys: what is read is read the same from its own text.
 
-#include "proto/acme/account.h"
+#include "proto/acme/order.h"
 #include "proto/oidc/jwk.h"
 #include "tests/fuzz/promise.h"
 

@@ -7,7 +7,7 @@
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/signing/failure.h"
-#include "client/operations/trust/home_lists.h"
+#include "client/operations/trust/follow_trust.h"
 #include "client/rpc/catching_up.h"
 #include "crypto/base/printable.h"
 

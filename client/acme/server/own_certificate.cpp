@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "client/keys/applicant.h"
-#include "client/keys/new_key.h"
+#include "client/keys/certificate_files.h"
 #include "client/operations/certificates/x509_certificate.h"
 #include "platform/os/open_file.h"
 

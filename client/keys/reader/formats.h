@@ -46,4 +46,17 @@ Unexpected<Error> in_hardware(std::string_view what);
 Unexpected<Error> too_costly(std::string_view command);
 Unexpected<Error> locked(const Passphrase& tried);
 
+// Which format a file has, by its content alone, and whatever editors, mail and chat made of it.
+
+// The one private key in it. Other text may stand around it, a second private key may not (but
+// inside one OpenPGP export). No message quotes what might be a secret.
+Result<Key> key_in_file(ByteView content, const Passphrase& passphrase, std::string_view choice);
+
+// The same for an RSA key, whose numbers are as exchange.h says.
+Result<Wiped> rsa_key_in_file(ByteView content, const Passphrase& passphrase,
+                              std::string_view choice);
+
+Result<OpenPgpNumbers> openpgp_rsa_in_file(ByteView content, const Passphrase& passphrase,
+                                           std::string_view choice);
+
 }  // namespace quorate::key_file

@@ -11,7 +11,7 @@
 #include <sodium/core.h>
 
 #include "client/keys/exchange.h"
-#include "client/keys/reader/recognise.h"
+#include "client/keys/reader/formats.h"
 #include "platform/os/open_file.h"
 
 namespace quorate::key_file {

@@ -17,7 +17,7 @@
 #include "client/home/known_roots.h"
 #include "client/home/roster.h"
 #include "client/operations/base/error.h"
-#include "client/rpc/connected_nodes.h"
+#include "client/rpc/asks.h"
 #include "client/rpc/description.h"
 #include "client/rpc/forward.h"
 #include "proto/ceremony/epoch_record.h"

@@ -9,7 +9,7 @@
 #pragma once
 
 #include "client/keys/applicant.h"
-#include "client/keys/new_key.h"
+#include "client/keys/certificate_files.h"
 #include "client/keys/passphrase.h"
 #include "client/operations/signing/job.h"
 

@@ -4,7 +4,7 @@
 
 #include "client/keys/certificate_files.h"
 #include "client/operations/certificates/x509_root.h"
-#include "client/rpc/connected_nodes.h"
+#include "client/rpc/asks.h"
 #include "client/rpc/node_connections.h"
 #include "platform/os/open_file.h"
 #include "platform/text/strings.h"

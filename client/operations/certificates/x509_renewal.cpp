@@ -12,7 +12,7 @@
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
-#include "client/operations/signing/default_root.h"
+#include "client/operations/signing/job.h"
 #include "client/revocation/list_exchange.h"
 #include "crypto/base/printable.h"
 #include "platform/os/durable.h"

@@ -12,7 +12,7 @@
 #include "client/operations/revocation/revoke.h"
 #include "client/operations/roots/survey.h"
 #include "client/revocation/revocable.h"
-#include "client/rpc/connected_nodes.h"
+#include "client/rpc/asks.h"
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "client/operations/base/client.h"
-#include "client/status/diagnosis.h"
+#include "client/status/doctor_checks.h"
 #include "client/status/report.h"
 
 namespace quorate::operations {

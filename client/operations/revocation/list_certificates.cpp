@@ -4,7 +4,7 @@
 
 #include "client/operations/audit/find_records.h"
 #include "client/operations/revocation/revoked_in_ledgers.h"
-#include "client/operations/trust/home_lists.h"
+#include "client/operations/trust/follow_trust.h"
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 #include "proto/statement/kinds.h"

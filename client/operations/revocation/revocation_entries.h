@@ -10,7 +10,7 @@
 
 #include "client/home/trust_folder.h"
 #include "client/operations/base/client.h"
-#include "client/revocation/certificate.h"
+#include "client/revocation/issued_certificate.h"
 #include "proto/statement/revocation_list.h"
 
 namespace quorate::operations {

@@ -4,7 +4,7 @@
 
 #include "client/home/trust_folder.h"
 #include "client/operations/signing/request_signature.h"
-#include "client/operations/trust/home_lists.h"
+#include "client/operations/trust/follow_trust.h"
 #include "client/revocation/revoking.h"
 
 namespace quorate::operations {

@@ -12,8 +12,8 @@
 #include "client/operations/roots/survey.h"
 #include "client/operations/signing/request_signature.h"
 #include "client/rpc/leading.h"
-#include "proto/ceremony/certificate.h"
 #include "proto/ceremony/format.h"
+#include "proto/ceremony/transcript.h"
 
 namespace quorate::operations {
 

@@ -9,7 +9,6 @@
 #include "client/operations/roots/certify.h"
 #include "client/operations/roots/open_ceremonies.h"
 #include "client/operations/trust/follow_trust.h"
-#include "client/operations/trust/home_lists.h"
 #include "client/revocation/revoking.h"
 #include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"

@@ -9,7 +9,7 @@
 #include "client/operations/base/client.h"
 #include "client/status/report.h"
 #include "platform/text/strings.h"
-#include "proto/ceremony/certificate.h"
+#include "proto/ceremony/transcript.h"
 
 namespace quorate::operations {
 

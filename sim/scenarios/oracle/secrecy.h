@@ -19,8 +19,8 @@
 #include "crypto/frost/dealer.h"
 #include "crypto/frost/package.h"
 #include "node/core/message.h"
-#include "proto/ceremony/certificate.h"
 #include "proto/ceremony/epoch_record.h"
+#include "proto/ceremony/transcript.h"
 #include "sim/crypto/residue.h"
 
 namespace quorate::sim {

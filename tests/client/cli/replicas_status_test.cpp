@@ -4,7 +4,7 @@
 
 #include "client/cli/format_status.h"
 #include "client/rpc/catching_up.h"
-#include "client/status/diagnosis.h"
+#include "client/status/doctor_checks.h"
 #include "proto/wire/health.h"
 #include "proto/wire/quorate.pb.h"
 #include "tests/support/dealer.h"

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "client/rpc/catching_up.h"
-#include "client/status/diagnosis.h"
+#include "client/status/doctor_checks.h"
 #include "tests/support/dealer.h"
 
 namespace quorate::cli {

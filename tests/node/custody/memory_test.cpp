@@ -1,4 +1,4 @@
-#include "node/custody/memory.h"
+#include "node/custody/locked_memory.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
@@ -7,8 +7,6 @@
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-#include "node/custody/guarded.h"
 
 namespace quorate::custody {
 namespace {

@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 #include <latch>
 
-#include "node/server/batch_threads.h"
+#include "node/server/worker.h"
 
 namespace quorate::server {
 

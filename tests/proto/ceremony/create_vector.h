@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "proto/ceremony/certificate.h"
+#include "proto/ceremony/transcript.h"
 #include "tests/support/dealer.h"
 #include "tests/support/known_answers.h"
 

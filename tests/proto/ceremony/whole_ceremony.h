@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "proto/ceremony/blame.h"
-#include "proto/ceremony/certificate.h"
+#include "proto/ceremony/transcript.h"
 #include "tests/support/dealer.h"
 #include "tests/support/seeded_entropy.h"
 

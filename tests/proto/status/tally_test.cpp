@@ -1,4 +1,4 @@
-#include "proto/status/tally.h"
+#include "proto/status/overview.h"
 
 #include <gtest/gtest.h>
 

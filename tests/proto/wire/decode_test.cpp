@@ -7,7 +7,6 @@
 #include <optional>
 
 #include "proto/wire/frame.h"
-#include "proto/wire/shape.h"
 #include "tests/proto/wire/raw.h"
 
 namespace quorate::wire {

@@ -1,4 +1,4 @@
-#include "node/prober/socket.h"
+#include "node/prober/probes.h"
 
 #include <netinet/in.h>
 #include <poll.h>

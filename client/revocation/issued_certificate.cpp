@@ -1,4 +1,4 @@
-#include "client/revocation/certificate.h"
+#include "client/revocation/issued_certificate.h"
 
 #include <algorithm>
 

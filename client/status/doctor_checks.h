@@ -1,4 +1,4 @@
-// Judges diagnosis.h: what is in order, what is wrong, and who should type what next.
+// Judges doctor_checks.h: what is in order, what is wrong, and who should type what next.
 
 #pragma once
 

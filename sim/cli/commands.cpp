@@ -1,4 +1,4 @@
-#include "sim/cli/progress.h"
+#include "sim/cli/commands.h"
 
 #include <algorithm>
 #include <iostream>

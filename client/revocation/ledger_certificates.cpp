@@ -1,6 +1,6 @@
 // Reading: what the ledgers say of each certificate. certificate_selection.cpp decides.
 
-#include "client/revocation/certificates.h"
+#include "client/revocation/ledger_certificates.h"
 
 #include <algorithm>
 #include <utility>
