@@ -1,5 +1,5 @@
 // Compares ledgers with each other: what was approved stands in the ledgers of a threshold of the
-// members of its epoch (cross_check.h), as the same request for the same document; and clocks agree.
+// members of its epoch, as the same request for the same document; and clocks agree.
 //
 // A request with too few approvals is *disputed* if, by their own word, so many members refused it that
 // the rest could not have signed. That is no proof, since a member can sign and record a refusal. So

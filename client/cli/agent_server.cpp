@@ -33,8 +33,6 @@
 
 namespace quorate::agent {
 
-// The process at the other end of a Unix socket.
-
 // Messages with a u32 length in front, on a socket that is never waited for. It holds one message
 // in each direction, and wipes them: `ssh-add` sends private keys through.
 

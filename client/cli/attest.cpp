@@ -18,6 +18,8 @@
 
 namespace quorate::cli {
 
+using attest::RootOutcome;
+
 // The results of `quorate attest` and `quorate verify`, as text and as JSON.
 
 // `vouched for by eu, us, until …`, and a line for each root.
@@ -197,6 +199,64 @@ void add_params(CLI::App& command, AttestParams& params) {
            Need::optional, params.profile);
 }
 
+Json root_json(const RootOutcome& root) {
+  Json nodes = Json::array();
+  for (const coordinator::NodeReport& node : root.nodes) {
+    const std::optional<Code> known = code_of_number(node.code);
+    const bool is_refusal = node.conduct == coordinator::Conduct::refused && known.has_value();
+    nodes.push_back({{"name", node.name},
+                     {"code", is_refusal ? name(*known) : coordinator::name(node.conduct)},
+                     {"reason", node.reason}});
+  }
+  return {{"name", root.root},
+          {"outcome", attest::name(root.kind)},
+          {"code", root.code},
+          {"reason", root.reason},
+          {"nodes", nodes}};
+}
+
+struct LintArguments {
+  PolicyFile policy;
+  std::vector<std::string> leans;
+  std::string login;
+};
+
+CommandResult<std::vector<attestation::SoleIssuer>> leans_of(
+    const std::vector<std::string>& options) {
+  std::vector<attestation::SoleIssuer> out;
+  for (const std::string& option : options) {
+    const std::size_t sign = option.find('=');
+    if (sign == std::string::npos) {
+      return usage("--leans is " + option + ", but must have the form ROOT=ISSUER");
+    }
+    out.push_back({option.substr(0, sign), option.substr(sign + 1)});
+  }
+  return out;
+}
+
+CommandResult<Exit> lint_policy(const LintArguments& arguments, const Common& common,
+                                const Console& console) {
+  QUORATE_TRY(const LoadedPolicy loaded, load_policy(arguments.policy, common));
+  const attestation::Policy& policy = loaded.policy;
+  QUORATE_TRY(std::vector<attestation::SoleIssuer> leans, leans_of(arguments.leans));
+  if (!arguments.login.empty()) {
+    const auto browsers = attestation::leans_of_browsers(policy, arguments.login);
+    leans.insert(leans.end(), browsers.begin(), browsers.end());
+  }
+  const attestation::Lint lint = attestation::lint(policy, leans);
+  console.result(attestation::formatted(lint, policy),
+                 {{"fewest", lint.fewest},
+                  {"single_roots", lint.single_roots},
+                  {"single_operators", lint.single_operators},
+                  {"pairs", lint.pairs},
+                  {"operator_pairs", lint.operator_pairs},
+                  {"indispensable", lint.indispensable},
+                  {"smallest", lint.smallest},
+                  {"complete", lint.complete == attestation::Lint::Complete::yes},
+                  {"notes", lint.notes}});
+  return Exit::done;
+}
+
 }  // namespace
 
 void add_attest(CLI::App& program, Chosen& chosen) {
@@ -264,70 +324,6 @@ void add_verification(CLI::App& program, Chosen& chosen) {
            Need::optional, arguments.not_demanded);
   add_files(command, {"FILE", "attestations; - is standard input"}, arguments.files);
 }
-
-using attest::RootOutcome;
-
-namespace {
-
-Json root_json(const RootOutcome& root) {
-  Json nodes = Json::array();
-  for (const coordinator::NodeReport& node : root.nodes) {
-    const std::optional<Code> known = code_of_number(node.code);
-    const bool is_refusal = node.conduct == coordinator::Conduct::refused && known.has_value();
-    nodes.push_back({{"name", node.name},
-                     {"code", is_refusal ? name(*known) : coordinator::name(node.conduct)},
-                     {"reason", node.reason}});
-  }
-  return {{"name", root.root},
-          {"outcome", attest::name(root.kind)},
-          {"code", root.code},
-          {"reason", root.reason},
-          {"nodes", nodes}};
-}
-
-struct LintArguments {
-  PolicyFile policy;
-  std::vector<std::string> leans;
-  std::string login;
-};
-
-CommandResult<std::vector<attestation::SoleIssuer>> leans_of(
-    const std::vector<std::string>& options) {
-  std::vector<attestation::SoleIssuer> out;
-  for (const std::string& option : options) {
-    const std::size_t sign = option.find('=');
-    if (sign == std::string::npos) {
-      return usage("--leans is " + option + ", but must have the form ROOT=ISSUER");
-    }
-    out.push_back({option.substr(0, sign), option.substr(sign + 1)});
-  }
-  return out;
-}
-
-CommandResult<Exit> lint_policy(const LintArguments& arguments, const Common& common,
-                                const Console& console) {
-  QUORATE_TRY(const LoadedPolicy loaded, load_policy(arguments.policy, common));
-  const attestation::Policy& policy = loaded.policy;
-  QUORATE_TRY(std::vector<attestation::SoleIssuer> leans, leans_of(arguments.leans));
-  if (!arguments.login.empty()) {
-    const auto browsers = attestation::leans_of_browsers(policy, arguments.login);
-    leans.insert(leans.end(), browsers.begin(), browsers.end());
-  }
-  const attestation::Lint lint = attestation::lint(policy, leans);
-  console.result(attestation::formatted(lint, policy),
-                 {{"fewest", lint.fewest},
-                  {"single_roots", lint.single_roots},
-                  {"single_operators", lint.single_operators},
-                  {"pairs", lint.pairs},
-                  {"operator_pairs", lint.operator_pairs},
-                  {"indispensable", lint.indispensable},
-                  {"smallest", lint.smallest},
-                  {"complete", lint.complete == attestation::Lint::Complete::yes},
-                  {"notes", lint.notes}});
-  return Exit::done;
-}
-
-}  // namespace
 
 std::string formatted(const attest::Gathered& gathered) {
   std::string out = "vouched for by " + format_vouchers(gathered);

@@ -1,6 +1,4 @@
-// `quorate certs`.
-//
-// quorate certs: which certificates exist, and which of them must be renewed.
+// `quorate certs`: which certificates exist, and which of them must be renewed.
 
 #include <algorithm>
 #include <array>

@@ -41,8 +41,6 @@ struct GpgCall {
   std::vector<std::string> unknown;  // options that may change what is to be made
 };
 
-// The two wrappers. Inside client/cli/wrapper only.
-
 // They return false if the call is not for a root; then nothing was read or written.
 cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std::string>& words,
                                      const cli::RequestParams& request);

@@ -1,6 +1,4 @@
-// `quorate join` and `quorate defaults`, which make and change a home.
-//
-// quorate join: makes the home, and prints the card for the operators.
+// `quorate join` makes the home and prints its card. `quorate defaults` changes what it keeps.
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-// `quorate request`, `approve` and `decline`: work with requests that were saved or wait at the nodes.
+// Formats the requests that wait at the nodes, and an approver's answers to them.
 
 #pragma once
 
@@ -7,8 +7,6 @@
 #include "client/operations/requests/approve.h"
 
 namespace quorate::cli {
-
-// Formats the requests that wait at the nodes, and an approver's answers to them.
 
 Json json_of(const inbox::Summary& summary);
 // `request`, `nodes` and `other_nodes`

@@ -1,4 +1,4 @@
-// `quorate revoke` and `quorate krl`.
+// What `quorate revoke` prints. Other commands that revoke print the same.
 
 #pragma once
 

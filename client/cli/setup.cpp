@@ -260,6 +260,4 @@ void add_setup(CLI::App& program, Chosen& chosen) {
   add_setup_alerts(setup, chosen);
 }
 
-// quorate setup timer.
-
 }  // namespace quorate::cli

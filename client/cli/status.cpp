@@ -1,6 +1,5 @@
-// `quorate status`, `quorate blame` and `quorate introduce`.
-//
-// quorate status: which nodes answer, and how many more failures each root survives.
+// `quorate status`: which nodes answer, and how many more may fail. Also `quorate blame` and
+// `quorate introduce`.
 
 #include <algorithm>
 

@@ -19,12 +19,12 @@
 //
 //   [[route]]                            which request asks for what: routes.h
 //
-//   [ssh]                                for sshd: see core/ssh_login.h
+//   [ssh]                                for sshd: see judge.cpp
 //   roots = ["ssh-ed25519 AAAA…"]        whose certificates need an attestation beside them
 //   resource = "ssh/bastion"             and after it the account: ssh/bastion/root
 //   action = "login"
 //
-//   [tls]                                see core/tls_clients.h
+//   [tls]                                see proofs.h
 //   roots = ["ssh-rsa AAAA…"]            whose client certificates count; left out: anybody's
 //
 //   [login]  [status]                    sections of those modules, which read them

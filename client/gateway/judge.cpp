@@ -16,6 +16,11 @@
 
 namespace quorate::gateway {
 
+using attestation::Decision;
+using attestation::HeldKey;
+using attestation::NotDemanded;
+using attestation::Reason;
+
 // A login with an SSH certificate of a threshold root, which counts only with an attestation beside
 // it: the quorum that issued the certificate is one root, and the policy wants others too.
 //
@@ -38,11 +43,6 @@ struct SshLogin {
 
 // "user LF certificate LF", as the command writes it. The same errors.
 Result<SshLogin> read_login(std::string_view body, const SshSettings& settings);
-
-using attestation::Decision;
-using attestation::HeldKey;
-using attestation::NotDemanded;
-using attestation::Reason;
 
 // What everything in one question is judged by.
 struct Judge::Moment {

@@ -1,4 +1,4 @@
-// The gateway's mind: questions in, verdicts out. No socket, no clock.
+// Decides the gateway's questions. It has no socket and no clock.
 //
 //   Judge judge(config, memory, entropy);
 //   memory.begin(now_s);

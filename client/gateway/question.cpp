@@ -13,6 +13,8 @@
 namespace quorate::gateway {
 namespace {
 
+using nlohmann::json;
+
 constexpr std::string_view envoy_prefix = "/v1/envoy";
 constexpr std::string_view ingress_prefix = "/v1/ingress-nginx";
 
@@ -175,8 +177,6 @@ bool is_browser(const http::Request& request, const OriginalRequest& original) {
   const bool is_read = original.method == "GET" || original.method == "HEAD";
   return request.is_for_a_person() && (is_read || request.header("sec-fetch-mode").has_value());
 }
-
-using nlohmann::json;
 
 constexpr std::array shown_members = {"attestation", "session",     "dpop",   "challenge",
                                       "signature",   "certificate", "method", "url"};

@@ -9,7 +9,7 @@
 
 namespace quorate::gateway {
 
-// Methods of HTTP, whose case counts (RFC 9110, section 9.1). Inside client/gateway only.
+// Methods of HTTP, whose case counts (RFC 9110, section 9.1).
 
 // RFC 9110, RFC 5789, RFC 4918 and its kin, and what caches take.
 inline const std::vector<std::string_view>& known_methods() {

@@ -24,6 +24,29 @@ bool is_of(const statement::BatchName& name, const std::vector<ssh::PublicKey>& 
       roots, [&](const ssh::PublicKey& key) { return statement::root_id_of(key) == name.root_id; });
 }
 
+attestation::Fact<KnownBundles> known_bundles(const Config& config, const TrustKeeper* trust) {
+  if (!config.needs_bundle) return attestation::NotDemanded{};
+  if (trust == nullptr || trust->chain().links().empty()) return attestation::Unknown{};
+  return trust->chain().recent();
+}
+
+Result<Policy> load_policy(const Config& config, const PolicySource& source,
+                           const TrustKeeper* trust) {
+  QUORATE_TRY(const bool needs_bundle, Policy::needs_bundle(source.text, source.file));
+  if (!needs_bundle) return Policy::load(source.text, source.file, source.read);
+  if (!config.needs_bundle) {
+    return fail(Code::configuration,
+                source.file +
+                    " lists no roots: they come from the trust bundle, which gateway.toml"
+                    " does without (not_demanded)");
+  }
+  if (trust == nullptr || trust->chain().links().empty()) {
+    return fail(Code::configuration,
+                source.file + " lists no roots, and there is no trust bundle to take them from");
+  }
+  return Policy::load(source.text, source.file, trust->chain().links().back().contents);
+}
+
 }  // namespace
 
 bool BatchedCertificates::names(std::string_view entry, std::uint64_t now_s) const {
@@ -140,33 +163,6 @@ BatchedCertificates TrustKeeper::batched(const std::vector<ssh::PublicKey>& root
     out.lacking.emplace(name.root_id, name.hash);
   return out;
 }
-
-namespace {
-
-attestation::Fact<KnownBundles> known_bundles(const Config& config, const TrustKeeper* trust) {
-  if (!config.needs_bundle) return attestation::NotDemanded{};
-  if (trust == nullptr || trust->chain().links().empty()) return attestation::Unknown{};
-  return trust->chain().recent();
-}
-
-Result<Policy> load_policy(const Config& config, const PolicySource& source,
-                           const TrustKeeper* trust) {
-  QUORATE_TRY(const bool needs_bundle, Policy::needs_bundle(source.text, source.file));
-  if (!needs_bundle) return Policy::load(source.text, source.file, source.read);
-  if (!config.needs_bundle) {
-    return fail(Code::configuration,
-                source.file +
-                    " lists no roots: they come from the trust bundle, which gateway.toml"
-                    " does without (not_demanded)");
-  }
-  if (trust == nullptr || trust->chain().links().empty()) {
-    return fail(Code::configuration,
-                source.file + " lists no roots, and there is no trust bundle to take them from");
-  }
-  return Policy::load(source.text, source.file, trust->chain().links().back().contents);
-}
-
-}  // namespace
 
 Result<std::shared_ptr<const TrustState>> TrustState::of(const Config& config,
                                                          const PolicySource& source,

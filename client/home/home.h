@@ -5,7 +5,7 @@
 //   roster.learned             what the nodes' cards have added to it (roster_updates.h)
 //   defaults.toml              what commands take where no option says it (defaults.h)
 //   card                       what `quorate join` printed last
-//   identity.key               who we are to them (home.h)
+//   identity.key               who we are to them
 //   roots/NAME                 epoch records that we trust (known_roots.h)
 //   roots/NAME.certificate     of the ceremony that the record came from
 //   roots/NAME.public          of an imported key for releases: as its users have it

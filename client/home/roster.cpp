@@ -9,6 +9,7 @@
 
 namespace quorate::home {
 
+using settings::in_quotes;
 using settings::Section;
 
 namespace {
@@ -103,10 +104,6 @@ Result<Roster> load_roster(const Path& path) {
   }
   return parse_roster(*text, path.string());
 }
-
-// A roster as text, and what is asked of one.
-
-using settings::in_quotes;
 
 const RosterNode* Roster::find(std::string_view name) const {
   const auto found = std::find_if(nodes.begin(), nodes.end(),

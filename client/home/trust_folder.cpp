@@ -11,6 +11,8 @@
 namespace quorate::home {
 
 using attestation::Envelope;
+using attestation::HeldLists;
+using attestation::TrustChain;
 
 namespace {
 
@@ -37,6 +39,19 @@ std::set<Path> files_beginning_with(const Path& folder, std::string_view prefix)
     if (next->path().filename().string().starts_with(prefix)) files.insert(next->path());
   }
   return files;
+}
+
+constexpr std::size_t first_limit = 80;
+
+// A list of another root, or of another name, is left alone.
+Status take_stored(HeldLists& lists, const Path& file) {
+  QUORATE_TRY(const std::optional<Envelope> stored, read_list(file));
+  if (!stored) return Done{};
+  const auto taken = lists.take(*stored);
+  const bool is_of_another = !taken && (taken.error().code == Code::signature_invalid ||
+                                        taken.error().code == Code::field_not_allowed);
+  if (taken || is_of_another) return Done{};
+  return fail(Code::configuration, file.string() + ": " + taken.error().message);
 }
 
 }  // namespace
@@ -101,7 +116,7 @@ Status TrustFolder::write_krl(std::string_view krl_bytes, std::string_view signa
   return write_file(krl(), krl_bytes, everybody, Existing::replace);
 }
 
-// The part of trust_folder.h that is about batches, and about the lists of several roots.
+// Batches, and the lists of several roots.
 
 Result<std::vector<attestation::Envelope>> TrustFolder::all_lists() const {
   std::vector<attestation::Envelope> lists;
@@ -175,27 +190,6 @@ void TrustFolder::drop_unnamed_batches() const {
       std::filesystem::remove(file, ignored);
   }
 }
-
-using attestation::Envelope;
-using attestation::HeldLists;
-using attestation::TrustChain;
-
-namespace {
-
-constexpr std::size_t first_limit = 80;
-
-// A list of another root, or of another name, is left alone.
-Status take_stored(HeldLists& lists, const Path& file) {
-  QUORATE_TRY(const std::optional<Envelope> stored, read_list(file));
-  if (!stored) return Done{};
-  const auto taken = lists.take(*stored);
-  const bool is_of_another = !taken && (taken.error().code == Code::signature_invalid ||
-                                        taken.error().code == Code::field_not_allowed);
-  if (taken || is_of_another) return Done{};
-  return fail(Code::configuration, file.string() + ": " + taken.error().message);
-}
-
-}  // namespace
 
 Result<HeldTrust> HeldTrust::open(const Home& home) {
   HeldTrust held{TrustFolder(home.trust())};

@@ -91,7 +91,7 @@ Result<attestation::Envelope> read_envelope(const Path& path,
 Status write_envelope(const Path& path, const attestation::Envelope& envelope);
 
 // The trust bundles and revocation lists that this client trusts, durably: its home's trust folder
-// (trust_folder.h), with
+// as above, with
 //
 //   first                 SHA-256 of the first bundle's payload, in hex: the one thing it was told
 //   split-1.json, -2.json two bundles of one version, where somebody signed two

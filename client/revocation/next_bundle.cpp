@@ -105,48 +105,6 @@ Result<json> read_roots(Section& file, const BundleInputs& surroundings) {
   return json(roots);
 }
 
-}  // namespace
-
-ceremony::EpochRecord quorum_of_one(ceremony::EpochRecord imported) {
-  imported.members = {
-      0, 1, {{*frost::Identifier::make(ceremony::holder_index), imported.group_key()}}};
-  imported.key = dkg::Commitments{imported.group_key()};
-  return imported;
-}
-
-Result<Bytes> next_bundle(std::string_view text, const std::string& file,
-                          const BundleInputs& surroundings) {
-  QUORATE_TRY(Section section, Section::parse(text, file));
-  QUORATE_TRY(const std::uint64_t life_s, section.duration_s_or("life", usual_life_s));
-  QUORATE_TRY(const std::string update, section.text("update"));
-  QUORATE_TRY(Section revocation, section.section("revocation"));
-  QUORATE_TRY(const std::string list, revocation.text("list"));
-  QUORATE_TRY(const std::string list_root, revocation.text("root"));
-  QUORATE_CHECK(revocation.finish());
-  QUORATE_TRY(json roots, read_roots(section, surroundings));
-  QUORATE_CHECK(section.finish());
-
-  const attestation::TrustChain::Link* const before = surroundings.before;
-  const json bundle = {{"expires", surroundings.now_s + life_s},
-                       {"issued", surroundings.now_s},
-                       {"prev", to_hex(before == nullptr ? statement::Hash{} : before->hash)},
-                       {"revocation", {{"list", list}, {"root", list_root}}},
-                       {"roots", std::move(roots)},
-                       {"rules", {{"update", update}}},
-                       {"v", 1},
-                       {"version", before == nullptr ? 1 : before->contents.version + 1}};
-  const std::string payload = statement::canonical(bundle);
-  const ByteView bytes = bytes_of(payload);
-  // The one reader of bundles says whether it is one.
-  const auto contents = statement::parse_bundle(bytes);
-  if (!contents) return fail(Code::configuration, file + ": " + contents.error().message);
-  return Bytes(bytes.begin(), bytes.end());
-}
-
-using nlohmann::json;
-
-namespace {
-
 constexpr std::string_view head =
     "# What the next trust bundle says: `quorate trust propose` makes it from this file.\n"
     "life = \"90d\"\n";
@@ -207,6 +165,42 @@ bool update_members(json& root, const std::vector<ceremony::EpochRecord>& known)
 }
 
 }  // namespace
+
+ceremony::EpochRecord quorum_of_one(ceremony::EpochRecord imported) {
+  imported.members = {
+      0, 1, {{*frost::Identifier::make(ceremony::holder_index), imported.group_key()}}};
+  imported.key = dkg::Commitments{imported.group_key()};
+  return imported;
+}
+
+Result<Bytes> next_bundle(std::string_view text, const std::string& file,
+                          const BundleInputs& surroundings) {
+  QUORATE_TRY(Section section, Section::parse(text, file));
+  QUORATE_TRY(const std::uint64_t life_s, section.duration_s_or("life", usual_life_s));
+  QUORATE_TRY(const std::string update, section.text("update"));
+  QUORATE_TRY(Section revocation, section.section("revocation"));
+  QUORATE_TRY(const std::string list, revocation.text("list"));
+  QUORATE_TRY(const std::string list_root, revocation.text("root"));
+  QUORATE_CHECK(revocation.finish());
+  QUORATE_TRY(json roots, read_roots(section, surroundings));
+  QUORATE_CHECK(section.finish());
+
+  const attestation::TrustChain::Link* const before = surroundings.before;
+  const json bundle = {{"expires", surroundings.now_s + life_s},
+                       {"issued", surroundings.now_s},
+                       {"prev", to_hex(before == nullptr ? statement::Hash{} : before->hash)},
+                       {"revocation", {{"list", list}, {"root", list_root}}},
+                       {"roots", std::move(roots)},
+                       {"rules", {{"update", update}}},
+                       {"v", 1},
+                       {"version", before == nullptr ? 1 : before->contents.version + 1}};
+  const std::string payload = statement::canonical(bundle);
+  const ByteView bytes = bytes_of(payload);
+  // The one reader of bundles says whether it is one.
+  const auto contents = statement::parse_bundle(bytes);
+  if (!contents) return fail(Code::configuration, file + ": " + contents.error().message);
+  return Bytes(bytes.begin(), bytes.end());
+}
 
 std::string draft(const attestation::TrustChain::Link* before,
                   const std::vector<ceremony::EpochRecord>& known,

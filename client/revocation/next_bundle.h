@@ -13,7 +13,7 @@
 //   type, key, t, members               may be left out for a root that this client knows
 //   issuer, audience, jwks              of `oidc`, instead of `key`; `jwks` is a file, or its text
 //
-// Version, `prev` and the times are filled in. next_bundle.h writes such a file to begin with.
+// Version, `prev` and the times are filled in. draft() writes such a file to begin with.
 
 #pragma once
 

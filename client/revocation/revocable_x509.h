@@ -1,6 +1,6 @@
 // How people name an X.509 certificate that is to be revoked: by its file, or by root and serial.
 //
-//   tls:42A5CAAD…  tls:42:a5:ca:…  tls:0x42a5…    in any form of revocable_x509.h
+//   tls:42A5CAAD…  tls:42:a5:ca:…  tls:0x42a5…    in any of the forms below
 //   X509:<root id>:42a5caad…                      as a list has it
 
 #pragma once

@@ -84,7 +84,7 @@ struct NodePass {
 std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescription>& described,
                             ByteView request, Milliseconds timeout);
 
-// client/home over a client's connections.
+// The Nodes of client/home/nodes.h, over a client's connections.
 
 class ConnectedNodes final : public nodes::Nodes {
  public:

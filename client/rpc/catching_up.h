@@ -66,7 +66,7 @@ std::vector<NodeDescription> catch_up(NodeConnections& quorum, const ceremony::E
                                       std::vector<NodeDescription> answers, Milliseconds timeout);
 
 // Brings the roots of a home up to date with what the nodes have described: one after the other is
-// learned if it is new, caught up with (catching_up.h), and pinned in its newest proven epoch.
+// learned if it is new, caught up with, and pinned in its newest proven epoch.
 
 struct UpdatedRoot {
   ceremony::EpochRecord record;  // also where the home is read-only, and keeps an older one

@@ -17,14 +17,14 @@
 namespace quorate::driver {
 namespace {
 
+using nlohmann::json;
+
 constexpr int most_roots = 64;
 
 Result<Description> description_of(const wire::v1::Answer& answer, const home::RosterNode& node) {
   QUORATE_CHECK(expect_body(answer, wire::v1::Answer::kDescription));
   return decode(answer.description(), node);
 }
-
-using nlohmann::json;
 
 constexpr int most_profiles = 64;
 

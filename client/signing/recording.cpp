@@ -6,7 +6,7 @@
 
 namespace quorate::recording {
 
-// The numbers of events and actions in a recording. The module's own. A number is never used twice.
+// The numbers of events and actions in a recording. A number is never used twice.
 
 enum class EventTag : std::uint8_t {
   start = 1,
@@ -32,6 +32,10 @@ enum class ActionTag : std::uint8_t {
 };
 
 namespace {
+
+using coordinator::Event;
+using coordinator::Fresh;
+using frost::Identifier;
 
 void put(layout::Writer& out, const frost::EncodedCommitment& commitment) {
   out.u16(commitment.signer.number()).raw(commitment.hiding).raw(commitment.binding);
@@ -165,10 +169,6 @@ void put(layout::Writer& out, const coordinator::Failed& action) {
       .u64(action.report.sessions);
   put(out, action.report.nodes);
 }
-
-using coordinator::Event;
-using coordinator::Fresh;
-using frost::Identifier;
 
 constexpr std::size_t most_members = 64;
 constexpr std::size_t most_pairs = 1024;  // what a frame holds is less

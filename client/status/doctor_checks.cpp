@@ -1,5 +1,3 @@
-// The parts of diagnose(), and the words that they share.
-
 #include "client/status/doctor_checks.h"
 
 #include <algorithm>
@@ -43,6 +41,10 @@ std::string shell_word(std::string_view text);
 std::string own_name(const Facts& facts);
 
 namespace {
+
+using status::Difference;
+using status::NodeStatus;
+using status::RootStatus;
 
 constexpr unsigned others_write = 0022;
 constexpr unsigned others_use = 0077;
@@ -94,8 +96,6 @@ void check_key(const Facts& facts, Checks& out) {
   }
 }
 
-using status::Difference;
-using status::NodeStatus;
 using NodeList = std::vector<std::string>;
 
 constexpr const char* set_clock = "sudo timedatectl set-ntp true";
@@ -209,7 +209,6 @@ Check advice_on(const Difference& one) {
   return check;
 }
 
-using status::RootStatus;
 using RootList = std::vector<std::string>;
 
 // A root's certificate is announced a year before its end. From this close it is a problem.

@@ -1,4 +1,4 @@
-// Judges doctor_checks.h: what is in order, what is wrong, and who should type what next.
+// The checks of `quorate doctor`: what is in order, what is wrong, and who should type what next.
 
 #pragma once
 

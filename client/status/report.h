@@ -141,7 +141,7 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
 std::uint64_t time_of_most(const std::vector<driver::NodeDescription>& answers,
                            std::uint64_t own_s);
 
-// A quorum on a status page: what report.h found, and who cosigned each ledger, as the last
+// A quorum on a status page: what the report says, and who cosigned each ledger, as the last
 // `quorate audit pull` of this home left it.
 
 // Adds the report's roots and nodes, in its order.

@@ -13,6 +13,8 @@ namespace quorate::node {
 using ceremony::EpochRecord;
 using ceremony::Kind;
 using ceremony::Proposal;
+using config::PersonRole;
+using store::Consent;
 
 namespace {
 
@@ -152,9 +154,6 @@ Result<EpochRecord> stored_record(ByteView bytes) {
   if (!record) return fail(Code::io, "the stored record of a ceremony is damaged");
   return record;
 }
-
-using config::PersonRole;
-using store::Consent;
 
 // The person who signed, whoever it is.
 Result<std::string> ConsentCheck::signer(std::string_view name_space, ByteView message,

@@ -12,6 +12,8 @@
 
 namespace quorate::node {
 
+using handover::Note;
+
 // Who may give a note, and what stands in it.
 
 Result<std::optional<HandOvers::Row>> HandOvers::find_row(const ByteArray<32>& root_id,
@@ -148,8 +150,6 @@ void HandOvers::tidy(std::uint64_t now_s) {
 }
 
 // A member that waits: which notes it believes, and what it does with their parts.
-
-using handover::Note;
 
 namespace {
 

@@ -11,6 +11,9 @@ namespace quorate::node {
 
 using ceremony::Algorithm;
 using custody::Accusation;
+using custody::KeyKind;
+using store::CeremonyState;
+using store::Mark;
 
 namespace {
 
@@ -102,6 +105,10 @@ Combined combine_rsa(custody::Custody& custody, Arithmetic& arithmetic, const Re
   return NewShare{std::move(next.record), {share.key.id, share.sealed}};
 }
 
+Mark mark_to_destroy(KeyKind kind) {
+  return kind == KeyKind::share ? Mark::share_key_to_destroy : Mark::receive_key_to_destroy;
+}
+
 }  // namespace
 
 Result<ceremony::Dealt> deal_shares(custody::Custody& custody, Arithmetic& arithmetic,
@@ -161,18 +168,6 @@ BackgroundJobs::Key Arithmetic::key_of(const ceremony::Proposal& proposal, const
   for (const ByteView other : inputs.others) all.blob(other);
   return layout::sha256({all.bytes()});
 }
-
-using custody::KeyKind;
-using store::CeremonyState;
-using store::Mark;
-
-namespace {
-
-Mark mark_to_destroy(KeyKind kind) {
-  return kind == KeyKind::share ? Mark::share_key_to_destroy : Mark::receive_key_to_destroy;
-}
-
-}  // namespace
 
 TokenKeys::TokenKeys(store::Store& store, custody::Custody& custody)
     : store_(store), custody_(custody) {

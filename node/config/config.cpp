@@ -12,13 +12,6 @@
 
 namespace quorate::config {
 
-// The readers of what only a large node sets: the keys of its database, and `[limits]`. Inside
-// node/config only.
-
-// The reader of `[validation]`. Inside node/config only.
-
-// What people.d adds to node.toml. Inside node/config only.
-
 using ed25519::Point;
 using settings::Section;
 

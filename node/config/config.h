@@ -33,8 +33,6 @@ struct DatabaseSettings {
   friend bool operator==(const DatabaseSettings&, const DatabaseSettings&) = default;
 };
 
-// [web] in node.toml: where the node's status page and its metrics are.
-
 // The limits that a large deployment must raise: [limits] of node.toml. Each replica counts for itself.
 // The others are constants, in node/core/rate_limits.h.
 

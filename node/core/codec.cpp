@@ -139,74 +139,6 @@ Result<Ask> decode_cards(const v1::Cards& message) {
   return Ask(CardsAsk{std::move(cards)});
 }
 
-}  // namespace
-
-Result<Ask> decode(const v1::Ask& message) {
-  switch (message.body_case()) {
-    case v1::Ask::kDescribe: return decode_describe(message.describe());
-    case v1::Ask::kCommit: {
-      QUORATE_TRY(const RootId root, id(message.commit().root(), "a root id"));
-      return Ask(Commit{root, message.commit().epoch(), message.commit().count()});
-    }
-    case v1::Ask::kSign: {
-      const v1::SignRequest& sign = message.sign();
-      QUORATE_CHECK(check_count(sign.commitments_size(), most_commitments, "commitments"));
-      if (sign.proof() > 1) return fail(Code::malformed, "`proof` is 0 or 1");
-      if (sign.brief() > 1) return fail(Code::malformed, "`brief` is 0 or 1");
-      QUORATE_TRY(const RootId root, id(sign.root(), "a root id"));
-      return Ask(SignAsk{wire::copied(sign.request()), root, sign.epoch(),
-                         wire::still_encoded(sign.commitments()), wire::copied(sign.first()),
-                         sign.proof() == 1, sign.brief() == 1});
-    }
-    case v1::Ask::kCeremony: {
-      QUORATE_TRY(CeremonyAsk step, decode_ceremony(message.ceremony()));
-      return Ask(std::move(step));
-    }
-    case v1::Ask::kHistory:
-      if (message.history().packed() > 1) return fail(Code::malformed, "`packed` is 0 or 1");
-      return Ask(History{message.history().from(), message.history().count(),
-                         message.history().consistent_with(), message.history().packed() == 1});
-    case v1::Ask::kPublish: {
-      const v1::Publish& publish = message.publish();
-      QUORATE_CHECK(check_count(publish.signatures_size(), most_published, "signatures"));
-      return Ask(
-          Publish{publish.type(), wire::copied(publish.payload()), list(publish.signatures())});
-    }
-    case v1::Ask::kCosign: {
-      const v1::Cosign& cosign = message.cosign();
-      QUORATE_CHECK(check_count(cosign.consistency_size(), most_hashes, "hashes"));
-      Cosign ask{cosign.checkpoint(), cosign.from(), {}};
-      for (const std::string& field : cosign.consistency()) {
-        QUORATE_TRY(const auto hash, id(field, "a hash"));
-        ask.consistency.push_back(hash);
-      }
-      return Ask(std::move(ask));
-    }
-    case v1::Ask::kHeld:
-      return Ask(WantedHolding{message.held().type(), wire::copied(message.held().root()),
-                               message.held().number(), message.held().place()});
-    case v1::Ask::kGive: return decode_give(message.give());
-    case v1::Ask::kTake: return decode_take(message.take());
-    case v1::Ask::kStamp: return Ask(Stamp{wire::copied(message.stamp().terms())});
-    case v1::Ask::kLook:
-      return Ask(Validate{wire::copied(message.look().order()), message.look().place(),
-                          message.look().method()});
-    case v1::Ask::kInbox: return decode_inbox(message.inbox());
-    case v1::Ask::kCards: return decode_cards(message.cards());
-    case v1::Ask::kVisit: return Ask(Visit{wire::copied(message.visit().request())});
-    case v1::Ask::kTrial: {
-      const v1::Trial& trial = message.trial();
-      QUORATE_TRY(const RootId root, id(trial.root(), "a root id"));
-      return Ask(
-          Trial{root, trial.kind(), wire::copied(trial.key()), wire::copied(trial.request())});
-    }
-    case v1::Ask::BODY_NOT_SET: break;
-  }
-  return fail(Code::malformed, "an ask without a body");
-}
-
-namespace {
-
 void put(google::protobuf::RepeatedPtrField<v1::Signed>& field,
          const std::vector<Signed>& messages) {
   for (const Signed& message : messages) *field.Add() = wire::message_of(message);
@@ -391,6 +323,70 @@ void put(v1::Answer& answer, const Refused& refused) {
 }
 
 }  // namespace
+
+Result<Ask> decode(const v1::Ask& message) {
+  switch (message.body_case()) {
+    case v1::Ask::kDescribe: return decode_describe(message.describe());
+    case v1::Ask::kCommit: {
+      QUORATE_TRY(const RootId root, id(message.commit().root(), "a root id"));
+      return Ask(Commit{root, message.commit().epoch(), message.commit().count()});
+    }
+    case v1::Ask::kSign: {
+      const v1::SignRequest& sign = message.sign();
+      QUORATE_CHECK(check_count(sign.commitments_size(), most_commitments, "commitments"));
+      if (sign.proof() > 1) return fail(Code::malformed, "`proof` is 0 or 1");
+      if (sign.brief() > 1) return fail(Code::malformed, "`brief` is 0 or 1");
+      QUORATE_TRY(const RootId root, id(sign.root(), "a root id"));
+      return Ask(SignAsk{wire::copied(sign.request()), root, sign.epoch(),
+                         wire::still_encoded(sign.commitments()), wire::copied(sign.first()),
+                         sign.proof() == 1, sign.brief() == 1});
+    }
+    case v1::Ask::kCeremony: {
+      QUORATE_TRY(CeremonyAsk step, decode_ceremony(message.ceremony()));
+      return Ask(std::move(step));
+    }
+    case v1::Ask::kHistory:
+      if (message.history().packed() > 1) return fail(Code::malformed, "`packed` is 0 or 1");
+      return Ask(History{message.history().from(), message.history().count(),
+                         message.history().consistent_with(), message.history().packed() == 1});
+    case v1::Ask::kPublish: {
+      const v1::Publish& publish = message.publish();
+      QUORATE_CHECK(check_count(publish.signatures_size(), most_published, "signatures"));
+      return Ask(
+          Publish{publish.type(), wire::copied(publish.payload()), list(publish.signatures())});
+    }
+    case v1::Ask::kCosign: {
+      const v1::Cosign& cosign = message.cosign();
+      QUORATE_CHECK(check_count(cosign.consistency_size(), most_hashes, "hashes"));
+      Cosign ask{cosign.checkpoint(), cosign.from(), {}};
+      for (const std::string& field : cosign.consistency()) {
+        QUORATE_TRY(const auto hash, id(field, "a hash"));
+        ask.consistency.push_back(hash);
+      }
+      return Ask(std::move(ask));
+    }
+    case v1::Ask::kHeld:
+      return Ask(WantedHolding{message.held().type(), wire::copied(message.held().root()),
+                               message.held().number(), message.held().place()});
+    case v1::Ask::kGive: return decode_give(message.give());
+    case v1::Ask::kTake: return decode_take(message.take());
+    case v1::Ask::kStamp: return Ask(Stamp{wire::copied(message.stamp().terms())});
+    case v1::Ask::kLook:
+      return Ask(Validate{wire::copied(message.look().order()), message.look().place(),
+                          message.look().method()});
+    case v1::Ask::kInbox: return decode_inbox(message.inbox());
+    case v1::Ask::kCards: return decode_cards(message.cards());
+    case v1::Ask::kVisit: return Ask(Visit{wire::copied(message.visit().request())});
+    case v1::Ask::kTrial: {
+      const v1::Trial& trial = message.trial();
+      QUORATE_TRY(const RootId root, id(trial.root(), "a root id"));
+      return Ask(
+          Trial{root, trial.kind(), wire::copied(trial.key()), wire::copied(trial.request())});
+    }
+    case v1::Ask::BODY_NOT_SET: break;
+  }
+  return fail(Code::malformed, "an ask without a body");
+}
 
 v1::Answer encode(const Answer& answer) {
   v1::Answer message;

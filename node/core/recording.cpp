@@ -4,7 +4,7 @@
 
 namespace quorate::recording {
 
-// Fields that several entries have. The module's own.
+// Fields that several entries have.
 
 inline constexpr std::size_t longest_text = std::size_t{4} * 1024 * 1024;
 

@@ -252,8 +252,6 @@ class FileBackend final : public Backend {
   bool is_shared_ = false;  // under that mutex
 };
 
-using std::filesystem::path;
-
 }  // namespace
 
 Status initialize(const path& directory, ByteView passphrase, const Argon2Cost& cost,

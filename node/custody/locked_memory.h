@@ -19,7 +19,7 @@ namespace quorate::custody {
 class GuardedMemory {
  public:
   // Zeroed. Ends the process when the system gives no memory at all; that it could not be *locked*
-  // is not noticed here but by check_memory_lock() at the start (locked_memory.h).
+  // is not noticed here but by check_memory_lock() at the start.
   explicit GuardedMemory(std::size_t size);
   GuardedMemory(GuardedMemory&& other) noexcept;
   GuardedMemory& operator=(GuardedMemory&& other) noexcept;

@@ -1,5 +1,3 @@
-// Indexing and erasing. aging.cpp moves segments.
-
 #include "node/ledger/aging.h"
 
 #include <algorithm>

@@ -1,5 +1,3 @@
-// Which segments there are, and removing files that are not theirs.
-
 #include "node/ledger/archive.h"
 
 #include <algorithm>

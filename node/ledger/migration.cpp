@@ -59,8 +59,6 @@ Status copy_verdicts(store::Store& store, std::uint64_t ended_before_s) {
   }
 }
 
-using store::Query;
-
 // Over the row of the same leaf, where pruning has not come to it yet.
 Status put_old_rows(store::Database& database, const StoredVerdict& stored,
                     const RowSignatures& signatures) {

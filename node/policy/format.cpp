@@ -16,6 +16,9 @@
 #include "proto/encoding/layout.h"
 
 namespace quorate::policy {
+
+using nlohmann::json;
+
 namespace {
 
 std::string whom(const ClaimRule& rule, const Contents& contents) {
@@ -111,35 +114,6 @@ std::string format_profile(const Profile& profile, const Contents& contents) {
     out += entry("revocation", "needs a list that is not past its time");
   return out + format_limits(profile) + entry("hash", to_hex(profile.hash));
 }
-
-}  // namespace
-
-std::string formatted(const Policy& policy) {
-  const Contents& contents = policy.contents();
-  std::string out;
-  for (const Profile& profile : contents.profiles) {
-    out += (out.empty() ? "" : "\n") + format_profile(profile, contents);
-  }
-  if (out.empty()) return "No profile: this node signs nothing.\n";
-  for (const auto& [issuer, login] : contents.login_rules) {
-    out += "\n`quorate login` with " + issuer + " asks under the profile " + login.profile +
-           (login.admits_guests ? "; clients that nobody admitted may connect for it.\n"
-                                : "; only admitted clients may connect.\n");
-  }
-  for (const details::Successor& one : contents.successors) {
-    out += "\nThe root " + one.by + " replaces " + one.root +
-           (one.renewals_from == 0
-                ? "; no date is set for renewals to move over.\n"
-                : "; renewals move over from " + calendar::utc(one.renewals_from) + ".\n");
-  }
-  return out;
-}
-
-// What distinguishes two policies by meaning: over their canonical JSON, so that no key is missed.
-
-using nlohmann::json;
-
-namespace {
 
 // Goes down into objects that both have, and names what differs by its path.
 void compare(const std::string& path, const json& before, const json& after,
@@ -318,6 +292,29 @@ details::GroupDigest digest_of(const Group& group, const Contents& contents) {
 }
 
 }  // namespace
+
+std::string formatted(const Policy& policy) {
+  const Contents& contents = policy.contents();
+  std::string out;
+  for (const Profile& profile : contents.profiles) {
+    out += (out.empty() ? "" : "\n") + format_profile(profile, contents);
+  }
+  if (out.empty()) return "No profile: this node signs nothing.\n";
+  for (const auto& [issuer, login] : contents.login_rules) {
+    out += "\n`quorate login` with " + issuer + " asks under the profile " + login.profile +
+           (login.admits_guests ? "; clients that nobody admitted may connect for it.\n"
+                                : "; only admitted clients may connect.\n");
+  }
+  for (const details::Successor& one : contents.successors) {
+    out += "\nThe root " + one.by + " replaces " + one.root +
+           (one.renewals_from == 0
+                ? "; no date is set for renewals to move over.\n"
+                : "; renewals move over from " + calendar::utc(one.renewals_from) + ".\n");
+  }
+  return out;
+}
+
+// What distinguishes two policies by meaning: over their canonical JSON, so that no key is missed.
 
 std::vector<std::string> differences(const Policy& before, const Policy& after) {
   std::vector<std::string> out;

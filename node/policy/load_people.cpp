@@ -15,6 +15,9 @@
 #include "proto/wire/cards.h"
 
 namespace quorate::policy {
+
+using config::PersonFile;
+
 namespace {
 
 constexpr Longest longest_age{86'400, "1d"};
@@ -220,6 +223,99 @@ Status read_members(Section& section, const std::string& file, Group& group, Con
   return Done{};
 }
 
+Unexpected<Error> expected_at(const PersonFile& file, std::size_t line, const std::string& key,
+                              const std::string& what) {
+  return fail(Code::configuration, file.place(line) + ": `" + key + "`: expected " + what);
+}
+
+Status add_identifiers(const PersonFile& file, Person& person, Contents& contents) {
+  for (const PersonFile::Key& key : file.keys) {
+    if (const auto taken = claim_key(key.key, {file.file, key.line}, person, contents))
+      return expected_at(file, key.line, "keys", *taken);
+  }
+  for (const PersonFile::Subject& one : file.subjects) {
+    if (contents.issuer(one.issuer) == nullptr) {
+      return expected_at(file, one.line, "issuer",
+                         "the name of an [[issuer]], not `" + printable(one.issuer) + "`");
+    }
+    if (const auto taken =
+            claim_subject({one.issuer, one.subject}, {file.file, one.line}, person, contents))
+      return expected_at(file, one.line, "subject", *taken);
+  }
+  for (const PersonFile::Word& thumb : file.accounts) {
+    if (const auto taken = claim_account(thumb.text, {file.file, thumb.line}, person, contents))
+      return expected_at(file, thumb.line, "acme", *taken);
+  }
+  return Done{};
+}
+
+// Null if `what` is new; it is then noted as standing at `place`.
+const Location* earlier_place(const std::string& what, const Location& place, Contents& contents) {
+  const auto [found, is_new] = contents.places.emplace(what, place);
+  return is_new ? nullptr : &found->second;
+}
+
+std::string taken_by(const std::string& what, const std::string& which, const std::string& owner,
+                     const Location& first, const Location& second) {
+  if (first.file == second.file)
+    return "each " + what + " only once in this file: " + which + " belongs to " + owner +
+           " already";
+  return "each " + what + " only once: " + which + " belongs to " + owner + " in " + first.text();
+}
+
+constexpr std::size_t most_scopes = 16;
+constexpr std::size_t scope_limit = 255;
+
+// RFC 6749 section 3.3.
+bool is_scope(const std::string& text) {
+  return !text.empty() && text.size() <= scope_limit && is_printable(text) &&
+         text.find_first_of(" \"\\") == std::string::npos;
+}
+
+Status read_scopes(Section& section, LoginRule& login) {
+  QUORATE_TRY(const std::vector<Item> items, section.items("scopes"));
+  for (const Item& item : items) {
+    if (!is_scope(item.text))
+      return section.expected("scopes", item,
+                              "one scope in each item, as in [\"email\", \"groups\"]");
+    if (item.text != "openid") login.scopes.insert(item.text);
+  }
+  if (login.scopes.size() > most_scopes)
+    return section.expected("scopes", "at most " + std::to_string(most_scopes) + " scopes");
+  return Done{};
+}
+
+bool takes_tokens_of(const Profile& profile, const std::string& issuer, const Contents& contents) {
+  const auto is_known = [&](const std::string& member) {
+    return contents.person(member)->is_known_to(issuer);
+  };
+  return std::ranges::any_of(profile.groups, [&](const std::string& name) {
+    const Group& group = *contents.group(name);
+    return std::ranges::count(group.claims, issuer, &ClaimRule::issuer) > 0 ||
+           std::ranges::any_of(group.members, is_known);
+  });
+}
+
+details::Login offer_of(const LoginRule& login, const oidc::Issuer& issuer,
+                        const Profile& profile) {
+  const nlohmann::json ssh = profile.rules->to_json();
+  details::Login offer{issuer.identifier,
+                       issuer.audience,
+                       {login.scopes.begin(), login.scopes.end()},
+                       profile.root,
+                       profile.name,
+                       ssh.at("principals").at(0).get<std::string>(),
+                       ssh.at("key_id").is_null() ? "" : ssh.at("key_id").get<std::string>(),
+                       ssh.at("max_validity").get<std::uint64_t>(),
+                       ssh.at("extensions").get<std::vector<std::string>>(),
+                       issuer.trusted_email_claim,
+                       issuer.account_claim};
+  // These allow any value, and so name none that a login could ask for.
+  std::erase_if(offer.extensions, [](const std::string& one) { return one.ends_with("=*"); });
+  std::ranges::sort(offer.extensions);
+  return offer;
+}
+
 }  // namespace
 
 Result<std::string> read_name(Section& section, std::string_view key) {
@@ -316,105 +412,6 @@ Status read_group(Section& section, const std::string& file, Contents& contents)
 
 // The persons of people.d, and the rule that holds across all files: one owner for each name, key,
 // subject and account.
-
-using config::PersonFile;
-
-namespace {
-
-Unexpected<Error> expected_at(const PersonFile& file, std::size_t line, const std::string& key,
-                              const std::string& what) {
-  return fail(Code::configuration, file.place(line) + ": `" + key + "`: expected " + what);
-}
-
-Status add_identifiers(const PersonFile& file, Person& person, Contents& contents) {
-  for (const PersonFile::Key& key : file.keys) {
-    if (const auto taken = claim_key(key.key, {file.file, key.line}, person, contents))
-      return expected_at(file, key.line, "keys", *taken);
-  }
-  for (const PersonFile::Subject& one : file.subjects) {
-    if (contents.issuer(one.issuer) == nullptr) {
-      return expected_at(file, one.line, "issuer",
-                         "the name of an [[issuer]], not `" + printable(one.issuer) + "`");
-    }
-    if (const auto taken =
-            claim_subject({one.issuer, one.subject}, {file.file, one.line}, person, contents))
-      return expected_at(file, one.line, "subject", *taken);
-  }
-  for (const PersonFile::Word& thumb : file.accounts) {
-    if (const auto taken = claim_account(thumb.text, {file.file, thumb.line}, person, contents))
-      return expected_at(file, thumb.line, "acme", *taken);
-  }
-  return Done{};
-}
-
-// Null if `what` is new; it is then noted as standing at `place`.
-const Location* earlier_place(const std::string& what, const Location& place, Contents& contents) {
-  const auto [found, is_new] = contents.places.emplace(what, place);
-  return is_new ? nullptr : &found->second;
-}
-
-std::string taken_by(const std::string& what, const std::string& which, const std::string& owner,
-                     const Location& first, const Location& second) {
-  if (first.file == second.file)
-    return "each " + what + " only once in this file: " + which + " belongs to " + owner +
-           " already";
-  return "each " + what + " only once: " + which + " belongs to " + owner + " in " + first.text();
-}
-
-constexpr std::size_t most_scopes = 16;
-constexpr std::size_t scope_limit = 255;
-
-// RFC 6749 section 3.3.
-bool is_scope(const std::string& text) {
-  return !text.empty() && text.size() <= scope_limit && is_printable(text) &&
-         text.find_first_of(" \"\\") == std::string::npos;
-}
-
-Status read_scopes(Section& section, LoginRule& login) {
-  QUORATE_TRY(const std::vector<Item> items, section.items("scopes"));
-  for (const Item& item : items) {
-    if (!is_scope(item.text))
-      return section.expected("scopes", item,
-                              "one scope in each item, as in [\"email\", \"groups\"]");
-    if (item.text != "openid") login.scopes.insert(item.text);
-  }
-  if (login.scopes.size() > most_scopes)
-    return section.expected("scopes", "at most " + std::to_string(most_scopes) + " scopes");
-  return Done{};
-}
-
-bool takes_tokens_of(const Profile& profile, const std::string& issuer, const Contents& contents) {
-  const auto is_known = [&](const std::string& member) {
-    return contents.person(member)->is_known_to(issuer);
-  };
-  return std::ranges::any_of(profile.groups, [&](const std::string& name) {
-    const Group& group = *contents.group(name);
-    return std::ranges::count(group.claims, issuer, &ClaimRule::issuer) > 0 ||
-           std::ranges::any_of(group.members, is_known);
-  });
-}
-
-details::Login offer_of(const LoginRule& login, const oidc::Issuer& issuer,
-                        const Profile& profile) {
-  const nlohmann::json ssh = profile.rules->to_json();
-  details::Login offer{issuer.identifier,
-                       issuer.audience,
-                       {login.scopes.begin(), login.scopes.end()},
-                       profile.root,
-                       profile.name,
-                       ssh.at("principals").at(0).get<std::string>(),
-                       ssh.at("key_id").is_null() ? "" : ssh.at("key_id").get<std::string>(),
-                       ssh.at("max_validity").get<std::uint64_t>(),
-                       ssh.at("extensions").get<std::vector<std::string>>(),
-                       issuer.trusted_email_claim,
-                       issuer.account_claim};
-  // These allow any value, and so name none that a login could ask for.
-  std::erase_if(offer.extensions, [](const std::string& one) { return one.ends_with("=*"); });
-  std::ranges::sort(offer.extensions);
-  return offer;
-}
-
-}  // namespace
 
 std::optional<std::string> claim_name(const std::string& what, const std::string& name,
                                       const Location& place, Contents& contents) {

@@ -31,7 +31,7 @@ struct Breach {
 };
 using Check = std::optional<Breach>;
 
-// What a profile says in the section of its kind, such as [profile.ssh]. rules.h lists them.
+// What a profile says in the section of its kind, such as [profile.ssh].
 class Rules {
  public:
   virtual ~Rules() = default;

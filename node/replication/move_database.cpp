@@ -41,8 +41,11 @@ using RowProgress = std::function<void(std::uint64_t done, std::uint64_t all)>;
 
 namespace {
 
+using store::Column;
 using store::Database;
+using store::Query;
 using store::Store;
+using store::Table;
 
 // The server hears nothing while the file is migrated or the archive is read. A process that is killed
 // gives the lock back at once all the same.
@@ -54,14 +57,6 @@ constexpr const char* use_empty_database =
 constexpr std::string_view attempts_fact = "move-attempts";
 
 constexpr std::string_view bar_fact = "moved-to";  // of Store::bar_all_releases()
-
-using store::Column;
-
-using store::Database;
-
-using store::Query;
-
-using store::Table;
 
 // A page ends at either. One row may have a megabyte, and a server sends a page at once.
 constexpr std::size_t page_rows = 8192;

@@ -1,4 +1,5 @@
-// Which access statements and bundles this node may sign, and what it remembers of what it approved.
+// Trust bundles: those that clients bring, the operator's word about them, and which bundles and
+// access statements this node may sign.
 
 #include <algorithm>
 
@@ -14,6 +15,7 @@ namespace quorate::node::trust {
 using statement::BundleContents;
 using statement::Kind;
 using statement::RevocationContents;
+using statement::TrustRoot;
 
 namespace {
 
@@ -108,69 +110,6 @@ Status check_bundle(Rows& rows, const KnownRoots& own, const Statement& statemen
   }
   return Done{};
 }
-
-}  // namespace
-
-Status HeldTrust::may_sign(const Statement& statement) {
-  Rows rows(*database_);
-  switch (statement.kind) {
-    case Kind::ssh_user:
-    case Kind::ssh_user_chosen:
-    case Kind::ssh_host_chosen:
-    case Kind::ssh_host:
-    case Kind::file:
-    case Kind::apt:
-    case Kind::git:
-    case Kind::sums:
-    case Kind::rpm:
-    case Kind::repomd:
-    case Kind::minisign:
-    case Kind::nix:
-    case Kind::x509:
-    case Kind::crl:
-    case Kind::crl_with_batches:
-    case Kind::x509_root:
-    case Kind::x509_request:
-    case Kind::x509_chain:
-    case Kind::issuing_ca:
-    case Kind::x509_wide:
-    case Kind::x509_long:
-    case Kind::issuing_ca_wide:
-    case Kind::openpgp_certificate: return Done{};
-    case Kind::access: return check_access(*this, rows, statement);
-    case Kind::bundle: return check_bundle(rows, roots_, statement);
-    case Kind::revocation: QUORATE_CHECK(check_list(statement)); return Done{};
-    case Kind::krl: break;
-  }
-  QUORATE_CHECK(krl(statement));
-  return Done{};
-}
-
-Status HeldTrust::remember(const Statement& statement) {
-  Rows rows(*database_);
-  if (const auto* bundle = std::get_if<statement::Bundle>(&statement.body)) {
-    QUORATE_TRY(const BundleContents contents, statement::parse_bundle(bundle->payload));
-    const Hash hash = statement::bundle_hash(bundle->payload);
-    QUORATE_CHECK(rows.put_approved_bundle(contents.version, hash));
-    QUORATE_TRY(const std::optional<Hash> approved, rows.approved_bundle(contents.version));
-    // The same property from the other side: whoever forgot may_sign() writes no verdict.
-    if (approved != hash) return not_allowed("version: another bundle was approved");
-  }
-  if (const auto* list = std::get_if<statement::RevocationList>(&statement.body)) {
-    QUORATE_TRY(const RevocationContents contents, statement::parse_revocation(list->payload));
-    QUORATE_CHECK(rows.put_list_name(statement.root_id, contents.list));
-    QUORATE_IF_PLANTED(approval_binds,
-                       return rows.put_entries(statement.root_id, contents.entries, 0));
-  }
-  return Done{};
-}
-
-// The bundles that clients bring, and the operator's word about them.
-
-using statement::BundleContents;
-using statement::TrustRoot;
-
-namespace {
 
 Status check_form(const Envelope& envelope) {
   if (envelope.type != statement::revocation_type && envelope.type != statement::bundle_type &&
@@ -299,6 +238,62 @@ class BundleTaker {
 };
 
 }  // namespace
+
+Status HeldTrust::may_sign(const Statement& statement) {
+  Rows rows(*database_);
+  switch (statement.kind) {
+    case Kind::ssh_user:
+    case Kind::ssh_user_chosen:
+    case Kind::ssh_host_chosen:
+    case Kind::ssh_host:
+    case Kind::file:
+    case Kind::apt:
+    case Kind::git:
+    case Kind::sums:
+    case Kind::rpm:
+    case Kind::repomd:
+    case Kind::minisign:
+    case Kind::nix:
+    case Kind::x509:
+    case Kind::crl:
+    case Kind::crl_with_batches:
+    case Kind::x509_root:
+    case Kind::x509_request:
+    case Kind::x509_chain:
+    case Kind::issuing_ca:
+    case Kind::x509_wide:
+    case Kind::x509_long:
+    case Kind::issuing_ca_wide:
+    case Kind::openpgp_certificate: return Done{};
+    case Kind::access: return check_access(*this, rows, statement);
+    case Kind::bundle: return check_bundle(rows, roots_, statement);
+    case Kind::revocation: QUORATE_CHECK(check_list(statement)); return Done{};
+    case Kind::krl: break;
+  }
+  QUORATE_CHECK(krl(statement));
+  return Done{};
+}
+
+Status HeldTrust::remember(const Statement& statement) {
+  Rows rows(*database_);
+  if (const auto* bundle = std::get_if<statement::Bundle>(&statement.body)) {
+    QUORATE_TRY(const BundleContents contents, statement::parse_bundle(bundle->payload));
+    const Hash hash = statement::bundle_hash(bundle->payload);
+    QUORATE_CHECK(rows.put_approved_bundle(contents.version, hash));
+    QUORATE_TRY(const std::optional<Hash> approved, rows.approved_bundle(contents.version));
+    // The same property from the other side: whoever forgot may_sign() writes no verdict.
+    if (approved != hash) return not_allowed("version: another bundle was approved");
+  }
+  if (const auto* list = std::get_if<statement::RevocationList>(&statement.body)) {
+    QUORATE_TRY(const RevocationContents contents, statement::parse_revocation(list->payload));
+    QUORATE_CHECK(rows.put_list_name(statement.root_id, contents.list));
+    QUORATE_IF_PLANTED(approval_binds,
+                       return rows.put_entries(statement.root_id, contents.entries, 0));
+  }
+  return Done{};
+}
+
+// The bundles that clients bring, and the operator's word about them.
 
 Result<Taken> HeldTrust::take(const Envelope& envelope, const ByteArray<32>& client) {
   QUORATE_CHECK(check_form(envelope));

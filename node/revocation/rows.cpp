@@ -45,6 +45,25 @@ Result<BundleRow> read_split_bundle(const Query& from) {
   return row;
 }
 
+constexpr auto read_list = row_of<ListRow, RootId, std::uint64_t, Hash, std::string, std::uint64_t,
+                                  std::uint64_t, Bytes, Bytes>;
+
+Status write_list(store::Database& database, const char* sql, const ListRow& row) {
+  return database.run(sql, row.root_id, row.number, row.document, row.list, row.issued,
+                      row.next_update, row.payload, row.signature);
+}
+
+// The statement that writes these rows over the kept ones of the same documents.
+std::string kept_list_from(const std::string& rows) {
+  return "INSERT INTO holding_list_kept (root_id, number, document, list, issued, next_update,"
+         " payload, signature) " +
+         rows +
+         " ON CONFLICT (root_id, document)"
+         " DO UPDATE SET number = excluded.number, list = excluded.list,"
+         " issued = excluded.issued, next_update = excluded.next_update,"
+         " payload = excluded.payload, signature = excluded.signature";
+}
+
 }  // namespace
 
 Status Rows::create_tables() { return store::add_tables_of_trust(database_); }
@@ -133,29 +152,6 @@ Status Rows::put_trusted_bundle(const Hash& hash) {
 }
 
 // --- revocation lists and batches
-
-namespace {
-
-constexpr auto read_list = row_of<ListRow, RootId, std::uint64_t, Hash, std::string, std::uint64_t,
-                                  std::uint64_t, Bytes, Bytes>;
-
-Status write_list(store::Database& database, const char* sql, const ListRow& row) {
-  return database.run(sql, row.root_id, row.number, row.document, row.list, row.issued,
-                      row.next_update, row.payload, row.signature);
-}
-
-// The statement that writes these rows over the kept ones of the same documents.
-std::string kept_list_from(const std::string& rows) {
-  return "INSERT INTO holding_list_kept (root_id, number, document, list, issued, next_update,"
-         " payload, signature) " +
-         rows +
-         " ON CONFLICT (root_id, document)"
-         " DO UPDATE SET number = excluded.number, list = excluded.list,"
-         " issued = excluded.issued, next_update = excluded.next_update,"
-         " payload = excluded.payload, signature = excluded.signature";
-}
-
-}  // namespace
 
 Result<std::vector<RootId>> Rows::list_roots() {
   return database_.all(

@@ -15,54 +15,14 @@
 #include "platform/sql/files.h"
 
 namespace quorate::node {
-namespace {
-
-// With room for comments: the records themselves have a smaller limit.
-constexpr std::size_t anchors_file_limit = std::size_t{1024} * 1024;
-
-}  // namespace
-
-Result<std::string> read_text(const std::filesystem::path& file, Pipes pipes, std::size_t limit) {
-  Result<std::string> text = read_path(file, limit, pipes);
-  if (text) return text;
-  const bool lacks_node = text.error().code == Code::io && file.filename() == "node.toml";
-  return fail(
-      Code::configuration,
-      text.error().message + (lacks_node ? "; `quorate-node init` makes a node's directory" : ""));
-}
-
-Result<config::NodeConfig> read_config(const std::filesystem::path& directory) {
-  const std::string file = (directory / "node.toml").string();
-  QUORATE_TRY(const std::string text, read_text(file));
-  // A mistake in the policy must not keep an operator from the ledger, or from a ceremony.
-  QUORATE_TRY(const folder::Texts texts, folder::read_texts(directory));
-  std::vector<config::PersonFile> people;
-  for (const auto& [path, content] : texts) {
-    if (!path.starts_with(folder::people_folder) || path == folder::people_folder) continue;
-    QUORATE_TRY(config::PersonFile person,
-                folder::parse_person(content, (directory / path).string()));
-    people.push_back(std::move(person));
-  }
-  return config::parse(text, file, people);
-}
-
-Status complete_validation(config::NodeConfig& config, const std::filesystem::path& directory) {
-  if (!config.validation) return Done{};
-  validation::Settings& read = *config.validation;
-  read.prober = (directory / read.prober).string();
-  if (config.anchors_file.empty()) return Done{};
-  const std::filesystem::path file = directory / config.anchors_file;
-  QUORATE_TRY(const std::string text, read_text(file, Pipes::refused, anchors_file_limit));
-  Result<std::string> anchors = validation::parse_anchors(text);
-  if (!anchors) return fail(Code::configuration, file.string() + ": " + anchors.error().message);
-  read.dns.anchors = *std::move(anchors);
-  return validation::check(read);
-}
 
 using config::CustodySettings;
 using custody::Purpose;
 
 namespace {
+
+// With room for comments: the records themselves have a smaller limit.
+constexpr std::size_t anchors_file_limit = std::size_t{1024} * 1024;
 
 constexpr std::string_view identity_fact = "identity";
 constexpr std::string_view cosigner_fact = "cosigner";
@@ -134,6 +94,43 @@ bool names_database(const std::filesystem::path& directory) {
 }
 
 }  // namespace
+
+Result<std::string> read_text(const std::filesystem::path& file, Pipes pipes, std::size_t limit) {
+  Result<std::string> text = read_path(file, limit, pipes);
+  if (text) return text;
+  const bool lacks_node = text.error().code == Code::io && file.filename() == "node.toml";
+  return fail(
+      Code::configuration,
+      text.error().message + (lacks_node ? "; `quorate-node init` makes a node's directory" : ""));
+}
+
+Result<config::NodeConfig> read_config(const std::filesystem::path& directory) {
+  const std::string file = (directory / "node.toml").string();
+  QUORATE_TRY(const std::string text, read_text(file));
+  // A mistake in the policy must not keep an operator from the ledger, or from a ceremony.
+  QUORATE_TRY(const folder::Texts texts, folder::read_texts(directory));
+  std::vector<config::PersonFile> people;
+  for (const auto& [path, content] : texts) {
+    if (!path.starts_with(folder::people_folder) || path == folder::people_folder) continue;
+    QUORATE_TRY(config::PersonFile person,
+                folder::parse_person(content, (directory / path).string()));
+    people.push_back(std::move(person));
+  }
+  return config::parse(text, file, people);
+}
+
+Status complete_validation(config::NodeConfig& config, const std::filesystem::path& directory) {
+  if (!config.validation) return Done{};
+  validation::Settings& read = *config.validation;
+  read.prober = (directory / read.prober).string();
+  if (config.anchors_file.empty()) return Done{};
+  const std::filesystem::path file = directory / config.anchors_file;
+  QUORATE_TRY(const std::string text, read_text(file, Pipes::refused, anchors_file_limit));
+  Result<std::string> anchors = validation::parse_anchors(text);
+  if (!anchors) return fail(Code::configuration, file.string() + ": " + anchors.error().message);
+  read.dns.anchors = *std::move(anchors);
+  return validation::check(read);
+}
 
 Result<std::unique_ptr<custody::Backend>> open_backend(const std::filesystem::path& directory,
                                                        const CustodySettings& settings,

@@ -1,4 +1,4 @@
-// What stands behind the door.
+// What answers the asks that a node's server has read.
 
 #pragma once
 

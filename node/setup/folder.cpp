@@ -26,7 +26,9 @@
 
 namespace quorate::folder {
 
-// Which files of a node's directory are read. Inside node/setup only.
+using nlohmann::json;
+
+// Which files of a node's directory are read.
 
 inline constexpr const char* config_file = "node.toml";
 inline constexpr const char* policy_file = "policy.toml";
@@ -308,6 +310,20 @@ Status replace_file(const fs::path& file, const std::string& text) {
   return write_replacing(file, bytes_of(text), mode, Umask::ignored, hidden);
 }
 
+constexpr std::size_t report_limit = std::size_t{64} * 1024;
+constexpr std::size_t error_limit = 4096;
+
+// proc(5). The second field is the program's name in parentheses, which may hold blanks.
+std::optional<std::uint64_t> start_of(const std::string& process) {
+  constexpr std::size_t start_field = 19;  // counted from the state, which follows the name
+  const Result<std::string> text = read_path("/proc/" + process + "/stat", 4096, Pipes::refused);
+  const std::size_t name_end = text ? text->rfind(") ") : std::string::npos;
+  if (name_end == std::string::npos) return std::nullopt;
+  const auto fields = split(std::string_view(*text).substr(name_end + 2), ' ');
+  if (fields.size() <= start_field || fields[0] == "Z" || fields[0] == "X") return std::nullopt;
+  return whole_number(fields[start_field]);
+}
+
 }  // namespace
 
 Result<std::string> read_limited(const fs::path& file, std::size_t limit) {
@@ -364,26 +380,6 @@ Status write(const fs::path& directory, const Changes& changes) {
   for (const fs::path& folder : touched) QUORATE_CHECK(sync_folder(folder));
   return Done{};
 }
-
-using nlohmann::json;
-
-namespace {
-
-constexpr std::size_t report_limit = std::size_t{64} * 1024;
-constexpr std::size_t error_limit = 4096;
-
-// proc(5). The second field is the program's name in parentheses, which may hold blanks.
-std::optional<std::uint64_t> start_of(const std::string& process) {
-  constexpr std::size_t start_field = 19;  // counted from the state, which follows the name
-  const Result<std::string> text = read_path("/proc/" + process + "/stat", 4096, Pipes::refused);
-  const std::size_t name_end = text ? text->rfind(") ") : std::string::npos;
-  if (name_end == std::string::npos) return std::nullopt;
-  const auto fields = split(std::string_view(*text).substr(name_end + 2), ' ');
-  if (fields.size() <= start_field || fields[0] == "Z" || fields[0] == "X") return std::nullopt;
-  return whole_number(fields[start_field]);
-}
-
-}  // namespace
 
 Process this_process() { return {::getpid(), start_of("self").value_or(0)}; }
 

@@ -55,7 +55,7 @@ const char* postgres_schema();
 
 // Fails with `configuration` and the way out.
 Status check_right_to_make_tables(Database& database);
-// That each table of tables.h is logged, and has its columns with their types. Further columns and
+// That each of these tables is logged, and has its columns with their types. Further columns and
 // tables do no harm. Fails with `io`.
 Status check_postgres_tables(Database& database);
 

@@ -358,7 +358,7 @@ Status Verdicts::check_all(std::uint64_t size, const RecordOf& record_of) {
   }
 }
 
-// The part of verdicts.h that reads the keys of a batch at once.
+// Reads the keys of a batch at once.
 
 Status Verdicts::read_ahead(const Ahead& ahead) {
   if (database_.server() == nullptr) return Done{};

@@ -65,7 +65,7 @@ class ScratchFile {
 };
 
 // Sorts rows of bytes as memcmp() orders them. What exceeds the room's memory goes to a scratch file
-// in sorted runs, which are merged whenever the rows are read. external_sort.h is the same for values.
+// in sorted runs, which are merged whenever the rows are read. Sorted is the same for values.
 
 class Sorter {
  public:

@@ -8,8 +8,6 @@
 
 namespace quorate::http {
 
-// What may stand in a decoded text. Inside platform/http only.
-
 std::optional<std::string_view> Request::header(std::string_view lower_case_name) const {
   const auto found = headers.find(lower_case_name);
   if (found == headers.end()) return std::nullopt;

@@ -14,10 +14,10 @@
 namespace quorate::acme {
 namespace {
 
-constexpr std::string_view stamp_label = "acme-stamp";
-
 using x509::Name;
 using x509::NameType;
+
+constexpr std::string_view stamp_label = "acme-stamp";
 
 constexpr std::size_t common_name_limit = 64;
 constexpr std::size_t longest_identifier = 253;

@@ -15,7 +15,9 @@
 
 namespace quorate::attestation {
 
-// From the text of a policy to a Policy: only policy.cpp needs this.
+using nlohmann::json;
+
+// From the text of a policy to a Policy.
 
 class PolicyReader {
  public:
@@ -324,8 +326,6 @@ Status PolicyReader::check_operators() const {
   return require_.expected("distinct_operators",
                            "at most " + std::to_string(operators) + ", as many as the roots have");
 }
-
-using nlohmann::json;
 
 Result<std::set<Bytes>> keys_of(const statement::TrustRoot& root) {
   if (root.key) return std::set<Bytes>{root.key->blob()};

@@ -55,7 +55,7 @@ class Revocations {
 //
 //   HeldLists held(root, list);           // both as the trust bundle names them
 //   held.take(envelope)                   // whatever comes, in any order; store what is `newest`
-//   Revocations::of(held.contents())      // who is revoked: revocations.h
+//   Revocations::of(held.contents())      // who is revoked
 //
 // A list never gives way to an older one. Whether it is past its next update, Revocations says.
 

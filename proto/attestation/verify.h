@@ -51,7 +51,7 @@ namespace quorate::attestation {
 // names. Nothing in the envelope chooses a key, an algorithm or a root; roots are counted, and not
 // signatures.
 
-// Judges ID tokens: verify.h has one for the keys that a policy pins. Whoever fetches a
+// Judges ID tokens: there is one below for the keys that a policy pins. Whoever fetches a
 // provider's keys brings another.
 class TokenJudge {
  public:

@@ -49,7 +49,7 @@ Result<PartialBody> decode_partial(ByteView bytes);
 //
 //   slice body = u32 size ‖ raw32 root                                         sign("partials")
 //
-// where root is that of the RFC 6962 tree whose leaves are the partials' bodies (signing_session.h).
+// where root is that of the RFC 6962 tree whose leaves are the partials' bodies.
 //
 // If a client would take brief answers from all members of a session, it sends their commitments on
 // without decoding them. Nodes still test every point of the others. The client decodes a session's

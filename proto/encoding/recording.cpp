@@ -12,7 +12,7 @@
 
 namespace quorate::recording {
 
-// The bytes of header and entries, for both sides of the file. The module's own.
+// The bytes of header and entries, for both sides of the file.
 
 inline constexpr std::string_view magic = "QREC";
 inline constexpr std::size_t header_size = 6;

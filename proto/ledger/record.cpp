@@ -6,8 +6,8 @@
 
 namespace quorate::record {
 
-// What a verdict's decision implies for its other fields. Said from two sides: record.cpp demands
-// it of us before writing, record.cpp of others after reading.
+// What a verdict's decision implies for its other fields. It is checked before a record is written,
+// and after one is read.
 
 // Older auditors call every kind above 7 forged. So in bytes such a verdict is one of a file, with its
 // kind in the top byte of `revocation`, which no list's number reaches.
@@ -17,6 +17,7 @@ inline constexpr unsigned kind_shift = 56;
 
 namespace {
 
+using layout::Reader;
 using layout::Writer;
 
 constexpr std::uint8_t last_evidence_type = 3;
@@ -83,8 +84,6 @@ void write(Writer& out, const Refusals& refusals) {
 }
 
 void write(Writer& out, const People& people) { out.raw(people.before).raw(people.now); }
-
-using layout::Reader;
 
 Result<Verdict> read_verdict(Reader& in) {
   Verdict verdict;

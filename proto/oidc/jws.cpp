@@ -15,6 +15,8 @@
 namespace quorate::jose {
 namespace {
 
+using nlohmann::json;
+
 Result<std::optional<std::string>> header_text(const nlohmann::json& header, const char* member) {
   const auto found = header.find(member);
   if (found == header.end()) return std::optional<std::string>{};
@@ -57,8 +59,6 @@ constexpr std::array<Named, 10> names = {{{Algorithm::rs256, "RS256"},
                                           {Algorithm::es384, "ES384"},
                                           {Algorithm::es512, "ES512"},
                                           {Algorithm::eddsa, "EdDSA"}}};
-
-using nlohmann::json;
 
 // Runs over the text before anything is built from it.
 class Rules final : public json::json_sax_t {

@@ -36,7 +36,7 @@ struct Jws : Compact {
   std::optional<std::string> jwk;  // a JSON object, as text
 
   // Header and payload may be in any form of base64.
-  // `malformed`: as split(); the header is no object of jws.h, lacks `alg`, has `crit` or
+  // `malformed`: as split(); the header is no strict JSON object, lacks `alg`, has `crit` or
   // `b64`, or one of the members above is of another type.
   static Result<Jws> parse(std::string_view compact);
   // The same for a JSON object with `protected`, `payload` and `signature`, which has neither `header`

@@ -10,6 +10,9 @@
 #include "proto/oidc/jws.h"
 
 namespace quorate::oidc {
+
+using nlohmann::json;
+
 namespace {
 
 constexpr std::uint64_t never = std::numeric_limits<std::uint64_t>::max();
@@ -27,6 +30,13 @@ Result<KeySet> pinned_keys(const std::string& name,
   }
   return keys;
 }
+
+std::string id_of(const json& jwk) {
+  const auto id = jwk.find("kid");
+  return id != jwk.end() && id->is_string() ? id->get<std::string>() : "";
+}
+
+constexpr std::size_t longest_number = 9;  // thirty years
 
 }  // namespace
 
@@ -167,19 +177,6 @@ void Providers::start_fetch(Provider& provider, std::uint64_t now_ms) {
   fetches_.push_back({*provider.ticket, provider.issuer.name, provider.issuer.identifier,
                       provider.issuer.ca_file});
 }
-
-using nlohmann::json;
-
-namespace {
-
-std::string id_of(const json& jwk) {
-  const auto id = jwk.find("kid");
-  return id != jwk.end() && id->is_string() ? id->get<std::string>() : "";
-}
-
-constexpr std::size_t longest_number = 9;  // thirty years
-
-}  // namespace
 
 Result<KeySet> KeySet::parse(std::string_view text) {
   if (text.size() > largest_document) {

@@ -6,7 +6,7 @@
 //   providers.configure(issuers, pinned)         at the start, and when the policy is reloaded
 //   …  a Verifier (id_token_verifier.h) asks for keys; then, after each batch of asks:
 //   for (const Fetch& fetch : providers.take_fetches()) fetcher.start(fetch);
-//   …  and when the fetcher (fetch/fetcher.h) calls back, on the thread of the core:
+//   …  and when the fetcher (proto/io/provider_requests.h) calls back, on the thread of the core:
 //   providers.fetched(ticket, documents, now_ms);      // then judge again what was parked
 //
 // Whoever may ask can make a node turn to a provider, so what he causes is bounded: one fetch of an

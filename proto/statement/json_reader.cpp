@@ -6,6 +6,9 @@
 #include "proto/encoding/layout.h"
 
 namespace quorate::statement {
+
+using simdjson::dom::element;
+
 namespace {
 
 using simdjson::dom::element;
@@ -47,8 +50,6 @@ Result<element> parse_json(simdjson::dom::parser& parser, std::string_view text)
   QUORATE_CHECK(check(value, 0));
   return value;
 }
-
-using simdjson::dom::element;
 
 Result<JsonFields> JsonFields::of(element value, std::string_view what) {
   if (!value.is_object()) return fail(Code::malformed, std::string(what) + " is not an object");

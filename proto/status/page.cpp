@@ -49,7 +49,7 @@ class Html {
   std::string text_;
 };
 
-// How the status page looks, and the script that keeps it fresh. Inside proto/status only.
+// How the status page looks, and the script that keeps it fresh.
 
 extern const Markup style;
 extern const Markup script;

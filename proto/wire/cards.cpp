@@ -16,7 +16,7 @@
 
 namespace quorate::card {
 
-// Finds a card's armour in what arrived by chat or mail. Inside proto/wire only.
+// Finds a card's armour in what arrived by chat or mail.
 //
 // Beyond what ssh::from_armour() passes over, cards meet: UTF-16, BEGIN and END lines that were
 // wrapped or given typographic dashes, `|` and `#` in front of lines, the `=3D` of a mail that was

@@ -1,7 +1,7 @@
 // From what arrived to what a core can hold. docs/protocol/wire.md, "Channel".
 //
 // Decoding is strict and happens once, at the door. In this order:
-//   1. a walk over the raw bytes along the schema (decode.h): refuses more than 8,192 fields at all
+//   1. a walk over the raw bytes along the schema, check_shape(): refuses more than 8,192 fields at all
 //      depths together, before protobuf makes objects of them, unknown fields, wrong wire types and
 //      unset oneofs
 //   2. protobuf's own decoding, which refuses what is no UTF-8 in a `string`
@@ -56,7 +56,7 @@ constexpr std::size_t most_fields = 8'192;
 //   too_large   more than most_fields fields, counted at all depths together
 //   malformed   a field the schema does not know, or with another wire type than its own; a length
 //               that leads out of its message; a oneof with nothing set
-// What it accepts may still not be canonical: see decode.h.
+// What it accepts may still not be canonical: see step 3 above.
 Status check_shape(ByteView message, const google::protobuf::Descriptor& type);
 
 // What the writers and readers of texts and long lists share. Inside proto/wire only.

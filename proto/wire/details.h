@@ -92,7 +92,7 @@ namespace quorate::wire {
 
 // A node's details on the wire: what one side writes and the other reads.
 
-// Refuses with `too_large` beyond the limits of details.h, and with `malformed` for a list that does
+// Refuses with `too_large` beyond the limits above, and with `malformed` for a list that does
 // not ascend, a hash of another size, a root or profile that is no name, and a text that is not
 // printable ASCII. So all that it returns may be printed.
 Result<details::Details> decode(const v1::Details& message);

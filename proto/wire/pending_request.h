@@ -58,7 +58,7 @@ namespace quorate::wire {
 
 // The pending requests of a node's inbox on the wire: what one side writes and the other reads.
 
-// Refuses with `too_large` beyond the limits of pending_request.h, and with `malformed` for an id of another
+// Refuses with `too_large` beyond the limits above, and with `malformed` for an id of another
 // size or one that stands twice, an unknown state, a root or profile that is no name (the profile may
 // be empty), a time after the year 9999, and a text that is not printable ASCII. So all texts that it
 // returns may be printed. The caller checks that `request` decodes and has the pending request's id.

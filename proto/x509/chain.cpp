@@ -1,5 +1,3 @@
-// A chain as the root signs it, and its end. What verifiers make of one is in chain.cpp.
-
 #include "proto/x509/chain.h"
 
 #include <openssl/x509v3.h>

@@ -20,9 +20,9 @@
 
 namespace quorate::ed25519 {
 
-// SecretScalar hides nothing here: no constant time. It is still wiped, like the real one.
-
 using sim::Residue;
+
+// SecretScalar hides nothing here: no constant time. It is still wiped, like the real one.
 
 Scalar Scalar::of(std::uint16_t small) {
   Scalar scalar;
@@ -91,8 +91,6 @@ Scalar logarithm(const Point& point) {
   static_assert(sizeof(Scalar) == sizeof(ByteArray<32>));
   return std::bit_cast<Scalar>(point.bytes());
 }
-
-using sim::Residue;
 
 ByteArray<64> sha512(std::initializer_list<ByteView> parts) {
   crypto_hash_sha512_state state;
@@ -272,7 +270,6 @@ bool verifies_for(ByteView encoded_key, ByteView message, ByteView signature) {
   return *response == *commitment + c * Residue::of_canonical(half(encoded_key));
 }
 
-// verifies_for() stands beside verifies(), in transparent_group.cpp.
 bool is_usable_key(ByteView encoded) { return Point::parse(encoded).has_value(); }
 
 }  // namespace quorate::ed25519

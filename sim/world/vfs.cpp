@@ -16,6 +16,13 @@ constexpr int longest_name = 512;
 // When SQLite asks for the time, which none of our SQL does: a day in 2027, as it counts.
 constexpr sqlite3_int64 always_ms = 1'800'000'000'000 + 210'866'760'000'000;
 
+int full_name(sqlite3_vfs*, const char* name, int size, char* out) {
+  const std::size_t length = std::strlen(name);
+  if (length >= static_cast<std::size_t>(size)) return SQLITE_CANTOPEN;
+  std::memcpy(out, name, length + 1);
+  return SQLITE_OK;
+}
+
 }  // namespace
 
 // Made in memory of SQLite's.
@@ -249,13 +256,6 @@ int SqliteFile::access(sqlite3_vfs* vfs, const char* name, int flags, int* out) 
 // --- file systems
 
 namespace {
-
-int full_name(sqlite3_vfs*, const char* name, int size, char* out) {
-  const std::size_t length = std::strlen(name);
-  if (length >= static_cast<std::size_t>(size)) return SQLITE_CANTOPEN;
-  std::memcpy(out, name, length + 1);
-  return SQLITE_OK;
-}
 
 sqlite3_vfs file_system(const char* name, Disk* disk) {
   sqlite3_vfs made{};

@@ -234,8 +234,6 @@ std::string node_name(const home::Roster& roster, const ed25519::Point& identity
 
 std::uint64_t now_s() { return unix_s(); }
 
-// Client::default_root().
-
 CommandResult<std::string> Client::default_root(std::string_view purpose) {
   const std::string key(home::root_key(purpose));
   if (std::string named = home::value_of(defaults_, key); !named.empty()) return named;

@@ -12,7 +12,7 @@
 
 namespace quorate::operations {
 
-// What is empty comes from the home's defaults, but for the root: default_root.h.
+// What is empty comes from the home's defaults, but for the root: client/operations/signing/job.h.
 struct SshCertificateParams {
   RequestParams request;
   std::string key_id;

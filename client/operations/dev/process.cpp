@@ -27,6 +27,8 @@
 namespace quorate::dev {
 namespace {
 
+using boost::asio::ip::tcp;
+
 std::string message_of(int error) { return std::system_category().message(error); }
 
 std::vector<std::string> environment_without(std::string_view name) {
@@ -109,8 +111,6 @@ bool has_written(pid_t process, const Path& file) {
   const std::int64_t file_age_s = std::time(nullptr) - written.st_mtim.tv_sec;
   return file_age_s <= age_s + 1;  // whole seconds on both sides
 }
-
-using boost::asio::ip::tcp;
 
 // As the node itself will bind: a port whose last connections are still fading away is free.
 boost::system::error_code bind(tcp::acceptor& acceptor, std::uint16_t port) {

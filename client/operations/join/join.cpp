@@ -162,8 +162,6 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
   return Joined{std::move(made), stored.key.value_or(named), is_key_new, std::move(made_card)};
 }
 
-// usual_ssh_key() and make_missing_key().
-
 CommandResult<Path> usual_ssh_key() {
   const std::optional<std::string> user = home::Environment::of_process().home;
   if (!user) return usage("$HOME is not set, so there is no ~/.ssh", "name a key with --key");

@@ -26,8 +26,7 @@
 
 namespace quorate::operations {
 
-// The browser on this machine, and the port of loopback that it comes back to. Inside
-// client/operations/login only.
+// The browser on this machine, and the port of loopback that it comes back to.
 
 class BrowserReturn {
  public:

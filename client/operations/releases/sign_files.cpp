@@ -139,6 +139,8 @@ bool has_signature(const Path& file, const std::string& key_name, const ed25519:
          });
 }
 
+// Signs a Nix binary cache, with one request for each store path. Each .narinfo is replaced
+// atomically, so the next run continues one that was interrupted.
 class CacheSigner {
  public:
   CacheSigner(Client& client, const ceremony::EpochRecord& record, const SignParams& params)
@@ -438,9 +440,6 @@ CommandResult<SignedFiles> sign_files(Client& client, const SignParams& params,
   if (!params.request.save) warn_of_ended_key(client, record);
   return one;
 }
-
-// Signs a Nix binary cache, with one request for each store path. Each .narinfo is replaced
-// atomically, so the next run continues one that was interrupted.
 
 std::string sums_name(HashFunction function) {
   return function == HashFunction::sha256 ? "SHA256SUMS" : "SHA512SUMS";

@@ -9,6 +9,9 @@
 #include "proto/statement/x509.h"
 
 namespace quorate::operations {
+
+using statement::RevocationEntry;
+
 namespace {
 
 // Fails only if the home is left without it.
@@ -70,6 +73,32 @@ CommandError without_crl(CommandError problem, const std::string& root) {
   return problem;
 }
 
+CommandResult<Done> check_held_by_all(ListRoot& root, const std::vector<ed25519::Point>& members) {
+  std::vector<nodes::Node> asked = root.lists->nodes().all();
+  std::erase_if(asked, [&](const nodes::Node& node) {
+    return std::ranges::count(members, node.identity) == 0;
+  });
+  if (asked.size() < members.size())
+    return usage("every member of the root must get the old revocations, but some are not asked",
+                 "leave out --nodes");
+  CommandError lacking{
+      Exit::too_few, std::string(name(Code::too_few_nodes)),
+      "not every member holds the list with the old revocations",
+      "each node must be running, and must heed the revocation root (`quorate-node "
+      "list trust`); then run the command again"};
+  const statement::RootId& root_id = root.record.root_id();
+  const statement::Hash& document = root.lists->lists().newest(root_id).front()->document;
+  for (const nodes::Node& node : asked) {
+    const revocation::Shown& shown = root.lists->exchange().shown(node, root_id);
+    if (shown.newest.contains(document)) continue;
+    const Error why =
+        shown.problem.value_or(Error{Code::field_not_allowed, "it holds another list"});
+    lacking.nodes.push_back({node.name, std::string(name(why.code)), why.message});
+  }
+  if (lacking.nodes.empty()) return Done{};
+  return Unexpected(std::move(lacking));
+}
+
 }  // namespace
 
 std::optional<CommandError> renew_crls(Client& client, const ListRoot& list_root,
@@ -112,38 +141,6 @@ CommandResult<statement::Statement> crl_statement(const ListRoot& list_root,
   return new_statement(
       record, {crl_kind(record.root_id(), lists.contents().back()), profile, usual_life_s, body});
 }
-
-using statement::RevocationEntry;
-
-namespace {
-
-CommandResult<Done> check_held_by_all(ListRoot& root, const std::vector<ed25519::Point>& members) {
-  std::vector<nodes::Node> asked = root.lists->nodes().all();
-  std::erase_if(asked, [&](const nodes::Node& node) {
-    return std::ranges::count(members, node.identity) == 0;
-  });
-  if (asked.size() < members.size())
-    return usage("every member of the root must get the old revocations, but some are not asked",
-                 "leave out --nodes");
-  CommandError lacking{
-      Exit::too_few, std::string(name(Code::too_few_nodes)),
-      "not every member holds the list with the old revocations",
-      "each node must be running, and must heed the revocation root (`quorate-node "
-      "list trust`); then run the command again"};
-  const statement::RootId& root_id = root.record.root_id();
-  const statement::Hash& document = root.lists->lists().newest(root_id).front()->document;
-  for (const nodes::Node& node : asked) {
-    const revocation::Shown& shown = root.lists->exchange().shown(node, root_id);
-    if (shown.newest.contains(document)) continue;
-    const Error why =
-        shown.problem.value_or(Error{Code::field_not_allowed, "it holds another list"});
-    lacking.nodes.push_back({node.name, std::string(name(why.code)), why.message});
-  }
-  if (lacking.nodes.empty()) return Done{};
-  return Unexpected(std::move(lacking));
-}
-
-}  // namespace
 
 CommandResult<Done> enter_old_revocations(Client& client, const OldRevocations& old) {
   if (old.serials.empty()) return Done{};

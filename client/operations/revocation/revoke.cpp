@@ -50,7 +50,9 @@ struct RevocationOrder {
 namespace {
 
 using revocation::Goal;
+using revocation::Outcome;
 using statement::RevocationEntry;
+
 using Shortfall = revocation::Outcome::Shortfall;
 
 void warn_of_outcome(const revocation::Outcome& outcome, const Observer& observer) {
@@ -259,8 +261,6 @@ CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
 }
 
 constexpr std::size_t largest_order = std::size_t{64} * 1024 * 1024;
-
-using revocation::Outcome;
 
 CommandResult<Signature> sign_with_approval(Client& client, const ceremony::EpochRecord& record,
                                             const statement::Statement& statement,

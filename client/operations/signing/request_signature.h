@@ -56,7 +56,7 @@ struct Credentials {
       {};  // if there is neither a key nor an ID token: `requester` in the home
   TokenSource token = {};
   bool is_left_out = false;  // --unsigned: evidence is added later
-  // For a client that the nodes may not know: sign() shows them the request first (request_signature.h).
+  // For a client that the nodes may not know: sign() shows them the request first.
   bool visits = false;
 
   bool wants_key() const { return !is_left_out && (key || !token); }

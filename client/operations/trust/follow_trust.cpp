@@ -10,6 +10,7 @@ namespace quorate::operations {
 namespace {
 
 using attestation::Envelope;
+using driver::NodeHolding;
 using home::HeldTrust;
 
 // What an update has not done. It is reported at the end, when all that did arrive is written.
@@ -99,10 +100,6 @@ CommandResult<HeldTrust> followed(HeldTrust held) {
   if (!root && root.error().code != "bundle_expired") return Unexpected(root.error());
   return held;
 }
-
-using attestation::Envelope;
-using driver::NodeHolding;
-using home::HeldTrust;
 
 // How far a chain is searched. A node that invents versions must not keep the client busy forever.
 constexpr std::uint64_t most_versions = 4096;

@@ -19,6 +19,7 @@ namespace {
 
 using attestation::Envelope;
 using attestation::TrustChain;
+using ceremony::EpochRecord;
 using home::HeldTrust;
 using statement::BundleContents;
 using statement::TrustRoot;
@@ -228,8 +229,6 @@ bool is_published(const Path& file, const HeldTrust& held) {
   return found && std::ranges::count(held.chain()->links(), statement::bundle_hash(found->payload),
                                      &TrustChain::Link::hash) > 0;
 }
-
-using ceremony::EpochRecord;
 
 bool is_signed_by_own_root(const attestation::Envelope& envelope,
                            const statement::BundleContents& contents,

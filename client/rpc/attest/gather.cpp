@@ -14,9 +14,12 @@
 
 namespace quorate::attest {
 
+using attestation::Root;
+using coordinator::Conduct;
+using coordinator::NodeReport;
+
 // One root of the policy that is asked: a quorum for its signature, or one of its nodes for its
-// verdict. Each on connections of its own, so that all are asked at once. Inside client/rpc/attest
-// only.
+// verdict. Each on connections of its own, so that all are asked at once.
 
 // What came of it: the signature for the envelope where it vouched.
 struct RootResult {
@@ -57,7 +60,6 @@ class RootRequest {
   std::uint64_t deadline_ms_ = 0;
 };
 
-using attestation::Root;
 using Kind = RootOutcome::Kind;
 using Type = attestation::TrustRoot::Type;
 
@@ -347,8 +349,6 @@ std::vector<RootOutcome> Tally::outcomes() const {
   return out;
 }
 
-using coordinator::Conduct;
-using coordinator::NodeReport;
 using Kind = RootOutcome::Kind;
 
 namespace {

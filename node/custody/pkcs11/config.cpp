@@ -14,6 +14,8 @@
 namespace quorate::custody::pkcs11 {
 namespace {
 
+using layout::Reader;
+
 using Uri = Owned<P11KitUri, p11_kit_uri_free>;
 
 Unexpected<Error> wrong(const std::string& what) {
@@ -27,8 +29,6 @@ bool names_more_than_a_token(P11KitUri* uri) {
   p11_kit_uri_get_attributes(uri, &attributes);
   return attributes != 0 || p11_kit_uri_get_slot_id(uri) != static_cast<CK_SLOT_ID>(-1);
 }
-
-using layout::Reader;
 
 // In front of what has more to say than a way, the seal key's id and the canary; no way's number.
 constexpr std::uint8_t longer_form = 0;

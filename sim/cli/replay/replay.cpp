@@ -26,14 +26,18 @@
 
 namespace quorate::sim::replay {
 
-// The two kinds of recordings. The module's own.
+using ceremony::EpochRecord;
+using ed25519::Point;
+using ed25519::Scalar;
+
+// The two kinds of recordings.
 
 // Both fill in the report as far as they come; an error is what keeps them from going on.
 Status replay_client(recording::Reader& reader, const LinePrinter& tell, Report& report);
 Status replay_node(recording::Reader& reader, const std::filesystem::path& folder,
                    const LinePrinter& tell, Report& report);
 
-// What takes the place of a node's secrets, none of which is in a recording. The module's own.
+// What takes the place of a node's secrets, none of which is in a recording.
 
 // A token that keeps data keys as they are: what they protect is worth nothing.
 class StandInToken final : public custody::Backend {
@@ -79,6 +83,11 @@ Result<Report> replay(ByteView recording, const std::filesystem::path& folder,
 
 namespace {
 
+using recording::AnswerLine;
+using recording::ClientEntry;
+using recording::Entry;
+using recording::NodeEntry;
+
 // `12.304 s`, since the first entry.
 std::string format_time(std::uint64_t time_ms, std::uint64_t begin_ms) {
   const std::uint64_t since = time_ms >= begin_ms ? time_ms - begin_ms : 0;
@@ -88,9 +97,6 @@ std::string format_time(std::uint64_t time_ms, std::uint64_t begin_ms) {
   if (text.size() < 11) text.insert(0, 11 - text.size(), ' ');
   return text;
 }
-
-using recording::ClientEntry;
-using recording::Entry;
 
 // The core relies on its driver for these, and a file is no driver.
 class Order {
@@ -164,11 +170,6 @@ Result<std::optional<Entry>> replay_task(const Entry& first, recording::Reader& 
     differs(report, reader.count(), "the coordinator does something else when " + words);
   }
 }
-
-using ed25519::Point;
-using recording::AnswerLine;
-using recording::Entry;
-using recording::NodeEntry;
 
 // `config` stands in where the recording has the policy alone.
 Result<node::NodeFiles> files_of(const recording::PolicyTexts& texts,
@@ -521,59 +522,6 @@ void NodeReplay::compare(std::size_t entry, const std::string& who, const Answer
           "client " + who + ": then " + formatted(then) + "; now " + formatted(now));
 }
 
-}  // namespace
-
-Status replay_client(recording::Reader& reader, const LinePrinter& tell, Report& report) {
-  QUORATE_TRY(std::optional<Entry> task, next_of(reader, ClientEntry::task));
-  while (task) {
-    QUORATE_TRY(task, replay_task(*task, reader, tell, report));
-  }
-  return Done{};
-}
-
-Status replay_node(recording::Reader& reader, const std::filesystem::path& folder,
-                   const LinePrinter& tell, Report& report) {
-  QUORATE_TRY(const std::optional<Entry> first, reader.next());
-  if (!first || first->kind != static_cast<std::uint8_t>(NodeEntry::begin)) {
-    return fail(Code::malformed, "the recording does not begin with the node's start");
-  }
-  QUORATE_TRY(recording::Begin begin, recording::decode_begin(first->body));
-  NodeReplay replay(std::move(begin), folder, tell, report);
-  QUORATE_CHECK(replay.start());
-  while (true) {
-    QUORATE_TRY(const std::optional<Entry> entry, reader.next());
-    if (!entry) return Done{};
-    QUORATE_CHECK(replay.run(*entry, reader));
-  }
-}
-
-using ceremony::EpochRecord;
-using ed25519::Point;
-using ed25519::Scalar;
-
-Result<Bytes> StandInToken::wrap(const custody::KeyId& /*key*/, const custody::DataKey& data_key,
-                                 ByteView /*aad*/, Entropy& /*entropy*/) {
-  return Bytes(data_key.expose().begin(), data_key.expose().end());
-}
-
-Result<custody::DataKey> StandInToken::unwrap(const custody::KeyId& /*key*/, ByteView wrapped,
-                                              ByteView /*aad*/) {
-  custody::DataKey data_key;
-  if (wrapped.size() != data_key.expose().size()) {
-    return fail(Code::blob_damaged, "a stand-in's key has another size");
-  }
-  std::ranges::copy(wrapped, data_key.writable().begin());
-  return data_key;
-}
-
-Status StandInToken::create_key(const custody::KeyId& /*key*/, Entropy& /*entropy*/) {
-  return Done{};
-}
-Status StandInToken::destroy_key(const custody::KeyId& /*key*/) { return Done{}; }
-Result<bool> StandInToken::has_key(const custody::KeyId& /*key*/) { return true; }
-
-namespace {
-
 // The verification share of place i is the sum over k of i^k A_k. With A_0 and all others kept, A_1
 // is what is missing to `share`.
 Result<Point> fitting_coefficient(const EpochRecord& record, frost::Identifier place,
@@ -609,6 +557,51 @@ Result<store::RootRow> stand_in_rsa_root(EpochRecord record, frost::Identifier h
 }
 
 }  // namespace
+
+Status replay_client(recording::Reader& reader, const LinePrinter& tell, Report& report) {
+  QUORATE_TRY(std::optional<Entry> task, next_of(reader, ClientEntry::task));
+  while (task) {
+    QUORATE_TRY(task, replay_task(*task, reader, tell, report));
+  }
+  return Done{};
+}
+
+Status replay_node(recording::Reader& reader, const std::filesystem::path& folder,
+                   const LinePrinter& tell, Report& report) {
+  QUORATE_TRY(const std::optional<Entry> first, reader.next());
+  if (!first || first->kind != static_cast<std::uint8_t>(NodeEntry::begin)) {
+    return fail(Code::malformed, "the recording does not begin with the node's start");
+  }
+  QUORATE_TRY(recording::Begin begin, recording::decode_begin(first->body));
+  NodeReplay replay(std::move(begin), folder, tell, report);
+  QUORATE_CHECK(replay.start());
+  while (true) {
+    QUORATE_TRY(const std::optional<Entry> entry, reader.next());
+    if (!entry) return Done{};
+    QUORATE_CHECK(replay.run(*entry, reader));
+  }
+}
+
+Result<Bytes> StandInToken::wrap(const custody::KeyId& /*key*/, const custody::DataKey& data_key,
+                                 ByteView /*aad*/, Entropy& /*entropy*/) {
+  return Bytes(data_key.expose().begin(), data_key.expose().end());
+}
+
+Result<custody::DataKey> StandInToken::unwrap(const custody::KeyId& /*key*/, ByteView wrapped,
+                                              ByteView /*aad*/) {
+  custody::DataKey data_key;
+  if (wrapped.size() != data_key.expose().size()) {
+    return fail(Code::blob_damaged, "a stand-in's key has another size");
+  }
+  std::ranges::copy(wrapped, data_key.writable().begin());
+  return data_key;
+}
+
+Status StandInToken::create_key(const custody::KeyId& /*key*/, Entropy& /*entropy*/) {
+  return Done{};
+}
+Status StandInToken::destroy_key(const custody::KeyId& /*key*/) { return Done{}; }
+Result<bool> StandInToken::has_key(const custody::KeyId& /*key*/) { return true; }
 
 Result<store::RootRow> stand_in_root(ByteView record, const Point& recorded, const Point& own,
                                      StandInToken& token, Entropy& entropy) {

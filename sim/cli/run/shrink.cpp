@@ -15,8 +15,10 @@
 namespace quorate::sim {
 namespace {
 
-using Clock = std::chrono::steady_clock;
+using settings::Section;
 using std::chrono::milliseconds;
+
+using Clock = std::chrono::steady_clock;
 
 constexpr Time shortest_run = second;
 
@@ -271,8 +273,6 @@ Names without(const Names& all, std::size_t begin, std::size_t end) {
   rest.insert(rest.end(), all.begin() + static_cast<std::ptrdiff_t>(end), all.end());
   return rest;
 }
-
-using settings::Section;
 
 constexpr std::int64_t most_nodes = 64;
 constexpr std::int64_t most_of_anything = 100'000;

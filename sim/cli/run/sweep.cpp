@@ -25,7 +25,7 @@ struct SweptChanges {
   std::vector<Change> changes;  // one after the other
 };
 
-// The sweeps of a root of 2 of 3 that stays in one epoch. The module's own.
+// The sweeps of a root of 2 of 3 that stays in one epoch.
 
 enum class SweptWork {
   creation,     // from the nodes' first start

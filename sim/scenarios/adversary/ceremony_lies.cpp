@@ -205,9 +205,6 @@ constexpr std::array ceremony_strategies = {
                  silent_in_ceremonies},
 };
 
-using node::Answer;
-using node::Asked;
-
 std::optional<Time> shift_key(Liar& liar, NodeHost& node, const Asked& ask, Answer& answer) {
   return take_course(liar, node, ask, answer,
                      {.plan = {.shifts_key = true}, .only = ceremony::Kind::refresh});

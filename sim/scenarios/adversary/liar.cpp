@@ -8,6 +8,9 @@
 namespace quorate::sim {
 namespace {
 
+using ed25519::Scalar;
+using ed25519::SecretScalar;
+
 class OneLiar final : public Behaviour {
  public:
   OneLiar(const StrategyLine& line, World& world, Adversary& adversary)
@@ -34,9 +37,6 @@ std::vector<StrategyLine> all_lines() {
   }
   return all;
 }
-
-using ed25519::Scalar;
-using ed25519::SecretScalar;
 
 SecretScalar secret(const Scalar& value) {
   ByteArray<32> bytes = value.bytes();

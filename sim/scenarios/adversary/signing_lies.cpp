@@ -1,4 +1,4 @@
-// Lies about partial signatures.
+// Lies of a node that signs: about partial signatures, nonce commitments and records.
 
 #include <algorithm>
 #include <array>
@@ -16,9 +16,13 @@
 namespace quorate::sim {
 namespace {
 
+using ed25519::Point;
 using ed25519::Scalar;
+using frost::Commitment;
 using node::Answer;
 using node::Asked;
+using rsa::Integer;
+using signing::RsaBody;
 
 node::PartialAnswer* partial_in(Answer& answer) {
   return std::get_if<node::PartialAnswer>(&answer);
@@ -252,11 +256,6 @@ constexpr std::array answer_strategies = {
                  another_kind},
 };
 
-using ed25519::Point;
-using frost::Commitment;
-using node::Answer;
-using node::Asked;
-
 // No honest program holds such points: Point::parse() makes none. What leaves a liar need not be
 // possible.
 static_assert(std::is_trivially_copyable_v<Point>);
@@ -414,9 +413,6 @@ constexpr std::array pair_strategies = {
                  none_at_all},
 };
 
-using node::Answer;
-using node::Asked;
-
 std::optional<Time> change_verdict(Answer& answer,
                                    const std::function<void(record::SignedVerdict& verdict)>& lie) {
   auto* partial = std::get_if<node::PartialAnswer>(&answer);
@@ -497,9 +493,6 @@ constexpr std::array record_strategies = {
                  unsigned_verdict},
     StrategyLine{{"rewrite", Stage::records, "auditors are shown other records"}, rewrite},
 };
-
-using rsa::Integer;
-using signing::RsaBody;
 
 // Changes the partial, and the proof that repeats it, alike; both are truly signed.
 template <void (*lie)(Liar&, RsaBody&, const Integer& modulus)>

@@ -14,6 +14,7 @@ namespace {
 
 using attestation::Challenges;
 using attestation::HeldKey;
+using nlohmann::json;
 
 constexpr std::uint64_t day_s = 86'400;
 constexpr std::uint64_t long_enough_s = 400 * day_s;  // for every run
@@ -95,8 +96,6 @@ attestation::Revocations revocations_of(const SlowGateway& described, std::uint6
   QUORATE_INVARIANT(lists.has_value());
   return *std::move(lists);
 }
-
-using nlohmann::json;
 
 json sound_statement(const SlowGateway& gateway, Stream& stream, std::uint64_t now_s) {
   ByteArray<16> id{};

@@ -1,5 +1,3 @@
-// What is proposed, and what has happened to a node before it is repaired.
-
 #include "sim/scenarios/operators/operators.h"
 
 #include <algorithm>
@@ -8,6 +6,10 @@
 #include "crypto/base/invariant.h"
 
 namespace quorate::sim {
+
+using ceremony::Retirement;
+using ceremony_leader::Begin;
+
 namespace {
 
 constexpr const char* imported_root = "extra0";  // one that the policy has
@@ -243,9 +245,6 @@ ceremony_leader::Plan Operators::signed_plan(const Command& command) const {
 
 // A command from its first attempt to its last: resumed where it broke off, proposed anew where it is
 // spoiled.
-
-using ceremony::Retirement;
-using ceremony_leader::Begin;
 
 void Operators::attempt(const Running& running) {
   if (is_stopped_) return;

@@ -10,6 +10,7 @@ namespace quorate::sim {
 using ed25519::Point;
 using ed25519::PublicSum;
 using ed25519::Scalar;
+using frost::Commitment;
 using frost::Identifier;
 
 namespace {
@@ -322,19 +323,6 @@ void Attempt::exchange_signers(const Answered& session) {
   }
 }
 
-}  // namespace
-
-std::vector<Forgery> collude_and_forge(const Spoils& spoils, std::span<const Bytes> targets,
-                                       std::size_t trials) {
-  return Attempt(spoils, targets, trials).all();
-}
-
-using ed25519::Point;
-using ed25519::Scalar;
-using frost::Commitment;
-
-namespace {
-
 bool bit(const Scalar& number, std::size_t at) {
   return (number.bytes()[at / 8] >> (at % 8) & 1) != 0;
 }
@@ -391,6 +379,11 @@ Status check_sessions(const std::vector<StolenShare>& stolen,
 }
 
 }  // namespace
+
+std::vector<Forgery> collude_and_forge(const Spoils& spoils, std::span<const Bytes> targets,
+                                       std::size_t trials) {
+  return Attempt(spoils, targets, trials).all();
+}
 
 std::size_t Ros::sessions_needed() {
   const Scalar largest = Scalar() - Scalar::of(1);

@@ -15,6 +15,10 @@
 #include "proto/statement/statement.h"
 
 namespace quorate::sim {
+
+using ed25519::Point;
+using ed25519::Scalar;
+
 namespace {
 
 // Built anew from the request, as a client would.
@@ -53,6 +57,87 @@ void learn_sums(Span& span, const ceremony::Proposal& proposal,
     }
     span.learn(zero);
   }
+}
+
+// Forms are for the transparent group: the real one's scalars are larger.
+Residue residue_of(const Scalar& scalar) {
+  const std::optional<Residue> residue = Residue::parse(scalar.bytes());
+  QUORATE_INVARIANT(residue.has_value());
+  return *residue;
+}
+
+// One term for each secret, the newest first, none with the factor zero.
+template <typename Row>
+void put_in_order(Row& row) {
+  std::sort(row.begin(), row.end(),
+            [](const auto& a, const auto& b) { return a.secret > b.secret; });
+  auto out = row.begin();
+  for (auto term = row.begin(); term != row.end();) {
+    auto sum = *term;
+    for (++term; term != row.end() && term->secret == sum.secret; ++term) {
+      sum.factor = sum.factor + term->factor;
+    }
+    if (!sum.factor.is_zero()) *out++ = sum;
+  }
+  row.erase(out, row.end());
+}
+
+// row - factor * known. Both are in order.
+template <typename Row>
+Row difference(const Row& row, Residue factor, const Row& known) {
+  Row out;
+  out.reserve(row.size() + known.size());
+  auto ours = row.begin();
+  auto theirs = known.begin();
+  while (ours != row.end() || theirs != known.end()) {
+    const bool takes_ours =
+        theirs == known.end() || (ours != row.end() && ours->secret >= theirs->secret);
+    const bool takes_theirs =
+        ours == row.end() || (theirs != known.end() && theirs->secret >= ours->secret);
+    auto term = takes_ours ? *ours : *theirs;
+    const Residue before = takes_ours ? ours->factor : Residue();
+    term.factor = takes_theirs ? before - factor * theirs->factor : before;
+    if (takes_ours) ++ours;
+    if (takes_theirs) ++theirs;
+    if (!term.factor.is_zero()) out.push_back(term);
+  }
+  return out;
+}
+
+constexpr std::size_t start_size = 8;
+
+std::uint64_t start_of(const std::uint8_t* bytes) {
+  std::uint64_t start = 0;
+  std::memcpy(&start, bytes, start_size);
+  return start;
+}
+
+std::size_t slot_of(std::uint64_t start) {
+  return static_cast<std::size_t>(start * 0x9e3779b97f4a7c15ULL >> 48);
+}
+
+Bytes hex_of(ByteView bytes, bool is_upper) {
+  const std::string_view digits = is_upper ? "0123456789ABCDEF" : "0123456789abcdef";
+  Bytes out;
+  for (const std::uint8_t byte : bytes) {
+    out.push_back(static_cast<std::uint8_t>(digits[byte >> 4]));
+    out.push_back(static_cast<std::uint8_t>(digits[byte & 15U]));
+  }
+  return out;
+}
+
+// What base64 makes of the bytes where `before` others stand in front: only the characters that the
+// secret alone decides.
+Bytes base64_of(ByteView bytes, std::size_t before, int variant) {
+  Bytes padded(before, 0);
+  append(padded, bytes);
+  std::string text(sodium_base64_encoded_len(padded.size(), variant), '\0');
+  sodium_bin2base64(text.data(), text.size(), padded.data(), padded.size(), variant);
+  text.pop_back();  // the NUL that libsodium counts
+  const std::size_t skipped = (before * 8 + 5) / 6;
+  const std::size_t whole = padded.size() * 8 / 6;
+  const std::string inner = text.substr(skipped, whole - skipped);
+  return {inner.begin(), inner.end()};
 }
 
 }  // namespace
@@ -142,94 +227,6 @@ std::optional<std::string> Secrecy::learn(const ed25519::Point& node, const node
   }
   return std::nullopt;
 }
-
-using ed25519::Point;
-using ed25519::Scalar;
-
-namespace {
-
-// Forms are for the transparent group: the real one's scalars are larger.
-Residue residue_of(const Scalar& scalar) {
-  const std::optional<Residue> residue = Residue::parse(scalar.bytes());
-  QUORATE_INVARIANT(residue.has_value());
-  return *residue;
-}
-
-// One term for each secret, the newest first, none with the factor zero.
-template <typename Row>
-void put_in_order(Row& row) {
-  std::sort(row.begin(), row.end(),
-            [](const auto& a, const auto& b) { return a.secret > b.secret; });
-  auto out = row.begin();
-  for (auto term = row.begin(); term != row.end();) {
-    auto sum = *term;
-    for (++term; term != row.end() && term->secret == sum.secret; ++term) {
-      sum.factor = sum.factor + term->factor;
-    }
-    if (!sum.factor.is_zero()) *out++ = sum;
-  }
-  row.erase(out, row.end());
-}
-
-// row - factor * known. Both are in order.
-template <typename Row>
-Row difference(const Row& row, Residue factor, const Row& known) {
-  Row out;
-  out.reserve(row.size() + known.size());
-  auto ours = row.begin();
-  auto theirs = known.begin();
-  while (ours != row.end() || theirs != known.end()) {
-    const bool takes_ours =
-        theirs == known.end() || (ours != row.end() && ours->secret >= theirs->secret);
-    const bool takes_theirs =
-        ours == row.end() || (theirs != known.end() && theirs->secret >= ours->secret);
-    auto term = takes_ours ? *ours : *theirs;
-    const Residue before = takes_ours ? ours->factor : Residue();
-    term.factor = takes_theirs ? before - factor * theirs->factor : before;
-    if (takes_ours) ++ours;
-    if (takes_theirs) ++theirs;
-    if (!term.factor.is_zero()) out.push_back(term);
-  }
-  return out;
-}
-
-constexpr std::size_t start_size = 8;
-
-std::uint64_t start_of(const std::uint8_t* bytes) {
-  std::uint64_t start = 0;
-  std::memcpy(&start, bytes, start_size);
-  return start;
-}
-
-std::size_t slot_of(std::uint64_t start) {
-  return static_cast<std::size_t>(start * 0x9e3779b97f4a7c15ULL >> 48);
-}
-
-Bytes hex_of(ByteView bytes, bool is_upper) {
-  const std::string_view digits = is_upper ? "0123456789ABCDEF" : "0123456789abcdef";
-  Bytes out;
-  for (const std::uint8_t byte : bytes) {
-    out.push_back(static_cast<std::uint8_t>(digits[byte >> 4]));
-    out.push_back(static_cast<std::uint8_t>(digits[byte & 15U]));
-  }
-  return out;
-}
-
-// What base64 makes of the bytes where `before` others stand in front: only the characters that the
-// secret alone decides.
-Bytes base64_of(ByteView bytes, std::size_t before, int variant) {
-  Bytes padded(before, 0);
-  append(padded, bytes);
-  std::string text(sodium_base64_encoded_len(padded.size(), variant), '\0');
-  sodium_bin2base64(text.data(), text.size(), padded.data(), padded.size(), variant);
-  text.pop_back();  // the NUL that libsodium counts
-  const std::size_t skipped = (before * 8 + 5) / 6;
-  const std::size_t whole = padded.size() * 8 / 6;
-  const std::string inner = text.substr(skipped, whole - skipped);
-  return {inner.begin(), inner.end()};
-}
-
-}  // namespace
 
 LinearForm& LinearForm::add(const Point& image, const Scalar& factor) {
   // No Point is the identity, but where a planted bug lets it in. Its secret is zero.

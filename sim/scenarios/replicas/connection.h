@@ -21,7 +21,7 @@
 namespace quorate::sim::replicated {
 
 // One simulated database server: a SQLite file on a disk of its own, one lock, and a synchronous
-// standby. All its connections (connection.h) share that one open file. That is sound since only the
+// standby. All its connections share that one open file. That is sound since only the
 // holder of the lock has a transaction, which is rolled back before anybody else gets the lock.
 
 inline constexpr const char* database_file = "/node.db";

@@ -213,7 +213,7 @@ bool do_thresholds_overlap(const EpochRecord& epoch, std::int64_t corrupt) {
 
 }  // namespace
 
-// The part of oracle.h that asks the nodes.
+// What the oracle asks the nodes.
 
 void Oracle::probe_request(const EpochRecord& root, const std::string& who,
                            const statement::Statement& asked, const std::string& what) {

@@ -1,4 +1,4 @@
-// The workload `revocation`: an opening, some commands at random, and then scenes.cpp. It revokes its
+// The workload `revocation`: an opening, some commands at random, and then the end, without faults. It revokes its
 // own people, by name or by key, and those of the other workloads.
 //
 // Most ways to lose a revocation need three or four particular events in order, which chance alone
