@@ -6,7 +6,7 @@
 
 #include "crypto/base/system_entropy.h"
 #include "node/cli/commands.h"
-#include "node/custody/locked_memory.h"
+#include "node/custody/guarded.h"
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/server/directory.h"
 

@@ -16,7 +16,7 @@
 #include "node/cli/init_command.h"
 #include "node/cli/operator_options.h"
 #include "node/cli/owner.h"
-#include "node/custody/locked_memory.h"
+#include "node/custody/memory.h"
 #include "node/server/run.h"
 #include "platform/cli/command.h"
 #include "platform/cli/parse.h"

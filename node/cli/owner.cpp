@@ -15,7 +15,7 @@
 #include <optional>
 #include <vector>
 
-#include "node/custody/locked_memory.h"
+#include "node/custody/memory.h"
 #include "node/server/directory.h"
 #include "platform/os/process.h"
 

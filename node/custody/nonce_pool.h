@@ -25,7 +25,7 @@
 #include "crypto/frost/identifier.h"
 #include "crypto/frost/package.h"
 #include "crypto/frost/signer.h"
-#include "node/custody/locked_memory.h"
+#include "node/custody/guarded.h"
 #include "proto/ceremony/signing_session.h"
 
 namespace quorate::custody {

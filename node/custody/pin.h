@@ -8,7 +8,7 @@
 #include <string>
 
 #include "crypto/base/result.h"
-#include "node/custody/locked_memory.h"
+#include "node/custody/guarded.h"
 
 namespace quorate::custody {
 

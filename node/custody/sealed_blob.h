@@ -15,7 +15,7 @@
 #include "crypto/base/entropy.h"
 #include "crypto/base/result.h"
 #include "node/custody/backend.h"
-#include "node/custody/locked_memory.h"
+#include "node/custody/guarded.h"
 
 namespace quorate::custody {
 

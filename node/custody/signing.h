@@ -13,7 +13,7 @@
 #include "crypto/ed25519/point.h"
 #include "crypto/frost/signer.h"
 #include "node/custody/backend.h"
-#include "node/custody/locked_memory.h"
+#include "node/custody/guarded.h"
 
 namespace quorate::custody {
 

@@ -10,7 +10,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/rsa/integer.h"
 #include "node/core/codec.h"
-#include "node/custody/locked_memory.h"
+#include "node/custody/memory.h"
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/server/clocks.h"
 #include "node/server/directory.h"

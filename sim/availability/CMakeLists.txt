@@ -3,6 +3,6 @@
 quorate_module(sim/availability
   SOURCES analytic.cpp availability.cpp requests.cpp scenario.cpp lessons.cpp study.cpp timeline.cpp shares.cpp report.cpp
           page.cpp
-  ALONE  # it has the same functions as, for another reader
+  ALONE text.cpp  # it has the same functions as, for another reader
   PUBLIC quorate::crypto_base quorate::sim_world
   PRIVATE quorate::client_signing quorate::platform_text quorate::proto_ceremony nlohmann_json::nlohmann_json)

@@ -7,7 +7,7 @@
 #include <sys/mman.h>
 
 #include "crypto/base/invariant.h"
-#include "node/custody/locked_memory.h"
+#include "node/custody/guarded.h"
 
 namespace quorate::custody {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "crypto/base/invariant.h"
-#include "node/custody/locked_memory.h"
+#include "node/custody/guarded.h"
 #include "node/custody/pkcs11/engine.h"
 #include "node/custody/pkcs11/softhsm.h"
 #include "node/custody/sealed_blob.h"

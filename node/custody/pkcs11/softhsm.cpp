@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "crypto/base/invariant.h"
-#include "node/custody/locked_memory.h"
+#include "node/custody/guarded.h"
 #include "platform/os/durable.h"
 #include "platform/os/process.h"
 

@@ -1,4 +1,5 @@
-#include "node/custody/locked_memory.h"
+#include "node/custody/memory.h"
+#include "node/custody/guarded.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
-// Memory for secrets: locked, between guard pages and left out of core dumps, in a process that
-// others can't look into.
+// Secret bytes of any length in memory of their own: locked, between guard pages, left out of core
+// dumps and of forked children, wiped when they die.
 
 #pragma once
 
@@ -7,19 +7,15 @@
 #include <span>
 
 #include "crypto/base/bytes.h"
-#include "crypto/base/result.h"
 
 namespace quorate::custody {
-
-// Secret bytes of any length in memory of their own: locked, between guard pages, left out of core
-// dumps and of forked children, wiped when they die.
 
 // A fixed area of guarded memory. Each costs four pages of address space and some 30 µs, so there
 // are few and large ones: never one for every nonce.
 class GuardedMemory {
  public:
   // Zeroed. Ends the process when the system gives no memory at all; that it could not be *locked*
-  // is not noticed here but by check_memory_lock() at the start.
+  // is not noticed here but by check_memory_lock() at the start (memory.h).
   explicit GuardedMemory(std::size_t size);
   GuardedMemory(GuardedMemory&& other) noexcept;
   GuardedMemory& operator=(GuardedMemory&& other) noexcept;
@@ -41,17 +37,5 @@ class GuardedMemory {
   std::uint8_t* data_ = nullptr;
   std::size_t size_ = 0;
 };
-
-// What a process that will hold secrets does first (CUSTODY section 7). It protects against other
-// processes of the same user, core files and set-user-id programs; not against root.
-
-// The first lines of main: no core files, no ptrace and no /proc/PID/mem for others, no new
-// privileges. To be called again after a change of user id, which undoes the first. Fails with
-// `internal` where the kernel refuses.
-Status lock_down_process();
-
-// Whether pages can really be locked: sodium_malloc() does not tell when locking failed. Fails with
-// `configuration` and a sentence for the operator (raise LimitMEMLOCK).
-Status check_memory_lock();
 
 }  // namespace quorate::custody
