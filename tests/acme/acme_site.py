@@ -21,6 +21,7 @@ import sys
 import unittest
 import urllib.request
 
+import policy_text
 from acme_client import Client, Problem, is_address
 from local_quorum import Quorum
 from name_server import Resolver, Zone
@@ -93,12 +94,9 @@ class AcmeQuorum(Quorum):
         (self.folder / file).write_bytes(content.encode() if isinstance(content, str) else content)
         return self.folder / file
 
-    def add_policy(self, text, names=None):
-        self.edit("policy.toml", lambda policy: f"{policy}\n{text}\n", names)
-
     def allow_orders(self, profile, acme=ANY, more="", root="tls", per_name="100000/1d"):
-        self.add_policy(f'[[profile]]\nname = "{profile}"\nroot = "{root}"\nstatement = "x509"\nx509 = {{ {NAMES} }}\n'
-                        f'acme = {{ {acme}, per_name = "{per_name}" }}\n{more}')
+        rules = f"x509 = {{ {NAMES} }}", f'acme = {{ {acme}, per_name = "{per_name}" }}', more
+        self.add_policy(policy_text.profile(profile, root, "x509", *rules, groups=()))
 
     def admit(self, front_end, root):
         """`front_end` is what `quorate-acme init` printed."""
@@ -113,7 +111,7 @@ prober = "{self.folder}/{name}.sock"
 http_port = {HTTP_PORT}
 tls_port = {TLS_PORT}
 """, [name])
-        self.add_policy(f'[[profile]]\nname = "{root}-crl"\nroot = "{root}"\nstatement = "crl"\nrequester = {{ groups = ["requesters"] }}')
+        self.add_policy(policy_text.profile(f"{root}-crl", root, "crl"))
 
     def create_root(self, root, algorithm="ed25519"):
         self.run(f"quorate root {'create' if algorithm == 'ed25519' else 'deal'} {root} --purpose x509-ca --algorithm {algorithm}"

@@ -6,30 +6,16 @@
 #include "proto/statement/access_payload.h"
 #include "proto/statement/request.h"
 #include "tests/cores/gather.h"
+#include "tests/support/policy_text.h"
 
 namespace quorate::testing {
 namespace {
 
-constexpr const char* more_keepers = R"(
-[[group]]
-name = "administrators"
-members = ["admin"]
-[[profile]]
-name = "administrators-revoking"
-root = "revocations"
-statement = "revocation"
-requester = { groups = ["administrators"] }
-
-[[group]]
-name = "timers"
-members = ["dave"]
-[[profile]]
-name = "renewing"
-root = "revocations"
-statement = "revocation"
-requester = { groups = ["timers"] }
-revocation = { adds = "nothing" }
-)";
+const std::string more_keepers =
+    group("administrators", {"admin"}) +
+    profile("administrators-revoking", "revocations", "revocation", "administrators") +
+    group("timers", {"dave"}) + profile("renewing", "revocations", "revocation", "timers") +
+    "revocation = { adds = \"nothing\" }\n";
 
 class Revocation : public ::testing::Test {
  protected:

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/end_to_end/dev_quorum.h"
-#include "tests/end_to_end/policy_text.h"
+#include "tests/support/policy_text.h"
 
 namespace quorate::testing {
 namespace {
@@ -43,10 +43,10 @@ class Approvals : public DevQuorum {
     return "version = 1\n" + person("asker", {key("d/client/requester"), key("asker2")}) +
            person("carol", {key("carol"), key("carol2")}) + person("dave", {key("dave")}) +
            group("askers", {"asker"}) + group("approvers", {"asker", "carol", "dave"}) +
-           profile("releases", "files", "file", "askers") +
+           profile("releases", "files", "file", "askers") + requests_live_a_day +
            "[profile.file]\nnamespaces = [\"file\"]\n"
            "[[profile.approval]]\ncount = 2\ngroups = [\"approvers\"]\nwithin = \"12h\"\n" +
-           profile("certificates", "ssh-users", "ssh-user", "askers") +
+           profile("certificates", "ssh-users", "ssh-user", "askers") + requests_live_a_day +
            "[profile.ssh]\nprincipals = [\"alice\"]\nmax_validity = \"" + max_validity +
            "\"\nextensions = [\"permit-pty\"]\n";
   }

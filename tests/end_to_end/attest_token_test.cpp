@@ -6,6 +6,7 @@
 
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/end_to_end/provider.h"
+#include "tests/support/policy_text.h"
 
 namespace quorate::testing {
 namespace {
@@ -38,12 +39,9 @@ class AttestToken : public DevQuorum {
   static std::string nodes_policy() {
     return "version = 1\n[[issuer]]\nname = \"corp\"\nurl = \"" + provider_->issuer() +
            "\"\nca_file = \"" + provider_->ca_file().string() +
-           "\"\naudience = \"quorate\"\nalgorithms = [\"ES256\"]\n"
-           "[[person]]\nname = \"alice\"\noidc = [{ issuer = \"corp\", subject = \"" +
-           alice_ +
-           "\" }]\n[[group]]\nname = \"staff\"\nmembers = [\"alice\"]\n"
-           "[[profile]]\nname = \"by-token\"\nroot = \"access\"\nstatement = \"access\"\n"
-           "requester = { groups = [\"staff\"], evidence = \"oidc\" }\n"
+           "\"\naudience = \"quorate\"\nalgorithms = [\"ES256\"]\n" +
+           person_at_corp("alice", alice_) + group("staff", {"alice"}) +
+           profile("by-token", "access", "access", "staff", "oidc") +
            "[profile.access]\naudiences = [\"https://gateway.dev\"]\nresources = [\"wiki/*\"]\n"
            "actions = [\"read\"]\nsubject = \"{person}\"\n";
   }

@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "tests/end_to_end/dev_quorum.h"
-#include "tests/end_to_end/policy_text.h"
+#include "tests/support/policy_text.h"
 
 namespace quorate::testing {
 namespace {
@@ -50,9 +50,10 @@ class Audit : public DevQuorum {
     return "version = 1\n" + person("asker", {key("d/client/requester")}) +
            person("carol", {key("carol")}) + group("askers", {"asker"}) +
            group("approvers", {"carol"}) + profile("releases", "files", "file", "askers") +
+           requests_live_a_day +
            "[profile.file]\nnamespaces = [\"file\"]\n"
            "[[profile.approval]]\ncount = 1\ngroups = [\"approvers\"]\n" +
-           profile("certificates", "ssh-users", "ssh-user", "askers") +
+           profile("certificates", "ssh-users", "ssh-user", "askers") + requests_live_a_day +
            "[profile.ssh]\nprincipals = [\"alice\"]\nmax_validity = \"24h\"\n"
            "extensions = [\"permit-X11-forwarding\", \"permit-agent-forwarding\", "
            "\"permit-port-forwarding\", \"permit-pty\", \"permit-user-rc\"]\n";

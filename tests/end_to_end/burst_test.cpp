@@ -14,9 +14,9 @@
 #include "proto/ledger/checkpoint.h"
 #include "tests/end_to_end/burst.h"
 #include "tests/end_to_end/dev_quorum.h"
-#include "tests/end_to_end/policy_text.h"
 #include "tests/end_to_end/port.h"
 #include "tests/support/places.h"
+#include "tests/support/policy_text.h"
 #include "tests/support/seeded_entropy.h"
 
 namespace quorate::testing {
@@ -72,9 +72,9 @@ class KilledInABurst : public DevQuorum {
     set_policy({"alpha", "bravo", "charlie"},
                "version = 1\n" + people + person("eve", {eve_.front().line("eve")}) +
                    group("builders", names) + group("limited", {"eve"}) +
-                   profile("builds", "files", "file", "builders") +
+                   profile("builds", "files", "file", "builders") + requests_live_a_day +
                    "[profile.file]\nnamespaces = [\"file\"]\n" +
-                   profile("few", "files", "file", "limited") +
+                   profile("few", "files", "file", "limited") + requests_live_a_day +
                    "[profile.file]\nnamespaces = [\"file\"]\n[profile.limits]\nper_requester = \"" +
                    std::to_string(limit) + "/24h\"\n");
   }

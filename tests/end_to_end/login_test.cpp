@@ -12,6 +12,7 @@
 #include "tests/end_to_end/proxies.h"
 #include "tests/end_to_end/server.h"
 #include "tests/support/places.h"
+#include "tests/support/policy_text.h"
 
 namespace quorate::testing {
 namespace {
@@ -61,12 +62,10 @@ class Login : public DevQuorum {
   static std::string node_policy() {
     return "version = 1\n\n[[issuer]]\nname = \"corp\"\nurl = \"" + provider_->issuer() +
            "\"\nca_file = \"" + provider_->ca_file().string() +
-           "\"\naudience = \"quorate\"\nalgorithms = [\"ES256\"]\n\n[[person]]\nname = \"alice\"\n"
-           "oidc = [{ issuer = \"corp\", subject = \"" +
-           alice_ +
-           "\" }]\n\n[[group]]\nname = \"staff\"\nmembers = [\"alice\"]\n\n[[profile]]\n"
-           "name = \"browsers\"\nroot = \"access\"\nstatement = \"access\"\n"
-           "requester = { groups = [\"staff\"], evidence = \"oidc\" }\n[profile.access]\n"
+           "\"\naudience = \"quorate\"\nalgorithms = [\"ES256\"]\n" +
+           person_at_corp("alice", alice_) + group("staff", {"alice"}) +
+           profile("browsers", "access", "access", "staff", "oidc") +
+           "[profile.access]\n"
            "audiences = [\"https://gateway.dev\"]\nresources = [\"wiki\"]\nactions = [\"use\"]\n";
   }
 

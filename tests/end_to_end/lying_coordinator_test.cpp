@@ -8,8 +8,8 @@
 #include <random>
 
 #include "tests/end_to_end/dev_quorum.h"
-#include "tests/end_to_end/policy_text.h"
 #include "tests/end_to_end/raw_client.h"
+#include "tests/support/policy_text.h"
 #include "tests/support/seeded_entropy.h"
 
 namespace quorate::testing {
@@ -55,10 +55,10 @@ class LyingCoordinator : public DevQuorum {
            person("mallory", {e.mallory.line("mallory")}) + person("carol", {e.carol.line("c")}) +
            person("dave", {e.dave.line("d")}) + group("users", {"alice", "mallory"}) +
            group("approvers", {"carol", "dave"}) +
-           profile("certificates", "ssh-users", "ssh-user", "users") +
+           profile("certificates", "ssh-users", "ssh-user", "users") + requests_live_a_day +
            "[profile.ssh]\nprincipals = [\"{person}\"]\nmax_validity = \"24h\"\n"
            "extensions = [\"permit-pty\"]\n" +
-           profile("releases", "files", "file", "users") +
+           profile("releases", "files", "file", "users") + requests_live_a_day +
            "[profile.file]\nnamespaces = [\"file\", \"git\"]\n"
            "[[profile.approval]]\ncount = 1\ngroups = [\"approvers\"]\n";
   }

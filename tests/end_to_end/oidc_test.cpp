@@ -10,6 +10,7 @@
 #include "proto/statement/request.h"
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/end_to_end/provider.h"
+#include "tests/support/policy_text.h"
 
 namespace quorate::testing {
 namespace {
@@ -42,12 +43,9 @@ class Oidc : public DevQuorum {
   static void write_policy(const std::string& name, const std::string& source) {
     shell().write(node(name) / "policy.toml",
                   "version = 1\n\n[[issuer]]\nname = \"corp\"\n" + source + "\n" +
-                      "audience = \"quorate\"\nalgorithms = [\"ES256\"]\nmax_age = \"5m\"\n\n"
-                      "[[person]]\nname = \"alice\"\noidc = [{ issuer = \"corp\", subject = \"" +
-                      alice_ +
-                      "\" }]\n\n[[group]]\nname = \"staff\"\nmembers = [\"alice\"]\n\n"
-                      "[[profile]]\nname = \"by-token\"\nroot = \"files\"\nstatement = \"file\"\n"
-                      "requester = { groups = [\"staff\"], evidence = \"oidc\" }\n"
+                      "audience = \"quorate\"\nalgorithms = [\"ES256\"]\nmax_age = \"5m\"\n\n" +
+                      person_at_corp("alice", alice_) + group("staff", {"alice"}) +
+                      profile("by-token", "files", "file", "staff", "oidc") +
                       "[profile.file]\nnamespaces = [\"file\"]\n");
   }
   static std::string discovery() {

@@ -10,6 +10,7 @@
 #include "client/operations/revocation/krl.h"
 #include "client/operations/revocation/revoke.h"
 #include "tests/end_to_end/dev_quorum.h"
+#include "tests/support/policy_text.h"
 
 namespace quorate::testing {
 namespace {
@@ -18,20 +19,8 @@ using operations::CommandError;
 using operations::CommandResult;
 using ::testing::HasSubstr;
 
-constexpr const char* web_profiles = R"(
-[[profile]]
-name = "web-servers"
-root = "web"
-statement = "x509"
-requester = { groups = ["requesters"] }
-x509 = { usages = ["server"], dns = ["*.corp.example"], max_validity = "90d" }
-
-[[profile]]
-name = "web-crl"
-root = "web"
-statement = "crl"
-requester = { groups = ["keepers"] }
-)";
+const std::string web_profiles = "\n" + profile("web-servers", "web", "x509", "requesters") +
+                                 for_servers + profile("web-crl", "web", "crl", "keepers");
 
 class Service final : public operations::Observer {
  public:

@@ -24,9 +24,9 @@
 #include "client/rpc/signing.h"
 #include "proto/ceremony/signing_session.h"
 #include "tests/end_to_end/dev_quorum.h"
-#include "tests/end_to_end/policy_text.h"
 #include "tests/end_to_end/raw_client.h"
 #include "tests/support/places.h"
+#include "tests/support/policy_text.h"
 #include "tests/support/seeded_entropy.h"
 
 namespace quorate::testing {
@@ -138,7 +138,7 @@ class Robust : public DevQuorum {
     people += person("me", {requester.out.substr(0, requester.out.find('\n')) + " me"});
     names.emplace_back("me");
     set_policy(five, "version = 1\n" + people + group("builders", names) +
-                         profile("builds", "files", "file", "builders") +
+                         profile("builds", "files", "file", "builders") + requests_live_a_day +
                          "[profile.file]\nnamespaces = [\"file\"]\n");
     shell().write("note.txt", "a note\n");
   }

@@ -1,5 +1,7 @@
 """What the tests of X.509 roots share: a CA as `openssl ca` runs one, a policy, and OpenSSL's verdicts."""
 
+from policy_text import SERVERS, profile
+
 MEMBERS = "--purpose x509-ca --threshold 2 --members alpha,bravo,charlie"
 TERMS = '--subject "O=Corp Example, CN=Root 1" --scope corp.example'
 
@@ -37,23 +39,8 @@ def make_old_ca(quorum, folder, key="rsa:2048"):
 
 
 def allow_servers(quorum, *roots):
-    quorum.edit("policy.toml", lambda text: text + "".join(f"""
-[[profile]]
-name = "{root}-servers"
-root = "{root}"
-statement = "x509"
-requester = {{ groups = ["requesters"] }}
-[profile.x509]
-usages = ["server"]
-dns = ["*.corp.example"]
-max_validity = "90d"
-
-[[profile]]
-name = "{root}-crl"
-root = "{root}"
-statement = "crl"
-requester = {{ groups = ["requesters"] }}
-""" for root in roots))
+    for root in roots:
+        quorum.add_policy(profile(f"{root}-servers", root, "x509", SERVERS) + profile(f"{root}-crl", root, "crl"))
 
 
 def issues(quorum, root, anchor=None, options=""):

@@ -5,35 +5,16 @@ import time
 import unittest
 
 from local_quorum import Quorum
+from policy_text import SERVERS, group, profile
 
 PROGRAMS = sys.argv.pop(1)
 MEMBERS = "--threshold 2 --members alpha,bravo,charlie"
 ADMIN = "--key q/client/admin"
 DAY_S = 86400
-PROFILES = """
-[[group]]
-name = "web-owners"
-members = ["requester", "approver", "admin"]
-[[group]]
-name = "web-timers"
-members = ["requester"]
-[[profile]]
-name = "web-servers"
-root = "web"
-statement = "x509"
-requester = { groups = ["web-owners"] }
-x509 = { usages = ["server"], dns = ["*.corp.example"], max_validity = "90d" }
-[[profile]]
-name = "web-crl"
-root = "web"
-statement = "crl"
-requester = { groups = ["web-timers"] }
-[[profile]]
-name = "second-list"
-root = "second"
-statement = "revocation"
-requester = { groups = ["keepers"] }
-"""
+PROFILES = (group("web-owners", "requester", "approver", "admin") + group("web-timers", "requester")
+            + profile("web-servers", "web", "x509", SERVERS, groups=["web-owners"])
+            + profile("web-crl", "web", "crl", groups=["web-timers"])
+            + profile("second-list", "second", "revocation", groups=["keepers"]))
 
 
 class Revoking(unittest.TestCase):
@@ -43,7 +24,7 @@ class Revoking(unittest.TestCase):
     def setUpClass(cls) -> None:
         cls.q = cls.enterClassContext(Quorum(PROGRAMS))
         cls.q.make(3)
-        cls.q.edit("policy.toml", lambda text: text + PROFILES)
+        cls.q.add_policy(PROFILES)
         cls.q.start(*cls.q.names())
         cls.q.run(f"quorate root create web --purpose x509-ca --algorithm ed25519 {MEMBERS} --subject CN=Web --scope corp.example")
         cls.q.run(f"quorate root create second --purpose revocation --algorithm ed25519 {MEMBERS}")

@@ -13,6 +13,7 @@ import unittest
 import urllib.request
 
 from local_quorum import Quorum
+from policy_text import profile
 from ports import reserve_port
 
 PROGRAMS = sys.argv.pop(1)
@@ -147,8 +148,7 @@ class Health(unittest.TestCase):
         self.assert_alerts(["QuorateListNotRenewed", "QuorateNodeRefuses"], left_s + 60)
 
     def allow_crls(self, group, names):
-        self.q.edit("policy.toml", lambda text: text + f'\n[[profile]]\nname = "crl"\nroot = "tls"\nstatement = "crl"\n'
-                    f'requester = {{ groups = ["{group}"] }}\n', names)
+        self.q.add_policy(profile("crl", "tls", "crl", groups=[group]), names)
 
     def test_a_ca_without_a_profile_for_its_crl_is_named(self):
         self.q.allow_servers("tls")

@@ -19,6 +19,7 @@ import unittest
 from certificate_authority import MEMBERS, TERMS
 from earlier_release import knows_chains, unpack_release
 from local_quorum import Quorum
+from policy_text import PEOPLE, SERVERS, profile
 
 GUIDE = pathlib.Path(__file__).resolve().parents[2] / "docs/use/intermediate-ca.md"
 STEP = shutil.which("step", path=f"{GUIDE.parents[2]}/build/judges/bin:{os.environ['PATH']}")
@@ -39,27 +40,11 @@ http {{
   }}
 }}
 """
-PROFILES = """
-[[profile]]
-name = "{0}-leaves"
-root = "{0}"
-statement = "x509"
-requester = {{ groups = ["requesters"] }}
-x509 = {{ usages = ["server"], dns = ["*.corp.example"], max_validity = "90d" }}
 
-[[profile]]
-name = "{0}-people"
-root = "{0}"
-statement = "x509"
-requester = {{ groups = ["requesters"] }}
-x509 = {{ usages = ["client"], common_name = "{{person}}", max_validity = "90d" }}
 
-[[profile]]
-name = "{0}-crls"
-root = "{0}"
-statement = "crl"
-requester = {{ groups = ["requesters"] }}
-"""
+def profiles(root):
+    return (profile(f"{root}-leaves", root, "x509", SERVERS) + profile(f"{root}-people", root, "x509", PEOPLE)
+            + profile(f"{root}-crls", root, "crl"))
 
 
 def sh(line, exit=0):
@@ -314,5 +299,5 @@ with Quorum(sys.argv.pop(1)) as q:
     old = unpack_release(q, commit, "file") if commit else None
     if not old:
         q.make(4)
-    q.edit("policy.toml", lambda text: text + "".join(PROFILES.format(root) for root in ROOTS))
+    q.add_policy("".join(map(profiles, ROOTS)))
     unittest.main(defaultTest="Chains" if not old else "EarlierReleaseWithChains" if knows_chains(commit) else "EarlierRelease")

@@ -9,6 +9,7 @@ import subprocess
 import tempfile
 import threading
 
+from policy_text import SERVERS, profile
 from ports import reserve_port
 
 
@@ -75,26 +76,14 @@ class Quorum:
             path = self.node(name) / file
             path.write_text(change(path.read_text()))
 
+    def add_policy(self, text, names=None):
+        self.edit("policy.toml", lambda policy: f"{policy}\n{text}\n", names)
+
     def allow_files(self, root, group="requesters"):
-        self.edit("policy.toml", lambda text: text + f"""
-[[profile]]
-name = "{root}"
-root = "{root}"
-statement = "file"
-requester = {{ groups = ["{group}"] }}
-[profile.file]
-namespaces = ["file"]
-""")
+        self.add_policy(profile(root, root, "file", "[profile.file]", 'namespaces = ["file"]', groups=[group]))
 
     def allow_servers(self, root):
-        self.edit("policy.toml", lambda text: text + f"""
-[[profile]]
-name = "{root}"
-root = "{root}"
-statement = "x509"
-requester = {{ groups = ["requesters"] }}
-x509 = {{ usages = ["server"], dns = ["*.corp.example"], max_validity = "1d" }}
-""")
+        self.add_policy(profile(root, root, "x509", SERVERS.replace("90d", "1d")))
 
     def create_ca(self, root, algorithm):
         """Any two of all nodes."""

@@ -8,43 +8,17 @@ import json
 
 from certificate_authority import MEMBERS, TERMS
 from local_quorum import Quorum
+from policy_text import PEOPLE, SERVERS, group, profile
 from ports import reserve_port
 
 THREE = "--threshold 2 --members alpha,bravo,charlie"
 FOUNDERS = ("alpha", "bravo", "charlie")
-PROFILES = """
-[[group]]
-name = "timers"
-members = ["timer"]
-[[profile]]
-name = "renewing"
-root = "revocations"
-statement = "revocation"
-requester = { groups = ["timers"] }
-revocation = { adds = "nothing" }
-[[profile]]
-name = "second-list"
-root = "second"
-statement = "revocation"
-requester = { groups = ["keepers"] }
-[[profile]]
-name = "tls-servers"
-root = "tls"
-statement = "x509"
-requester = { groups = ["requesters"] }
-x509 = { usages = ["server"], dns = ["*.corp.example"], max_validity = "90d" }
-[[profile]]
-name = "tls-people"
-root = "tls"
-statement = "x509"
-requester = { groups = ["requesters"] }
-x509 = { usages = ["client"], common_name = "{person}", max_validity = "90d" }
-[[profile]]
-name = "tls-crl"
-root = "tls"
-statement = "crl"
-requester = { groups = ["keepers", "timers"] }
-"""
+PROFILES = (group("timers", "timer")
+            + profile("renewing", "revocations", "revocation", 'revocation = { adds = "nothing" }', groups=["timers"])
+            + profile("second-list", "second", "revocation", groups=["keepers"])
+            + profile("tls-servers", "tls", "x509", SERVERS)
+            + profile("tls-people", "tls", "x509", PEOPLE)
+            + profile("tls-crl", "tls", "crl", groups=["keepers", "timers"]))
 
 
 class RevokingQuorum(Quorum):

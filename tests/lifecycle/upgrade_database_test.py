@@ -64,7 +64,7 @@ def add_policy():
     key = {"kty": "OKP", "crv": "Ed25519", "kid": "k", "x": base64url((q.folder / "provider.der").read_bytes()[-32:])}
     for name in NODES:
         (q.node(name) / "corp.json").write_text(json.dumps({"keys": [key]}))
-    q.edit("policy.toml", lambda text: text + POLICY, NODES)
+    q.add_policy(POLICY, NODES)
 
 
 def ahead_s():

@@ -6,6 +6,7 @@ import sys
 
 from earlier_release import knows_wider_statements, resumes_audit_pulls, unpack_release
 from local_quorum import Quorum
+from policy_text import profile
 
 PROGRAMS, COMMIT = sys.argv[1:]
 
@@ -31,8 +32,7 @@ def found_by(program, home):
 
 with Quorum(PROGRAMS) as q:
     earlier = unpack_release(q, COMMIT, "file")
-    q.edit("policy.toml", lambda text: text + '\n[[profile]]\nname = "forms"\nroot = "forms"\nstatement = "sums"\n'
-           'requester = { groups = ["requesters"] }\nsums = { files = ["**"] }\n')
+    q.add_policy(profile("forms", "forms", "sums", 'sums = { files = ["**"] }'))
     first, second, third = q.names()[:3]
     q.start(*q.names(), programs=earlier)
     q.run(f"quorate root create forms --purpose sums --threshold 2 --members {first},{second},{third}")

@@ -7,6 +7,7 @@ import tomllib
 import unittest
 
 from local_quorum import Quorum
+from policy_text import profile
 
 PROGRAMS = sys.argv.pop(1)
 EXAMPLES = tomllib.loads(pathlib.Path(__file__).with_name("json_examples.toml").read_text())["example"]
@@ -35,13 +36,7 @@ class Examples(unittest.TestCase):
         q = self.enterContext(Quorum(PROGRAMS))
         q.make(3)
         q.allow_servers("tls")
-        q.edit("policy.toml", lambda text: text + """
-[[profile]]
-name = "tls-crl"
-root = "tls"
-statement = "crl"
-requester = { groups = ["keepers", "requesters"] }
-""")
+        q.add_policy(profile("tls-crl", "tls", "crl", groups=["keepers", "requesters"]))
         self.addCleanup(q.run, "quorate dev down --dir q")
         for example in EXAMPLES:
             with self.subTest(example["title"]):

@@ -12,20 +12,13 @@ import signal
 import subprocess
 import sys
 
+from policy_text import profile
 from replicated_quorum import BOTH, REPLICAS, ReplicatedQuorum, expect, other_than, step
 from stock_servers import Haproxy, Postgres, wait_for
 
 RATE, PEOPLE, CLIENTS = 8, 10, 4
 LIMIT = 10  # of the 16 requests that are made
-POLICY = f"""
-[[profile]]
-name = "limited"
-root = "files"
-statement = "file"
-requester = {{ groups = ["requesters"] }}
-file = {{ namespaces = ["limited"] }}
-limits = {{ per_profile = "{LIMIT}/24h" }}
-"""
+POLICY = profile("limited", "files", "file", 'file = { namespaces = ["limited"] }', f'limits = {{ per_profile = "{LIMIT}/24h" }}')
 # Of tests/lifecycle/crash_points.cpp, in the ceremony's first turn that makes a key.
 BEFORE_A_KEY, AFTER_A_KEY = 1, 2
 
@@ -168,7 +161,7 @@ def judge(records):
     assert len(hellos) >= 4 and not doubles(hellos), hellos
     by_profile = collections.Counter(record["profile"] for record in approved)
     refused = {record["profile"] for record in records if record.get("name") == "rate_limited"}
-    assert [by_profile[profile] for profile in refused] == [LIMIT], (refused, by_profile)
+    assert [by_profile[name] for name in refused] == [LIMIT], (refused, by_profile)
     for table, key in (("spent_nonce", "hiding"), ("live", "(root_id, serial)")):
         rows, distinct = map(int, server.sql(f"SELECT count(*), count(DISTINCT {key}) FROM {table}", "alpha").split("|"))
         assert rows == distinct > 8 * RATE, (table, rows, distinct)
@@ -178,7 +171,7 @@ limited = []
 with Postgres() as server, concurrent.futures.ThreadPoolExecutor(3) as pool, ReplicatedQuorum(sys.argv[1]) as q:
     q.unpack()
     q.admit(PEOPLE, CLIENTS)
-    q.edit("policy.toml", lambda text: text + POLICY)
+    q.add_policy(POLICY)
     q.move("alpha", server.make())
     q.add_replica()
     q.start(*REPLICAS, "bravo", "charlie")

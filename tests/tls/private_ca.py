@@ -12,6 +12,7 @@ import time
 import unittest
 from typing import Any
 
+import policy_text
 from local_quorum import Quorum
 from ports import reserve_port
 
@@ -46,8 +47,7 @@ def machine() -> Quorum:
 
 
 def profile(name: str, root: str, statement: str, rules: str = "") -> str:
-    return (f'\n[[profile]]\nname = "{root}-{name}"\nroot = "{root}"\nstatement = "{statement}"\nrequester = {{ groups = ["keepers"] }}\n'
-            + (f"x509 = {{ {rules} }}\n" if rules else ""))
+    return policy_text.profile(f"{root}-{name}", root, statement, f"x509 = {{ {rules} }}" if rules else "", groups=["keepers"])
 
 
 @functools.cache

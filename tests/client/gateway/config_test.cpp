@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/support/replaced.h"
 #include "tests/support/saved_as.h"
 
 namespace quorate::gateway {
@@ -39,10 +40,7 @@ std::string valid() {
 }
 
 std::string with(const std::string& from, const std::string& to) {
-  std::string text = valid();
-  const std::size_t at = text.find(from);
-  EXPECT_NE(at, std::string::npos) << from;
-  return text.replace(at, from.size(), to);
+  return testing::replaced(valid(), from, to);
 }
 
 std::string complaint(const std::string& text) {

@@ -12,6 +12,7 @@
 #include "node/policy/policy.h"
 #include "node/policy/profile.h"
 #include "proto/ssh/ssh_buffer.h"
+#include "tests/support/replaced.h"
 #include "tests/support/seeded_entropy.h"
 
 namespace quorate::policy {
@@ -132,11 +133,7 @@ max_life = "5m"
 )";
 }
 
-inline std::string replaced(std::string text, const std::string& from, const std::string& to) {
-  const std::size_t at = text.find(from);
-  EXPECT_NE(at, std::string::npos) << from;
-  return at == std::string::npos ? text : text.replace(at, from.size(), to);
-}
+using testing::replaced;
 inline std::string with(const std::string& from, const std::string& to) {
   return replaced(example(), from, to);
 }

@@ -7,6 +7,7 @@
 #include "crypto/base/hex.h"
 #include "proto/ssh/ssh_key.h"
 #include "tests/proto/ssh/fixture.h"
+#include "tests/support/replaced.h"
 #include "tests/support/saved_as.h"
 
 namespace quorate::ssh {
@@ -22,11 +23,7 @@ Bytes some_bytes() {
   return bytes;
 }
 
-std::string replaced(std::string text, std::string_view from, std::string_view to) {
-  const std::size_t at = text.find(from);
-  EXPECT_NE(at, std::string::npos);
-  return text.replace(at, from.size(), to);
-}
+using testing::replaced;
 
 // RFC 4648 section 10.
 TEST(Base64, KnowsTheVectorsOfTheRfc) {

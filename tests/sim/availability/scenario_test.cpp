@@ -10,6 +10,7 @@
 #include "sim/availability/scenario.h"
 #include "sim/availability/timeline.h"
 #include "tests/support/places.h"
+#include "tests/support/replaced.h"
 #include "tests/support/saved_as.h"
 
 namespace quorate::sim::availability {
@@ -31,10 +32,7 @@ run    = { years=20, seeds=32, compare=["2of3","3of5","4of7"] }
 )";
 
 std::string replaced(std::string_view from, std::string_view to) {
-  std::string text(example);
-  const std::size_t at = text.find(from);
-  EXPECT_NE(at, std::string::npos) << from;
-  return text.replace(at, from.size(), to);
+  return testing::replaced(std::string(example), from, to);
 }
 
 std::string refusal(const std::string& text, const Files& files = {}) {

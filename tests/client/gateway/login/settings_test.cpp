@@ -3,16 +3,14 @@
 #include <gtest/gtest.h>
 
 #include "tests/client/gateway/login/login_fixture.h"
+#include "tests/support/replaced.h"
 
 namespace quorate::login {
 namespace {
 
 // The usual file with one line of it replaced.
 Result<Settings> read_with(const std::string& line, const std::string& other) {
-  std::string text = usual_settings();
-  const std::size_t at = text.find(line);
-  EXPECT_NE(at, std::string::npos) << line;
-  text.replace(at, line.size(), other);
+  const std::string text = testing::replaced(usual_settings(), line, other);
   auto file = settings::Section::parse(text, "gateway.toml").value();
   return read_settings(file.section("login").value());
 }
