@@ -45,8 +45,8 @@
 #include "crypto/rsa/sharing.h"
 #include "node/custody/backend.h"
 #include "node/custody/nonce_pool.h"
+#include "node/custody/open_shares.h"
 #include "node/custody/sealed_blob.h"
-#include "node/custody/signing.h"
 
 namespace quorate::custody {
 

@@ -1,7 +1,5 @@
 // Partial signatures, a batch at a time.
 
-#include "node/custody/signing.h"
-
 #include <algorithm>
 
 #include "crypto/base/hex.h"
@@ -10,6 +8,7 @@
 #include "crypto/base/probe.h"
 #include "crypto/base/secret_bytes.h"
 #include "node/custody/custody.h"
+#include "node/custody/open_shares.h"
 
 namespace quorate::custody {
 namespace {
