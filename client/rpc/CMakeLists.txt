@@ -2,7 +2,7 @@
 # attestations. Decides nothing.
 quorate_module(client/rpc
   SOURCES description.cpp acme_asks.cpp answer.cpp catching_up.cpp asks.cpp connection.cpp leading.cpp
-          node_connections.cpp roster_keeper.cpp round.cpp showing.cpp signing.cpp timer.cpp attest/gather.cpp
+          node_connections.cpp roster_keeper.cpp round.cpp show_request.cpp signing.cpp timer.cpp attest/gather.cpp
           attest/discovery.cpp attest/payload.cpp
   PUBLIC quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_signing quorate::crypto_base
          quorate::crypto_ed25519 quorate::proto_attestation quorate::proto_ceremony quorate::proto_encoding quorate::proto_io

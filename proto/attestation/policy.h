@@ -36,7 +36,7 @@
 
 #include "crypto/base/result.h"
 #include "proto/statement/access_payload.h"
-#include "proto/statement/rule.h"
+#include "proto/statement/threshold_rule.h"
 #include "proto/statement/trust_bundle.h"
 
 namespace quorate::attestation {

@@ -18,8 +18,8 @@
 #include "crypto/base/result.h"
 #include "crypto/ed25519/point.h"
 #include "proto/ssh/ssh_key.h"
-#include "proto/statement/rule.h"
 #include "proto/statement/statement.h"
+#include "proto/statement/threshold_rule.h"
 
 namespace quorate::statement {
 

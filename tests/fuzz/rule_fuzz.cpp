@@ -1,6 +1,6 @@
 // Rules: nobody is never enough, everybody always is.
 
-#include "proto/statement/rule.h"
+#include "proto/statement/threshold_rule.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {

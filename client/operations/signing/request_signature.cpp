@@ -12,7 +12,7 @@
 #include "client/operations/signing/failure.h"
 #include "client/operations/signing/pending_request.h"
 #include "client/rpc/asks.h"
-#include "client/rpc/showing.h"
+#include "client/rpc/show_request.h"
 #include "client/rpc/signing.h"
 #include "client/signing/recording.h"
 #include "crypto/base/invariant.h"

@@ -6,7 +6,7 @@
 
 #include "client/rpc/catching_up.h"
 #include "client/rpc/node_connections.h"
-#include "client/rpc/showing.h"
+#include "client/rpc/show_request.h"
 #include "client/rpc/signing.h"
 #include "client/rpc/timer.h"
 #include "proto/statement/access_payload.h"

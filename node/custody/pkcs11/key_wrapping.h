@@ -1,5 +1,6 @@
-// The half of RSA-OAEP (RFC 8017) that needs no token: encrypting to a public key, and taking the
-// padding off where a token does not.
+// How the token encrypts and decrypts the data key of a sealed blob. This header has the half of
+// RSA-OAEP (RFC 8017) that needs no token: encrypting to a public key, and taking the padding off
+// where a token does not.
 
 #pragma once
 

@@ -5,7 +5,7 @@
 #include "client/ceremony/proposal.h"
 #include "client/rpc/description.h"
 #include "client/rpc/leading.h"
-#include "client/rpc/showing.h"
+#include "client/rpc/show_request.h"
 #include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 #include "tests/client/rpc/fake_node.h"

@@ -1,6 +1,6 @@
 // The language in which bundles and access policies say who must vouch.
 
-#include "proto/statement/rule.h"
+#include "proto/statement/threshold_rule.h"
 
 #include <optional>
 

@@ -1,4 +1,4 @@
-#include "proto/statement/rule.h"
+#include "proto/statement/threshold_rule.h"
 
 #include <algorithm>
 #include <numeric>

@@ -1,4 +1,4 @@
-#include "client/rpc/showing.h"
+#include "client/rpc/show_request.h"
 
 #include <algorithm>
 #include <map>
