@@ -41,8 +41,9 @@ Answer as_answer(Result<T> result) {
 // None while a provider's keys are being fetched.
 template <typename T>
 std::optional<Answer> unless_parked(Answered<T> answered) {
-  if (!answered && answered.error().error.code == Code::provider_pending) return std::nullopt;
-  return as_answer(std::move(answered));
+  if (answered) return Answer(*std::move(answered));
+  if (answered.error().error.code == Code::provider_pending) return std::nullopt;
+  return Refused{std::move(answered).error()};
 }
 
 }  // namespace
