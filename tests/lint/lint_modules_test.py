@@ -56,7 +56,7 @@ VIOLATIONS = [
     ("client/signing/coordinator.cpp", "#include <sys/socket.h>", "a core must not include sys/socket.h"),
     ("client/signing/coordinator.cpp", '#include "proto/io/stream.h"', "drivers call cores"),
     ("node/server/status_page.cpp", "#include <thread>", "a core must not include <thread>"),
-    ("node/server/fault_log.h", '#include "node/server/server.h"', "drivers call cores"),
+    ("node/server/log_messages.h", '#include "node/server/server.h"', "drivers call cores"),
     ("proto/io/ssh_keygen.cpp", "auto t = std::chrono::system_clock::now();", "a core reads no clock"),
     ("sim/cli/replay/replay.cpp", "SystemEntropy entropy;", "a core draws no randomness"),
     ("sim/world/disk.cpp", "SystemEntropy entropy;", "a core draws no randomness"),

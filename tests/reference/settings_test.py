@@ -17,13 +17,14 @@ PROGRAMS = sys.argv.pop(1)
 TREE = pathlib.Path(__file__).resolve().parents[2]
 EXAMPLES = TREE / "deploy/settings"
 
+WEB = "platform/text/settings.cpp"  # reads [web]
 READERS = {
-    "node.toml": ["node/config/*.cpp"],
+    "node.toml": ["node/config/*.cpp", WEB],
     "policy.toml": ["node/policy/*.cpp", "node/policy/rules.h"],
     "people.d/bob.toml": ["node/setup/person_file.cpp"],
     "gateway.toml": ["client/gateway/*.cpp", "client/gateway/login/settings.cpp", "client/gateway/server/status_page.cpp"],
     "gateway-policy.toml": ["proto/attestation/policy.cpp"],
-    "acme.toml": ["client/acme/config.cpp"],
+    "acme.toml": ["client/acme/config.cpp", WEB],
     "defaults.toml": ["client/home/defaults.cpp"],
     "roster.toml": ["client/home/roster.cpp"],
     "trust.toml": ["client/revocation/next_bundle.cpp"],
@@ -33,8 +34,9 @@ FREE = {"node.toml": {"corp.example"}, "policy.toml": {"ref"}, "gateway-policy.t
 
 KEY = r'"([a-z][a-z0-9_]*)"'
 WAYS_TO_READ = (
-    r"(?:\.|->)(?:texts?|integers?|items|sections?|duration_s|size_bytes|rate|truth)(?:_or|_if_present)?\(\s*" + KEY,  # settings::Section
-    r"\b(?:read_\w+|some_text|is_turned_on|leave)\(\s*\*?\w+,(?: file,)?\s*" + KEY,  # a helper that is given the section
+    r"(?:\.|->)(?:texts?|integers?|items|sections?|duration_s|size_bytes|rate|truth|address)"  # settings::Section
+    r"(?:_or|_if_present|<[\w:]+>)?\(\s*" + KEY,
+    r"\b(?:read_\w+|some_text|leave)\(\s*\*?\w+,(?: file,)?\s*" + KEY,  # a helper that is given the section
     r"std::string_view \w*key = (?:\w+\.has\()?" + KEY,
     r"\{" + KEY + r",\s*(?:&|\{Kind::)",  # a row of a table
 )

@@ -20,7 +20,7 @@ import time
 from acme_client import Client, b64, sha256
 from name_server import Resolver, Zone
 from namespace import is_listening, wait_for
-from policy_text import PEOPLE, SERVERS, profile
+from policy_text import PEOPLE, profile
 from ports import reserve_port
 from provider import Provider
 from stock_servers import Postgres, url_of
@@ -29,9 +29,10 @@ ADMINS = ("alice", "adam")
 PATIENCE_S = 180
 DAY_S = 86400
 POLICY = (profile("engineer-tls", "tls", "x509", PEOPLE, groups=["engineers"])
-          + profile("acme", "tls", "x509", SERVERS.replace("*.", "**."), 'acme = { accounts = "any", methods = ["dns-01"], per_name = "1000/1d" }',
-                    groups=())
-          + profile("jump", "jump", "ssh-user", 'ssh = { principals = ["{person}", "deploy"], max_validity = "12h" }', groups=["engineers"]))
+          + profile("acme", "tls", "x509", 'x509 = { usages = ["server"], dns = ["**.corp.example"], max_validity = "90d" }',
+                    'acme = { accounts = "any", methods = ["dns-01"], per_name = "1000/1d" }', groups=())
+          + profile("jump", "jump", "ssh-user", 'ssh = { principals = ["{person}", "deploy"], max_validity = "12h" }',
+                    groups=["engineers"]))
 
 
 class Broken(AssertionError):
