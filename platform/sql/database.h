@@ -264,11 +264,16 @@ class Database {
       rows.push_back(std::move(row));
     }
   }
-  // The first column of the first row. None where there is no row, or NULL.
+  // The first column of the first row. None where there is no row, or where an integer is NULL, as
+  // max() of no rows is.
   template <typename T, typename... Values>
   Result<std::optional<T>> value(const char* sql, const Values&... values) {
-    QUORATE_TRY(auto row, first(row_of<std::optional<T>>, sql, values...));
-    return row ? *std::move(row) : std::optional<T>();
+    if constexpr (std::is_integral_v<T>) {
+      QUORATE_TRY(const auto row, first(row_of<std::optional<T>>, sql, values...));
+      return row.value_or(std::nullopt);
+    } else {
+      return first(row_of<T>, sql, values...);
+    }
   }
   template <typename T, typename... Values>
   Result<T> value_or(T otherwise, const char* sql, const Values&... values) {

@@ -9,6 +9,21 @@ namespace {
 
 using AnyDriver = WithDatabase;
 
+TEST_F(AnyDriver, AMissingIntegerIsNoValueButAMissingHashIsDamage) {
+  using Hash = ByteArray<4>;
+  const char* const data = "SELECT data FROM item WHERE number = ?1";
+  EXPECT_EQ(database_->value<std::uint64_t>("SELECT max(number) FROM item").value(), std::nullopt);
+  ASSERT_THAT(database_->begin(), IsOk());
+  ASSERT_THAT(put(1, "abcd"), IsOk());
+  ASSERT_THAT(database_->run("INSERT INTO item (number) VALUES (2)"), IsOk());
+  ASSERT_THAT(database_->commit(), IsOk());
+
+  EXPECT_EQ(database_->value_or(std::uint64_t{0}, "SELECT max(number) FROM item").value(), 2U);
+  EXPECT_EQ(database_->value<Hash>(data, std::int64_t{1}).value(), (Hash{'a', 'b', 'c', 'd'}));
+  EXPECT_FALSE(database_->value<Hash>(data, std::int64_t{2}).has_value());
+  EXPECT_EQ(database_->value<Hash>(data, std::int64_t{3}).value(), std::nullopt);
+}
+
 TEST_F(AnyDriver, GivesBackWhatWasBound) {
   constexpr std::int64_t least = std::numeric_limits<std::int64_t>::min();
   constexpr std::int64_t most = std::numeric_limits<std::int64_t>::max();
