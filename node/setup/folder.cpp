@@ -374,8 +374,7 @@ Status write(const fs::path& directory, const Changes& changes) {
       continue;
     }
     if (folder != directory && ::mkdir(folder.c_str(), 0755) == 0) touched.insert(directory);
-    QUORATE_CHECK(replace_file(file, *text));
-    touched.insert(folder);
+    QUORATE_CHECK(replace_file(file, *text));  // syncs its folder
   }
   for (const fs::path& folder : touched) QUORATE_CHECK(sync_folder(folder));
   return Done{};

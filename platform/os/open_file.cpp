@@ -46,8 +46,12 @@ void OpenFile::close_now() {
 }
 
 Unexpected<Error> cannot(std::string_view verb, const std::string& file) {
-  const std::string why = std::generic_category().message(errno);
-  return fail(Code::io, "can't " + std::string(verb) + " " + utf8::printable(file) + ": " + why);
+  const int cause = errno;
+  Unexpected<Error> failure =
+      fail(Code::io, "can't " + std::string(verb) + " " + utf8::printable(file) + ": " +
+                         std::generic_category().message(cause));
+  errno = cause;  // callers tell causes apart by it
+  return failure;
 }
 
 Result<std::string> read_all(const OpenFile& file, const std::string& name, std::size_t limit) {
