@@ -218,10 +218,21 @@ void Signing::begin(Batch& batch, std::size_t place, const Point& client, const 
     count_stranger(entry, now);
     judged.status = Unexpected(as_recorded(judged.status.error()));
   }
+  if (!write_verdict(batch, entry, *time_ms, now, slots)) return;
+  // Else a batch of asks for one request would hold as many copies of its verdicts.
+  judged.earlier = std::vector<StoredVerdict>();
+  judged.earlier_of_first = std::vector<StoredVerdict>();
+  batch.entries.push_back(std::move(entry));
+}
+
+// False where the ask has its answer already, and gets none from the batch's commit.
+bool Signing::write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now,
+                            Slots& slots) {
+  Judged& judged = entry.judged;
   std::optional<VerdictWriter::Spent> spent;
   if (entry.spends) spent = {entry.made_s, entry.own().hiding.bytes()};
   if (const Status written =
-          verdict_writer_.write(judged, root, spent, batch.transaction, *time_ms, now);
+          verdict_writer_.write(judged, entry.root, spent, batch.transaction, time_ms, now);
       !written) {
     const Refused answer = Refused{refusal(written.error())};
     if (written.error().code == Code::nonce_spent) {
@@ -229,19 +240,16 @@ void Signing::begin(Batch& batch, std::size_t place, const Point& client, const 
     } else {
       refuse_batch(batch, answer, slots);
     }
-    slots[place] = answer;
-    return;
+    slots[entry.place] = answer;
+    return false;
   }
   if (!judged.verdict) {
     QUORATE_REACHED("core: refusal only counted");
     verdict_writer_.count_refusal(now);
-    slots[place] = judged.refused();
-    return;
+    slots[entry.place] = judged.refused();
+    return false;
   }
-  // Else a batch of asks for one request would hold as many copies of its verdicts.
-  judged.earlier = std::vector<StoredVerdict>();
-  judged.earlier_of_first = std::vector<StoredVerdict>();
-  batch.entries.push_back(std::move(entry));
+  return true;
 }
 
 // Of a request that was not approved.

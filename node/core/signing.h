@@ -105,6 +105,8 @@ class Signing {
                   const Now& now);
   void begin(Batch& batch, std::size_t place, const ed25519::Point& client, const SignAsk& ask,
              const Now& now, Slots& slots);
+  bool write_verdict(Batch& batch, Entry& entry, std::uint64_t time_ms, const Now& now,
+                     Slots& slots);
   void commit_batch(Batch& batch, const Now& now, Slots& slots);
   // The asks at these places are for commitments.
   void answer_commits(std::span<const Asked> asks, std::span<const std::size_t> places,
