@@ -14,7 +14,7 @@ from local_quorum import Quorum
 
 PROGRAMS, COMMIT, CUSTODY = sys.argv[1:]
 USUAL_DNS = 'dns = ["*.corp.example"]'
-WIDE_DNS = USUAL_DNS + "\nunderscores = true"
+WIDE_DNS = USUAL_DNS + ", underscores = true"
 
 
 def old_gateway_admits(quorum, old):
