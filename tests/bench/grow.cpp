@@ -104,7 +104,7 @@ class Grower {
     return out;
   }
 
-  // As Core::write_verdict(), without the judging.
+  // As VerdictWriter::write(), without the judging.
   Status approve(std::size_t number, const ByteArray<16>& nonce, std::uint64_t time_ms) {
     const testing::LoadPerson& who = people_[number];
     const std::uint64_t time_s = time_ms / 1000;
