@@ -46,16 +46,14 @@ template <typename Row, typename... Values>
 std::vector<Row> Store::rows(Row (*read)(const store::Query&), const char* sql,
                              const Values&... values) {
   std::vector<Row> found;
-  select(
-      sql, [&](const store::Query& row) { found.push_back(read(row)); }, values...);
+  select(sql, [&](const store::Query& row) { found.push_back(read(row)); }, values...);
   return found;
 }
 
 template <typename... Values>
 void Store::write(const char* sql, const Values&... values) {
   if (failure_ || (!database_->is_in_transaction() && !holds(database_->begin()))) return;
-  select(
-      sql, [](const store::Query&) {}, values...);
+  select(sql, [](const store::Query&) {}, values...);
 }
 
 namespace {

@@ -165,7 +165,7 @@ dev_t terminal_of(pid_t process) {
 // On its controlling terminal, where it has one of this user's that is not our standard error.
 void write_to_terminal(pid_t process, const std::string& text) {
   const dev_t device = terminal_of(process);
-  struct stat found {};
+  struct stat found{};
   if (device == 0 || (::fstat(STDERR_FILENO, &found) == 0 && found.st_rdev == device)) return;
   for (const char* stem : {"/dev/pts/", "/dev/tty"}) {
     const std::string path = stem + std::to_string(minor(device));
@@ -338,7 +338,7 @@ Status serve(Agent& agent, const ServerOptions& surroundings) {
   sigset_t ending;
   ::sigemptyset(&ending);
   for (const int signal : {SIGTERM, SIGINT, SIGHUP}) {
-    struct sigaction inherited {};
+    struct sigaction inherited{};
     ::sigaction(signal, nullptr, &inherited);
     if (inherited.sa_handler != SIG_IGN) ::sigaddset(&ending, signal);  // nohup
   }

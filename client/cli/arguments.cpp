@@ -65,9 +65,8 @@ CLI::App& add_group(CLI::App& parent, const std::string& name, const std::string
 
 void choose(CLI::App& command, Chosen& chosen, std::shared_ptr<Common> common,
             std::function<CommandResult<Exit>(const Common&, const Console&)> run) {
-  command.callback([&chosen, common = std::move(common), run = std::move(run)] {
-    chosen = {common, run};
-  });
+  command.callback(
+      [&chosen, common = std::move(common), run = std::move(run)] { chosen = {common, run}; });
 }
 
 std::shared_ptr<Common> add_common(CLI::App& command, Nodes nodes, double timeout_s) {

@@ -165,7 +165,7 @@ struct TimerArguments {
 // does the work as the home's owner, and reports its failure itself.
 CommandResult<Exit> as_owner_of(const Path& home, const Console& console,
                                 const std::function<CommandResult<Done>()>& work) {
-  struct stat folder {};
+  struct stat folder{};
   if (::geteuid() != 0 || ::stat(home.c_str(), &folder) != 0 || folder.st_uid == 0) {
     QUORATE_CHECK(work());
     return Exit::done;

@@ -90,7 +90,7 @@ Result<AppendFile> AppendFile::open(const Path& path, std::uint64_t size, Shorte
   QUORATE_CHECK(make_folder(path.parent_path()));
   OpenFile file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
   if (file.number() < 0) return cannot("open", path);
-  struct stat status {};
+  struct stat status{};
   if (::fstat(file.number(), &status) != 0) return cannot("look at", path);
   const auto found = static_cast<std::uint64_t>(status.st_size);
   if (found < size && shorter == Shorter::refuse) {
@@ -198,7 +198,7 @@ Result<OpenFile> lock_folder(const Path& folder) {
 
 Result<MappedFile> MappedFile::open(const Path& path) {
   const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  struct stat about {};
+  struct stat about{};
   if (file.number() < 0 || ::fstat(file.number(), &about) != 0) return cannot("read", path);
   if (!S_ISREG(about.st_mode)) return fail(Code::io, path.string() + " is not a regular file");
   MappedFile out;

@@ -133,7 +133,7 @@ Result<Path> Home::administrator_key(const std::optional<Path>& option) const {
 Result<ed25519::SigningKey> load_identity(const Path& path) {
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return cannot("read", path);
-  struct stat status {};
+  struct stat status{};
   const bool is_open_to_others = ::fstat(file, &status) != 0 || (status.st_mode & for_others) != 0;
   SecretBytes<hex_size + 2> content;
   std::size_t size = 0;

@@ -115,7 +115,7 @@ bool may_be_key_file(const struct stat& about) {
 
 // Returns how many names the file has. Not truncated: that would free the blocks as they are.
 Result<std::uint64_t> overwrite(const std::filesystem::path& path) {
-  struct stat about {};
+  struct stat about{};
   if (::lstat(path.c_str(), &about) != 0) return fail(Code::io, errno_text());
   if (!may_be_key_file(about)) return fail(Code::io, "it is no regular file of a key's size");
   constexpr int flags = O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY;
@@ -124,7 +124,7 @@ Result<std::uint64_t> overwrite(const std::filesystem::path& path) {
       ::fchmodat(AT_FDCWD, path.c_str(), S_IRUSR | S_IWUSR, AT_SYMLINK_NOFOLLOW) == 0) {
     file = OpenFile(::open(path.c_str(), flags));
   }
-  struct stat opened {};
+  struct stat opened{};
   if (file.number() < 0 || ::fstat(file.number(), &opened) != 0) {
     return fail(Code::io, errno_text());
   }
@@ -174,7 +174,7 @@ Result<Destroyed> destroy(const std::filesystem::path& path) {
 }
 
 bool is_overwritten(const std::filesystem::path& path) {
-  struct stat about {};
+  struct stat about{};
   if (::stat(path.c_str(), &about) != 0 || !may_be_key_file(about)) return false;
   const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   // One byte first, so that a key that is still there does not come into this process.

@@ -244,9 +244,8 @@ Status ListExchange::publish(const Envelope& envelope) {
   if (!counts)
     return fail(Code::batch_missing, "the list names a batch that is neither here nor at a node");
   std::vector<Node> to = nodes_.all();
-  std::erase_if(to, [&](const Node& node) {
-    return refusals_.contains({node.identity, list.root_id});
-  });
+  std::erase_if(
+      to, [&](const Node& node) { return refusals_.contains({node.identity, list.root_id}); });
   (void)bring(list, to);
   return Done{};
 }

@@ -227,8 +227,7 @@ std::string draft(const attestation::TrustChain::Link* before,
 
 std::string on_screen(const attestation::TrustChain::Link& proposed) {
   std::string out = draft(&proposed, {}, "");
-  std::ranges::replace_if(
-      out, [](char c) { return c != '\n' && (c < 0x20 || c > 0x7e); }, '?');
+  std::ranges::replace_if(out, [](char c) { return c != '\n' && (c < 0x20 || c > 0x7e); }, '?');
   return out;
 }
 

@@ -37,7 +37,7 @@ bool fits_a_list(const std::string& name) {
 // How many of these say each thing.
 template <typename Thing, typename Said>
 std::map<Thing, std::size_t> votes_of(const std::vector<const KnownPeople*>& voters,
-                                      Said KnownPeople::*said) {
+                                      Said KnownPeople::* said) {
   std::map<Thing, std::size_t> votes;
   for (const KnownPeople* voter : voters) {
     for (const auto& thing : voter->*said) ++votes[thing];

@@ -38,9 +38,7 @@ class Leading {
       }
       if (link->problem()) absent_.emplace(who, link->problem()->message);
       links_.emplace(who, link);
-      link->listen({[this, who](const std::string& why) {
-                      tell(ceremony_leader::Lost{who, why});
-                    },
+      link->listen({[this, who](const std::string& why) { tell(ceremony_leader::Lost{who, why}); },
                     [this, who] { tell(ceremony_leader::Reconnected{who}); }});
     }
   }

@@ -84,8 +84,7 @@ void NodeConnections::ask_for_cards() {
   ask.mutable_describe();
   for (const auto& link : links_) {
     if (!link->node().is_retired)
-      link->ask(
-          ask, [](const wire::v1::Answer&) {}, cards_user_ * Link::lanes);
+      link->ask(ask, [](const wire::v1::Answer&) {}, cards_user_ * Link::lanes);
   }
 }
 

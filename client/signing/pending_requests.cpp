@@ -44,7 +44,7 @@ auto listed_by(std::span<const Held> held, std::size_t threshold, Read read) {
 }
 
 std::vector<std::string> agreed_names(std::span<const Held> held, std::size_t threshold,
-                                      std::vector<std::string> inbox::PendingRequest::*list) {
+                                      std::vector<std::string> inbox::PendingRequest::* list) {
   std::vector<std::string> names = listed_by(
       held, threshold, [&](const inbox::PendingRequest& pending) { return pending.*list; });
   for (std::string& name : names) name = printable(name);

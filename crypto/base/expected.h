@@ -44,18 +44,18 @@ class Expected {  // NOLINT(*-special-member-functions): one assignment does for
   // NOLINTBEGIN(google-explicit-constructor): a function returns its value or its error as it is
   Expected() : value_(), has_value_(true) {}
   template <typename U = T>
-  requires(!std::is_base_of_v<Expected, std::remove_cvref_t<U>> && std::is_convertible_v<U, T>)
-      Expected(U&& value)  // NOLINT(bugprone-forwarding-reference-overload): it is constrained
+    requires(!std::is_base_of_v<Expected, std::remove_cvref_t<U>> && std::is_convertible_v<U, T>)
+  Expected(U&& value)  // NOLINT(bugprone-forwarding-reference-overload): it is constrained
       : value_(std::forward<U>(value)), has_value_(true) {}
   Expected(Unexpected<E>&& error) : error_(std::move(error.value())), has_value_(false) {}
   Expected(const Unexpected<E>& error) : error_(error.value()), has_value_(false) {}
   // An error or a value that converts, such as one of a variant's alternatives.
   template <typename F>
-  requires(!std::is_same_v<F, E> && std::is_convertible_v<F, E>) Expected(Unexpected<F> error)
-      : error_(std::move(error.value())), has_value_(false) {}
+    requires(!std::is_same_v<F, E> && std::is_convertible_v<F, E>)
+  Expected(Unexpected<F> error) : error_(std::move(error.value())), has_value_(false) {}
   template <typename U>
-  requires(!std::is_same_v<U, T> && std::is_convertible_v<U, T>) Expected(Expected<U, E> other)
-      : has_value_(other.has_value()) {
+    requires(!std::is_same_v<U, T> && std::is_convertible_v<U, T>)
+  Expected(Expected<U, E> other) : has_value_(other.has_value()) {
     if (has_value_) {
       ::new (&value_) T(*std::move(other));
     } else {
@@ -64,7 +64,8 @@ class Expected {  // NOLINT(*-special-member-functions): one assignment does for
   }
   // NOLINTEND(google-explicit-constructor)
 
-  Expected(const Expected& other) requires std::is_copy_constructible_v<T>
+  Expected(const Expected& other)
+    requires std::is_copy_constructible_v<T>
       : has_value_(other.has_value_) {
     if (has_value_) {
       ::new (&value_) T(other.value_);
@@ -128,7 +129,8 @@ class Expected {  // NOLINT(*-special-member-functions): one assignment does for
 
   // An error equals no value.
   template <typename U>
-  requires(!std::is_base_of_v<Expected, U>) bool operator==(const U& value) const {
+    requires(!std::is_base_of_v<Expected, U>)
+  bool operator==(const U& value) const {
     return has_value_ && value_ == value;
   }
 

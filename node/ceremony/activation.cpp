@@ -163,9 +163,8 @@ CeremonyReply Activation::activate_member(const Certified& certified, CeremonyRo
     const bool is_newest = own != nullptr && epoch > own->life.forgotten_epoch;
     if (!is_marked && (is_newest || custody_.has_key(key).value_or(true))) {
       roots_.mark_stale(record.root);
-      QUORATE_CHECK(context_.durably([&] {
-        return store_.marks().put({Mark::forgotten, certified.id, record.root, epoch});
-      }));
+      QUORATE_CHECK(context_.durably(
+          [&] { return store_.marks().put({Mark::forgotten, certified.id, record.root, epoch}); }));
       roots_.alarm(what);
     }
     return refuse(Code::rolled_back, what);

@@ -167,9 +167,8 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Evidence& ask) {
   }
   // The share stays: whoever is at fault may yet bring out a confirm, and with it the certificate.
   if (row.state == CeremonyState::confirmed) {
-    QUORATE_CHECK(context_.durably([&] {
-      return store_.marks().put({Mark::spoiled, row.id, row.root});
-    }));
+    QUORATE_CHECK(
+        context_.durably([&] { return store_.marks().put({Mark::spoiled, row.id, row.root}); }));
   }
   return context_.abort(std::move(row), *reason);
 }

@@ -23,7 +23,7 @@ namespace {
 Result<std::optional<pid_t>> lock_holder(const fs::path& locked) {
   const OpenFile file(::open(locked.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (file.number() < 0 && errno == ENOENT) return std::optional<pid_t>();
-  struct flock all {};
+  struct flock all{};
   all.l_type = F_WRLCK;
   all.l_whence = SEEK_SET;
   if (file.number() < 0 || ::fcntl(file.number(), F_GETLK, &all) != 0)

@@ -55,7 +55,7 @@ Result<Way> way_to(const fs::path& directory) {
     rest.pop_front();
     if (part.empty()) continue;
     const fs::path next = part == "." ? place : part == ".." ? place.parent_path() : place / part;
-    struct stat status {};
+    struct stat status{};
     if (::lstat(next.c_str(), &status) != 0) {
       // It would lead back to folders that were not looked at.
       if (std::ranges::count(rest, fs::path("..")) > 0) return cannot("find", next.string());
@@ -84,7 +84,7 @@ bool is_shared(const struct stat& status) {
 // Whose node it is, where root made it in a folder that was there before.
 bool has_files_of_root(const Way& way) {
   const auto is_roots = [&](const char* file) {
-    struct stat status {};
+    struct stat status{};
     return ::lstat((way.steps.back().place / file).c_str(), &status) == 0 &&
            S_ISREG(status.st_mode) && status.st_uid == 0;
   };

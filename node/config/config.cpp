@@ -194,11 +194,11 @@ enum class Takes { reload, restart };
 
 struct LimitKey {
   const char* key;
-  std::size_t Limits::*member;
+  std::size_t Limits::* member;
   std::int64_t least;
   std::int64_t most;
   Takes takes;
-  std::size_t Limits::*of_all = nullptr;  // where this is one client's part of it
+  std::size_t Limits::* of_all = nullptr;  // where this is one client's part of it
 };
 
 // The upper bounds keep the counters within some hundred MB, and connections and validations together within

@@ -145,8 +145,7 @@ Status Core::reload(Result<PolicyFiles> files, const config::NodeConfig& config,
   } else if (sharing_) {
     taken = sharing_->take_policy(*std::move(files), config, now);
   } else {
-    taken = policy_.take(
-        *std::move(files), [] { return Status(Done{}); }, now);
+    taken = policy_.take(*std::move(files), [] { return Status(Done{}); }, now);
   }
   policy_.note_reload(taken);
   return taken;

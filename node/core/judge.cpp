@@ -96,8 +96,7 @@ Status judge_first_signature(Judged& judged, const Root& root, ByteView first) {
 
 std::string as_reason(std::string message) {
   if (message.size() > record::reason_limit) message.resize(record::reason_limit);
-  std::replace_if(
-      message.begin(), message.end(), [](char c) { return c < 0x20 || c > 0x7e; }, '?');
+  std::replace_if(message.begin(), message.end(), [](char c) { return c < 0x20 || c > 0x7e; }, '?');
   return message;
 }
 

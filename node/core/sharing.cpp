@@ -306,8 +306,7 @@ Status Core::Sharing::take_policy(PolicyFiles files, const config::NodeConfig& c
     if (turn.settings == settings_) {
       QUORATE_CHECK(prepare_to_serve(turn, now));
       settings_ = next;
-      return core_.policy_.take(
-          std::move(files), [this] { return set_settings(); }, now);
+      return core_.policy_.take(std::move(files), [this] { return set_settings(); }, now);
     }
     QUORATE_CHECK(read_again(now));
     QUORATE_CHECK(core_.policy_.take_unrecorded(std::move(files)));

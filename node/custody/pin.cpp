@@ -50,7 +50,7 @@ Result<Pin> read_file(const std::filesystem::path& path, mode_t others, PinText 
   const std::string origin = "the PIN file " + path.string();
   const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (file.number() < 0) return missing(origin, "can't be opened: does it exist, and is it ours?");
-  struct stat status {};
+  struct stat status{};
   if (::fstat(file.number(), &status) != 0 || !S_ISREG(status.st_mode)) {
     return missing(origin, "is not a regular file");
   }

@@ -155,7 +155,7 @@ Result<OpenFile> lock_replica_folder(const fs::path& directory) {
   // It is never removed: two processes could then lock two files of this name.
   OpenFile lock(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600));
   if (lock.number() < 0) return cannot("write", file.string());
-  struct flock all {};
+  struct flock all{};
   all.l_type = F_WRLCK;
   all.l_whence = SEEK_SET;
   if (::fcntl(lock.number(), F_SETLK, &all) == 0) return lock;

@@ -244,7 +244,7 @@ namespace {
 
 // Only "no such file": whatever else hides a file must not read as its absence.
 bool is_absent(const fs::path& path) {
-  struct stat status {};
+  struct stat status{};
   return ::lstat(path.c_str(), &status) != 0 && errno == ENOENT;
 }
 
@@ -305,7 +305,7 @@ bool stays_inside(const fs::path& path) {
 Status replace_file(const fs::path& file, const std::string& text) {
   const fs::path hidden = file.parent_path() / ("." + file.filename().string() + "." +
                                                 std::to_string(::getpid()) + ".tmp");
-  struct stat before {};
+  struct stat before{};
   const mode_t mode = ::stat(file.c_str(), &before) == 0 ? before.st_mode & 0777 : 0644;
   return write_replacing(file, bytes_of(text), mode, Umask::ignored, hidden);
 }

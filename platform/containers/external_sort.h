@@ -110,17 +110,11 @@ namespace packing {
 template <typename T>
 concept Number = std::is_integral_v<T> || std::is_enum_v<T>;
 template <typename T>
-concept Optional = requires(T one) {
-  one.has_value();
-};
+concept Optional = requires(T one) { one.has_value(); };
 template <typename T>
-concept Array = requires {
-  std::tuple_size<T>::value;
-};
+concept Array = requires { std::tuple_size<T>::value; };
 template <typename T>
-concept Range = requires(T one) {
-  one.begin();
-};
+concept Range = requires(T one) { one.begin(); };
 
 template <typename T>
 void pack(Bytes& out, const T& value) {

@@ -16,7 +16,7 @@ using ErrorCode = boost::system::error_code;
 namespace fs = std::filesystem;
 
 bool is_ours_alone(const fs::path& folder) {
-  struct stat found {};
+  struct stat found{};
   return stat(folder.c_str(), &found) == 0 && (found.st_uid == geteuid() || found.st_uid == 0) &&
          (found.st_mode & (S_IWGRP | S_IWOTH)) == 0;
 }

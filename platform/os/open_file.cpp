@@ -29,7 +29,7 @@ Unexpected<Error> over_limit(const std::string& name, std::size_t limit) {
 
 // 0 where nobody knows before reading: pipes, devices, /proc.
 std::size_t bytes_left(const OpenFile& file) {
-  struct stat about {};
+  struct stat about{};
   if (::fstat(file.number(), &about) != 0 || !S_ISREG(about.st_mode)) return 0;
   const off_t at = ::lseek(file.number(), 0, SEEK_CUR);
   return at < 0 || at > about.st_size ? 0 : static_cast<std::size_t>(about.st_size - at);
@@ -75,7 +75,7 @@ Result<std::string> read_path(const std::string& path, std::size_t limit, Pipes 
   if (pipes == Pipes::read)
     return read_all(OpenFile(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY)), path, limit);
   const OpenFile file = open_without_waiting(path);
-  struct stat about {};
+  struct stat about{};
   if (file.number() < 0 || ::fstat(file.number(), &about) != 0) return cannot("read", path);
   if (!S_ISREG(about.st_mode))
     return fail(Code::io, "can't read " + path + ": it is not a regular file");
@@ -83,7 +83,7 @@ Result<std::string> read_path(const std::string& path, std::size_t limit, Pipes 
 }
 
 Status check_file_size(const std::string& path, std::size_t limit) {
-  struct stat about {};
+  struct stat about{};
   if (::stat(path.c_str(), &about) != 0) return Done{};
   if (S_ISREG(about.st_mode) && static_cast<std::size_t>(about.st_size) > limit)
     return over_limit(path, limit);

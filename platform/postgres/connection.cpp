@@ -163,8 +163,7 @@ Result<Handle> log_in(const std::string& options, const Host& host, const Passwo
   Handle handle(PQconnectStartParams(names.data(), values.data(), 1));
   if (!handle) return out_of_reach(host, "out of memory");
   PQsetErrorVerbosity(handle.get(), PQERRORS_VERBOSE);
-  PQsetNoticeReceiver(
-      handle.get(), [](void*, const PGresult*) {}, nullptr);
+  PQsetNoticeReceiver(handle.get(), [](void*, const PGresult*) {}, nullptr);
 
   PostgresPollingStatusType state = PGRES_POLLING_WRITING;
   while (state != PGRES_POLLING_OK) {

@@ -38,7 +38,7 @@ class RealFile final : public File {
   ~RealFile() override { (void)::close(descriptor_); }
 
   Status measure() {
-    struct stat about {};
+    struct stat about{};
     if (::fstat(descriptor_, &about) != 0) return failed_on(path_);
     if (!S_ISREG(about.st_mode)) return fail(Code::io, path_.string() + ": not a plain file");
     size_ = static_cast<std::uint64_t>(about.st_size);
@@ -133,7 +133,7 @@ class RealFiles final : public Files {
   }
 
   Status check_capacity(const fs::path& folder, std::uintmax_t bytes) override {
-    struct statvfs disk {};
+    struct statvfs disk{};
     // Some file systems have no size.
     if (::statvfs(folder.c_str(), &disk) != 0 || disk.f_blocks == 0) return Done{};
     if ((disk.f_flag & ST_RDONLY) != 0) return fail(Code::io, "its disk is read-only");

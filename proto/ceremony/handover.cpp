@@ -102,7 +102,7 @@ Result<Names> read_names(layout::Reader& in) {
 
 // The first of a note's items that is neither known nor named by enough notes.
 template <typename Item>
-const Item* first_unvouched(const Note& note, std::set<Item> Note::*items,
+const Item* first_unvouched(const Note& note, std::set<Item> Note::* items,
                             const std::set<Item>& known, std::span<const Note* const> notes,
                             std::size_t threshold) {
   for (const Item& item : note.*items) {

@@ -57,9 +57,8 @@ Stream::Stream(Tcp::socket socket, const Context& context, Deadlines deadlines, 
 void Stream::handshake(std::function<void(Status)> done) {
   QUORATE_INVARIANT(!handshake_done_ && !judgement_.key);
   handshake_done_ = std::move(done);
-  arm(reading_, deadlines_.handshake, [this] {
-    end({Code::timed_out, "the TLS handshake took too long"});
-  });
+  arm(reading_, deadlines_.handshake,
+      [this] { end({Code::timed_out, "the TLS handshake took too long"}); });
   tls_.async_handshake(
       side_ == Side::node ? asio::ssl::stream_base::server : asio::ssl::stream_base::client,
       [self = shared_from_this()](ErrorCode failed) { self->on_handshake(failed); });
@@ -153,9 +152,8 @@ void Stream::answer_read(Result<Bytes> result) {
 void Stream::read_some() {
   if (frames_.is_inside_frame() && (!is_frame_timed_ || QUORATE_PLANTED(deadline_per_byte))) {
     is_frame_timed_ = true;
-    arm(reading_, deadlines_.frame, [this] {
-      end({Code::timed_out, "the peer began a frame and did not end it in time"});
-    });
+    arm(reading_, deadlines_.frame,
+        [this] { end({Code::timed_out, "the peer began a frame and did not end it in time"}); });
   }
   tls_.async_read_some(asio::buffer(chunk_),
                        [self = shared_from_this()](ErrorCode failed, std::size_t size) {

@@ -107,7 +107,7 @@ void add_lives(Families& families, const std::vector<Root>& roots) {
                     {"imported", root.life.is_imported ? "true" : "false"}},
                    1);
   }
-  const auto where_known = [&](std::uint64_t Life::*value) {
+  const auto where_known = [&](std::uint64_t Life::* value) {
     for (const Root& root : roots) {
       if (!root.life.is_in_use() || root.life.*value == 0) continue;
       families.gauge({{"root", root.name}}, static_cast<double>(root.life.*value));
@@ -143,7 +143,7 @@ void add_lives(Families& families, const std::vector<Root>& roots) {
 }
 
 void add_issued(Families& families, const std::vector<Root>& roots) {
-  const auto each = [&](std::uint64_t Issued::*time) {
+  const auto each = [&](std::uint64_t Issued::* time) {
     for (const Root& root : roots) {
       for (const Issued& one : root.issued)
         families.gauge({{"root", root.name}, {"name", one.name}}, static_cast<double>(one.*time));
@@ -232,7 +232,7 @@ void add_own_health(Families& families, const std::string& node, const health::H
   }
   families.begin("quorate_clock_timestamp_seconds", MetricType::Gauge, "The node's clock");
   if (own.time_s != 0) families.gauge({{"node", node}}, static_cast<double>(own.time_s));
-  const auto each = [&](std::uint64_t health::List::*value) {
+  const auto each = [&](std::uint64_t health::List::* value) {
     for (const health::List& list : own.lists)
       families.gauge({{"root", list.root}}, static_cast<double>(list.*value));
   };

@@ -289,8 +289,7 @@ std::optional<Kind> kind_of(std::string_view word) {
 
 bool is_person_name(std::string_view text) {
   std::string plain(text);
-  std::ranges::replace_if(
-      plain, [](char c) { return c == '.' || c == '_'; }, '-');
+  std::ranges::replace_if(plain, [](char c) { return c == '.' || c == '_'; }, '-');
   return layout::is_name(plain);
 }
 

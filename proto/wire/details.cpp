@@ -90,7 +90,7 @@ Result<details::Successor> read_detail(const v1::Successor& message) {
 
 template <typename Item, typename Message>
 Result<std::vector<Item>> read_details(const RepeatedPtrField<Message>& messages, std::size_t most,
-                                       std::string Item::*key, std::string_view what) {
+                                       std::string Item::* key, std::string_view what) {
   QUORATE_CHECK(check_most(messages.size(), most, what));
   std::vector<Item> out;
   for (const Message& message : messages) {
@@ -150,7 +150,7 @@ void write_detail(v1::Successor& out, const details::Successor& successor) {
 
 template <typename Item, typename Message>
 void write_details(RepeatedPtrField<Message>& out, const std::vector<Item>& items, std::size_t most,
-                   std::string Item::*key) {
+                   std::string Item::* key) {
   if (items.size() > most) return;
   std::map<std::string, const Item*> sorted;
   for (const Item& item : items) sorted.emplace(printable(item.*key), &item);

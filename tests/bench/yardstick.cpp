@@ -67,22 +67,20 @@ double verify_once_s() {
 }
 
 void register_yardsticks() {
-  benchmark::RegisterBenchmark("libsodium/sign",
-                               [](benchmark::State& state) {
-                                 OrdinaryKey key;
-                                 bench::measure(
-                                     state, [] { return 0; },
-                                     [&](int /*nothing*/) { return key.sign(); });
-                               })
+  benchmark::RegisterBenchmark(
+      "libsodium/sign",
+      [](benchmark::State& state) {
+        OrdinaryKey key;
+        bench::measure(state, [] { return 0; }, [&](int /*nothing*/) { return key.sign(); });
+      })
       ->UseManualTime()
       ->Unit(benchmark::kMicrosecond);
-  benchmark::RegisterBenchmark("libsodium/verify",
-                               [](benchmark::State& state) {
-                                 const OrdinaryKey key;
-                                 bench::measure(
-                                     state, [] { return 0; },
-                                     [&](int /*nothing*/) { return key.verify(); });
-                               })
+  benchmark::RegisterBenchmark(
+      "libsodium/verify",
+      [](benchmark::State& state) {
+        const OrdinaryKey key;
+        bench::measure(state, [] { return 0; }, [&](int /*nothing*/) { return key.verify(); });
+      })
       ->UseManualTime()
       ->Unit(benchmark::kMicrosecond);
 }

@@ -38,7 +38,7 @@ class GatewaySshd : public GatewayTest {
   static bool is_safe(std::filesystem::path path) {
     if (geteuid() != 0) return false;
     for (;; path = path.parent_path()) {
-      struct stat found {};
+      struct stat found{};
       if (stat(path.c_str(), &found) != 0 || found.st_uid != 0 || (found.st_mode & 022) != 0) {
         return false;
       }

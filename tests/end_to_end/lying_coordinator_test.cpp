@@ -150,10 +150,7 @@ TEST_F(LyingCoordinator, ChangesAFieldOfACertificateAfterTheEvidence) {
       {"end", [](Statement&, auto& body) { body.valid_before += 3600; }},
       {"beginning", [](Statement&, auto& body) { body.valid_after -= 60; }},
       {"extension", [](Statement&, auto& body) { body.extensions.clear(); }},
-      {"option",
-       [](Statement&, auto& body) {
-         body.critical = {{"force-command", "/bin/sh"}};
-       }},
+      {"option", [](Statement&, auto& body) { body.critical = {{"force-command", "/bin/sh"}}; }},
       {"profile", [](Statement& asked, auto&) { asked.profile = "certificates"; }},
       {"nonce", [](Statement& asked, auto&) { asked.nonce[0] ^= 1; }},
       {"window", [](Statement& asked, auto&) { asked.not_after += 1; }}};

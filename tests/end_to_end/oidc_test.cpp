@@ -127,9 +127,8 @@ TEST_F(Oidc, ATokenOfTheProviderIsEnough) {
 }
 
 TEST_F(Oidc, ATokenOfAnotherUserIsNot) {
-  expect_refused(send_with_token_for([](const std::string& nonce) {
-                   return provider_->token({"bob", nonce});
-                 }),
+  expect_refused(send_with_token_for(
+                     [](const std::string& nonce) { return provider_->token({"bob", nonce}); }),
                  "requester_not_allowed");
 }
 

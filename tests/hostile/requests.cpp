@@ -114,46 +114,29 @@ Table statements() {  // NOLINT(readability-function-size): a table
       {"the last byte missing", without_last(good_statement()), Code::malformed},
       {"65,537 bytes", followed_by(good_statement(), Bytes(65'537 - good_statement().size(), 0)),
        Code::too_large}};
-  file(
-      "version 2", [](File& f) { f.version = 2; }, Code::malformed);
-  file(
-      "kind 0", [](File& f) { f.kind = 0; }, Code::unknown_kind);
-  file(
-      "kind 10, kept for JWS", [](File& f) { f.kind = 10; }, Code::unknown_kind);
-  file(
-      "the body of another kind", [](File& f) { f.kind = 7; }, Code::malformed);
-  file(
-      "a root id of small order", [](File& f) { f.root_id = Bytes(32, 0); }, Code::unknown_root);
-  file(
-      "a root without a name", [](File& f) { f.root.clear(); }, Code::malformed);
-  file(
-      "a root named in capitals", [](File& f) { f.root = "Files"; }, Code::malformed);
-  file(
-      "a root name of 64 letters", [](File& f) { f.root.assign(64, 'a'); }, Code::malformed);
-  file(
-      "a profile with a slash", [](File& f) { f.profile = "a/b"; }, Code::malformed);
-  file(
-      "over before it begins", [](File& f) { f.not_after = now - 1; }, Code::malformed);
-  file(
-      "after the year 9999", [](File& f) { f.not_after = 253'402'300'800; }, Code::malformed);
+  file("version 2", [](File& f) { f.version = 2; }, Code::malformed);
+  file("kind 0", [](File& f) { f.kind = 0; }, Code::unknown_kind);
+  file("kind 10, kept for JWS", [](File& f) { f.kind = 10; }, Code::unknown_kind);
+  file("the body of another kind", [](File& f) { f.kind = 7; }, Code::malformed);
+  file("a root id of small order", [](File& f) { f.root_id = Bytes(32, 0); }, Code::unknown_root);
+  file("a root without a name", [](File& f) { f.root.clear(); }, Code::malformed);
+  file("a root named in capitals", [](File& f) { f.root = "Files"; }, Code::malformed);
+  file("a root name of 64 letters", [](File& f) { f.root.assign(64, 'a'); }, Code::malformed);
+  file("a profile with a slash", [](File& f) { f.profile = "a/b"; }, Code::malformed);
+  file("over before it begins", [](File& f) { f.not_after = now - 1; }, Code::malformed);
+  file("after the year 9999", [](File& f) { f.not_after = 253'402'300'800; }, Code::malformed);
   file(
       "a time that wraps around", [](File& f) { f.not_before = ~std::uint64_t{0}; },
       Code::malformed);
-  file(
-      "eight days", [](File& f) { f.not_after = now + 691'200; }, Code::life);
-  file(
-      "an unknown hash", [](File& f) { f.hash = 2; }, Code::malformed);
+  file("eight days", [](File& f) { f.not_after = now + 691'200; }, Code::life);
+  file("an unknown hash", [](File& f) { f.hash = 2; }, Code::malformed);
   file(
       "the namespace of our requests", [](File& f) { f.name_space = "quorate-request"; },
       Code::namespace_not_allowed);
-  file(
-      "the namespace of KRLs", [](File& f) { f.name_space = "krl"; }, Code::namespace_not_allowed);
-  file(
-      "no namespace", [](File& f) { f.name_space.clear(); }, Code::malformed);
-  file(
-      "a namespace with a blank", [](File& f) { f.name_space = "my file"; }, Code::malformed);
-  file(
-      "a namespace of 65 letters", [](File& f) { f.name_space.assign(65, 'a'); }, Code::too_large);
+  file("the namespace of KRLs", [](File& f) { f.name_space = "krl"; }, Code::namespace_not_allowed);
+  file("no namespace", [](File& f) { f.name_space.clear(); }, Code::malformed);
+  file("a namespace with a blank", [](File& f) { f.name_space = "my file"; }, Code::malformed);
+  file("a namespace of 65 letters", [](File& f) { f.name_space.assign(65, 'a'); }, Code::too_large);
   file(
       "a label that turns the text around",
       [](File& f) {
@@ -162,10 +145,8 @@ Table statements() {  // NOLINT(readability-function-size): a table
             "b";
       },
       Code::malformed);
-  file(
-      "a label with an escape", [](File& f) { f.label = "\x1b[1A"; }, Code::malformed);
-  file(
-      "a label of 256 letters", [](File& f) { f.label.assign(256, 'a'); }, Code::too_large);
+  file("a label with an escape", [](File& f) { f.label = "\x1b[1A"; }, Code::malformed);
+  file("a label of 256 letters", [](File& f) { f.label.assign(256, 'a'); }, Code::too_large);
   certificate(
       "a subject that is the root",
       [](Certificate& c) { c.subject = ed25519_key("ssh-ed25519", point(1)); },
@@ -177,8 +158,7 @@ Table statements() {  // NOLINT(readability-function-size): a table
   certificate(
       "a principal that means everybody", [](Certificate& c) { c.principals = {"*"}; },
       Code::malformed);
-  certificate(
-      "no principals", [](Certificate& c) { c.principals.clear(); }, Code::malformed);
+  certificate("no principals", [](Certificate& c) { c.principals.clear(); }, Code::malformed);
   certificate(
       "backdated by 301 s", [](Certificate& c) { c.valid_after = now - 301; },
       Code::validity_not_allowed);
@@ -189,10 +169,7 @@ Table statements() {  // NOLINT(readability-function-size): a table
       "an unknown extension", [](Certificate& c) { c.extensions = {"permit-all"}; },
       Code::option_not_allowed);
   certificate(
-      "an extension twice",
-      [](Certificate& c) {
-        c.extensions = {"permit-pty", "permit-pty"};
-      },
+      "an extension twice", [](Certificate& c) { c.extensions = {"permit-pty", "permit-pty"}; },
       Code::malformed);
   return table;
 }

@@ -80,56 +80,35 @@ Table ssh_certificates() {  // NOLINT(readability-function-size): a table
       {"a byte behind the signature", followed_by(good, {0}), Code::malformed},
       {"the last byte missing", without_last(good), Code::malformed},
       {"65,537 bytes", followed_by(good, Bytes(65'537 - good.size(), 0)), Code::too_large}};
-  row(
-      "a plain key's type", [](Raw& c) { c.type = "ssh-ed25519"; }, Code::key_not_allowed);
-  row(
-      "DSA", [](Raw& c) { c.type = "ssh-dss-cert-v01@openssh.com"; }, Code::key_not_allowed);
+  row("a plain key's type", [](Raw& c) { c.type = "ssh-ed25519"; }, Code::key_not_allowed);
+  row("DSA", [](Raw& c) { c.type = "ssh-dss-cert-v01@openssh.com"; }, Code::key_not_allowed);
   row(
       "the older certificate format", [](Raw& c) { c.type = "ssh-ed25519-cert-v00@openssh.com"; },
       Code::key_not_allowed);
-  row(
-      "a nonce of 31 bytes", [](Raw& c) { c.nonce.pop_back(); }, Code::malformed);
-  row(
-      "no nonce", [](Raw& c) { c.nonce.clear(); }, Code::malformed);
-  row(
-      "a subject of small order", [](Raw& c) { c.subject = Bytes(32, 0); }, Code::key_not_allowed);
-  row(
-      "serial 0, which no KRL can name", [](Raw& c) { c.serial = 0; }, Code::malformed);
-  row(
-      "neither user nor host", [](Raw& c) { c.role = 3; }, Code::malformed);
+  row("a nonce of 31 bytes", [](Raw& c) { c.nonce.pop_back(); }, Code::malformed);
+  row("no nonce", [](Raw& c) { c.nonce.clear(); }, Code::malformed);
+  row("a subject of small order", [](Raw& c) { c.subject = Bytes(32, 0); }, Code::key_not_allowed);
+  row("serial 0, which no KRL can name", [](Raw& c) { c.serial = 0; }, Code::malformed);
+  row("neither user nor host", [](Raw& c) { c.role = 3; }, Code::malformed);
   row(
       "a key id with a NUL", [](Raw& c) { c.key_id = std::string("alice\0root", 10); },
       Code::malformed);
-  row(
-      "a key id with an escape", [](Raw& c) { c.key_id = "\x1b]0;root\x07"; }, Code::malformed);
-  row(
-      "no key id", [](Raw& c) { c.key_id.clear(); }, Code::malformed);
-  row(
-      "a key id of 257 letters", [](Raw& c) { c.key_id.assign(257, 'a'); }, Code::too_large);
+  row("a key id with an escape", [](Raw& c) { c.key_id = "\x1b]0;root\x07"; }, Code::malformed);
+  row("no key id", [](Raw& c) { c.key_id.clear(); }, Code::malformed);
+  row("a key id of 257 letters", [](Raw& c) { c.key_id.assign(257, 'a'); }, Code::too_large);
   row(
       "no principals, which may mean everybody", [](Raw& c) { c.principals.clear(); },
       Code::malformed);
-  row(
-      "the principal *", [](Raw& c) { c.principals = list({"*"}); }, Code::malformed);
+  row("the principal *", [](Raw& c) { c.principals = list({"*"}); }, Code::malformed);
   row(
       "two principals with a comma", [](Raw& c) { c.principals = list({"alice,root"}); },
       Code::malformed);
+  row("an empty principal", [](Raw& c) { c.principals = list({"alice", ""}); }, Code::malformed);
   row(
-      "an empty principal",
-      [](Raw& c) {
-        c.principals = list({"alice", ""});
-      },
+      "a principal twice", [](Raw& c) { c.principals = list({"alice", "alice"}); },
       Code::malformed);
-  row(
-      "a principal twice",
-      [](Raw& c) {
-        c.principals = list({"alice", "alice"});
-      },
-      Code::malformed);
-  row(
-      "65 principals", [](Raw& c) { c.principals = list(principals(65)); }, Code::too_large);
-  row(
-      "principals cut short", [](Raw& c) { c.principals.pop_back(); }, Code::malformed);
+  row("65 principals", [](Raw& c) { c.principals = list(principals(65)); }, Code::too_large);
+  row("principals cut short", [](Raw& c) { c.principals.pop_back(); }, Code::malformed);
   row(
       "valid before it is valid", [](Raw& c) { c.valid_before = c.valid_after; },
       Code::validity_not_allowed);
@@ -155,8 +134,7 @@ Table ssh_certificates() {  // NOLINT(readability-function-size): a table
   row(
       "a source address with host bits",
       [](Raw& c) { c.critical = value("source-address", "127.0.0.1/8"); }, Code::malformed);
-  row(
-      "a flag with data", [](Raw& c) { c.extensions = value("permit-pty", ""); }, Code::malformed);
+  row("a flag with data", [](Raw& c) { c.extensions = value("permit-pty", ""); }, Code::malformed);
   row(
       "an extension of others without its domain", [](Raw& c) { c.extensions = flag("login"); },
       Code::option_not_allowed);
@@ -171,9 +149,7 @@ Table ssh_certificates() {  // NOLINT(readability-function-size): a table
       Code::option_not_allowed);
   row(
       "extensions out of order",
-      [](Raw& c) {
-        c.extensions = pairs({flag("permit-pty"), flag("permit-X11-forwarding")});
-      },
+      [](Raw& c) { c.extensions = pairs({flag("permit-pty"), flag("permit-X11-forwarding")}); },
       Code::malformed);
   row(
       "a host with extensions",
@@ -182,8 +158,7 @@ Table ssh_certificates() {  // NOLINT(readability-function-size): a table
         c.critical.clear();
       },
       Code::malformed);
-  row(
-      "something in the reserved field", [](Raw& c) { c.reserved = {0}; }, Code::malformed);
+  row("something in the reserved field", [](Raw& c) { c.reserved = {0}; }, Code::malformed);
   row(
       "the CA's key certified by itself", [](Raw& c) { c.subject = point(1); },
       Code::subject_is_ca_key);
@@ -198,10 +173,8 @@ Table ssh_certificates() {  // NOLINT(readability-function-size): a table
       "a certificate as CA",
       [](Raw& c) { c.ca = ed25519_key("ssh-ed25519-cert-v01@openssh.com", point(1)); },
       Code::key_not_allowed);
-  row(
-      "signed with SHA-1", [](Raw& c) { c.signature_type = "ssh-rsa"; }, Code::signature_invalid);
-  row(
-      "signed by somebody else", [](Raw& c) { c.signer = 3; }, Code::signature_invalid);
+  row("signed with SHA-1", [](Raw& c) { c.signature_type = "ssh-rsa"; }, Code::signature_invalid);
+  row("signed by somebody else", [](Raw& c) { c.signer = 3; }, Code::signature_invalid);
   return table;
 }
 

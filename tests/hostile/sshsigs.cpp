@@ -86,15 +86,12 @@ Table sshsigs() {
       {"one bit of the signature changed",
        with_byte(good, good.size() - 40, static_cast<std::uint8_t>(good[good.size() - 40] ^ 1)),
        Code::signature_invalid}};
-  row(
-      "another magic", [](RawSshsig& s) { s.magic = "SSHSIH"; }, Code::evidence_malformed);
+  row("another magic", [](RawSshsig& s) { s.magic = "SSHSIH"; }, Code::evidence_malformed);
   row(
       "version 0, which ssh-keygen takes", [](RawSshsig& s) { s.version = 0; },
       Code::evidence_malformed);
-  row(
-      "version 2", [](RawSshsig& s) { s.version = 2; }, Code::evidence_malformed);
-  row(
-      "no key", [](RawSshsig& s) { s.public_key.clear(); }, Code::evidence_malformed);
+  row("version 2", [](RawSshsig& s) { s.version = 2; }, Code::evidence_malformed);
+  row("no key", [](RawSshsig& s) { s.public_key.clear(); }, Code::evidence_malformed);
   row(
       "a key of small order",
       [](RawSshsig& s) { s.public_key = ed25519_key("ssh-ed25519", Bytes(32)); },
@@ -105,8 +102,7 @@ Table sshsigs() {
         s.public_key = ed25519_key("ssh-ed25519-cert-v01@openssh.com", point(1));
       },
       Code::evidence_malformed);
-  row(
-      "no namespace", [](RawSshsig& s) { s.name_space.clear(); }, Code::evidence_malformed);
+  row("no namespace", [](RawSshsig& s) { s.name_space.clear(); }, Code::evidence_malformed);
   row(
       "a namespace with a line feed", [](RawSshsig& s) { s.name_space = "quorate\nrequest"; },
       Code::evidence_malformed);
@@ -116,12 +112,9 @@ Table sshsigs() {
   row(
       "something in the reserved field", [](RawSshsig& s) { s.reserved = "x"; },
       Code::evidence_malformed);
-  row(
-      "an unknown hash", [](RawSshsig& s) { s.hash = "md5"; }, Code::evidence_malformed);
-  row(
-      "the older hash, sha256", [](RawSshsig& s) { s.hash = "sha256"; }, Code::evidence_malformed);
-  row(
-      "a hash in capitals", [](RawSshsig& s) { s.hash = "SHA512"; }, Code::evidence_malformed);
+  row("an unknown hash", [](RawSshsig& s) { s.hash = "md5"; }, Code::evidence_malformed);
+  row("the older hash, sha256", [](RawSshsig& s) { s.hash = "sha256"; }, Code::evidence_malformed);
+  row("a hash in capitals", [](RawSshsig& s) { s.hash = "SHA512"; }, Code::evidence_malformed);
   row(
       "a file's signature, with its namespace changed",
       [](RawSshsig& s) { s.over = ssh::signed_data("file", sha512(message)); },
@@ -144,10 +137,8 @@ Table sshsigs() {
       "over another message",
       [](RawSshsig& s) { s.over = ssh::signed_data(name_space, sha512({'h'})); },
       Code::signature_invalid);
-  row(
-      "over the message itself", [](RawSshsig& s) { s.over = message; }, Code::signature_invalid);
-  row(
-      "by another key", [](RawSshsig& s) { s.signer = 2; }, Code::signature_invalid);
+  row("over the message itself", [](RawSshsig& s) { s.over = message; }, Code::signature_invalid);
+  row("by another key", [](RawSshsig& s) { s.signer = 2; }, Code::signature_invalid);
   row(
       "a signature named ssh-rsa", [](RawSshsig& s) { s.signature_type = "ssh-rsa"; },
       Code::signature_invalid);

@@ -49,7 +49,7 @@ class LintTables(unittest.TestCase):
             self.assertEqual((result.returncode, result.stdout, result.stderr), (0, "", ""))
 
     def test_the_formatter_leaves_tables_alone(self):
-        formatted = subprocess.run(["clang-format-14", "--style=file", "--assume-filename=core.h"], cwd=ROOT,
+        formatted = subprocess.run(["clang-format-22", "--style=file", "--assume-filename=core.h"], cwd=ROOT,
                                    input=TABLE, capture_output=True, text=True, check=True).stdout
         self.assertEqual(formatted, TABLE)
 

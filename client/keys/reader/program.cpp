@@ -18,14 +18,14 @@ namespace quorate::key_file {
 namespace {
 
 bool is_pipe(int file) {
-  struct stat about {};
+  struct stat about{};
   return ::fstat(file, &about) == 0 && S_ISFIFO(about.st_mode);
 }
 
 Result<Wiped> key_file_content(const char* path) {
   // A named pipe without a writer would make it wait.
   const OpenFile file(::open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY));
-  struct stat about {};
+  struct stat about{};
   if (file.number() < 0 || ::fstat(file.number(), &about) != 0) {
     return fail(Code::io, errno_text() + ": check the path, and who may read it");
   }

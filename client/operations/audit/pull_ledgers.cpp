@@ -160,12 +160,12 @@ class Pulling {
 
   void fetch_all() {
     for (Puller& puller : pullers_) {
-      puller.link->listen(
-          {[this, &puller](const std::string& why) {
-             const Error lost = puller.link->problem().value_or(Error{Code::unreachable, why});
-             arrivals_.push_back({&puller, {}, false, Unexpected(lost)});
-           },
-           {}});
+      puller.link->listen({[this, &puller](const std::string& why) {
+                             const Error lost =
+                                 puller.link->problem().value_or(Error{Code::unreachable, why});
+                             arrivals_.push_back({&puller, {}, false, Unexpected(lost)});
+                           },
+                           {}});
       if (puller.is_busy() && puller.link->problem()) give_up(puller, *puller.link->problem());
       ask_more(puller);
     }

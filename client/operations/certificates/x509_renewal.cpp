@@ -165,8 +165,8 @@ Result<Path> stage_beside(const Path& original, std::string_view content) {
   Path staged = original.string() + ".renewed";
   QUORATE_CHECK(home::write_file(staged, content, 0600, home::Existing::replace));
   const OpenFile file(::open(staged.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
-  struct stat before {};
-  struct stat made {};
+  struct stat before{};
+  struct stat made{};
   if (::stat(original.c_str(), &before) != 0 || ::fstat(file.number(), &made) != 0)
     return cannot("read", original);
   const bool has_owner = made.st_uid == before.st_uid && made.st_gid == before.st_gid;

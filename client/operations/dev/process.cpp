@@ -102,7 +102,7 @@ bool has_written(pid_t process, const Path& file) {
   for (int field = 3; field < 22; ++field) fields >> skipped;
   std::int64_t started_ticks = 0;
   timespec booted_for{};
-  struct stat written {};
+  struct stat written{};
   const bool is_known = static_cast<bool>(fields >> started_ticks) &&
                         clock_gettime(CLOCK_BOOTTIME, &booted_for) == 0 &&
                         stat(file.c_str(), &written) == 0;

@@ -91,8 +91,7 @@ void look_at_key(const home::Home& home, const home::Defaults& defaults, doctor:
   if (const auto text = home::read_file(beside_key(key, ".pub"), ssh::key_text_limit)) {
     if (const auto read = ssh::read_key(*text)) facts.fingerprint = read->fingerprint();
   }
-  if (look_at_certificate(
-          key, [](const std::string& /*principal*/) { return true; }, facts))
+  if (look_at_certificate(key, [](const std::string& /*principal*/) { return true; }, facts))
     return;
   const auto is_this_server = [&](const std::string& host) {
     return host.starts_with(defaults.name + ".") ||

@@ -174,7 +174,7 @@ struct ReleaseWriter {
   CommandResult<Signed> write_amended(const Signature& signature,
                                       std::initializer_list<std::string_view> parts,
                                       const home::MappedFile* source = nullptr) const {
-    struct stat about {};
+    struct stat about{};
     std::error_code failed;
     const Path behind = weakly_canonical(target(), failed);
     if (failed || ::stat(file.c_str(), &about) != 0) return changed();

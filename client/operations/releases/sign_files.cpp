@@ -30,8 +30,7 @@ Path file_target(const SignParams& params, const Path& file) {
 // The file's name, as far as a statement can hold it. People see it; the signature does not cover it.
 std::string label_of(const Path& file) {
   std::string label = file == "-" ? "standard input" : file.filename().string();
-  std::ranges::replace_if(
-      label, [](char c) { return !is_printable(c); }, '?');
+  std::ranges::replace_if(label, [](char c) { return !is_printable(c); }, '?');
   return label.substr(0, statement::label_limit);
 }
 

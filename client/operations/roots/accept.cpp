@@ -25,7 +25,7 @@ CommandResult<FoundCeremony> find_ceremony(const Client& client, const Survey& s
   std::map<ceremony::Id, FoundCeremony> all;
   std::vector<ceremony::Id> ids;
   Identities asked;
-  const auto note = [&](const ceremony::Id& id, Identities FoundCeremony::*where) {
+  const auto note = [&](const ceremony::Id& id, Identities FoundCeremony::* where) {
     ids.push_back(id);
     Identities& nodes = all.try_emplace(id, FoundCeremony{id}).first->second.*where;
     if (nodes.empty() || nodes.back() != asked.back()) nodes.push_back(asked.back());

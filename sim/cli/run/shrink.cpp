@@ -409,8 +409,7 @@ void write_truth(std::ostream& out, const char* key, const std::optional<bool>& 
 void write_note(std::ostream& out, const std::string& note) {
   std::istringstream lines(note);
   for (std::string line; std::getline(lines, line);) {
-    std::replace_if(
-        line.begin(), line.end(), [](char c) { return c < 0x20 || c > 0x7e; }, '?');
+    std::replace_if(line.begin(), line.end(), [](char c) { return c < 0x20 || c > 0x7e; }, '?');
     while (line.size() > 98) {
       std::size_t end = line.rfind(' ', 98);
       if (end == std::string::npos || end == 0) end = 98;

@@ -65,7 +65,7 @@ std::optional<Signed> message_in(const wire::v1::Answer& answer) {
 
 // Asks every member whom the adversary does not speak for, and goes on when all have answered.
 void ask_others(const Led& led, const std::function<ceremony::Ask(Identifier)>& make,
-                Messages Leading::*into, Next next) {
+                Messages Leading::* into, Next next) {
   std::vector<Identifier> asked;
   for (const ceremony::Member& member : led->proposal.target.members) {
     if (!led->own.contains(member.index) && place_of(*led, member.index)) {
@@ -153,9 +153,7 @@ void deal(const Led& led) {
   led->hellos = *std::move(checked);
   ask_others(
       led,
-      [led](Identifier) {
-        return ceremony::ask::Hellos{led->id, in_order(led->hello_messages)};
-      },
+      [led](Identifier) { return ceremony::ask::Hellos{led->id, in_order(led->hello_messages)}; },
       &Leading::deals, make_own_deals);
 }
 

@@ -146,8 +146,7 @@ class Scenes {
     const auto ask = [&](Replica& replica) {
       clients_.sign(replica, {&clients_.new_sample(owner)}, sessions);
     };
-    faults_.trouble(
-        first, [&] { ask(first); }, ask);
+    faults_.trouble(first, [&] { ask(first); }, ask);
     site_.start(first);
     for (Replica* const replica : site_.replicas()) ask(*replica);
   }

@@ -78,7 +78,7 @@ class AcmeOrders : public ::testing::Test {
     return hosts;
   }
   std::uint64_t unrenewed() { return site.core->snapshot().unrenewed.at(0).count; }
-  void each_of_first_root(std::uint32_t ScriptedNode::*what, std::uint32_t value) {
+  void each_of_first_root(std::uint32_t ScriptedNode::* what, std::uint32_t value) {
     for (std::size_t i = 0; i < 3; ++i) site.nodes[i].*what = value;
   }
 

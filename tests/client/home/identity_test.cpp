@@ -28,7 +28,7 @@ TEST_F(IdentityTest, IsMadeOnceAndOnlyItsOwnerMayReadIt) {
   const ed25519::Point made = load_or_create_identity(path_, entropy_)->public_key();
   EXPECT_EQ(load_or_create_identity(path_, entropy_)->public_key(), made);
   EXPECT_EQ(load_identity(path_)->public_key(), made);
-  struct stat status {};
+  struct stat status{};
   ASSERT_EQ(::stat(path_.c_str(), &status), 0);
   EXPECT_EQ(status.st_mode & 07777, 0600u);
   EXPECT_EQ(status.st_size, 65);

@@ -13,13 +13,9 @@ namespace {
 using Secret = SecretBytes<32>;
 
 template <typename T>
-concept comparable = requires(const T& a, const T& b) {
-  a == b;
-};
+concept comparable = requires(const T& a, const T& b) { a == b; };
 template <typename T>
-concept printable = requires(std::ostream& out, const T& value) {
-  out << value;
-};
+concept printable = requires(std::ostream& out, const T& value) { out << value; };
 
 static_assert(!std::is_copy_constructible_v<Secret> && !std::is_copy_assignable_v<Secret>);
 static_assert(std::is_nothrow_move_constructible_v<Secret>);

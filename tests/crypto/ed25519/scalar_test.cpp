@@ -19,13 +19,9 @@ using testing::known_answers;
 using testing::SeededEntropy;
 
 template <typename T>
-concept comparable = requires(const T& a, const T& b) {
-  a == b;
-};
+concept comparable = requires(const T& a, const T& b) { a == b; };
 template <typename T>
-concept printable = requires(std::ostream& out, const T& value) {
-  out << value;
-};
+concept printable = requires(std::ostream& out, const T& value) { out << value; };
 
 static_assert(!std::is_copy_constructible_v<SecretScalar>);
 static_assert(!std::is_copy_assignable_v<SecretScalar>);

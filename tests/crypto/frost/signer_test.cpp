@@ -24,9 +24,7 @@ using testing::identifier;
 using testing::SeededEntropy;
 
 template <typename T>
-concept printable = requires(std::ostream& out, const T& value) {
-  out << value;
-};
+concept printable = requires(std::ostream& out, const T& value) { out << value; };
 
 // A nonce is used once because there is no way to have it twice.
 static_assert(!std::is_copy_constructible_v<NoncePair> && !std::is_copy_assignable_v<NoncePair>);

@@ -100,11 +100,11 @@ TEST_F(FileCustody, IsMadeOnceInAFolder) {
 
 TEST_F(FileCustody, KeepsItsFilesToItself) {
   for (const auto& path : {folder_ / "custody.header", key_file("seal")}) {
-    struct stat status {};
+    struct stat status{};
     ASSERT_EQ(::stat(path.c_str(), &status), 0);
     EXPECT_EQ(status.st_mode & 0777, 0600u) << path;
   }
-  struct stat status {};
+  struct stat status{};
   ASSERT_EQ(::stat((folder_ / "keys").c_str(), &status), 0);
   EXPECT_EQ(status.st_mode & 0777, 0700u);
 }

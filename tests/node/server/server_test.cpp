@@ -229,8 +229,8 @@ TEST_F(RunningServer, SaysWhichAddressItCannotListenOn) {
   start();
   Settings taken;
   taken.listen = {boost::asio::ip::address_v4::loopback(), server_->port()};
-  const auto second = Server::open(
-      io_, key(1), taken, [](const ed25519::Point&) { return true; }, asks_);
+  const auto second =
+      Server::open(io_, key(1), taken, [](const ed25519::Point&) { return true; }, asks_);
   ASSERT_FALSE(second.has_value());
   EXPECT_EQ(second.error().code, Code::io);
   EXPECT_NE(second.error().message.find("127.0.0.1:" + std::to_string(server_->port())),

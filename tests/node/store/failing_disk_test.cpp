@@ -72,7 +72,7 @@ TEST_F(FailingDiskTest, FailsTheTransactionAndGoesOnInACopyUnderANewName) {
   ASSERT_TRUE(put(3));
   EXPECT_EQ(value(), Bytes{3});
   EXPECT_TRUE(exists("node.db.moved-2"));
-  struct stat status {};
+  struct stat status{};
   ASSERT_EQ(::stat((folder_ / "node.db.moved-2").c_str(), &status), 0);
   EXPECT_EQ(status.st_mode & 0777, 0600u);
 }
@@ -129,7 +129,9 @@ TEST_F(FailingDiskTest, AbandonedTransactionIsNotInTheCopy) {
   disk_.fail_syncs();
   ASSERT_FALSE(put(2));
   disk_.heal();
-  { ASSERT_TRUE(store_->begin()); }
+  {
+    ASSERT_TRUE(store_->begin());
+  }
   EXPECT_EQ(value(), Bytes{1});
 }
 

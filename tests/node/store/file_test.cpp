@@ -25,7 +25,7 @@ TEST_F(StoreFile, OneFromBeforeLettersAndCardsOpensAndGetsTheirTables) {
 }
 
 TEST_F(StoreFile, FileIsTheOwnersOnly) {
-  struct stat status {};
+  struct stat status{};
   ASSERT_EQ(::stat((folder_ / "node.db").c_str(), &status), 0);
   EXPECT_EQ(status.st_mode & 0777, 0600u);
 }

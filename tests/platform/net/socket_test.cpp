@@ -45,7 +45,7 @@ TEST_F(OnASocket, AnswersOurUserAndOurGroup) {
   serve();
   umask(before);
   EXPECT_TRUE(ask(last("/page")).ends_with("GET /page? local "));
-  struct stat found {};
+  struct stat found{};
   ASSERT_EQ(stat(settings_.socket.c_str(), &found), 0);
   EXPECT_EQ(found.st_mode & 0777U, 0660U);
 }

@@ -91,7 +91,7 @@ TEST_F(PostgresConnection, VerifiesTheServersCertificateAndName) {
               FailsSaying(Code::configuration, "ssl = on"));
 
   const std::filesystem::path data = shared_server().folder() / "data";
-  struct stat owner {};
+  struct stat owner{};
   ASSERT_EQ(::stat(data.c_str(), &owner), 0);
   for (const char* file : {"server.crt", "server.key"}) {
     std::filesystem::copy_file(folder_ / file, data / file);

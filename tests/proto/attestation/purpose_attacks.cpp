@@ -32,9 +32,8 @@ std::vector<Attack> audiences() {
       {"a pattern", Reason::audience, for_gateway("*.example")},
       {"an empty name", Reason::audience, for_gateway("")},
       {"our name among others in one text", Reason::audience, for_gateway("a gw.example b")},
-      {"two gateways, where each could be used once", Reason::audience, saying([](json& s) {
-         s["aud"] = {"gw.example", "gw2.example"};
-       })},
+      {"two gateways, where each could be used once", Reason::audience,
+       saying([](json& s) { s["aud"] = {"gw.example", "gw2.example"}; })},
       {"a gateway that does not know its own name", Reason::audience,
        [](GatewayFixture& fixture) {
          fixture.context.audience = Unknown{};

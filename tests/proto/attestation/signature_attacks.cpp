@@ -277,9 +277,7 @@ std::vector<Attack> of_providers() {
       {"a token of another issuer", unmet,
        claims([](json& c) { c["iss"] = "https://evil.example"; })},
       {"a token for another audience", unmet, claims([](json& c) { c["aud"] = "wiki"; })},
-      {"a token for two audiences", unmet, claims([](json& c) {
-         c["aud"] = {"quorate", "wiki"};
-       })},
+      {"a token for two audiences", unmet, claims([](json& c) { c["aud"] = {"quorate", "wiki"}; })},
       {"a token that has expired", unmet,
        claims([](json& c) { c["exp"] = GatewayFixture::now_s - oidc::token_skew_s; })},
       {"a token of tomorrow", unmet,

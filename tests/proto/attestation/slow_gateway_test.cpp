@@ -52,15 +52,9 @@ void spoil(json& statement) {
         statement["aud"] =
             *rc::gen::elementOf(std::vector<Names>{{"gw.example", "b"}, {"b"}, {"GW.example"}});
       },
-      [&] {
-        statement["res"] = *rc::gen::elementOf(Names{"*", "https://wiki.example/"});
-      },
-      [&] {
-        statement["sub"]["id"] = *rc::gen::elementOf(Names{"mallory", "bob"});
-      },
-      [&] {
-        statement["nonce"] = *rc::gen::elementOf(Names{"challenge-2", "challenge-3"});
-      },
+      [&] { statement["res"] = *rc::gen::elementOf(Names{"*", "https://wiki.example/"}); },
+      [&] { statement["sub"]["id"] = *rc::gen::elementOf(Names{"mallory", "bob"}); },
+      [&] { statement["nonce"] = *rc::gen::elementOf(Names{"challenge-2", "challenge-3"}); },
       [&] { statement["rev"]["number"] = *rc::gen::inRange(3, 6); },
       [&] {
         // Around the newest list, which is an hour old.

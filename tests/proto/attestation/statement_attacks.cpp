@@ -114,9 +114,8 @@ std::vector<Attack> fields() {
        saying([](json& s) { s["aud"] = std::vector<std::string>(17, "gw.example"); })},
       {"two keys to be proved", malformed,
        saying([](json& s) { s["cnf"]["jkt"] = std::string(43, 'A'); })},
-      {"a key to be proved of a kind to come", malformed, saying([](json& s) {
-         s["cnf"] = {{"pin", "1234"}};
-       })},
+      {"a key to be proved of a kind to come", malformed,
+       saying([](json& s) { s["cnf"] = {{"pin", "1234"}}; })},
       {"no key to be proved", malformed, saying([](json& s) { s["cnf"] = json::object(); })},
       {"an end that is negative", malformed, saying([](json& s) { s["exp"] = -1; })},
       {"an end in the year 285,428,751", malformed,

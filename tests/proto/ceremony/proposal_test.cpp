@@ -101,9 +101,8 @@ TEST_F(ProposalTest, RefusesMembersThatAreNotAscendingAndUnique) {
   expect_undecodable(Code::malformed, [](Proposal& proposal) {
     proposal.target.members[1].identity = proposal.target.members[0].identity;
   });
-  expect_undecodable(Code::malformed, [](Proposal& proposal) {
-    proposal.helpers = {identifier(2), identifier(1)};
-  });
+  expect_undecodable(Code::malformed,
+                     [](Proposal& proposal) { proposal.helpers = {identifier(2), identifier(1)}; });
 }
 
 TEST_F(ProposalTest, RefusesNamesThatPeopleCouldMisread) {

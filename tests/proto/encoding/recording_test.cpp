@@ -118,7 +118,7 @@ TEST(Recording, RefusesWhatIsNone) {
 TEST(Writer, WritesAFileOfItsOwnerAloneAndOverNone) {
   const TemporaryFolder folder;
   ASSERT_TRUE(Writer::create(folder / "r", Core::node, 1000));
-  struct stat status {};
+  struct stat status{};
   ASSERT_EQ(stat((folder / "r").c_str(), &status), 0);
   EXPECT_EQ(status.st_mode & 0777, 0600U);
   const auto again = Writer::create(folder / "r", Core::node, 1000);

@@ -48,10 +48,7 @@ const std::vector<Set> refused = {
     {"keys twice", [] { return std::string(R"({"keys":[],"keys":[]})"); }},
     {"more behind", [] { return key_set({p256()}) + "x"; }},
     {"256 KiB and more", [] { return key_set({}) + std::string(262'144, ' '); }},
-    {"65 keys",
-     [] {
-       return key_set(std::vector<json>(65, json{{"kty", "oct"}}));
-     }},
+    {"65 keys", [] { return key_set(std::vector<json>(65, json{{"kty", "oct"}})); }},
     {"nesting", [] { return changed(p256(), "x5c", json::parse("[[[[[[[[]]]]]]]]")); }},
     {"a member twice",
      [] { return std::string(R"({"keys":[{"kty":"RSA","kty":"EC","crv":"P-256"}]})"); }},
@@ -169,14 +166,8 @@ TEST(KeySets, TellKeysOfOneNameApartByTheirAlgorithm) {
 
 TEST(KeySets, PassOverWhatTheyDoNotKnow) {
   const std::vector<Set> rows = {
-      {"a secret",
-       [] {
-         return key_set({{{"kty", "oct"}, {"k", "AAAA"}}});
-       }},
-      {"a type of the future",
-       [] {
-         return key_set({{{"kty", "AKP"}, {"pub", "AAAA"}}});
-       }},
+      {"a secret", [] { return key_set({{{"kty", "oct"}, {"k", "AAAA"}}}); }},
+      {"a type of the future", [] { return key_set({{{"kty", "AKP"}, {"pub", "AAAA"}}}); }},
       {"a curve of others", [] { return changed(p256(), "crv", "secp256k1"); }},
       {"EC without a curve", [] { return without(p256(), "crv"); }},
       {"Ed448", [] { return changed(ed25519(), "crv", "Ed448"); }},

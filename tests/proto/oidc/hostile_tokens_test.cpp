@@ -279,10 +279,7 @@ const std::vector<Hostile> hostile = {
     {"aud in other case", [] { return with_claim("aud", "Quorate"); }, "token_audience"},
     {"aud that begins so", [] { return with_claim("aud", "quorate.example.com"); },
      "token_audience"},
-    {"aud of several, and no azp",
-     [] {
-       return with_claim("aud", {"quorate", "wiki"});
-     },
+    {"aud of several, and no azp", [] { return with_claim("aud", {"quorate", "wiki"}); },
      "token_audience"},
     {"aud of several, made for another",
      [] {
@@ -293,18 +290,11 @@ const std::vector<Hostile> hostile = {
      },
      "token_audience"},
     {"aud of a job", [] { return with_claim("aud", "quorate:the-nonce"); }, "token_audience"},
-    {"aud twice in a list",
-     [] {
-       return with_claim("aud", {"quorate", "quorate"});
-     },
+    {"aud twice in a list", [] { return with_claim("aud", {"quorate", "quorate"}); },
      "token_audience"},
     {"aud an empty list", [] { return with_claim("aud", json::array()); }, "token_audience"},
     {"aud a truth value", [] { return with_claim("aud", true); }, "token_invalid"},
-    {"aud an object",
-     [] {
-       return with_claim("aud", {{"quorate", 1}});
-     },
-     "token_invalid"},
+    {"aud an object", [] { return with_claim("aud", {{"quorate", 1}}); }, "token_invalid"},
     {"aud a list of numbers", [] { return with_claim("aud", {1}); }, "token_invalid"},
     // When.
     {"no exp", [] { return without_claim("exp"); }, "token_expired"},

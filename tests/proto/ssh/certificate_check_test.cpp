@@ -91,14 +91,8 @@ TEST(CertificateCheck, RefusesBrokenPrincipals) {
              f.principals.clear();
              for (int i = 0; i < 65; ++i) f.principals.push_back("p" + std::to_string(i));
            }},
-          {"twice", Code::malformed,
-           [](auto& f) {
-             f.principals = {"a", "b", "a"};
-           }},
-          {"empty", Code::malformed,
-           [](auto& f) {
-             f.principals = {"a", ""};
-           }},
+          {"twice", Code::malformed, [](auto& f) { f.principals = {"a", "b", "a"}; }},
+          {"empty", Code::malformed, [](auto& f) { f.principals = {"a", ""}; }},
           {"of 256", Code::too_large, [](auto& f) { f.principals = {std::string(256, 'p')}; }},
           {"a comma", Code::malformed, [](auto& f) { f.principals = {"root,alice"}; }},
           {"a star", Code::malformed, [](auto& f) { f.principals = {"*"}; }},
@@ -123,18 +117,10 @@ TEST(CertificateCheck, RefusesBrokenCriticalOptions) {
              f.critical.clear();
              for (char c = 'a'; c < 'a' + 17; ++c) f.critical.push_back({std::string(1, c), ""});
            }},
-          {"name empty", Code::malformed,
-           [](auto& f) {
-             f.critical = {{"", "v"}};
-           }},
+          {"name empty", Code::malformed, [](auto& f) { f.critical = {{"", "v"}}; }},
           {"name of 65", Code::too_large,
-           [](auto& f) {
-             f.critical = {{std::string(65, 'n'), "v"}};
-           }},
-          {"name not ASCII", Code::malformed,
-           [](auto& f) {
-             f.critical = {{"\xc3\xa4", "v"}};
-           }},
+           [](auto& f) { f.critical = {{std::string(65, 'n'), "v"}}; }},
+          {"name not ASCII", Code::malformed, [](auto& f) { f.critical = {{"\xc3\xa4", "v"}}; }},
           {"value of 1,025", Code::too_large,
            [](auto& f) { f.critical[0].value.assign(1025, 'v'); }},
           {"value with a line feed", Code::malformed,
@@ -143,9 +129,7 @@ TEST(CertificateCheck, RefusesBrokenCriticalOptions) {
           {"flag with a value", Code::malformed, [](auto& f) { f.critical[2].value = "yes"; }},
           {"unknown", Code::option_not_allowed, [](auto& f) { f.critical[0].name = "blah"; }},
           {"an extension", Code::option_not_allowed,
-           [](auto& f) {
-             f.critical = {{"permit-pty", ""}};
-           }},
+           [](auto& f) { f.critical = {{"permit-pty", ""}}; }},
       },
       good_fields());
 }
@@ -188,13 +172,8 @@ TEST(CertificateCheck, RefusesBrokenExtensions) {
   expect_refused(
       {
           {"out of order", Code::malformed,
-           [](auto& f) {
-             f.extensions = {"permit-agent-forwarding", "permit-X11-forwarding"};
-           }},
-          {"twice", Code::malformed,
-           [](auto& f) {
-             f.extensions = {"permit-pty", "permit-pty"};
-           }},
+           [](auto& f) { f.extensions = {"permit-agent-forwarding", "permit-X11-forwarding"}; }},
+          {"twice", Code::malformed, [](auto& f) { f.extensions = {"permit-pty", "permit-pty"}; }},
           {"name empty", Code::malformed, [](auto& f) { f.extensions = {""}; }},
           {"name of 65", Code::too_large, [](auto& f) { f.extensions = {std::string(65, 'n')}; }},
           {"17", Code::too_large,
@@ -212,9 +191,7 @@ TEST(CertificateCheck, RefusesBrokenExtensions) {
           {"a value of 1,025", Code::too_large,
            [](auto& f) { f.extensions = {"login@example.com=" + std::string(1025, 'v')}; }},
           {"a name twice, with two values", Code::malformed,
-           [](auto& f) {
-             f.extensions = {"login@example.com=a", "login@example.com=b"};
-           }},
+           [](auto& f) { f.extensions = {"login@example.com=a", "login@example.com=b"}; }},
       },
       good_fields());
 }
@@ -248,9 +225,7 @@ TEST(CertificateCheck, GivesHostsNoOptions) {
       {
           {"an extension", Code::malformed, [](auto& f) { f.extensions = {"permit-pty"}; }},
           {"a critical option", Code::malformed,
-           [](auto& f) {
-             f.critical = {{"force-command", "/bin/true"}};
-           }},
+           [](auto& f) { f.critical = {{"force-command", "/bin/true"}}; }},
       },
       host_fields());
 }

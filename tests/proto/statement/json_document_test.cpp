@@ -32,7 +32,7 @@ std::string any_text() {
   static const std::vector<std::string> pieces = {
       "a",    "plain", "/",       " ",       "\x7f",    "\\n",          "\\\"",
       "\\\\", "\\/",   "\\u0001", "\\u001f", "\\u001F", "\\u0041",      "\\ud83d\\ude00",
-      "é",    "€",     "😀",       "\\u00e9", "\\t",     "\\u000a",      "\\u0000",
+      "é",    "€",     "😀",      "\\u00e9", "\\t",     "\\u000a",      "\\u0000",
       "é",    "日本",  "a",       "b",       "c",       "\xed\x9f\xbf", "\xf4\x8f\xbf\xbf"};
   static const std::vector<std::string> wrong = {"\"",
                                                  "\\",

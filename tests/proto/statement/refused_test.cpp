@@ -52,42 +52,33 @@ TEST(Refused, CertificatesBeyondTheLimitsTheVectorsLeaveOut) {
             Code::too_large);
   EXPECT_FALSE(spoilt_certificate([](auto& c, auto&) { c.principals = {std::string(255, 'a')}; }));
   EXPECT_FALSE(spoilt_certificate([](auto& c, auto&) { c.key_id = std::string(256, 'a'); }));
-  EXPECT_EQ(spoilt_certificate([](auto& c, auto&) {
-              c.critical = {{"force-command", std::string(1025, 'a')}};
-            }),
+  EXPECT_EQ(spoilt_certificate(
+                [](auto& c, auto&) { c.critical = {{"force-command", std::string(1025, 'a')}}; }),
             Code::too_large);
-  EXPECT_FALSE(spoilt_certificate([](auto& c, auto&) {
-    c.critical = {{"force-command", std::string(1024, 'a')}};
-  }));
-  EXPECT_EQ(spoilt_certificate([](auto& c, auto&) {
-              c.critical = {{std::string(65, 'a'), ""}};
-            }),
+  EXPECT_FALSE(spoilt_certificate(
+      [](auto& c, auto&) { c.critical = {{"force-command", std::string(1024, 'a')}}; }));
+  EXPECT_EQ(spoilt_certificate([](auto& c, auto&) { c.critical = {{std::string(65, 'a'), ""}}; }),
             Code::too_large);
   EXPECT_EQ(spoilt_certificate([](auto& c, auto&) { c.extensions = {std::string(65, 'a')}; }),
             Code::too_large);
   EXPECT_EQ(spoilt_certificate([](auto& c, auto&) { c.extensions.assign(17, "permit-pty"); }),
             Code::too_large);
-  EXPECT_EQ(spoilt_certificate([](auto& c, auto&) {
-              c.critical.assign(17, {"force-command", "x"});
-            }),
-            Code::too_large);
+  EXPECT_EQ(
+      spoilt_certificate([](auto& c, auto&) { c.critical.assign(17, {"force-command", "x"}); }),
+      Code::too_large);
   EXPECT_EQ(spoilt_certificate([](auto& c, auto&) { c.extensions = {""}; }), Code::malformed);
 }
 
 TEST(Refused, CertificatesWhoseSourceAddressSshdWouldRefuse) {
-  EXPECT_EQ(spoilt_certificate([](auto& c, auto&) {
-              c.critical = {{"source-address", "127.0.0.1/8"}};
-            }),
-            Code::malformed);
+  EXPECT_EQ(
+      spoilt_certificate([](auto& c, auto&) { c.critical = {{"source-address", "127.0.0.1/8"}}; }),
+      Code::malformed);
 }
 
 TEST(Refused, HostCertificatesWithACriticalOption) {
-  EXPECT_EQ(spoilt_certificate(
-                [](auto& c, auto&) {
-                  c.critical = {{"force-command", "x"}};
-                },
-                "ssh-host"),
-            Code::malformed);
+  EXPECT_EQ(
+      spoilt_certificate([](auto& c, auto&) { c.critical = {{"force-command", "x"}}; }, "ssh-host"),
+      Code::malformed);
 }
 
 TEST(Refused, CertificatesThatBeginMoreThan300SecondsBeforeTheStatement) {

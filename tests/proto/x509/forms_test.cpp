@@ -52,9 +52,7 @@ TEST(Terms, WithABrokenFieldAreRefused) {
       {[](Terms& t) { t.scope.back().value = {10, 0, 0, 1, 255, 0, 0, 0}; }, Code::malformed},
       {[](Terms& t) { t.crl = "https://a.example/crl"; }, Code::malformed},
       {[](Terms& t) { t.crl = "http://a@b.example/crl"; }, Code::malformed},
-      {[](Terms& t) {
-         t.validity = {0, longest_root_validity_s + 1};
-       },
+      {[](Terms& t) { t.validity = {0, longest_root_validity_s + 1}; },
        Code::validity_not_allowed}};
   for (const auto& [change, code] : changes) {
     Terms terms = vector_terms();

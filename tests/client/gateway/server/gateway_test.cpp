@@ -47,8 +47,8 @@ class Doorkeeper : public Site {
   }
   void start(Gateway::Limits limits) {
     gateway_.reset();
-    gateway_ = std::make_unique<Gateway>(
-        io_, *config_, *judge_, *memory_, [] { return now; }, limits);
+    gateway_ =
+        std::make_unique<Gateway>(io_, *config_, *judge_, *memory_, [] { return now; }, limits);
     gateway_->add(log_);
     gateway_->add(counter_);
     gateway_->add_pages("/status", page_, Guard::rule);

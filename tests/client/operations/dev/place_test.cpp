@@ -52,7 +52,9 @@ TEST_F(LocalPlace, IsForOneAtATime) {
   const auto second = Lock::take(place);
   ASSERT_FALSE(second.has_value());
   EXPECT_EQ(second.error().code, Code::usage);
-  { const Lock gone = std::move(*first); }
+  {
+    const Lock gone = std::move(*first);
+  }
   EXPECT_TRUE(Lock::take(place).has_value());
 }
 
