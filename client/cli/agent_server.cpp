@@ -3,11 +3,8 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sodium/utils.h>
-#include <sys/prctl.h>
-#include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <sys/types.h>
 #include <sys/un.h>
 #include <sys/wait.h>
@@ -19,8 +16,8 @@
 #include <chrono>
 #include <csignal>
 #include <optional>
-#include <sstream>
 #include <string>
+#include <thread>
 
 #include "client/agent/protocol.h"
 #include "crypto/base/bytes.h"
@@ -29,6 +26,8 @@
 #include "platform/os/clock.h"
 #include "platform/os/durable.h"
 #include "platform/os/open_file.h"
+#include "platform/os/process_info.h"
+#include "platform/os/this_process.h"
 #include "proto/ssh/ssh_buffer.h"
 
 namespace quorate::agent {
@@ -102,13 +101,20 @@ constexpr std::string_view speaker = "quorate agent: ";
 
 Time time_now() { return {steady_ms(), unix_s()}; }
 
+// Takes over what socket() or accept() returned.
+OpenFile non_blocking(int number) {
+  OpenFile socket = closed_on_exec(number);
+  if (number >= 0 && ::fcntl(number, F_SETFL, O_NONBLOCK) != 0) socket.close_now();
+  return socket;
+}
+
 // No file where nobody listens.
 OpenFile connect_to(const std::filesystem::path& path) {
   if (path.empty() || path.native().size() >= sizeof(sockaddr_un::sun_path)) return OpenFile();
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   path.native().copy(address.sun_path, sizeof address.sun_path);
-  OpenFile socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  OpenFile socket = non_blocking(::socket(AF_UNIX, SOCK_STREAM, 0));
   if (::connect(socket.number(), reinterpret_cast<const sockaddr*>(&address), sizeof address) !=
       0) {
     socket.close_now();
@@ -134,46 +140,27 @@ pollfd watch(const Stream& stream) {
 
 // Nothing where it is another user's and not root's, or this very process.
 std::optional<pid_t> admitted_peer(const OpenFile& socket) {
-  ucred peer{};
-  socklen_t size = sizeof peer;
-  if (::getsockopt(socket.number(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0 ||
-      (peer.uid != ::geteuid() && peer.uid != 0) || peer.pid == ::getpid()) {
+  const std::optional<process::Peer> peer = process::peer_of(socket);
+  if (!peer || (peer->user != ::geteuid() && peer->user != 0) || peer->process == ::getpid())
     return std::nullopt;
-  }
-  return peer.pid;
+  return peer->process;
 }
 
-std::string proc_line(pid_t process, const char* file) {
-  const std::string path = "/proc/" + std::to_string(process) + "/" + file;
-  const std::string text = read_path(path, 4096, Pipes::refused).value_or("");
-  return text.substr(0, text.find('\n'));
-}
-
-// Empty where /proc does not say.
-std::string program_of(pid_t process) { return proc_line(process, "comm"); }
-
-// proc(5): pid (comm) state ppid pgrp session tty_nr. 0 for none.
-dev_t terminal_of(pid_t process) {
-  const std::string line = proc_line(process, "stat");
-  std::istringstream fields(line.substr(line.rfind(')') + 1));
-  std::string skipped;
-  dev_t terminal = 0;
-  fields >> skipped >> skipped >> skipped >> skipped >> terminal;
-  return terminal;
+// Empty where the system does not say.
+std::string program_of(pid_t caller) {
+  const std::string name = process::info_of(caller).value_or(process::Info{}).name;
+  return name.substr(0, name.find('\n'));
 }
 
 // On its controlling terminal, where it has one of this user's that is not our standard error.
-void write_to_terminal(pid_t process, const std::string& text) {
-  const dev_t device = terminal_of(process);
+void write_to_terminal(pid_t caller, const std::string& text) {
+  const dev_t device = process::info_of(caller).value_or(process::Info{}).terminal;
   struct stat found{};
   if (device == 0 || (::fstat(STDERR_FILENO, &found) == 0 && found.st_rdev == device)) return;
-  for (const char* stem : {"/dev/pts/", "/dev/tty"}) {
-    const std::string path = stem + std::to_string(minor(device));
-    if (::stat(path.c_str(), &found) != 0 || found.st_rdev != device) continue;
-    if (found.st_uid != ::geteuid()) return;
-    const OpenFile terminal(::open(path.c_str(), O_WRONLY | O_NOCTTY | O_NONBLOCK | O_CLOEXEC));
-    if (::write(terminal.number(), text.data(), text.size()) >= 0) return;
-  }
+  const std::filesystem::path path = process::terminal_file(device);
+  if (::stat(path.c_str(), &found) != 0 || found.st_uid != ::geteuid()) return;
+  const OpenFile terminal(::open(path.c_str(), O_WRONLY | O_NOCTTY | O_NONBLOCK | O_CLOEXEC));
+  (void)write_all(terminal.number(), bytes_of(text));
 }
 
 void wipe(Bytes& bytes) {
@@ -200,7 +187,7 @@ class Server {
     for (const auto& [id, caller] : callers_) {
       places[id] = watched.size();
       watched.push_back(watch(caller.client));
-      if (caller.turn != Caller::Turn::client) watched.back().events = 0;  // only its hanging up
+      if (caller.turn != Caller::Turn::client) watched.back().events = POLLHUP;
       if (caller.turn == Caller::Turn::upstream) watched.push_back(watch(caller.upstream));
       if (!caller.client.is_open() || watched.back().fd < 0) timeout_ms = 0;
     }
@@ -220,8 +207,7 @@ class Server {
 
  private:
   void accept() {
-    OpenFile socket(
-        ::accept4(listening_.socket.number(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+    OpenFile socket = non_blocking(::accept(listening_.socket.number(), nullptr, nullptr));
     const bool lacks_files = socket.number() < 0 && errno == EMFILE && !callers_.empty();
     room_ = lacks_files ? callers_.size() : connections_limit;
     const std::optional<pid_t> peer = admitted_peer(socket);
@@ -296,28 +282,31 @@ class Server {
 
 void end_group(int /*signal*/) { ::kill(0, SIGKILL); }
 
-// In a session of its own: a passphrase is then asked by SSH_ASKPASS, and not on a terminal that
-// the agent shares with a shell. Nothing of it outlives an agent that is killed.
-bool detach_from(pid_t agent) {
-  sigset_t none;
-  ::sigemptyset(&none);
-  return ::setsid() >= 0 && std::signal(SIGTERM, end_group) != SIG_ERR &&
-         ::pthread_sigmask(SIG_SETMASK, &none, nullptr) == 0 &&
-         ::prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && ::getppid() == agent;
+// Nothing of a job outlives an agent that is killed. The agent never writes to the job's socket, so
+// a read returns only when the agent is gone.
+void end_group_with_agent(int socket) {
+  char ignored = 0;
+  while (::recv(socket, &ignored, 1, 0) < 0 && errno == EINTR) {
+  }
+  end_group(SIGTERM);
 }
 
 // noexcept: nothing may unwind into the copy of the agent, whose destructors remove its socket.
-[[noreturn]] void run_child(const std::function<JobEnd()>& work, const OpenFile& socket,
-                            pid_t agent) noexcept {
+[[noreturn]] void run_child(const std::function<JobEnd()>& work, const OpenFile& socket) noexcept {
   constexpr int kept = 3;
-  if (!detach_from(agent) || ::dup2(socket.number(), kept) < 0) ::_exit(1);
-  ::fcntl(kept, F_SETFD, FD_CLOEXEC);
-  ::closefrom(kept + 1);
+  // In a session of its own, a passphrase is asked by SSH_ASKPASS, and not on a terminal that the
+  // agent shares with a shell.
+  if (::setsid() < 0 || std::signal(SIGTERM, end_group) == SIG_ERR ||
+      ::dup2(socket.number(), kept) < 0)
+    ::_exit(1);
+  Stream to_agent(closed_on_exec(kept));
+  for (const int number : process::open_files_from(kept + 1)) ::close(number);
+  std::thread(end_group_with_agent, kept).detach();
   ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
   const JobEnd end = work();
   ssh::Writer out;
   out.u8(static_cast<std::uint8_t>(end.ending)).text(end.words);
-  Stream(OpenFile(kept)).send(out.string(end.bytes).string(end.signature).bytes());
+  to_agent.send(out.string(end.bytes).string(end.signature).bytes());
   ::_exit(0);
 }
 
@@ -334,18 +323,8 @@ Result<JobEnd> read_end(ByteView message) {
 }  // namespace
 
 Status serve(Agent& agent, const ServerOptions& surroundings) {
-  ::prctl(PR_SET_DUMPABLE, 0);  // no core file, and no debugger of the user's reads a key
-  sigset_t ending;
-  ::sigemptyset(&ending);
-  for (const int signal : {SIGTERM, SIGINT, SIGHUP}) {
-    struct sigaction inherited{};
-    ::sigaction(signal, nullptr, &inherited);
-    if (inherited.sa_handler != SIG_IGN) ::sigaddset(&ending, signal);  // nohup
-  }
-  const OpenFile stop(::signalfd(-1, &ending, SFD_CLOEXEC));
-  if (stop.number() < 0 || ::pthread_sigmask(SIG_BLOCK, &ending, nullptr) != 0) {
-    return fail(Code::io, "cannot wait for signals");
-  }
+  (void)process::hide_memory();  // `ssh-add` sends private keys through
+  QUORATE_TRY(const OpenFile stop, process::catch_stop_signals());
   QUORATE_TRY(const Listening listening, listen_at(surroundings.socket));
   surroundings.listening();
   Server server(agent, surroundings, listening);
@@ -359,12 +338,11 @@ Process::Process(const std::function<JobEnd()>& work) : stream_(start(work)) {}
 
 OpenFile Process::start(const std::function<JobEnd()>& work) {
   std::array<int, 2> ends{};
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return OpenFile();
-  OpenFile ours(ends[0]);
+  if (::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()) != 0) return OpenFile();
+  OpenFile ours = closed_on_exec(ends[0]);
   const OpenFile theirs(ends[1]);
-  const pid_t agent = ::getpid();
   child_ = ::fork();
-  if (child_ == 0) run_child(work, theirs, agent);
+  if (child_ == 0) run_child(work, theirs);
   return ours;
 }
 

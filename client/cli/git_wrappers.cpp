@@ -16,6 +16,7 @@
 #include "client/operations/releases/sign_files.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/os/this_process.h"
 #include "platform/text/strings.h"
 #include "proto/release/apt.h"
 #include "proto/release/lines.h"
@@ -63,7 +64,7 @@ void leave_path() {
   for (const std::string_view folder : split(path, ':')) {
     const auto is_ours = [&](const char* name) {
       std::error_code ignored;
-      return equivalent(cli::Path(folder) / name, "/proc/self/exe", ignored);
+      return equivalent(cli::Path(folder) / name, process::own_program(), ignored);
     };
     if (!folder.empty() && !is_ours("gpg") && !is_ours("ssh-keygen"))
       rest.append(":").append(folder);

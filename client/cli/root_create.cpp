@@ -12,6 +12,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/os/open_file.h"
+#include "platform/os/this_process.h"
 #include "proto/ceremony/format.h"
 #include "proto/ssh/armour.h"
 
@@ -248,8 +249,10 @@ CommandResult<Done> write_dealt(const Path& file, const ceremony::FromDealer& de
 CommandResult<Exit> run_dealer(const DealerArguments& arguments, const Common& /*common*/,
                                const Console& console) {
   QUORATE_CHECK(protect_secrets(console));
-  if (std::ranges::count(home::read_file("/proc/swaps", 65'536).value_or(""), '\n') > 1)
-    console.warn("warning: this machine has swap, where parts of a key can stay: run `swapoff -a`");
+  if (process::has_swap())
+    console.warn(
+        "warning: this machine has swap, where parts of a key can stay: on Linux, run `swapoff "
+        "-a`");
   if (std::error_code ignored; !is_directory(arguments.folder, ignored))
     return usage(arguments.folder.string() + " is not a folder",
                  "mount the USB stick, and name its folder");

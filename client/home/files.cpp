@@ -76,7 +76,7 @@ Status write_parts(const Path& path, std::initializer_list<std::string_view> par
       if (source != nullptr) source->release_pages();
     }
   }
-  if (status && (::fchmod(file.number(), mode) != 0 || ::fsync(file.number()) != 0))
+  if (status && (::fchmod(file.number(), mode) != 0 || !sync_file(file)))
     status = cannot("write", path);
   if (status) status = put_in_place(temporary, path, existing);
   if (!status) {
@@ -117,14 +117,11 @@ Status AppendFile::append(ByteView bytes) {
 }
 
 Status AppendFile::sync() {
-  if (::fsync(file_.number()) != 0) return cannot("sync", path_);
+  if (!sync_file(file_)) return cannot("sync", path_);
   return Done{};
 }
 
-void AppendFile::begin_writing() const {
-  // Only a hint: sync() reports what goes wrong.
-  static_cast<void>(::sync_file_range(file_.number(), 0, 0, SYNC_FILE_RANGE_WRITE));
-}
+void AppendFile::begin_writing() const { begin_sync(file_); }
 
 Result<FileReader> FileReader::open(const Path& path, std::uint64_t limit) {
   OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));

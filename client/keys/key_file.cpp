@@ -5,35 +5,24 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
 
 #include "client/keys/exchange.h"
 #include "client/keys/passphrase.h"
+#include "platform/os/durable.h"
 #include "platform/os/open_file.h"
 #include "platform/os/process.h"
+#include "platform/os/this_process.h"
 
 namespace quorate::key_file {
 namespace {
 
 constexpr int tries = 3;
 
-struct Pipe {
-  OpenFile reading;
-  OpenFile writing;
-};
-
-Result<Pipe> open_pipe() {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return fail(Code::io, "no pipe: " + errno_text());
-  return Pipe{OpenFile(ends[0]), OpenFile(ends[1])};
-}
-
 // Never from PATH or the environment: it is handed the passphrase.
 Result<std::string> reader_program() {
-  std::error_code failed;
-  const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", failed);
-  if (failed) return fail(Code::tool_failed, "quorate-read-key can't be found: mount /proc");
+  const std::filesystem::path self = process::own_program();
+  if (self.empty()) return fail(Code::tool_failed, "quorate-read-key can't be found: mount /proc");
   return (self.parent_path().parent_path() / "libexec/quorate/quorate-read-key").string();
 }
 
@@ -132,14 +121,14 @@ Result<std::uint64_t> overwrite(const std::filesystem::path& path) {
     return fail(Code::io, "another file has just taken its place");
   }
   QUORATE_CHECK(write_whole(file.number(), Bytes(static_cast<std::size_t>(opened.st_size))));
-  if (::fsync(file.number()) != 0) return fail(Code::io, errno_text());
+  if (!sync_file(file)) return fail(Code::io, errno_text());
   return opened.st_nlink;
 }
 
 Status remove_durably(const std::filesystem::path& path) {
   const std::filesystem::path parent = path.has_parent_path() ? path.parent_path() : ".";
   const OpenFile folder(::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (folder.number() < 0 || ::unlink(path.c_str()) != 0 || ::fsync(folder.number()) != 0) {
+  if (folder.number() < 0 || ::unlink(path.c_str()) != 0 || !sync_file(folder)) {
     const std::string why = errno_text();
     return fail(Code::io, path.string() + " is overwritten with zeros, but removing it failed (" +
                               why + "): remove it yourself");

@@ -5,7 +5,7 @@
 //
 //   Signing signing(*quorum, record);
 //   signing.fetch_commitments();                   while the evidence is still being made
-//   quorum->run_until_readable(evidence.pidfd());
+//   quorum->run_until_readable(evidence.output());
 //   signing.finish(task, request, timeout)
 
 #pragma once

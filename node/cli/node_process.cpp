@@ -2,6 +2,8 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <chrono>
@@ -10,7 +12,6 @@
 
 #include "node/server/database.h"
 #include "node/server/directory.h"
-#include "platform/os/process.h"
 #include "platform/sql/files.h"
 
 namespace quorate::node {
@@ -47,7 +48,8 @@ Result<std::optional<NodeProcess>> NodeProcess::find(const fs::path& directory) 
     if (!holder) return std::optional<NodeProcess>();
     const std::string written = read_text(directory / "pid", Pipes::refused, 32).value_or("");
     if (*holder > 0 && written == std::to_string(*holder) + "\n") {
-      OpenFile pidfd = process::open_pidfd(*holder);
+      // A system call, because glibc has functions for pidfds only from 2.36 on.
+      OpenFile pidfd(static_cast<int>(::syscall(SYS_pidfd_open, *holder, 0)));
       if (pidfd.number() < 0 && errno != ESRCH) return cannot("find", "the node's process");
       // The number may have passed to another process before we took hold of it.
       QUORATE_TRY(const std::optional<pid_t> still, database_holder(directory));
@@ -63,7 +65,8 @@ Result<std::optional<NodeProcess>> NodeProcess::find(const fs::path& directory) 
 }
 
 Status NodeProcess::wake() const {
-  if (process::send_signal(pidfd_, SIGHUP) || errno == ESRCH) return Done{};
+  if (::syscall(SYS_pidfd_send_signal, pidfd_.number(), SIGHUP, nullptr, 0) == 0 || errno == ESRCH)
+    return Done{};
   return cannot("signal", "the node, process " + std::to_string(pid_));
 }
 

@@ -125,8 +125,7 @@ int spawn(Program& program, const OpenFile& input, const OpenFile& output, pid_t
   spawning.give(input, STDIN_FILENO);
   spawning.give(output, STDOUT_FILENO);
   spawning.give(output, STDERR_FILENO);
-  spawning.close_other_files();
-  spawning.start_in(program.directory.c_str());
+  spawning.isolate_in(program.directory.c_str());
   spawning.start_own_session();
   program.variables.emplace_back("PATH=/usr/local/bin:/usr/bin:/bin");
   program.variables.emplace_back("LANG=C.UTF-8");
@@ -169,7 +168,7 @@ std::vector<std::string> variables_of(const Event& event) {
 }
 
 Outcome run_program(Program program, const std::atomic<bool>& is_stopping) {
-  const Result<OpenFile> input = memory_file(bytes_of(program.input));
+  const Result<OpenFile> input = temporary_file(bytes_of(program.input));
   std::array<int, 2> ends{};
   if (!input || ::pipe2(ends.data(), O_CLOEXEC) != 0) return not_started(errno);
   OpenFile printed(ends[0]);

@@ -17,6 +17,7 @@
 #include "crypto/base/printable.h"
 #include "platform/os/durable.h"
 #include "platform/os/open_file.h"
+#include "platform/os/process_info.h"
 #include "platform/text/json_depth.h"
 #include "platform/text/settings.h"
 #include "platform/text/strings.h"
@@ -313,15 +314,9 @@ Status replace_file(const fs::path& file, const std::string& text) {
 constexpr std::size_t report_limit = std::size_t{64} * 1024;
 constexpr std::size_t error_limit = 4096;
 
-// proc(5). The second field is the program's name in parentheses, which may hold blanks.
-std::optional<std::uint64_t> start_of(const std::string& process) {
-  constexpr std::size_t start_field = 19;  // counted from the state, which follows the name
-  const Result<std::string> text = read_path("/proc/" + process + "/stat", 4096, Pipes::refused);
-  const std::size_t name_end = text ? text->rfind(") ") : std::string::npos;
-  if (name_end == std::string::npos) return std::nullopt;
-  const auto fields = split(std::string_view(*text).substr(name_end + 2), ' ');
-  if (fields.size() <= start_field || fields[0] == "Z" || fields[0] == "X") return std::nullopt;
-  return whole_number(fields[start_field]);
+std::optional<std::uint64_t> start_of(pid_t id) {
+  const std::optional<process::Info> info = process::info_of(id);
+  return info ? std::optional(info->start_time) : std::nullopt;
 }
 
 }  // namespace
@@ -380,10 +375,10 @@ Status write(const fs::path& directory, const Changes& changes) {
   return Done{};
 }
 
-Process this_process() { return {::getpid(), start_of("self").value_or(0)}; }
+Process this_process() { return {::getpid(), start_of(::getpid()).value_or(0)}; }
 
 bool is_running(const Process& process) {
-  return process.id > 0 && start_of(std::to_string(process.id)) == process.start_ticks;
+  return process.id > 0 && start_of(static_cast<pid_t>(process.id)) == process.start_ticks;
 }
 
 std::string format(const ReloadReport& report) {

@@ -65,16 +65,6 @@ class RunReader {
   RowSize row_size_ = 0;
 };
 
-int open_nameless(const std::string& folder) {
-  const int nameless = ::open(folder.c_str(), O_TMPFILE | O_RDWR | O_EXCL | O_CLOEXEC, 0600);
-  if (nameless >= 0) return nameless;
-  // Not every file system has those. A kill between these calls leaves an empty file.
-  std::string name = folder + "/.scratch-XXXXXX";
-  const int named = ::mkostemp(name.data(), O_CLOEXEC);
-  if (named >= 0) ::unlink(name.c_str());
-  return named;
-}
-
 }  // namespace
 
 Sorter::Sorter(Capacity room)
@@ -167,13 +157,12 @@ Status Sorter::each(const std::function<Status(ByteView row)>& take) const {
 }
 
 Status ScratchFile::create() {
-  int number = open_nameless(room_.folder);
-  if (number < 0 && (errno == EACCES || errno == EROFS)) {
+  file_ = nameless_file(room_.folder);
+  if (file_.number() < 0 && (errno == EACCES || errno == EROFS)) {
     room_.folder = "/var/tmp";
-    number = open_nameless(room_.folder);
+    file_ = nameless_file(room_.folder);
   }
-  if (number < 0) return cannot("make a temporary file in", room_.folder);
-  file_ = OpenFile(number);
+  if (file_.number() < 0) return cannot("make a temporary file in", room_.folder);
   return Done{};
 }
 

@@ -81,7 +81,8 @@ Status listen(Local::acceptor& acceptor, const fs::path& file, unsigned mode) {
   step([&] { acceptor.bind(file.string(), failed); });
   // Before it listens nobody gets through, whatever the mode.
   step([&] {
-    if (chmod(file.c_str(), mode) != 0) failed.assign(errno, boost::system::system_category());
+    if (chmod(file.c_str(), static_cast<mode_t>(mode)) != 0)
+      failed.assign(errno, boost::system::system_category());
   });
   step([&] { acceptor.listen(Local::acceptor::max_listen_connections, failed); });
   if (!failed) return Done{};

@@ -19,7 +19,7 @@ void tell_systemd(std::string_view state) {
   address.sun_family = AF_UNIX;
   place.copy(address.sun_path, place.size());
   if (place.front() == '@') address.sun_path[0] = '\0';
-  const OpenFile socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  const OpenFile socket = closed_on_exec(::socket(AF_UNIX, SOCK_DGRAM, 0));
   ::sendto(socket.number(), state.data(), state.size(), MSG_NOSIGNAL,
            reinterpret_cast<const sockaddr*>(&address),
            static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + place.size()));

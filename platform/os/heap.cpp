@@ -1,6 +1,8 @@
 #include "platform/os/heap.h"
 
+#if __has_include(<malloc.h>)
 #include <malloc.h>
+#endif
 
 namespace quorate {
 

@@ -1,11 +1,12 @@
 #include "platform/os/open_file.h"
 
 #include <fcntl.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
+#include <cstdlib>
 #include <istream>
 #include <system_error>
 
@@ -107,12 +108,37 @@ Result<std::optional<std::string>> read_line(std::istream& in, const std::string
   return line.empty() ? std::optional<std::string>() : std::optional(std::move(line));
 }
 
-Result<OpenFile> memory_file(ByteView content) {
-  OpenFile file(::memfd_create("quorate", MFD_CLOEXEC));
-  if (file.number() < 0 || !write_all(file.number(), content) ||
-      ::lseek(file.number(), 0, SEEK_SET) != 0)
-    return cannot("make", "a file in memory (see `ulimit -n` and `free`)");
+OpenFile nameless_file(const std::string& folder) {
+  std::string name = folder + "/.scratch-XXXXXX";
+  OpenFile file(::mkostemp(name.data(), O_CLOEXEC));
+  if (file.number() >= 0) ::unlink(name.c_str());
   return file;
+}
+
+Result<OpenFile> temporary_file(ByteView content) {
+  const char* const chosen = std::getenv("TMPDIR");  // NOLINT(concurrency-mt-unsafe): never set
+  // Where /dev/shm exists, it also works with a full disk or a read-only root.
+  for (const char* folder : std::array<const char*, 3>{"/dev/shm", chosen, "/tmp"}) {
+    if (folder == nullptr || *folder == '\0') continue;
+    OpenFile file = nameless_file(folder);
+    // A file for a program's output is empty, so one byte has to show that the folder is not full.
+    if (file.number() >= 0 && write_all(file.number(), content.empty() ? bytes_of(" ") : content) &&
+        ::ftruncate(file.number(), static_cast<off_t>(content.size())) == 0 &&
+        ::lseek(file.number(), 0, SEEK_SET) == 0)
+      return file;
+  }
+  return cannot("make", "a temporary file in /dev/shm, $TMPDIR or /tmp");
+}
+
+OpenFile closed_on_exec(int number) {
+  if (number >= 0) ::fcntl(number, F_SETFD, FD_CLOEXEC);
+  return OpenFile(number);
+}
+
+Result<Pipe> open_pipe() {
+  std::array<int, 2> ends{};
+  if (::pipe(ends.data()) != 0) return cannot("make", "a pipe (see `ulimit -n`)");
+  return Pipe{closed_on_exec(ends[0]), closed_on_exec(ends[1])};
 }
 
 bool write_all(int file, ByteView bytes) {

@@ -54,9 +54,25 @@ Status check_file_size(const std::string& path, std::size_t limit);
 Result<std::optional<std::string>> read_line(std::istream& in, const std::string& name,
                                              std::size_t limit);
 
-// A file in memory with this content, open at its start. Unlike a pipe, it lets neither a program nor
-// its caller wait for the other to read. Fails with `io`; errno then says why.
-Result<OpenFile> memory_file(ByteView content = {});
+// A new file in `folder` that has no name, and so disappears when it is closed. A kill at the wrong
+// moment leaves an empty file. If it can't be made, errno says why.
+OpenFile nameless_file(const std::string& folder);
+
+// A nameless file with this content, open at its start. Unlike a pipe, it lets neither a program nor
+// its caller wait for the other to read. It may reach a disk, so it is not for secrets. Fails with
+// `io`; errno then says why.
+Result<OpenFile> temporary_file(ByteView content = {});
+
+// Takes over a new pipe or socket, and keeps it from the programs that we start from now on.
+OpenFile closed_on_exec(int number);
+
+struct Pipe {
+  OpenFile reading;
+  OpenFile writing;
+};
+
+// Both ends are closed_on_exec(). Fails with `io`; errno then says why.
+Result<Pipe> open_pipe();
 
 // Goes on after signals and short writes. Where it fails, errno says why.
 [[nodiscard]] bool write_all(int file, ByteView bytes);

@@ -4,7 +4,12 @@
 #include <signal.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cerrno>
+
+#include "platform/os/this_process.h"
+
+extern char** environ;  // NOLINT(readability-redundant-declaration): POSIX has it in no header
 
 namespace quorate::process {
 namespace {
@@ -24,9 +29,9 @@ Spawning::Spawning() {
   ::posix_spawnattr_init(&attributes_);
   sigset_t none;
   sigset_t pipe;
-  ::sigemptyset(&none);
-  ::sigemptyset(&pipe);
-  ::sigaddset(&pipe, SIGPIPE);
+  sigemptyset(&none);
+  sigemptyset(&pipe);
+  sigaddset(&pipe, SIGPIPE);
   ::posix_spawnattr_setsigmask(&attributes_, &none);
   ::posix_spawnattr_setsigdefault(&attributes_, &pipe);
   ::posix_spawnattr_setflags(&attributes_, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
@@ -50,16 +55,20 @@ void Spawning::give_no_input() {
 }
 
 void Spawning::close_other_files() {
-  keep_first(::posix_spawn_file_actions_addclosefrom_np(&actions_, STDERR_FILENO + 1));
+  for (const int number : open_files_from(STDERR_FILENO + 1))
+    keep_first(::posix_spawn_file_actions_addclose(&actions_, number));
 }
 
-void Spawning::start_in(const char* folder) {
+#ifdef __linux__
+void Spawning::isolate_in(const char* folder) {
+  keep_first(::posix_spawn_file_actions_addclosefrom_np(&actions_, STDERR_FILENO + 1));
   keep_first(::posix_spawn_file_actions_addchdir_np(&actions_, folder));
 }
+#endif
 
 void Spawning::start_own_session() {
   sigset_t all;
-  ::sigfillset(&all);
+  sigfillset(&all);
   ::posix_spawnattr_setsigdefault(&attributes_, &all);
   ::posix_spawnattr_setflags(&attributes_,
                              POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
@@ -93,6 +102,16 @@ std::optional<int> wait_for(pid_t child) {
     if (errno != EINTR) return std::nullopt;
   }
   return status;
+}
+
+std::vector<std::string> environment_without(std::initializer_list<std::string_view> names) {
+  std::vector<std::string> variables;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view variable(*entry);
+    if (std::ranges::count(names, variable.substr(0, variable.find('='))) == 0)
+      variables.emplace_back(variable);
+  }
+  return variables;
 }
 
 }  // namespace quorate::process

@@ -8,7 +8,6 @@
 #pragma once
 
 #include <spawn.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <optional>
@@ -29,9 +28,14 @@ class Spawning {
   // If one of these fails, no program starts.
   void give(const OpenFile& file, int as);
   void give_no_input();
-  // After give(). Sockets and a PKCS#11 module's files are not all closed on exec.
+  // After give(). Sockets and inherited files are not all closed on exec. This misses a file that
+  // another thread opens before run().
   void close_other_files();
-  void start_in(const char* folder);
+#ifdef __linux__
+  // For the node, whose threads and PKCS#11 module open files at any time: close_other_files()
+  // without that gap, which POSIX can't express. The program starts in `folder`.
+  void isolate_in(const char* folder);
+#endif
   // It outlives our terminal, and ignores no signal.
   void start_own_session();
 
@@ -55,17 +59,7 @@ class Spawning {
 // Until it has ended: its status as waitpid() has it, or none where that fails.
 std::optional<int> wait_for(pid_t child);
 
-// A pidfd is a file that stands for one process, even after its pid is used again. Needs Linux 5.3.
-// These are system calls because glibc has functions for them only from 2.36 on.
-
-// It becomes readable when the process ends. Where it can't be opened, errno says why.
-inline OpenFile open_pidfd(pid_t process) {
-  return OpenFile(static_cast<int>(::syscall(SYS_pidfd_open, process, 0)));
-}
-
-// False, with errno, where the signal was not sent.
-inline bool send_signal(const OpenFile& pidfd, int signal) {
-  return ::syscall(SYS_pidfd_send_signal, pidfd.number(), signal, nullptr, 0) == 0;
-}
+// Our environment without these variables, for Spawning::run().
+std::vector<std::string> environment_without(std::initializer_list<std::string_view> names);
 
 }  // namespace quorate::process

@@ -64,7 +64,7 @@ SignedSlice sign_slice(const ed25519::SigningKey& identity, std::span<const Byte
     row.push_back(record::leaf_hash(bodies[place]));
     places[place].size = size;
     places[place].place = place;
-    places[place].path.reserve(std::bit_width(size - 1));
+    places[place].path.reserve(static_cast<unsigned>(std::bit_width(size - 1)));
   }
   // Row by row, so that each hash is computed once. A last one without a sibling moves up as it is.
   for (unsigned level = 0; row.size() > 1; ++level) {

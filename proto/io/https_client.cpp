@@ -1,8 +1,11 @@
 #include "proto/io/https_client.h"
 
+#include <unistd.h>
+
 #include <array>
 
 #include <curl/curl.h>
+#include <openssl/x509.h>
 
 #include "crypto/base/invariant.h"
 #include "platform/os/open_file.h"
@@ -24,6 +27,21 @@ struct FreeText {
 template <typename T>
 void set(CURL* handle, CURLoption option, T value) {
   QUORATE_INVARIANT((curl_easy_setopt)(handle, option, value) == CURLE_OK);
+}
+
+// libcurl looks for CA certificates where the system that built it has them. The portable archive
+// brings that libcurl to other systems, whose own OpenSSL knows the right place.
+// Returns the file that is then in use, or null.
+const char* use_system_cas(CURL* curl) {
+  const auto exists = [](const char* path) { return ::access(path, F_OK) == 0; };
+  char* built_in = nullptr;
+  (void)(curl_easy_getinfo)(curl, CURLINFO_CAINFO, &built_in);
+  if (built_in == nullptr || exists(built_in)) return built_in;
+  const char* const file =
+      exists(X509_get_default_cert_file()) ? X509_get_default_cert_file() : nullptr;
+  set(curl, CURLOPT_CAINFO, file);
+  set(curl, CURLOPT_CAPATH, X509_get_default_cert_dir());
+  return file;
 }
 
 struct BodyBuffer {
@@ -55,6 +73,7 @@ struct Connection::Handle {
   std::unique_ptr<curl_slist, Free> headers;
   std::array<char, CURL_ERROR_SIZE> complaint{};
   std::string ca_file;
+  const char* system_ca_file = nullptr;
 };
 
 Connection::Connection(const std::string& ca_file, Clock::time_point deadline,
@@ -74,6 +93,8 @@ Connection::Connection(const std::string& ca_file, Clock::time_point deadline,
     set(curl, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
     set(curl, CURLOPT_CAINFO, ca_file.c_str());
     handle_->ca_file = ca_file;
+  } else {
+    handle_->system_ca_file = use_system_cas(curl);
   }
   set(curl, CURLOPT_FOLLOWLOCATION, 0L);
   set(curl, CURLOPT_PROXY, "");  // the environment's is passed over
@@ -128,9 +149,8 @@ void Connection::trust_also(const std::string& certificates) {
   CURL* curl = handle_->curl.get();
   // What is given here takes the place of the system's file, so it must hold that too.
   std::string all = certificates;
-  char* system_file = nullptr;
-  if (curl_easy_getinfo(curl, CURLINFO_CAINFO, &system_file) == CURLE_OK && system_file != nullptr)
-    all += read_path(system_file, ca_file_limit, Pipes::refused).value_or("");
+  if (handle_->system_ca_file != nullptr)
+    all += read_path(handle_->system_ca_file, ca_file_limit, Pipes::refused).value_or("");
   curl_blob blob{all.data(), all.size(), CURL_BLOB_COPY};
   set(curl, CURLOPT_CAINFO_BLOB, &blob);
 }

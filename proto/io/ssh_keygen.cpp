@@ -64,7 +64,7 @@ Status check_key(const std::filesystem::path& key) {
 // On a terminal the tool speaks for itself: it asks for a touch there, and must be seen at once.
 Result<OpenFile> listen_to(process::Spawning& spawning) {
   if (::isatty(STDERR_FILENO) == 1) return OpenFile();
-  QUORATE_TRY(OpenFile complaints, memory_file());
+  QUORATE_TRY(OpenFile complaints, temporary_file());
   spawning.give(complaints, STDERR_FILENO);
   return complaints;
 }
@@ -130,33 +130,29 @@ std::string file_content(const std::filesystem::path& path) {
 
 Result<SshKeygen> SshKeygen::start(ToSign to_sign) {
   QUORATE_CHECK(check_key(to_sign.key));
-  QUORATE_TRY(const OpenFile in, memory_file(to_sign.message));
-  QUORATE_TRY(OpenFile out, memory_file());
+  QUORATE_TRY(const OpenFile in, temporary_file(to_sign.message));
+  QUORATE_TRY(Pipe out, open_pipe());
   process::Spawning spawning;
   spawning.give(in, STDIN_FILENO);
-  spawning.give(out, STDOUT_FILENO);
+  spawning.give(out.writing, STDOUT_FILENO);
   QUORATE_TRY(OpenFile complaints, listen_to(spawning));
   pid_t child = -1;
   const int error = spawning.run(
       {to_sign.tool, "-q", "-Y", "sign", "-n", to_sign.name_space, "-f", to_sign.key.string()},
       child);
   if (error != 0) return does_not_start(to_sign.tool, error);
-  OpenFile pidfd = process::open_pidfd(child);
-  return SshKeygen(std::move(to_sign), child, std::move(pidfd), std::move(out),
-                   std::move(complaints));
+  return SshKeygen(std::move(to_sign), child, std::move(out.reading), std::move(complaints));
 }
 
-SshKeygen::SshKeygen(ToSign to_sign, pid_t child, OpenFile pidfd, OpenFile out, OpenFile complaints)
+SshKeygen::SshKeygen(ToSign to_sign, pid_t child, OpenFile out, OpenFile complaints)
     : to_sign_(std::move(to_sign)),
       child_(child),
-      pidfd_(std::move(pidfd)),
       out_(std::move(out)),
       complaints_(std::move(complaints)) {}
 
 SshKeygen::SshKeygen(SshKeygen&& other) noexcept
     : to_sign_(std::move(other.to_sign_)),
       child_(std::exchange(other.child_, -1)),
-      pidfd_(std::move(other.pidfd_)),
       out_(std::move(other.out_)),
       complaints_(std::move(other.complaints_)) {}
 
@@ -168,11 +164,14 @@ SshKeygen::~SshKeygen() {
 
 Result<ssh::Sshsig> SshKeygen::wait() {
   if (child_ < 0) return fail(Code::internal, "the tool was waited for already");
+  ::fcntl(out_.number(), F_SETFL, 0);  // an event loop leaves it non-blocking
+  const Result<std::string> armour = read_all(out_, to_sign_.tool, output_limit);
+  out_.close_now();
   const int status = process::wait_for(std::exchange(child_, -1)).value_or(0);
   if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) {
     return did_not_sign(to_sign_.tool, to_sign_.key, complaints_);
   }
-  return read_signature(to_sign_, content_of(out_));
+  return read_signature(to_sign_, armour.value_or(""));
 }
 
 Result<ssh::Sshsig> sign(ToSign to_sign) {

@@ -45,8 +45,9 @@ class SshKeygen {
   SshKeygen& operator=(const SshKeygen&) = delete;
   ~SshKeygen();
 
-  // Becomes readable when the tool has ended, so that an event loop can wait for it; stays ours.
-  int pidfd() const { return pidfd_.number(); }
+  // Becomes readable when the tool has signed or ended, so that an event loop can wait for that. The
+  // caller neither reads nor closes it.
+  int output() const { return out_.number(); }
 
   // Waits for the end. The signature was parsed strictly and verified, under its own key, over the
   // message and in the namespace. Fails with `tool_failed`; the message holds what the tool said,
@@ -54,12 +55,11 @@ class SshKeygen {
   Result<ssh::Sshsig> wait();
 
  private:
-  SshKeygen(ToSign to_sign, pid_t child, OpenFile pidfd, OpenFile out, OpenFile complaints);
+  SshKeygen(ToSign to_sign, pid_t child, OpenFile out, OpenFile complaints);
 
   ToSign to_sign_;
-  pid_t child_;  // -1 when it was waited for
-  OpenFile pidfd_;
-  OpenFile out_;         // what it writes
+  pid_t child_;          // -1 when it was waited for
+  OpenFile out_;         // a pipe from its standard output
   OpenFile complaints_;  // its standard error; none where that is the terminal
 };
 

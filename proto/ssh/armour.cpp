@@ -52,7 +52,7 @@ std::string to_base64(ByteView bytes) {
 
 std::string to_base64_unpadded(ByteView bytes) {
   std::string text = to_base64(bytes);
-  text.resize(text.size() - padding_of(text));
+  text.erase(text.size() - padding_of(text));
   return text;
 }
 

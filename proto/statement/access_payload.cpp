@@ -146,7 +146,7 @@ Result<AccessPayload> parse_access(ByteView payload) {
 }
 
 Bytes with_req(ByteView payload) {
-  json value = json::parse(payload.begin(), payload.end(), nullptr, false);
+  json value = json::parse(text_of(payload), nullptr, false);
   QUORATE_INVARIANT(value.is_object() && !value.contains("req"));
   value["req"] = to_hex(layout::hash("access", payload));
   const std::string text = canonical(value);

@@ -206,7 +206,7 @@ std::string format_key(ByteView blob) {
 void describe_payload(Lines& out, ByteView payload) {
   using nlohmann::json;
   constexpr int one_line = -1;
-  const json value = json::parse(payload.begin(), payload.end(), nullptr, false);
+  const json value = json::parse(text_of(payload), nullptr, false);
   for (const auto& [name, field] : value.items()) {
     const std::string escaped = json(name).dump(one_line, ' ', true);
     out.emplace_back(escaped.substr(1, escaped.size() - 2), field.dump(one_line, ' ', true));

@@ -13,6 +13,7 @@
 
 #include "crypto/base/plant.h"
 #include "platform/cli/parse.h"
+#include "platform/os/this_process.h"
 #include "sim/cli/commands.h"
 #include "version.h"
 
@@ -29,7 +30,7 @@ constexpr const char* about =
 // The other program, in this process. It lies beside this one, or where it is installed.
 int run_sibling(const char* name, char** argv) {
   std::error_code error;
-  const auto self = std::filesystem::read_symlink("/proc/self/exe", error);
+  const auto self = process::own_program();
   std::string other = (self.parent_path() / name).string();
   if (!std::filesystem::exists(other, error))
     other = self.parent_path() / "../libexec/quorate" / name;

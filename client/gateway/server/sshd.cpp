@@ -21,6 +21,7 @@
 #include <utility>
 
 #include "platform/os/process.h"
+#include "platform/os/this_process.h"
 #include "platform/text/settings.h"
 #include "platform/text/strings.h"
 #include "proto/ssh/key_text.h"
@@ -44,8 +45,8 @@ struct Said {
 };
 
 Result<Said> run_sshd(const std::vector<std::string>& words) {
-  QUORATE_TRY(const OpenFile out, memory_file());
-  QUORATE_TRY(const OpenFile err, memory_file());
+  QUORATE_TRY(const OpenFile out, temporary_file());
+  QUORATE_TRY(const OpenFile err, temporary_file());
   process::Spawning spawning;
   spawning.give(out, STDOUT_FILENO);
   spawning.give(err, STDERR_FILENO);
@@ -342,8 +343,7 @@ Result<SshdChecked> check_sshd(const SshdAsked& asked) {
     about += (about.empty() ? " for " : ",") + connection;
   }
   QUORATE_TRY(Said said, run_sshd(words));
-  std::error_code unknown;
-  const SshdCommand command{std::filesystem::read_symlink("/proc/self/exe", unknown), asked.socket};
+  const SshdCommand command{process::own_program(), asked.socket};
   QUORATE_TRY(const SshdFindings found,
               open_doors({std::move(said.out), std::move(said.err),
                           asked.connections.empty() ? SshdReport::About::anybody

@@ -1,8 +1,6 @@
 // quorate-read-key FILE CHOICE [rsa | openpgp-rsa]: started by key_file::read(), and speaks as exchange.h says.
 
 #include <fcntl.h>
-#include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -13,6 +11,7 @@
 #include "client/keys/exchange.h"
 #include "client/keys/reader/formats.h"
 #include "platform/os/open_file.h"
+#include "platform/os/this_process.h"
 
 namespace quorate::key_file {
 namespace {
@@ -49,8 +48,7 @@ Result<Wiped> key_file_content(const char* path) {
 template <typename T>
 Result<T> answer_for(const char* path, std::string_view choice,
                      Result<T> (*find)(ByteView, const Passphrase&, std::string_view)) {
-  const rlimit none{0, 0};
-  if (::setrlimit(RLIMIT_CORE, &none) != 0 || ::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0) {
+  if (!process::hide_memory()) {
     return fail(Code::tool_failed, "core dumps can't be switched off: " + errno_text());
   }
   if (sodium_init() < 0) return fail(Code::tool_failed, "libsodium does not start");

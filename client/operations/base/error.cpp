@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "platform/os/this_process.h"
 #include "platform/text/strings.h"
 
 namespace quorate::operations {
@@ -81,7 +82,7 @@ CommandError with_reason_first(CommandError error) {
 
 std::string manual_page(const std::string& page) {
   std::error_code unknown;
-  const std::filesystem::path program = std::filesystem::read_symlink("/proc/self/exe", unknown);
+  const std::filesystem::path program = process::own_program();
   const auto installed = program.parent_path().parent_path() / "share/doc/quorate" / page;
   return std::filesystem::exists(installed, unknown) ? installed.string() : page;
 }

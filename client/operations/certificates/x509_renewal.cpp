@@ -174,7 +174,7 @@ Result<Path> stage_beside(const Path& original, std::string_view content) {
   if ((!has_owner && ::fchown(file.number(), made.st_uid, before.st_gid) != 0) ||
       ::fchmod(file.number(), before.st_mode & 0777) != 0 ||
       (!has_owner && ::fchown(file.number(), before.st_uid, before.st_gid) != 0) ||
-      ::fsync(file.number()) != 0)
+      !sync_file(file))
     return cannot("keep the owner and mode of", original);
   return staged;
 }
@@ -407,7 +407,7 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
     QUORATE_CHECK(replace_certificate(client, old, made, roots.signer.public_key()));
     QUORATE_TRY(const x509::Validity wanted, next_validity(params, old, made.statement.not_before));
     remember_lifetime(client.observer(), file, wanted, *validity_of(made.statement));
-    if (::fsync(folder.number()) != 0) return cannot("sync", file.parent_path());
+    if (!sync_file(folder)) return cannot("sync", file.parent_path());
   }
   folder.close_now();  // the command may renew a file beside this one
   out.has_run_then = !renewal.then.empty() && home::is_there(then_marker(file));

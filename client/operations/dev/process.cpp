@@ -19,9 +19,12 @@
 #include <ctime>
 #include <sstream>
 #include <string_view>
+#include <thread>
 #include <utility>
 
 #include "platform/os/process.h"
+#include "platform/os/process_info.h"
+#include "platform/os/this_process.h"
 #include "platform/text/strings.h"
 
 namespace quorate::dev {
@@ -31,23 +34,14 @@ using boost::asio::ip::tcp;
 
 std::string message_of(int error) { return std::system_category().message(error); }
 
-std::vector<std::string> environment_without(std::string_view name) {
-  std::vector<std::string> out;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string_view text(*entry);
-    const bool is_that = text.starts_with(name) && text.substr(name.size()).starts_with('=');
-    if (!is_that) out.emplace_back(text);
-  }
-  return out;
-}
-
 Result<pid_t> start_with(process::Spawning& spawning, const Path& program,
                          std::vector<std::string> words) {
   words.insert(words.begin(), program.string());
   spawning.give_no_input();
   spawning.close_other_files();
   pid_t child = -1;
-  const int error = spawning.run(std::move(words), environment_without("SOFTHSM2_CONF"), child);
+  const int error =
+      spawning.run(std::move(words), process::environment_without({"SOFTHSM2_CONF"}), child);
   if (error == 0) return child;
   return fail(Code::tool_failed, "can't start " + program.string() + ": " + message_of(error));
 }
@@ -85,31 +79,12 @@ std::string small_text(const Path& file) {
   return read_path(file, std::size_t{64} * 1024, Pipes::refused).value_or("");
 }
 
-// The command line of a process; empty where there is none (any more).
-std::vector<std::string> command_line(pid_t process) {
-  std::istringstream file(small_text("/proc/" + std::to_string(process) + "/cmdline"));
-  std::vector<std::string> out;
-  for (std::string word; std::getline(file, word, '\0');) out.push_back(word);
-  return out;
-}
-
 // Whether the file was written while this process lived: not by an earlier one that had its number.
 bool has_written(pid_t process, const Path& file) {
-  const std::string text = small_text("/proc/" + std::to_string(process) + "/stat");
-  // The 22nd field, counted behind the name, which is in parentheses and may hold anything.
-  std::istringstream fields(text.substr(std::min(text.size(), text.rfind(')') + 1)));
-  std::string skipped;
-  for (int field = 3; field < 22; ++field) fields >> skipped;
-  std::int64_t started_ticks = 0;
-  timespec booted_for{};
+  const std::optional<process::Info> info = process::info_of(process);
   struct stat written{};
-  const bool is_known = static_cast<bool>(fields >> started_ticks) &&
-                        clock_gettime(CLOCK_BOOTTIME, &booted_for) == 0 &&
-                        stat(file.c_str(), &written) == 0;
-  if (!is_known) return false;
-  const std::int64_t age_s = booted_for.tv_sec - started_ticks / sysconf(_SC_CLK_TCK);
-  const std::int64_t file_age_s = std::time(nullptr) - written.st_mtim.tv_sec;
-  return file_age_s <= age_s + 1;  // whole seconds on both sides
+  if (!info || stat(file.c_str(), &written) != 0) return false;
+  return std::time(nullptr) - written.st_mtime <= info->age_s + 1;  // whole seconds on both sides
 }
 
 // As the node itself will bind: a port whose last connections are still fading away is free.
@@ -135,29 +110,22 @@ bool connects_to(const Endpoint& endpoint) {
 
 Path program_beside_us(const std::string& name) {
   std::error_code failed;
-  const Path ourselves = std::filesystem::read_symlink("/proc/self/exe", failed);
+  const Path ourselves = process::own_program();
   const Path beside = ourselves.parent_path() / name;
-  const bool is_there = !failed && std::filesystem::exists(beside, failed);
+  const bool is_there = !ourselves.empty() && std::filesystem::exists(beside, failed);
   return is_there ? beside : Path(name);
 }
 
 Result<std::string> run(const Path& program, const std::vector<std::string>& arguments) {
-  std::array<int, 2> out{};
-  std::array<int, 2> complaints{};
-  if (pipe2(out.data(), O_CLOEXEC) != 0) return fail(Code::io, "pipe: " + message_of(errno));
-  const OpenFile out_reader(out[0]);
-  OpenFile out_writer(out[1]);
-  if (pipe2(complaints.data(), O_CLOEXEC) != 0) return fail(Code::io, "pipe: " + message_of(errno));
-  const OpenFile complaints_reader(complaints[0]);
-  OpenFile complaints_writer(complaints[1]);
-
+  QUORATE_TRY(Pipe out, open_pipe());
+  QUORATE_TRY(Pipe complaints, open_pipe());
   process::Spawning spawning;
-  spawning.give(out_writer, STDOUT_FILENO);
-  spawning.give(complaints_writer, STDERR_FILENO);
+  spawning.give(out.writing, STDOUT_FILENO);
+  spawning.give(complaints.writing, STDERR_FILENO);
   QUORATE_TRY(const pid_t child, start_with(spawning, program, arguments));
-  out_writer.close_now();
-  complaints_writer.close_now();
-  Written written = read_both(out_reader.number(), complaints_reader.number());
+  out.writing.close_now();
+  complaints.writing.close_now();
+  Written written = read_both(out.reading.number(), complaints.reading.number());
 
   const std::optional<int> status = process::wait_for(child);
   if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return std::move(written.out);
@@ -211,21 +179,19 @@ std::optional<pid_t> running_node(const Path& dir) {
   pid_t process = 0;
   if (!(std::istringstream(small_text(dir / "pid")) >> process) || process <= 0)
     return std::nullopt;
-  const std::vector<std::string> line = command_line(process);
+  const std::vector<std::string> line = process::command_line_of(process);
   const bool is_node =
       line.size() >= 3 && Path(line[0]).filename() == "quorate-node" && line[1] == "run";
   if (!is_node) return std::nullopt;
   // A path that a person typed is relative to where that process runs; which only root may see,
   // since a node hides its memory from everybody else of its user.
-  std::error_code is_hidden;
-  const Path where =
-      std::filesystem::read_symlink("/proc/" + std::to_string(process) + "/cwd", is_hidden);
+  const Path where = process::working_folder_of(process);
   for (std::size_t i = 2; i < line.size(); ++i) {
     std::error_code ignored;
     if (std::filesystem::equivalent(where / line[i], dir, ignored)) return process;
   }
   const bool is_relative = !Path(line.back()).is_absolute();
-  if (is_hidden && is_relative && has_written(process, dir / "pid")) return process;
+  if (where.empty() && is_relative && has_written(process, dir / "pid")) return process;
   return std::nullopt;
 }
 
@@ -233,7 +199,7 @@ std::optional<pid_t> running_service(const Path& dir, const std::string& program
   pid_t process = 0;
   if (!(std::istringstream(small_text(dir / "pid")) >> process) || process <= 0)
     return std::nullopt;
-  const std::vector<std::string> line = command_line(process);
+  const std::vector<std::string> line = process::command_line_of(process);
   if (line.empty() || Path(line[0]).filename() != program) return std::nullopt;
   const bool names_dir = std::ranges::any_of(line, [&](const Path& word) {
     std::error_code ignored;
@@ -244,26 +210,35 @@ std::optional<pid_t> running_service(const Path& dir, const std::string& program
 }
 
 Result<Stopping> Stopping::of(pid_t process) {
-  OpenFile pidfd = process::open_pidfd(process);
-  if (pidfd.number() >= 0) return Stopping(std::move(pidfd));
-  return fail(Code::io,
-              "can't watch process " + std::to_string(process) + ": " + message_of(errno));
+  if (const std::optional<process::Info> info = process::info_of(process))
+    return Stopping(process, info->start_time);
+  return fail(Code::io, "can't find process " + std::to_string(process));
 }
 
-Status Stopping::ask() const {
-  if (process::send_signal(pidfd_, SIGTERM) || errno == ESRCH) return Done{};
-  return fail(Code::io, "can't stop a process: " + message_of(errno));
+bool Stopping::is_running() const {
+  const std::optional<process::Info> info = process::info_of(process_);
+  return info && info->start_time == start_time_;
 }
 
+Status Stopping::send(int signal) const {
+  if (!is_running() || ::kill(process_, signal) == 0 || errno == ESRCH) return Done{};
+  return cannot("stop", "process " + std::to_string(process_));
+}
+
+Status Stopping::ask() const { return send(SIGTERM); }
+
+// POSIX lets only a parent wait for a process, so this polls.
 Result<Stopped> Stopping::wait(std::chrono::milliseconds timeout) {
-  pollfd ended{pidfd_.number(), POLLIN, 0};
-  if (poll(&ended, 1, static_cast<int>(timeout.count())) > 0) return Stopped::on_request;
-  if (!process::send_signal(pidfd_, SIGKILL) && errno != ESRCH) {
-    return fail(Code::io, "can't end a process: " + message_of(errno));
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  Stopped how = Stopped::on_request;
+  while (is_running()) {
+    if (how == Stopped::on_request && std::chrono::steady_clock::now() >= deadline) {
+      QUORATE_CHECK(send(SIGKILL));
+      how = Stopped::by_force;
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
-  while (poll(&ended, 1, -1) < 0 && errno == EINTR) {
-  }
-  return Stopped::by_force;
+  return how;
 }
 
 Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {

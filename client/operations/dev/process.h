@@ -51,7 +51,7 @@ std::optional<pid_t> running_service(const Path& dir, const std::string& program
 
 enum class Stopped { on_request, by_force };
 
-// One process, and its end: the same one, even when its number is used again.
+// One process, and its end: its start time tells it from a later one with the same number.
 //
 //   Stopping::of(process)   and then look whether it is still who it was
 //   ask()                   SIGTERM
@@ -65,8 +65,12 @@ class Stopping {
   Result<Stopped> wait(std::chrono::milliseconds timeout);
 
  private:
-  explicit Stopping(OpenFile pidfd) : pidfd_(std::move(pidfd)) {}
-  OpenFile pidfd_;
+  Stopping(pid_t process, std::uint64_t start_time) : process_(process), start_time_(start_time) {}
+  bool is_running() const;
+  Status send(int signal) const;
+
+  pid_t process_;
+  std::uint64_t start_time_;
 };
 
 // Ports on loopback, and Unix sockets.

@@ -57,7 +57,7 @@ CommandResult<Done> check_own_clock(const std::vector<driver::NodeDescription>& 
   if (error.empty()) return Done{};
   const std::string what = "this computer's clock is " + error + " the nodes'";
   if (own_s > agreed_s || agreed_s - own_s + 60 > login_request_life_s)
-    return rejection("own_clock_off", what, "set it: `sudo timedatectl set-ntp true`");
+    return rejection("own_clock_off", what, "set it; on Linux: `sudo timedatectl set-ntp true`");
   observer.warn("warning: " + what);
   return Done{};
 }

@@ -19,6 +19,7 @@
 #include "crypto/base/result.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/net/server.h"
+#include "platform/os/desktop.h"
 #include "platform/os/process.h"
 #include "platform/text/strings.h"
 #include "proto/io/https_client.h"
@@ -37,7 +38,8 @@ class BrowserReturn {
   BrowserReturn& operator=(const BrowserReturn&) = delete;
 
   std::uint16_t port() const;
-  // Starts the first command of $BROWSER that will start; without that, xdg-open. False if none does.
+  // Starts the first command of $BROWSER that will start; without that, the desktop's opener. False
+  // if none does.
   bool open(const std::string& url);
   // The query that it brought. Other callers are refused, and change nothing. Fails with `timed_out`,
   // or `tool_failed` if no browser has opened after all.
@@ -262,10 +264,7 @@ CommandResult<TokenOrClosed> ProviderTrip::by_device(const Flow& flow) const {
                       "run `quorate login` again");
 }
 
-bool has_browser() {
-  return !variable("BROWSER").empty() || !variable("DISPLAY").empty() ||
-         !variable("WAYLAND_DISPLAY").empty();
-}
+bool has_browser() { return !variable("BROWSER").empty() || desktop::has_screen(); }
 
 struct BrowserReturn::Listening final : web::Service {
   void answer(web::Request request, Reply reply) override {
@@ -280,7 +279,7 @@ struct BrowserReturn::Listening final : web::Service {
 
   std::string state;
   std::optional<std::string> query;
-  std::optional<pid_t> opener;  // xdg-open, whose exit code says whether it found a browser
+  std::optional<pid_t> opener;  // its exit code says whether it found a browser
   boost::asio::io_context io;
   std::unique_ptr<web::Server> server;
 };
@@ -306,7 +305,7 @@ bool BrowserReturn::open(const std::string& url) {
   for (const std::string_view command : split(commands, ':')) {
     if (start_browser(command_words(std::string(command)), url)) return true;
   }
-  if (commands.empty()) listening_->opener = start_browser({"xdg-open"}, url);
+  if (commands.empty()) listening_->opener = start_browser({desktop::opener}, url);
   return listening_->opener.has_value();
 }
 
@@ -316,7 +315,7 @@ Result<std::string> BrowserReturn::wait(std::chrono::seconds longest) {
     int ended = 0;
     if (!listening_->query && listening_->opener &&
         ::waitpid(*listening_->opener, &ended, WNOHANG) > 0 && ended != 0)
-      return fail(Code::tool_failed, "xdg-open found no browser");
+      return fail(Code::tool_failed, std::string(desktop::opener) + " found no browser");
     listening_->io.run_for(std::chrono::milliseconds(200));
   }
   if (listening_->query) return *listening_->query;

@@ -20,8 +20,8 @@ namespace {
 // --beside: the user's gpg signs the same text in the same form, so that both signatures fit into one armour.
 CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::string& key,
                                               const openpgp::Suite& suite) {
-  QUORATE_TRY(const OpenFile in, memory_file(bytes_of(text)));
-  QUORATE_TRY(const OpenFile out, memory_file());
+  QUORATE_TRY(const OpenFile in, temporary_file(bytes_of(text)));
+  QUORATE_TRY(const OpenFile out, temporary_file());
   process::Spawning spawning;
   spawning.give(in, STDIN_FILENO);
   spawning.give(out, STDOUT_FILENO);
@@ -34,9 +34,9 @@ CommandResult<openpgp::Packets> sign_with_gpg(std::string_view text, const std::
   if (process::wait_for(child) != 0)
     return command_error(
         {Code::tool_failed, "gpg did not sign with " + key + "; its own message is above"});
+  ::lseek(out.number(), 0, SEEK_SET);
   QUORATE_TRY(const std::string made,
-              home::read_file("/proc/self/fd/" + std::to_string(out.number()),
-                              statement::largest_statement));
+              read_all(out, "the output of gpg", statement::largest_statement));
   QUORATE_TRY(openpgp::SignedFile signed_file, openpgp::read_signed(made));
   return std::move(signed_file.signatures);
 }

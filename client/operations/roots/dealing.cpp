@@ -1,13 +1,12 @@
 #include "client/operations/roots/dealing.h"
 
-#include <sys/prctl.h>
-
 #include "client/home/home.h"
 #include "client/home/proposals.h"
 #include "client/operations/roots/certify.h"
 #include "client/operations/roots/open_ceremonies.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/os/this_process.h"
 #include "platform/text/utf8.h"
 #include "proto/ssh/armour.h"
 
@@ -186,7 +185,7 @@ CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, c
 }
 
 CommandResult<Done> protect_secrets(const Observer& observer) {
-  if (::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0)
+  if (!process::hide_memory())
     return command_error({Code::internal, "can't keep the key out of core dumps"});
   if (!rsa::lock_secrets())
     observer.warn(

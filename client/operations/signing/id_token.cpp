@@ -81,14 +81,10 @@ std::string fill_places(std::string command, const std::string& nonce) {
 }
 
 std::vector<std::string> environment_for(const std::string& nonce) {
-  std::vector<std::string> out = {"QUORATE_AUDIENCE=" + statement::token_audience(nonce),
-                                  "QUORATE_NONCE=" + nonce};
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string_view text = *entry;
-    if (!text.starts_with("QUORATE_AUDIENCE=") && !text.starts_with("QUORATE_NONCE=")) {
-      out.emplace_back(text);
-    }
-  }
+  std::vector<std::string> out =
+      process::environment_without({"QUORATE_AUDIENCE", "QUORATE_NONCE"});
+  out.push_back("QUORATE_AUDIENCE=" + statement::token_audience(nonce));
+  out.push_back("QUORATE_NONCE=" + nonce);
   return out;
 }
 
@@ -163,22 +159,15 @@ CommandResult<request::Evidence> read_token(const TokenSource& source,
 }
 
 CommandResult<std::string> run_token_command(const std::string& command, const std::string& nonce) {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) {
-    return failed("can't be started: " + std::generic_category().message(errno));
-  }
-  Result<std::string> output = std::string();
+  Result<Pipe> pipe = open_pipe();
+  if (!pipe) return failed("can't be started: " + pipe.error().message);
   pid_t child = -1;
-  {
-    const OpenFile source(ends[0]);
-    {
-      const OpenFile target(ends[1]);
-      if (const int error = start_shell(command, nonce, target, child); error != 0) {
-        return failed("can't be started: " + std::generic_category().message(error));
-      }
-    }
-    output = read_all(source, "the output of --token-command", token_source_limit);
-  }  // closed: a command that writes without end ends here
+  if (const int error = start_shell(command, nonce, pipe->writing, child); error != 0)
+    return failed("can't be started: " + std::generic_category().message(error));
+  pipe->writing.close_now();
+  Result<std::string> output =
+      read_all(pipe->reading, "the output of --token-command", token_source_limit);
+  pipe->reading.close_now();  // a command that writes without end ends here
   const int status = process::wait_for(child).value_or(0);
   if (!output) return usage(output.error().message);
   if (!WIFEXITED(status)) return failed("was ended by a signal");

@@ -466,7 +466,7 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
   signing.emplace(*quorum, record);
   if (evidence || before_sending) signing->fetch_commitments();
   if (evidence) {
-    quorum->run_until_readable(evidence->pidfd());
+    quorum->run_until_readable(evidence->output());
     QUORATE_CHECK(finish_evidence(*evidence, request));
   }
   if (before_sending) QUORATE_CHECK(before_sending());

@@ -308,7 +308,7 @@ Answer<RsaPublicKey> Session::public_key_of(ObjectHandle key) const {
     if (i > 0) continue;
     const auto halves = public_halves_of(key);
     if (!halves) return Unexpected(halves.error());
-    tellers.insert(tellers.end(), halves->begin(), halves->end());
+    for (const ObjectHandle half : *halves) tellers.push_back(half);
   }
   return problem(Remedy::report, "the token does not tell the public half of the key pair");
 }

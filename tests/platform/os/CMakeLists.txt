@@ -1,3 +1,3 @@
 quorate_test(platform_os_test
-  SOURCES spawning_test.cpp
+  SOURCES process_info_test.cpp spawning_test.cpp
   LINK quorate::platform_os)

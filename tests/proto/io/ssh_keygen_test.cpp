@@ -76,7 +76,7 @@ TEST_F(SshKeygenTest, SignsMessagesLargerThanAPipeHolds) {
 TEST_F(SshKeygenTest, TellsAnEventLoopWhenItIsDone) {
   make_key("-t ed25519 -N ''");
   SshKeygen signing = SshKeygen::start(to_sign()).value();
-  pollfd ended{signing.pidfd(), POLLIN, 0};
+  pollfd ended{signing.output(), POLLIN, 0};
   ASSERT_EQ(::poll(&ended, 1, 60'000), 1);
   EXPECT_TRUE(signing.wait().has_value());
   EXPECT_EQ(signing.wait().error().code, Code::internal);
