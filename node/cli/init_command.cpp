@@ -138,6 +138,33 @@ void print_init_text(const InitArguments& arguments, const InitOptions& options,
   std::cout << "  quorate-node run " << directory << "\n";
 }
 
+// For --if-missing. It compares only what identifies a node, since operators change the rest later.
+Result<int> keep_existing(const InitArguments& arguments) {
+  const InitOptions& options = arguments.options;
+  const std::string directory = options.directory.string();
+  QUORATE_CHECK(become_owner(options.directory));
+  QUORATE_TRY(const config::NodeConfig config, read_config(options.directory));
+  const std::string custody =
+      config.custody.kind == config::CustodySettings::Kind::file ? "file" : "pkcs11";
+  if (config.name != options.name || config.quorum != options.quorum ||
+      config.operator_name != options.operator_name || custody != options.custody) {
+    return fail(Code::configuration, directory + " holds another node, made with --name " +
+                                         config.name + " --quorum " + config.quorum +
+                                         " --operator " + config.operator_name + " --custody " +
+                                         custody + "; use those options, or another directory");
+  }
+  if (arguments.as_json) {
+    print_json_line({{"name", config.name},
+                     {"quorum", config.quorum},
+                     {"operator", config.operator_name},
+                     {"existed", true}});
+  } else {
+    std::cout << config.name << " exists already in " << directory
+              << ". Nothing was changed: the other options apply only to a new node.\n";
+  }
+  return 0;
+}
+
 void add_custody_options(CLI::App* init, InitOptions& options) {
   init->add_option(
           "--custody", options.custody,
@@ -148,8 +175,9 @@ void add_custody_options(CLI::App* init, InitOptions& options) {
   init->add_option("--uri", options.uri,
                    "The RFC 7512 URI of an existing PKCS#11 token, with serial and module-path; by "
                    "default a SoftHSM token is created in DIR");
-  init->add_option("--pin-file", options.pin_file,
-                   "A file with the HSM's PIN or the passphrase; it must have mode 0600");
+  init->add_option(
+      "--pin-file", options.pin_file,
+      "A file with the HSM's PIN or the passphrase; its mode must be 0600, or 0440 in a Secret");
   init->add_option("--mode", options.mode,
                    "How the HSM encrypts shares: gcm, gcm-device-iv, cbc or rsa-oaep; by default "
                    "the first that works")
@@ -164,6 +192,9 @@ void add_custody_options(CLI::App* init, InitOptions& options) {
 
 Result<int> run_init(const InitArguments& arguments) {
   InitOptions options = arguments.options;
+  if (std::error_code ignored;
+      arguments.if_missing && exists(options.directory / "node.toml", ignored))
+    return keep_existing(arguments);
   QUORATE_TRY(options.beginning, read_beginning(arguments));
   QUORATE_CHECK(settle_addresses(options));
   if (!arguments.card.empty() && options.address.empty()) {
@@ -253,6 +284,10 @@ void add_init(CLI::App& app, InitArguments& arguments) {
   init->add_option("--card", arguments.card,
                    "Where to write the node's card, for `quorate roster add`")
       ->type_name("FILE");
+  init->add_flag("--if-missing", arguments.if_missing,
+                 "Change nothing if DIR holds a node of this name, quorum, operator and custody; "
+                 "for containers, which run init at each start")
+      ->excludes("--card");
   init->add_flag("--yes", arguments.is_answered, "With --adopt: do not ask for confirmation");
   init->add_flag("--json", arguments.as_json, "Print one JSON object");
   init->footer(

@@ -21,6 +21,7 @@ struct InitArguments {
   std::optional<std::string> domain;
   std::string web, on_waiting;
   std::string card;  // to write
+  bool if_missing = false;
   bool is_answered = false;
   bool as_json = false;
 };

@@ -4,7 +4,10 @@
 #include <cstring>
 
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "platform/os/open_file.h"
@@ -45,6 +48,17 @@ Result<Pin> finished(Pin pin, std::size_t size, PinText text) {
   return pin;
 }
 
+// Root can hand a file to another user only through a group. That must be the node's own group, and not
+// one that all users of an HSM are in. Kubernetes may use any group, but keeps a Secret on a read-only
+// tmpfs that only the pod sees.
+bool is_handed_over_by_root(const OpenFile& file, const struct stat& status) {
+  if (status.st_uid != 0 || ::geteuid() == 0) return false;
+  struct statfs mount{};
+  return status.st_gid == ::getegid() ||
+         (::fstatfs(file.number(), &mount) == 0 && mount.f_type == TMPFS_MAGIC &&
+          (mount.f_flags & ST_RDONLY) != 0);
+}
+
 // `others` are the permission bits that mean too many readers.
 Result<Pin> read_file(const std::filesystem::path& path, mode_t others, PinText text) {
   const std::string origin = "the PIN file " + path.string();
@@ -54,8 +68,16 @@ Result<Pin> read_file(const std::filesystem::path& path, mode_t others, PinText 
   if (::fstat(file.number(), &status) != 0 || !S_ISREG(status.st_mode)) {
     return missing(origin, "is not a regular file");
   }
-  if ((status.st_mode & others) != 0) {
-    return missing(origin, "may be read by others than its owner: chmod 600 it");
+  const bool is_handed_over = is_handed_over_by_root(file, status);
+  if (is_handed_over && (status.st_mode & others & ~mode_t{S_IRGRP}) != 0) {
+    return missing(origin,
+                   "is root's, so only its group may also read it: chmod 440 it, or give its "
+                   "Kubernetes volume `defaultMode: 0440`");
+  }
+  if (!is_handed_over && (status.st_mode & others) != 0) {
+    return missing(origin,
+                   "may be read by others than its owner: chmod 600 it; if Kubernetes' fsGroup "
+                   "changes the mode, move the PIN into a Secret");
   }
   Pin pin{GuardedMemory(longest_text),
           status.st_mtim.tv_sec * std::int64_t{1'000'000'000} + status.st_mtim.tv_nsec, origin};

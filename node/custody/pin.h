@@ -43,7 +43,8 @@ std::filesystem::path pin_file_in(const std::filesystem::path& directory,
 
 // Fails with `pin_missing`: no source; a file that group or others can read, is no regular file, is
 // empty or longer than 255 bytes; with PinText::plain also one in UTF-16. The message says which and
-// what to do.
+// what to do. If the file is root's and we are not, its group may read it, provided that this is our
+// primary group or the file is on a read-only tmpfs, as a Kubernetes Secret is.
 Result<Pin> read_pin(const PinSource& source, PinText text = PinText::plain);
 
 }  // namespace quorate::custody

@@ -73,6 +73,8 @@ Result<Made> make_token(const InitOptions& options, store::Store& store, Entropy
     made.settings.pin_file = "pin";
     made.note =
         "a SoftHSM token is software: it is good for trying out, but does not protect the keys";
+    if (!options.pin_file.empty())
+      made.note += "; --pin-file was not used, because without --uri the token gets a new PIN";
   }
   custody::pkcs11::use_softhsm_configuration(options.directory);
   QUORATE_TRY(const auto uri, custody::pkcs11::parse_uri(made.settings.uri));

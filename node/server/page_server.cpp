@@ -8,29 +8,46 @@
 
 namespace quorate::node {
 
-PageServer::PageServer(boost::asio::io_context& io, quorate::settings::Web settings,
-                       status::Endpoint::Look look, ReadyRoute::Obstacle obstacle,
-                       StartupWait startup_wait, GiveUp give_up)
-    : io_(io),
-      settings_(std::move(settings)),
-      look_(std::move(look)),
-      obstacle_(std::move(obstacle)),
-      startup_wait_(std::move(startup_wait)),
-      give_up_(std::move(give_up)),
-      pause_(io) {}
+namespace {
 
-void PageServer::open() { take(listener::resolve(settings_.listen.host, settings_.listen.port)); }
+status::Endpoint::For audience_at(const listener::Endpoint& place) {
+  using For = status::Endpoint::For;
+  return place.address.address().is_loopback() ? For::loopback : For::anybody;
+}
+
+}  // namespace
+
+PageServer::PageServer(boost::asio::io_context& io, quorate::settings::Web settings)
+    : io_(io), settings_(std::move(settings)), pause_(io) {
+  const auto place = listener::resolve(settings_.listen.host, settings_.listen.port);
+  if (place && is_allowed(*place) && listener::check_is_up(*place)) (void)listen(*place);
+}
+
+void PageServer::open(status::Endpoint::Look look, ReadyRoute::Obstacle obstacle,
+                      StartupWait startup_wait, GiveUp give_up) {
+  look_ = std::move(look);
+  obstacle_ = std::move(obstacle);
+  startup_wait_ = std::move(startup_wait);
+  give_up_ = std::move(give_up);
+  if (server_) return serve();
+  take(listener::resolve(settings_.listen.host, settings_.listen.port));
+}
+
+bool PageServer::is_allowed(const listener::Endpoint& place) const {
+  return place.address.address().is_loopback() || settings_.is_public;
+}
 
 void PageServer::take(const Result<listener::Endpoint>& place) {
   if (!place) return try_again_after(place.error());
-  if (!place->address.address().is_loopback() && !settings_.is_public) {
+  if (!is_allowed(*place)) {
     return give_up_(
         {Code::configuration,
          "node.toml: [web] listens on a loopback address only, not on " + settings_.listen.host +
              "; to show the page to everybody who can reach that address, set `public = true`"});
   }
   if (const Status up = listener::check_is_up(*place); !up) return try_again_after(up.error());
-  if (const Status served = serve(*place); !served) give_up_(served.error());
+  if (const Status bound = listen(*place); !bound) return give_up_(bound.error());
+  serve();
 }
 
 void PageServer::try_again_after(const Error& error) {
@@ -48,19 +65,22 @@ void PageServer::try_again_after(const Error& error) {
   });
 }
 
-Status PageServer::serve(const listener::Endpoint& place) {
-  using For = status::Endpoint::For;
-  const For whom = place.address.address().is_loopback() ? For::loopback : For::anybody;
-  endpoint_ = std::make_unique<status::Endpoint>(look_, whom);
-  route_ = std::make_unique<ReadyRoute>(*endpoint_, whom, obstacle_);
+Status PageServer::listen(const listener::Endpoint& place) {
+  place_ = place;
+  route_ = std::make_unique<ReadyRoute>(audience_at(place));
   web::Settings where;
   where.listen = place.address;
   QUORATE_TRY(server_, web::Server::open(io_, where, *route_));
-  const auto warning = place.loopback_warning();
-  if (warning && settings_.is_public) spdlog::warn("status page: {}", *warning);
-  const settings::Address bound{place.address.address().to_string(), server_->port()};
-  spdlog::info("status page on http://{}/, metrics on /metrics", bound.text());
   return Done{};
+}
+
+void PageServer::serve() {
+  endpoint_ = std::make_unique<status::Endpoint>(look_, audience_at(place_));
+  route_->start(*endpoint_, obstacle_);
+  const auto warning = place_.loopback_warning();
+  if (warning && settings_.is_public) spdlog::warn("status page: {}", *warning);
+  const settings::Address bound{place_.address.address().to_string(), server_->port()};
+  spdlog::info("status page on http://{}/, metrics on /metrics", bound.text());
 }
 
 void Readiness::note(const std::vector<health::Fault>& faults, Time now) {
@@ -82,10 +102,16 @@ void ReadyRoute::answer(web::Request request, Reply reply) {
   const bool is_welcome =
       whom_ == status::Endpoint::For::anybody || !host || status::names_loopback(*host);
   const bool only_reads = request.method == "GET" || request.method == "HEAD";
-  if (request.path != "/ready" || !is_welcome || !only_reads)
-    return page_.answer(std::move(request), std::move(reply));
-  const std::string obstacle = obstacle_();
+  const bool is_probe = is_welcome && only_reads;
   web::Answer answer;
+  if (is_probe && request.path == "/live") {
+    answer.status = 200;
+    answer.body = "live\n";
+    return reply(std::move(answer));
+  }
+  if (page_ != nullptr && !(is_probe && request.path == "/ready"))
+    return page_->answer(std::move(request), std::move(reply));
+  const std::string obstacle = page_ == nullptr ? "starting" : obstacle_();
   answer.status = obstacle.empty() ? 200 : 503;
   answer.body = (obstacle.empty() ? "ready" : obstacle) + "\n";
   reply(std::move(answer));

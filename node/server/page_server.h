@@ -1,5 +1,5 @@
-// Serves a node's status page, metrics and /ready at the address of [web]. That may be on another network
-// than the node's own, and come up later: the node signs meanwhile.
+// Serves a node's status page, metrics, /ready and /live at the address of [web]. That may be on
+// another network than the node's own, and come up later: the node signs meanwhile.
 
 #pragma once
 
@@ -27,6 +27,8 @@ namespace quorate::node {
 // `GET /ready` beside the status page, for load balancers: 200 where this process would sign now, and
 // otherwise 503 with one word that says why not. It never waits for the core, so a balancer that asks
 // often takes no time from clients, and hears of a core that hangs.
+//
+// `GET /live` is always 200, since a restart cures none of the reasons for which a node is not ready.
 
 // What the core said of its health last. From any thread.
 class Readiness {
@@ -50,14 +52,19 @@ class ReadyRoute final : public web::Service {
   // Empty: ready. Called on the server's thread, so it must not wait.
   using Obstacle = std::function<std::string()>;
 
+  // Until start(), it answers everything but /live with 503 `starting`.
+  explicit ReadyRoute(status::Endpoint::For whom) : whom_(whom) {}
+
   // `page` answers every other request, and outlives this.
-  ReadyRoute(web::Service& page, status::Endpoint::For whom, Obstacle obstacle)
-      : page_(page), whom_(whom), obstacle_(std::move(obstacle)) {}
+  void start(web::Service& page, Obstacle obstacle) {
+    page_ = &page;
+    obstacle_ = std::move(obstacle);
+  }
 
   void answer(web::Request request, Reply reply) override;
 
  private:
-  web::Service& page_;
+  web::Service* page_ = nullptr;
   status::Endpoint::For whom_;
   Obstacle obstacle_;
 };
@@ -66,25 +73,30 @@ class PageServer {
  public:
   using GiveUp = std::function<void(const Error&)>;
 
-  PageServer(boost::asio::io_context& io, quorate::settings::Web settings,
-             status::Endpoint::Look look, ReadyRoute::Obstacle obstacle, StartupWait startup_wait,
-             GiveUp give_up);
+  // Listens at once if it can, so that probes get an answer while the node waits for its PIN or its
+  // database. open() deals with a failure.
+  PageServer(boost::asio::io_context& io, quorate::settings::Web settings);
 
+  // For a node that serves.
   // Tries at once, and then for as long as `io` runs and `startup_wait` allows. Calls `give_up` when
   // that ends, when the port is taken, or when the address is not loopback and not `public`.
-  void open();
+  void open(status::Endpoint::Look look, ReadyRoute::Obstacle obstacle, StartupWait startup_wait,
+            GiveUp give_up);
 
  private:
   void take(const Result<listener::Endpoint>& place);
   void try_again_after(const Error& error);
-  Status serve(const listener::Endpoint& place);
+  bool is_allowed(const listener::Endpoint& place) const;
+  Status listen(const listener::Endpoint& place);
+  void serve();
 
   boost::asio::io_context& io_;
   quorate::settings::Web settings_;
   status::Endpoint::Look look_;
   ReadyRoute::Obstacle obstacle_;
-  StartupWait startup_wait_;
+  StartupWait startup_wait_{std::nullopt};
   GiveUp give_up_;
+  listener::Endpoint place_;  // of `server_`
   std::unique_ptr<status::Endpoint> endpoint_;
   std::unique_ptr<ReadyRoute> route_;
   std::unique_ptr<web::Server> server_;

@@ -85,6 +85,7 @@ Status RunningNode::run() {
   // Tells commands that the files are yet to be read. If it can't be written, the next report says so.
   (void)folder::write_reload_report(directory, {folder::this_process(), 0, 0, first.digest});
   watch_signals();
+  if (config_.web) page_server_.emplace(io_, *config_.web);
   if (replica_) QUORATE_CHECK(await_database(open));
   if (is_stopping_) return Done{};
   QUORATE_CHECK(open_custody());

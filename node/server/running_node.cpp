@@ -183,7 +183,7 @@ Answer RunningNode::ask_self(Ask what, const Now& now) {
 
 // After listen(), so that a status page always belongs to a node that is serving.
 void RunningNode::open_status_page() {
-  if (!config_.web) return;
+  if (!config_.web || !page_server_) return;
   const ShowNames names = config_.web->is_public ? ShowNames::no : ShowNames::yes;
   const std::uint64_t started_ms = read_clocks().wall_ms;
   const auto look = [this, started_ms, names](status::Endpoint::Tell tell) {
@@ -212,14 +212,13 @@ void RunningNode::open_status_page() {
       say_alarms();
     });
   };
-  page_server_.emplace(
-      io_, *config_.web, look, [this] { return obstacle(); }, StartupWait(options_.wait),
+  page_server_->open(
+      look, [this] { return obstacle(); }, StartupWait(options_.wait),
       [this](const Error& error) {
         if (is_stopping_) return;
         page_outcome_ = Unexpected(error);
         stop();
       });
-  page_server_->open();
 }
 
 // On the thread of the sockets.

@@ -336,7 +336,11 @@ class Life:
     def kill_or_start_node(self):
         need(not self.restored)
         if self.are_all_up():
-            self.d.kill(self.pick(self.d.nodes))
+            node = self.pick(self.d.nodes)
+            self.d.kill(node)
+            if not self.d.programs:  # as Kubernetes does before each start; earlier releases lack the option
+                self.d.run(node, f"quorate-node init {node} --if-missing --name {node} --quorum acme --operator ops-{node}"
+                                 " --listen 127.0.0.1:1 --custody pkcs11")
         else:
             self.start_all()
 

@@ -86,9 +86,9 @@ Status run(const std::vector<const char*>& arguments, const std::string& variabl
   posix_spawn_file_actions_destroy(&actions);
   const std::string program = arguments.front();
   if (error != 0) {
-    return fail(Code::tool_failed, "can't run " + program + ": " +
-                                       std::generic_category().message(error) +
-                                       "; it comes with Debian's package softhsm2");
+    return fail(Code::tool_failed,
+                "can't run " + program + ": " + std::generic_category().message(error) +
+                    "; install SoftHSM (Debian: softhsm2), or try Quorate out with --custody file");
   }
   if (process::wait_for(child) != 0) {
     return fail(Code::tool_failed, program + " could not make the token");

@@ -13,7 +13,8 @@ using For = status::Endpoint::For;
 std::string ready_answer(const std::string& obstacle, For whom, const std::string& host,
                          const std::string& path = "/ready") {
   status::Endpoint page([](const status::Endpoint::Tell&) {}, whom);
-  ReadyRoute route(page, whom, [&] { return obstacle; });
+  ReadyRoute route(whom);
+  route.start(page, [&] { return obstacle; });
   web::Request request;
   request.method = "GET";
   request.path = path;
@@ -29,6 +30,11 @@ TEST(ReadyRoute, AnswersWithoutTheCoreAndNeedsNoHost) {
   EXPECT_EQ(ready_answer("", For::loopback, ""), "200 ready\n");
   EXPECT_EQ(ready_answer("proofs_missing", For::loopback, "localhost"), "503 proofs_missing\n");
   EXPECT_EQ(ready_answer("", For::anybody, "alpha.example"), "200 ready\n");
+}
+
+TEST(ReadyRoute, ANodeThatIsNotReadyIsStillLive) {
+  EXPECT_EQ(ready_answer("custody", For::loopback, "localhost", "/live"), "200 live\n");
+  EXPECT_EQ(ready_answer("", For::loopback, "stranger.example", "/live").substr(0, 3), "421");
 }
 
 TEST(ReadyRoute, LeavesStrangersAndOtherPathsToThePage) {
