@@ -1,16 +1,20 @@
 // `quorate dev`: starts and stops a quorum on this machine, for trying Quorate out.
 
+#include <unistd.h>
+
 #include <algorithm>
 
 #include "client/cli/commands.h"
 #include "client/home/files.h"
 #include "client/operations/dev/acme.h"
 #include "client/operations/dev/local_quorum.h"
+#include "client/operations/dev/process.h"
 #include "client/operations/roots/certify.h"
 #include "client/operations/roots/create.h"
 #include "client/operations/roots/dealing.h"
 #include "client/operations/signing/job.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/os/this_process.h"
 
 namespace quorate::cli {
 
@@ -38,6 +42,7 @@ struct UpArguments {
   std::optional<std::uint16_t> nodes;
   std::optional<std::uint16_t> threshold;
   std::string custody = "pkcs11";
+  bool is_foreground = false;
   bool is_rude = false;
   std::optional<std::uint16_t> seed;
   AcmeArguments acme;
@@ -121,8 +126,33 @@ CommandResult<std::vector<EpochRecord>> create_roots(const UpArguments& argument
   return records;
 }
 
-std::string what_next(const dev::QuorumFolder& place) {
-  return "\nWhat to type next:\n  export QUORATE_HOME=" + shell_word(place.client()) +
+// How somebody outside runs a command in our container. Empty if we are in none.
+std::string container_exec() {
+  const bool is_podman = home::is_there("/run/.containerenv");
+  if (!is_podman && !home::is_there("/.dockerenv")) return "";
+  // Unless the user chose a host name, it is the container's short id.
+  std::array<char, 256> buffer{};
+  (void)::gethostname(buffer.data(), buffer.size() - 1);
+  const std::string host = buffer.data();
+  const bool is_id =
+      host.size() == 12 && host.find_first_not_of("0123456789abcdef") == std::string::npos;
+  return (is_podman ? "podman exec -i " : "docker exec -i ") + (is_id ? host : "CONTAINER");
+}
+
+std::string what_next(const UpArguments& arguments, const dev::QuorumFolder& place) {
+  const std::string heading = arguments.is_foreground ? "\nWhat to type next, in another terminal:"
+                                                      : "\nWhat to type next:";
+  // The image sets QUORATE_HOME, so commands from outside find this quorum.
+  const auto usual_home = home::Home::locate(std::nullopt, home::Environment::of_process());
+  const bool is_usual_home = usual_home && usual_home->folder() == place.client();
+  if (const std::string exec = container_exec();
+      arguments.is_foreground && is_usual_home && !exec.empty()) {
+    return heading + "\n  ssh-keygen -q -t ed25519 -N '' -f alice\n  " + exec +
+           " quorate ssh-cert - -o - <alice.pub >alice-cert.pub\n  ssh-keygen -L -f "
+           "alice-cert.pub\n  " +
+           exec + " quorate status\n";
+  }
+  return heading + "\n  export QUORATE_HOME=" + shell_word(place.client()) +
          "\n  ssh-keygen -q -t ed25519 -N '' -f alice && quorate ssh-cert alice.pub"
          "\n  quorate dev down --dir " +
          shell_word(place.folder()) + "\n";
@@ -254,12 +284,11 @@ Json json_of_acme(const dev::QuorumFolder& place, const dev::AcmeSetup& setup,
       {"services", list}};
 }
 
-CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
-                       const Console& console) {
-  const dev::QuorumFolder place(arguments.folder);
+// The caller holds the folder's lock.
+CommandResult<std::vector<dev::LocalNode>> bring_up(const UpArguments& arguments,
+                                                    const dev::QuorumFolder& place,
+                                                    const Console& console) {
   const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
-  QUORATE_CHECK(check_acme_options(arguments.acme));
-  QUORATE_TRY(const dev::Lock lock, dev::Lock::take(place));
   QUORATE_CHECK(make_if_needed(arguments, place, progress));
   QUORATE_TRY(const std::optional<dev::AcmeSetup> acme, acme_of(arguments.acme, place));
   QUORATE_TRY(const std::optional<dev::Rude> rude, rudeness(arguments, place, console));
@@ -268,7 +297,7 @@ CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
     QUORATE_TRY(dev::LocalService prober, dev::start_prober(place, progress));
     services.push_back(std::move(prober));
   }
-  QUORATE_TRY(const std::vector<dev::LocalNode> nodes, dev::start(place, rude, progress));
+  QUORATE_TRY(std::vector<dev::LocalNode> nodes, dev::start(place, rude, progress));
   QUORATE_TRY(std::vector<EpochRecord> roots, create_roots(arguments, place, console));
   if (acme) {
     const WithoutAdvice quiet(console);
@@ -298,9 +327,55 @@ CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
                {"roots", names}};
   if (acme) json.update(json_of_acme(place, *acme, services));
   console.result(format_up(place, nodes, roots) +
-                     (acme ? format_acme(place, *acme, services) : what_next(place)) +
+                     (acme ? format_acme(place, *acme, services) : what_next(arguments, place)) +
                      (rude ? format_rude(*rude) : ""),
                  json);
+  return nodes;
+}
+
+// --foreground stops the quorum at its end, so it must not take over one that others rely on.
+CommandResult<Done> check_stopped(const dev::QuorumFolder& place) {
+  if (!dev::is_made(place)) return Done{};
+  QUORATE_TRY(const std::vector<std::string> names, place.node_names());
+  for (const std::string& name : names) {
+    if (!dev::running_node(place.node(name))) continue;
+    return usage("node " + name + " is running already",
+                 "stop the quorum first: quorate dev down --dir " + shell_word(place.folder()));
+  }
+  return Done{};
+}
+
+Status stop_all(const dev::QuorumFolder& place) {
+  QUORATE_CHECK(dev::stop_services(place));
+  QUORATE_CHECK(dev::stop(place));
+  return Done{};
+}
+
+CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
+                       const Console& console) {
+  const dev::QuorumFolder place(arguments.folder);
+  QUORATE_CHECK(check_acme_options(arguments.acme));
+  QUORATE_TRY(std::optional<dev::Lock> lock, dev::Lock::take(place));
+  if (!arguments.is_foreground) {
+    QUORATE_CHECK(bring_up(arguments, place, console));
+    return Exit::done;
+  }
+  QUORATE_CHECK(check_stopped(place));
+  QUORATE_TRY(const OpenFile stop, process::catch_stop_signals());
+  const CommandResult<std::vector<dev::LocalNode>> nodes = bring_up(arguments, place, console);
+  if (!nodes) {
+    (void)stop_all(place);  // the first failure is the one to report
+    return Unexpected(nodes.error());
+  }
+  lock.reset();  // so that `dev down` works
+  console.note("This quorum is only for trying Quorate out. Ctrl-C stops it.");
+  const Result<dev::WatchEnd> end =
+      dev::watch(*nodes, stop, [&](const std::string& line) { console.note(line); });
+  // Unless we were told to stop, what another `quorate dev` has started or is stopping is not ours.
+  const Result<dev::Lock> relocked = dev::Lock::take(place);
+  if ((end && *end == dev::WatchEnd::stop_requested) || (relocked && check_stopped(place)))
+    QUORATE_CHECK(stop_all(place));
+  if (!end) return command_error(end.error());
   return Exit::done;
 }
 
@@ -372,6 +447,10 @@ void add_up(CLI::App& dev, Chosen& chosen) {
   add_text(command,
            {"--custody", "where new nodes keep their keys: in SoftHSM (pkcs11) or in a file", "C"},
            Need::optional, arguments.custody, {"pkcs11", "file"});
+  add_flag(
+      command,
+      {"--foreground", "keep running, and stop the quorum at Ctrl-C or SIGTERM; for containers"},
+      arguments.is_foreground);
   add_flag(command, {"--rude", "make nodes slow, busy or absent now and then, to test a client"},
            arguments.is_rude);
   add_number(command,

@@ -1,8 +1,11 @@
 #include "client/operations/dev/local_quorum.h"
 
 #include <fcntl.h>
+#include <poll.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <nlohmann/json.hpp>
 #include <utility>
@@ -69,14 +72,19 @@ Result<home::RosterNode> make_node(const QuorumFolder& place, const std::string&
   return home::RosterNode{name, operator_name, address, identity, cosigner};
 }
 
-Status refuse_leftovers(const QuorumFolder& place, const Params& params) {
+// The folders that make() creates.
+std::vector<Path> folders_of(const QuorumFolder& place, const Params& params) {
   std::vector<Path> folders{place.nodes(), place.client()};
   if (params.acme)
     folders.insert(folders.end(),
                    {place.prober(), place.front_end(), place.renewer(), place.trust()});
+  return folders;
+}
+
+Status refuse_leftovers(const QuorumFolder& place, const Params& params) {
   std::error_code failed;
-  for (const Path& folder : folders) {
-    if (std::filesystem::exists(folder, failed)) {
+  for (const Path& folder : folders_of(place, params)) {
+    if (exists(std::filesystem::symlink_status(folder, failed))) {
       return fail(Code::usage,
                   folder.string() +
                       " already exists, and no finished `dev up` made it; choose another --dir");
@@ -252,10 +260,10 @@ Result<std::vector<StoppedNode>> stop(const QuorumFolder& place) {
 
 // What `dev up` does once.
 
-Status make(const QuorumFolder& place, const Params& params, Entropy& entropy,
-            const Progress& progress) {
-  QUORATE_CHECK(refuse_leftovers(place, params));
-  if (params.acme) QUORATE_CHECK(check_acme(place, *params.acme));
+namespace {
+
+Status make_folders(const QuorumFolder& place, const Params& params, Entropy& entropy,
+                    const Progress& progress) {
   std::error_code failed;
   std::filesystem::create_directories(place.nodes(), failed);
   if (!failed) std::filesystem::create_directories(place.client(), failed);
@@ -297,6 +305,25 @@ Status make(const QuorumFolder& place, const Params& params, Entropy& entropy,
   return home::write_file(client.roster(), home::format(roster), 0644, home::Existing::refuse);
 }
 
+}  // namespace
+
+Status make(const QuorumFolder& place, const Params& params, Entropy& entropy,
+            const Progress& progress) {
+  QUORATE_CHECK(refuse_leftovers(place, params));
+  if (params.acme) QUORATE_CHECK(check_acme(place, *params.acme));
+  if (const auto version = run(program_beside_us("quorate-node"), {"--version"}); !version) {
+    return fail(Code::tool_failed, version.error().message +
+                                       "; on Linux install quorate-node, and elsewhere run the "
+                                       "container image");
+  }
+  Status made = make_folders(place, params, entropy, progress);
+  if (made) return made;
+  // None of them existed before, and they would stop the next try.
+  std::error_code ignored;
+  for (const Path& folder : folders_of(place, params)) std::filesystem::remove_all(folder, ignored);
+  return made;
+}
+
 // What `dev up` does each time.
 
 Result<std::vector<LocalNode>> start(const QuorumFolder& place, const std::optional<Rude>& rude,
@@ -323,6 +350,28 @@ Result<std::vector<LocalNode>> start(const QuorumFolder& place, const std::optio
   }
   QUORATE_CHECK(wait_until_ready(place, roster, started));
   return started.keep();
+}
+
+Result<WatchEnd> watch(std::vector<LocalNode> nodes, const OpenFile& stop, const Progress& report) {
+  constexpr int poll_interval_ms = 200;
+  bool has_failed = false;
+  while (!nodes.empty()) {
+    pollfd stopped{stop.number(), POLLIN, 0};
+    if (::poll(&stopped, 1, poll_interval_ms) > 0) return WatchEnd::stop_requested;
+    // Any child: as a container's first process, we inherit those of others.
+    int status = 0;
+    for (pid_t child = 0; (child = ::waitpid(-1, &status, WNOHANG)) > 0;) {
+      const auto node = std::ranges::find(nodes, child, &LocalNode::process);
+      if (node == nodes.end()) continue;
+      report("node " + node->name + (status == 0 ? " has stopped" : " has died"));
+      has_failed = has_failed || status != 0;
+      nodes.erase(node);
+    }
+  }
+  if (!has_failed) return WatchEnd::nodes_stopped;
+  return fail(
+      Code::tool_failed,
+      "all nodes that this command started have ended; see the file `log` in each node's folder");
 }
 
 Status write_gateway_policy(const QuorumFolder& place, const ceremony::EpochRecord& record) {

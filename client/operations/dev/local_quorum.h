@@ -81,7 +81,8 @@ class Lock {
 [[nodiscard]] bool is_made(const QuorumFolder& place);
 
 // The client's home with its keys, the nodes' folders, and the roster, in this order: with the
-// roster it is made. `usage` where an earlier make() broke off, `tool_failed`, `io`.
+// roster it is made. A failure leaves none of them behind. `usage` where an earlier make() was
+// killed, `tool_failed`, `io`.
 Status make(const QuorumFolder& place, const Params& params, Entropy& entropy,
             const Progress& progress);
 
@@ -91,6 +92,12 @@ Status make(const QuorumFolder& place, const Params& params, Entropy& entropy,
 // log. `usage` where nodes are to be rude and some run already.
 Result<std::vector<LocalNode>> start(const QuorumFolder& place, const std::optional<Rude>& rude,
                                      const Progress& progress);
+
+enum class WatchEnd { stop_requested, nodes_stopped };
+
+// Waits until `stop` is readable or all of `nodes`, which this process has started, have ended. Reports
+// each end. `tool_failed` if none is left and one did not stop in good order.
+Result<WatchEnd> watch(std::vector<LocalNode> nodes, const OpenFile& stop, const Progress& report);
 
 // Stops every node that runs here, and waits until it has ended.
 Result<std::vector<StoppedNode>> stop(const QuorumFolder& place);
