@@ -4,6 +4,7 @@
 
 #include "client/cli/commands.h"
 #include "client/operations/join/join.h"
+#include "client/operations/login/known_hosts.h"
 #include "client/operations/signing/job.h"
 #include "crypto/base/hex.h"
 #include "platform/text/utf8.h"
@@ -15,6 +16,7 @@ struct JoinArguments {
   std::string name;
   std::optional<Path> key;
   std::vector<std::string> roster;
+  std::optional<Path> known_hosts;
   bool is_server = false;
   bool is_timer = false;
   bool is_administrator = false;
@@ -73,7 +75,15 @@ CommandResult<Exit> run_join(const JoinArguments& arguments, const Common& commo
   if (arguments.is_timer) params.kind = card::Kind::timer;
   params.is_administrator = arguments.is_administrator;
   params.may_ask_passphrase = has_terminal();
+  std::vector<std::string> authorities;
+  if (arguments.known_hosts) {
+    QUORATE_TRY(authorities, read_host_authorities(*arguments.known_hosts));
+  }
   QUORATE_TRY(const Joined done, join(params, console));
+  if (arguments.known_hosts) {
+    QUORATE_TRY(const KnownHostsChange change, plan_known_hosts(authorities, done.key));
+    QUORATE_CHECK(change_known_hosts(change, console));
+  }
 
   const std::string text = card::format(done.card);
   Json json = {{"name", done.card.name},
@@ -147,6 +157,10 @@ void add_join(CLI::App& program, Chosen& chosen) {
            arguments.key);
   add_positionals(command, {"--roster", "the nodes: a roster, or their cards", "FILE"},
                   arguments.roster);
+  add_path(
+      command,
+      {"--known-hosts", "add the CA of your servers from this file to ~/.ssh/known_hosts", "FILE"},
+      arguments.known_hosts);
   add_flag(command, {"--server", "join as a server, which asks for its own certificates"},
            arguments.is_server);
   add_flag(command, {"--timer", "join as the timer that renews revocation lists"},

@@ -4,6 +4,7 @@
 
 #include "client/cli/commands.h"
 #include "client/cli/signing.h"
+#include "client/operations/login/known_hosts.h"
 #include "client/operations/login/login.h"
 #include "platform/os/open_file.h"
 #include "proto/statement/statement.h"
@@ -15,6 +16,7 @@ constexpr std::size_t longest_pasted_address = std::size_t{16} * 1024;
 
 struct LoginArguments : LoginParams {
   std::optional<Path> roster_file;
+  std::optional<Path> known_hosts;
   bool wants_device = false;
   bool wants_paste = false;
 };
@@ -24,6 +26,26 @@ CommandResult<std::string> read_pasted_address() {
               read_line(std::cin, "standard input", longest_pasted_address));
   if (line) return *std::move(line);
   return usage("no address was pasted", "run `quorate login` in a terminal");
+}
+
+// The person did not name `source`, so it is no error if that is missing or something else.
+CommandResult<Done> offer_known_hosts(const Path& source, const Path& key, const Console& console) {
+  if (std::error_code ignored; !is_regular_file(source, ignored)) return Done{};
+  const auto authorities = read_host_authorities(source);
+  if (!authorities) return Done{};
+  const auto change = plan_known_hosts(*authorities, key);
+  if (!change || change->text.empty()) return Done{};
+  const Question question{
+      "So that ssh recognises your servers, this can be added to " + shell_word(change->file) +
+          ":\n" + change->text +
+          "That key can then vouch for every host that matches. Add it only if " +
+          shell_word(source) + " is from your administrator.\n",
+      "add", false};
+  if (has_terminal() && console.style() == Style::text && console.confirm(question))
+    return change_known_hosts(*change, console);
+  console.note("ssh does not know the CA of your servers; to add it, log in with --known-hosts " +
+               shell_word(source));
+  return Done{};
 }
 
 CommandResult<Exit> run_login(const LoginArguments& arguments, const Common& common,
@@ -37,7 +59,18 @@ CommandResult<Exit> run_login(const LoginArguments& arguments, const Common& com
   if (arguments.wants_paste) params.way = LoginWay::paste;
   params.read_line = read_pasted_address;
   params.may_ask_passphrase = has_terminal();
+  std::vector<std::string> authorities;
+  if (arguments.known_hosts) {
+    QUORATE_TRY(authorities, read_host_authorities(*arguments.known_hosts));
+  }
   QUORATE_TRY(const LoggedIn done, log_in(params, console));
+  if (arguments.known_hosts) {
+    QUORATE_TRY(const KnownHostsChange change, plan_known_hosts(authorities, done.key));
+    QUORATE_CHECK(change_known_hosts(change, console));
+  } else if (arguments.roster_file) {
+    QUORATE_CHECK(
+        offer_known_hosts(arguments.roster_file->parent_path() / "known_hosts", done.key, console));
+  }
 
   Json json = json_of(done.certificate);
   json.update({{"provider", done.provider}, {"user", done.user}, {"key", done.key.string()}});
@@ -57,10 +90,16 @@ void add_login(CLI::App& program, Chosen& chosen) {
       program, "login", "Log in with your identity provider, and get an SSH certificate",
       "  quorate login --roster roster.toml      the first time\n"
       "  quorate login                           each day; then ssh works",
-      "It opens $BROWSER, or else xdg-open.");
+      "It opens $BROWSER, or else xdg-open; on macOS, open.");
   auto& arguments = bind_command(command, chosen, run_login, Nodes::asked);
   add_path(command, {"--roster", "the nodes, if this home does not know them yet", "FILE"},
            arguments.roster_file);
+  add_path(command,
+           {"--known-hosts",
+            "add the CA of your servers from this file to ~/.ssh/known_hosts (default: ask about "
+            "the known_hosts beside the roster)",
+            "FILE"},
+           arguments.known_hosts);
   add_path(
       command,
       {"--key", "the SSH key to certify (default: the home's, else ~/.ssh/id_ed25519; remembered)",

@@ -13,7 +13,8 @@ quorate_module(client/operations
        signing/request_signature.cpp signing/id_token.cpp trust/follow_trust.cpp
        trust/propose_bundle.cpp
   COLD attest/verify_attestations.cpp attest/attest.cpp dev/local_quorum.cpp dev/acme.cpp dev/folder.cpp dev/process.cpp
-       doctor/examine.cpp login/provider_login.cpp login/login.cpp requests/approve.cpp requests/complete.cpp
+       doctor/examine.cpp login/provider_login.cpp login/login.cpp login/known_hosts.cpp
+       requests/approve.cpp requests/complete.cpp
        revocation/renew_crls.cpp revocation/krl.cpp revocation/revoke.cpp revocation/revocation_entries.cpp
        revocation/revocation_root.cpp revocation/revocation_targets.cpp roots/accept.cpp
        roots/certify.cpp roots/create.cpp roots/dealing.cpp roots/reshare.cpp roots/import.cpp roots/lead_ceremony.cpp

@@ -105,7 +105,6 @@ def an_employee_joins(c):
     with chore(c, "an employee joins", "1 command, and 1 per operator", ours=1 + 3):
         for command in c.type_page("docs/use/add-a-person.md", "1.", "2.")[1:]:
             expect("bob could ask for", command.output)
-    c.type_page("docs/use/add-a-person.md", "3.")
 
 
 @step(an_employee_joins)

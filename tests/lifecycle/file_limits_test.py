@@ -71,6 +71,8 @@ REFUSED = [
     Row("quorate join --roster", "quorate join web --server --home joined --roster bad", TOML),
     option("quorate login --roster", "--home guest"),
     option("quorate login --key"),
+    option("quorate login --known-hosts"),
+    option("quorate join --known-hosts", "--home joined --server web"),
     option("quorate decline --key", "00000000"),
     Row("quorate roster add FILE", "quorate roster add bad", TOML + DER),
     Row("quorate krl install KRL", "quorate krl install bad installed", DER),

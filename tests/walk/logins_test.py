@@ -23,6 +23,7 @@ sys.path += [str(pathlib.Path(__file__).parents[1] / folder) for folder in ("acm
 
 from deployment import Deployment, said  # noqa: E402
 from earlier_release import unpack_programs  # noqa: E402
+from namespace import WAYS  # noqa: E402
 from node_wire import Refused, ask, blob, connect, listed, message  # noqa: E402
 from pages import REPOSITORY  # noqa: E402
 from ports import reserve_port  # noqa: E402
@@ -183,7 +184,34 @@ class Providers(Case):
         self.assertRegex(self.login(1), "(?s)client_secret is missing.*--client-secret")
 
 
+class OtherSystem(Case):
+    def test_the_cas_are_found_where_only_openssl_knows_them(self):
+        ways = [" ".join(way).removesuffix(" --net") for way in WAYS]
+        unshare = next((way for way in ways if self.d.attempt(self.home, f"{way} true").returncode == 0), None)
+        if not unshare:
+            self.skipTest("this user can't make a mount namespace")
+        self.command = self.command.replace("--ca-file provider.pem", "")
+        for code, trust in ((1, ":"), (0, "cp provider.pem /usr/lib/ssl/cert.pem")):
+            system = self.script("system", f'mount -t tmpfs none /etc/ssl && mount -t tmpfs none /usr/lib/ssl && {trust} && exec "$@"')
+            self.login(code, before=f"BROWSER=./browser {unshare} {system}")
+
+
 class Laptops(Case):
+    def test_the_servers_ca_is_added_only_with_consent_and_once(self):
+        find = "ssh-keygen -F web.corp.example -f ~/.ssh/known_hosts"
+        self.assertIn("--known-hosts acme-public/known_hosts", self.login())
+        self.ends(1, "test -e ~/.ssh/known_hosts")
+        self.assertIn("Type yes to add it", self.paste("--paste"))
+        self.assertNotIn("known_hosts", self.paste("--paste") + self.login(options="--known-hosts acme-public/known_hosts"))
+        self.assertEqual(self.ends(0, find).count("@cert-authority"), 1)
+
+    def test_the_servers_ca_goes_beside_the_key_of_windows(self):
+        options = "--key ~/windows/.ssh/id_ed25519 --known-hosts acme-public/known_hosts"
+        self.login(options=options, before="BROWSER=./browser WSL_DISTRO_NAME=Debian")
+        self.ends(0, "ssh-keygen -F web.corp.example -f ~/windows/.ssh/known_hosts && test ! -e ~/.ssh")
+        self.login(options=options)
+        self.ends(0, "ssh-keygen -F web.corp.example -f ~/.ssh/known_hosts")
+
     def test_the_key_is_remembered_and_named_to_ssh(self):
         self.assertRegex(self.login(), r"ssh -i \S+/id_ed25519 dana.lee@")
         ssh = self.script("bin/ssh", f'exec {shutil.which("ssh")} -F none -o IdentityFile=/work "$@"')

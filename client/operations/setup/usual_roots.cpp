@@ -30,7 +30,8 @@ constexpr std::array<UsualRoot, 6> usual_table = {{
      "for `quorate krl install --signer` on SSH servers"},
     {"trust", "bundle", true, "", ""},
     {"ssh-users", "ssh-user-ca", false, "ssh_user_ca.pub", "for TrustedUserCAKeys in sshd_config"},
-    {"ssh-hosts", "ssh-host-ca", false, "known_hosts", "to append to ~/.ssh/known_hosts"},
+    {"ssh-hosts", "ssh-host-ca", false, "known_hosts",
+     "for --known-hosts of `quorate join` and `login`"},
     {"releases", "file", false, "allowed_signers", "for `ssh-keygen -Y verify -I releases`"},
     {"tls", "x509-ca", false, "tls.pem", "for the trust stores of browsers and curl"},
 }};
