@@ -72,6 +72,8 @@ def main():
                 mode = os.lstat(os.path.join(below, name)).st_mode
                 assert stat.S_ISLNK(mode) or not mode & (stat.S_ISUID | stat.S_ISGID), name
         assert not os.path.exists(os.path.join(root, "usr/bin/sh")) and not os.path.exists(os.path.join(root, "bin"))
+        with open(os.path.join(root, "var/lib/dpkg/status.d/libc6"), encoding="utf-8") as listed:
+            assert "\nVersion: 2." in listed.read() and os.path.exists(os.path.join(root, "etc/os-release"))
         assert run(root, "/usr/bin/quorate", "--version") == run(root, "/usr/bin/quorate-node", "--version")
         said = run(root, "/usr/bin/quorate-node", "init", "/var/lib/quorate/alpha", "--name", "alpha", "--quorum",
                    "acme", "--operator", "ops", "--listen", "0.0.0.0:7201", "--custody", "pkcs11")
