@@ -1,5 +1,11 @@
 # Each module comes after those that it uses.
-foreach(module home acme signing ceremony keys audit revocation index rpc status operations acme/server agent cli gateway
-        gateway/server keys/reader)
+set(modules home signing ceremony keys audit revocation index rpc status operations agent cli)
+if(QUORATE_KEY_IMPORT)
+  list(APPEND modules keys/reader)
+endif()
+if(NOT QUORATE_CLIENT_ONLY)
+  list(APPEND modules acme acme/server gateway gateway/server)
+endif()
+foreach(module ${modules})
   add_subdirectory(${module})
 endforeach()

@@ -59,15 +59,6 @@ function(quorate_precompiled name)
   add_dependencies(${name} ${name}_sum)
 endfunction()
 
-# quorate_common_headers(VARIABLE [OPTION ...]): the target that precompiles them. It lies in the folder that asks first.
-function(quorate_common_headers variable)
-  string(MAKE_C_IDENTIFIER "quorate_headers${ARGN}" name)
-  if(NOT TARGET ${name})
-    quorate_precompiled(${name} OPTIONS ${ARGN})
-  endif()
-  set(${variable} ${name} PARENT_SCOPE)
-endfunction()
-
 # quorate_use_precompiled(TARGET [OPTION ...]): compiles the target with these options, after the common headers. Those
 # are precompiled for each set of options: clang refuses others, and g++ would optimise partly by the header's level.
 function(quorate_use_precompiled target)
@@ -75,7 +66,10 @@ function(quorate_use_precompiled target)
   if(NOT QUORATE_PRECOMPILE)
     return()
   endif()
-  quorate_common_headers(name ${ARGN})
+  string(MAKE_C_IDENTIFIER "quorate_headers${ARGN}" name)
+  if(NOT TARGET ${name})
+    quorate_precompiled(${name} OPTIONS ${ARGN})
+  endif()
   target_precompile_headers(${target} REUSE_FROM ${name})
 endfunction()
 

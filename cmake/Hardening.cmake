@@ -5,7 +5,11 @@ include(CheckPIESupported)
 set(CMAKE_TRY_COMPILE_CONFIGURATION Release)
 
 check_pie_supported()
-add_link_options(-Wl,-z,relro,-z,now)
+if(APPLE)
+  add_compile_options("SHELL:-U_LIBCPP_HARDENING_MODE -D_LIBCPP_HARDENING_MODE=_LIBCPP_HARDENING_MODE_FAST")
+else()
+  add_link_options(-Wl,-z,relro,-z,now)
+endif()
 add_compile_options(-fstack-protector-strong -D_GLIBCXX_ASSERTIONS)
 
 # Each where the compiler has it for this processor. -fcf-protection marks our own code, but Debian 12's start-up files

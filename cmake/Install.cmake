@@ -6,6 +6,9 @@ function(quorate_install program)
   cmake_parse_arguments(INSTALL "" "" "UNITS;EXAMPLES" ${ARGN})
   set(deploy ${PROJECT_SOURCE_DIR}/deploy)
   install(TARGETS ${program} DESTINATION bin COMPONENT ${program})
+  if(APPLE)
+    set(INSTALL_UNITS "")
+  endif()
   if(INSTALL_UNITS)
     install(FILES ${deploy}/systemd/${program}.sysusers DESTINATION lib/sysusers.d RENAME ${program}.conf
       COMPONENT ${program})
@@ -31,9 +34,19 @@ quorate_install(quorate
         quorate-certs.service quorate-certs.timer quorate-tls@.service quorate-tls@.timer
         quorate-ssh-host.service quorate-ssh-host.timer user/quorate-agent.service
   EXAMPLES prometheus settings sshd systemd/quorate-renew.service.d)
+install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/quorate DESTINATION lib COMPONENT quorate)
+install(FILES README.md SECURITY.md CONTRIBUTING.md LICENSE proto/wire/quorate.proto DESTINATION share/doc/quorate COMPONENT quorate)
+install(DIRECTORY docs DESTINATION share/doc/quorate COMPONENT quorate)
+if(QUORATE_KEY_IMPORT)
+  install(TARGETS quorate-read-key DESTINATION libexec/quorate COMPONENT quorate)
+endif()
+if(QUORATE_CLIENT_ONLY)
+  return()
+endif()
+
 quorate_install(quorate-node
   UNITS quorate-node@.service
-  EXAMPLES haproxy polkit systemd/drop-in)
+  EXAMPLES compose haproxy kubernetes polkit systemd/drop-in)
 quorate_install(quorate-gateway
   UNITS quorate-gateway.service
   EXAMPLES caddy envoy ingress-nginx nginx sshd traefik)
@@ -44,11 +57,7 @@ quorate_install(quorate-prober
 quorate_install(quorate-sim)
 install(TARGETS quorate-sim-real DESTINATION libexec/quorate COMPONENT quorate-sim)
 install(DIRECTORY docs/scenarios/ DESTINATION share/doc/quorate-sim/examples COMPONENT quorate-sim)
-install(TARGETS quorate-read-key DESTINATION libexec/quorate COMPONENT quorate)
 install(PROGRAMS deploy/notify/notify-chat deploy/notify/notify-mail DESTINATION libexec/quorate COMPONENT quorate-node)
-install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/quorate DESTINATION lib COMPONENT quorate)
-install(FILES README.md SECURITY.md CONTRIBUTING.md LICENSE proto/wire/quorate.proto DESTINATION share/doc/quorate COMPONENT quorate)
-install(DIRECTORY docs DESTINATION share/doc/quorate COMPONENT quorate)
 
 # What `script/build` makes for those who want to use it.
 add_custom_target(programs DEPENDS quorate quorate-read-key quorate-node quorate-gateway quorate-acme quorate-prober quorate-sim)

@@ -1,6 +1,9 @@
 # Modules and programs.
 include(cmake/Compile.cmake)
-include(cmake/Planted.cmake)
+
+# The planted bugs and probes of crypto/base/plant.h and probe.h. A release has none.
+option(QUORATE_PLANT "Build all code with the planted bugs and the probes" OFF)
+configure_file(cmake/planting.h.in ${PROJECT_BINARY_DIR}/modules/crypto_base/planting.h @ONLY)
 
 # A release is compiled with -O2, but for two kinds of code. Both are empty in other builds.
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
@@ -50,11 +53,7 @@ function(quorate_module folder)
   endforeach()
   cmake_parse_arguments(ARG "" "" "SOURCES;ALONE;OPTIONS;PUBLIC;PRIVATE;${apart};${cold}" ${arguments})
 
-  # The files with planted bugs come first, so that few units have any.
-  quorate_marked(sources ${ARG_SOURCES})
-  list(APPEND sources ${ARG_SOURCES})
-  list(REMOVE_DUPLICATES sources)
-  quorate_units(units ${name} ${sources})
+  quorate_units(units ${name} ${ARG_SOURCES})
   list(TRANSFORM ARG_ALONE PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
   list(APPEND units ${ARG_ALONE})
   foreach(group ${apart})
@@ -76,10 +75,6 @@ function(quorate_module folder)
 
   set(cold_units "")
   foreach(group ${cold})
-    quorate_marked(marked ${ARG_${group}})
-    if(marked)
-      message(FATAL_ERROR "${folder}: ${marked} has a planted bug or a probe, so list it under SOURCES")
-    endif()
     quorate_units(more ${name}_${group} ${ARG_${group}})
     list(APPEND cold_units ${more})
   endforeach()
@@ -90,25 +85,7 @@ function(quorate_module folder)
   endif()
   quorate_module_library(${name} STATIC "${options}" ${units} ${cold_objects})
   string(REPLACE "quorate_" "quorate::" alias ${name})
-  if(QUORATE_PLANTS_APART)
-    quorate_marked_units(marked ${units})
-  endif()
-  if(NOT QUORATE_PLANTS_APART OR NOT marked)
-    add_library(${alias} ALIAS ${name})
-    return()
-  endif()
-
-  quorate_module_library(${name}_planted STATIC "${cold_options}" ${marked} ${cold_objects})
-  quorate_plant(${name}_planted)
-  list(REMOVE_ITEM units ${marked})
-  foreach(unit ${units})
-    cmake_path(GET unit FILENAME file)
-    target_sources(${name}_planted PRIVATE "$<FILTER:$<TARGET_OBJECTS:${name}>,INCLUDE,/${file}\\.o$>")
-  endforeach()
-  # The property is that of the program which is being linked.
-  add_library(${name}_either INTERFACE)
-  target_link_libraries(${name}_either INTERFACE "$<IF:$<BOOL:$<TARGET_PROPERTY:QUORATE_PLANTED>>,${name}_planted,${name}>")
-  add_library(${alias} ALIAS ${name}_either)
+  add_library(${alias} ALIAS ${name})
 endfunction()
 
 # A part of quorate_module(), whose variables it reads. A module is built when a program needs it.
@@ -125,38 +102,24 @@ function(quorate_module_library target type options)
   endif()
 endfunction()
 
-# quorate_program(quorate-node SOURCES ... [COLD] [ALSO_PLANTED] [FIRST ...] LINK ...): one executable, in build/PRESET/bin/.
-# With ALSO_PLANTED a build with tests has it in bin/planted/ too, as the target quorate-node-planted.
+# quorate_program(quorate-node SOURCES ... [COLD] [FIRST ...] LINK ...): one executable, in build/PRESET/bin/.
 #
 # Of a template that several units instantiate, the linker keeps the first copy. The modules under FIRST are linked before
 # all COLD code, so that code which signs, or loops over a ledger, calls optimised copies.
 function(quorate_program name)
-  cmake_parse_arguments(PROGRAM "COLD;ALSO_PLANTED" "" "SOURCES;FIRST;LINK" ${ARGN})
-  quorate_units(units ${name} ${PROGRAM_SOURCES})
+  cmake_parse_arguments(PROGRAM "COLD" "" "SOURCES;FIRST;LINK" ${ARGN})
   set(options "")
   if(PROGRAM_COLD)
     set(options ${QUORATE_COLD_OPTIONS})
   endif()
-  set(targets ${name})
-  if(PROGRAM_ALSO_PLANTED AND QUORATE_PLANTS_APART)
-    list(APPEND targets ${name}-planted)
-  endif()
-  foreach(target ${targets})
-    add_executable(${target})
-    quorate_add_units(${target} ${units})
-    quorate_use_precompiled(${target} ${options})
-    target_link_libraries(${target} PRIVATE ${PROGRAM_LINK} quorate_warnings)
-    set_target_properties(${target} PROPERTIES OUTPUT_NAME ${name} RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
-  endforeach()
+  add_executable(${name})
+  quorate_sources(${name} ${PROGRAM_SOURCES})
+  quorate_use_precompiled(${name} ${options})
+  target_link_libraries(${name} PRIVATE ${PROGRAM_LINK} quorate_warnings)
+  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
   foreach(module ${PROGRAM_FIRST})
     string(REPLACE "/" "_" module quorate_${module})
     # plant.cpp has the names of the planted bugs, which a release must not hold.
     target_link_options(${name} PRIVATE "$<FILTER:$<TARGET_OBJECTS:${module}>,EXCLUDE,/plant[.]cpp>")
   endforeach()
-  if(TARGET ${name}-planted)
-    quorate_plant(${name}-planted)
-    set_target_properties(${name}-planted PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin/planted)
-  elseif(PROGRAM_ALSO_PLANTED)
-    add_custom_target(${name}-planted DEPENDS ${name})
-  endif()
 endfunction()

@@ -1,4 +1,8 @@
 # Each module comes after those that it uses.
-foreach(module text cli os containers http net sql postgres)
+set(modules text cli os containers http net)
+if(NOT QUORATE_CLIENT_ONLY)
+  list(APPEND modules sql postgres)
+endif()
+foreach(module ${modules})
   add_subdirectory(${module})
 endforeach()

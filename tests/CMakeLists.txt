@@ -1,13 +1,46 @@
 # Tests see the whole tree, and mirror it: tests/crypto/frost/ tests crypto/frost/.
 #
-# The labels say where script/test runs a test:
-#   (none)      against the release build, and under ASan and UBSan
-#   end_to_end  against the release build; under the sanitizers only in `script/test --long`
-#   whole_run   beside end_to_end: under the sanitizers too. Each program has one such test.
-#   heavy       needs a big program as its judge: a browser, a proxy, an identity provider. Only --all installs those.
-#   tsan        has threads, and runs under TSan too
-# Each has a target that builds what its tests need. The timeouts are for what hangs: several times what a slow machine
-# takes. Long tests have a COST, roughly their seconds, so that ctest starts them first in a new clone too.
+# A test's labels say which run of script/test has it. A plain run has all tests of the release that are not heavy.
+#
+#                                                                     the release   ASan and UBSan
+#   (none)       a unit test                                          --long        --ci
+#   as_shipped   its result depends on how the release is compiled    --ci          --ci
+#   end_to_end   runs whole programs                                  --ci          --long
+#   whole_run    beside end_to_end; each program has one              --ci          --ci
+#   heavy        needs a big judge: a browser, a proxy, a provider    --long        --long
+#   heavy_in_ci  beside end_to_end: the walk, the newest releases     --ci          --long
+#   tsan         has threads, so --long also runs it under TSan
+#
+# Tests that need a planted bug, and the simulator's own tests, exist only in builds with QUORATE_PLANT.
+# The timeouts are for what hangs: several times what a slow machine takes. Long tests have a COST, roughly their seconds, so
+# that ctest starts them first in a new clone too.
+
+# The earlier releases, oldest first. tests/lifecycle/earlier_release.py says what each can do.
+set(QUORATE_RELEASES ea80cfe 607dda6 76be2d4a 611317e7)
+
+# quorate_releases_since(VARIABLE COMMIT): that release and all later ones.
+function(quorate_releases_since variable commit)
+  list(FIND QUORATE_RELEASES ${commit} first)
+  list(SUBLIST QUORATE_RELEASES ${first} -1 releases)
+  set(${variable} ${releases} PARENT_SCOPE)
+endfunction()
+
+# quorate_release_labels(VARIABLE COMMIT): the labels of a test against that release. CI has the two newest.
+function(quorate_release_labels variable commit)
+  list(GET QUORATE_RELEASES -2 -1 newest)
+  if(commit IN_LIST newest)
+    set(${variable} end_to_end heavy_in_ci PARENT_SCOPE)
+  else()
+    set(${variable} end_to_end heavy PARENT_SCOPE)
+  endif()
+endfunction()
+
+# The stopped quorums in tests/compatibility. 0.1.0 is the commit ea80cfe.
+list(TRANSFORM QUORATE_RELEASES REPLACE "(.+)" "\\1-file;\\1-pkcs11" OUTPUT_VARIABLE QUORATE_STORED_QUORUMS)
+string(REPLACE ea80cfe 0.1.0 QUORATE_STORED_QUORUMS "${QUORATE_STORED_QUORUMS}")
+
+# What the tests need: --ci builds shipped_tests of the release and sanitized_tests of the preset dev.
+add_custom_target(shipped_tests DEPENDS programs)
 add_custom_target(sanitized_tests DEPENDS programs)
 add_custom_target(tsan_tests)
 add_custom_target(heavy_tests)
@@ -37,31 +70,13 @@ function(quorate_test_code target)
   target_link_libraries(${target} PRIVATE quorate_warnings sodium nlohmann_json::nlohmann_json GTest::gmock GTest::gtest rapidcheck_gtest)
 endfunction()
 
-# quorate_test(crypto_frost_test SOURCES ... LINK ... [LABELS ...] [TOGETHER] [PLANTED]): one program per module. Paths are
+# quorate_test(crypto_frost_test SOURCES ... LINK ... [LABELS ...] [TOGETHER]): one program per module. Paths are
 # relative to the CMakeLists.txt that calls it. ctest runs each suite in a process of its own, and all of a program's
 # TOGETHER where they share what is slow to make.
-#
-# A PLANTED program has the planted bugs in every build. Of any other, the files that ask for them (#if QUORATE_PLANT)
-# are built once more with them, and their suites run again as planted/SUITE (cmake/Planted.cmake).
 function(quorate_test name)
-  cmake_parse_arguments(TEST "TOGETHER;PLANTED" "" "SOURCES;LINK;LABELS" ${ARGN})
-  quorate_test_program(${name} "" ${TEST_SOURCES})
-  if(TEST_PLANTED)
-    quorate_plant(${name})
-  elseif(QUORATE_PLANTS_APART)
-    quorate_marked(marked ${TEST_SOURCES})
-    if(marked)
-      list(FILTER TEST_SOURCES EXCLUDE REGEX "_test\\.cpp$")
-      quorate_test_program(${name}_planted planted/ ${TEST_SOURCES} ${marked})
-      quorate_plant(${name}_planted)
-    endif()
-  endif()
-endfunction()
-
-# A part of quorate_test(), whose variables it reads.
-function(quorate_test_program name prefix)
+  cmake_parse_arguments(TEST "TOGETHER" "" "SOURCES;LINK;LABELS" ${ARGN})
   add_executable(${name})
-  quorate_test_code(${name} ${ARGN})
+  quorate_test_code(${name} ${TEST_SOURCES})
   target_link_libraries(${name} PRIVATE ${TEST_LINK} quorate_test_main)
   if(QUORATE_LLD)
     target_link_options(${name} PRIVATE -fuse-ld=lld)
@@ -71,16 +86,22 @@ function(quorate_test_program name prefix)
   endif()
   if("heavy" IN_LIST TEST_LABELS)
     quorate_only_with_heavy_tests(${name})
-  elseif("whole_run" IN_LIST TEST_LABELS OR NOT "end_to_end" IN_LIST TEST_LABELS)
-    add_dependencies(sanitized_tests ${name})
+  else()
+    if(TEST_LABELS MATCHES "end_to_end|as_shipped")
+      add_dependencies(shipped_tests ${name})
+    endif()
+    if("whole_run" IN_LIST TEST_LABELS OR NOT "end_to_end" IN_LIST TEST_LABELS)
+      add_dependencies(sanitized_tests ${name})
+    endif()
   endif()
   if(TEST_TOGETHER)
-    add_test(NAME ${prefix}${name} COMMAND ${name})
-    set_tests_properties(${prefix}${name} PROPERTIES TIMEOUT 1200 LABELS "${TEST_LABELS}")
+    add_test(NAME ${name} COMMAND ${name})
+    set_tests_properties(${name} PROPERTIES TIMEOUT 1200 LABELS "${TEST_LABELS}")
     return()
   endif()
+  set(prefix "")
   if("end_to_end" IN_LIST TEST_LABELS)
-    set(prefix ${prefix}end_to_end/)  # ctest would give these labels to a unit test's suite of the same name, too
+    set(prefix end_to_end/)  # ctest would give these labels to a unit test's suite of the same name, too
   endif()
   set(suites ${CMAKE_CURRENT_BINARY_DIR}/${name}_suites.cmake)
   add_custom_command(TARGET ${name} POST_BUILD BYPRODUCTS ${suites} VERBATIM

@@ -26,4 +26,3 @@ quorate_program(quorate
   FIRST ${QUORATE_SIGNING} platform/containers client/home client/audit client/revocation client/signing client/rpc
         client/operations client/cli
   LINK quorate::client_cli)
-add_dependencies(quorate quorate-read-key)

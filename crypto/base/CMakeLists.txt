@@ -4,8 +4,3 @@ quorate_module(crypto/base
           system_entropy.cpp
   ALONE plant.cpp  # no program of a release needs it, and so none is linked with the names of the planted bugs
   PRIVATE sodium OpenSSL::Crypto)
-
-# Only a build with tests needs these here. If they moved when tests are switched on, all COLD code would be compiled again.
-if(QUORATE_COLD_OPTIONS)
-  quorate_common_headers(cold_headers ${QUORATE_COLD_OPTIONS})
-endif()

@@ -10,7 +10,7 @@ quorate_module(node/cli
           quorate::proto_oidc quorate::proto_ssh quorate::proto_status nlohmann_json::nlohmann_json Boost::headers
           sodium)
 
-quorate_program(quorate-node COLD ALSO_PLANTED
+quorate_program(quorate-node COLD
   SOURCES init_command.cpp operator_options.cpp main.cpp  # so that one unit parses CLI11
   FIRST ${QUORATE_SIGNING} platform/sql node/custody node/custody/pkcs11 node/store node/ledger node/revocation node/policy
         node/core node/server

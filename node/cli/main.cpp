@@ -57,9 +57,6 @@ void add_plant([[maybe_unused]] CLI::App& run, [[maybe_unused]] RunOptions& opti
         options.planted = *bug;
       },
       "Run with this planted bug (docs/contributing/planted-bugs.md), on a loopback address only");
-  run.add_flag("--small-segments", options.has_small_segments,
-               "For tests: archive 16 records at a time")
-      ->group("");
 #endif
 }
 
@@ -117,6 +114,9 @@ void add_run(CLI::App& app, RunOptions& options, bool& accept_clock) {
          "loopback address only; see `quorate dev up --rude`")
       ->expected(4);
   add_plant(*run, options);
+  run->add_flag("--small-segments", options.has_small_segments,
+                "For tests: archive 16 records at a time; on a loopback address only")
+      ->group("");
   run->footer(
       "SIGTERM stops the node cleanly. SIGHUP makes it reload its files and look for its HSM.\n"
       "Example:\n  quorate-node run /var/lib/quorate/alpha");

@@ -32,7 +32,7 @@ struct RunOptions {
   std::optional<server::Rudeness> rude = {};
   // Only in builds with QUORATE_PLANT, and only on a loopback address.
   plant::Bug planted = plant::Bug::none;
-  // Only in builds with QUORATE_PLANT: an archive begins with segments of 16 leaves.
+  // For tests, and only on a loopback address: an archive begins with segments of 16 leaves.
   bool has_small_segments = false;
 };
 

@@ -26,6 +26,7 @@ Status begin_test_modes(const RunOptions& options, const std::string& host) {
                      plant::name(options.planted));
   }
 #endif
+  if (options.has_small_segments) QUORATE_CHECK(check_address("a node with --small-segments"));
   if (!options.rude) return Done{};
   if (options.rude->seat >= options.rude->nodes || options.rude->unwell >= options.rude->nodes) {
     return fail(

@@ -4,4 +4,4 @@ quorate_module(platform/text
   SOURCES address.cpp calendar.cpp strings.cpp utf8.cpp
   COLD settings.cpp  # also keeps toml++ out of the prober
   PUBLIC quorate::crypto_base
-  PRIVATE PkgConfig::tomlplusplus)
+  PRIVATE tomlplusplus::tomlplusplus)

@@ -5,4 +5,4 @@ quorate_module(proto/attestation
           verify.cpp
   PUBLIC quorate::crypto_base quorate::platform_text quorate::proto_oidc quorate::proto_statement nlohmann_json::nlohmann_json
   PRIVATE quorate::platform_http quorate::proto_encoding quorate::proto_ledger quorate::proto_ssh quorate::proto_x509
-          PkgConfig::simdjson sodium OpenSSL::Crypto)
+          simdjson::simdjson sodium OpenSSL::Crypto)

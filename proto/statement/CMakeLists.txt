@@ -6,4 +6,4 @@ quorate_module(proto/statement
           trust_bundle.cpp x509.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::platform_text quorate::proto_encoding quorate::proto_release
          quorate::proto_ssh quorate::proto_x509 nlohmann_json::nlohmann_json
-  PRIVATE PkgConfig::simdjson sodium)
+  PRIVATE simdjson::simdjson sodium)

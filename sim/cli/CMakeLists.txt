@@ -15,7 +15,7 @@ quorate_module(sim/cli
 # Two things that make the simulator with planted bugs faster, and change no trace. The one that is installed has the
 # system's libraries. A sanitizer brings its own allocator. SQLite's archive is taken whole, so nothing is left for the shared library, in which calls are indirect.
 set(for_speed "")
-if((QUORATE_PLANT OR QUORATE_PLANTS_APART) AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+if(QUORATE_PLANT AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
   find_library(QUORATE_TCMALLOC NAMES tcmalloc_minimal libtcmalloc_minimal.so.4)
   if(QUORATE_TCMALLOC)
     list(APPEND for_speed ${QUORATE_TCMALLOC})
@@ -30,12 +30,9 @@ if((QUORATE_PLANT OR QUORATE_PLANTS_APART) AND NOT CMAKE_CXX_FLAGS MATCHES "-fsa
   unset(CMAKE_REQUIRED_LIBRARIES)
 endif()
 
-set(is_planted $<OR:$<BOOL:${QUORATE_PLANT}>,$<BOOL:$<TARGET_PROPERTY:QUORATE_PLANTED>>>)
-list(TRANSFORM for_speed REPLACE "(.+)" "$<${is_planted}:\\1>")
-
-quorate_program(quorate-sim ALSO_PLANTED SOURCES fast.cpp
-  LINK ${for_speed} "$<IF:${is_planted},$<TARGET_OBJECTS:quorate_sim_group>,$<TARGET_OBJECTS:quorate_sim_group_released>>"
+quorate_program(quorate-sim SOURCES fast.cpp
+  LINK ${for_speed} $<TARGET_OBJECTS:quorate_sim_group>
        $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate_sim_primes quorate::sim_cli)
-quorate_program(quorate-sim-real ALSO_PLANTED SOURCES real.cpp
+quorate_program(quorate-sim-real SOURCES real.cpp
   LINK $<TARGET_OBJECTS:quorate_sim_memory> quorate_sim_hashes quorate_sim_primes quorate::sim_cli)
 add_dependencies(quorate-sim quorate-sim-real)

@@ -11,15 +11,12 @@ quorate_module(sim/crypto
 # Only sim/cli and tests may link them; script/lint-modules looks after that. A symbol that were
 # missing here would pull the real one's file into the program beside ours, and the linker would
 # stop at the doubles.
-foreach(group quorate_sim_group quorate_sim_group_released)  # with the planted bugs, and without
-  add_library(${group} OBJECT EXCLUDE_FROM_ALL)
-  quorate_sources(${group} transparent_group.cpp)
-  target_compile_options(${group} PRIVATE ${QUORATE_CORE_OPTIONS})
-  target_link_libraries(${group}
-    PUBLIC quorate::crypto_frost quorate::crypto_ed25519 quorate::sim_crypto
-    PRIVATE sodium quorate_warnings)
-endforeach()
-quorate_plant(quorate_sim_group)
+add_library(quorate_sim_group OBJECT EXCLUDE_FROM_ALL)
+quorate_sources(quorate_sim_group transparent_group.cpp)
+target_compile_options(quorate_sim_group PRIVATE ${QUORATE_CORE_OPTIONS})
+target_link_libraries(quorate_sim_group
+  PUBLIC quorate::crypto_frost quorate::crypto_ed25519 quorate::sim_crypto
+  PRIVATE sodium quorate_warnings)
 
 # Small RSA keys of stored primes, in the place of crypto/rsa/primes.cpp. A loose object, as sim/crypto is,
 # and for the simulator's programs and tests alone.

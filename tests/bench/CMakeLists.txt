@@ -32,5 +32,5 @@ add_test(NAME bench_grown_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_
 set_tests_properties(bench_grown_test PROPERTIES TIMEOUT 900 LABELS "end_to_end;heavy"
   ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/lifecycle)
 
-# Built by `script/test --all`, so that they keep compiling.
+# Built by `script/test --long`, so that they keep compiling.
 quorate_only_with_heavy_tests(quorate-bench quorate-gateway-site quorate-grow)

@@ -1,6 +1,6 @@
-# Quorums that releases stored: each must open with all that it holds, and go on working. 0.1.0 is the commit ea80cfe.
+# Quorums that releases stored: each must open with all that it holds, and go on working.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(stored 0.1.0-file 0.1.0-pkcs11 607dda6-file 607dda6-pkcs11 76be2d4a-file 76be2d4a-pkcs11)
+foreach(stored ${QUORATE_STORED_QUORUMS})
   string(REPLACE "-" "_" name compatibility_${stored}_test)
   add_test(NAME ${name}
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/stored_quorum_test.py

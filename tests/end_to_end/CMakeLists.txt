@@ -29,7 +29,7 @@ quorate_test(end_to_end_hostile_test
   SOURCES raw_client.cpp burst.cpp burst_test.cpp ceremony_test.cpp lying_coordinator_test.cpp robust_test.cpp tampering_test.cpp
   LINK quorate_test_end_to_end quorate::client_audit quorate::client_rpc quorate::node_ledger quorate::node_store
   LABELS end_to_end)
-add_dependencies(end_to_end_hostile_test quorate quorate-node quorate-node-planted quorate_failing_syncs)
+add_dependencies(end_to_end_hostile_test quorate quorate-node quorate_failing_syncs)
 
 # Preloaded into a program that may not be built as this one is, by tools that are not.
 add_library(quorate_failing_syncs MODULE failing_syncs.cpp)
@@ -38,7 +38,7 @@ target_link_options(quorate_failing_syncs PRIVATE -fno-sanitize=all)
 target_link_libraries(quorate_failing_syncs PRIVATE quorate_warnings ${CMAKE_DL_LIBS})
 
 # Bad days: a quorum that is rude on purpose, and what recordings of an incident say afterwards.
-quorate_test(end_to_end_rude_test PLANTED
+quorate_test(end_to_end_rude_test
   SOURCES recording_test.cpp rude_test.cpp
   LINK quorate_test_end_to_end quorate::node_core quorate::proto_encoding quorate::sim_cli
   LABELS end_to_end)

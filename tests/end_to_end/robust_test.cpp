@@ -22,6 +22,7 @@
 #include "client/home/known_roots.h"
 #include "client/rpc/answer.h"
 #include "client/rpc/signing.h"
+#include "crypto/base/plant.h"
 #include "proto/ceremony/signing_session.h"
 #include "tests/end_to_end/dev_quorum.h"
 #include "tests/end_to_end/raw_client.h"
@@ -41,7 +42,7 @@ const std::vector<std::string> five = {"alpha", "bravo", "charlie", "delta", "ec
 constexpr std::size_t usual_requests = 60;
 constexpr std::size_t enough_to_judge_times = 1'000;
 
-std::size_t requests() {
+[[maybe_unused]] std::size_t requests() {
   const char* wanted = std::getenv("QUORATE_ROBUST");  // NOLINT(concurrency-mt-unsafe): one thread
   return wanted == nullptr ? usual_requests : std::stoul(wanted);
 }
@@ -150,7 +151,7 @@ class Robust : public DevQuorum {
   static void restart_as_liar(const std::string& name) {
     stop_node(name);
     const std::string place = "d/nodes/" + name;
-    ASSERT_EQ(run("setsid " + places::planted_programs() + "/quorate-node run " + place +
+    ASSERT_EQ(run("setsid " + places::programs() + "/quorate-node run " + place +
                   " --plant unchecked_partial >" + place + "/log 2>&1 & sleep 0")
                   .exit,
               0);
@@ -192,6 +193,7 @@ class Robust : public DevQuorum {
   std::vector<std::string> stopped_;
 };
 
+#if QUORATE_PLANT
 TEST_F(Robust, OneSilentAndOneLiarOfFiveDoNotShowAndTheLiarIsProved) {
   const std::filesystem::path folder = shell().folder() / "d/client";
   const ceremony::EpochRecord root = RawClient(folder).root("files");
@@ -280,6 +282,7 @@ TEST_F(Robust, TheCommandSignsCatchesTheLiarAndKeepsTheProof) {
   }
   EXPECT_EQ(run("quorate blame clear delta").exit, 0);
 }
+#endif
 
 // What an honest node signed is no evidence, in whatever record somebody puts it.
 TEST_F(Robust, NoProofCanBeMadeAgainstAnHonestNode) {

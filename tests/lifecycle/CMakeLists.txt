@@ -13,6 +13,7 @@ foreach(shim crash_points moved_clock)
   target_link_options(quorate_${shim} PRIVATE -fno-sanitize=all)
   target_link_libraries(quorate_${shim} PRIVATE quorate_warnings ${CMAKE_DL_LIBS})
 endforeach()
+add_dependencies(shipped_tests quorate-load quorate-stolen-share quorate_crash_points quorate_moved_clock)
 
 function(quorate_lifecycle_test name)
   add_test(NAME lifecycle_${name}_test
@@ -24,47 +25,41 @@ quorate_lifecycle_test(crl)
 quorate_lifecycle_test(crl_files)
 quorate_lifecycle_test(exit_codes)
 quorate_lifecycle_test(file_limits)
+quorate_lifecycle_test(foreground)
 quorate_lifecycle_test(early_start)
 set_tests_properties(lifecycle_early_start_test PROPERTIES SKIP_RETURN_CODE 77)
 quorate_lifecycle_test(refreshes --count 10)
 quorate_lifecycle_test(crashes --rate 10 --at-once 8 --together 7 13)
 quorate_lifecycle_test(dealing)
 quorate_lifecycle_test(dealing_crashes 8)
-quorate_lifecycle_test(rsa_liars)
+if(QUORATE_PLANT)
+  quorate_lifecycle_test(rsa_liars)
+endif()
 quorate_lifecycle_test(revocation)
 quorate_lifecycle_test(revocation_crashes --samples 3)
 quorate_lifecycle_test(mass_revocation 21000)  # two batches
-quorate_lifecycle_test(upgrade_revocation 607dda6)
-set_tests_properties(lifecycle_mass_revocation_test lifecycle_upgrade_revocation_test
+quorate_lifecycle_test(intermediate_ca)  # easy-rsa, nginx
+quorate_lifecycle_test(health)  # promtool
+set_tests_properties(lifecycle_mass_revocation_test lifecycle_intermediate_ca_test lifecycle_health_test
   PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")
-quorate_lifecycle_test(upgrade_openpgp 607dda6)
-set_tests_properties(lifecycle_upgrade_openpgp_test PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")
-quorate_lifecycle_test(upgrade_releases 607dda6)
-set_tests_properties(lifecycle_upgrade_releases_test PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")
-quorate_lifecycle_test(archive 607dda6)
-set_tests_properties(lifecycle_archive_test PROPERTIES SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy")
-quorate_lifecycle_test(intermediate_ca)
-add_test(NAME lifecycle_intermediate_ca_607dda6_test
-  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/intermediate_ca_test.py ${PROJECT_BINARY_DIR}/bin 607dda6)
-set_tests_properties(lifecycle_intermediate_ca_test lifecycle_intermediate_ca_607dda6_test
-  PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 900 LABELS "end_to_end;heavy")  # easy-rsa, nginx
-quorate_lifecycle_test(health)
-set_tests_properties(lifecycle_health_test PROPERTIES LABELS "end_to_end;heavy")  # promtool
 
 # Earlier releases beside this one. Without their programs, in $QUORATE_SHARED/compat, these are skipped.
-foreach(commit ea80cfe 607dda6 76be2d4a)
-  foreach(custody file pkcs11)
-    foreach(test upgrade upgrade_database upgrade_x509)
-      set(name lifecycle_${test}_${commit}_${custody}_test)
-      add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py
-        ${PROJECT_BINARY_DIR}/bin ${commit} ${custody})
-      set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 900 LABELS "end_to_end;heavy")
-    endforeach()
+function(quorate_earlier_release_test test commit)
+  string(JOIN _ name lifecycle ${test} ${commit} ${ARGN} test)
+  add_test(NAME ${name}
+    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py ${PROJECT_BINARY_DIR}/bin ${commit} ${ARGN})
+  quorate_release_labels(labels ${commit})
+  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 900 COST 30 LABELS "${labels}")
+endfunction()
+foreach(commit ${QUORATE_RELEASES})
+  foreach(test upgrade upgrade_database upgrade_x509)
+    quorate_earlier_release_test(${test} ${commit} file)
+    quorate_earlier_release_test(${test} ${commit} pkcs11)
   endforeach()
 endforeach()
-foreach(test upgrade_revocation upgrade_openpgp upgrade_releases archive intermediate_ca)
-  set(name lifecycle_${test}_76be2d4a_test)
-  add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py
-    ${PROJECT_BINARY_DIR}/bin 76be2d4a)
-  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 900 LABELS "end_to_end;heavy")
+quorate_releases_since(releases 607dda6)
+foreach(commit ${releases})
+  foreach(test upgrade_revocation upgrade_openpgp upgrade_releases archive intermediate_ca)
+    quorate_earlier_release_test(${test} ${commit})
+  endforeach()
 endforeach()

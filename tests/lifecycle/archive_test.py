@@ -100,7 +100,7 @@ with Quorum(PROGRAMS) as q:
 
     let_days_pass()
     q.edit("node.toml", lambda text: 'archive_after = "9d"\n' + text)
-    q.start(*q.names(), programs=q.planted, options=["--small-segments"])
+    q.start(*q.names(), options=["--small-segments"])
     for name, last in last_segments.items():
         wait_for(f"{name} to archive the certificates", (q.node(name) / f"archive/{last}.leaves").exists)
 

@@ -14,7 +14,7 @@ from local_quorum import point_at_own_token
 from ports import reserve_port
 
 SKIPPED = 77
-RELEASES = ("ea80cfe", "607dda6", "76be2d4a")  # the oldest first
+RELEASES = ("ea80cfe", "607dda6", "76be2d4a", "611317e7")  # the oldest first
 
 
 def unpack_quorum(quorum, archive):

@@ -16,10 +16,9 @@ from ports import reserve_port
 class Quorum:
     def __init__(self, programs):
         self.programs = pathlib.Path(programs).resolve()
-        self.planted = self.programs / "planted"  # a node and the simulator, with the planted bugs
         self.folder = pathlib.Path(tempfile.mkdtemp())
         self.home = self.folder / "q/client"
-        self.environment = {**os.environ, "QUORATE_HOME": str(self.home), "PATH": f"{self.programs}:{self.planted}:{os.environ['PATH']}"}
+        self.environment = {**os.environ, "QUORATE_HOME": str(self.home), "PATH": f"{self.programs}:{os.environ['PATH']}"}
         self.environment.pop("SSH_AUTH_SOCK", None)
         self.running = {}
 

@@ -24,7 +24,7 @@ def a_resident_share_signs_after_a_restart(q: Quorum) -> None:
 def the_liar_is_named_with_evidence(q: Quorum) -> None:
     q.kill("alpha", "bravo")
     q.start("alpha", options=["--record", q.folder / "alpha.recording"])
-    q.start("bravo", programs=q.planted, options=["--plant", "unchecked_partial"])
+    q.start("bravo", options=["--plant", "unchecked_partial"])
     q.running["delta"].send_signal(signal.SIGSTOP)
     # The request's id decides who is asked: the liar in two requests of three.
     assert any("wrong partial" in issue(q, "--record web.recording") for _ in range(30))

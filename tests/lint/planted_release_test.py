@@ -2,8 +2,7 @@
 """planted_release_test.py BIN PLANT: a release holds no planted bug and no mark; a build that does
 says so aloud, and stays on this machine.
 
-BIN is the folder of quorate-node and quorate, PLANT is ON or OFF: what the build was made with.
-BIN/planted has a node with the bugs in either case."""
+BIN is the folder of quorate-node and quorate, PLANT is ON or OFF: what the build was made with."""
 
 import os
 import re
@@ -15,8 +14,7 @@ import unittest
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 BIN, PLANT = sys.argv[1], sys.argv[2]
-RELEASED = os.path.join(BIN, "quorate-node")
-NODE = os.path.join(BIN, "planted/quorate-node")
+NODE = os.path.join(BIN, "quorate-node")
 
 
 def free_port():
@@ -24,16 +22,16 @@ def free_port():
         return probe.getsockname()[1]
 
 
-def node(*words, program=NODE):
-    done = subprocess.run([program, *words], capture_output=True, text=True, timeout=60)
+def node(*words):
+    done = subprocess.run([NODE, *words], capture_output=True, text=True, timeout=60)
     return done.returncode, done.stdout + done.stderr
 
 
 @unittest.skipIf(PLANT == "ON", "this build is for the simulator and for tests")
 class Release(unittest.TestCase):
     def test_knows_no_option(self):
-        self.assertNotIn("--plant", node("run", "--help", program=RELEASED)[1])
-        self.assertEqual(node("run", "nowhere", "--plant", "late_commit", program=RELEASED)[0], 2)
+        self.assertNotIn("--plant", node("run", "--help")[1])
+        self.assertEqual(node("run", "nowhere", "--plant", "late_commit")[0], 2)
 
     def test_holds_no_mark_and_no_bug(self):
         with open(os.path.join(ROOT, "sim/cli/run/probes.h"), encoding="utf-8") as file:
@@ -49,6 +47,7 @@ class Release(unittest.TestCase):
                 self.assertNotIn(name.encode(), binary, f"{program} holds `{name}`")
 
 
+@unittest.skipIf(PLANT == "OFF", "this build has no planted bugs")
 class Planting(unittest.TestCase):
     def setUp(self):
         self.folder = tempfile.TemporaryDirectory()
@@ -65,9 +64,11 @@ class Planting(unittest.TestCase):
         return directory
 
     def test_refuses_every_address_but_loopback(self):
-        code, text = node("run", self.make("0.0.0.0:7399"), "--plant", "late_commit")
-        self.assertEqual(code, 2)
-        self.assertIn("loopback", text)
+        directory = self.make("0.0.0.0:7399")
+        for option in ("--plant=late_commit", "--small-segments"):
+            code, text = node("run", directory, option)
+            self.assertEqual(code, 2)
+            self.assertIn("loopback", text)
 
     def test_refuses_what_is_no_bug(self):
         code, text = node("run", "nowhere", "--plant", "B99")

@@ -8,8 +8,7 @@
 namespace quorate::places {
 
 std::string tree();      // the repository's root folder
-std::string programs();  // build/PRESET/bin
-inline std::string planted_programs() { return programs() + "/planted"; }  // with the planted bugs
+std::string programs();  // $QUORATE_PROGRAMS, else build/PRESET/bin
 inline std::string vectors() { return tree() + "/tests/vectors"; }
 
 }  // namespace quorate::places

@@ -129,9 +129,9 @@ class Deployment(contextlib.ExitStack):
                 raise Broken(5, "a server has ended", f"{name}:\n{self.log(name)[-3000:]}")
 
     def start(self, node, options=""):
-        # A segment of the archive has 65,536 records, but in the node with the planted bugs.
+        # A segment of the archive would otherwise have 65,536 records.
         is_small = node in self.archiving and not self.programs
-        program = f"{self.build}/planted/quorate-node run --small-segments" if is_small else "quorate-node run"
+        program = "quorate-node run --small-segments" if is_small else "quorate-node run"
         self.serve(node, f"{program} {node} {options}", lambda: "listening on" in self.log(node))
 
     def kill(self, *names):

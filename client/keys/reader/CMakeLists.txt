@@ -8,3 +8,4 @@ quorate_module(client/keys/reader
 quorate_program(quorate-read-key SOURCES program.cpp LINK quorate::client_keys_reader quorate::platform_os)
 # Seen from bin/, where it is in an installation.
 set_target_properties(quorate-read-key PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/libexec/quorate)
+add_dependencies(quorate quorate-read-key)

@@ -3,4 +3,4 @@ quorate_test(proto_statement_test
           payload_test.cpp refused_test.cpp release_test.cpp rule_test.cpp statement_test.cpp statement_vectors_test.cpp
           x509_names_test.cpp x509_test.cpp entries_test.cpp approval_test.cpp judgement_test.cpp request_test.cpp
           request_vectors_test.cpp
-  LINK quorate::proto_statement OpenSSL::Crypto PkgConfig::simdjson)
+  LINK quorate::proto_statement OpenSSL::Crypto simdjson::simdjson)

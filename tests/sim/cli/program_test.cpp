@@ -42,7 +42,7 @@ Ended shell(const std::string& commands) {
 }
 
 Ended sim(const std::string& words) {
-  Ended ended = shell("'" + quorate::places::planted_programs() + "/quorate-sim' " + words);
+  Ended ended = shell("'" + quorate::places::programs() + "/quorate-sim' " + words);
   // ASan warns of fibers in each process, and has no option against that.
   for (std::size_t at = 0;
        (at = ended.out.find("==WARNING: ASan doesn't fully support")) != std::string::npos;) {
