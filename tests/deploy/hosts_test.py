@@ -20,7 +20,8 @@ from machines import Hosts, why_not
 from walkthrough_test import SKIPPED, People
 
 PACKAGES = sys.argv.pop(1)
-EARLIER = pathlib.Path(os.environ.get("QUORATE_SHARED", "/nonexistent")) / "compat/76be2d4a/packages"
+EARLIER = {folder.parent.name: folder
+           for folder in pathlib.Path(os.environ.get("QUORATE_SHARED", "/nonexistent")).glob("compat/*/packages")}
 NODES = ("alpha", "bravo", "charlie")
 OURS = dict.fromkeys(NODES, ["quorate-node"]) | {"desk": ["quorate", "quorate-acme", "quorate-gateway"], "web": ["quorate"]}
 OTHERS = {"desk": "prometheus", "web": "openssh-server nginx"}
@@ -47,11 +48,13 @@ def make_base(root):
     """Nothing but systemd is installed. All else waits in apt's cache, since the hosts reach no mirror."""
     debian = Debian(root)
     shutil.copytree(PACKAGES, debian.path("/srv/new"))
-    shutil.copytree(EARLIER if EARLIER.exists() else PACKAGES, debian.path("/srv/old"))
+    for release, folder in EARLIER.items():
+        shutil.copytree(folder, debian.path(f"/srv/{release}"))
     apt = "apt-get -qq -y install"
     debian.run(f"""printf 'APT::Get::Assume-Yes true;\\nDPkg::Options {{ "--force-unsafe-io"; }};\\n' >/etc/apt/apt.conf.d/test
         {apt} --no-install-recommends systemd systemd-sysv dbus procps ca-certificates >/dev/null 2>&1
-        for packages in '/srv/new/*.deb' '/srv/old/*.deb' 'nginx prometheus-alertmanager'; do {apt} -d $packages; done
+        for folder in /srv/*; do {apt} -d $folder/*.deb; done
+        {apt} -d nginx prometheus-alertmanager
         {apt} -d --no-install-recommends {" ".join(OTHERS.values())}
         for timer in renew krl; do
           mkdir /etc/systemd/system/quorate-$timer.timer.d; echo '{SOON}' >/etc/systemd/system/quorate-$timer.timer.d/soon.conf
@@ -172,15 +175,20 @@ class RealHosts(unittest.TestCase):
         self.assertIn("systemctl start quorate-krl.timer", self.at("web", "quorate doctor --home /var/lib/quorate-tls", fails=True))
 
     def test_10_an_upgrade_stops_nothing(self):
-        if not EARLIER.exists():
-            print("the packages of 76be2d4a are not here, so these are installed over themselves")
+        if not EARLIER:
+            print("the packages of earlier releases are not here, so these are installed over themselves")
         self.at("desk", "cd /tmp && install -m 644 /home/alice/acme-public/roster.toml . && runuser -u quorate-acme -- quorate-acme init"
                         " /var/lib/quorate-acme --url http://localhost:8080 --listen 127.0.0.1:8080 --tls none --roster roster.toml"
                         " --root tls && systemctl enable --now quorate-acme")
         self.at("desk", GATEWAY)
+        for release in sorted(EARLIER) or ["new"]:
+            with self.subTest(release):
+                self.upgrade_from(release)
+
+    def upgrade_from(self, release):
         running = {name: self.at(name, UNITS) for name in OURS}
         for name in OURS:
-            self.install(name, "old")
+            self.install(name, release)
             self.at(name, "systemctl daemon-reload && systemctl start " + " ".join(running[name].split()))
         for name in OURS:
             self.install(name)
