@@ -53,6 +53,9 @@ endfunction()
 target_compile_options(quorate_warnings INTERFACE $<$<BOOL:$<TARGET_PROPERTY:QUORATE_IS_TEST>>:-Werror>)
 find_program(QUORATE_LLD ld.lld)
 
+# With the C++20 operators of nlohmann/json, `text == json` does not compile from g++ 13 and clang 16 on. Its older ones mean the same.
+list(APPEND QUORATE_TEST_OPTIONS -DJSON_HAS_THREE_WAY_COMPARISON=0)
+
 # quorate_test_library(TARGET SOURCES ... LINK ...): code that several test programs share.
 function(quorate_test_library target)
   cmake_parse_arguments(TEST "" "" "SOURCES;LINK" ${ARGN})

@@ -197,7 +197,7 @@ class Server {
       watched.push_back({job.number(), POLLIN, 0});
       if (job.number() < 0) timeout_ms = 0;
     }
-    ::poll(watched.data(), watched.size(), timeout_ms);
+    ::poll(watched.data(), static_cast<nfds_t>(watched.size()), timeout_ms);
 
     for (const JobId id : running) attend_job(id);
     for (const auto& [id, place] : places) attend_caller(id, watched[place]);
