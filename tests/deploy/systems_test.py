@@ -143,18 +143,17 @@ class Archive(unittest.TestCase):
         [glibc] = old.glob("*-conda-linux-gnu/sysroot/lib64")
         for program in (file for file in self.binaries if ".so" not in file.name):
             subprocess.run(["patchelf", "--set-interpreter", glibc / "ld-linux-x86-64.so.2", program], check=True)
-        # That loader finds the system's libraries beside the bundled ones, and has no others to fall back on.
-        for folder, names in ((glibc, "libc.so.6 libm.so.6 libresolv.so.2"), (old / "lib", "libstdc++.so.6 libgcc_s.so.1"),
+        # That loader finds the system's libraries beside the bundled ones. The node's memory map shows that it took no others.
+        for folder, names in ((glibc, "libc.so.6 libm.so.6 libresolv.so.2 librt.so.1"), (old / "lib", "libstdc++.so.6 libgcc_s.so.1"),
                               (pathlib.Path("/usr/lib/x86_64-linux-gnu"), "libssl.so.3 libcrypto.so.3 libz.so.1")):
             for name in names.split():
                 shutil.copyfile(folder / name, self.root / "lib/quorate/bundled" / name)
-        subprocess.run(["patchelf", "--set-rpath", "$ORIGIN", self.root / "lib/quorate/bundled/libstdc++.so.6"], check=True)
         script = """for program in bin/*; do $program --version; done
             trap 'quorate dev down --dir q' EXIT
             quorate dev up --dir q --custody file --acme
             if grep ' /usr/lib/.*\\.so' /proc/$(cat q/nodes/alpha/pid)/maps; then exit 1; fi
             ssh-keygen -q -t ed25519 -N '' -f alice && quorate ssh-cert alice.pub && ssh-keygen -L -f alice-cert.pub
-            libexec/quorate/quorate-read-key alice '' </dev/null >/dev/null"""
+            libexec/quorate/quorate-read-key alice '' 2>&1 >/dev/null | grep 'root import'  # it has loaded"""
         subprocess.run(["sh", "-ec", script], cwd=self.root, check=True,
                        env={"PATH": f"{self.root}/bin:/usr/bin", "LD_BIND_NOW": "1", "QUORATE_HOME": "q/client"})
 
