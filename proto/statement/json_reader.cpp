@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "platform/text/utf8.h"
 #include "proto/encoding/layout.h"
 
 namespace quorate::statement {
@@ -41,6 +42,9 @@ Status check(const element& value, std::size_t depth) {
 
 Result<element> parse_json(simdjson::dom::parser& parser, std::string_view text) {
   if (text.empty()) return fail(Code::malformed, "there is no JSON");  // perhaps a null pointer
+  // Only newer versions of simdjson skip the mark, and all nodes must judge a text alike.
+  if (saved::without_mark(text).size() != text.size())
+    return fail(Code::malformed, "the JSON begins with a byte-order mark");
   element value;
   // The library's own limit is there so that its work ends early; check() has the exact one.
   simdjson::error_code error = parser.allocate(text.size(), json_depth_limit + 1);
