@@ -8,7 +8,8 @@
 #   end_to_end   runs whole programs                                  --ci          --long
 #   whole_run    beside end_to_end; each program has one              --ci          --ci
 #   heavy        needs a big judge: a browser, a proxy, a provider    --long        --long
-#   heavy_in_ci  beside end_to_end: the walk, the newest releases     --ci          --long
+#   heavy_in_ci  beside end_to_end: the walk, the newest releases,    --ci          --long
+#                and what needs the simulator to be compiled
 #   tsan         has threads, so --long also runs it under TSan
 #
 # Tests that need a planted bug, and the simulator's own tests, exist only in builds with QUORATE_PLANT.
@@ -39,8 +40,10 @@ endfunction()
 list(TRANSFORM QUORATE_RELEASES REPLACE "(.+)" "\\1-file;\\1-pkcs11" OUTPUT_VARIABLE QUORATE_STORED_QUORUMS)
 string(REPLACE ea80cfe 0.1.0 QUORATE_STORED_QUORUMS "${QUORATE_STORED_QUORUMS}")
 
-# What the tests need: --ci builds shipped_tests of the release and sanitized_tests of the preset dev.
-add_custom_target(shipped_tests DEPENDS programs)
+# What the tests need. A plain run builds light_tests; --ci builds shipped_tests of the release and sanitized_tests of the preset dev.
+add_custom_target(test_programs DEPENDS quorate quorate-node quorate-gateway quorate-acme quorate-prober)
+add_custom_target(light_tests DEPENDS test_programs)
+add_custom_target(shipped_tests DEPENDS test_programs programs)
 add_custom_target(sanitized_tests DEPENDS programs)
 add_custom_target(tsan_tests)
 add_custom_target(heavy_tests)
@@ -90,6 +93,9 @@ function(quorate_test name)
   if("heavy" IN_LIST TEST_LABELS)
     quorate_only_with_heavy_tests(${name})
   else()
+    if(NOT "heavy_in_ci" IN_LIST TEST_LABELS)
+      add_dependencies(light_tests ${name})
+    endif()
     if(TEST_LABELS MATCHES "end_to_end|as_shipped")
       add_dependencies(shipped_tests ${name})
     endif()

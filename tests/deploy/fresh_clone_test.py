@@ -16,7 +16,7 @@ class FreshClone(unittest.TestCase):
         subprocess.run(["git", "clone", "--quiet", REPOSITORY, debian.path("/root/quorate")], check=True)
         debian.run("cd /root/quorate; time script/demo; time script/test")
         debian.run("cd /root/quorate; apt-get -s install --no-install-recommends $(script/setup --list all lint package) >/dev/null")
-        debian.run("cmake --install /root/quorate/build/release --prefix /usr/local >/dev/null; rm -r /root/quorate")
+        debian.run("cd /root/quorate; script/build; cmake --install build/release >/dev/null; rm -r /root/quorate")
         debian.run(lines_to_try(), user="alice")
 
     def test_debian_12(self):

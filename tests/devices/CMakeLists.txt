@@ -3,7 +3,7 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_library(quorate_maker_module MODULE maker_module.cpp ../node/custody/pkcs11/maker_rules.cpp)
 target_include_directories(quorate_maker_module PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(quorate_maker_module PRIVATE quorate_warnings sodium PkgConfig::p11kit ${CMAKE_DL_LIBS})
-add_dependencies(shipped_tests quorate_maker_module)
+add_dependencies(test_programs quorate_maker_module)
 
 function(quorate_device_test device script)
   add_test(NAME devices_${device}_test

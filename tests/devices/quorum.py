@@ -41,6 +41,7 @@ def beside(programs: pathlib.Path, folder: pathlib.Path, tokens: dict[str, Token
     node = shlex.quote(str(programs / "quorate-node"))
     (place / "quorate-node").write_text(f"""#!/bin/sh
 set -eu
+[ "$1" != --version ] || exec {node} "$@"
 here={shlex.quote(str(place))}
 name=$(basename "$2")
 . "$here/$name.sh"

@@ -14,7 +14,7 @@ add_dependencies(end_to_end_whole_run_test quorate quorate-node quorate-gateway)
 # What people, operators and a service do. The service calls the operations, so this must not link client/cli.
 quorate_test(end_to_end_commands_test
   SOURCES approvals_test.cpp attest_test.cpp audit_test.cpp ci_test.cpp failures_test.cpp following_test.cpp init_test.cpp
-          operations_test.cpp policy_test.cpp sick_token_test.cpp trust_test.cpp
+          operations_test.cpp policy_test.cpp rude_test.cpp sick_token_test.cpp trust_test.cpp
   LINK quorate_test_end_to_end quorate::client_operations
   LABELS end_to_end)
 add_dependencies(end_to_end_commands_test quorate quorate-node quorate_sick_token)
@@ -37,12 +37,12 @@ target_compile_options(quorate_failing_syncs PRIVATE -fno-sanitize=all)
 target_link_options(quorate_failing_syncs PRIVATE -fno-sanitize=all)
 target_link_libraries(quorate_failing_syncs PRIVATE quorate_warnings ${CMAKE_DL_LIBS})
 
-# Bad days: a quorum that is rude on purpose, and what recordings of an incident say afterwards.
-quorate_test(end_to_end_rude_test
-  SOURCES recording_test.cpp rude_test.cpp
+# What recordings of an incident say afterwards.
+quorate_test(end_to_end_recording_test
+  SOURCES recording_test.cpp
   LINK quorate_test_end_to_end quorate::node_core quorate::proto_encoding quorate::sim_cli
-  LABELS end_to_end)
-add_dependencies(end_to_end_rude_test quorate quorate-node)
+  LABELS end_to_end heavy_in_ci)
+add_dependencies(end_to_end_recording_test quorate quorate-node)
 
 # With a real identity provider, a browser and stock proxies.
 quorate_test(end_to_end_logins_test

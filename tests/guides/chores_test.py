@@ -233,7 +233,7 @@ def a_laptop_is_stolen(c):
         expect("revoked", c.ssh(BOB, "bob", is_let_in=False))
     with chore(c, "its owner gets a new one", "1 command, and 1 per operator", ours=1 + 3):
         c.type_page("docs/use/stolen-laptop.md", "3.")
-    c.run(SPARE, "cat acme-public/known_hosts >>~/.ssh/known_hosts && quorate ssh-cert")
+    c.run(SPARE, "quorate ssh-cert")
     c.ssh(SPARE, "bob")
     expect("client_unknown", doctor_says(c, BOB))
 
@@ -430,10 +430,13 @@ def a_disk_is_full(c):
     c.nodes["bravo"].wait_for("disk_unwritable is over")
 
 
-@step(set_up)
+@step(the_server_gets_certificates)
 def the_timer_is_forgotten(c):
     c.set_clocks(8 * DAY_S, "desk", *c.members)
-    verify_crl = "openssl verify -crl_check -CAfile acme-public/tls.pem -CRLfile /var/lib/quorate-trust/tls.crl acme-public/tls.pem"
+    # A server's certificate, since OpenSSL 3.5 looks up no CRL for a root's own.
+    leaf = c.run("web", "openssl x509 -in /etc/quorate/tls/nginx.pem").stdout
+    verify_crl = (f"cat /var/lib/quorate-trust/*.crl >crls; echo '{leaf}' |"
+                  " openssl verify -crl_check -CAfile acme-public/tls.pem -CRLfile crls")
     with chore(c, "the CRL timer is forgotten", "red, with the cause", ours=1):
         expect("CRL has expired", c.run(ALICE, verify_crl, 2).stderr)
         c.type(Command(ALICE, "quorate doctor", exit=1))

@@ -13,7 +13,7 @@ foreach(shim crash_points moved_clock)
   target_link_options(quorate_${shim} PRIVATE -fno-sanitize=all)
   target_link_libraries(quorate_${shim} PRIVATE quorate_warnings ${CMAKE_DL_LIBS})
 endforeach()
-add_dependencies(shipped_tests quorate-load quorate-stolen-share quorate_crash_points quorate_moved_clock)
+add_dependencies(test_programs quorate-load quorate-stolen-share quorate_crash_points quorate_moved_clock)
 
 function(quorate_lifecycle_test name)
   add_test(NAME lifecycle_${name}_test
@@ -25,6 +25,7 @@ quorate_lifecycle_test(crl)
 quorate_lifecycle_test(crl_files)
 quorate_lifecycle_test(exit_codes)
 quorate_lifecycle_test(file_limits)
+set_property(TEST lifecycle_file_limits_test APPEND PROPERTY LABELS heavy_in_ci)  # quorate-sim
 quorate_lifecycle_test(foreground)
 quorate_lifecycle_test(early_start)
 set_tests_properties(lifecycle_early_start_test PROPERTIES SKIP_RETURN_CODE 77)

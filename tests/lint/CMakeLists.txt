@@ -19,6 +19,7 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   foreach(test hardening_test selection_test)
     add_test(NAME ${test} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}.py ${PROJECT_BINARY_DIR})
   endforeach()
+  set_property(TEST hardening_test PROPERTY LABELS heavy_in_ci)  # quorate-sim
 endif()
 get_directory_property(tests TESTS)
-set_tests_properties(${tests} PROPERTIES LABELS as_shipped)
+set_property(TEST ${tests} APPEND PROPERTY LABELS as_shipped)

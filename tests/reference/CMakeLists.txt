@@ -8,5 +8,6 @@ foreach(name help json settings)
 endforeach()
 add_test(NAME reference_is_fresh_test COMMAND ${PROJECT_SOURCE_DIR}/script/docs --check)
 set_tests_properties(reference_is_fresh_test PROPERTIES TIMEOUT 600 LABELS end_to_end ENVIRONMENT QUORATE_PROGRAMS=${PROJECT_BINARY_DIR}/bin)
+set_property(TEST reference_help_test reference_is_fresh_test APPEND PROPERTY LABELS heavy_in_ci)  # quorate-sim
 add_test(NAME reference_site_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py)
 set_tests_properties(reference_site_test PROPERTIES TIMEOUT 900 LABELS heavy)  # MkDocs, Chromium

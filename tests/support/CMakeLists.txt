@@ -30,9 +30,9 @@ target_link_libraries(quorate_test_gateway_fixture
   PRIVATE quorate::proto_ssh quorate_warnings)
 quorate_use_precompiled(quorate_test_gateway_fixture)
 
-# The same door for the simulator's slow gateway. It is apart, so that other tests don't wait for the simulator to compile.
-add_library(quorate_test_slow_gateway STATIC EXCLUDE_FROM_ALL slow_gateway_fixture.cpp)
-target_link_libraries(quorate_test_slow_gateway PUBLIC quorate_test_gateway_fixture quorate::sim_scenarios PRIVATE quorate_warnings)
+# The same door for the simulator's slow gateway. That one file stands alone, so these tests need no simulator.
+add_library(quorate_test_slow_gateway STATIC EXCLUDE_FROM_ALL slow_gateway_fixture.cpp ../../sim/scenarios/gateway/slow_gateway.cpp)
+target_link_libraries(quorate_test_slow_gateway PUBLIC quorate_test_gateway_fixture PRIVATE quorate_warnings)
 quorate_use_precompiled(quorate_test_slow_gateway)
 
 # A PostgreSQL server of a test's own. Whoever links it has the label `heavy`.

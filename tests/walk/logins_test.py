@@ -84,6 +84,7 @@ class Case(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.d = cls.enterClassContext(Deployment(BIN)).deploy()
+        cls.d.run("alice", 'echo "@cert-authority *.corp.example $(cat alpha.operator.pub)" >acme-public/known_hosts')
 
     def setUp(self):
         self.allow()

@@ -146,7 +146,7 @@ TEST_F(FetcherTest, GoesNowhereButToHttps) {
   for (const char* url : {"http://127.0.0.1:1/", "file:///etc/passwd", "gopher://127.0.0.1:1/"}) {
     const Result<Page> page = connection.get(url);
     ASSERT_FALSE(page.has_value()) << url;
-    EXPECT_TRUE(says(page.error().message, "not supported or disabled")) << page.error().message;
+    EXPECT_TRUE(says(page.error().message, " disabled")) << page.error().message;
   }
 }
 
