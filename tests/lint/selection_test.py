@@ -26,5 +26,5 @@ def chosen(options=""):
 everything = sorted(chosen())
 assert len(everything) > 100
 for preset in ("release", "dev"):
-    runs = re.findall(rf"^  part .* (?:run|with_heavy) {preset} (.*)", SCRIPT, re.M)
+    runs = re.findall(rf"^  (?:part .* )?(?:run|with_heavy) {preset} (.*)", SCRIPT, re.M)
     assert sorted(test for options in runs for test in chosen(options)) == everything, runs

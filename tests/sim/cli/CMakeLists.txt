@@ -1,4 +1,4 @@
-quorate_test(sim_cli_test SOURCES program_test.cpp LINK quorate::crypto_base LABELS sim)
+quorate_test(sim_cli_test SOURCES program_test.cpp LINK quorate::crypto_base LABELS sim end_to_end)
 add_dependencies(sim_cli_test quorate-sim)
 
 quorate_test(sim_replay_test
