@@ -35,7 +35,8 @@ quorate dev down --dir q"""
 OPENSC = """(umask 077; echo 123456 >pin)
 module=$(echo /usr/lib/*/opensc-pkcs11.so)
 quorate-node init card --name card --quorum acme --operator ops --listen 127.0.0.1:7201 --custody pkcs11 --pin-file $PWD/pin \\
-  --uri "pkcs11:token=card;serial=1?module-path=$module" 2>&1 | tee /dev/stderr | grep -q 'no token'"""
+  --uri "pkcs11:token=card;serial=1?module-path=$module" >output 2>&1 || cat output
+grep -q 'no token' output"""
 
 
 def try_private_ca(debian: Debian) -> None:
@@ -107,7 +108,7 @@ class BareSystems(unittest.TestCase):
         began = time.monotonic()
         debian.run(path + "tar -xf quorate-*.tar.gz && mv quorate-*/ 'any where'\n" + LOGIN, user="alice")
         print(f"systems_test.py: {time.monotonic() - began:.1f} s from unpacking to a login", flush=True)
-        debian.run(f"{install} opensc-pkcs11 softhsm2")
+        debian.run(f"{install} libpcsclite1 opensc-pkcs11 softhsm2")
         debian.run(path + OPENSC, user="alice")
         debian.run(path + lines_to_try(), user="alice")
 
