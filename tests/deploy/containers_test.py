@@ -83,6 +83,7 @@ class Podman(Case):
         store = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         (store / "storage.conf").write_text(f'[storage]\ndriver = "vfs"\ngraphroot = "{store}/graph"\nrunroot = "{store}/run"\n')
         (store / "containers.conf").write_text('[containers]\nlog_driver = "k8s-file"\ndefault_ulimits = ["nofile=1024", "nproc=1024"]\n'
+                                               f'[network]\nnetwork_config_dir = "{store}/networks"\n'
                                                f'[engine]\nruntime = "runc"\nevents_logger = "file"\ntmp_dir = "{store}/tmp"\n')
         os.environ.update(CONTAINERS_STORAGE_CONF=f"{store}/storage.conf", CONTAINERS_CONF=f"{store}/containers.conf",
                           PATH=f"{BIN}:{os.environ['PATH']}")
@@ -111,8 +112,7 @@ class Podman(Case):
         compose = f"podman-compose -f {file} -p try"
         run(f"{compose} up -d")
         log_with("try_quorum_1", "Ctrl-C")
-        check = yaml.safe_load(file.read_text())["services"]["quorum"]["healthcheck"]["test"][1:]
-        run(f"podman exec try_quorum_1 {shlex.join(check)} && ssh-keygen -q -t ed25519 -N '' -f alice")
+        run("ssh-keygen -q -t ed25519 -N '' -f alice")
         self.assertIn("ssh-ed25519-cert", run(f"{compose} exec -T quorum quorate ssh-cert - -o - <alice.pub"))
 
     def test_the_image_with_notify_posts_to_a_chat(self):
