@@ -34,7 +34,7 @@ class OtherTargets(unittest.TestCase):
     def test_the_client_works_without_epoll(self):
         client = build("no-epoll") / "bin/quorate"
         imports = output("objdump", "--private-headers", "--dynamic-syms", client)
-        self.assertEqual(re.findall(r"epoll|(?:event|mem|signal|timer)fd|pipe2|accept4|lib(?:sqlite|pq|p11|spdlog|rnp)", imports), [])
+        self.assertEqual(re.findall(r"epoll_|(?:event|mem|signal|timer)fd|pipe2|accept4|lib(?:sqlite|pq|p11|spdlog|rnp)", imports), [])
         subprocess.run([TREE / "script/build", "--", "shipped_tests", "end_to_end_logins_test", "quorate_fido_token"], check=True)
         programs, tests = self.folder / "bin", RELEASE / "tests"
         shutil.copytree(RELEASE / "bin", programs, symlinks=True)
