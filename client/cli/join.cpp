@@ -75,15 +75,9 @@ CommandResult<Exit> run_join(const JoinArguments& arguments, const Common& commo
   if (arguments.is_timer) params.kind = card::Kind::timer;
   params.is_administrator = arguments.is_administrator;
   params.may_ask_passphrase = has_terminal();
-  std::vector<std::string> authorities;
-  if (arguments.known_hosts) {
-    QUORATE_TRY(authorities, read_host_authorities(*arguments.known_hosts));
-  }
+  QUORATE_TRY(const auto authorities, read_host_authorities(arguments.known_hosts));
   QUORATE_TRY(const Joined done, join(params, console));
-  if (arguments.known_hosts) {
-    QUORATE_TRY(const KnownHostsChange change, plan_known_hosts(authorities, done.key));
-    QUORATE_CHECK(change_known_hosts(change, console));
-  }
+  QUORATE_CHECK(add_known_hosts(authorities, done.key, console));
 
   const std::string text = card::format(done.card);
   Json json = {{"name", done.card.name},

@@ -34,6 +34,7 @@ CommandResult<Done> offer_known_hosts(const Path& source, const Path& key, const
   const auto authorities = read_host_authorities(source);
   if (!authorities) return Done{};
   const auto change = plan_known_hosts(*authorities, key);
+  if (!change) console.warn("ssh may not know the CA of your servers: " + change.error().what);
   if (!change || change->text.empty()) return Done{};
   const Question question{
       "So that ssh recognises your servers, this can be added to " + shell_word(change->file) +
@@ -59,17 +60,17 @@ CommandResult<Exit> run_login(const LoginArguments& arguments, const Common& com
   if (arguments.wants_paste) params.way = LoginWay::paste;
   params.read_line = read_pasted_address;
   params.may_ask_passphrase = has_terminal();
-  std::vector<std::string> authorities;
-  if (arguments.known_hosts) {
-    QUORATE_TRY(authorities, read_host_authorities(*arguments.known_hosts));
-  }
+  QUORATE_TRY(const auto authorities, read_host_authorities(arguments.known_hosts));
   QUORATE_TRY(const LoggedIn done, log_in(params, console));
-  if (arguments.known_hosts) {
-    QUORATE_TRY(const KnownHostsChange change, plan_known_hosts(authorities, done.key));
-    QUORATE_CHECK(change_known_hosts(change, console));
-  } else if (arguments.roster_file) {
-    QUORATE_CHECK(
-        offer_known_hosts(arguments.roster_file->parent_path() / "known_hosts", done.key, console));
+  const CommandResult<Done> added =
+      arguments.roster_file && !arguments.known_hosts
+          ? offer_known_hosts(arguments.roster_file->parent_path() / "known_hosts", done.key,
+                              console)
+          : add_known_hosts(authorities, done.key, console);
+  if (!added) {
+    CommandError error = added.error();
+    error.what.insert(0, "you are logged in, but the CA of your servers was not added: ");
+    return Unexpected(std::move(error));
   }
 
   Json json = json_of(done.certificate);

@@ -206,6 +206,12 @@ class Laptops(Case):
         self.assertNotIn("known_hosts", self.paste("--paste") + self.login(options="--known-hosts acme-public/known_hosts"))
         self.assertEqual(self.ends(0, find).count("@cert-authority"), 1)
 
+    def test_an_unusable_known_hosts_is_reported_and_leaves_the_certificate(self):
+        self.ends(0, "mkdir -p ~/.ssh && truncate -s 65M ~/.ssh/known_hosts")
+        self.assertRegex(self.login(1, "--known-hosts acme-public/known_hosts"), r"you are logged in, but .*\.ssh/known_hosts")
+        self.assertEqual(self.principal(), "dana.lee")
+        self.assertRegex(self.login(), r"warning: .*\.ssh/known_hosts")
+
     def test_the_servers_ca_goes_beside_the_key_of_windows(self):
         options = "--key ~/windows/.ssh/id_ed25519 --known-hosts acme-public/known_hosts"
         self.login(options=options, before="BROWSER=./browser WSL_DISTRO_NAME=Debian")

@@ -33,8 +33,9 @@ std::optional<std::string> authority_in(std::string_view line) {
 
 }  // namespace
 
-CommandResult<std::vector<std::string>> read_host_authorities(const Path& file) {
-  QUORATE_TRY(const std::string content, home::read_file(file, ssh::key_text_limit));
+CommandResult<std::vector<std::string>> read_host_authorities(const std::optional<Path>& file) {
+  if (!file) return std::vector<std::string>{};
+  QUORATE_TRY(const std::string content, home::read_file(*file, ssh::key_text_limit));
   const std::string text = saved::tidied(saved::narrowed(content)).value_or("");
   const std::string advice = "use the known_hosts from your administrator's public folder";
   std::vector<std::string> authorities;
@@ -45,13 +46,13 @@ CommandResult<std::vector<std::string>> read_host_authorities(const Path& file) 
     if (first == std::string_view::npos || line[first] == '#') continue;
     std::optional<std::string> authority = authority_in(line);
     if (!authority) {
-      return usage(file.string() + ":" + std::to_string(number) +
+      return usage(file->string() + ":" + std::to_string(number) +
                        ": expected `@cert-authority HOSTS TYPE KEY`",
                    advice);
     }
     authorities.push_back(*std::move(authority));
   }
-  if (authorities.empty()) return usage(file.string() + " has no @cert-authority line", advice);
+  if (authorities.empty()) return usage(file->string() + " has no @cert-authority line", advice);
   return authorities;
 }
 
@@ -89,6 +90,13 @@ CommandResult<Done> change_known_hosts(const KnownHostsChange& change, const Obs
     if (!line.empty()) observer.note("added to " + change.file.string() + ": " + std::string(line));
   }
   return Done{};
+}
+
+CommandResult<Done> add_known_hosts(const std::vector<std::string>& authorities, const Path& key,
+                                    const Observer& observer) {
+  if (authorities.empty()) return Done{};
+  QUORATE_TRY(const KnownHostsChange change, plan_known_hosts(authorities, key));
+  return change_known_hosts(change, observer);
 }
 
 }  // namespace quorate::operations

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,8 +12,8 @@
 namespace quorate::operations {
 
 // The `@cert-authority` lines of a file that `quorate setup roots` or `quorate root trust` wrote. Fails
-// with `usage` if it has none, or anything else but comments.
-CommandResult<std::vector<std::string>> read_host_authorities(const Path& file);
+// with `usage` if it has none, or anything else but comments. Empty without a file.
+CommandResult<std::vector<std::string>> read_host_authorities(const std::optional<Path>& file);
 
 struct KnownHostsChange {
   Path file;
@@ -26,5 +27,9 @@ CommandResult<KnownHostsChange> plan_known_hosts(const std::vector<std::string>&
 
 // Appends, as ssh itself does, so the file keeps its owner, mode and links. Reports what it did.
 CommandResult<Done> change_known_hosts(const KnownHostsChange& change, const Observer& observer);
+
+// Both steps, for a person who has consented already. Does nothing without `authorities`.
+CommandResult<Done> add_known_hosts(const std::vector<std::string>& authorities, const Path& key,
+                                    const Observer& observer);
 
 }  // namespace quorate::operations
