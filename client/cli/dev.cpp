@@ -285,9 +285,8 @@ Json json_of_acme(const dev::QuorumFolder& place, const dev::AcmeSetup& setup,
 }
 
 // The caller holds the folder's lock.
-CommandResult<std::vector<dev::LocalNode>> bring_up(const UpArguments& arguments,
-                                                    const dev::QuorumFolder& place,
-                                                    const Console& console) {
+CommandResult<dev::Running> bring_up(const UpArguments& arguments, const dev::QuorumFolder& place,
+                                     const Console& console) {
   const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
   QUORATE_CHECK(make_if_needed(arguments, place, progress));
   QUORATE_TRY(const std::optional<dev::AcmeSetup> acme, acme_of(arguments.acme, place));
@@ -330,7 +329,7 @@ CommandResult<std::vector<dev::LocalNode>> bring_up(const UpArguments& arguments
                      (acme ? format_acme(place, *acme, services) : what_next(arguments, place)) +
                      (rude ? format_rude(*rude) : ""),
                  json);
-  return nodes;
+  return dev::Running{std::move(nodes), std::move(services)};
 }
 
 // --foreground stops the quorum at its end, so it must not take over one that others rely on.
@@ -362,15 +361,15 @@ CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
   }
   QUORATE_CHECK(check_stopped(place));
   QUORATE_TRY(const OpenFile stop, process::catch_stop_signals());
-  const CommandResult<std::vector<dev::LocalNode>> nodes = bring_up(arguments, place, console);
-  if (!nodes) {
+  const CommandResult<dev::Running> running = bring_up(arguments, place, console);
+  if (!running) {
     (void)stop_all(place);  // the first failure is the one to report
-    return Unexpected(nodes.error());
+    return Unexpected(running.error());
   }
   lock.reset();  // so that `dev down` works
   console.note("This quorum is only for trying Quorate out. Ctrl-C stops it.");
   const Result<dev::WatchEnd> end =
-      dev::watch(*nodes, stop, [&](const std::string& line) { console.note(line); });
+      dev::watch(*running, stop, [&](const std::string& line) { console.note(line); });
   // Unless we were told to stop, what another `quorate dev` has started or is stopping is not ours.
   const Result<dev::Lock> relocked = dev::Lock::take(place);
   if ((end && *end == dev::WatchEnd::stop_requested) || (relocked && check_stopped(place)))

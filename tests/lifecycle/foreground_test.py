@@ -60,6 +60,21 @@ class Supervised(unittest.TestCase):
         self.assertEqual(up.wait(), 2)
         self.q.run(SIGN)
 
+    def test_dev_up_reports_each_acme_service_that_dies(self):
+        up = self.start(f"{UP} --foreground --acme", "Ctrl-C")
+        services = self.q.json("dev up --dir q")["services"]
+        self.assertEqual(len(services), 3)
+        for service in services:
+            os.kill(service["pid"], signal.SIGKILL)
+        self.q.run("quorate dev down --dir q")
+        output = up.communicate()[0]
+        for service in services:
+            self.assertIn(f"{service['name']} has died", output)
+
+        up = self.start(f"{UP} --foreground", "Ctrl-C")
+        self.q.run("quorate dev down --dir q")
+        self.assertNotIn("has died", up.communicate()[0])
+
     def test_the_advice_of_dev_up_without_softhsm_works(self):
         self.q.run('mkdir bin && ln -s "$(command -v ssh-keygen)" bin')
         self.assertIn("--custody file", self.q.run(f"PATH=$PWD/bin {self.q.programs}/quorate dev up --dir q", 2).stderr)

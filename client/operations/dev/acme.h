@@ -34,12 +34,6 @@ Status make_acme(const QuorumFolder& place, const AcmeSetup& setup, const home::
 // None if the quorum was made without ACME. `io`, `configuration`.
 Result<std::optional<AcmeSetup>> load_acme(const QuorumFolder& place);
 
-struct LocalService {
-  std::string name;
-  pid_t process;
-  bool was_running;
-};
-
 // Both start what does not run, and return when it answers. They fail with `tool_failed`, `io` or
 // `timed_out`, and the message has the end of the log; with `usage` if the front end's port is taken.
 Result<LocalService> start_prober(const QuorumFolder& place, const Progress& progress);

@@ -352,7 +352,8 @@ Result<std::vector<LocalNode>> start(const QuorumFolder& place, const std::optio
   return started.keep();
 }
 
-Result<WatchEnd> watch(std::vector<LocalNode> nodes, const OpenFile& stop, const Progress& report) {
+Result<WatchEnd> watch(Running running, const OpenFile& stop, const Progress& report) {
+  auto& [nodes, services] = running;
   constexpr int poll_interval_ms = 200;
   bool has_failed = false;
   while (!nodes.empty()) {
@@ -361,10 +362,15 @@ Result<WatchEnd> watch(std::vector<LocalNode> nodes, const OpenFile& stop, const
     // Any child: as a container's first process, we inherit those of others.
     int status = 0;
     for (pid_t child = 0; (child = ::waitpid(-1, &status, WNOHANG)) > 0;) {
+      // The renewer does not catch the signal by which `dev down` stops it.
+      const bool is_orderly = status == 0 || (WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM);
+      const char* const ended = is_orderly ? " has stopped" : " has died";
+      const auto service = std::ranges::find(services, child, &LocalService::process);
+      if (service != services.end()) report(service->name + ended);
       const auto node = std::ranges::find(nodes, child, &LocalNode::process);
       if (node == nodes.end()) continue;
-      report("node " + node->name + (status == 0 ? " has stopped" : " has died"));
-      has_failed = has_failed || status != 0;
+      report("node " + node->name + ended);
+      has_failed = has_failed || !is_orderly;
       nodes.erase(node);
     }
   }

@@ -61,6 +61,18 @@ struct LocalNode {
   bool was_running;  // before start()
 };
 
+// A program that runs beside the nodes, such as the ACME front end.
+struct LocalService {
+  std::string name;
+  pid_t process;
+  bool was_running;
+};
+
+struct Running {
+  std::vector<LocalNode> nodes;
+  std::vector<LocalService> services;
+};
+
 struct StoppedNode {
   std::string name;
   enum class How { was_not_running, on_request, by_force } how;
@@ -95,9 +107,9 @@ Result<std::vector<LocalNode>> start(const QuorumFolder& place, const std::optio
 
 enum class WatchEnd { stop_requested, nodes_stopped };
 
-// Waits until `stop` is readable or all of `nodes`, which this process has started, have ended. Reports
-// each end. `tool_failed` if none is left and one did not stop in good order.
-Result<WatchEnd> watch(std::vector<LocalNode> nodes, const OpenFile& stop, const Progress& report);
+// Waits until `stop` is readable or all nodes, which this process has started, have ended. Reports the end
+// of each node and service. `tool_failed` if no node is left and one did not stop in good order.
+Result<WatchEnd> watch(Running running, const OpenFile& stop, const Progress& report);
 
 // Stops every node that runs here, and waits until it has ended.
 Result<std::vector<StoppedNode>> stop(const QuorumFolder& place);
