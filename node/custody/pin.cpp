@@ -75,6 +75,13 @@ Result<Pin> read_file(const std::filesystem::path& path, mode_t others, PinText 
                    "Kubernetes volume `defaultMode: 0440`");
   }
   if (!is_handed_over && (status.st_mode & others) != 0) {
+    if (status.st_uid != ::geteuid() && ::geteuid() != 0) {  // chmod alone would lock the node out
+      return missing(
+          origin, "may be read by others than its owner, who is not the node's user: chown it to " +
+                      std::to_string(::geteuid()) +
+                      " and chmod 600 it; or, if it is root's, chgrp it to " +
+                      std::to_string(::getegid()) + " and chmod 440 it");
+    }
     return missing(origin,
                    "may be read by others than its owner: chmod 600 it; if Kubernetes' fsGroup "
                    "changes the mode, move the PIN into a Secret");

@@ -150,7 +150,7 @@ class Podman(Case):
             quorate join timer --timer --home timer -o cards/timer.card""")
         fs_group = f"chgrp -R {group} data pin tmp && chmod -R g+rwX data tmp && chmod g+s data tmp"
         run(fs_group)
-        with self.assertRaisesRegex(AssertionError, "may be read by others"):  # on a disk, others may be in that group too
+        with self.assertRaisesRegex(AssertionError, "chgrp it to"):  # on a disk, others may be in that group too
             start(init)
         run("mv pin plain && mkdir pin && mount -t tmpfs secret pin && cp -a plain/. pin")
         self.addCleanup(run, "umount pin")
