@@ -210,7 +210,7 @@ class Laptops(Case):
         self.ends(0, "mkdir -p ~/.ssh && truncate -s 65M ~/.ssh/known_hosts")
         self.assertRegex(self.login(1, "--known-hosts acme-public/known_hosts"), r"you are logged in, but .*\.ssh/known_hosts")
         self.assertEqual(self.principal(), "dana.lee")
-        self.assertRegex(self.login(), r"warning: .*\.ssh/known_hosts")
+        self.assertRegex(self.login(), r"may not know the CA .*\.ssh/known_hosts")
 
     def test_the_servers_ca_goes_beside_the_key_of_windows(self):
         options = "--key ~/windows/.ssh/id_ed25519 --known-hosts acme-public/known_hosts"
