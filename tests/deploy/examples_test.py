@@ -191,6 +191,20 @@ def check_secrets(site, wishes=WISHES, keeps_cookies=False):
     others = {variable(name) for name, _ in OTHER_PAGE}
     ours = [(name, value) for name, value in variables if name.startswith("QUORATE") or (name in others and value)]
     assert ours == [("QUORATE_SUBJECT", "alice")], ours
+    if not keeps_cookies:
+        check_decoy_cookies(site)
+
+
+def check_decoy_cookies(site):
+    """The program can set cookies of its own. One that looks like ours must not be removed in place of the real one."""
+    for secret in SECRETS:
+        name, value = secret.split("=")
+        for decoy in (f"z={name}=1", f"z{name}=1", f"z=1, {name}=1", f"{name}=1"):
+            for first, second in ((secret, decoy), (decoy, secret)):
+                for lines in ([f"{first}; {second}"], [f"{first};{second}"], [first, second]):
+                    assert site.ask(*(("Cookie", line) for line in lines), *SESSION)[0] == 200
+                    (_, _, headers), = site.program.shown
+                    assert value not in str(headers), (lines, headers.get_all("Cookie"))
 
 
 def variable(header):
