@@ -49,7 +49,9 @@ class Apt(Case):
         for path, text in APT_LISTS.items():
             with self.subTest(path):
                 (self.folder / "Release").write_bytes(text)
-                self.sh("quorate sign --root mirror Release; gpgv --keyring ./ring Release.gpg Release; gpgv --keyring ./ring InRelease")
+                # Under the sanitizers, a busy machine takes longer than the default timeout for Debian's 150 KB.
+                self.sh("quorate sign --root mirror --timeout 120 Release")
+                self.sh("gpgv --keyring ./ring Release.gpg Release; gpgv --keyring ./ring InRelease")
                 self.assertEqual((self.folder / "Release").read_bytes(), text)
 
 
