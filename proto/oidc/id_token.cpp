@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/printable.h"
+#include "platform/text/strings.h"
 #include "proto/oidc/jws.h"
 #include "proto/statement/statement.h"
 
@@ -16,9 +17,9 @@ using nlohmann::json;
 constexpr std::size_t longest_name = 255;  // of `sub`, as OpenID Connect Core has it, and of `kid`
 constexpr std::uint64_t latest_time = 253'402'300'799;  // the end of the year 9999
 
-// Keys that come with the token, references to such, and what makes the signed bytes others than
-// those that we see.
-constexpr std::array forbidden = {"crit", "jku", "jwk", "x5u", "x5c", "b64", "zip", "enc", "cty"};
+// Keys that come with the token, and what makes the signed bytes others than those that we see.
+// `jku` and `x5u` only say where keys are, and are ignored: the policy alone says that.
+constexpr std::array forbidden = {"crit", "jwk", "x5c", "b64", "zip", "enc", "cty"};
 
 // What the judge of a token looks at itself.
 constexpr std::array judged = {"iss", "sub", "aud", "exp", "nbf", "iat", "nonce"};
@@ -31,11 +32,6 @@ template <typename T>
 Result<T> as_invalid(Result<T> result) {
   if (!result) return invalid(result.error().message);
   return result;
-}
-
-bool is_name(const std::string& text) {
-  return !text.empty() && text.size() <= longest_name &&
-         std::all_of(text.begin(), text.end(), [](char c) { return c > 0x20 && c < 0x7f; });
 }
 
 // Blanks stand inside only, where they can be seen: `repo:octo/app:environment:Production EU`.
@@ -104,7 +100,8 @@ Status read_header(const json& header, Token& token) {
     if (header.contains(name)) return invalid("its header has `" + std::string(name) + "`");
   }
   QUORATE_TRY(const auto type, text_of_member(header, "typ"));
-  if (type && *type != "JWT" && *type != "jwt") {
+  // It is a media type: RFC 7515, section 4.1.9.
+  if (type && in_lower_case(*type) != "jwt" && in_lower_case(*type) != "application/jwt") {
     return invalid("its `typ` is " + shown(*type) + ", and must be `JWT`");
   }
   QUORATE_TRY(const auto algorithm, text_of_member(header, "alg"));
@@ -115,7 +112,8 @@ Status read_header(const json& header, Token& token) {
   }
   token.algorithm = *known;
   QUORATE_TRY(token.key_id, text_of_member(header, "kid"));
-  if (token.key_id && !is_name(*token.key_id)) return invalid("its `kid` names no key");
+  if (token.key_id && (token.key_id->empty() || token.key_id->size() > longest_name))
+    return invalid("its `kid` names no key");
   return Done{};
 }
 
@@ -175,6 +173,16 @@ Result<Token> Token::parse(std::string_view compact) {
   QUORATE_TRY(const json said, as_invalid(jose::parse_object(token.payload, "its claims")));
   QUORATE_CHECK(read_header(members, token));
   QUORATE_CHECK(read_claims(said, token));
+  return token;
+}
+
+Result<Token> Token::parse_claims(std::string_view compact) {
+  Token token{};
+  QUORATE_TRY(static_cast<Compact&>(token), as_invalid(split(compact.substr(0, longest_token))));
+  // Releases up to 611317e7 accepted anything behind a NUL.
+  const auto text = std::string_view(token.payload).substr(0, token.payload.find('\0'));
+  QUORATE_TRY(const json claims, as_invalid(jose::parse_object(text, "its claims")));
+  QUORATE_CHECK(read_claims(claims, token));
   return token;
 }
 

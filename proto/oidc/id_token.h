@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -41,10 +42,26 @@ struct Token : jose::Compact {
   // or changes what is signed; a claim of the wrong type; no subject. Times may have fractions, as
   // RFC 7519 has it, which are cut off.
   static Result<Token> parse(std::string_view compact);
+  // For a token that a node has accepted, in whichever release. It leaves the header unread.
+  static Result<Token> parse_claims(std::string_view compact);
 
   // `token_invalid` if the algorithm is not the key's, or the signature does not verify.
   Status verify(const jose::PublicKey& key) const;
 };
+
+// The issuer that the token names in `iss`, or null. Two may share that, one for people and one for
+// jobs: then a `nonce` tells whose token it is.
+template <typename Range, typename Projection = std::identity>
+const Issuer* find_issuer(const Range& all, const Token& token, Projection issuer_in = {}) {
+  const Binding binding = token.nonce ? Binding::nonce : Binding::audience;
+  const Issuer* found = nullptr;
+  for (const auto& one : all) {
+    const Issuer& issuer = std::invoke(issuer_in, one);
+    if (issuer.identifier == token.issuer && (found == nullptr || issuer.binding == binding))
+      found = &issuer;
+  }
+  return found;
+}
 
 // What a token's claims are compared with, whoever judges the token. A refusal names both values,
 // escaped and shortened, and never the token.

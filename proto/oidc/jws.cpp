@@ -200,6 +200,8 @@ Result<json> parse_object(std::string_view text, std::string_view what) {
   if (text.find_first_not_of(" \t\r\n") != text.find('{') || text.empty()) {
     return wrong(what, "is not a JSON object");
   }
+  // The library would stop reading there.
+  if (text.find('\0') != text.npos) return wrong(what, "has a NUL");
   Rules rules;
   if (!json::sax_parse(text.begin(), text.end(), &rules)) return wrong(what, rules.complaint());
   json value = json::parse(text.begin(), text.end(), nullptr, false);

@@ -59,20 +59,8 @@ Status Providers::configure(std::vector<Issuer> issuers,
   return Done{};
 }
 
-const Issuer* Providers::issuer_of(const std::string& identifier) const {
-  const auto found = std::find_if(
-      providers_.begin(), providers_.end(),
-      [&](const Provider& provider) { return provider.issuer.identifier == identifier; });
-  return found == providers_.end() ? nullptr : &found->issuer;
-}
-
 const Issuer* Providers::issuer_of(const Token& token) const {
-  if (!token.issuer) return nullptr;
-  const Binding binding = token.nonce ? Binding::nonce : Binding::audience;
-  for (const Issuer* issuer : issuers()) {
-    if (issuer->identifier == *token.issuer && issuer->binding == binding) return issuer;
-  }
-  return issuer_of(*token.issuer);
+  return find_issuer(providers_, token, &Provider::issuer);
 }
 
 std::vector<const Issuer*> Providers::issuers() const {
@@ -191,11 +179,10 @@ Result<KeySet> KeySet::parse(std::string_view text) {
     return fail(Code::malformed, "the provider's key set has more than 64 keys");
   }
   KeySet set;
-  for (auto entry = list->begin(); entry != list->end(); ++entry) {
-    if (std::find(list->begin(), entry, *entry) != entry) continue;  // the same key once more
-    auto key = jose::PublicKey::parse(*entry);
+  for (const json& entry : *list) {
+    auto key = jose::PublicKey::parse(entry);
     if (!key) {
-      set.broken_.push_back({id_of(*entry), key.error().message});
+      set.broken_.push_back({id_of(entry), key.error().message});
     } else if (*key) {
       set.keys_.push_back(**std::move(key));
     }
@@ -219,7 +206,9 @@ const jose::PublicKey* KeySet::find(const std::optional<std::string>& id,
   }
   // One that has the name and another algorithm: then the token is wrong, and the key is known.
   const auto& found = id && fitting.empty() ? named : fitting;
-  return found.size() == 1 ? found.front() : nullptr;
+  // A set may list one key several times.
+  const auto differs = [&](const jose::PublicKey* key) { return key->text() != found[0]->text(); };
+  return found.empty() || std::ranges::any_of(found, differs) ? nullptr : found.front();
 }
 
 std::string KeySet::why_not(const std::optional<std::string>& id) const {

@@ -111,10 +111,8 @@ class Providers {
   // answers that were asked for others are not.
   Status configure(std::vector<Issuer> issuers, const std::map<std::string, std::string>& pinned);
 
-  // The issuer whose tokens say so in `iss`. Two may share that, one for people and one for jobs:
-  // then a `nonce` tells whose token it is.
+  // As find_issuer().
   const Issuer* issuer_of(const Token& token) const;
-  const Issuer* issuer_of(const std::string& identifier) const;
 
   // All of them, for whoever says which there are.
   std::vector<const Issuer*> issuers() const;

@@ -90,12 +90,10 @@ Table tokens() {
   header("alg twice, once with an escape", R"("alg":"ES256")",
          R"("alg":"ES256","\u0061lg":"none")");
   header("a key of its own", R"("typ")", R"("jwk":{"kty":"OKP"},"typ")");
-  header("where its keys are", R"("typ")", R"("jku":"https://evil.example.com","typ")");
   header("a certificate", R"("typ")", R"("x5c":["AAAA"],"typ")");
   header("what must be understood", R"("typ")", R"("crit":["b64"],"b64":false,"typ")");
   header("compression", R"("typ")", R"("typ":"JWT","zip":"DEF","x")");
   header("another typ", R"("JWT")", R"("at+jwt")");
-  header("kid that leads to a file", R"("one")", R"("../../ key")");
   header("kid of no length", R"("one")", R"("")");
   claims("sub twice", R"("sub":"00u1x7")", R"("sub":"00u1x7","sub":"root")");
   claims("no sub", R"(,"sub":"00u1x7")", "");

@@ -263,7 +263,7 @@ std::vector<Attack> of_providers() {
       {"a token that brings its key", unmet,
        header([](json& h) { h["jwk"] = Roots::instance().provider().jwk("k1"); })},
       {"a token that says where its key is", unmet,
-       header([](json& h) { h["jku"] = "https://evil.example/keys"; })},
+       header([](json& h) { h.update({{"jku", "https://evil.example/keys"}, {"kid", "k2"}}); })},
       {"a token signed with the public key as a secret", unmet,
        instead_of("corp-idp",
                   [](const GatewayFixture& fixture, const Bytes& payload) {

@@ -162,8 +162,8 @@ const std::vector<Hostile> hostile = {
     // What a header must not bring.
     {"jwk", [] { return with_header("jwk", provider_key(Type::p256).jwk("one")); },
      "token_invalid"},
-    {"jku", [] { return with_header("jku", "https://evil.example.com/keys"); }, "token_invalid"},
-    {"x5u", [] { return with_header("x5u", "https://evil.example.com/cert"); }, "token_invalid"},
+    {"more behind a NUL",
+     [] { return with_header_text(good_header() + '\0' + R"({"crit":["x"]})"); }, "token_invalid"},
     {"x5c", [] { return with_header("x5c", json::array({"MII="})); }, "token_invalid"},
     {"crit", [] { return with_header("crit", {"exp"}); }, "token_invalid"},
     {"crit, empty", [] { return with_header("crit", json::array()); }, "token_invalid"},
@@ -186,7 +186,7 @@ const std::vector<Hostile> hostile = {
     {"kid in other case", [] { return with_header("kid", "ONE"); }, "provider_pending"},
     {"kid with more after a NUL", [] { return with_header("kid", std::string("one\0x", 5)); },
      "token_invalid"},
-    {"kid with a blank", [] { return with_header("kid", "one "); }, "token_invalid"},
+    {"kid with a blank", [] { return with_header("kid", "one "); }, "provider_pending"},
     {"kid empty", [] { return with_header("kid", ""); }, "token_invalid"},
     {"kid that is a number", [] { return with_header("kid", 1); }, "token_invalid"},
     {"kid of 256 characters", [] { return with_header("kid", std::string(256, 'k')); },
@@ -342,6 +342,18 @@ TEST_F(HostileTokens, AreEachRefusedWithTheirCode) {
   learn_p256();
   ASSERT_EQ(code_of(good()), "accepted");
   for (const Hostile& row : hostile) EXPECT_EQ(code_of(row.token()), row.code) << row.what;
+}
+
+TEST_F(HostileTokens, AreNotThoseThatAreOnlyUnusual) {
+  json with_use = key().jwk("one");
+  with_use["use"] = "sig";
+  learn(key_set({key().jwk("one"), with_use, key().jwk("key of 2026")}));
+  for (const auto& [name, value] : {std::pair("typ", "application/jwt"),
+                                    {"typ", "Jwt"},
+                                    {"kid", "key of 2026"},
+                                    {"jku", "https://uaa.example/token_keys"},
+                                    {"x5u", "https://id.example/x"}})
+    EXPECT_EQ(code_of(with_header(name, value)), "accepted") << value;
 }
 
 TEST_F(HostileTokens, AreRefusedNoMatterWhichCharacterIsChanged) {

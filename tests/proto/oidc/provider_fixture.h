@@ -67,7 +67,7 @@ class ProviderFixture : public ::testing::Test {
 
   // The provider is asked for its keys, and gives these.
   void learn(const std::string& keys, std::uint64_t at_ms = now_ms) {
-    const Issuer* issuer = providers_.issuer_of("https://id.example.com");
+    const Issuer* issuer = providers_.issuers().at(0);
     ASSERT_NE(issuer, nullptr);
     ASSERT_EQ(providers_.look_up(*issuer, "?", Algorithm::es256, at_ms), KeyLookup::pending);
     const auto fetches = providers_.take_fetches();

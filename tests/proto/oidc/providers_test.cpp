@@ -30,7 +30,7 @@ class ProvidersTest : public ::testing::Test {
   bool has(const std::string& kid, std::uint64_t at_ms) const {
     return providers_.find(*issuer(), kid, Algorithm::es256, at_ms) != nullptr;
   }
-  const Issuer* issuer() const { return providers_.issuer_of("https://id.example.com"); }
+  const Issuer* issuer() const { return providers_.issuers().at(0); }
 
   // The one fetch that is due; zero if there is none.
   std::uint64_t due() {
@@ -104,7 +104,7 @@ TEST_F(ProvidersTest, KeepKeysAsLongAsTheProviderSaysWithinBounds) {
   const auto life = [](std::uint64_t max_age_s) {
     Providers providers;
     EXPECT_TRUE(providers.configure({corp()}, {}));
-    const Issuer& issuer = *providers.issuer_of("https://id.example.com");
+    const Issuer& issuer = *providers.issuers().at(0);
     EXPECT_EQ(providers.look_up(issuer, "one", Algorithm::es256, start), KeyLookup::pending);
     const std::string keys = key_set({provider_key(Type::p256).jwk("one")});
     EXPECT_TRUE(providers.fetched(providers.take_fetches().at(0).ticket, Documents{keys, max_age_s},
