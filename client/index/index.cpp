@@ -1,8 +1,8 @@
 // The lowest four bits of a row's tag say what it is:
 //
 //              rest of the tag    number                       value
-//   a term     its value's hash   the record's                 its time ‖ its requester's hash
-//   a fact     constant           the last record that has it  its hash
+//   a term     its value's hash   the record's                 its time
+//   a fact     constant           the last record that has it  its hash ‖ its field
 //   a leaf     of its number      four bytes of its hash       offset ‖ u16 size
 //   texts      of the same        size                         offset
 
@@ -24,7 +24,7 @@ namespace {
 
 using trust::Field;
 
-constexpr std::string_view index_version = "quorate audit index 2";
+constexpr std::string_view index_version = "quorate audit index 3";
 constexpr std::uint32_t sort_bits = 15;
 constexpr std::uint32_t leaf_sort = 14;
 constexpr std::uint32_t texts_sort = 15;
@@ -41,9 +41,7 @@ std::uint64_t keyed_hash(const IndexKey& key, ByteView bytes) {
   return stored_at<std::uint64_t>(hash, 0);
 }
 
-std::uint32_t short_hash(const IndexKey& key, std::string_view text) {
-  return static_cast<std::uint32_t>(keyed_hash(key, bytes_of(text)));
-}
+bool is_fact(Field field) { return field == Field::fact || field == Field::use; }
 
 // The factor is odd, so no two records of a file have the same.
 std::uint32_t tag_of_record(std::uint32_t number) { return number * 0x9e3779b1U << 4U; }
@@ -51,11 +49,8 @@ std::uint32_t tag_of_record(std::uint32_t number) { return number * 0x9e3779b1U 
 // Terms of different fields may have the same value, and must not share a bucket for that.
 std::uint32_t tag_of(const IndexKey& key, const trust::Term& term) {
   const auto field = static_cast<std::uint32_t>(term.field);
-  return ((short_hash(key, term.value) & ~sort_bits) + tag_of_record(field)) | field;
-}
-
-std::uint64_t short_time(std::uint64_t time_s) {
-  return std::min<std::uint64_t>(time_s, UINT32_MAX);
+  const auto hash = static_cast<std::uint32_t>(keyed_hash(key, bytes_of(term.value)));
+  return ((hash & ~sort_bits) + tag_of_record(field)) | field;
 }
 
 Result<Frontier> frontier_at_end(const IndexHead& head) {
@@ -111,8 +106,8 @@ class Index::Builder {
     QUORATE_TRY(Frontier frontier, frontier_at_end(head));
     QUORATE_TRY(Leaves leaves, replica.leaves(head.end, head.leaves_end));
     QUORATE_TRY(Texts texts, Texts::open_in_order(replica, head.later_texts));
-    return Builder{index.key_,        std::move(frontier), head.leaves_end,
-                   std::move(leaves), std::move(texts),    head.end == 0 ? nullptr : &index};
+    return Builder{index.key_, std::move(frontier), head.leaves_end, std::move(leaves),
+                   std::move(texts)};
   }
 
   Status add_next(Rows& rows) {
@@ -130,21 +125,22 @@ class Index::Builder {
   }
 
   Status add_record(std::uint32_t number, const record::Record& record, Rows& rows) {
-    if (earlier != nullptr && trust::TermFinder::needs_policies(record))
-      QUORATE_CHECK(see_policies(*std::exchange(earlier, nullptr)));
-    // No term needs it, but whoever shows the record does.
+    // No term needs these texts, but whoever reads the record does.
     const auto* verdict = std::get_if<record::Verdict>(&record.body);
     if (verdict != nullptr && verdict->reason != Hash{}) texts.find(verdict->reason);
-    trust::RecordTerms terms = finder.terms_of(record, std::cref(texts));
+    if (const auto* people = std::get_if<record::People>(&record.body)) {
+      for (const Hash& hash : {people->before, people->now}) texts.find(hash);
+    }
+    trust::RecordTerms terms = trust::terms_of(record, std::cref(texts));
     if (terms.all.size() > most_terms) return fail(Code::too_large, "a record has too many terms");
     // So that a search learns of a ledger that has nothing else for it.
     if (number == 0) terms.all.push_back({Field::background});
-    const std::uint32_t requester = short_hash(key, terms.requester);
     for (const trust::Term& term : terms.all) {
-      if (term.field == Field::fact) {
-        rows.add({fact_tag, number, keyed_hash(key, bytes_of(term.value))});
+      if (is_fact(term.field)) {
+        const std::uint64_t hash = keyed_hash(key, bytes_of(term.value));
+        rows.add({fact_tag, number, hash << 4U | static_cast<std::uint8_t>(term.field)});
       } else {
-        rows.add({tag_of(key, term), number, short_time(term.time_s) << 32U | requester});
+        rows.add({tag_of(key, term), number, term.time_s});
       }
     }
     for (const Texts::Stretch& one : texts.stretches_found())
@@ -153,20 +149,11 @@ class Index::Builder {
     return texts.release();
   }
 
-  Status see_policies(const Index& index) {
-    QUORATE_TRY(const Numbers numbers, index.find({{{Field::background}}}));
-    return index.read(numbers, [this](std::uint64_t, const auto& record, const Texts& its) {
-      finder.terms_of(record, std::cref(its));
-    });
-  }
-
   IndexKey key;
   Frontier frontier;
   std::uint64_t offset;  // of the next leaf
   Leaves leaves;
   Texts texts;
-  const Index* earlier;  // has the policies that `finder` has not seen yet
-  trust::TermFinder finder = {};
 };
 
 Result<Hash> Index::hash_texts_before(std::uint64_t end) const {
@@ -318,18 +305,14 @@ Status Index::read_bucket(const IndexFile& file, std::uint32_t tag,
 }
 
 Result<Numbers> Index::find(const trust::Query& query) const {
-  std::set<std::uint32_t> except;
-  for (const std::string& name : query.except) except.insert(short_hash(key_, name));
   Numbers numbers;
   Rows of_facts;
   for (const trust::Term& term : query.terms) {
-    const std::uint32_t tag = term.field == Field::fact ? fact_tag : tag_of(key_, term);
+    const std::uint32_t tag = is_fact(term.field) ? fact_tag : tag_of(key_, term);
     const IndexFile::TakeRow take = [&](const IndexRow& row) {
       if (row.tag != tag) return;
-      if (tag == fact_tag) return of_facts.add(row);
-      if (row.value >> 32U >= short_time(term.time_s) &&
-          !except.contains(static_cast<std::uint32_t>(row.value)))
-        numbers.push_back(row.number);
+      if (tag != fact_tag && row.value >= term.time_s) numbers.push_back(row.number);
+      if (tag == fact_tag && Field(row.value & sort_bits) == term.field) of_facts.add(row);
     };
     for (const IndexFile& file : files_) {
       QUORATE_CHECK(read_bucket(file, tag, take));

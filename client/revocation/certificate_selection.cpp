@@ -13,10 +13,10 @@ using statement::RevocationType;
 class Certificates::Selection {
  public:
   Selection(const Certificates& read, const Coverage& coverage, const Witnesses& witnesses,
-            const KnownPeople& people)
-      : read_(read), coverage_(coverage), witnesses_(witnesses), people_(people) {}
+            Entries& out)
+      : read_(read), coverage_(coverage), witnesses_(witnesses), out_(out) {}
 
-  Result<Entries> run() && {
+  Status run() && {
     for (const auto& [id, one] : read_.certificates_) {
       Candidate candidate{&id, &one, claims_of_members(id, one), entry_of(id, one)};
       if (!candidate.claims.empty()) all_.push_back(std::move(candidate));
@@ -33,7 +33,7 @@ class Certificates::Selection {
     describe_named();
     find_gaps();
     out_.remarks.of_unknown_roots = read_.of_unknown_roots_.size();
-    return std::move(out_);
+    return Done{};
   }
 
  private:
@@ -142,9 +142,9 @@ class Certificates::Selection {
       key->second.is_shared |= is_of_others(candidate);
   }
 
-  static bool is_of_others(const Candidate& candidate) {
-    return !has_claim(candidate, Claim::Names::revoked) ||
-           has_claim(candidate, Claim::Names::other);
+  bool is_of_others(const Candidate& candidate) const {
+    return is_living(candidate) && (!has_claim(candidate, Claim::Names::revoked) ||
+                                    has_claim(candidate, Claim::Names::other));
   }
 
   void note_end(const Candidate& candidate) {
@@ -246,14 +246,25 @@ class Certificates::Selection {
     }
   }
 
+  // Whether the policies are known, and none ever gave the key to somebody else.
+  bool is_only_theirs(const std::string& key) const {
+    bool is_known = false;
+    for (const auto& [identity, witness] : witnesses_) {
+      is_known |= witness.policy.is_complete();
+      for (const std::string& holder : witness.policy.holders(key)) {
+        if (!read_.people_.contains(holder)) return false;
+      }
+    }
+    return is_known;
+  }
+
   // Of an SSH certificate that is entered: its key, if that stands for many of a person's. Else null.
   const Key* key_in_place_of(const Candidate& candidate) const {
     const auto key = keys_.find(candidate.one->key);
     if (candidate.one->is_x509 || !candidate.is_proven_theirs || key == keys_.end()) return nullptr;
     const bool stands_for_many = key->second.certificates > certificates_of_a_key &&
                                  key->second.is_held && !key->second.is_shared &&
-                                 people_.can_tell() &&
-                                 !people_.is_key_of_others(key->first, read_.people_);
+                                 is_only_theirs(key->first);
     return stands_for_many ? &key->second : nullptr;
   }
 
@@ -326,8 +337,8 @@ class Certificates::Selection {
     if (candidate.fate != Fate::left) return lacks_serial;
     const bool is_claimed = has_claim(candidate, Claim::Names::revoked);
     if (is_claimed && lacks_serial) return true;
-    if (!read_.people_.empty() && !is_claimed && !has_claim(candidate, Claim::Names::other))
-      return true;
+    const bool needs_requester = !read_.people_.empty() || read_.takes_issued_;
+    if (needs_requester && !is_claimed && !has_claim(candidate, Claim::Names::other)) return true;
     return !read_.keys_.empty() && !one.valid_before && (one.is_x509 || read_.takes_issued_);
   }
 
@@ -349,6 +360,11 @@ class Certificates::Selection {
     for (const revocation::Gap& gap : coverage_.gaps) {
       if (needs_all_roots || roots_of_keys.contains(gap.root)) out_.found.gaps.push_back(gap);
     }
+    for (const auto& [id, ledgers] : read_.of_unknown_roots_) {
+      if (ledgers.size() < 2) continue;  // one node could make a root up
+      out_.found.gaps.push_back(revocation::unknown_root_gap(id.root_id));
+      break;
+    }
     for (const auto& [root, of_root] : hidden_) {
       out_.found.gaps.push_back({root,
                                  of_root.second,
@@ -363,20 +379,18 @@ class Certificates::Selection {
   const Certificates& read_;
   const Coverage& coverage_;
   const Witnesses& witnesses_;
-  const KnownPeople& people_;
   std::vector<Candidate> all_;
   std::map<std::string, Key> keys_;  // of SSH users' certificates
   std::map<std::string, std::size_t> uses_of_serials_;
   std::set<std::string> named_keys_;  // of X.509 certificates that are revoked by file or serial
   std::map<Id, std::string> of_same_keys_;
   std::map<std::string, std::pair<std::size_t, std::uint64_t>> hidden_;  // with the last epoch
-  Entries out_;
+  Entries& out_;
 };
 
-Result<Certificates::Entries> Certificates::entries(const Coverage& coverage,
-                                                    const Witnesses& witnesses,
-                                                    const KnownPeople& people) const {
-  return Selection(*this, coverage, witnesses, people).run();
+Status Certificates::add_entries(const Coverage& coverage, const Witnesses& witnesses,
+                                 Entries& out) const {
+  return Selection(*this, coverage, witnesses, out).run();
 }
 
 }  // namespace quorate::trust

@@ -264,12 +264,7 @@ Result<Listing> Inventory::finish(const IsRevoked& is_revoked) {
                                 root + " that may still be valid were erased from the ledgers"});
   }
   for (const auto& [root_id, ledgers] : unknown_roots_) {
-    if (ledgers.size() < 2) continue;
-    listing.gaps.push_back({"",
-                            0,
-                            {},
-                            "the ledgers have certificates of the root " + to_hex(root_id) +
-                                ", which this client does not know"});
+    if (ledgers.size() > 1) listing.gaps.push_back(revocation::unknown_root_gap(root_id));
   }
   return listing;
 }

@@ -12,6 +12,7 @@
 #include <tuple>
 #include <vector>
 
+#include "crypto/base/hex.h"
 #include "crypto/ed25519/point.h"
 #include "platform/containers/external_sort.h"
 #include "proto/statement/revocation_list.h"
@@ -121,18 +122,24 @@ using Counted = std::map<statement::RootId, std::set<ed25519::Point>>;
 
 // Certificates may exist that were not found.
 struct Gap {
-  std::string root;
+  std::string root = {};
   std::uint64_t epoch = 0;
   std::vector<std::string> missing = {};  // members whose ledgers were not read
   std::string why = {};                   // one line, for people
+  bool lacks_people = false;              // what is missing is their policies
 };
 
-// A certificate about whose owner the ledgers disagree, or a subject of whose address too few know. It
-// is not entered.
+inline Gap unknown_root_gap(const statement::RootId& id) {
+  return {.why = "the ledgers have certificates of the root " + to_hex(id) +
+                 ", which this client does not know"};
+}
+
+// A certificate or a name that may belong to somebody who is revoked. It is not entered.
 struct Doubt {
   std::string certificate;                     // ROOT:SERIAL, or ISSUER:SUBJECT
   std::map<std::string, std::string> ledgers;  // from a node to the person that it names
   statement::RevocationEntry entry = {};       // that would revoke it to its end
+  bool is_refused = false;  // nodes refuse this subject, since it logs in under a revoked name
 };
 
 struct Found {
@@ -143,7 +150,7 @@ struct Found {
   std::vector<statement::RevocationEntry> names = {};
   std::set<std::string> accounts =
       {};  // their accounts and addresses, which no policy has as names
-  // Certificates may have been asked for under some of those names. The next search seeks them too.
+  // Certificates can be asked for under some of those names until they are on the list.
   bool needs_another_search = false;
   // Somebody may yet log in for the first time, and only her address would show who she is.
   bool rests_on_addresses = false;

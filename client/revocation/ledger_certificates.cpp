@@ -11,11 +11,8 @@
 #include "crypto/base/printable.h"
 #include "platform/text/json_depth.h"
 #include "platform/text/strings.h"
-#include "proto/acme/evidence.h"
 #include "proto/ssh/ssh_certificate.h"
-#include "proto/ssh/sshsig.h"
 #include "proto/statement/kinds.h"
-#include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::trust {
@@ -68,9 +65,18 @@ std::uint64_t latest_end_s(const record::Record& approval, const FindText& text)
   return approval.time_ms / 1000 + statement::clock_skew_s + life_s;
 }
 
-Certificates::Certificates(const Sought& sought, std::uint64_t now_s, const RootIds& roots,
-                           const X509Roots& x509_roots, const spill::Capacity& room)
-    : wholly_shown_(sought.wholly_shown),
+Names Sought::people() const {
+  Names all = other_names;
+  for (const Revocable& one : revoked) {
+    if (one.type == RevocationType::person && !names_one_certificate(one)) all.insert(one.value);
+  }
+  return all;
+}
+
+Certificates::Certificates(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
+                           const spill::Capacity& room)
+    : people_(sought.people()),
+      wholly_shown_(sought.wholly_shown),
       takes_issued_(sought.takes_issued),
       keeps_servers_(sought.keeps_servers),
       now_s_(now_s),
@@ -81,16 +87,15 @@ Certificates::Certificates(const Sought& sought, std::uint64_t now_s, const Root
       serials_.insert(one.value);
       if (const auto named = statement::certificate_in({one.type, 0, one.value}))
         x509_serials_.insert(named->serial);
-    } else if (one.type == RevocationType::person) {
-      people_.insert(one.value);
     } else if (one.type == RevocationType::key) {
       keys_.insert(one.value);
-    } else if (const auto id = from_hex_exactly<32>(one.value)) {
+    } else if (const auto id = from_hex_exactly<32>(one.value);
+               id && !people_.contains(one.value)) {
       requests_.insert(*id);
     }
   }
-  for (const auto& [name, id] : roots) root_names_.emplace(id, name);
-  for (const X509Root& root : x509_roots) {
+  for (const auto& [name, id] : roots.ssh) root_names_.emplace(id, name);
+  for (const X509Root& root : roots.x509) {
     root_names_.emplace(root.id, root.name);
     x509_roots_.emplace(root.id, root.own_serial);
   }
@@ -135,40 +140,31 @@ void Certificates::learn_statement(Certificate& one, const Id& id,
   if (!one.is_server) one.key = ssh::PublicKey::fingerprint_of_blob(fields->subject);
 }
 
-Claim Certificates::claim_of(const record::Verdict& verdict, const Witness& by,
+Claim Certificates::claim_of(const record::Record& record, const Witness& by,
                              const FindText& text) const {
-  Claim claim{&by, verdict.epoch, Claim::Names::erased};
-  const bool needs_signatures = !people_.empty() || !keys_.empty();
-  for (const record::SeenEvidence& evidence : verdict.evidence) {
-    if (evidence.type == request::approval) continue;
-    if (needs_signatures && evidence.type == request::requester) {
-      if (const Bytes* signature = text(evidence.data)) claim.signatures.push_back(*signature);
-    }
-    const Bytes* const name = text(evidence.person);
-    if (name != nullptr && claim.names != Claim::Names::revoked) {
-      const std::string person(text_of(*name));
-      claim.names = people_.contains(person) ? Claim::Names::revoked : Claim::Names::other;
-      constexpr std::size_t longest_name = 320;
-      claim.person = printable(person.substr(0, longest_name));
-    }
-    const Bytes* const data = people_.empty() ? nullptr : text(evidence.data);
-    if (data == nullptr) continue;
-    const std::optional<acme::Evidence> ordered = acme::evidence_behind(evidence.type, *data);
-    if (!ordered) continue;
-    // The ledger has a person's name for an account that a policy lists.
-    if (people_.contains(acme::requester_name(ordered->order.terms.account)))
-      claim.names = Claim::Names::revoked;
-    if (claim.names == Claim::Names::revoked) claim.signatures.push_back(*data);
+  Claim claim{&by, std::get<record::Verdict>(record.body).epoch, Claim::Names::erased};
+  bool is_revoked = false;
+  bool is_whole = true;
+  for (const Author& author : authors_of(record, text)) {
+    if (!author.is_requester()) continue;
+    if (!is_revoked) claim.person = printable(author.name);
+    is_revoked |= people_.contains(author.name);
+    is_whole &= author.credential && !author.name.empty();
+    if (!author.credential) continue;
+    is_revoked |= people_.contains(names_of(*author.credential, by.policy.in_force()).credential);
+    claim.has_token |= author.credential->token.has_value();
+    if (!author.credential->token && (!people_.empty() || !keys_.empty()))
+      claim.signatures.push_back({author.credential->id, *text(author.evidence->data)});
   }
+  if (is_whole && !claim.person.empty()) claim.names = Claim::Names::other;
+  if (is_revoked) claim.names = Claim::Names::revoked;
   return claim;
 }
 
 bool Certificates::is_signed_by(const std::set<std::string>& keys, const Claim& claim,
                                 const Bytes& statement) {
-  return !keys.empty() && std::ranges::any_of(claim.signatures, [&](const Bytes& signature) {
-    const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(signature);
-    return sshsig && keys.contains(sshsig->key.fingerprint()) &&
-           ssh::verify(*sshsig, request::requester_namespace, statement).has_value();
+  return std::ranges::any_of(claim.signatures, [&](const Signature& one) {
+    return keys.contains(one.signer) && one.verifies(statement);
   });
 }
 
@@ -292,7 +288,7 @@ void Certificates::see(const record::Record& record, const Witness& by, const Fi
   if (is_second_pass_ && !certificates_.contains(id)) return;
   const bool is_of_request = requests_.contains(id.request_id);
   if (is_of_request && requesters_[id.request_id].empty())
-    requesters_[id.request_id] = claim_of(*verdict, by, text).person;
+    requesters_[id.request_id] = claim_of(record, by, text).person;
   if (!is_certificate(*verdict)) return;
   const statement::Kind kind{verdict->kind};
   // It may have been asked for in a time that began a little later.
@@ -301,10 +297,13 @@ void Certificates::see(const record::Record& record, const Witness& by, const Fi
   const bool is_over = kind != statement::Kind::x509_root &&
                        approved + longest_life_of(is_long) + clock_tolerance_s <= now_s_;
   if (is_over && serials_.empty()) return;
-  Claim claim = claim_of(*verdict, by, text);
+  Claim claim = claim_of(record, by, text);
   if (!root_names_.contains(id.root_id)) {
-    if (is_over || (claim.names != Claim::Names::revoked && !is_of_request)) return;
-    if (latest_end_s(record, text) + clock_tolerance_s > now_s_) of_unknown_roots_.insert(id);
+    const auto is_revoked = [&](const Signature& one) { return keys_.contains(one.signer); };
+    const bool is_sought = claim.names == Claim::Names::revoked || is_of_request ||
+                           (takes_issued_ && std::ranges::any_of(claim.signatures, is_revoked));
+    if (is_sought && !is_over && latest_end_s(record, text) + clock_tolerance_s > now_s_)
+      of_unknown_roots_[id].insert(&by);
     return;
   }
   std::optional<Certificate> seen = read_approval(*verdict, claim, text);

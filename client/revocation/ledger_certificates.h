@@ -27,7 +27,7 @@
 #include <string>
 #include <vector>
 
-#include "client/revocation/persons.h"
+#include "client/revocation/ownership.h"
 #include "client/revocation/revocable_x509.h"
 #include "platform/containers/external_sort.h"
 
@@ -52,6 +52,13 @@ std::uint64_t longest_validity_in(const Bytes& profile_json);
 // When an approved certificate ends at the latest, by this one ledger.
 std::uint64_t latest_end_s(const record::Record& approval, const FindText& text);
 
+struct SearchedRoots {
+  std::vector<RootPast> pasts;  // those that sign no certificates are passed over
+  RootIds ssh = {};             // that sign SSH certificates
+  X509Roots x509 = {};
+  NodeNames node_names = {};  // for members of whose ledgers there is no copy
+};
+
 struct Sought {
   std::vector<Revocable> revoked;
   bool takes_issued = false;   // also the certificates that were requested with a revoked key
@@ -59,16 +66,19 @@ struct Sought {
   // For Remarks::x509_serials, beside those that are revoked: what a typed serial may mean.
   std::set<x509::Serial> other_serials = {};
   std::set<std::string> spared = {};  // who are other people, whatever the ledgers suggest
+  // The people's other names and keys, once a search has found them.
+  Names other_names = {};
   // Where not all records are shown: the requests of which all are. Nothing is decided about others,
   // since one ledger's word would then go uncontested.
   std::optional<std::set<record::Hash>> wholly_shown = {};
+
+  Names people() const;  // those among `revoked`, and `other_names`
 };
 
 class Certificates {
  public:
-  // `roots`: those that sign SSH certificates. Nodes make no KRL of a list that names others.
-  Certificates(const Sought& sought, std::uint64_t now_s, const RootIds& roots,
-               const X509Roots& x509_roots, const spill::Capacity& room);
+  Certificates(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
+               const spill::Capacity& room);
 
   // What was approved need not have been signed. `by` must outlive this object.
   void see(const record::Record& record, const Witness& by, const FindText& text);
@@ -88,6 +98,7 @@ class Certificates {
     std::map<std::string, std::size_t> refuted = {};  // by node: how many it gives to them falsely
     std::size_t of_unknown_roots = 0;                 // of those who are revoked; in no entry
     std::size_t issued = 0;                           // requested with a revoked key, and left
+    std::vector<std::string> former_keys = {};        // that the people once had, and that are left
     std::set<std::string> servers = {};               // names in entered X.509 certificates
     std::vector<std::string> kept_servers = {};       // each with its names
     // Of X.509 certificates that are revoked by file or serial: whether one is a root's own; and the
@@ -104,10 +115,9 @@ class Certificates {
     std::vector<statement::RevocationEntry> certain = {};
     Remarks remarks = {};
   };
-  // `people`: by all ledgers together. The gaps are those of `coverage` in which something that is
+  // The gaps are those of `coverage` in which something that is
   // sought could hide, and living certificates whose texts were erased. Fails with `io`.
-  Result<Entries> entries(const Coverage& coverage, const Witnesses& witnesses,
-                          const KnownPeople& people) const;
+  Status add_entries(const Coverage& coverage, const Witnesses& witnesses, Entries& out) const;
 
  private:
   class Selection;
@@ -167,7 +177,7 @@ class Certificates {
   // As a list has it; empty if its serial was erased.
   static std::string entry_of(const Id& id, const Certificate& one);
   void learn_statement(Certificate& one, const Id& id, const statement::Statement& asked) const;
-  Claim claim_of(const record::Verdict& verdict, const Witness& by, const FindText& text) const;
+  Claim claim_of(const record::Record& record, const Witness& by, const FindText& text) const;
   static bool is_signed_by(const std::set<std::string>& keys, const Claim& claim,
                            const Bytes& statement);
   // When it has expired everywhere.
@@ -189,7 +199,7 @@ class Certificates {
   std::vector<const Witness*> witnesses_;
   bool is_second_pass_ = false;
   std::map<record::Hash, std::string> requesters_;  // of `requests_`, whatever they are for
-  std::set<Id> of_unknown_roots_;
+  std::map<Id, std::set<const Witness*>> of_unknown_roots_;
   std::map<record::Hash, std::uint64_t> longest_;  // that a profile lets one last
 };
 

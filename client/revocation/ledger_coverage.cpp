@@ -21,6 +21,10 @@ bool is_same_quorum(const ceremony::Side& one, const ceremony::Side& other) {
 
 }  // namespace
 
+std::string name_of(const NodeNames& names, const ed25519::Point& node) {
+  return names.contains(node) ? names.at(node) : to_hex(node.bytes()).substr(0, 16);
+}
+
 const Coverage::Epoch* Coverage::find(const statement::RootId& root_id, std::uint64_t epoch) const {
   const auto root = epochs.find(root_id);
   if (root == epochs.end()) return nullptr;
@@ -111,8 +115,7 @@ std::vector<std::string> LedgerCoverage::unread(const Root& root, std::size_t pl
         since != root.kept_since.end() &&
         (since->second.place <= first || !is_recent_time(root, since->second.time_s));
     if (reaches_back && (has_left || (has_stopped && fresh_.contains(node)))) continue;
-    const auto name = names_.find(node);
-    missing.push_back(name != names_.end() ? name->second : to_hex(node.bytes()).substr(0, 16));
+    missing.push_back(name_of(names_, node));
   }
   return missing;
 }

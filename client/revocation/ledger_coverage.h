@@ -53,6 +53,7 @@ struct RootPast {
 };
 
 using NodeNames = std::map<ed25519::Point, std::string>;
+std::string name_of(const NodeNames& names, const ed25519::Point& node);
 
 struct Coverage {
   struct Epoch {

@@ -2,113 +2,180 @@
 
 #include <algorithm>
 
+#include "crypto/base/printable.h"
+#include "platform/text/strings.h"
+
 namespace quorate::trust {
+namespace {
 
-LedgerSearch::LedgerSearch(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
-                           const spill::Capacity& room)
-    : spared_(sought.spared),
-      coverage_(roots.pasts, roots.node_names, now_s),
-      certificates_(sought, now_s, roots.ssh, roots.x509, room) {
-  for (const Revocable& one : sought.revoked) {
-    if (one.type == statement::RevocationType::person && !names_one_certificate(one))
-      sought_people_.emplace(one.value, one.until);
-  }
-  for (const RootPast& past : roots.pasts) {
-    if (!past.epochs.empty()) newest_epochs_.push_back({past.epochs.back().members, true, 0});
-  }
+using statement::RevocationType;
+
+Witness& witness_of(Witnesses& witnesses, const Ledger& ledger) {
+  auto known = witnesses.find(ledger.identity);
+  if (known == witnesses.end())
+    known = witnesses.emplace(ledger.identity, Witness{ledger.node, ledger.identity}).first;
+  known->second.is_fresh |= ledger.is_fresh;
+  return known->second;
 }
 
-Result<LedgerSearch::Report> LedgerSearch::run(const ReadLedgers& read,
-                                               const revocation::Counted& counted) {
-  QUORATE_CHECK(
-      read([this](const Ledger& ledger, const record::Record& one) { see(ledger, one); }));
-  QUORATE_TRY(const bool reads_again, certificates_.needs_another_pass());
-  if (reads_again) {
-    QUORATE_CHECK(read([this](const Ledger& ledger, const record::Record& one) {
-      certificates_.see(one, witness_of(witnesses_, ledger), ledger.text);
-    }));
-  }
-  return finish(counted);
-}
-
-void LedgerSearch::see(const Ledger& ledger, const record::Record& record) {
-  coverage_.see(ledger, record);
-  certificates_.see(record, witness_of(witnesses_, ledger), ledger.text);
-  if (!sought_people_.empty()) see_people(witnesses_, ledger, record);
-  const auto* change = std::get_if<record::People>(&record.body);
-  if (change == nullptr) return;
-  for (const record::Hash& salted_hash : {change->before, change->now}) {
-    const Bytes* const policy = ledger.text(salted_hash);
-    newest_policies_[ledger.identity] = policy == nullptr ? Bytes() : *policy;
-    if (policy == nullptr) continue;
-    people_.see_policy(*policy, KnownPeople::Age::former);
-  }
-}
-
-Result<LedgerSearch::Report> LedgerSearch::finish(const revocation::Counted& counted) {
-  Coverage coverage = coverage_.finish(counted);
-  // The last policy of a node that has left is no longer in force.
-  std::set<ed25519::Point> former;
-  std::set<ed25519::Point> present;
+std::vector<Coverage::Epoch> believed_epochs(const Coverage& coverage, const SearchedRoots& roots) {
   std::vector<Coverage::Epoch> believed;
   for (const auto& [root, epochs] : coverage.epochs) {
     for (const auto& [number, epoch] : epochs) {
       if (epoch.is_recent) believed.push_back(epoch);
-      for (const ceremony::Member& member : epoch.side.members)
-        (number == epochs.rbegin()->first ? present : former).insert(member.identity);
     }
   }
-  for (const auto& [node, policy] : newest_policies_) {
-    if (present.contains(node) || !former.contains(node)) people_.see_policy(policy);
+  for (const RootPast& past : roots.pasts) {
+    if (!past.epochs.empty()) believed.push_back({past.epochs.back().members, true, 0});
   }
-  QUORATE_TRY(Certificates::Entries entries, certificates_.entries(coverage, witnesses_, people_));
-  for (const auto& [identity, witness] : witnesses_) {
-    for (const std::string& name : witness.people.names()) people_.see_name(name);
+  return believed;
+}
+
+void add_other_names(const Revocable& target, Sought& sought, SearchReport& report) {
+  const std::string& text = target.value;
+  std::vector<Person> meant = report.persons.called(text);
+  // Of several, only the one whom a policy calls so. The caller says who the others are.
+  if (meant.empty() || (meant.size() > 1 && !meant.front().requesters.contains(text)))
+    meant = {Person{text}};
+  Person& person = meant.front();
+  const bool is_credential = text.find(':') != text.npos;
+  if (!is_credential && text.find('@') != text.npos) person.addresses.insert(in_lower_case(text));
+  revocation::Found& found = report.found;
+  const auto add = [&](RevocationType type, const Names& values, const char* what) {
+    for (const std::string& value : values) {
+      if (!sought.other_names.insert(value).second) continue;
+      found.names.push_back({type, target.until, value});
+      found.needs_another_search |= type == RevocationType::person;
+      report.remarks.about[value] = what + text;
+    }
+  };
+  add(RevocationType::person, person.requesters, "the same person as ");
+  add(RevocationType::person, person.addresses, "the address or account of ");
+  add(RevocationType::key, person.keys, "a key of ");
+  found.accounts.merge(person.addresses);
+  for (const auto& [identity, witness] : report.persons.witnesses()) {
+    for (const std::string& issuer : witness.policy.issuers_with_login()) {
+      const auto is_there = [&](const std::string& one) { return one.starts_with(issuer + ":"); };
+      found.rests_on_addresses |=
+          !is_credential && std::ranges::none_of(person.requesters, is_there);
+    }
   }
-  believed.insert(believed.end(), newest_epochs_.begin(), newest_epochs_.end());
-  Report report{std::move(entries), std::move(coverage.gaps), std::move(people_),
-                Persons(witnesses_, believed, spared_)};
-  add_other_names(report);
+}
+
+// If t members of a root give a person another name, then one of any n - t + 1 policies has it.
+void find_unknown_policies(const SearchedRoots& roots, const revocation::Counted& counted,
+                           SearchReport& report) {
+  const Witnesses& witnesses = report.persons.witnesses();
+  for (const RootPast& past : roots.pasts) {
+    if (past.epochs.empty() || !counted.contains(past.epochs.back().root_id())) continue;
+    const ceremony::EpochRecord& root = past.epochs.back();
+    revocation::Gap gap{root.root, root.members.epoch};
+    for (const ceremony::Member& member : root.members.members) {
+      const auto one = witnesses.find(member.identity);
+      if (one == witnesses.end() || !one->second.is_fresh || !one->second.policy.is_complete())
+        gap.missing.push_back(name_of(roots.node_names, member.identity));
+    }
+    gap.why = "this home lacks some of the people in the policies of " + joined(gap.missing);
+    gap.lacks_people = true;
+    if (gap.missing.size() >= root.members.threshold && report.found.gaps.empty())
+      report.found.gaps.push_back(std::move(gap));
+  }
+}
+
+}  // namespace
+
+Result<Witnesses> read_witnesses(const OpenLedgers& open, const Names& names,
+                                 LedgerCoverage* coverage) {
+  Query query = background_query(names);
+  query.terms.insert({{Field::background, "people"}, {Field::use}});
+  const ReadLedgers read = open([&](const Select& select) { return select(query, {}); });
+  Witnesses witnesses;
+  std::map<Witness*, std::uint64_t> first_issuers;  // their version at a ledger's first token
+  const auto see_authors = [&](const Ledger& ledger, const record::Record& record) {
+    Witness& witness = witness_of(witnesses, ledger);
+    for (const Author& author : authors_of(record, ledger.text)) {
+      witness.see(author, record.time_ms);
+      if (author.credential && author.credential->token)
+        first_issuers.emplace(&witness, witness.policy.issuers_version());
+    }
+  };
+  QUORATE_CHECK(read([&](const Ledger& ledger, const record::Record& record) {
+    if (coverage != nullptr) coverage->see(ledger, record);
+    const auto* change = std::get_if<record::People>(&record.body);
+    if (change == nullptr) return see_authors(ledger, record);
+    for (const record::Hash& hash : {change->before, change->now}) {
+      const Bytes* const text = ledger.text(hash);
+      witness_of(witnesses, ledger).policy.see(hash, text != nullptr ? *text : ByteView());
+    }
+  }));
+  // Nodes refuse by today's settings. What a token meant under earlier ones is only a guess.
+  std::erase_if(first_issuers,
+                [](auto& one) { return one.first->policy.issuers_version() == one.second; });
+  for (const auto& [witness, version] : first_issuers) {
+    for (auto& [subject, logins] : witness->logins) {
+      for (auto& [login, time_ms] : logins) time_ms = 0;
+    }
+  }
+  if (!first_issuers.empty()) QUORATE_CHECK(read(see_authors));
+  return witnesses;
+}
+
+Result<SearchReport> search_ledgers(Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
+                                    const OpenLedgers& open, const revocation::Counted& counted,
+                                    const spill::Capacity& room) {
+  SearchReport report;
+  Persons& persons = report.persons;
+  const Names& revoked = sought.other_names = sought.people();
+  if (!revoked.empty()) {
+    LedgerCoverage coverage(roots.pasts, roots.node_names, now_s);
+    QUORATE_TRY(Witnesses witnesses, read_witnesses(open, revoked, &coverage));
+    persons = {std::move(witnesses), believed_epochs(coverage.finish(counted), roots),
+               sought.spared};
+  }
+  for (const Revocable& one : sought.revoked) {
+    if (one.type == RevocationType::person && !names_one_certificate(one))
+      add_other_names(one, sought, report);
+  }
+  Names related = revoked;
+  for (const std::string& name : revoked) related.merge(persons.credentials_ever(name));
+  for (const std::string& key : related) {
+    if (requester::is_key(key) && !revoked.contains(key) && persons.owner_of(key) == key)
+      report.remarks.former_keys.push_back(printable(key));
+  }
+
+  Sought narrowed = sought;
+  const ReadLedgers read = open([&](const Select& select) -> Status {
+    QUORATE_TRY(narrowed.wholly_shown, select_for(sought, related, roots, now_s, select));
+    return Done{};
+  });
+  Certificates certificates(narrowed, roots, now_s, room);
+  LedgerCoverage seen(roots.pasts, roots.node_names, now_s);
+  const auto see = [&](const Ledger& ledger, const record::Record& record) {
+    Witness& witness = witness_of(persons.witnesses(), ledger);
+    seen.see(ledger, record);
+    certificates.see(record, witness, ledger.text);
+    if (revoked.empty()) return;
+    for (const Author& author : authors_of(record, ledger.text)) {
+      witness.see(author, record.time_ms);
+      if (is_certificate(std::get<record::Verdict>(record.body)) &&
+          latest_end_s(record, ledger.text) > now_s)
+        persons.check_requester(author, revoked);
+    }
+  };
+  QUORATE_CHECK(read(see));
+  QUORATE_TRY(const bool reads_again, certificates.needs_another_pass());
+  if (reads_again) QUORATE_CHECK(read(see));
+
+  Coverage coverage = seen.finish(counted);
+  report.found.in_doubt = persons.take_doubts(revoked);
+  QUORATE_CHECK(certificates.add_entries(coverage, persons.witnesses(), report));
+  if (!revoked.empty()) find_unknown_policies(roots, counted, report);
+  for (const auto& [identity, witness] : persons.witnesses()) report.people.see(witness);
+  report.all_gaps = std::move(coverage.gaps);
   return report;
 }
 
-void LedgerSearch::add_other_names(Report& report) const {
-  using statement::RevocationType;
-  revocation::Found& found = report.found;
-  std::set<std::string> taken;
-  for (const auto& sought : sought_people_) taken.insert(sought.first);
-  for (const auto& sought : sought_people_) {
-    const std::string& text = sought.first;
-    std::vector<Person> meant = report.persons.called(text);
-    // Of several, only the one whom a policy calls so. The caller says who the others are.
-    if (meant.empty() || (meant.size() > 1 && !meant.front().requesters.contains(text)))
-      meant = {Person{text}};
-    const Person& person = meant.front();
-    const auto add = [&](RevocationType type, const Person::Names& values, const char* what) {
-      const std::size_t before = found.names.size();
-      for (const std::string& value : values) {
-        if (!taken.insert(value).second) continue;
-        found.names.push_back({type, sought.second, value});
-        report.remarks.about[value] = what + text;
-      }
-      return found.names.size() > before;
-    };
-    found.needs_another_search |=
-        add(RevocationType::person, person.requesters, "the same person as ");
-    add(RevocationType::person, person.addresses, "the address or account of ");
-    found.accounts.insert(person.addresses.begin(), person.addresses.end());
-    add(RevocationType::key, person.keys, "a key of ");
-    if (text.find(':') == std::string::npos)
-      found.rests_on_addresses |= report.persons.may_have_unknown_subject(person.requesters);
-    for (revocation::Doubt& doubt : report.persons.doubts_about(person, text)) {
-      if (std::ranges::count(found.in_doubt, doubt.certificate, &revocation::Doubt::certificate) ==
-          0)
-        found.in_doubt.push_back(std::move(doubt));
-    }
-  }
-}
-
-TypedIds::TypedIds(const LedgerSearch::Report& report, const SearchedRoots& roots,
+TypedIds::TypedIds(const SearchReport& report, const SearchedRoots& roots,
                    std::set<statement::RootId> open_roots)
     : report_(report), open_roots_(std::move(open_roots)) {
   const std::set<statement::RootId>& erased = report.remarks.with_erased_serials;

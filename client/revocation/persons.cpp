@@ -1,397 +1,358 @@
 #include "client/revocation/persons.h"
 
 #include <algorithm>
-#include <optional>
 
-#include "crypto/base/plant.h"
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
-#include "proto/acme/finalize.h"
-#include "proto/acme/order.h"
-#include "proto/ssh/ssh_key.h"
-#include "proto/ssh/sshsig.h"
-#include "proto/statement/request.h"
 
 namespace quorate::trust {
+
+using requester::is_key;
+using requester::is_subject;
+
 namespace {
 
-std::string account_of(const std::string& address) {
-  return in_lower_case(address.substr(0, address.find('@')));
+constexpr std::size_t max_name_size = 320;  // on a list
+
+template <typename Value>
+const Value& value_at(const std::map<std::string, Value>& all, const std::string& key) {
+  static const Value empty;
+  const auto found = all.find(key);
+  return found == all.end() ? empty : found->second;
 }
 
-std::string before_colon(const std::string& name) { return name.substr(0, name.find(':')); }
-
-bool is_fingerprint(const std::string& credential) { return credential.starts_with("SHA256:"); }
-
-bool is_subject(const std::string& name) {
-  return name.find(':') != std::string::npos && !is_fingerprint(name) &&
-         !name.starts_with(acme::requester_prefix);
+bool has_left_with(const Witness& witness, const std::string& name, const std::string& credential) {
+  const auto* person = witness.policy.find(name);
+  return person != nullptr && !person->part &&
+         std::ranges::binary_search(person->credentials, credential);
 }
-
-// An entry that no list may have would keep all others off it.
-bool fits_a_list(const std::string& name) {
-  constexpr std::size_t longest = 320;
-  return is_printable(name) && name.size() <= longest;
-}
-
-// How many of these say each thing.
-template <typename Thing, typename Said>
-std::map<Thing, std::size_t> votes_of(const std::vector<const KnownPeople*>& voters,
-                                      Said KnownPeople::* said) {
-  std::map<Thing, std::size_t> votes;
-  for (const KnownPeople* voter : voters) {
-    for (const auto& thing : voter->*said) ++votes[thing];
-  }
-  return votes;
-}
-
-bool is_acme_account(std::string_view name) { return name.starts_with(acme::requester_prefix); }
-
-// The fingerprint of the key that signed the statement, or `ACME:THUMB` of the account that ordered it.
-// None if it does not verify.
-std::optional<std::string> requesters_key(ByteView signature, ByteView statement) {
-  if (const Result<acme::Evidence> ordered = acme::decode_evidence(signature)) {
-    if (!acme::check_request(*ordered, statement)) return {};
-    return acme::requester_name(ordered->order.terms.account);
-  }
-  const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(signature);
-  if (!sshsig || !ssh::verify(*sshsig, request::requester_namespace, statement)) return {};
-  return sshsig->key.fingerprint();
-}
-
-class OwnershipJudge {
- public:
-  OwnershipJudge(const ClaimedCertificate& certificate, const std::set<std::string>& revoked,
-                 const Coverage& coverage, const Witnesses& witnesses)
-      : certificate_(certificate), revoked_(revoked), coverage_(coverage), witnesses_(witnesses) {}
-
-  Ownership run() {
-    const std::vector<const Claim*>& claims = certificate_.claims;
-    // A signature costs far more to check than a name.
-    if (std::ranges::any_of(claims, [&](const Claim* one) { return is_named_by_enough(*one); }) ||
-        std::ranges::any_of(claims, [&](const Claim* one) { return has_proof(*one); })) {
-      return Ownership::proven;
-    }
-    const bool is_refuted = std::ranges::all_of(claims, [&](const Claim* one) {
-      return one->names != Claim::Names::revoked || is_false(*one);
-    });
-    if (is_refuted) return Ownership::refuted;
-    const bool is_contested = std::ranges::any_of(
-        claims, [](const Claim* one) { return one->names == Claim::Names::other; });
-    return is_contested ? Ownership::contested : Ownership::uncontested;
-  }
-
- private:
-  // Whether this holds for a threshold of the ledgers that decide about the claim.
-  template <typename Says>
-  bool do_enough_say(const Claim& claim, const Says& says) const {
-    const Coverage::Epoch* epoch = coverage_.deciding(certificate_.root_id, claim.epoch);
-    if (epoch == nullptr) return false;
-    return std::ranges::count_if(epoch->side.members, [&](const ceremony::Member& member) {
-             const auto witness = witnesses_.find(member.identity);
-             return witness != witnesses_.end() && says(witness->second);
-           }) >= epoch->side.threshold;
-  }
-
-  bool is_named_by_enough(const Claim& claim) const {
-    return do_enough_say(claim, [&](const Witness& witness) {
-      return std::ranges::any_of(certificate_.claims, [&](const Claim* one) {
-        return one->by == &witness && one->names == Claim::Names::revoked;
-      });
-    });
-  }
-
-  const std::optional<std::string>& key_of(const Bytes& signature) {
-    const auto known = keys_.find(signature);
-    if (known != keys_.end()) return known->second;
-    return keys_[signature] = requesters_key(signature, certificate_.statement);
-  }
-
-  bool has_proof(const Claim& claim) {
-    if (certificate_.statement.empty()) return false;
-    return std::ranges::any_of(claim.signatures, [&](const Bytes& signature) {
-      const std::optional<std::string>& key = key_of(signature);
-      if (key && is_acme_account(*key) && revoked_.contains(*key)) return true;
-      return key && do_enough_say(claim, [&](const Witness& witness) {
-               return witness.people.has_given(*key, revoked_);
-             });
-    });
-  }
-
-  // A token can't be checked here, and what was erased refutes nothing.
-  bool is_false(const Claim& claim) {
-    if (certificate_.statement.empty() || claim.signatures.empty()) return false;
-    return std::ranges::all_of(claim.signatures, [&](const Bytes& signature) {
-      const std::optional<std::string>& key = key_of(signature);
-      if (key && is_acme_account(claim.person)) return *key != claim.person;
-      return !key || do_enough_say(claim, [&](const Witness& witness) {
-        const std::string owner = witness.people.last_owner(*key);
-        return !owner.empty() && !revoked_.contains(owner);
-      });
-    });
-  }
-
-  const ClaimedCertificate& certificate_;
-  const std::set<std::string>& revoked_;
-  const Coverage& coverage_;
-  const Witnesses& witnesses_;
-  std::map<Bytes, std::optional<std::string>> keys_;  // honest ledgers have the same signature
-};
 
 }  // namespace
 
-Witness& witness_of(Witnesses& witnesses, const Ledger& ledger) {
-  auto known = witnesses.find(ledger.identity);
-  if (known == witnesses.end())
-    known = witnesses.emplace(ledger.identity, Witness{ledger.node, ledger.identity}).first;
-  return known->second;
+std::vector<Author> authors_of(const record::Record& record, const FindText& text) {
+  const auto* verdict = std::get_if<record::Verdict>(&record.body);
+  if (verdict == nullptr) return {};
+  std::vector<Author> authors;
+  for (const record::SeenEvidence& evidence : verdict->evidence) {
+    Author& author = authors.emplace_back(Author{&evidence, "", {}});
+    if (const Bytes* const data = text(evidence.data)) {
+      if (auto read = requester::read_credential(evidence.type, *data))
+        author.credential = *std::move(read);
+    }
+    if (const Bytes* const name = text(evidence.person))
+      author.name = text_of(*name).substr(0, max_name_size);
+  }
+  return authors;
 }
 
-void see_people(Witnesses& witnesses, const Ledger& ledger, const record::Record& record) {
-  KnownPeople& people = witness_of(witnesses, ledger).people;
-  if (const auto* verdict = std::get_if<record::Verdict>(&record.body)) {
-    for (const record::SeenEvidence& evidence : verdict->evidence) {
-      const Bytes* const data = ledger.text(evidence.data);
-      const Bytes* const name = ledger.text(evidence.person);
-      if (name == nullptr) continue;
-      people.see_name(text_of(*name));
-      if (data != nullptr)
-        people.see_evidence(text_of(*name), evidence.type, *data, record.time_ms);
+void Witness::see(const Author& author, std::uint64_t time_ms) {
+  const requester::Names names =
+      author.credential ? names_of(*author.credential, policy.in_force()) : requester::Names();
+  users[names.credential].insert(author.name);
+  if (!is_subject(names.credential)) return;
+  const auto add = [&](const Login& login, bool is_sound) {
+    if (login == Login()) return;
+    std::uint64_t& last_ms = logins[names.credential][login];
+    if (is_sound) last_ms = std::max(last_ms, time_ms);
+    for (const std::string& name : {login.first, login.second}) {
+      if (!name.empty()) subjects[in_lower_case(name)].insert(names.credential);
     }
-  } else if (const auto* change = std::get_if<record::People>(&record.body)) {
-    for (const record::Hash& salted_hash : {change->before, change->now}) {
-      if (const Bytes* policy = ledger.text(salted_hash))
-        people.see_policy(*policy, KnownPeople::Age::former);
-    }
-  }
+  };
+  // Any other text could pass for somebody else's name, subject or address.
+  add({names.address, names.local_part},
+      std::ranges::count(names.address, '@') == 1 && std::ranges::count(names.address, ':') == 0);
+  add({"", names.account}, true);
+  // The issuer has been renamed since.
+  if (is_subject(author.name) && author.name != names.credential) add({"", author.name}, false);
 }
 
-Persons::Persons(const Witnesses& witnesses, const std::vector<Coverage::Epoch>& epochs,
-                 Names spared)
-    : spared_(std::move(spared)) {
-  // Most epochs have the members of the next one.
-  for (auto epoch = epochs.begin(); epoch != epochs.end(); ++epoch) {
-    const auto is_alike = [&](const Coverage::Epoch& other) {
-      return other.side.members == epoch->side.members &&
-             other.side.threshold == epoch->side.threshold && other.unread >= epoch->unread;
-    };
-    if (std::none_of(epoch + 1, epochs.end(), is_alike)) believe(witnesses, *epoch);
-  }
-  for (const auto& [credential, owner] : owners_) credentials_[owner].insert(credential);
-  for (const auto& [identity, witness] : witnesses) {
-    const KnownPeople& said = witness.people;
-    requesters_.insert(said.names_.begin(), said.names_.end());
-    for (const auto& [name, issuer] : said.issuers_) {
-      if (issuer.has_login) issuers_of_logins_.insert(name);
-    }
-    for (const auto& [login, time_ms] : said.addresses_) {
-      logins_[login].insert(witness.node);
-    }
-  }
+Persons::Persons(Witnesses witnesses, const std::vector<Coverage::Epoch>& epochs, Names spared)
+    : witnesses_(std::move(witnesses)),
+      epochs_(epochs.rbegin(), epochs.rend()),
+      spared_(std::move(spared)) {
+  // The policies of nodes that have left are out of date.
+  std::stable_partition(epochs_.begin(), epochs_.end(), [&](const Coverage::Epoch& epoch) {
+    return std::ranges::count_if(voters_of(epoch), &Witness::is_fresh) >= epoch.side.threshold;
+  });
 }
 
-void Persons::believe(const Witnesses& witnesses, const Coverage::Epoch& epoch) {
-  using Pair = std::pair<std::string, std::string>;
-  std::vector<const KnownPeople*> voters;
-  for (const ceremony::Member& member : epoch.side.members) {
-    if (const auto one = witnesses.find(member.identity); one != witnesses.end())
-      voters.push_back(&one->second.people);
+std::vector<const Witness*> Persons::voters_of(const Coverage::Epoch& epoch) const {
+  std::vector<const Witness*> voters;
+  for (const auto& [identity, witness] : witnesses_) {
+    if (epoch.side.find(identity) != nullptr) voters.push_back(&witness);
   }
-  const std::size_t needed = epoch.side.threshold;
-  for (const auto& [name, votes] : votes_of<std::string>(voters, &KnownPeople::of_policies_)) {
-    if (votes >= needed) names_.insert(name);
-  }
-  for (const auto& [owned, votes] : votes_of<Pair>(voters, &KnownPeople::last_owners_)) {
-    if (votes >= needed) owners_[owned.first] = owned.second;
-  }
-  for (const auto& [names, votes] : votes_of<Pair>(voters, &KnownPeople::renamed_)) {
-    if (votes >= needed) renamed_[names.first] = names.second;
-  }
-  for (const auto& [key, votes] : votes_of<std::string>(voters, &KnownPeople::used_keys_)) {
-    if (votes + epoch.unread >= needed)
-      used_keys_.insert(ssh::PublicKey::fingerprint_of_blob(bytes_of(key)));
-  }
-  std::map<Pair, std::vector<std::uint64_t>> logins;
-  std::map<std::string, std::set<const KnownPeople*>> domains;
-  for (const KnownPeople* voter : voters) {
-    for (const auto& [login, time_ms] : voter->addresses_) logins[login].push_back(time_ms);
-    for (const auto& [name, issuer] : voter->issuers_) {
-      for (const std::string& domain : issuer.domains) domains[domain].insert(voter);
+  return voters;
+}
+
+bool Persons::do_enough_say(Unread unread, const std::function<bool(const Witness&)>& says) const {
+  return std::ranges::any_of(epochs_, [&](const Coverage::Epoch& epoch) {
+    std::size_t votes = 0;
+    for (const Witness* voter : voters_of(epoch)) votes += says(*voter) ? 1U : 0U;
+    return votes > 0 &&
+           votes + (unread == Unread::agree ? epoch.unread : 0) >= epoch.side.threshold;
+  });
+}
+
+bool Persons::is_in_policy(const std::string& name) const {
+  return do_enough_say(Unread::disagree,
+                       [&](const Witness& one) { return one.policy.find(name) != nullptr; });
+}
+
+bool Persons::is_in_trusted_domain(const std::string& address) const {
+  const std::string domain = in_lower_case(address.substr(address.find('@') + 1));
+  return do_enough_say(Unread::disagree, [&](const Witness& one) {
+    return std::ranges::any_of(one.policy.in_force().issuers,
+                               [&](const auto& it) { return it.email_domains.contains(domain); });
+  });
+}
+
+std::string Persons::owner_of(const std::string& credential) const {
+  Names users;
+  for (const auto& one : witnesses_) users.merge(Names(value_at(one.second.users, credential)));
+  for (const Coverage::Epoch& epoch : epochs_) {
+    std::map<std::string, std::size_t> votes;
+    for (const Witness* voter : voters_of(epoch)) {
+      if (voter->policy.holders(credential).empty() || !voter->policy.is_complete()) continue;
+      const std::string owner = voter->policy.last_owner(credential);
+      if (++votes[owner] < epoch.side.threshold) continue;
+      // A subject that has logged in, but never under the name that has left, may be a typo.
+      const bool is_guess = is_subject(credential) && !users.empty() && !users.contains(owner) &&
+                            has_left_with(*voter, owner, credential);
+      const bool is_spared = spared_.contains(credential) || spared_.contains(owner);
+      return owner.empty() || is_guess || is_spared ? credential : owner;
     }
   }
-  for (const auto& [domain, trusting] : domains) {
-    if (trusting.size() >= needed) domains_.insert(domain);
-  }
-  for (const auto& [login, times_ms] : logins) {
-    if (times_ms.size() + epoch.unread < needed) continue;
-    const auto& [subject, address] = login;
-    subjects_[in_lower_case(address)].insert(subject);
-    subjects_[account_of(address)].insert(subject);
-    auto& last = (address.find('@') == address.npos ? last_accounts_ : last_addresses_)[subject];
-    last = std::max(last, {std::ranges::max(times_ms), address});
-  }
+  return credential;
 }
 
-std::string Persons::owner_of(const std::string& name) const {
-  const auto owner = owners_.find(name);
-  return owner == owners_.end() || spared_.contains(name) || spared_.contains(owner->second)
-             ? name
-             : owner->second;
+Names Persons::subjects_ever(const std::string& name) const {
+  Names all;
+  for (const auto& one : witnesses_)
+    all.merge(Names(value_at(one.second.subjects, in_lower_case(name))));
+  return all;
 }
 
-Person::Names Persons::credentials_of(const std::string& owner) const {
-  const auto found = credentials_.find(owner);
-  Names all = found == credentials_.end() ? Names() : found->second;
+Names Persons::credentials_ever(const std::string& name) const {
+  Names all;
+  for (const auto& one : witnesses_)
+    all.merge(Names(value_at(one.second.policy.persons(), name).ever));
+  return all;
+}
+
+Names Persons::credentials_of(const std::string& owner) const {
+  Names all = credentials_ever(owner);
+  std::erase_if(all, [&](const std::string& one) { return owner_of(one) != owner; });
   all.insert(owner);
   return all;
 }
 
-Person::Names Persons::bearers_of(const std::string& text) const {
+std::vector<Witness::Login> Persons::last_logins(const std::string& subject) const {
+  std::array<std::pair<std::uint64_t, Witness::Login>, 2> last = {};
+  for (const auto& [identity, witness] : witnesses_) {
+    for (const auto& login : value_at(witness.logins, subject)) {
+      const auto has_it = [&](const Witness& one) {
+        const auto& all = value_at(one.logins, subject);
+        return all.contains(login.first) && all.at(login.first) > 0;
+      };
+      auto& of_kind = last[login.first.first.empty() ? 1 : 0];
+      if (login.second > of_kind.first && do_enough_say(Unread::agree, has_it))
+        of_kind = {login.second, login.first};
+    }
+  }
+  return {last[0].second, last[1].second};
+}
+
+bool Persons::logs_in_as(const std::string& subject, const std::string& name) const {
+  return std::ranges::any_of(last_logins(subject), [&](const Witness::Login& login) {
+    return in_lower_case(login.first) == in_lower_case(name) || login.second == in_lower_case(name);
+  });
+}
+
+Names Persons::bearers_of(const std::string& name) const {
   Names owners;
-  if (names_.contains(text)) owners.insert(text);
-  if (const auto found = subjects_.find(text); found != subjects_.end()) {
-    for (const std::string& subject : found->second) owners.insert(owner_of(subject));
+  if (is_in_policy(in_lower_case(name))) owners.insert(in_lower_case(name));
+  for (const std::string& subject : subjects_ever(name)) {
+    if (logs_in_as(subject, name)) owners.insert(owner_of(subject));
   }
   return owners;
 }
 
-// They log in to one account. That makes them one person, unless something shows them to be two: two
-// names in the policy, two subjects at one provider, or two addresses.
-bool Persons::are_one(const Names& owners, const std::string& account) const {
-  if (owners.size() < 2) return true;
-  std::map<std::string, Names> by_issuer;  // the policy's names stand under ""
-  Names addresses;
-  Names accounts;
+Names Persons::former_names(const std::string& name) const {
+  Names all;
+  for (const std::string& credential : credentials_ever(name)) {
+    for (const auto& one : witnesses_)
+      std::ranges::copy(one.second.policy.holders(credential), std::inserter(all, all.end()));
+  }
+  std::erase_if(all, [&](const std::string& former) {
+    const auto was_renamed = [&](const Witness& one) {
+      const auto& credentials = value_at(one.policy.persons(), former).credentials;
+      return !credentials.empty() && std::ranges::all_of(credentials, [&](const std::string& it) {
+        return has_left_with(one, former, it) && one.policy.holders(it).back() == name;
+      });
+    };
+    return spared_.contains(former) || !do_enough_say(Unread::disagree, was_renamed) ||
+           !std::ranges::includes(Names{former, name}, bearers_of(former));
+  });
+  return all;
+}
+
+bool Persons::are_one(const Names& owners) const {
+  std::map<std::string, Names> distinct;  // by issuer; under "" the names, under "@" the addresses
   for (const std::string& owner : owners) {
     if (spared_.contains(owner)) return false;
-    if (!is_subject(owner)) by_issuer[""].insert(owner);
+    if (!is_subject(owner)) distinct[""].insert(owner);
     for (const std::string& one : credentials_of(owner)) {
-      if (is_subject(one)) by_issuer[before_colon(one)].insert(owner);
-      if (const auto last = last_addresses_.find(one); last != last_addresses_.end())
-        addresses.insert(in_lower_case(last->second.second));
-      if (const auto last = last_accounts_.find(one); last != last_accounts_.end())
-        accounts.insert(last->second.second);
+      if (is_subject(one)) distinct[one.substr(0, one.find(':'))].insert(owner);
+      const std::string address = last_logins(one).front().first;
+      if (!address.empty()) distinct["@"].insert(in_lower_case(address));
     }
   }
-  for (const std::string& address : addresses) accounts.insert(account_of(address));
-  return addresses.size() <= 1 && accounts.contains(account) &&
-         std::ranges::all_of(by_issuer, [](const auto& some) { return some.second.size() == 1; });
+  return owners.size() < 2 ||
+         std::ranges::all_of(distinct, [](const auto& some) { return some.second.size() == 1; });
 }
 
 Person Persons::person_of(const std::string& owner) const {
-  Person person{names_.contains(owner) ? "person:" + owner : owner};
-  Names seen = {owner};
-  std::vector<std::string> open = {owner};
-  const auto take = [&](const std::string& other) {
-    if (seen.insert(other).second) open.push_back(other);
+  Person person{is_in_policy(owner) ? "person:" + owner : owner};
+  Names open = {owner};
+  const auto take_bearers = [&](const std::string& name) {
+    Names bearers = bearers_of(name);
+    if (bearers.empty() || spared_.contains(name) || !are_one(bearers)) return;
+    open.merge(bearers);
+    person.addresses.insert({name, in_lower_case(name)});
   };
-  const auto take_bearers = [&](const std::string& text) {
-    const Names bearers = bearers_of(in_lower_case(text));
-    if (spared_.contains(text) || !are_one(bearers, account_of(text))) return;
-    std::ranges::for_each(bearers, take);
-    person.addresses.insert({text, in_lower_case(text)});
-  };
-  while (!open.empty()) {
-    const std::string next = std::move(open.back());
-    open.pop_back();
-    if (names_.contains(next)) take_bearers(next);
-    for (const auto& [before, now] : renamed_) {
-      if (now == next && !spared_.contains(before)) take(before);
-    }
+  for (Names seen; !open.empty();) {
+    const std::string next = open.extract(open.begin()).value();
+    if (!seen.insert(next).second) continue;
+    take_bearers(next);
+    open.merge(former_names(next));
     for (const std::string& one : credentials_of(next)) {
-      if (spared_.contains(one)) continue;
-      if (!is_fingerprint(one)) person.requesters.insert(one);
-      if (used_keys_.contains(one)) person.keys.insert(one);
-      if (const auto own = last_accounts_.find(one); own != last_accounts_.end())
-        take_bearers(own->second.second);
-      const auto last = last_addresses_.find(one);
-      if (last == last_addresses_.end()) continue;
-      take_bearers(last->second.second);
-      take_bearers(account_of(last->second.second));
+      const auto has_used = [&](const Witness& witness) { return witness.users.contains(one); };
+      if (!is_key(one)) person.requesters.insert(one);
+      if (is_key(one) && do_enough_say(Unread::agree, has_used)) person.keys.insert(one);
+      for (const auto& [address, account] : last_logins(one)) {
+        // One provider must not have somebody revoked for whose domain another one speaks.
+        if (!account.empty() || !is_in_trusted_domain(address)) take_bearers(address);
+        take_bearers(account);
+      }
     }
   }
-  std::erase_if(person.requesters, [](const std::string& one) { return !fits_a_list(one); });
+  // An entry that no list may have would keep all others off it.
+  const auto is_unfit = [](const std::string& one) {
+    return !is_printable(one) || one.size() > max_name_size;
+  };
+  std::erase_if(person.requesters, is_unfit);
   std::erase_if(person.addresses, [&](const std::string& one) {
-    return !fits_a_list(one) || person.requesters.contains(one);
+    return is_unfit(one) || person.requesters.contains(one);
   });
   return person;
 }
 
 std::vector<Person> Persons::called(const std::string& text) const {
-  const std::string small = in_lower_case(text);
-  Names owners = bearers_of(small);
-  const std::size_t at = small.find('@');
-  if (text.find(':') != std::string::npos && requesters_.contains(text))
-    owners.insert(owner_of(text));
-  // She has never logged in, and would get this account.
-  if (owners.empty() && at != std::string::npos && domains_.contains(small.substr(at + 1)) &&
-      names_.contains(account_of(text)) && !subjects_.contains(account_of(text)))
-    owners.insert(account_of(text));
-  if (owners.empty()) {
-    for (const std::string& one : requesters_) {
-      if (is_subject(one) && one.substr(one.find(':') + 1) == text) owners.insert(owner_of(one));
+  Names owners = bearers_of(text);
+  Names by_bare_subject;
+  for (const auto& [identity, witness] : witnesses_) {
+    const auto knows = [&from = witness](const std::string& credential) {
+      return from.users.contains(credential) || !from.policy.holders(credential).empty();
+    };
+    if (knows(text) && !is_key(text)) owners.insert(owner_of(text));
+    for (const oidc::Issuer& issuer : witness.policy.in_force().issuers) {
+      const std::string subject = issuer.name + ":" + text;
+      if (knows(subject)) by_bare_subject.insert(owner_of(subject));
     }
   }
-  // Last, since one ledger's word is enough for it.
-  if (owners.empty() && requesters_.contains(text)) owners.insert(text);
-  for (const std::string& one : spared_) owners.erase(one);
-  std::vector<std::string> in_order(owners.begin(), owners.end());
-  std::stable_partition(in_order.begin(), in_order.end(),
-                        [&](const std::string& one) { return one == text; });
+  // She has never logged in, and would get this account.
+  const std::string account = in_lower_case(text.substr(0, text.find('@')));
+  if (owners.empty() && is_in_trusted_domain(text) && subjects_ever(account).empty())
+    owners = bearers_of(account);
+  if (owners.empty()) owners = std::move(by_bare_subject);
   std::vector<Person> all;
-  for (const std::string& owner : in_order) {
-    if (std::ranges::none_of(all,
-                             [&](const Person& one) { return one.requesters.contains(owner); }))
-      all.push_back(person_of(owner));
+  if (owners.contains(text)) all.push_back(person_of(text));
+  for (const std::string& owner : owners) {
+    const auto has_it = [&](const Person& one) { return one.requesters.contains(owner); };
+    if (spared_.contains(owner) || std::ranges::any_of(all, has_it)) continue;
+    Person person = person_of(owner);
+    std::erase_if(all, [&](const Person& one) {
+      return std::ranges::includes(person.requesters, one.requesters);
+    });
+    all.push_back(std::move(person));
   }
   return all;
 }
 
-std::vector<revocation::Doubt> Persons::doubts_about(const Person& person,
-                                                     const std::string& text) const {
-  std::map<std::string, std::map<std::string, std::string>> others;  // to what each node says
-  const auto is_hers = [&](const std::string& name) {
-    return name == in_lower_case(text) || person.requesters.contains(name) ||
-           person.addresses.contains(name);
-  };
-  for (const auto& [login, nodes] : logins_) {
-    const auto& [subject, address] = login;
-    const auto& newest = address.find('@') == address.npos ? last_accounts_ : last_addresses_;
-    const auto last = newest.find(subject);
-    if (last != newest.end() && last->second.second == address) continue;  // are_one() has decided
-    const std::string account = account_of(address);
-    const bool is_own = person.requesters.contains(subject);
-    if (is_own ? !names_.contains(account) : !is_hers(account) && !is_hers(in_lower_case(address)))
-      continue;
-    for (const std::string& node : nodes)
-      others[is_own ? account : subject][node] = printable(address);
+void Persons::check_requester(const Author& author, const Names& revoked) {
+  if (!author.is_requester() || !author.credential) return;
+  Names credentials;  // nodes may have different names for one issuer
+  std::map<std::string, std::string> refusals;
+  for (const auto& [identity, witness] : witnesses_) {
+    const requester::Names names = names_of(*author.credential, witness.policy.in_force());
+    if (!names.credential.empty()) credentials.insert(names.credential);
+    for (const auto& [type, name] : names.revocable()) {
+      if (witness.is_fresh && revoked.contains(name))
+        refusals[witness.node] = "it is refused as " + name;
+    }
   }
-  for (const auto& [before, now] : renamed_) {
-    if (person.requesters.contains(before))
-      others[now]["the policy"] = "it has the key of " + before;
+  for (const std::string& one : credentials) {
+    if (refusals.empty() || revoked.contains(one)) continue;
+    if (const std::string owner = owner_of(one); owner != one && !revoked.contains(owner)) continue;
+    doubts_[is_key(one) ? author.name : one].ledgers.insert(refusals.begin(), refusals.end());
+  }
+}
+
+void Persons::guess_by_policy(const Witness& witness, const std::string& name) {
+  Names credentials = value_at(witness.policy.persons(), name).ever;
+  credentials.insert(name);
+  for (const std::string& credential : credentials) {
+    const std::span<const std::string> holders = witness.policy.holders(credential);
+    if (!is_key(credential) && owner_of(credential) == credential) {
+      const std::string owner = witness.policy.last_owner(credential);
+      doubts_[credential == name ? owner : credential].ledgers[witness.node] =
+          "its policy gave " + credential + " to " + (credential == name ? owner : name);
+    }
+    for (std::size_t i = 1; i < holders.size(); ++i) {
+      const auto& [from, to] = std::tie(holders[i - 1], holders[i]);
+      if ((from != name && to != name) || !has_left_with(witness, from, credential) ||
+          owner_of(credential) == from)
+        continue;
+      doubts_[from == name ? to : from].ledgers[witness.node] =
+          joined(std::array<std::string, 5>{to, "got", credential, "from", from}, " ");
+    }
+  }
+}
+
+// About a subject's last login, are_one() has decided.
+void Persons::guess_by_logins(const Witness& witness, const std::string& name) {
+  for (const std::string& subject : value_at(witness.subjects, in_lower_case(name))) {
+    const bool is_last = logs_in_as(subject, name);
+    const auto names_it = [&](const Witness& one) {
+      return !one.policy.in_force().owner_of(subject).empty();
+    };
+    if (is_last && do_enough_say(Unread::disagree, names_it)) continue;
+    doubts_[subject].ledgers[witness.node] = "it has logged in as " + name;
+    doubts_[subject].is_refused |= is_last;
+  }
+  for (const auto& [login, time_ms] : value_at(witness.logins, name)) {
+    if (!logs_in_as(name, login.second) && is_in_policy(login.second))
+      doubts_[login.second].ledgers[witness.node] = name + " has logged in under that name";
+  }
+}
+
+std::vector<revocation::Doubt> Persons::take_doubts(const Names& revoked) {
+  for (const auto& [identity, witness] : witnesses_) {
+    for (const std::string& name : revoked) {
+      guess_by_policy(witness, name);
+      guess_by_logins(witness, name);
+    }
   }
   std::vector<revocation::Doubt> all;
-  for (auto& [name, ledgers] : others) {
-    if (person.requesters.contains(name) || spared_.contains(name)) continue;
-    all.push_back({printable(is_subject(name) ? name : "person:" + name),
-                   std::move(ledgers),
-                   {statement::RevocationType::person, 1, name}});
+  for (auto& [name, doubt] : std::exchange(doubts_, {})) {
+    if (name.empty() || revoked.contains(name) || (spared_.contains(name) && !doubt.is_refused))
+      continue;
+    doubt.certificate = printable(is_subject(name) ? name : "person:" + name);
+    doubt.entry = {statement::RevocationType::person, 1, name};
+    for (auto& [node, why] : doubt.ledgers) why = printable(why);
+    all.push_back(std::move(doubt));
   }
   return all;
-}
-
-bool Persons::may_have_unknown_subject(const Names& requesters) const {
-  return std::ranges::any_of(issuers_of_logins_, [&](const std::string& issuer) {
-    return std::ranges::none_of(
-        requesters, [&](const std::string& one) { return one.starts_with(issuer + ":"); });
-  });
-}
-
-Ownership judge_ownership(const ClaimedCertificate& certificate,
-                          const std::set<std::string>& revoked, const Coverage& coverage,
-                          const Witnesses& witnesses) {
-  if (QUORATE_PLANTED(one_ledger_decides)) return Ownership::proven;
-  return OwnershipJudge(certificate, revoked, coverage, witnesses).run();
 }
 
 }  // namespace quorate::trust

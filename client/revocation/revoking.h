@@ -85,7 +85,7 @@ struct Keeper {
   // Has the root sign it. A refusal fails with the nodes' code, from 100 on.
   std::function<Result<attestation::Envelope>(const NextList&)> sign_list;
   // Pulls the ledgers, and reads all copies. Empty: nothing is looked up. Each call also seeks the
-  // people among the names that the earlier ones have found.
+  // names that the earlier ones have found.
   std::function<Result<Found>(const Counted&)> find_certificates = {};
 };
 

@@ -5,9 +5,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
-#include "proto/acme/evidence.h"
 #include "proto/ssh/ssh_certificate.h"
-#include "proto/statement/request.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::trust {
@@ -56,26 +54,39 @@ std::uint64_t add_certificate_terms(const record::Record& record, const FindText
   } else {
     terms.all.push_back({Field::serial, std::to_string(ssh::derived_serial(verdict.root_id, id))});
   }
-  if (!validity || terms.requester.empty() || !is_printable(terms.requester))
-    terms.all.push_back({Field::erased});
+  // Which roots sign which kinds, and the profiles that bound the life of what was erased.
+  std::string fact = as_term(verdict.root_id) + static_cast<char>(verdict.kind);
+  if (!validity && text(verdict.profile) != nullptr) fact += text_of(verdict.profile);
+  terms.all.push_back({Field::fact, std::move(fact)});
+  if (!validity) terms.all.push_back({Field::erased});
   if (!validity) return latest_end_s(record, text);
   add_statement_terms(*asked, terms);
   return validity->valid_before;
 }
 
-void add_evidence_terms(const record::SeenEvidence& evidence, const FindText& text,
-                        RecordTerms& terms) {
-  const Bytes* const data = text(evidence.data);
-  const Bytes* const name = text(evidence.person);
-  terms.all.push_back({Field::person, person_term(name != nullptr ? text_of(*name) : "erased")});
-  if (evidence.type == request::approval) return;
-  if (name != nullptr && terms.requester.empty()) terms.requester = text_of(*name);
-  if (data == nullptr) return;
-  if (const ByteView key = signing_key_in(evidence.type, *data); !key.empty()) {
-    terms.all.push_back({Field::key, ssh::PublicKey::fingerprint_of_blob(key)});
-  } else if (const auto ordered = acme::evidence_behind(evidence.type, *data)) {
-    terms.all.push_back({Field::person, acme::requester_name(ordered->order.terms.account)});
+Term name_term(const std::string& name, std::uint64_t time_s = 0) {
+  return {requester::is_key(name) ? Field::key : Field::person, person_term(name), time_s};
+}
+
+void add_author_terms(const Author& author, RecordTerms& terms) {
+  terms.all.push_back({Field::person, person_term(author.name.empty() ? "erased" : author.name)});
+  if (author.name.empty() || !is_printable(author.name) || !author.credential)
+    terms.all.push_back({Field::erased});
+  std::string use = author.name + "\n" + (author.credential ? author.credential->id : "");
+  if (author.credential && author.credential->token) {
+    for (const std::string& key : search_keys(*author.credential))
+      terms.all.push_back({Field::claim, key});
+    // Many claims differ in every token. Addresses and truth values seldom do.
+    use.append("\n").append(author.credential->token->issuer.value_or(""));
+    for (const auto& [claim, values] : author.credential->token->claims) {
+      const std::string value = values.size() == 1 ? values.front() : "";
+      use.append("\n").append(claim);
+      if (value == "true" || value.find('@') != value.npos) use.append("=").append(value);
+    }
+  } else if (author.credential && author.is_requester()) {
+    terms.all.push_back(name_term(author.credential->id));
   }
+  terms.all.push_back({Field::use, std::move(use)});
 }
 
 class RequestSelector {
@@ -120,8 +131,6 @@ Query query_for(const Sought& sought, std::uint64_t living_s) {
       } else {
         query.terms.insert({Field::serial, one.value.substr(one.value.rfind(':') + 1)});
       }
-    } else if (one.type == statement::RevocationType::person) {
-      query.terms.insert({Field::person, person_term(one.value), living_s});
     } else if (one.type == statement::RevocationType::key) {
       query.terms.insert({Field::key, one.value, living_s});
     } else if (const auto id = from_hex_exactly<32>(one.value)) {
@@ -151,55 +160,31 @@ RecordTerms terms_of(const record::Record& record, const FindText& text) {
     if (verdict->document != record::Hash{})
       terms.all.push_back({Field::document, as_term(verdict->document)});
     if (verdict->code != 0) terms.all.push_back({Field::code, std::to_string(verdict->code)});
-    for (const record::SeenEvidence& one : verdict->evidence) add_evidence_terms(one, text, terms);
+    const std::vector<Author> authors = authors_of(record, text);
+    for (const Author& author : authors) add_author_terms(author, terms);
+    if (std::ranges::none_of(authors, &Author::is_requester)) terms.all.push_back({Field::erased});
     const std::uint64_t end_s =
         is_certificate(*verdict) ? add_certificate_terms(record, text, terms) : 0;
     for (Term& term : terms.all) term.time_s = end_s;
-  } else if (std::holds_alternative<record::Ceremony>(record.body) ||
-             std::holds_alternative<record::People>(record.body)) {
+  } else if (std::holds_alternative<record::Ceremony>(record.body)) {
     terms.all.push_back({Field::background});
+  } else if (std::holds_alternative<record::People>(record.body)) {
+    terms.all.push_back({Field::background, "people"});
   }
   terms.all.push_back({Field::time, "", record.time_ms / 1000});
   return terms;
 }
 
-bool TermFinder::needs_policies(const record::Record& record) {
-  const auto* verdict = std::get_if<record::Verdict>(&record.body);
-  if (verdict == nullptr) return std::holds_alternative<record::People>(record.body);
-  return std::ranges::count(verdict->evidence, request::oidc, &record::SeenEvidence::type) > 0;
+Query background_query(const Names& names) {
+  Query query{{{Field::background}, {Field::fact}}};
+  for (const std::string& name : names)
+    query.terms.insert({Field::claim, requester::search_key(name)});
+  return query;
 }
 
-RecordTerms TermFinder::terms_of(const record::Record& record, const FindText& text) {
-  if (const auto* change = std::get_if<record::People>(&record.body)) {
-    for (const record::Hash& salted_hash : {change->before, change->now}) {
-      if (const Bytes* policy = text(salted_hash))
-        people_.see_policy(*policy, KnownPeople::Age::former);
-    }
-  }
-  RecordTerms terms = trust::terms_of(record, text);
-  const auto* verdict = std::get_if<record::Verdict>(&record.body);
-  if (verdict == nullptr) return terms;
-  for (const record::SeenEvidence& evidence : verdict->evidence) {
-    const Bytes* const name = text(evidence.person);
-    const Bytes* const data = text(evidence.data);
-    if (name == nullptr) continue;
-    const ByteView kept = data != nullptr ? ByteView(*data) : ByteView();
-    for (std::string& fact : people_.facts_in(text_of(*name), evidence.type, kept))
-      terms.all.push_back({Field::fact, std::move(fact)});
-  }
-  if (!is_certificate(*verdict)) return terms;
-  // Which roots sign which kinds, and the profiles that bound the life of what was erased.
-  std::string fact = as_term(verdict->root_id) + static_cast<char>(verdict->kind);
-  if (text(verdict->request_id) == nullptr && text(verdict->profile) != nullptr)
-    fact += text_of(verdict->profile);
-  terms.all.push_back({Field::fact, std::move(fact)});
-  return terms;
-}
-
-Query background_query() { return {{{Field::background}, {Field::fact}}}; }
-
-Result<Sought> select_for(Sought sought, const SearchedRoots& roots, std::uint64_t now_s,
-                          const Select& select) {
+Result<std::set<record::Hash>> select_for(const Sought& sought, const Names& people,
+                                          const SearchedRoots& roots, std::uint64_t now_s,
+                                          const Select& select) {
   const std::uint64_t living_s = now_s - std::min(now_s, clock_tolerance_s);
   Query first = query_for(sought, living_s);
   if (sought.revoked.empty()) {
@@ -208,30 +193,27 @@ Result<Sought> select_for(Sought sought, const SearchedRoots& roots, std::uint64
     for (const X509Root& root : roots.x509)
       first.terms.insert({Field::root, as_term(root.id), living_s});
   }
-  Query related;    // renewals for the same key, and other uses of a chosen serial
-  Query of_others;  // whoever else ever had one of their keys certified
-  for (const Revocable& one : sought.revoked) {
-    if (one.type == statement::RevocationType::person && !names_one_certificate(one))
-      of_others.except.insert(one.value);
+  for (const std::string& name : people) {
+    first.terms.insert(name_term(name, living_s));
+    first.terms.insert({Field::claim, requester::search_key(name), living_s});
   }
+  Query related;  // other certificates for the same key, and other uses of a chosen serial
   RequestSelector requests(select);
   QUORATE_CHECK(requests.add(first, [&](const auto& record, const FindText& text) {
     const RecordTerms terms = terms_of(record, text);
     for (const Term& term : terms.all) {
       if (term.field == Field::serial && terms.is_serial_chosen)
         related.terms.insert({term.field, term.value});
-      if (term.field != Field::key) continue;
-      if (terms.is_x509) related.terms.insert({term.field, term.value, living_s});
-      if (!terms.is_x509 && !of_others.except.empty())
-        of_others.terms.insert({term.field, term.value});
+      const Term living{term.field, term.value, living_s};
+      if (term.field == Field::key && (terms.is_x509 || !people.empty()) &&
+          !first.terms.contains(living))
+        related.terms.insert(living);
     }
   }));
   QUORATE_CHECK(requests.add(related));
-  QUORATE_CHECK(requests.add(of_others));
   QUORATE_CHECK(requests.add({{{Field::erased, "", living_s}}}));
-  QUORATE_CHECK(select(background_query(), {}));
-  sought.wholly_shown = requests.take_ids();
-  return sought;
+  QUORATE_CHECK(select(background_query(people), {}));
+  return requests.take_ids();
 }
 
 Status select_for(const certs::Filter& filter, const SearchedRoots& roots, std::uint64_t now_s,

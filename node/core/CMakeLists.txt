@@ -7,5 +7,5 @@ quorate_module(node/core
          quorate::node_config quorate::node_custody quorate::node_ledger quorate::node_policy quorate::node_replication
          quorate::node_revocation quorate::node_store quorate::platform_containers quorate::platform_sql quorate::proto_ceremony
          quorate::proto_encoding quorate::proto_ledger quorate::proto_oidc quorate::proto_ssh quorate::proto_statement
-         quorate::proto_acme quorate::proto_release quorate::proto_wire quorate::proto_x509
+         quorate::proto_acme quorate::proto_release quorate::proto_requester quorate::proto_wire quorate::proto_x509
   PRIVATE quorate::platform_text quorate_version sodium)

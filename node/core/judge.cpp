@@ -186,8 +186,7 @@ Answered<const policy::AcmeRules*> Judge::judge_order(const acme::Terms& terms,
   judged.statement = trial;
   judged.way = policy::Way::order;
   judged.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
-  QUORATE_CHECK(check_not_revoked(judged.requester->person));
-  QUORATE_CHECK(check_not_revoked(acme::requester_name(terms.account)));
+  QUORATE_CHECK(check_names({acme::requester_name(terms.account)}));
   QUORATE_CHECK(to_be_signed(judged));  // what the root's terms forbid
   QUORATE_TRY(const std::uint64_t time_ms, journal_.judging_time_ms(now.wall_ms));
   QUORATE_CHECK(judge_policy(judged, time_ms, policy::ListAdds::nothing));
@@ -275,8 +274,7 @@ Status Judge::identify_subscriber(Judged& judged, const Root& root, const Time& 
                                                  : Demand{~acme::Methods{0}, members.threshold}));
   QUORATE_CHECK(acme::check_request(evidence, judged.request.statement));
   judged.requester = subscriber_called(policy_.person_of_account(acme::thumb(terms.account)));
-  // The caller looks up the person. An account stays revoked when a policy gives it to somebody.
-  return check_not_revoked(acme::requester_name(terms.account));
+  return Done{};
 }
 
 Status Judge::judge_requester(Judged& judged, const Root& root, const Time& time) {
@@ -288,12 +286,7 @@ Status Judge::judge_requester(Judged& judged, const Root& root, const Time& time
   QUORATE_CHECK(statement::check_fields(asked, root.record.public_key()));
   // The root's terms, too, are nothing that a policy could change.
   if (holder_of(asked) != nullptr) QUORATE_CHECK(to_be_signed(judged));
-  for (const request::Requester& item : judged.requester->requesters) {
-    QUORATE_CHECK(check_not_revoked(item.person, item.key));
-    if (!item.token) continue;
-    for (const std::string& other : policy_.other_names_of(*item.token))
-      QUORATE_CHECK(check_not_revoked(other));
-  }
+  QUORATE_CHECK(check_requester_not_revoked(judged));
   return held_trust_.check_revoked(asked, judged.statement_id);
 }
 
@@ -400,6 +393,31 @@ Status Judge::check_not_revoked(const std::string& person,
   QUORATE_TRY(const bool revoked, is_revoked(person, key));
   if (!revoked) return Done{};
   return fail(Code::revoked, person + " is on the revocation list, by name or by key");
+}
+
+Status Judge::check_requester_not_revoked(const Judged& judged) {
+  QUORATE_TRY(const layout::Hash lists, held_trust_.trusted());
+  if (lists == layout::Hash{}) return Done{};
+  // The name in the verdict, which may be one of node.toml.
+  QUORATE_CHECK(check_not_revoked(judged.requester->person));
+  for (const request::Requester& item : judged.requester->requesters) {
+    if (judged.is_trial) return check_names({item.key->fingerprint()});
+    const auto& [type, data] = judged.request.evidence[item.evidence];
+    QUORATE_TRY(const requester::Credential credential, requester::read_credential(type, data));
+    QUORATE_CHECK(check_names(credential));
+  }
+  return Done{};
+}
+
+Status Judge::check_names(const requester::Credential& credential) {
+  if (QUORATE_PLANTED(revoked_account_orders) && credential.id.starts_with("ACME:")) return Done{};
+  for (const auto& [type, name] : names_of(credential, policy_.people()).revocable()) {
+    QUORATE_TRY(const bool revoked, held_trust_.is_revoked(type, name));
+    if (!revoked) continue;
+    return fail(Code::revoked, (type == statement::RevocationType::key ? "the key " : "") + name +
+                                   " is on the revocation list");
+  }
+  return Done{};
 }
 
 Result<Bytes> Judge::to_be_signed(const Judged& judged) {

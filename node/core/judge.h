@@ -128,6 +128,8 @@ class Judge {
   Status identify_requester(Judged& judged, const Time& time);
   Status identify_subscriber(Judged& judged, const Root& root, const Time& time);
   Status judge_requester(Judged& judged, const Root& root, const Time& time);
+  Status check_requester_not_revoked(const Judged& judged);
+  Status check_names(const requester::Credential& credential);
   Status find_stored_approval(Judged& judged, std::uint64_t time_ms);
   Status judge_policy(Judged& judged, std::uint64_t time_ms, policy::ListAdds adds);
   Status judge_list(Judged& judged, std::uint64_t time_ms);

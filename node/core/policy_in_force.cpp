@@ -1,28 +1,57 @@
 #include "node/core/policy_in_force.h"
 
 #include "crypto/base/printable.h"
+#include "crypto/base/probe.h"
 #include "node/core/rate_limits.h"
+#include "proto/requester/people_parts.h"
 
 namespace quorate::node {
 
-// The salted hash in force is used again, so that a start does not store all people once more.
-Status PolicyInForce::record_people(const std::string& before, const std::string& now_json,
-                                    std::uint64_t from, const Now& now) {
+namespace {
+
+std::vector<std::string> texts_in(const std::vector<store::ErasableText>& stored) {
+  std::vector<std::string> texts;
+  texts.reserve(stored.size());
+  for (const store::ErasableText& one : stored) texts.emplace_back(text_of(one.text));
+  return texts;
+}
+
+}  // namespace
+
+// A text in force keeps its salted hash, so that neither a start nor a change stores it once more.
+Status PolicyInForce::record_people(const std::string& people_json, const Now& now) {
+  constexpr std::uint64_t max_replaced_bytes = std::uint64_t{4} << 20;
   store::Texts texts(store_.database());
+  QUORATE_TRY(std::vector<store::ErasableText> before, texts.people_in_force());
+  std::erase_if(before, [](const store::ErasableText& one) {
+    return record::salted_hash(one.salt, one.text) != one.salted_hash;
+  });
+  QUORATE_TRY(const auto replaced, texts.replaced_people(max_replaced_bytes));
+  const std::size_t part_size =
+      QUORATE_SOMETIMES("core: people in small parts") ? 256 : requester::part_size;
+  const requester::PeopleChange change =
+      requester::plan_change(people_json, texts_in(before), texts_in(replaced), part_size);
+
+  std::map<std::string_view, const store::ErasableText*> stored;
+  for (const store::ErasableText& one : before) stored.emplace(text_of(one.text), &one);
   TextSalter salter(journal_.salts());
-  QUORATE_TRY(std::optional<store::ErasableText> in_force, texts.people_in_force());
-  const auto keep = [&](const std::string& people) -> Result<record::Hash> {
-    if (!in_force || text_of(in_force->text) != people ||
-        record::salted_hash(in_force->salt, in_force->text) != in_force->salted_hash) {
-      salter.salted_hash(bytes_of(people));
-      in_force = salter.texts().back();
-      QUORATE_CHECK(texts.keep_shared(store::Texts::Shared::people, {&*in_force, 1}, from));
-    }
-    return in_force->salted_hash;
-  };
-  QUORATE_TRY(const record::Hash hash_before, keep(before));
-  QUORATE_TRY(const record::Hash hash_now, keep(now_json));
-  return journal_.people({hash_before, hash_now}, now.wall_ms);
+  std::vector<store::ErasableText> parts;
+  for (const std::string& text : change.parts) {
+    const auto found = stored.find(text);
+    if (found == stored.end()) salter.salted_hash(bytes_of(text));
+    parts.push_back(found == stored.end() ? salter.texts().back() : *found->second);
+  }
+  QUORATE_TRY(const ledger::Tree tree, ledger_.tree());
+  // The first record of the change is the last that needs the people before it.
+  QUORATE_CHECK(texts.keep_shared(store::Texts::Shared::people, parts, tree.size + 1));
+  const bool are_whole =
+      before.size() == 1 && parts.size() == 1 && before.front().text.size() <= requester::part_size;
+  for (const std::size_t index : change.to_record) {
+    const record::Hash& hash = parts[index].salted_hash;
+    QUORATE_CHECK(
+        journal_.people({are_whole ? before.front().salted_hash : hash, hash}, now.wall_ms));
+  }
+  return Done{};
 }
 
 // Verdicts have a profile's hash.
@@ -42,11 +71,8 @@ Status PolicyInForce::take(PolicyFiles files, const std::function<Status()>& bes
   if (next.policies() != policy().policies()) {
     QUORATE_CHECK(journal_.policy_change({policy().policies(), next.policies()}, now.wall_ms));
   }
-  if (next.people_json() != policy().people_json()) {
-    QUORATE_TRY(const ledger::Tree tree, ledger_.tree());
-    // The record of the change is the last that needs the people before it.
-    QUORATE_CHECK(record_people(policy().people_json(), next.people_json(), tree.size + 1, now));
-  }
+  if (next.people_json() != policy().people_json())
+    QUORATE_CHECK(record_people(next.people_json(), now));
   QUORATE_TRY(const ledger::Tree recorded, ledger_.tree());
   QUORATE_CHECK(keep_profiles(next, recorded.size));
   QUORATE_CHECK(beside());
@@ -72,7 +98,7 @@ Status PolicyInForce::take_unrecorded(PolicyFiles files) {
 }
 
 Status PolicyInForce::record_at_start(std::uint64_t from, const Now& now) {
-  QUORATE_CHECK(record_people(policy().people_json(), policy().people_json(), from, now));
+  QUORATE_CHECK(record_people(policy().people_json(), now));
   return keep_profiles(policy(), from);
 }
 

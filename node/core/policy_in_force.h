@@ -54,9 +54,7 @@ class PolicyInForce {
   };
 
   void put_in_force(PolicyFiles files);
-  // `from`: the first leaf under which those before them are no longer in force.
-  Status record_people(const std::string& before, const std::string& now_json, std::uint64_t from,
-                       const Now& now);
+  Status record_people(const std::string& people_json, const Now& now);
   Status keep_profiles(const policy::Policy& policy, std::uint64_t from);
 
   store::Store& store_;

@@ -427,16 +427,17 @@ std::optional<std::string> claim_key(const ssh::PublicKey& key, const Location& 
   if (const Location* first = earlier_place("key " + fingerprint, place, contents))
     return taken_by("key", fingerprint, contents.keys.at(key), *first, place);
   contents.keys.emplace(key, person.name);
+  contents.owners.emplace(fingerprint, person.name);
   person.keys.push_back(key);
   return std::nullopt;
 }
 
 std::optional<std::string> claim_subject(const Subject& subject, const Location& place,
                                          Person& person, Contents& contents) {
-  const std::string what = "subject " + subject.issuer + ":" + subject.subject;
-  if (const Location* first = earlier_place(what, place, contents))
-    return taken_by("subject", "this one", contents.subjects.at(subject), *first, place);
-  contents.subjects.emplace(subject, person.name);
+  const std::string name = subject.issuer + ":" + subject.subject;
+  if (const Location* first = earlier_place("subject " + name, place, contents))
+    return taken_by("subject", "this one", contents.owners.at(name), *first, place);
+  contents.owners.emplace(name, person.name);
   person.subjects.push_back(subject);
   return std::nullopt;
 }
@@ -445,9 +446,10 @@ std::optional<std::string> claim_account(const std::string& thumb, const Locatio
                                          Person& person, Contents& contents) {
   if (!acme::account_of_thumb(thumb))
     return "thumbprints of account keys, as `quorate acme account` prints them";
+  const std::string name = std::string(acme::requester_prefix) + thumb;
   if (const Location* first = earlier_place("account " + thumb, place, contents))
-    return taken_by("account", "this one", contents.accounts.at(thumb), *first, place);
-  contents.accounts.emplace(thumb, person.name);
+    return taken_by("account", "this one", contents.owners.at(name), *first, place);
+  contents.owners.emplace(name, person.name);
   person.accounts.push_back(thumb);
   return std::nullopt;
 }

@@ -83,6 +83,11 @@ Check first_breach(const Case& asked) {
   return wrong;
 }
 
+std::optional<std::string> find_owner(const Contents& contents, const std::string& credential) {
+  const auto found = contents.owners.find(credential);
+  return found == contents.owners.end() ? std::nullopt : std::optional(found->second);
+}
+
 std::string rule_at(const Contents& contents, const Location& place, const std::string& key) {
   return place.line == 0 ? contents.file + ": no profile" : place.text() + ": " + key;
 }
@@ -117,22 +122,18 @@ std::optional<std::string> Policy::person_of(const ssh::PublicKey& key) const {
 }
 
 std::string Policy::person_of_token(const std::string& issuer, const std::string& subject) const {
-  const auto found = contents_->subjects.find(Subject{issuer, subject});
-  return found == contents_->subjects.end() ? issuer + ":" + subject : found->second;
-}
-
-std::vector<std::string> Policy::other_names_of(const request::TokenFacts& token) const {
-  if (has_person(token.person)) return {token.issuer + ":" + token.subject};
-  const Identity said =
-      subject::identity_of(token.person, &token, contents_->issuer(token.issuer)->naming());
-  return {said.email.text, in_lower_case(said.email.text), in_lower_case(said.email_local.text),
-          said.account.text};
+  const std::string name = issuer + ":" + subject;
+  return find_owner(*contents_, name).value_or(name);
 }
 
 std::string Policy::person_of_account(const std::string& thumb) const {
-  const auto found = contents_->accounts.find(thumb);
-  return found == contents_->accounts.end() ? std::string(acme::requester_prefix) + thumb
-                                            : found->second;
+  const std::string name = std::string(acme::requester_prefix) + thumb;
+  return find_owner(*contents_, name).value_or(name);
+}
+
+requester::People Policy::people() const {
+  return {[this](const std::string& name) { return find_owner(*contents_, name).value_or(""); },
+          contents_->issuers};
 }
 
 const AcmeRules* Policy::acme_rules(std::string_view root, std::string_view profile) const {

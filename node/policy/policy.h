@@ -26,6 +26,7 @@
 #include "node/store/releases.h"
 #include "proto/ledger/salted_hash.h"
 #include "proto/oidc/discovery.h"
+#include "proto/requester/names.h"
 #include "proto/statement/evidence.h"
 #include "proto/statement/statement.h"
 #include "proto/wire/details.h"
@@ -118,11 +119,10 @@ class Policy final : public request::People {
   std::optional<std::string> person_of(const ssh::PublicKey& key) const override;
   // The person whom the file gives this subject, else `ISSUER:SUBJECT`, which is nobody's name.
   std::string person_of_token(const std::string& issuer, const std::string& subject) const;
-  // Under which names beside that one its bearer may be revoked: `ISSUER:SUBJECT`, or else, if the file
-  // has no name for the bearer, the verified address and the account that it gives.
-  std::vector<std::string> other_names_of(const request::TokenFacts& token) const;
   // The person whom the file gives this ACME account, else `ACME:THUMB`, which is nobody's name.
   std::string person_of_account(const std::string& thumb) const;
+  // For requester::names_of(). It points into this Policy.
+  requester::People people() const;
   // Null unless this root has such a profile, with [profile.acme]: judge() then says what is wrong.
   // It lives as long as this Policy.
   const AcmeRules* acme_rules(std::string_view root, std::string_view profile) const;

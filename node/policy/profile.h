@@ -179,9 +179,8 @@ struct Contents {
   std::vector<Group> groups;
   std::vector<oidc::Issuer> issuers;
   std::vector<Profile> profiles;
-  std::map<ssh::PublicKey, std::string> keys;                      // to their persons
-  std::map<Subject, std::string> subjects;                         // to their persons
-  std::map<std::string, std::string> accounts;                     // to their persons
+  std::map<ssh::PublicKey, std::string> keys;  // to their persons
+  std::map<std::string, std::string> owners;   // by requester::Names::credential
   std::map<std::string, std::size_t> person_places, group_places;  // by name
   std::map<std::string, LoginRule> login_rules;                    // by the issuer's name
   std::vector<details::Login> logins;

@@ -283,11 +283,11 @@ std::string what_is_lacking(const Profile& profile, const Contents& contents, co
     return what_is_lacking(profile, contents,
                            requesters_of(profile, contents, is_out, request::evidence_limit),
                            is_out);
-  const auto can_order = [&](const auto& account) {
-    return is_member(account.second, profile.groups, contents) &&
-           !is_out(account.second, std::nullopt);
+  const auto can_order = [&](const Person& person) {
+    return !person.accounts.empty() && is_member(person.name, profile.groups, contents) &&
+           !is_out(person.name, std::nullopt);
   };
-  if (profile.groups.empty() || std::ranges::any_of(contents.accounts, can_order)) return {};
+  if (profile.groups.empty() || std::ranges::any_of(contents.persons, can_order)) return {};
   return "nobody in " + listed(profile.groups) + " has an `acme` account";
 }
 

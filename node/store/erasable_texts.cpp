@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <set>
 
 #include "proto/ledger/salted_hash.h"
 
@@ -143,17 +144,16 @@ Status Texts::keep_shared(Shared kind, std::span<const ErasableText> texts, std:
       const std::vector<ErasableText> before,
       database_.all(read_without_text,
                     "SELECT hash, salt FROM shared_text WHERE until IS NULL ORDER BY number"));
-  const auto is_among = [](std::span<const ErasableText> all, const ErasableText& one) {
-    return std::ranges::find(all, one.salted_hash, &ErasableText::salted_hash) != all.end();
-  };
+  std::set<Hash> to_add;
+  for (const ErasableText& text : texts) to_add.insert(text.salted_hash);
   for (const ErasableText& text : before) {
     const Shared its_kind = text.salt == without_salt ? Shared::profiles : Shared::people;
-    if (its_kind != kind || is_among(texts, text)) continue;
+    if (to_add.erase(text.salted_hash) > 0 || its_kind != kind) continue;
     QUORATE_CHECK(
         database_.run("UPDATE shared_text SET until = ?2 WHERE hash = ?1", text.salted_hash, from));
   }
   for (const ErasableText& text : texts) {
-    if (is_among(before, text)) continue;
+    if (!to_add.contains(text.salted_hash)) continue;
     QUORATE_TRY(Query put,
                 database_.query("INSERT INTO shared_text (number, hash, since, salt, text)"
                                 " VALUES ((SELECT coalesce(max(number), 0) + 1"
@@ -165,11 +165,20 @@ Status Texts::keep_shared(Shared kind, std::span<const ErasableText> texts, std:
   return Done{};
 }
 
-Result<std::optional<ErasableText>> Texts::people_in_force() {
-  return database_.first(row_of<ErasableText, Hash, ByteArray<16>, Bytes>,
-                         "SELECT hash, salt, text FROM shared_text WHERE until IS NULL AND salt <> "
-                         "?1 ORDER BY number DESC LIMIT 1",
-                         without_salt);
+Result<std::vector<ErasableText>> Texts::people_in_force() {
+  return database_.all(row_of<ErasableText, Hash, ByteArray<16>, Bytes>,
+                       "SELECT hash, salt, text FROM shared_text WHERE until IS NULL AND salt <> ?1"
+                       " ORDER BY number",
+                       without_salt);
+}
+
+Result<std::vector<ErasableText>> Texts::replaced_people(std::uint64_t max_bytes) {
+  return database_.all(
+      row_of<ErasableText, Hash, ByteArray<16>, Bytes>,
+      "SELECT hash, salt, text FROM shared_text WHERE number IN (SELECT number FROM (SELECT number,"
+      " sum(length(text)) OVER (ORDER BY until DESC, number) AS total FROM shared_text"
+      " WHERE until IS NOT NULL AND salt <> ?1) AS newest WHERE total <= ?2) ORDER BY number",
+      without_salt, max_bytes);
 }
 
 Result<std::optional<Text>> Texts::find(const Hash& salted_hash) {

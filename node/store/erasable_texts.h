@@ -93,7 +93,9 @@ class Texts {
   // These take the place of the others of their kind, from leaf `from` on. The leaf before may
   // name both.
   Status keep_shared(Shared kind, std::span<const ErasableText> texts, std::uint64_t from);
-  Result<std::optional<ErasableText>> people_in_force();
+  Result<std::vector<ErasableText>> people_in_force();
+  // The newest of the others, the oldest of those first.
+  Result<std::vector<ErasableText>> replaced_people(std::uint64_t max_bytes);
   // A shared text, or any text of a leaf from before layout 4.
   Result<std::optional<Text>> find(const Hash& salted_hash);
 

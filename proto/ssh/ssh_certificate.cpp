@@ -355,13 +355,17 @@ Result<Bytes> to_be_signed(const CertificateFields& fields, const PublicKey& ca,
       .bytes();
 }
 
-Result<PublicKey> plain_key(ByteView blob) {
+Result<Bytes> plain_key_blob(ByteView blob) {
   Reader reader(blob);
   const Result<CertificateKind> kind = read_kind(reader);
-  if (!kind) return PublicKey::parse(blob);
+  if (!kind) return Bytes(blob.begin(), blob.end());
   QUORATE_CHECK(reader.string(certificate_limit, "the nonce"));
-  QUORATE_TRY(const Bytes subject, read_subject(reader, *kind));
-  return PublicKey::parse(subject);
+  return read_subject(reader, *kind);
+}
+
+Result<PublicKey> plain_key(ByteView blob) {
+  QUORATE_TRY(const Bytes plain, plain_key_blob(blob));
+  return PublicKey::parse(plain);
 }
 
 Bytes certificate(ByteView to_be_signed, ByteView signature_blob) {

@@ -98,6 +98,8 @@ Bytes certificate(ByteView to_be_signed, ByteView signature_blob);
 // one in place of the key. Nothing else of the certificate is read, and nothing is verified: not its
 // CA, nor its validity. Fails as PublicKey::parse().
 Result<PublicKey> plain_key(ByteView blob);
+// Its blob, unchecked.
+Result<Bytes> plain_key_blob(ByteView blob);
 
 struct ParsedCertificate {
   CertificateFields fields;

@@ -43,15 +43,20 @@ Unexpected<Error> larger_than_limit() {
   return fail(Code::too_large, "more than " + std::to_string(sshsig_limit) + " bytes");
 }
 
-Result<Sshsig> read(ByteView blob) {
-  Reader reader(blob);
+Result<Bytes> read_up_to_key(Reader& reader) {
   QUORATE_TRY(const ByteView found_magic, reader.raw(magic_preamble.size(), "the magic"));
   if (text_of(found_magic) != magic_preamble)
     return fail(Code::malformed, "does not begin with SSHSIG");
   QUORATE_TRY(const std::uint32_t found_version, reader.u32("the version"));
   if (found_version != version) return fail(Code::malformed, "its version is not 1");
   QUORATE_TRY(const ByteView key_blob, reader.string(certificate_limit, "the public key"));
-  QUORATE_TRY(PublicKey key, plain_key(key_blob));
+  return plain_key_blob(key_blob);
+}
+
+Result<Sshsig> read(ByteView blob) {
+  Reader reader(blob);
+  QUORATE_TRY(const Bytes key_blob, read_up_to_key(reader));
+  QUORATE_TRY(PublicKey key, PublicKey::parse(key_blob));
   QUORATE_TRY(std::string name_space, reader.text(name_space_limit, "the namespace"));
   if (name_space.empty()) return fail(Code::malformed, "the namespace is empty");
   QUORATE_TRY(const ByteView reserved, reader.string(0, "the reserved field"));
@@ -86,6 +91,11 @@ Result<Sshsig> Sshsig::parse_blob(ByteView blob) {
   Result<Sshsig> sshsig = blob.size() > sshsig_limit ? larger_than_limit() : read(blob);
   if (!sshsig) return no_form(std::move(sshsig).error());
   return sshsig;
+}
+
+Result<Bytes> Sshsig::key_blob(ByteView blob) {
+  Reader reader(blob);
+  return read_up_to_key(reader);
 }
 
 // May be larger than the blob that is sent on, which has the key in place of its certificate.

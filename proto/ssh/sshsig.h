@@ -41,6 +41,8 @@ struct Sshsig {
   // was made for, and blob() has that: the signature is the same.
   static Result<Sshsig> parse_blob(ByteView blob);
   static Result<Sshsig> parse_armour(std::string_view text);
+  // The first step of parse_blob(): the blob of `key`, without the costly check of its numbers.
+  static Result<Bytes> key_blob(ByteView blob);
   // Whether parse_armour() is the reader for this text.
   static bool is_armour(std::string_view text);
 

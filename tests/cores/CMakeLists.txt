@@ -9,3 +9,11 @@ quorate_test(cores_test
   LINK quorate::node_core quorate::node_custody quorate::client_signing quorate::client_ceremony quorate::sim_world
        quorate::proto_ssh quorate::proto_statement quorate::proto_ceremony quorate::proto_acme quorate::client_rpc
        quorate::node_ledger quorate_test_provider_key)
+
+quorate_test(cores_revocation_rule_test SOURCES quorum_fixture.cpp revocation_rule_test.cpp
+  LINK quorate::client_ceremony quorate::client_revocation quorate::node_core quorate::sim_world quorate_test_provider_key)
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  add_test(NAME cores_revocation_rule_at_length COMMAND cores_revocation_rule_test)
+  set_tests_properties(cores_revocation_rule_at_length PROPERTIES
+    TIMEOUT 3600 COST 600 LABELS heavy ENVIRONMENT QUORATE_TEST_COMPANIES=1000)
+endif()

@@ -16,6 +16,7 @@ void sshsig(ByteView input) {
   const auto sshsig = ssh::Sshsig::parse_blob(input);
   if (!sshsig) return refused(sshsig.error(), {Code::evidence_malformed});
   if (sshsig->blob().size() == input.size()) same(sshsig->blob(), input);  // it had no certificate
+  same(ssh::Sshsig::key_blob(input).value(), sshsig->key.blob());
   printable(sshsig->name_space);
   const auto again = ssh::Sshsig::parse_armour(sshsig->armour());
   QUORATE_INVARIANT(again && *again == *sshsig);

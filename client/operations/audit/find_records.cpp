@@ -106,16 +106,21 @@ Status select_wanted(const Wanted& wanted, const trust::Select& select) {
 CommandResult<std::set<std::string>> find_who(const Client& client,
                                               const std::vector<audit::Replica>& replicas,
                                               const std::string& typed) {
-  trust::Witnesses witnesses;
-  const RecordReader reader(client, replicas, records_with(trust::background_query()));
-  for (const audit::Replica& replica : replicas) {
-    trust::Ledger ledger{replica.node(), owner_of(replica, client.roster()).identity, false, {}};
-    QUORATE_CHECK(reader.read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
-      ledger.text = std::cref(texts);
-      see_people(witnesses, ledger, read.record);
-    }));
-  }
-  return requesters_called(client, witnesses, typed);
+  const auto open = [&](const ChooseRecords& choose) -> trust::ReadLedgers {
+    const auto reader = std::make_shared<RecordReader>(client, replicas, choose);
+    return [&, reader](const trust::SeeRecord& see) -> Status {
+      for (const audit::Replica& replica : replicas) {
+        trust::Ledger ledger{
+            replica.node(), owner_of(replica, client.roster()).identity, false, {}};
+        QUORATE_CHECK(reader->read(replica, [&](const ReadRecord& read, const audit::Texts& texts) {
+          ledger.text = std::cref(texts);
+          see(ledger, read.record);
+        }));
+      }
+      return Done{};
+    };
+  };
+  return requesters_called(client, open, typed);
 }
 
 // `audit show` writes only the start of an id.
@@ -209,7 +214,7 @@ std::optional<std::string> name_on_card(const std::string& typed) {
 }
 
 CommandResult<std::set<std::string>> requesters_called(const Client& client,
-                                                       const trust::Witnesses& witnesses,
+                                                       const trust::OpenLedgers& open,
                                                        const std::string& typed) {
   constexpr std::string_view prefix = "person:";
   const std::string text =
@@ -221,7 +226,14 @@ CommandResult<std::set<std::string>> requesters_called(const Client& client,
   // Nobody is revoked here, so one ledger's word for a login is enough.
   for (const ceremony::EpochRecord& one : records)
     epochs.push_back({one.members, true, one.members.threshold});
-  std::vector<trust::Person> meant = trust::Persons(witnesses, epochs).called(text);
+  QUORATE_TRY(trust::Witnesses witnesses, trust::read_witnesses(open, {text}));
+  trust::Persons persons(std::move(witnesses), epochs);
+  std::vector<trust::Person> meant = persons.called(text);
+  for (const std::string& subject : persons.subjects_ever(text)) {
+    const auto has_it = [&](const trust::Person& one) { return one.requesters.contains(subject); };
+    if (std::ranges::none_of(meant, has_it))
+      std::ranges::move(persons.called(subject), std::back_inserter(meant));
+  }
   if (!meant.empty() && meant.front().handle == typed) meant.resize(1);
   std::set<std::string> requesters = {text};
   std::vector<std::string> handles;

@@ -36,9 +36,8 @@ CommandResult<KeptStatement> fetch_statement(Client& client, const std::string& 
 std::optional<std::string> name_on_card(const std::string& typed);
 
 // What verdicts may call the people whom the text could mean. It warns if those are several.
-// `witnesses` have seen the records of trust::background_query().
 CommandResult<std::set<std::string>> requesters_called(const Client& client,
-                                                       const trust::Witnesses& witnesses,
+                                                       const trust::OpenLedgers& open,
                                                        const std::string& typed);
 
 }  // namespace quorate::operations

@@ -9,6 +9,7 @@
 #include "client/index/index.h"
 #include "client/operations/audit/verify_ledgers.h"
 #include "client/operations/base/client.h"
+#include "client/revocation/ledger_search.h"
 #include "proto/ledger/record.h"
 
 namespace quorate::operations {
@@ -119,8 +120,7 @@ audit::Node owner_of(const audit::Replica& replica, const home::Roster& roster);
 // Brings the copy's index up to date, and reports its progress. Fails as audit::Index::open() does.
 Result<audit::Index> open_index(const Client& client, const audit::Replica& replica);
 
-// Says which records are needed. If it fails, all are.
-using ChooseRecords = std::function<Status(const trust::Select& select)>;
+using trust::ChooseRecords;
 ChooseRecords records_with(trust::Query query);
 
 class RecordReader {

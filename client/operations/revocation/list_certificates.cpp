@@ -81,10 +81,8 @@ CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& f
   QUORATE_TRY(const trust::SearchedRoots searched, ledgers.searched_roots(pulled));
   const std::uint64_t now = now_s();
   if (!filter.who.empty()) {
-    trust::Witnesses witnesses;
-    QUORATE_CHECK(ledgers.copies(pulled, records_with(trust::background_query()))(
-        [&](const auto& ledger, const auto& record) { see_people(witnesses, ledger, record); }));
-    QUORATE_TRY(filter.other_names, requesters_called(client, witnesses, filter.who));
+    const auto open = [&](const ChooseRecords& choose) { return ledgers.copies(pulled, choose); };
+    QUORATE_TRY(filter.other_names, requesters_called(client, open, filter.who));
   }
   certs::Filter needed = filter;
   if (listed == Listed::of_everybody) needed.who = needed.name = "";

@@ -157,14 +157,18 @@ trust::Sought options_of(const ToRevoke& wanted) {
           {wanted.spared.begin(), wanted.spared.end()}};
 }
 
-// Whoever can choose their address could otherwise have the one who revokes them shut out for years.
-CommandResult<Done> check_spared(const ToRevoke& wanted, const InLedgers& read,
-                                 const std::vector<driver::NodeDescription>& answers) {
+CommandResult<Done> check_spared(const ToRevoke& wanted, const InLedgers& read) {
   for (const std::string& name : wanted.spared) {
-    if (!read.people.knows(name))
+    if (read.people.can_tell() && !read.people.knows(name))
       return usage("--except takes a name, subject or ACME account that a node knows, and not " +
                    printable(name));
   }
+  return Done{};
+}
+
+// Whoever can choose their address could otherwise have the one who revokes them shut out for years.
+CommandResult<Done> check_spares_caller(const InLedgers& read,
+                                        const std::vector<driver::NodeDescription>& answers) {
   std::map<std::string, std::size_t> callers;
   for (const auto& [node, said] : answers) {
     if (said && said->details) ++callers[said->details->caller.person];
@@ -213,9 +217,10 @@ CommandResult<Done> confirm_entries(const std::vector<RevocationEntry>& entries,
 using CheckFound = std::function<CommandResult<Done>(InLedgers&)>;
 
 // The search that counts, since the list is in force. `check` may keep what it finds off the list.
-LookUp search_afterwards(std::shared_ptr<LedgerLookUp> ledgers, CheckFound check = {},
+LookUp search_afterwards(std::shared_ptr<LedgerLookUp> ledgers,
+                         std::vector<driver::NodeDescription> answers, CheckFound check = {},
                          PullTime time = PullTime::unlimited) {
-  return [kept = std::move(ledgers), check = std::move(check),
+  return [kept = std::move(ledgers), answers = std::move(answers), check = std::move(check),
           time](const revocation::Counted& counted) -> CommandResult<revocation::Found> {
     CommandResult<InLedgers> read = kept->search(time, counted);
     if (!read) {
@@ -227,7 +232,9 @@ LookUp search_afterwards(std::shared_ptr<LedgerLookUp> ledgers, CheckFound check
       if (why.next.empty()) why.next = "mend that, and run the same `quorate revoke` again";
       return Unexpected(std::move(why));
     }
-    if (CommandResult<Done> checked = check ? check(*read) : Done{}; !checked) {
+    CommandResult<Done> checked = check_spares_caller(*read, answers);
+    if (checked && check) checked = check(*read);
+    if (!checked) {
       CommandError why = std::move(checked).error();
       why.what = "what is named was entered, without its certificates, but " + why.what;
       return Unexpected(std::move(why));
@@ -413,23 +420,14 @@ CommandResult<std::optional<About>> preview(LedgerLookUp& ledgers, bool is_neede
   }
   QUORATE_TRY(InLedgers read, std::move(searched));
   QUORATE_CHECK(check(read));
-  About about;
-  const auto take_names = [&] {
-    for (const RevocationEntry& name : read.found.names) {
-      if (std::ranges::count(entries, name.value, &RevocationEntry::value) == 0)
-        entries.push_back(name);
-    }
-    about.merge(read.remarks.about);
-  };
-  take_names();
-  if (read.found.needs_another_search && are_short) {
-    QUORATE_TRY(read, ledgers.search(time, {}));
-    take_names();
+  for (const RevocationEntry& name : read.found.names) {
+    if (std::ranges::count(entries, name.value, &RevocationEntry::value) == 0)
+      entries.push_back(name);
   }
   ledgers.warn_of(read.remarks);
   // The others wait for the next search, in which a ledger that is missing now may speak against them.
   entries.insert(entries.end(), read.certain.begin(), read.certain.end());
-  return std::optional(std::move(about));
+  return std::optional(std::move(read.remarks.about));
 }
 
 }  // namespace
@@ -466,6 +464,10 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
   }
   if (wanted.skips_ledgers) {
     QUORATE_CHECK(check_without_ledgers(targets, answers, "with --no-ledgers", observer));
+    if (!sought.people().empty())
+      observer.warn(
+          "WARNING: with --no-ledgers the person's other names are not revoked, so their "
+          "certificates, logins and sessions at gateways may continue");
     if (wanted.asks) QUORATE_CHECK(confirm_entries(named.entries, {}, "", observer));
     return named;
   }
@@ -475,7 +477,8 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
                       all = trust::SearchedRoots{{}, roots, x509_roots}](InLedgers& read) {
     see_subjects(answers, read.people);
     CommandResult<Done> checked = check_with_ledgers(client, targets, all, read);
-    return checked ? check_spared(wanted, read, answers) : checked;
+    if (checked) checked = check_spared(wanted, read);
+    return checked ? check_spares_caller(read, answers) : checked;
   };
   const bool is_needed = std::ranges::any_of(
       targets, [&](const auto& one) { return needs_ledgers_first(one, answers); });
@@ -495,7 +498,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
   }
   if (about && !looks_again) return named;
   named.look_up = search_afterwards(
-      ledgers,
+      ledgers, answers,
       [&observer, check, asks = wanted.asks](InLedgers& read) mutable -> CommandResult<Done> {
         if (check) QUORATE_CHECK(std::exchange(check, {})(read));
         if (!asks || std::ranges::count(read.found.names, RevocationType::person,
@@ -509,8 +512,8 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
 }
 
 CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& held,
-                                  const ToRevoke& wanted,
-                                  std::span<const RevocationEntry> targets) {
+                                  const ToRevoke& wanted, std::span<const RevocationEntry> targets,
+                                  const std::vector<driver::NodeDescription>& answers) {
   trust::Sought sought = options_of(wanted);
   for (const RevocationEntry& entry : targets)
     sought.revoked.push_back({entry.type, entry.value, entry.until});
@@ -520,7 +523,8 @@ CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& held,
   QUORATE_TRY(trust::X509Roots x509_roots, revoking_x509_roots(client));
   if (!can_have_certificates(sought, x509_roots)) return LookUp();
   return search_afterwards(std::make_shared<LedgerLookUp>(client, std::move(sought),
-                                                          std::move(roots), std::move(x509_roots)));
+                                                          std::move(roots), std::move(x509_roots)),
+                           answers);
 }
 
 }  // namespace quorate::operations

@@ -47,7 +47,8 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
 // For targets that were checked by an earlier run. Only the options of `wanted` count.
 CommandResult<LookUp> look_up_for(Client& client, const home::HeldTrust& held,
                                   const ToRevoke& wanted,
-                                  std::span<const statement::RevocationEntry> targets);
+                                  std::span<const statement::RevocationEntry> targets,
+                                  const std::vector<driver::NodeDescription>& answers);
 
 // One line, as the question and the result show it: `  person  alice, until …`.
 std::string format_entry(const statement::RevocationEntry& entry);

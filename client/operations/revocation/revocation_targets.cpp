@@ -150,7 +150,7 @@ void note_what_is_odd(const std::string& name, const KnownPeople& people,
 std::string commands_for(std::span<const trust::Person> persons) {
   std::vector<std::string> commands;
   for (const trust::Person& one : persons) {
-    trust::Person::Names all = one.requesters;
+    trust::Names all = one.requesters;
     all.insert(one.addresses.begin(), one.addresses.end());
     commands.push_back("`quorate revoke " + shell_word(printable(one.handle)) + "` revokes " +
                        joined(all));
@@ -173,7 +173,7 @@ CommandResult<bool> is_one_person(const RevocationTarget& target, const trust::P
                   "and they get new ones only if a policy names them: " +
                   commands_for(std::span(meant).subspan(1)));
   }
-  if (!meant.empty() || !persons.doubts_about({name}, name).empty()) return true;
+  if (!meant.empty() || !persons.subjects_ever(name).empty()) return true;
   const std::size_t colon = name.find(':');
   if (colon == std::string::npos || target.reading.form == Form::certain) return false;
   const std::vector<trust::Person> near = persons.called(name.substr(colon + 1));

@@ -377,6 +377,13 @@ CommandError too_few_holders(const Outcome& outcome, const std::string& list_roo
 
 CommandError too_few_ledgers(const Outcome& outcome) {
   const revocation::Gap& gap = outcome.found.gaps.front();
+  if (gap.lacks_people) {
+    return {Exit::too_few, "too_few_ledgers",
+            "the list is in force, but the person may have other names: " + gap.why,
+            "run the same command again as a client with the role auditor. If that does not help, "
+            "upgrade those nodes, "
+            "and move audit/NODE.* out of the home; --allow-gaps accepts the risk"};
+  }
   const std::size_t more = outcome.found.gaps.size() - 1;
   return {
       Exit::too_few, "too_few_ledgers",
@@ -390,6 +397,16 @@ CommandError in_doubt(const Outcome& outcome) {
   std::vector<std::string> claims;
   const revocation::Doubt& first = outcome.found.in_doubt.front();
   for (const auto& [node, person] : first.ledgers) claims.push_back(node + " says " + person);
+  if (first.is_refused) {
+    return rejection("in_doubt",
+                     "the list is in force, and nodes now refuse " + first.certificate +
+                         " too, whose certificates are NOT revoked: " + joined(claims),
+                     "if that is the same person, `quorate revoke " +
+                         shell_word(first.certificate) +
+                         "`; if not, the operators give that subject a name of its own: " +
+                         manual_page("docs/use/revoke.md"))
+        .value();
+  }
   if (!revocation::is_certificate_entry(first.entry)) {
     return rejection("in_doubt",
                      "the list is in force, but " + first.certificate +
@@ -538,8 +555,9 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
   }
   order->params.signing = {record.root, statement.profile, credentials};
   goal.entries.insert(goal.entries.begin(), order->entries.begin(), order->entries.end());
-  QUORATE_TRY(const LookUp look_up, look_up_for(client, *root.held, order->params.what,
-                                                std::span(order->entries).first(order->targets)));
+  QUORATE_TRY(const LookUp look_up,
+              look_up_for(client, *root.held, order->params.what,
+                          std::span(order->entries).first(order->targets), root.answers));
   QUORATE_TRY(Revocation out, run_revocation(client, root, *order, std::move(goal), look_up));
   if (order->is_guessed)
     client.observer().warn(

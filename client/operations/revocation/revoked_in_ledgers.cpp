@@ -110,18 +110,11 @@ trust::ReadLedgers LedgerLookUp::copies(const PullReport& pulled, const ChooseRe
 CommandResult<InLedgers> LedgerLookUp::search(PullTime time, const revocation::Counted& counted) {
   const PullReport pulled = pull(time);
   QUORATE_TRY(const trust::SearchedRoots roots, searched_roots(pulled));
-  const std::uint64_t now = now_s();
-  trust::Sought sought = sought_;
-  const trust::ReadLedgers read = copies(pulled, [&](const trust::Select& select) -> Status {
-    QUORATE_TRY(sought, select_for(sought_, roots, now, select));
-    return Done{};
-  });
-  QUORATE_TRY(trust::LedgerSearch::Report report,
-              trust::LedgerSearch(sought, roots, now, room()).run(read, counted));
-  for (const statement::RevocationEntry& name : report.found.names) {
-    if (name.type == statement::RevocationType::person)
-      sought_.revoked.push_back({name.type, name.value, name.until});
-  }
+  const auto open = [&](const ChooseRecords& choose) { return copies(pulled, choose); };
+  trust::Sought sought = sought_;  // the names that a failed search has found were not entered
+  QUORATE_TRY(trust::SearchReport report,
+              search_ledgers(sought, roots, now_s(), open, counted, room()));
+  sought_ = std::move(sought);
   return InLedgers{std::move(report), std::ranges::any_of(pulled.nodes, &PulledNode::is_cut_short)};
 }
 
@@ -140,6 +133,9 @@ void LedgerLookUp::warn_of(const trust::Certificates::Remarks& remarks) {
   warn_of_each({remarks.servers.begin(), remarks.servers.end()},
                "this revokes a certificate that servers may use: ", "");
   warn_of_each(remarks.kept_servers, "this server's certificate stays valid: ", "");
+  warn_of_each(
+      remarks.former_keys, "this does not revoke the key ",
+      ", which the person had only in the past or at too few nodes: name it too if it is theirs");
   for (const auto& [node, count] : remarks.refuted) {
     warn_once("WARNING: the ledger of " + node + " gives " + std::to_string(count) +
               " certificates to a revoked person, but the requests' signatures are false or "

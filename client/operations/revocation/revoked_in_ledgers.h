@@ -11,7 +11,7 @@
 
 namespace quorate::operations {
 
-struct InLedgers : trust::LedgerSearch::Report {
+struct InLedgers : trust::SearchReport {
   bool is_cut_short = false;  // a node had more to give when the time was over
 };
 

@@ -92,15 +92,10 @@ inline constexpr std::array<OutOfReach, 4> out_of_reach_probes = {{
 }};
 
 // QUORATE_SOMETIMES: the unlikely side of a choice that is right either way.
-inline constexpr std::array<std::string_view, 9> choice_probes = {
-    "cache: dropped",
-    "coordinator: other order of equals",
-    "coordinator: shortest hedge",
-    "core: batch of one",
-    "core: busy",
-    "core: no fresh pairs",
-    "database: statement dropped",
-    "ledger: one leaf at a time",
+inline constexpr std::array<std::string_view, 10> choice_probes = {
+    "cache: dropped",       "coordinator: other order of equals", "coordinator: shortest hedge",
+    "core: batch of one",   "core: people in small parts",        "core: busy",
+    "core: no fresh pairs", "database: statement dropped",        "ledger: one leaf at a time",
     "pool: evicts early",
 };
 

@@ -120,7 +120,8 @@ class KeeperRun {
         return known.entries(root.first).find(entry.type, entry.value).until > 0;
       });
       if (is_carried_on || entry.value.starts_with(statement::revoked_certificate_prefix) ||
-          std::ranges::count(named_, entry.value, &statement::RevocationEntry::value) > 0)
+          sought_.other_names.contains(entry.value) ||
+          std::ranges::count(what_.entries, entry.value, &statement::RevocationEntry::value) > 0)
         continue;
       cluster_.violate("P18",
                        "a list is to have " + entry.value + ", whom its command did not name");
@@ -211,12 +212,9 @@ class KeeperRun {
       if (pull(host)) fresh.insert(host);
     }
     has_read_all_ = fresh.size() == cluster_.size();
-    trust::Sought sought;
-    for (const statement::RevocationEntry& entry : named_) {
-      if (entry.type == statement::RevocationType::person ||
-          std::ranges::count(what_.entries, entry.value, &statement::RevocationEntry::value) > 0)
-        sought.revoked.push_back({entry.type, entry.value, entry.until});
-    }
+    sought_.revoked.clear();
+    for (const statement::RevocationEntry& entry : what_.entries)
+      sought_.revoked.push_back({entry.type, entry.value, entry.until});
     const trust::SearchedRoots roots = searched_roots();
     const auto read = [&](const trust::SeeRecord& see) -> Status {
       for (const auto& one : home_.ledgers) {
@@ -227,9 +225,9 @@ class KeeperRun {
       }
       return Done{};
     };
+    const auto open = [&](const trust::ChooseRecords&) { return read; };
     revocation::Found found =
-        trust::LedgerSearch(sought, roots, command_.now_s()).run(read, counted).value().found;
-    named_.insert(named_.end(), found.names.begin(), found.names.end());
+        trust::search_ledgers(sought_, roots, command_.now_s(), open, counted).value().found;
     for (const statement::RevocationEntry& entry : found.names) cluster_.named.insert(entry.value);
     if (has_read_all_) stage_.oracle.found_for(what_.entries, found);
     return found;
@@ -239,7 +237,7 @@ class KeeperRun {
   Cluster& cluster_;
   Home& home_;
   const Revoking& what_;
-  std::vector<statement::RevocationEntry> named_ = what_.entries;  // and their other names
+  trust::Sought sought_;
   Command command_;
   revocation::ListExchange exchange_;
   bool has_read_all_ = false;

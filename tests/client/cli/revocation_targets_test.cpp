@@ -30,11 +30,15 @@ class Things : public ::testing::Test {
     return check_names(things, people, {}, console_);
   }
   std::string path(const std::string& name) const { return (folder_ / name).string(); }
-  static KnownPeople alice() {
+  static KnownPeople people_of(std::string_view policy, const trust::Names& requesters = {}) {
+    trust::Witness witness{"alpha", testing::numbered_key(1).public_key(), true};
+    witness.policy.see({}, bytes_of(policy));
+    witness.users[""] = requesters;
     KnownPeople people;
-    people.see_policy(bytes_of(R"({"persons":[{"keys":[],"name":"alice"}]})"));
+    people.see(witness);
     return people;
   }
+  static KnownPeople alice() { return people_of(R"({"persons":[{"name":"alice"}]})"); }
 
   const Console console_{Style::text, ShowProgress::automatic};
   const testing::TemporaryFolder folder_;
@@ -85,9 +89,8 @@ TEST_F(Things, AnAddressBesideSomebodyKnownIsWhatAGatewayCallsHim) {
 }
 
 TEST_F(Things, ASubjectThatNoPolicyOrRecordHasIsAskedFor) {
-  KnownPeople people;
-  people.see_policy(bytes_of(
-      R"({"issuers":[{"name":"corp"}],"persons":[{"name":"alice","oidc":[{"issuer":"corp","subject":"00u1x7"}]}]})"));
+  const KnownPeople people = people_of(
+      R"({"issuers":[{"name":"corp"}],"persons":[{"name":"alice","oidc":[{"issuer":"corp","subject":"00u1x7"}]}]})");
   EXPECT_TRUE(judge({"corp:00u1x7", "person:corp:00u1x8"}, people).has_value());
   const CommandResult<Done> judged = judge({"corp:00u1x8"}, people);
   ASSERT_FALSE(judged.has_value());
@@ -96,12 +99,10 @@ TEST_F(Things, ASubjectThatNoPolicyOrRecordHasIsAskedFor) {
 }
 
 TEST_F(Things, WhatIsTakenAllTheSameIsNoted) {
-  KnownPeople people = alice();
-  people.see_name("carol");
-  people.see_name("github:repo:octo/app:ref:refs/tags/v1");
+  KnownPeople people = people_of(
+      R"({"issuers":[{"binding":"audience","name":"github"}],"persons":[{"name":"alice"}]})",
+      {"carol", "github:repo:octo/app:ref:refs/tags/v1"});
   people.see_subject("{oidc.email.local}");
-  people.see_policy(
-      bytes_of(R"({"issuers":[{"binding":"audience","name":"github"}],"persons":[]})"));
   const std::vector<std::pair<std::string, std::string>> cases = {
       {"alcie", "Did you mean alice?"},
       {"carol", "only older policies or records"},

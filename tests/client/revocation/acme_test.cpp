@@ -90,7 +90,7 @@ TEST_F(AcmeAccounts, AnAccountsCertificatesAreFoundAndNoOthers) {
   const Ordered other = order_by(stranger);
   sign(own.asked, own.as(name_of(owner)));
   sign(other.asked, other.as(name_of(stranger)));
-  const LedgerSearch::Report report = search(person(name_of(owner)));
+  const SearchReport report = search(person(name_of(owner)));
   EXPECT_THAT(values(report.found.certificates), ElementsAre(own.asked.value()));
   EXPECT_TRUE(report.people.knows(name_of(owner)));
   EXPECT_FALSE(report.people.is_of_the_past(name_of(owner)));

@@ -56,7 +56,7 @@ TEST_F(Entered, AreTheCertificatesThatThePersonAskedFor) {
   const Asked hers = sign(ask_ssh(today - hour, 8 * hour), {"alice"});
   sign(ask_ssh(today - hour, 8 * hour), {"bob"});
   alpha.approve(ask_ssh(), {"alice"}).decision = record::Decision::refuse;
-  const LedgerSearch::Report report = search(person("alice"));
+  const SearchReport report = search(person("alice"));
   ASSERT_THAT(values(report.found.certificates), ElementsAre(hers.value()));
   EXPECT_EQ(report.found.certificates.front().until, today + 7 * hour + clock_tolerance_s);
   EXPECT_EQ(report.remarks.about.at(hers.value()), "requested by alice, for login");

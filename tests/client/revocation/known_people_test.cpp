@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/signed_trust.h"
+
 namespace quorate::trust {
 namespace {
 
@@ -12,15 +14,19 @@ constexpr std::string_view policy =
     R"({"keys":["SHA256:a","SHA256:shared"],"name":"alice","oidc":[{"issuer":"corp","subject":"00u1"}]},)"
     R"({"keys":["SHA256:b","SHA256:shared"],"name":"bob","oidc":[]}]})";
 
-KnownPeople seen() {
+KnownPeople seen(const std::vector<std::string_view>& policies = {policy},
+                 const std::string& requester = "") {
+  Witness witness{"alpha", testing::numbered_key(1).public_key(), true};
+  for (const std::string_view one : policies)
+    witness.policy.see(record::salted_hash({}, bytes_of(one)), bytes_of(one));
+  witness.see({nullptr, requester, {}}, 1);
   KnownPeople people;
-  people.see_policy(bytes_of(policy));
+  people.see(witness);
   return people;
 }
 
 TEST(KnownPeople, AreThoseOfPoliciesAndWhoeverAsked) {
-  KnownPeople people = seen();
-  people.see_name("elsewhere:00u7");
+  const KnownPeople people = seen({policy}, "elsewhere:00u7");
   for (const char* name : {"alice", "bob", "elsewhere:00u7", "corp:00u1"}) {
     EXPECT_TRUE(people.knows(name)) << name;
   }
@@ -44,11 +50,7 @@ TEST(KnownPeople, AreAlsoWhatGatewaysCallThem) {
 }
 
 TEST(KnownPeople, WhomOnlyFormerPoliciesHaveAreOfThePast) {
-  KnownPeople people;
-  people.see_policy(bytes_of(R"({"persons":[{"name":"carol"}]})"), KnownPeople::Age::former);
-  EXPECT_FALSE(people.is_of_the_past("carol")) << "nobody can tell";
-  people.see_policy(bytes_of(policy));
-  people.see_name("dave");
+  const KnownPeople people = seen({R"({"persons":[{"name":"carol"}]})", policy}, "dave");
   for (const char* name : {"carol", "dave"}) {
     EXPECT_TRUE(people.knows(name) && people.is_of_the_past(name)) << name;
   }
@@ -58,29 +60,16 @@ TEST(KnownPeople, WhomOnlyFormerPoliciesHaveAreOfThePast) {
 }
 
 TEST(KnownPeople, JobsAreOfIssuersThatBindByAudience) {
-  KnownPeople people;
-  people.see_policy(bytes_of(
-      R"({"issuers":[{"binding":"audience","name":"github"},{"name":"corp"}],"persons":[]})"));
+  const KnownPeople people = seen(
+      {R"({"issuers":[{"binding":"audience","name":"github"},{"name":"corp"}],"persons":[]})"});
   EXPECT_TRUE(people.is_job("github:repo:octo/app:ref:refs/tags/v1"));
   EXPECT_FALSE(people.is_job("corp:00u1"));
   EXPECT_FALSE(people.is_job("github"));
 }
 
 TEST(KnownPeople, CanTellOnlyByAPolicy) {
-  KnownPeople people;
-  people.see_name("alice");
-  people.see_policy(bytes_of("erased"));
-  EXPECT_FALSE(people.can_tell());
+  EXPECT_FALSE(seen({policy, "erased"}, "alice").can_tell());
   EXPECT_TRUE(seen().can_tell());
-}
-
-TEST(KnownPeople, KeysHaveOwners) {
-  const KnownPeople people = seen();
-  EXPECT_FALSE(people.is_key_of_others("SHA256:a", {"alice"}));
-  EXPECT_FALSE(people.is_key_of_others("SHA256:unknown", {"alice"}));
-  EXPECT_TRUE(people.is_key_of_others("SHA256:b", {"alice"}));
-  EXPECT_TRUE(people.is_key_of_others("SHA256:shared", {"alice"}));
-  EXPECT_FALSE(people.is_key_of_others("SHA256:shared", {"alice", "bob"}));
 }
 
 }  // namespace

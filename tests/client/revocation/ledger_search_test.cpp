@@ -37,7 +37,7 @@ TEST_F(Whose, IsNotHersBecauseOnePolicyGivesHerHisKey) {
   const Asked his = ask_tls();
   alpha.approve(his, with_key("alice", his, bobs_key));
   bravo.approve(his, with_key("bob", his, bobs_key));
-  const LedgerSearch::Report report = search(person("alice"));
+  const SearchReport report = search(person("alice"));
   EXPECT_THAT(report.found.certificates, IsEmpty());
   EXPECT_THAT(report.found.in_doubt, IsEmpty());
   EXPECT_THAT(report.remarks.refuted, ElementsAre(Pair("alpha", 1U)));
@@ -70,7 +70,7 @@ TEST_F(Whose, IsHersOnTheWordOfOneLedgerButNotWithoutLimit) {
     bravo.approve(proven, with_key("alice", proven, alices_key));
   }
   for (std::size_t i = 0; i < entries_of_one_ledger + 7; ++i) alpha.approve(ask_tls(), {"alice"});
-  const LedgerSearch::Report report = search(person("alice"));
+  const SearchReport report = search(person("alice"));
   EXPECT_EQ(report.certain.size(), entries_of_one_ledger + 1);
   EXPECT_EQ(report.found.certificates.size(), 2 * entries_of_one_ledger + 1);
   EXPECT_EQ(report.found.in_doubt.size(), 7U);
@@ -105,7 +105,7 @@ class Gaps : public ::testing::Test, protected Quorum {
   // Of `tls`, as `EPOCH MISSING...`.
   Values gaps(const Sought& sought = person("alice")) {
     Values out;
-    const LedgerSearch::Report report = search(sought);
+    const SearchReport report = search(sought);
     for (const revocation::Gap& gap : report.found.gaps) {
       if (gap.root != "tls") continue;
       out.push_back(std::to_string(gap.epoch));
@@ -205,18 +205,18 @@ TEST_F(Gaps, CountOnlyWhereSomethingSoughtCouldHide) {
 
 class Passes : public ::testing::Test, protected Quorum {};
 
-TEST_F(Passes, AreTwoOnlyWhereLedgersDifferAndFindTheSameInTemporaryFiles) {
+TEST_F(Passes, AreThreeOnlyWhereLedgersDifferAndFindTheSameInTemporaryFiles) {
   sign(ask_ssh(), {"alice"});
   sign(ask_ssh(), {"bob"});
   sign(ask_ssh(), erased());
   EXPECT_EQ(entries().size(), 1U);
-  EXPECT_EQ(passes, 1);
+  EXPECT_EQ(passes, 2) << "for the people, and for their certificates";
 
   const Asked contested = ask_ssh();
   alpha.approve(contested, {"bob"});
   bravo.approve(contested, {"alice"});
   const revocation::Found in_memory = search(person("alice")).found;
-  EXPECT_EQ(passes, 3);
+  EXPECT_EQ(passes, 5);
   const quorate::testing::TemporaryFolder folder;
   room = {folder.path().string(), 1};
   const revocation::Found spilled = search(person("alice")).found;
@@ -234,7 +234,7 @@ class Typed : public ::testing::Test, protected Quorum {
   TypedIds::Checked check(const std::string& text, const std::set<statement::RootId>& open = {}) {
     const std::optional<Reading> serial = read_x509_serial(text, roots.x509, today).value();
     const Reading read = serial ? *serial : read_revocable(text, roots.ssh).value();
-    const LedgerSearch::Report report = search({{read.what}, false, false, {read.as_decimal}});
+    const SearchReport report = search({{read.what}, false, false, {read.as_decimal}});
     return TypedIds(report, roots, open).check(read);
   }
 };

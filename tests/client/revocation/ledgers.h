@@ -4,7 +4,8 @@
 
 #include <deque>
 
-#include "client/revocation/search_terms.h"
+#include "client/revocation/ledger_search.h"
+#include "crypto/base/base64url.h"
 #include "crypto/base/sha512.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
@@ -59,10 +60,16 @@ struct Asked {
   }
 };
 
+// A search checks no token's signature.
+inline Bytes unsigned_token(std::string_view claims) {
+  const std::string text = "e30." + to_base64url(bytes_of(claims)) + ".";
+  return {text.begin(), text.end()};
+}
+
 // One approval. An empty name or evidence was erased.
 struct Said {
   std::string name;
-  Bytes evidence = {'j', 'w', 't'};
+  Bytes evidence = unsigned_token(R"({"sub":"1"})");
   std::uint8_t type = request::oidc;
   std::uint64_t epoch = 1;
   bool has_statement = true;
@@ -90,29 +97,28 @@ struct Node {
   std::vector<RecordTerms> index() const {
     std::vector<RecordTerms> all;
     all.reserve(records.size());
-    TermFinder finder;
-    for (const record::Record& one : records) all.push_back(finder.terms_of(one, text()));
+    for (const record::Record& one : records) all.push_back(terms_of(one, text()));
     return all;
   }
   // Exactly those that an index must find.
   std::set<const record::Record*> records_with(const Query& query,
                                                const std::vector<RecordTerms>& index) const {
     std::set<const record::Record*> found;
-    std::map<std::string, const record::Record*> facts;
+    std::map<Term, const record::Record*> facts;
     for (std::size_t i = 0; i < records.size(); ++i) {
       const record::Record& one = records[i];
       const RecordTerms& terms = index[i];
       for (const Term& term : terms.all) {
-        if (term.field == Field::fact) facts[term.value] = &one;
+        if (term.field == Field::fact || term.field == Field::use)
+          facts[{term.field, term.value}] = &one;
         const auto sought = query.terms.lower_bound({term.field, term.value});
         if (sought != query.terms.end() && sought->field == term.field &&
-            sought->value == term.value && sought->time_s <= term.time_s &&
-            !query.except.contains(terms.requester))
+            sought->value == term.value && sought->time_s <= term.time_s)
           found.insert(&one);
       }
     }
     for (const auto& fact : facts) {
-      if (query.terms.contains({Field::fact})) found.insert(fact.second);
+      if (query.terms.contains({fact.first.field})) found.insert(fact.second);
     }
     return found;
   }
@@ -264,9 +270,7 @@ struct Quorum {
       }
     }
   }
-  // Of a Sought or a certs::Filter.
-  template <typename Question>
-  auto select_records(const Question& question) {
+  void select_records(const ChooseRecords& choose) {
     selected.emplace();
     std::map<const Node*, std::vector<RecordTerms>> indexes;
     const auto select = [&](const Query& query, const SeeSelected& see) -> Status {
@@ -281,17 +285,17 @@ struct Quorum {
       }
       return Done{};
     };
-    auto result = select_for(question, roots, now_s, select);
-    if (!result) selected.reset();
-    return result;
+    if (!choose(select)) selected.reset();
   }
-  LedgerSearch::Report search(const Sought& whole) {
-    const Sought sought = select_records(whole).value_or(whole);
-    const auto read = [this](const SeeRecord& see) -> Status {
-      read_ledgers(see);
-      return Done{};
+  SearchReport search(Sought sought) {
+    const auto open = [this](const ChooseRecords& choose) {
+      select_records(choose);
+      return [this](const SeeRecord& see) -> Status {
+        read_ledgers(see);
+        return Done{};
+      };
     };
-    return LedgerSearch(sought, roots, now_s, room).run(read, counted).value();
+    return search_ledgers(sought, roots, now_s, open, counted, room).value();
   }
   std::vector<RevocationEntry> entries(const Sought& sought = person("alice")) {
     return search(sought).found.certificates;

@@ -16,12 +16,12 @@ class RandomLedgers : public ::testing::TestWithParam<unsigned>, protected Quoru
  protected:
   RandomLedgers() {
     for (int i = 0; i < 60; ++i) add_request();
-    // Enough for her key to be entered in their place, unless somebody else had it long ago.
+    // Enough for her key to be entered in their place, unless somebody else uses it.
     for (std::size_t i = 0; i <= certificates_of_a_key; ++i) {
       const Asked one = ask_ssh(today, hour, 9);
       sign(one, with_key("alice", one, 9));
     }
-    if (below(2) == 0) sign(ask_ssh(today - 100 * one_day, hour, 9), {"bob"});
+    if (below(2) == 0) sign(ask_ssh(today, hour, 9), {"bob"});
     // So that no other request is selected only for being the last of its kind.
     for (const char* name : {"alice", "bob", "carol", "dave"}) {
       for (const Asked& one : {ask_ssh(today - one_day, hour, 8), ask_tls(today - 2 * hour)})
@@ -65,7 +65,7 @@ class RandomLedgers : public ::testing::TestWithParam<unsigned>, protected Quoru
   }
 
   std::string result_of(const Sought& sought) {
-    const LedgerSearch::Report report = search(sought);
+    const SearchReport report = search(sought);
     nlohmann::json all;
     for (const auto* list : {&report.found.certificates, &report.found.names, &report.certain}) {
       for (const RevocationEntry& one : *list) all.push_back({one.value, one.until});
@@ -84,7 +84,7 @@ class RandomLedgers : public ::testing::TestWithParam<unsigned>, protected Quoru
 
   std::string result_of(const certs::Filter& filter) {
     certs::Inventory inventory(roots, today, earliest_end_s(filter, today));
-    (void)select_records(filter);
+    select_records([&](const Select& select) { return select_for(filter, roots, today, select); });
     read_ledgers([&](const auto& ledger, const auto& one) { inventory.see(ledger, one); });
     const auto listing = inventory.finish([](auto, const auto&) { return false; }).value();
     const certs::Selected shown = certs::select(listing.certificates, filter, today).value();

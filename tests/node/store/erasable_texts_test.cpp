@@ -74,7 +74,7 @@ TEST_F(TextRows, PeopleThatComeBackAreInForceAgain) {
     QUORATE_CHECK(texts().keep_shared(Texts::Shared::people, {&second, 1}, 5));
     return texts().keep_shared(Texts::Shared::people, {&first, 1}, 9);
   });
-  EXPECT_EQ(texts().people_in_force().value().value().salted_hash, first.salted_hash);
+  EXPECT_EQ(texts().people_in_force().value().at(0).salted_hash, first.salted_hash);
   const auto shared = texts().shared().value();
   EXPECT_EQ(shared.at(0).until, std::nullopt);
   EXPECT_EQ(shared.at(1).until, 9u);

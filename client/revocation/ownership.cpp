@@ -1,0 +1,102 @@
+#include "client/revocation/ownership.h"
+
+#include <algorithm>
+
+#include "crypto/base/plant.h"
+#include "proto/acme/finalize.h"
+#include "proto/ssh/sshsig.h"
+
+namespace quorate::trust {
+namespace {
+
+class OwnershipJudge {
+ public:
+  OwnershipJudge(const ClaimedCertificate& certificate, const std::set<std::string>& revoked,
+                 const Coverage& coverage, const Witnesses& witnesses)
+      : certificate_(certificate), revoked_(revoked), coverage_(coverage), witnesses_(witnesses) {}
+
+  Ownership run() {
+    const std::vector<const Claim*>& claims = certificate_.claims;
+    // A signature costs far more to check than a name.
+    if (std::ranges::any_of(claims, [&](const Claim* one) { return is_named_by_enough(*one); }) ||
+        std::ranges::any_of(claims, [&](const Claim* one) { return has_proof(*one); })) {
+      return Ownership::proven;
+    }
+    const bool is_refuted = std::ranges::all_of(claims, [&](const Claim* one) {
+      return one->names != Claim::Names::revoked || is_false(*one);
+    });
+    if (is_refuted) return Ownership::refuted;
+    const bool is_contested = std::ranges::any_of(
+        claims, [](const Claim* one) { return one->names == Claim::Names::other; });
+    return is_contested ? Ownership::contested : Ownership::uncontested;
+  }
+
+ private:
+  // Whether this holds for a threshold of the ledgers that decide about the claim.
+  template <typename Says>
+  bool do_enough_say(const Claim& claim, const Says& says) const {
+    const Coverage::Epoch* epoch = coverage_.deciding(certificate_.root_id, claim.epoch);
+    if (epoch == nullptr) return false;
+    return std::ranges::count_if(epoch->side.members, [&](const ceremony::Member& member) {
+             const auto witness = witnesses_.find(member.identity);
+             return witness != witnesses_.end() && says(witness->second);
+           }) >= epoch->side.threshold;
+  }
+
+  bool is_named_by_enough(const Claim& claim) const {
+    return do_enough_say(claim, [&](const Witness& witness) {
+      return std::ranges::any_of(certificate_.claims, [&](const Claim* one) {
+        return one->by == &witness && one->names == Claim::Names::revoked;
+      });
+    });
+  }
+
+  bool has_proof(const Claim& claim) const {
+    const auto is_revoked = [&](const std::string& name) { return revoked_.contains(name); };
+    return std::ranges::any_of(claim.signatures, [&](const Signature& one) {
+      const auto has_given = [&](const Witness& witness) {
+        return std::ranges::any_of(witness.policy.holders(one.signer), is_revoked);
+      };
+      return (is_revoked(one.signer) || do_enough_say(claim, has_given)) &&
+             one.verifies(certificate_.statement);
+    });
+  }
+
+  // A token can't be checked here, and what was erased refutes nothing. Nor does an order that fails
+  // to verify, since earlier releases accepted more forms.
+  bool is_false(const Claim& claim) const {
+    if (certificate_.statement.empty() || claim.signatures.empty() || claim.has_token) return false;
+    return std::ranges::all_of(claim.signatures, [&](const Signature& one) {
+      if (requester::is_key(one.signer) && !one.verifies(certificate_.statement)) return true;
+      if (revoked_.contains(one.signer)) return false;
+      if (claim.person.starts_with(acme::requester_prefix)) return true;
+      return do_enough_say(claim, [&](const Witness& witness) {
+        const std::string owner = witness.policy.last_owner(one.signer);
+        return !owner.empty() && !revoked_.contains(owner);
+      });
+    });
+  }
+
+  const ClaimedCertificate& certificate_;
+  const std::set<std::string>& revoked_;
+  const Coverage& coverage_;
+  const Witnesses& witnesses_;
+};
+
+}  // namespace
+
+bool Signature::verifies(ByteView statement) const {
+  if (const Result<acme::Evidence> ordered = acme::decode_evidence(evidence))
+    return acme::check_request(*ordered, statement).has_value();
+  const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(evidence);
+  return sshsig && ssh::verify(*sshsig, request::requester_namespace, statement);
+}
+
+Ownership judge_ownership(const ClaimedCertificate& certificate,
+                          const std::set<std::string>& revoked, const Coverage& coverage,
+                          const Witnesses& witnesses) {
+  if (QUORATE_PLANTED(one_ledger_decides)) return Ownership::proven;
+  return OwnershipJudge(certificate, revoked, coverage, witnesses).run();
+}
+
+}  // namespace quorate::trust
