@@ -24,8 +24,8 @@ std::string format_size(std::size_t bytes) {
 }
 
 Unexpected<Error> over_limit(const std::string& name, std::size_t limit) {
-  return fail(Code::too_large,
-              name + " has more than " + format_size(limit) + ", which is the limit for it");
+  return fail(Code::too_large, utf8::printable(name) + " has more than " + format_size(limit) +
+                                   ", which is the limit for it");
 }
 
 // 0 where nobody knows before reading: pipes, devices, /proc.

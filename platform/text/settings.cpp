@@ -7,6 +7,7 @@
 #include <cstddef>
 
 #include "crypto/base/printable.h"
+#include "platform/text/duration.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 
@@ -52,16 +53,6 @@ Unexpected<Error> mistake(std::string message) {
 
 std::size_t line_of(const toml::node& node) { return node.source().begin.line; }
 
-std::optional<std::uint64_t> seconds_of_unit(char unit) {
-  switch (unit) {
-    case 's': return 1;
-    case 'm': return 60;
-    case 'h': return 3600;
-    case 'd': return 86400;
-    default: return std::nullopt;
-  }
-}
-
 // Decimal digits and nothing else, at least 1; of so few digits that no unit makes it overflow.
 std::optional<std::uint64_t> parse_count(std::string_view text) {
   if (text.empty() || text.size() > 8) return std::nullopt;
@@ -69,12 +60,10 @@ std::optional<std::uint64_t> parse_count(std::string_view text) {
   return count == 0U ? std::nullopt : count;
 }
 
-std::optional<std::uint64_t> parse_duration(std::string_view text) {
-  if (text.empty()) return std::nullopt;
-  const std::optional<std::uint64_t> unit = seconds_of_unit(text.back());
-  const std::optional<std::uint64_t> count = parse_count(text.substr(0, text.size() - 1));
-  if (!unit || !count) return std::nullopt;
-  return *count * *unit;
+std::optional<std::uint64_t> parse_positive_duration(std::string_view text) {
+  constexpr std::uint64_t max_s = std::uint64_t{99'999'999} * 86'400;
+  const std::optional<std::uint64_t> seconds = parse_duration_s(text);
+  return seconds == 0U || seconds > max_s ? std::nullopt : seconds;
 }
 
 struct SizeUnit {
@@ -217,6 +206,43 @@ class Extent {
   bool is_behind_key_ = false;
 };
 
+// Of the string, the comment or else the byte that `text` begins with.
+std::size_t size_of_token(std::string_view text) {
+  if (text.front() == '"' || text.front() == '\'') return size_of_string(text);
+  return text.front() == '#' ? std::min(text.find('\n'), text.size()) : 1;
+}
+
+bool is_code_fence(std::string_view line) {
+  line.remove_prefix(std::min(line.find_first_not_of(" \t"), line.size()));
+  if (!line.starts_with("```") && !line.starts_with("~~~")) return false;
+  return is_made_of(line, Letters::any_case, "`~ \t");
+}
+
+// Pasting from a page or a chat brings Markdown fences and no-break spaces along. Outside strings
+// neither is TOML, so dropping them changes the meaning of no valid file. Lines keep their numbers.
+std::string without_paste_marks(std::string_view text) {
+  constexpr std::array<std::string_view, 3> no_break_spaces = {"\u00a0", "\u2007", "\u202f"};
+  std::string out;
+  out.reserve(text.size());
+  while (!text.empty()) {
+    const bool begins_line = out.empty() || out.back() == '\n';
+    const std::string_view line = begins_line ? text.substr(0, text.find('\n')) : "";
+    const auto* const space = std::ranges::find_if(
+        no_break_spaces, [&](std::string_view one) { return text.starts_with(one); });
+    if (is_code_fence(line)) {
+      text.remove_prefix(line.size());
+    } else if (space != no_break_spaces.end()) {
+      out += ' ';
+      text.remove_prefix(space->size());
+    } else {
+      const std::size_t size = size_of_token(text);
+      out += text.substr(0, size);
+      text.remove_prefix(size);
+    }
+  }
+  return out;
+}
+
 // With the line ends that TOML knows, and without a byte-order mark. CR alone ends lines only where
 // nothing else does, as on old Macs; CR CR LF is one end. `malformed`: UTF-16, and any other CR: a
 // line that only some programs see could hide behind a comment.
@@ -250,16 +276,10 @@ Result<std::string> toml_text(std::string_view text) {
 // Where the text first goes beyond these limits, or `most_sections`. `text` is from toml_text().
 std::optional<Excess> first_excess(std::string_view text) {
   Extent extent;
-  for (std::size_t i = 0; i < text.size();) {
-    const char c = text[i];
-    if (std::optional<std::string> what = extent.add(c)) {
+  for (std::size_t i = 0; i < text.size(); i += size_of_token(text.substr(i))) {
+    if (std::optional<std::string> what = extent.add(text[i])) {
       const auto before = static_cast<std::size_t>(std::ranges::count(text.substr(0, i), '\n'));
       return Excess{before + 1, *std::move(what)};
-    }
-    if (c == '"' || c == '\'') {
-      i += size_of_string(text.substr(i));
-    } else {
-      i = c == '#' ? text.find('\n', i) : i + 1;
     }
   }
   return std::nullopt;
@@ -344,7 +364,8 @@ Section::~Section() = default;
 
 std::string pasted_toml(std::string_view text) {
   const Result<std::string> readable = toml_text(text);
-  if (!readable || Section::parse(text, "")) return std::string(text);
+  if (!readable) return std::string(text);
+  if (Section::parse(text, "")) return without_paste_marks(*readable);
   std::string out;
   std::string_view marks;
   std::size_t end = 0;  // of the last line that belongs to it
@@ -365,10 +386,9 @@ std::string pasted_toml(std::string_view text) {
 }
 
 Result<Section> Section::parse(std::string_view text, const std::string& file) {
-  const Result<std::string> readable = toml_text(text);
-  if (!readable) {
-    return mistake(file + ": not TOML: " + readable.error().message);
-  }
+  Result<std::string> readable = toml_text(text);
+  if (!readable) return mistake(file + ": not TOML: " + readable.error().message);
+  *readable = without_paste_marks(*readable);
   if (const std::optional<Excess> excess = first_excess(*readable))
     return mistake(place(file, excess->line) + excess->what);
   try {
@@ -561,7 +581,7 @@ Result<std::uint64_t> Section::duration_s(std::string_view key) {
   const toml::node* node = position_->ask(key);
   const auto* value = node == nullptr ? nullptr : node->as_string();
   const std::optional<std::uint64_t> seconds =
-      value == nullptr ? std::nullopt : parse_duration(value->get());
+      value == nullptr ? std::nullopt : parse_positive_duration(value->get());
   if (!seconds) return expected(key, "a duration like \"90s\", \"30m\", \"24h\" or \"7d\"");
   return *seconds;
 }
@@ -584,7 +604,7 @@ Result<Rate> Section::rate(std::string_view key) {
   const std::string_view view = value;
   const auto count = parse_count(view.substr(0, slash));
   const auto seconds =
-      slash == std::string::npos ? std::nullopt : parse_duration(view.substr(slash + 1));
+      slash == std::string::npos ? std::nullopt : parse_positive_duration(view.substr(slash + 1));
   if (!count || !seconds) return expected(key, "a rate like \"20/1h\"");
   return Rate{*count, *seconds};
 }

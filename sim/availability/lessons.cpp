@@ -194,9 +194,14 @@ std::string answer(const Scenario& scenario, const ChoiceReport& own) {
   const std::size_t fewest = own.cuts.empty() ? 0 : own.cuts.front().names.size();
   std::string told = scenario.is_guessed ? "With guessed failure rates, this" : "This";
   told += " quorum of " + said(own.choice);
+  const std::vector<std::string> unrated = unrated_single_failures(scenario);
+  if (!unrated.empty())
+    told +=
+        " stops if " + unrated.front() + " fails, which the file gives no rate. Without that, it";
   if (fewest == 1) told += " stops at a single failure, such as " + own.cuts.front().text + ", and";
-  if (fewest == 2) told += " survives any single failure, and";
-  if (fewest > 2) told += " survives any " + std::to_string(fewest - 1) + " failures at once, and";
+  if (unrated.empty() && fewest == 2) told += " survives any single failure, and";
+  if (unrated.empty() && fewest > 2)
+    told += " survives any " + std::to_string(fewest - 1) + " failures at once, and";
   told += own.minutes_down_per_year == 0
               ? " had no outage in the simulated years"
               : " can't sign for about " + minutes(own.minutes_down_per_year);

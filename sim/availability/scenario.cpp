@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <utility>
 
+#include "platform/text/duration.h"
 #include "platform/text/settings.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
@@ -393,7 +395,8 @@ Status read_rate(Section& section, Load& load) {
   const auto count = duration_of(rate.substr(0, slash) + "ns");
   const bool has_number = !per.empty() && per[0] >= '0' && per[0] <= '9';
   const auto in = duration_of(has_number ? per : "1" + per);
-  if (!count || !in || *count == 0 || *in / *count == 0 || *count > 100'000) {
+  if (!count || rate.find_first_not_of("0123456789.") < slash || !in || *count == 0 ||
+      *in / *count == 0 || *count > 100'000) {
     return section.expected("rate", "a rate like \"5/s\" or \"300/1h\"");
   }
   load.requests = *count;
@@ -434,21 +437,6 @@ Status read_run(Section& file, Scenario& scenario) {
   return section.finish();
 }
 
-struct Unit {
-  std::string_view name;
-  Time length;
-};
-// The longer names first: the others end like them.
-constexpr std::array<Unit, 9> units = {{{"ns", 1},
-                                        {"us", microsecond},
-                                        {"ms", millisecond},
-                                        {"s", second},
-                                        {"m", minute},
-                                        {"h", hour},
-                                        {"d", day},
-                                        {"w", week},
-                                        {"y", year}}};
-
 std::optional<std::uint64_t> digits(std::string_view text) {
   constexpr std::size_t most = 9;
   if (text.empty() || text.size() > most) return std::nullopt;
@@ -486,25 +474,51 @@ Result<Scenario> load(std::string_view text, const std::string& file_name, const
 }
 
 std::optional<Time> duration_of(std::string_view text) {
-  constexpr Time longest = 500 * year;
-  for (const Unit& unit : units) {
-    if (!text.ends_with(unit.name)) continue;
-    const std::string_view number = text.substr(0, text.size() - unit.name.size());
-    const std::size_t point = number.find('.');
-    const auto whole = digits(number.substr(0, point));
-    if (!whole || *whole > longest / unit.length) return std::nullopt;
-    Time value = *whole * unit.length;
-    if (point != std::string_view::npos) {
-      const std::string_view decimals = number.substr(point + 1);
-      const auto fraction = digits(decimals);
-      if (!fraction || decimals.size() > 3) return std::nullopt;
-      Time scale = 1;
-      for (std::size_t i = 0; i < decimals.size(); ++i) scale *= 10;
-      value += *fraction * (unit.length / scale);
-    }
-    return value;
+  const std::optional<ParsedDuration> parsed = parse_duration(text, year / second);
+  if (!parsed || parsed->seconds > 500 * (year / second)) return std::nullopt;
+  return parsed->seconds * second + parsed->nanoseconds;
+}
+
+std::vector<std::string> unrated_single_failures(const Scenario& scenario) {
+  std::map<std::string, std::vector<std::size_t>> groups;
+  for (std::size_t i = 0; i < scenario.nodes.size(); ++i) {
+    const Node& node = scenario.nodes[i];
+    if (!node.site.empty()) groups["site " + node.site].push_back(i);
+    if (!node.operator_name.empty()) groups["operator " + node.operator_name].push_back(i);
   }
-  return std::nullopt;
+  std::vector<std::string> unrated;
+  for (const auto& group : groups) {
+    const std::vector<std::size_t>& nodes = group.second;
+    const auto rates_it = [&](const Shared& cause) {
+      return std::ranges::includes(cause.nodes, nodes);
+    };
+    if (nodes.size() > 1 && scenario.nodes.size() - nodes.size() < scenario.threshold &&
+        std::ranges::none_of(scenario.shared, rates_it))
+      unrated.push_back(group.first);
+  }
+  return unrated;
+}
+
+std::vector<std::string> warnings(const Scenario& scenario) {
+  std::vector<std::string> out;
+  for (const std::string& cause : unrated_single_failures(scenario)) {
+    out.push_back("a failure of " + cause +
+                  " would stop the quorum, but the figures leave it out: give it a rate in a "
+                  "[[shared]] table");
+  }
+  const auto check = [&](const std::string& name, const std::optional<Breaking>& part) {
+    if (!part || part->up.shape == Spread::Shape::incidents) return;
+    const Time minutes = part->up.mean / minute;
+    if (part->up.mean % minute != 0 || minutes > 120) return;
+    out.push_back(name + " fails every " + std::to_string(minutes) +
+                  " minutes: for months, write \"" + std::to_string(30 * minutes) + "d\"");
+  };
+  for (const Node& node : scenario.nodes) {
+    check(node.name, node.host);
+    check("the HSM of " + node.name, node.hsm);
+  }
+  for (const Shared& cause : scenario.shared) check(cause.name, cause.breaking);
+  return out;
 }
 
 std::optional<Threshold> threshold_of(std::string_view text) {
@@ -536,9 +550,9 @@ load = { rate = "1/s" }
     if (!member.operator_name.empty())
       toml += "operator = " + in_quotes(member.operator_name) + "\n";
     toml += "site     = " + in_quotes("site-of-" + member.name) +
-            note("give nodes in one place the same site") + "mtbf     = \"180d\"" +
-            note("how long the machine stays up, on average") + "mttr     = \"4h\"" +
-            note("how long it then stays down") + "hsm_mtbf = \"2y\"" +
+            note("give nodes in one place the same site, and rate it in [[shared]]") +
+            "mtbf     = \"180d\"" + note("how long the machine stays up, on average") +
+            "mttr     = \"4h\"" + note("how long it then stays down") + "hsm_mtbf = \"2y\"" +
             note("the same for its HSM") + "hsm_mttr = \"2d\"\njitter   = \"3ms\"\n" +
             "rtt      = \"20ms\"" + note("the round trip from your clients");
     is_first = false;

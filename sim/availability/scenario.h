@@ -139,10 +139,16 @@ using Files = std::function<Result<std::string>(const std::string& name)>;
 // `configuration`: which line, and what was expected there.
 Result<Scenario> load(std::string_view text, const std::string& file, const Files& files = {});
 
+// The sites and operators whose failure would stop the quorum, and that no [[shared]] table rates.
+std::vector<std::string> unrated_single_failures(const Scenario& scenario);
+
+// What the file says, and its author has probably not meant. A sentence each.
+std::vector<std::string> warnings(const Scenario& scenario);
+
 // "2of3".
 [[nodiscard]] std::optional<Threshold> threshold_of(std::string_view text);
 
-// "12ms", "4h", "30d", "1y", "2.5ms"; digits and one of ns us ms s m h d w y.
+// As parse_duration(), with the mean year, and up to 500 years.
 [[nodiscard]] std::optional<Time> duration_of(std::string_view text);
 
 // A first scenario file for a root that exists. The operator then adds places and failure rates.

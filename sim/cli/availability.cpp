@@ -9,6 +9,7 @@
 #include "client/home/files.h"
 #include "client/home/known_roots.h"
 #include "client/home/roster_updates.h"
+#include "platform/text/utf8.h"
 #include "sim/availability/availability.h"
 #include "sim/availability/report.h"
 #include "sim/availability/scenario.h"
@@ -24,9 +25,14 @@ constexpr std::size_t file_limit = std::size_t{1} << 20;
 Result<availability::Scenario> read_scenario(const std::string& file) {
   QUORATE_TRY(const std::string text, home::read_file(file, file_limit));
   const std::filesystem::path folder = std::filesystem::path(file).parent_path();
-  return availability::load(text, file, [folder](const std::string& name) -> Result<std::string> {
-    return home::read_file((folder / name).string(), file_limit);
-  });
+  auto scenario =
+      availability::load(text, file, [folder](const std::string& name) -> Result<std::string> {
+        return home::read_file((folder / name).string(), file_limit);
+      });
+  if (!scenario) return scenario;
+  for (const std::string& warning : availability::warnings(*scenario))
+    std::cerr << "quorate-sim: warning: " << utf8::printable(warning) << '\n';
+  return scenario;
 }
 
 struct DescribeCommand {

@@ -307,6 +307,11 @@ void add_run(CLI::App& app, Action& action) {
 
 void add_swarm(CLI::App& app, Action& action) {
   CLI::App* command = app.add_subcommand("swarm", "Run many seeds, and name those that fail");
+  command->footer(
+      "Exit code 0 means that no promise broke in the seeds that ran, and 1 that one did. It says\n"
+      "nothing of coverage: the report names the pairs of activities that never met, and the "
+      "probes\n"
+      "that were never reached.");
   auto arguments = std::make_shared<SwarmCommand>();
   command->add_option("--minutes", arguments->options.minutes, "how long to run (default: 1)");
   command->add_option("--seeds", arguments->options.most_seeds, "how many at the most");

@@ -79,11 +79,11 @@ inline std::vector<SavedAs> saved_by_others(const std::string& text, Blanks blan
   } else {
     all.insert(all.end(),
                {{"with tabs around the equals signs", each(text, " = ", "\t=\t"), ""},
-                {"with a no-break space", one_no_break, "only looks like a space"},
+                {"with a no-break space", one_no_break, ""},
                 {"with typographic quotes", each(text, "\"", "\xe2\x80\x9c"), "typographic"},
                 {"with a line wrapped", wrapped, "broken in two"},
                 {"in a mail's answer", "> " + each(text, "\n", "\n> "), "saw '>'"},
-                {"from a chat, in its fence", "```toml\n" + text + "```\n", "saw '`'"}});
+                {"from a chat, in its fence", "```toml\n" + text + "```\n", ""}});
   }
   return all;
 }

@@ -1,12 +1,12 @@
 #include "client/operations/base/validity.h"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <ctime>
 #include <string>
 
 #include "crypto/base/printable.h"
+#include "platform/text/duration.h"
 #include "platform/text/strings.h"
 #include "proto/statement/statement.h"
 
@@ -15,24 +15,6 @@ namespace {
 
 // Far beyond every certificate, and far from where sums would wrap.
 constexpr std::uint64_t longest_period_s = 100ULL * 366 * 24 * 60 * 60;
-
-std::uint64_t seconds_of_unit(char unit) {
-  switch (unit) {
-    case 's':
-    case 'S': return 1;
-    case 'm':
-    case 'M': return 60;
-    case 'h':
-    case 'H': return std::uint64_t{60} * 60;
-    case 'd':
-    case 'D': return std::uint64_t{24} * 60 * 60;
-    case 'w':
-    case 'W': return std::uint64_t{7} * 24 * 60 * 60;
-    case 'y':
-    case 'Y': return std::uint64_t{365} * 24 * 60 * 60;
-    default: return 0;
-  }
-}
 
 Unexpected<Error> not_understood(std::string_view text) {
   return fail(Code::usage, "\"" + printable(text) +
@@ -91,24 +73,12 @@ Result<std::uint64_t> parse_seconds(std::string_view text) {
   return *seconds;
 }
 
-// As ssh-keygen reads it: M is minutes, too.
+// Also as ssh-keygen reads it: units in either case, and seconds without one.
 Result<std::uint64_t> sum_of_units(std::string_view text) {
-  std::uint64_t total = 0;
-  const char* at = text.data();
-  const char* const end = at + text.size();
-  if (at == end) return not_understood(text);
-  while (at != end) {
-    std::uint64_t count = 0;
-    const auto [parsed_to, error] = std::from_chars(at, end, count);
-    if (error != std::errc() || count > longest_period_s) return not_understood(text);
-    const bool has_unit = parsed_to != end;
-    const std::uint64_t unit = has_unit ? seconds_of_unit(*parsed_to) : 1;
-    if (unit == 0 || count > longest_period_s / unit) return not_understood(text);
-    total += count * unit;
-    if (total > longest_period_s) return not_understood(text);
-    at = has_unit ? parsed_to + 1 : parsed_to;
-  }
-  return total;
+  const bool ends_with_digit = !text.empty() && text.back() >= '0' && text.back() <= '9';
+  const auto seconds = parse_duration_s(in_lower_case(text) + (ends_with_digit ? "s" : ""));
+  if (!seconds || *seconds > longest_period_s) return not_understood(text);
+  return *seconds;
 }
 
 Result<std::uint64_t> parse_time(std::string_view text, std::uint64_t now_s) {

@@ -110,5 +110,25 @@ RC_GTEST_PROP(SettingsProperty, ATextInQuotesIsReadAgain, ()) {
   RC_ASSERT(section->text("key").value() == text);
 }
 
+TEST(Durations, AreWrittenAsOtherToolsWriteThem) {
+  const auto read = [](const std::string& text) {
+    return Section::parse("life = \"" + text + "\"", "x").value().duration_s("life").value_or(0);
+  };
+  EXPECT_EQ(read("1y"), 365U * 86'400);
+  EXPECT_EQ(read("2w"), 14U * 86'400);
+  EXPECT_EQ(read("1h30m"), 5400U);
+  EXPECT_EQ(read("1.5h"), 5400U);
+  EXPECT_EQ(read("12h0m0s"), 43'200U);
+  for (const char* wrong : {"1h30", "6M", "6mo", "1500ms", "1.h", "1..5h", "h", "9999999999y"})
+    EXPECT_EQ(read(wrong), 0U) << wrong;
+}
+
+TEST(PasteMarks, StayInsideOfStrings) {
+  const std::string inner = "a\u00a0b\n```\n";
+  auto file = Section::parse("```toml\nx\u00a0= \"\"\"" + inner + "\"\"\"\n```\n", "x").value();
+  EXPECT_EQ(file.text("x").value(), inner);
+  EXPECT_EQ(file.line_of("x"), 2U);
+}
+
 }  // namespace
 }  // namespace quorate::settings

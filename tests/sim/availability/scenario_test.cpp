@@ -252,5 +252,16 @@ TEST(Scenario, TheExamplesAreRight) {
   EXPECT_GE(count, 6U);
 }
 
+TEST(Scenario, WarnsOfASharedPlaceWithoutARateAndOfMinutesThatMayBeMonths) {
+  const auto warnings_of = [](const std::string& text) {
+    return warnings(load(text, "q").value());
+  };
+  EXPECT_THAT(warnings_of(std::string(example)), ElementsAre(HasSubstr("operator x would stop")));
+  EXPECT_THAT(warnings_of(replaced(R"(kind="site", mtbf="1y")", R"(operator="x", mtbf="6m")")),
+              ElementsAre(HasSubstr("every 6 minutes: for months, write \"180d\"")));
+  EXPECT_THAT(warnings_of(replaced("shared =", "# shared =")),
+              ElementsAre(HasSubstr("operator x"), HasSubstr("site ams")));
+}
+
 }  // namespace
 }  // namespace quorate::sim::availability
