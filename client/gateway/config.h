@@ -32,6 +32,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -82,6 +83,7 @@ struct Config {
   // For the modules of the same names, which read them and call finish().
   std::optional<settings::Section> login;
   std::optional<settings::Section> status;
+  std::map<std::string, std::string> provider_names;  // by URL; whoever reads [login] fills it
 
   // Whether the word of whoever is at this address counts.
   bool trusts(std::string_view peer) const;

@@ -252,6 +252,7 @@ Verdict Judge::decide(const Question& question, const Case& shown, const Moment&
     context.revocations = moment.revocations();
   }
   context.tokens = &trust_state.tokens;
+  context.provider_names = &config_.provider_names;
   context.missing_lists = &missing_lists_;
   if (shown.sight == Case::Sight::again) {
     context.challenges = NotDemanded{};

@@ -339,7 +339,8 @@ Status Judge::find_stored_approval(Judged& judged, std::uint64_t time_ms) {
   const auto newest =
       std::find_if(judged.earlier.rbegin(), judged.earlier.rend(), [&](const StoredVerdict& one) {
         return one.is_approval() && one.person == judged.requester->person &&
-               one.policy_file == policy_.file_hash() && one.lists == judged.lists;
+               one.policy_file == policy_.file_hash() && one.lists == judged.lists &&
+               policy_.takes_clients(one.verdict.profile, *judged.requester);
       });
   if (newest != judged.earlier.rend() && newest->stands_until > time_ms / 1000)
     judged.stored_approval = *newest;

@@ -138,7 +138,7 @@ std::string still_needed(const Case& asked, const std::vector<Candidate>& candid
            (assignment.lacking[i] == 1 ? " approval" : " approvals") + " by " + either(people) +
            with_evidence(rule.evidence);
     if (people.size() < assignment.lacking[i])
-      out += " (too few people in " + listed(rule.groups) + " can approve this)";
+      out += reasons::too_few_approvers + listed(rule.groups) + " can approve this)";
   }
   return out;
 }

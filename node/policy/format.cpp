@@ -79,6 +79,7 @@ std::string takes(const Profile& profile, const Contents& contents) {
   if (profile.acme) return subscribers(profile, contents);
   std::string out =
       either(people_of(profile.groups, contents)) + requester_evidence(profile.evidence);
+  if (profile.client) out += " of the client " + profile.client->id;
   for (const ApprovalRule& rule : profile.approvals) {
     std::vector<std::string> people;
     for (const Person& person : contents.persons) {

@@ -72,6 +72,9 @@ struct TemplateCheck {
 // Reads `key` as a name: of its own, or of something that the file has.
 Result<std::string> read_name(Section& section, std::string_view key);
 
+// Reads `key` as something that a token's claim may be compared with.
+Result<std::string> read_claim_text(Section& section, std::string_view key);
+
 // Reads `name`, which no other `what` ("group") of any file has.
 Result<std::string> read_new_name(Section& section, const std::string& file,
                                   const std::string& what, Contents& contents);

@@ -34,14 +34,6 @@ Result<std::string> read_issuer_name(Section& section, const Contents& contents)
   return name;
 }
 
-Result<std::string> read_claim_text(Section& section, std::string_view key) {
-  QUORATE_TRY(std::string text, section.text(key));
-  if (text.empty() || text.size() > claim_limit || !is_printable(text)) {
-    return section.expected(key, "1 to 255 printable ASCII characters");
-  }
-  return text;
-}
-
 Status read_keys(Section& section, const std::string& file, Person& person, Contents& contents) {
   QUORATE_TRY(const std::vector<Item> lines, section.items("keys"));
   for (const Item& line : lines) {
@@ -491,6 +483,14 @@ record::Hash hash_of_files(std::string_view text, const DropIns& drop_ins,
   return layout::hash("policy-files", out.bytes());
 }
 
+Result<std::string> read_claim_text(Section& section, std::string_view key) {
+  QUORATE_TRY(std::string text, section.text(key));
+  if (text.empty() || text.size() > claim_limit || !is_printable(text)) {
+    return section.expected(key, "1 to 255 printable ASCII characters");
+  }
+  return text;
+}
+
 // `login` and `guests` of an [[issuer]]: what `quorate login` may ask for.
 
 Status read_login(Section& section, const std::string& file, const oidc::Issuer& issuer,
@@ -534,6 +534,10 @@ Status settle_logins(Contents& contents) {
                   expected + "a profile of the statement `ssh-user` with the evidence `oidc`; " +
                       profile->name + " has `" + std::string(word(profile->kind)) + "` and `" +
                       std::string(name(profile->evidence)) + "`");
+    }
+    if (profile->client) {
+      return fail(Code::configuration,
+                  expected + "a profile without `client`: logins use the issuer's `audience`");
     }
     if (!takes_tokens_of(*profile, issuer, contents)) {
       contents.warnings.push_back("nobody can log in with " + issuer +

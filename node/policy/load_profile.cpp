@@ -50,7 +50,29 @@ Result<std::vector<std::string>> read_groups(Section& section, const Contents& c
   return groups;
 }
 
-Status read_requester(Section& file, Profile& profile, const Contents& contents) {
+Status read_client(Section& requester, Profile& profile, Contents& contents) {
+  if (!takes_token(profile.evidence))
+    return requester.expected("client", "`evidence = \"oidc\"` or \"key+oidc\" beside it");
+  QUORATE_TRY(Section section, requester.section("client"));
+  OAuthClient& client = profile.client.emplace();
+  QUORATE_TRY(client.url, section.text("url"));
+  QUORATE_TRY(client.id, read_claim_text(section, "id"));
+  bool has_issuer = false;
+  // An issuer of jobs may have the same URL, and must not take this client's tokens either.
+  for (oidc::Issuer& issuer : contents.issuers) {
+    if (issuer.identifier != client.url) continue;
+    if (issuer.audience == client.id) {
+      return section.expected("id", "a client of its own: `" + client.id +
+                                        "` is the `audience` of issuer " + issuer.name);
+    }
+    issuer.named_clients.insert(client.id);
+    has_issuer |= issuer.binding == oidc::Binding::nonce;
+  }
+  if (!has_issuer) return section.expected("url", "exactly the URL of an [[issuer]] of people");
+  return section.finish();
+}
+
+Status read_requester(Section& file, Profile& profile, Contents& contents) {
   if (profile.acme && profile.acme->accounts != AcmeRules::Accounts::listed) {
     if (!file.has("requester")) return Done{};
     return file.expected("requester", "none, or `accounts = \"listed\"` in [profile.acme]");
@@ -63,6 +85,7 @@ Status read_requester(Section& file, Profile& profile, const Contents& contents)
   if (profile.acme && section.has("evidence"))
     return section.expected("evidence", "none beside [profile.acme]: the account's key signs");
   QUORATE_TRY(profile.evidence, read_evidence(section));
+  if (section.has("client")) QUORATE_CHECK(read_client(section, profile, contents));
   return section.finish();
 }
 

@@ -62,7 +62,13 @@ Status read_files(std::vector<ParsedFile>& files, std::span<const config::Person
   for (const config::PersonFile& person : people) QUORATE_CHECK(join_groups(person, contents));
   QUORATE_CHECK(read_each(files, "profile", read_profile, contents));
   QUORATE_CHECK(read_each(files, "successor", read_successor, contents));
-  for (const ParsedFile& file : files) QUORATE_CHECK(file.top.finish());
+  const settings::Words of_node = {"client", "custody", "memory", "validation", "web"};
+  for (const ParsedFile& file : files) {
+    const std::vector<std::string> keys = file.top.keys();
+    if (const auto key = std::ranges::find_first_of(keys, of_node); key != keys.end())
+      return file.top.expected(*key, "no such section here: it belongs in node.toml");
+    QUORATE_CHECK(file.top.finish());
+  }
   QUORATE_CHECK(settle_successors(contents));
   return settle_logins(contents);
 }
@@ -134,6 +140,11 @@ std::string Policy::person_of_account(const std::string& thumb) const {
 requester::People Policy::people() const {
   return {[this](const std::string& name) { return find_owner(*contents_, name).value_or(""); },
           contents_->issuers};
+}
+
+bool Policy::takes_clients(const record::Hash& profile, const request::Judgement& judgement) const {
+  const auto found = std::ranges::find(contents_->profiles, profile, &Profile::hash);
+  return found != contents_->profiles.end() && check_clients(*found, judgement, *contents_);
 }
 
 const AcmeRules* Policy::acme_rules(std::string_view root, std::string_view profile) const {

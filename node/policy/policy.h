@@ -123,6 +123,8 @@ class Policy final : public request::People {
   std::string person_of_account(const std::string& thumb) const;
   // For requester::names_of(). It points into this Policy.
   requester::People people() const;
+  // Whether the profile of this hash takes tokens of the requester's OAuth clients.
+  bool takes_clients(const record::Hash& profile, const request::Judgement& judgement) const;
   // Null unless this root has such a profile, with [profile.acme]: judge() then says what is wrong.
   // It lives as long as this Policy.
   const AcmeRules* acme_rules(std::string_view root, std::string_view profile) const;

@@ -115,6 +115,8 @@ std::string canonical_json(const Profile& profile) {
               {"needs_fresh_list", profile.needs_fresh_list},
               {"requester", {{"evidence", name(profile.evidence)}, {"groups", profile.groups}}},
               {"statement", word(profile.kind)}};
+  if (profile.client)
+    out["requester"]["client"] = {{"id", profile.client->id}, {"url", profile.client->url}};
   if (profile.rules) out[profile.section] = profile.rules->to_json();
   if (profile.acme) {
     out["acme"] = acme_json(*profile.acme);

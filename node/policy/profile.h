@@ -137,6 +137,14 @@ struct ApprovalRule {
   std::size_t line;
 };
 
+// `requester.client`. Its tokens count only in the profiles that name it, and those take no others.
+struct OAuthClient {
+  std::string url;  // of its provider, since each operator chooses the issuer's name
+  std::string id;
+
+  friend bool operator==(const OAuthClient&, const OAuthClient&) = default;
+};
+
 struct Profile {
   std::string name;
   std::string root;
@@ -146,6 +154,7 @@ struct Profile {
   bool needs_fresh_list;
   std::vector<std::string> groups;  // of requesters; none where any ACME account may ask
   Evidence evidence;
+  std::optional<OAuthClient> client;
   std::string section;  // the name of the section that its kind has: "ssh"; empty for none
   std::shared_ptr<const Rules> rules;  // what that section says; null for none
   std::optional<AcmeRules> acme;

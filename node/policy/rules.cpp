@@ -202,8 +202,29 @@ Check check_life(const Case& asked) {
                     format_duration(life_s));
 }
 
+Status check_clients(const Profile& profile, const request::Judgement& judgement,
+                     const Contents& contents) {
+  for (const Requester& one : judgement.requesters) {
+    if (!one.token) continue;
+    std::optional<OAuthClient> client;
+    if (!one.token->named_client.empty())
+      client = {contents.issuer(one.token->issuer)->identifier, one.token->named_client};
+    if (client == profile.client) continue;
+    return fail(
+        Code::token_audience,
+        "profile " + profile.name +
+            (profile.client ? " takes only tokens of the client " +
+                                  oidc::shown(profile.client->id) + " at " + profile.client->url
+                            : " takes no tokens of the client " + oidc::shown(client->id)));
+  }
+  return Done{};
+}
+
 Check check_evidence(const Case& asked) {
   if (asked.profile.acme) return std::nullopt;  // select() saw that it came by ACME
+  // Also where a key is enough, since a token's claims may have put the requester in the group.
+  if (Status fits = check_clients(asked.profile, asked.facts.judgement, asked.contents); !fits)
+    return breach(asked, "requester", fits.error().code, fits.error().message);
   const Evidence evidence = asked.profile.evidence;
   const auto& requesters = asked.facts.judgement.requesters;
   const auto any = [&](auto&& is) { return std::any_of(requesters.begin(), requesters.end(), is); };

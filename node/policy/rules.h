@@ -88,6 +88,10 @@ std::string claim_that_is_off(const std::vector<std::string>& groups,
                               const request::Judgement& judgement, const Contents& contents);
 Identity identity_of(const request::Judgement& judgement, const Contents& contents);
 
+// `token_audience` unless every token is of the profile's OAuthClient, or of none if it names none.
+Status check_clients(const Profile& profile, const request::Judgement& judgement,
+                     const Contents& contents);
+
 // rules.cpp, in the order of the codes
 Check check_life(const Case& asked);        // 106
 Check check_evidence(const Case& asked);    // 200, 205

@@ -325,6 +325,13 @@ std::vector<std::string> warnings(const Policy& policy) {
   for (const Profile& profile : policy.contents().profiles) {
     if (profile.acme)
       std::ranges::move(acme_warnings(profile, policy.contents()), std::back_inserter(out));
+    if (profile.kind == statement::Kind::access && profile.evidence == Evidence::oidc &&
+        !profile.client) {
+      out.push_back("profile " + profile.name +
+                    " takes ID tokens alone and has no `requester.client`: whoever steals its "
+                    "gateway can get all that a token gets, such as SSH certificates, for "
+                    "everybody who logs in there");
+    }
     if (!profile.rules) continue;
     if (auto warning = profile.rules->warning(profile)) out.push_back(std::move(*warning));
   }

@@ -321,6 +321,14 @@ Verdict Steps::check_revoked() {
   if (ours.names(RevocationType::person, access().sub_id, now_)) {
     return Denial{Reason::revoked, access().sub_id + " is revoked"};
   }
+  if (context_.provider_names != nullptr && access().sub_idp && access().sub_idp_sub) {
+    const auto provider = context_.provider_names->find(*access().sub_idp);
+    if (provider != context_.provider_names->end()) {
+      const std::string subject = provider->second + ":" + *access().sub_idp_sub;
+      if (ours.names(RevocationType::person, subject, now_))
+        return Denial{Reason::revoked, subject + " is revoked"};
+    }
+  }
   if (access().cnf_type == AccessPayload::Confirmation::ssh &&
       ours.names(RevocationType::key, access().cnf, now_)) {
     return Denial{Reason::revoked, "the key " + access().cnf + " is revoked"};

@@ -148,6 +148,8 @@ struct Context {
   const TokenJudge* tokens = nullptr;  // without one no provider vouches
   // Without it a statement may name a newer list than ours for as long as ours is good.
   MissingLists* missing_lists = nullptr;
+  // What the nodes call identity providers, by URL: a list names their users as PROVIDER:SUBJECT.
+  const std::map<std::string, std::string>* provider_names = nullptr;
 };
 
 // Never fails: what is not right is denied. The cost has bounds: 16 signatures, each tried with

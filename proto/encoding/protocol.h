@@ -40,6 +40,8 @@ inline constexpr std::string_view addresses_feature = "addresses";
 inline constexpr std::string_view accounts_feature = "accounts";
 // The ask `trial`.
 inline constexpr std::string_view trials_feature = "trials";
+// The node's token is SoftHSM's.
+inline constexpr std::string_view softhsm_feature = "softhsm";
 
 }  // namespace quorate::layout
 
@@ -58,8 +60,9 @@ inline constexpr const char* longest_life = " live at most ";           // 106, 
 inline constexpr const char* of_an_approval = "the approval by ";       // 231
 inline constexpr const char* in_no_group = " is in no group of ";       // 300
 inline constexpr const char* no_common_name = " has no `common_name`";  // 3xx
-inline constexpr const char* not_in_setting = " is not in `";    // 3xx, before the profile's key
-inline constexpr const char* no_operator = "names no operator";  // 501
+inline constexpr const char* not_in_setting = " is not in `";  // 3xx, before the profile's key
+inline constexpr const char* too_few_approvers = " (too few people in ";  // pending, before groups
+inline constexpr const char* no_operator = "names no operator";           // 501
 
 constexpr bool has(std::string_view reason, std::string_view phrase) {
   return reason.find(phrase) != std::string_view::npos;

@@ -75,6 +75,7 @@ struct Issuer {
   std::string trusted_email_claim = {};  // these two as in subject::Naming
   std::string account_claim = {};
   std::set<std::string> system_accounts = {};  // those that its tokens may lead to
+  std::set<std::string> named_clients = {};    // the OAuth clients that profiles name
 
   subject::Naming naming() const { return {email_domains, trusted_email_claim, account_claim}; }
   bool is_pinned() const { return !keys_file.empty(); }

@@ -1,5 +1,7 @@
 #include "proto/oidc/id_token_verifier.h"
 
+#include <algorithm>
+
 #include "crypto/base/invariant.h"
 
 namespace quorate::oidc {
@@ -19,7 +21,20 @@ Status as_of_people(Status status, const Token& token) {
   return Unexpected(std::move(error));
 }
 
+// `azp` decides, because some providers let a client ask for the audience of another.
+std::string named_client_of(const Token& token, const Issuer& issuer) {
+  const auto azp = token.claims.find("azp");
+  const std::vector<std::string> parties =
+      azp != token.claims.end() && !azp->second.empty()
+          ? azp->second
+          : token.audience.value_or(std::vector<std::string>());
+  const auto found = std::ranges::find_first_of(parties, issuer.named_clients);
+  return found == parties.end() ? "" : *found;
+}
+
 Status check_for_whom(const Token& token, const Issuer& issuer) {
+  if (const std::string client = named_client_of(token, issuer); !client.empty())
+    return check_audience(token, client);
   switch (issuer.binding) {
     case Binding::nonce: return as_of_people(check_audience(token, issuer.audience), token);
     case Binding::audience: return check_other_audiences(token, issuer.audience);
@@ -57,8 +72,13 @@ Unexpected<Error> unknown_issuer(const Token& token, const std::vector<const Iss
 }  // namespace
 
 request::TokenFacts facts_of(Token token, const Issuer& issuer, std::optional<std::string> person) {
-  return {person ? *std::move(person) : issuer.name + ":" + token.subject, issuer.name,
-          token.subject, std::move(token.claims), std::move(token.left_out)};
+  std::string client = named_client_of(token, issuer);
+  return {person ? *std::move(person) : issuer.name + ":" + token.subject,
+          issuer.name,
+          token.subject,
+          std::move(token.claims),
+          std::move(token.left_out),
+          std::move(client)};
 }
 
 Result<request::TokenFacts> Verifier::judge(std::string_view text, std::string_view nonce) const {

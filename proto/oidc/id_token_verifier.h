@@ -9,7 +9,7 @@
 //   token_invalid         its form; an algorithm that the issuer or the key does not have; its
 //                         signature, where the key is at hand
 //   token_issuer          nobody's whom the policy names
-//   token_audience        for others than the issuer's audience
+//   token_audience        for others than the issuer's audience, or a client that a profile names
 //   token_expired         or not yet valid, or issued too long ago; a minute of grace for clocks,
 //                         and five where `iat` is dated back as `nbf` is
 //   token_nonce           made for another request, by its `nonce` or, of jobs, by its `aud`

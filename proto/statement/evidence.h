@@ -51,6 +51,8 @@ struct TokenFacts {
   std::map<std::string, std::vector<std::string>> claims{};
   // Claims that the provider has, and says to have left out of the token.
   std::set<std::string> left_out{};
+  // The OAuth client that obtained it, if a profile names that client.
+  std::string named_client{};
 };
 
 // Identity providers, where there are any. The seam for evidence of type 3.

@@ -62,9 +62,13 @@ class Login : public DevQuorum {
   static std::string node_policy() {
     return "version = 1\n\n[[issuer]]\nname = \"corp\"\nurl = \"" + provider_->issuer() +
            "\"\nca_file = \"" + provider_->ca_file().string() +
-           "\"\naudience = \"quorate\"\nalgorithms = [\"ES256\"]\n" +
+           "\"\naudience = \"terminals\"\nalgorithms = [\"ES256\"]\n" +
            person_at_corp("alice", alice_) + group("staff", {"alice"}) +
-           profile("browsers", "access", "access", "staff", "oidc") +
+           "[[profile]]\nname = 'browsers'\nroot = 'access'\nstatement = 'access'\n"
+           "requester = { groups = ['staff'], evidence = 'oidc', client = { id = 'quorate', url = "
+           "'" +
+           provider_->issuer() +
+           "' } }\n"
            "[profile.access]\n"
            "audiences = [\"https://gateway.dev\"]\nresources = [\"wiki\"]\nactions = [\"use\"]\n";
   }

@@ -101,9 +101,9 @@ void Refresher::News::add(News later) {
   std::move(later.batches.begin(), later.batches.end(), std::back_inserter(batches));
 }
 
-// Once, and again when something else is wrong: a web server may be down for hours.
+// Not while every refresh finds the same: a web server may be down for hours.
 void Refresher::complain(const std::string& what) {
-  if (what != std::exchange(last_complaint_, what)) log_(what);
+  if (complaints_.insert(what).second && !earlier_complaints_.contains(what)) log_(what);
 }
 
 void Refresher::take(Kind kind, const std::string& name, const std::string& text, News& news) {
@@ -272,6 +272,7 @@ std::vector<statement::BatchName> Refresher::lacking_batches() const {
 }
 
 void Refresher::refresh(Gateway& gateway, bool is_hurried) {
+  earlier_complaints_ = std::exchange(complaints_, {});
   const PolicyText before = policy_;
   bool is_read = false;
   if (is_hurried) {

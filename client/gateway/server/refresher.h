@@ -27,6 +27,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -100,9 +101,10 @@ class Refresher final : public Witness {
   const Log log_;
   PolicyText policy_;
   std::optional<TrustKeeper> trust_;
-  News unkept_;  // taken, and not yet durable
-  std::string last_complaint_;
-  bool has_fetch_failed_ = false;  // the last one of bundle.json, from a web server
+  News unkept_;                               // taken, and not yet durable
+  std::set<std::string> complaints_;          // of this refresh
+  std::set<std::string> earlier_complaints_;  // of the one before
+  bool has_fetch_failed_ = false;             // the last one of bundle.json, from a web server
 
   std::atomic<bool> is_stopping_{false};
   std::mutex mutex_;  // guards what follows

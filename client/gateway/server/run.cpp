@@ -62,6 +62,7 @@ void write_to_log(const std::string& line) { spdlog::info("{}", line); }
 Result<std::optional<login::Settings>> read_login(Config& config) {
   if (!config.login) return std::optional<login::Settings>{};
   QUORATE_TRY(login::Settings settings, login::read_settings(*std::move(config.login)));
+  config.provider_names[settings.provider.identifier] = settings.provider.name;
   return std::optional(std::move(settings));
 }
 

@@ -69,5 +69,27 @@ TEST(Logins, ThatWouldAlwaysBeRefusedGiveAWarning) {
               ElementsAre(HasSubstr("which requires `force_command`")));
 }
 
+TEST(Logins, AtAGatewayNeedAClientOfTheirOwn) {
+  const auto with_gateway = [](const std::string& requester) {
+    return with_login(plain_login) +
+           "[[profile]]\nname = 'wiki'\nroot = 'wiki'\nstatement = 'access'\n"
+           "access = { audiences = ['gw'], resources = ['wiki'], actions = ['use'] }\n"
+           "requester = { groups = ['engineers'], " +
+           requester + " }\n";
+  };
+  const std::string oidc = "evidence = 'oidc'";
+  const std::string client = "client = { url = 'https://id.example.com', id = 'wiki' }";
+  const Policy shared = load(with_gateway(oidc));
+  const Policy own = load(with_gateway(oidc + ", " + client));
+  const auto warns = ::testing::Contains(HasSubstr("profile wiki takes ID tokens alone"));
+  EXPECT_THAT(warnings(shared), warns);
+  EXPECT_THAT(warnings(own), ::testing::Not(warns));
+  EXPECT_NE(shared.policies(), own.policies());
+  for (const std::string& wrong :
+       {client, oidc + ", client = { url = 'https://id.example.com', id = 'quorate' }",
+        oidc + ", client = { url = 'https://id.example.org', id = 'wiki' }"})
+    EXPECT_FALSE(Policy::load(with_gateway(wrong), "policy.toml")) << wrong;
+}
+
 }  // namespace
 }  // namespace quorate::policy

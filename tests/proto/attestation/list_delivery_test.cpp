@@ -81,5 +81,17 @@ TEST(ListDelivery, LetsNobodyInByAClockThatWentBack) {
   }
 }
 
+TEST(ListDelivery, ShutsOutASubjectOfTheGatewaysProvider) {
+  const std::map<std::string, std::string> providers = {{"https://id.example", "corp"}};
+  GatewayFixture fixture;
+  fixture.context.provider_names = &providers;
+  fixture.lists[1].entries = {{RevocationType::person, moment + 9999, "corp:00u1"}};
+  fixture.statement["sub"]["idp_sub"] = "00u1";
+  fixture.statement["sub"]["idp"] = "https://other.example";
+  EXPECT_TRUE(fixture.decide().is_allowed());
+  fixture.statement["sub"]["idp"] = "https://id.example";
+  EXPECT_EQ(fixture.decide().reason, Reason::revoked);
+}
+
 }  // namespace
 }  // namespace quorate::attestation

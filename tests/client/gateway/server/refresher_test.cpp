@@ -206,6 +206,31 @@ TEST_F(TrustFolder, IsFollowedWithThePolicysFilesAsTheyWereRead) {
   EXPECT_EQ(running.gateway.trust_state()->revocations->number(), 2U);
 }
 
+TEST_F(TrustFolder, HasEachFaultLoggedOnceAndAgainWhenItReturns) {
+  publish(first_, "bundle.json");
+  publish_list(1);
+  Running running(*this);
+  running.follow();
+  const auto refresh_twice = [&] {
+    for (int i = 0; i < 2; ++i) {
+      const auto before = running.gateway.trust_state();
+      running.refresher->hurry();
+      while (running.gateway.trust_state() == before) std::this_thread::yield();
+    }
+  };
+  for (int outage = 0; outage < 2; ++outage) {
+    std::filesystem::rename(folder_ / "trust", folder_ / "away");
+    refresh_twice();
+    std::filesystem::rename(folder_ / "away", folder_ / "trust");
+    refresh_twice();
+  }
+  running.refresher->stop();
+  std::size_t lines = 0;
+  for (std::size_t at = 0; (at = log_.find("json: No such file", at)) != std::string::npos; ++at)
+    ++lines;
+  EXPECT_EQ(lines, 4U) << log_;
+}
+
 TEST_F(TrustFolder, IsFollowedThoughTheDiskFails) {
   testing::FailingDisk disk;
   reopen_memory();
