@@ -59,12 +59,17 @@ Actions Agent::answered(ConnectionId id, const std::optional<Bytes>& answer, Tim
   Actions out;
   if (std::holds_alternative<Lock>(asked) && reply == success()) is_locked_ = true;
   if (std::holds_alternative<Unlock>(asked) && reply == success()) is_locked_ = false;
-  if (std::holds_alternative<Bind>(asked) && !answer) reply = success();
-  if (std::holds_alternative<RemoveAll>(asked) && !connection.is_forwarded && !is_locked_) {
+  const auto* const bind = std::get_if<Bind>(&asked);
+  if (bind != nullptr && !answer && bind->is_signed()) reply = success();
+  const auto* const removal = std::get_if<Remove>(&asked);
+  const bool removes_ours =
+      removal != nullptr && !removal->key.empty() && removal->key == login_.certificate(now);
+  if ((removes_ours || std::holds_alternative<RemoveAll>(asked)) && !connection.is_forwarded &&
+      !is_locked_) {
     login_.forget(out);
     for (auto& [other_id, other] : connections_) other.offered.clear();
     release_logins(now, out);
-    if (!answer) reply = success();
+    if (!answer || removes_ours) reply = success();
   }
   out.emplace_back(Reply{id, std::move(reply)});
   return out;

@@ -15,6 +15,7 @@ constexpr std::uint8_t request_identities = 11;
 constexpr std::uint8_t identities_answer = 12;
 constexpr std::uint8_t sign_request = 13;
 constexpr std::uint8_t sign_response = 14;
+constexpr std::uint8_t remove_identity = 18;
 constexpr std::uint8_t remove_all_identities = 19;
 constexpr std::uint8_t lock = 22;
 constexpr std::uint8_t unlock = 23;
@@ -40,11 +41,11 @@ Result<Message> read_extension(ssh::Reader& in) {
   QUORATE_TRY(const ByteView extension, in.string(message_limit, "the extension's name"));
   if (text_of(extension) != "session-bind@openssh.com") return Other{};
   QUORATE_TRY(Bytes host_key, read_string(in, "the host's key"));
-  QUORATE_CHECK(in.string(message_limit, "the session's id"));
-  QUORATE_CHECK(in.string(message_limit, "the host's signature"));
+  QUORATE_TRY(Bytes session_id, read_string(in, "the session's id"));
+  QUORATE_TRY(Bytes signature, read_string(in, "the host's signature"));
   QUORATE_TRY(const std::uint8_t is_forwarding, in.u8("is_forwarding"));
   QUORATE_CHECK(in.finish("the binding"));
-  return Bind{std::move(host_key), is_forwarding != 0};
+  return Bind{std::move(host_key), is_forwarding != 0, std::move(session_id), std::move(signature)};
 }
 
 Result<std::string> namespace_of(ByteView data) {
@@ -81,12 +82,18 @@ Result<ByteView> key_of_login(ByteView data) {
 
 }  // namespace
 
+bool Bind::is_signed() const {
+  const Result<ssh::PublicKey> key = ssh::plain_key(host_key);
+  return key && ssh::verify(*key, signature, session_id, ssh::Touch::reported);
+}
+
 Result<Message> decode(ByteView message) {
   ssh::Reader in(message);
   QUORATE_TRY(const std::uint8_t first, in.u8("the message's type"));
   switch (first) {
     case type::request_identities: return List{};
     case type::sign_request: return read_sign(in);
+    case type::remove_identity: return Remove{read_string(in, "the key").value_or(Bytes())};
     case type::remove_all_identities: return RemoveAll{};
     case type::lock: return Lock{};
     case type::unlock: return Unlock{};

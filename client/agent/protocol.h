@@ -22,16 +22,23 @@ struct Sign {
   std::uint32_t flags;
 };
 // session-bind@openssh.com: ssh says which host it talks to, and whether that host speaks from now
-// on. The host's signature is left to the agent behind: here a binding only takes rights away.
+// on. Here a binding only takes rights away, so it counts whether or not the host has signed it.
 struct Bind {
   Bytes host_key;
   bool is_forwarded;
+  Bytes session_id;
+  Bytes signature;
+
+  bool is_signed() const;
+};
+struct Remove {
+  Bytes key;  // a public blob or a certificate
 };
 struct RemoveAll {};
 struct Lock {};
 struct Unlock {};
 struct Other {};  // not read, since it may hold a private key
-using Message = std::variant<Other, List, Sign, Bind, RemoveAll, Lock, Unlock>;
+using Message = std::variant<Other, List, Sign, Bind, Remove, RemoveAll, Lock, Unlock>;
 
 struct Identity {
   Bytes key;

@@ -196,7 +196,9 @@ Answer<Session> Connection::open_session(const Module::Use& use) {
   if (!logged_in) return Unexpected(logged_in.error());
   if (!*logged_in) {
     forget_handles();  // they died with the login
-    if (const auto unwell = log_in(*session, PinState::good)) {
+    const Result<Slot> slot = find_token(functions_, config_.token);
+    if (!slot) return problem(Remedy::suspect, slot.error().message);
+    if (const auto unwell = log_in(*session, slot->pin)) {
       return problem(Remedy::suspect, unwell->advice);
     }
   }

@@ -52,7 +52,9 @@ Answer<std::vector<ObjectHandle>> find_objects(CK_FUNCTION_LIST& token, CK_SESSI
   if (code != CKR_OK) return problem("C_FindObjectsInit", code);
   std::vector<ObjectHandle> found(8);
   CK_ULONG count = 0;
-  code = token.C_FindObjects(session, found.data(), found.size(), &count);
+  // A token may return fewer than it has. The search has ended only when it returns none.
+  for (CK_ULONG more = 1; code == CKR_OK && more > 0 && count < found.size(); count += more)
+    code = token.C_FindObjects(session, &found[count], found.size() - count, &more);
   const CK_RV end = token.C_FindObjectsFinal(session);
   if (code != CKR_OK) return problem("C_FindObjects", code);
   if (end != CKR_OK) return problem("C_FindObjectsFinal", end);

@@ -287,5 +287,16 @@ TEST_F(SshAgent, LockedItHasNothingOfItsOwn) {
   EXPECT_EQ(keys(log_in(our_host)).size(), 2U);
 }
 
+TEST_F(SshAgent, AloneItAcceptsOnlyABindingThatTheHostHasSigned) {
+  for (const std::uint64_t signer : {4U, 5U}) {
+    ssh::Writer out;
+    out.u8(27).text("session-bind@openssh.com").string(our_host.blob()).text("id");
+    out.string(ssh::ed25519_signature_blob(secret(signer).sign(bytes_of("id")))).u8(0);
+    perform(agent.received(open("ssh"), out.bytes(), now()));
+    perform(agent.answered(last, std::nullopt, now()));
+    EXPECT_EQ(replies.at(last), signer == 4 ? success() : failure());
+  }
+}
+
 }  // namespace
 }  // namespace quorate::agent

@@ -178,6 +178,7 @@ class Logins(unittest.TestCase):
                                       f"-e ansible_python_interpreter={sys.executable}").stdout)
             self.assertEqual(run(certificates).stdout, on_disk)
             self.assertEqual(len(requests() - asked), 1)
+            run(f"ssh-add -L >listed.pub && ssh-add -d listed.pub && ! ssh-add -l && {SSH} ours true")
             run("ssh-add -l && ssh-add -D && ! ssh-add -l")
 
     def test_a_key_in_another_agent_is_certified_itself(self):

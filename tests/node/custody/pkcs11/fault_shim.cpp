@@ -1,6 +1,7 @@
 #include "tests/node/custody/pkcs11/fault_shim.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "node/custody/pkcs11/cryptoki.h"
 
@@ -19,6 +20,8 @@ void Faults::reset() {
   token_flags = 0;
   most_sessions = 1000;
   is_pulled = false;
+  is_logged_out = false;
+  finds_twins = false;
   hides_gcm = false;
   refuses_allowed_mechanisms = false;
   makes_extractable_keys = false;
@@ -108,6 +111,24 @@ CK_RV close_session(CK_SESSION_HANDLE session) {
   return real.C_CloseSession(session);
 }
 
+CK_RV session_info(CK_SESSION_HANDLE session, CK_SESSION_INFO* info) {
+  const CK_RV code = real.C_GetSessionInfo(session, info);
+  if (faults().is_logged_out) info->state = CKS_RW_PUBLIC_SESSION;
+  return code;
+}
+
+CK_RV find_objects(CK_SESSION_HANDLE session, CK_OBJECT_HANDLE* found, CK_ULONG room,
+                   CK_ULONG* count) {
+  thread_local CK_OBJECT_HANDLE twin = 0;
+  if (!faults().finds_twins) return real.C_FindObjects(session, found, room, count);
+  *count = 1;
+  *found = std::exchange(twin, 0);
+  if (*found != 0) return CKR_OK;
+  const CK_RV code = real.C_FindObjects(session, found, 1, count);
+  if (*count == 1) twin = *found;
+  return code;
+}
+
 CK_RV mechanism_list(CK_SLOT_ID slot, CK_MECHANISM_TYPE* list, CK_ULONG* count) {
   const CK_RV code = real.C_GetMechanismList(slot, list, count);
   if (code == CKR_OK && list != nullptr && faults().hides_gcm) {
@@ -137,6 +158,8 @@ void* with_faults(void* function_list) {
     CK_FUNCTION_LIST table = real;
     table.C_Encrypt = &encrypt;
     table.C_Decrypt = &decrypt;
+    table.C_GetSessionInfo = &session_info;
+    table.C_FindObjects = &find_objects;
     table.C_Login = &login;
     table.C_GetTokenInfo = &token_info;
     table.C_OpenSession = &open_session;

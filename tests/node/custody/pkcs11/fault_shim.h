@@ -22,7 +22,9 @@ struct Faults {
   std::atomic<unsigned long> login = 0;        // 0: let the token judge
   std::atomic<unsigned long> token_flags = 0;  // set in addition
   std::atomic<int> most_sessions = 1000;
-  std::atomic<bool> is_pulled = false;  // the device: everything fails
+  std::atomic<bool> is_pulled = false;      // the device: everything fails
+  std::atomic<bool> is_logged_out = false;  // sessions say so
+  std::atomic<bool> finds_twins = false;    // every object twice, and one in each call
   std::atomic<bool> hides_gcm = false;
   std::atomic<bool> refuses_allowed_mechanisms = false;
   std::atomic<bool> makes_extractable_keys = false;

@@ -339,5 +339,24 @@ TEST_F(FaultTest, AnInitThatFailsInEveryModeLeavesNothingInTheToken) {
   EXPECT_TRUE(objects_in(folder_of(token_)).empty());
 }
 
+TEST_F(FaultTest, ASecondKeyOfOneNameIsFoundIfTheTokenReturnsOneAtATime) {
+  const auto backend = opened(with_shim());
+  ASSERT_TRUE(backend->create_key(a_share_key, entropy_));
+  faults().finds_twins = true;
+  EXPECT_FALSE(backend->has_key(a_share_key).has_value());
+}
+
+TEST_F(FaultTest, ALoginAfterALogoutDoesNotSpendTheLastTry) {
+  const auto backend = opened(with_shim());
+  ASSERT_TRUE(backend->create_key(a_share_key, entropy_));
+  const Bytes wrapped = backend->wrap(a_share_key, DataKey(), Bytes{1}, entropy_).value();
+  const int before = faults().logins;
+  faults().is_logged_out = true;
+  faults().token_flags = CKF_USER_PIN_FINAL_TRY;
+  decrypt_fails(CKR_USER_NOT_LOGGED_IN, 1);
+  EXPECT_FALSE(backend->unwrap(a_share_key, wrapped, Bytes{1}));
+  EXPECT_EQ(faults().logins, before);
+}
+
 }  // namespace
 }  // namespace quorate::custody::pkcs11
