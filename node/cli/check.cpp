@@ -14,6 +14,7 @@
 #include "node/server/database.h"
 #include "node/server/directory.h"
 #include "node/setup/folder.h"
+#include "node/setup/known_file.h"
 #include "node/setup/people.h"
 #include "platform/net/listen.h"
 #include "platform/text/strings.h"
@@ -84,6 +85,19 @@ void check_database(const fs::path& directory, const config::NodeConfig& config,
                                 ", of `database_password_file`");
 }
 
+// Only a warning, since a profile may be written before its root is created.
+void check_roots(const policy::Contents& contents, const folder::Known& known, Findings& findings) {
+  if (known.roots.empty()) return;
+  const settings::Words held(known.roots.begin(), known.roots.end());
+  for (const policy::Profile& profile : contents.profiles) {
+    if (std::ranges::any_of(held, [&](std::string_view root) { return profile.judges_for(root); }))
+      continue;
+    findings.warnings.push_back("profile " + profile.name +
+                                " allows nothing yet: this node holds no root " + profile.root +
+                                settings::did_you_mean(profile.root, held));
+  }
+}
+
 Findings look_over(const fs::path& directory, const folder::Folder& files) {
   Findings findings{{}, all_warnings(files)};
   config::NodeConfig config = files.config;
@@ -91,6 +105,7 @@ Findings look_over(const fs::path& directory, const folder::Folder& files) {
   findings.take(complete_validation(config, directory));
   findings.take(check_issuer_files(files.policy));
   check_database(directory, config, findings);
+  check_roots(files.policy.policy.contents(), folder::read_known(directory), findings);
   if (config.web) check_web(*config.web, findings);
   if (!config.on_waiting.empty()) {
     const std::string& program = config.on_waiting.front();

@@ -12,16 +12,24 @@
 #include "node/server/directory.h"
 #include "node/setup/people.h"
 #include "platform/net/listen.h"
+#include "platform/text/display.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::node {
 
 namespace {
 
-Result<std::vector<card::PersonCard>> read_person_cards(const std::vector<std::string>& files) {
+Result<std::vector<card::PersonCard>> read_person_cards(const std::vector<std::string>& files,
+                                                        card::Kind kind) {
   std::vector<card::PersonCard> cards;
   for (const std::string& file : files) {
     QUORATE_TRY(card::PersonCard one, read_person_card(file));
+    if (one.kind != kind) {
+      const std::string option = kind == card::Kind::timer ? "--timer" : "--admin";
+      return fail(Code::usage, display(file) + " is the card of a " + std::string(name(one.kind)) +
+                                   ", and " + option + " takes one from `quorate join NAME " +
+                                   option + "`");
+    }
     cards.push_back(std::move(one));
   }
   return cards;
@@ -42,8 +50,8 @@ Result<setup::Beginning> read_beginning(const InitArguments& arguments) {
                 read_text(arguments.adopt, Pipes::read, setup::export_limit));
     QUORATE_TRY(beginning.adopted, setup::parse_export(text, arguments.adopt));
   }
-  QUORATE_TRY(beginning.admins, read_person_cards(arguments.admins));
-  QUORATE_TRY(beginning.timers, read_person_cards(arguments.timers));
+  QUORATE_TRY(beginning.admins, read_person_cards(arguments.admins, card::Kind::person));
+  QUORATE_TRY(beginning.timers, read_person_cards(arguments.timers, card::Kind::timer));
   if (!arguments.web.empty()) {
     QUORATE_TRY(beginning.web, address_in("--web", arguments.web));
   }
@@ -111,6 +119,9 @@ void print_init_text(const InitArguments& arguments, const InitOptions& options,
   }
   if (!done.note.empty()) std::cout << "  note      " << done.note << "\n";
   const setup::Beginning& beginning = options.beginning;
+  if (beginning.usual_domain)
+    std::cout << "  domain    " << *beginning.usual_domain
+              << "   (must be the same at every node)\n";
   if (beginning.operator_key)
     std::cout << "  operator  " << beginning.operator_key->fingerprint() << "\n";
   if (const auto& web = files.folder.config.web) {

@@ -12,7 +12,9 @@
 #include "node/policy/format.h"
 #include "node/policy/profile.h"
 #include "node/server/directory.h"
+#include "node/setup/known_file.h"
 #include "node/setup/people.h"
+#include "platform/os/clock.h"
 #include "platform/text/strings.h"
 #include "proto/wire/cards.h"
 
@@ -38,6 +40,21 @@ std::string knows_nobody(const folder::Folder& now, const std::string& name) {
   for (const config::PersonFile& person : now.people) names.emplace_back(person.name);
   return now.config.name + " knows nobody called " + printable(name) +
          settings::did_you_mean(name, names);
+}
+
+std::string format_rights(const folder::Folder& files, const folder::Known& known,
+                          const std::string& name) {
+  if (known.is_revoked(name, unix_s())) {
+    return setup::format_roles(files, name) + "warning: the name " + name + " is revoked until " +
+           statement::utc(known.revoked.at(name)) +
+           ", so this node signs nothing for it. A newcomer must join under another name.\n";
+  }
+  std::string text = setup::format_rights(files, name);
+  for (const std::string& key : files.policy.policy.keys_of(name)) {
+    if (known.is_revoked(key, unix_s()))
+      text += "warning: the key " + key + " is revoked, so this node signs nothing for it.\n";
+  }
+  return text;
 }
 
 // For the operator who forgot --group.
@@ -84,10 +101,11 @@ Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admissi
     if (now.person(name) == nullptr && was_dismissed(arguments.directory, name))
       cards += "warning: somebody called " + name + " was dismissed at this node before\n";
   }
-  const auto words = [cards, people = admitted.people](const folder::Folder& then) {
+  const auto words = [cards, people = admitted.people,
+                      known = folder::read_known(arguments.directory)](const folder::Folder& then) {
     std::string text = cards;
     for (const std::string& name : people) {
-      text += (text.empty() ? "" : "\n") + setup::format_rights(then, name);
+      text += (text.empty() ? "" : "\n") + format_rights(then, known, name);
       text += advice_on_groups(then, name);
     }
     return text + "\n";
@@ -96,11 +114,19 @@ Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admissi
               "admit " + enumerated(admitted.people, " and ") + " at " + now.config.name};
 }
 
-std::string after_dismissal(const setup::Dismissed& dismissed, const folder::Folder& then) {
+std::string after_dismissal(const setup::Dismissed& dismissed, const folder::Folder& then,
+                            const folder::Known& known) {
   std::string words;
-  if (!dismissed.gone.empty()) {
-    words += "Certificates that they have stay valid until an admin revokes them:\n";
-    for (const std::string& name : dismissed.gone) words += "  quorate revoke " + name + "\n";
+  std::string commands;
+  for (const std::string& name : dismissed.gone) {
+    if (known.is_revoked(name, unix_s())) {
+      words += name + " is revoked already.\n";
+    } else {
+      commands += "  quorate revoke " + name + "\n";
+    }
+  }
+  if (!commands.empty()) {
+    words += "Certificates that they have stay valid until an admin revokes them:\n" + commands;
     if (!then.policy.policy.logins().empty())
       words += "They can still use `quorate login`, unless the identity provider shuts them out.\n";
   }
@@ -127,8 +153,9 @@ Plan plan_dismissal(const fs::path& directory, const folder::Folder& now,
       left.push_back(knows_nobody(now, name));
     }
   }
-  const auto words = [dismissed, before = now.config.people](const folder::Folder& then) {
-    std::string text = dismissed.done + after_dismissal(dismissed, then);
+  const auto words = [dismissed, before = now.config.people,
+                      known = folder::read_known(directory)](const folder::Folder& then) {
+    std::string text = dismissed.done + after_dismissal(dismissed, then, known);
     for (const auto role : {config::PersonRole::administrator, config::PersonRole::operator_}) {
       if (before.count(role) == 0 || then.config.people.count(role) > 0) continue;
       text += "warning: nobody here has the role " + setup::role_word(role) +
@@ -221,7 +248,7 @@ Result<int> list_people(const Arguments& arguments) {
     std::cout << setup::people_table(people);
   } else {
     const setup::PersonEntry& entry = people.front();
-    std::cout << setup::format_rights(files, entry.name) << "\n";
+    std::cout << format_rights(files, folder::read_known(arguments.directory), entry.name) << "\n";
     for (const std::string& key : entry.keys) std::cout << "key      " << key << "\n";
     for (const std::string& client : entry.clients) std::cout << "client   " << client << "\n";
     if (!entry.file.empty()) std::cout << "file     " << entry.file << "\n";

@@ -460,8 +460,11 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file,
               settings::read_web(section, listen_example, settings::Brackets::may_be_missing));
   QUORATE_CHECK(read_each(section, file, "client", read_client, config));
   QUORATE_CHECK(read_each(section, file, "person", read_person, config));
-  if (section.has("allow")) {
-    return section.expected("allow", "no such section: policy.toml says who may ask for what");
+  for (const std::string& key : section.keys()) {
+    if (key == "allow")
+      return section.expected(key, "no such section: policy.toml says who may ask for what");
+    if (key == "profile" || key == "group" || key == "issuer" || key == "successor")
+      return section.expected(key, "no such section here: it belongs in policy.toml");
   }
   QUORATE_CHECK(section.finish());
   QUORATE_CHECK(add_people(people, config));

@@ -114,6 +114,7 @@ Status Core::begin_serving(const Now& now, ClockWord word) {
   if (is_vouched) QUORATE_CHECK(store_.buckets().forget_used(now.wall_ms + 1));
   QUORATE_CHECK(record_start(now));
   QUORATE_CHECK(transaction.commit());
+  update_packs();
   if (auto warning = maintenance_.warning_of_lowering()) alarms_.push_back(*std::move(warning));
   if (is_vouched && found.size > 0) {
     if (auto warning = warning_of_raising(horizon_ms.value_or(latest), now.wall_ms))
@@ -216,8 +217,16 @@ std::optional<Answer> Core::handle_acme(const Asked& asked, const Now& now) {
 std::vector<std::optional<Answer>> Core::handle(std::span<const Asked> asks, const Now& now,
                                                 std::vector<RsaWork>* deferred,
                                                 std::vector<PostponedStep>* postponed) {
-  return sharing_ ? sharing_->handle(asks, now, deferred, postponed)
-                  : answer_all(asks, now, deferred, postponed);
+  if (sharing_) return sharing_->handle(asks, now, deferred, postponed);
+  Slots slots = answer_all(asks, now, deferred, postponed);
+  if (health_.note_answers(asks, slots)) store_.verdicts().serials().suspect_packs();
+  update_packs();
+  return slots;
+}
+
+void Core::update_packs() {
+  if (auto warning = store_.verdicts().serials().update_packs())
+    alarms_.push_back(*std::move(warning));
 }
 
 Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,

@@ -76,6 +76,9 @@ class Core {
   // One slice of pruning, erasing or archiving, if any is due. True: more is due. Call it after
   // batches, and at least once a minute.
   bool maintain(const Now& now);
+  Result<std::map<std::string, std::uint64_t>> revoked_names() {
+    return held_trust_.revoked_names();
+  }
   Maintenance::Figures storage() { return maintenance_.figures(); }
   std::size_t recent_batch() const { return maintenance_.recent_batch(); }
 
@@ -154,6 +157,7 @@ class Core {
   // A start, and its records, which belong into a transaction.
   Status begin_serving(const Now& now, ClockWord word);
   Status record_start(const Now& now);
+  void update_packs();
   // The public calls, where no other process writes meanwhile.
   Slots answer_all(std::span<const Asked> asks, const Now& now, std::vector<RsaWork>* deferred,
                    std::vector<PostponedStep>* postponed);

@@ -20,9 +20,11 @@ health::Fault fault_of_disk(const std::string& why) {
           true};
 }
 
-health::Fault fault_of_database(const std::string& why) {
+health::Fault fault_of_database(const std::string& why, bool stops_signing = true) {
   return {std::string(name(Code::ledger_unavailable)), "",
-          why + ", so it signs nothing: stop it, and run `quorate-node ledger verify DIR`", true};
+          why + (stops_signing ? ", so it signs nothing" : "") +
+              ": stop it, and run `quorate-node ledger verify DIR`",
+          stops_signing};
 }
 
 health::Fault fault_of_pinned_keys(const std::string& issuer, const std::string& node) {
@@ -49,7 +51,12 @@ health::Health HealthCheck::report(const Now& now) {
   }
   Status read = add_health_of_roots(out, now);
   if (read && roots_.are_old()) read = fail(Code::io, "it can't read its roots");
+  if (read && database_.server() == nullptr) read = store::Texts(database_).check_end();
   if (!read && disk.empty()) out.faults.push_back(fault_of_database(read.error().message));
+  if (read && !failed_asks_.empty()) {
+    const auto refuses = [](const auto& one) { return one.second.refuses; };
+    out.faults.push_back(std::ranges::max_element(failed_asks_, {}, refuses)->second);
+  }
   for (const std::string& failure : in_force_.failed_fetches(now)) {
     out.faults.push_back({std::string(name(Code::provider_unavailable)), "",
                           "it could not fetch an identity provider's keys (" + failure +
@@ -62,6 +69,26 @@ health::Health HealthCheck::report(const Now& now) {
   for (health::Fault& fault : maintenance_.faults({now.wall_ms, now.clocks.monotonic_ms}, ages))
     out.faults.push_back(std::move(fault));
   return out;
+}
+
+bool HealthCheck::note_answers(std::span<const Asked> asks,
+                               std::span<const std::optional<Answer>> answers) {
+  // A full disk and a failed sync have faults of their own, and end without a further ask.
+  if (std::exchange(disk_problem_, database_.problem()) != database_.problem() ||
+      !database_.write_problem().empty())
+    return false;
+  bool has_failed = false;
+  for (std::size_t i = 0; i < asks.size(); ++i) {
+    const std::optional<Answer>& given = answers[i];
+    if (!given) continue;
+    const auto* const refused = std::get_if<Refused>(&*given);
+    if (refused == nullptr && !has_failed) failed_asks_.erase(asks[i].ask.index());
+    if (refused == nullptr || refused->refusal.error.code != Code::ledger_unavailable) continue;
+    has_failed = true;
+    failed_asks_[asks[i].ask.index()] = fault_of_database(
+        refused->refusal.error.message, std::holds_alternative<SignAsk>(asks[i].ask));
+  }
+  return has_failed;
 }
 
 Status HealthCheck::add_health_of_roots(health::Health& out, const Now& now) {

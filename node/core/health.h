@@ -26,6 +26,10 @@ class HealthCheck {
   health::Health report(const Now& now);
   Answered<Pass> answer(const ed25519::Point& client, const Trial& ask, const Now& now);
 
+  // An ask that the database has failed is a fault, until one of its type succeeds. Returns whether
+  // there is one among these.
+  bool note_answers(std::span<const Asked> asks, std::span<const std::optional<Answer>> answers);
+
  private:
   Status add_health_of_roots(health::Health& out, const Now& now);
   Status add_lists(health::Health& out, std::uint64_t now_s);
@@ -46,7 +50,9 @@ class HealthCheck {
   Judge& judge_;
   const AcmeOrders& acme_;
   const policy::Policy& policy_ = in_force_.policy();
-  RateLimiter trials_ = limits::per_minute();  // per client
+  RateLimiter trials_ = limits::per_minute();         // per client
+  std::map<std::size_t, health::Fault> failed_asks_;  // by Ask::index()
+  std::string disk_problem_;                          // as note_answers() last saw it
 };
 
 }  // namespace quorate::node

@@ -254,6 +254,22 @@ Result<bool> HeldTrust::is_revoked(RevocationType type, std::string_view value) 
   });
 }
 
+Result<std::map<std::string, std::uint64_t>> HeldTrust::revoked_names() {
+  QUORATE_TRY(const Summary* const known, summary());
+  std::map<std::string, std::uint64_t> names;
+  const auto add = [&](const IndexedList& list) {
+    for (const RevocationEntry& entry : list.contents.entries) {
+      if (!revocation::is_certificate_entry(entry))
+        names[entry.value] = std::max(names[entry.value], entry.until);
+    }
+  };
+  for (const auto& root : known->trusted_list_roots) {
+    std::ranges::for_each(index_->of(root.first).newest, add);
+    std::ranges::for_each(index_->of(root.first).kept, add);
+  }
+  return names;
+}
+
 Result<Hash> HeldTrust::trusted() {
   QUORATE_TRY(const Summary* const known, summary());
   return known->trusted;

@@ -154,6 +154,8 @@ class HeldTrust {
   // stands on a newest list that is not overdue. `value` as in revocation_list.h: a fingerprint,
   // a person's name, a request id in hex, `<root id in hex>:<serial>`.
   Result<bool> is_revoked(RevocationType type, std::string_view value);
+  // The people and keys on the lists that bind, each with the end of its entry.
+  Result<std::map<std::string, std::uint64_t>> revoked_names();
   // A hash over all lists that is_revoked() trusts: while it stays the same, nothing more is revoked.
   // Zeros where it trusts none.
   Result<statement::Hash> trusted();

@@ -97,11 +97,7 @@ bool names_database(const std::filesystem::path& directory) {
 
 Result<std::string> read_text(const std::filesystem::path& file, Pipes pipes, std::size_t limit) {
   Result<std::string> text = read_path(file, limit, pipes);
-  if (text) return text;
-  const bool lacks_node = text.error().code == Code::io && file.filename() == "node.toml";
-  return fail(
-      Code::configuration,
-      text.error().message + (lacks_node ? "; `quorate-node init` makes a node's directory" : ""));
+  return text ? std::move(text) : folder::unreadable(file, text.error());
 }
 
 Result<config::NodeConfig> read_config(const std::filesystem::path& directory) {

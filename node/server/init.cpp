@@ -21,6 +21,13 @@ constexpr std::size_t longest_label = 255;
 
 Status make_directory(const fs::path& directory) {
   std::error_code error;
+  if (fs::exists(directory / "node.toml", error)) {
+    return fail(Code::configuration,
+                directory.string() +
+                    " is not empty: it holds a node. `quorate-node admit` and `dismiss` change its "
+                    "people. To start again, delete the directory, but only if the node is no "
+                    "member of a root");
+  }
   if (fs::exists(directory, error) && !fs::is_empty(directory, error)) {
     return fail(Code::configuration,
                 directory.string() + " is not empty; a new node needs a directory of its own");

@@ -12,6 +12,7 @@
 #include "node/server/clocks.h"
 #include "node/server/service.h"
 #include "node/server/waiting_folder.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 #include "proto/ceremony/format.h"
@@ -34,6 +35,7 @@ void RunningNode::note_roots(const Now& now) {
   const std::vector<Bytes> roots = root_records();
   for (const Bytes& record : roots) status_page_.know(record);
   if (recorder_.is_on()) recorder_.roots(roots, now);
+  update_known_file();
 }
 
 namespace {
@@ -49,17 +51,6 @@ std::optional<wire::v1::Answer> refusal_of_guest(Core& core, const server::Worke
   Answered<Done> allowed = core.may_ask({asked.client, ask, asked.protocol}, read_clocks());
   if (allowed) return std::nullopt;
   return encode(Answer(Refused{std::move(allowed).error()}));
-}
-
-// For a command that somebody copies into a shell.
-std::string as_shell_word(const std::string& text) {
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '/' || c == '.' || c == '-' || c == '_';
-  };
-  if (std::ranges::all_of(text, is_plain)) return text;
-  std::string quoted = "'";
-  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
 }
 
 Status keep_card_file(const std::filesystem::path& file, const layout::Signed& own) {
@@ -137,6 +128,8 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   // A newcomer's card comes after the proposal, and gives `accept` its name.
   if (has_ceremony || has_cards) show_waiting();
   if (has_ceremony) note_roots(now);
+  if (std::ranges::any_of(formatted, [](const auto* one) { return one->ask.has_publish(); }))
+    update_known_file();
   follow_replicas();
   const auto took_us = static_cast<std::uint64_t>(read_clock_us(CLOCK_MONOTONIC) - began_us);
   for (std::size_t i = 0; i < indexes.size(); ++i) {
@@ -158,8 +151,15 @@ wire::v1::Answer RunningNode::send_off(const server::Worker::Asked& asked, Answe
     if (line) spdlog::warn("{}", *line);
   }
   auto* const description = std::get_if<Description>(&said);
-  if (description != nullptr && !asked.is_guest) health_.add_warnings(description->health);
-  return encode(said);
+  if (description == nullptr || asked.is_guest) return encode(said);
+  health_.add_warnings(description->health);
+  wire::v1::Answer message = encode(said);
+  if (in_lower_case(config_.custody.uri).find("softhsm") != std::string::npos) {
+    auto& features = *message.mutable_description()->mutable_features();
+    features.Add(std::string(layout::softhsm_feature));
+    std::sort(features.begin(), features.end());
+  }
+  return message;
 }
 
 void RunningNode::say_alarms() {
@@ -251,12 +251,23 @@ void RunningNode::log_notification(const notify::Event& event, const notify::Out
   }
 }
 
+void RunningNode::update_known_file() {
+  if (replica_ && !is_serving_) return;
+  auto revoked = core_->revoked_names();
+  if (!revoked) return;
+  folder::Known known{{}, *std::move(revoked)};
+  for (const Bytes& record : root_records()) known.roots.emplace(ceremony::root_name(record));
+  // After a failure, which the node's health reports, the next call tries again.
+  if (known != known_ && folder::write_known(options_.directory, known)) known_ = std::move(known);
+}
+
 void RunningNode::take_decisions() {
   const Status taken = WaitingFolder(options_.directory).take_decisions([this](ceremony::Ask step) {
     return ask_self(std::move(step), read_clocks());
   });
   if (!taken) spdlog::warn("{}", taken.error().message);
   show_waiting();
+  update_known_file();
   say_alarms();
 }
 
@@ -318,7 +329,7 @@ void RunningNode::notify_of_ceremonies(const std::vector<ceremony::Id>& ids) {
   if (description == nullptr) return;
   std::error_code ignored;  // the path as it was typed is the next best
   const std::filesystem::path whole = std::filesystem::canonical(options_.directory, ignored);
-  const std::string directory = as_shell_word(whole.empty() ? options_.directory : whole);
+  const std::string directory = shell_word(whole.empty() ? options_.directory : whole);
   for (const ceremony::Waiting& one : description->waiting) {
     if (before.contains(one.id) || !notified_.contains(one.id)) continue;
     const std::string id = ceremony::short_id(one.id);

@@ -31,6 +31,7 @@
 #include "node/server/test_modes.h"
 #include "node/server/worker.h"
 #include "node/setup/folder.h"
+#include "node/setup/known_file.h"
 #include "proto/io/provider_requests.h"
 
 namespace quorate::node {
@@ -92,6 +93,7 @@ class RunningNode {
 
   // running_node.cpp: what waits for people.
   static void log_notification(const notify::Event& event, const notify::Outcome& outcome);
+  void update_known_file();
   void take_decisions();
   enum class Notify { no, yes };
   void show_waiting(Notify of_new = Notify::yes);
@@ -122,6 +124,7 @@ class RunningNode {
   StatusPage status_page_;
   AcmeDriver acme_{io_, recorder_, status_page_};
   folder::ReloadReport report_;
+  folder::Known known_ = folder::read_known(options_.directory);
   Inventory inventory_;
   std::set<ceremony::Id> notified_;
   StrangerLog guest_log_;    // of their refused ID tokens

@@ -321,13 +321,19 @@ std::optional<std::uint64_t> start_of(pid_t id) {
 
 }  // namespace
 
+Unexpected<Error> unreadable(const fs::path& file, const Error& cause) {
+  if (cause.code != Code::io || file.filename() != config_file)
+    return fail(Code::configuration, cause.message);
+  const std::string typed = file.parent_path();
+  return fail(Code::configuration,
+              cause.message + "; give the node's directory, which is usually /var/lib/quorate/" +
+                  (layout::is_name(typed) ? typed : "NAME") +
+                  ". `quorate-node init` makes a new one");
+}
+
 Result<std::string> read_limited(const fs::path& file, std::size_t limit) {
   Result<std::string> text = read_path(file, limit, Pipes::refused);
-  if (text) return text;
-  const bool lacks_node = text.error().code == Code::io && file.filename() == config_file;
-  return fail(
-      Code::configuration,
-      text.error().message + (lacks_node ? "; `quorate-node init` makes a node's directory" : ""));
+  return text ? std::move(text) : unreadable(file, text.error());
 }
 
 Result<Texts> read_policy_texts(const fs::path& directory, const Changes& trial,

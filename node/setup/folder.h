@@ -58,6 +58,9 @@ struct Folder {
 
 Result<Folder> load(const std::filesystem::path& directory, const Changes& trial = {});
 
+// `configuration`. For a missing node.toml it adds where a node's directory usually is.
+Unexpected<Error> unreadable(const std::filesystem::path& file, const Error& cause);
+
 // The policy alone, with its drop-ins: the directory needs no node.toml.
 Result<node::PolicyFiles> load_policy(const std::filesystem::path& directory);
 

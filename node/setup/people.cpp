@@ -274,28 +274,40 @@ void note_what_stays(const folder::Folder& now, const Grants& grants, const std:
   }
 }
 
-}  // namespace
+// What node.toml and people.d give one person.
+struct Configured {
+  std::set<std::string> keys;
+  std::vector<const config::Client*> clients;
+};
 
-PersonEntry entry_of(const folder::Folder& folder, const std::string& name) {
+// Of `only`, or of everybody if that is null.
+std::map<std::string, Configured> configured_people(const folder::Folder& folder,
+                                                    const std::string* only) {
+  std::map<std::string, Configured> people;
+  for (const auto& [key, person] : folder.config.people.keys()) {
+    if (only == nullptr || person == *only) people[person].keys.insert(key.fingerprint());
+  }
+  for (const config::Client& client : folder.config.clients) {
+    if (only == nullptr || client.person == *only) people[client.person].clients.push_back(&client);
+  }
+  return people;
+}
+
+PersonEntry make_entry(const folder::Folder& folder, const std::string& name,
+                       const Configured& configured) {
   const policy::Policy& policy = folder.policy.policy;
   PersonEntry entry;
   entry.name = name;
   entry.groups = policy.groups_of(name);
-  std::set<std::string> keys;
+  std::set<std::string> keys = configured.keys;
   std::set<std::string> roles;
   for (const std::string& key : policy.keys_of(name)) keys.insert(key);
-  if (folder.config.people.has(name)) {
-    for (const auto& [key, person] : folder.config.people.keys()) {
-      if (person == name) keys.insert(key.fingerprint());
-    }
-  }
   for (const auto role : {config::PersonRole::administrator, config::PersonRole::operator_}) {
     if (folder.config.people.has_role(name, role)) roles.insert(role_word(role));
   }
-  for (const config::Client& client : folder.config.clients) {
-    if (client.person != name) continue;
-    entry.clients.push_back(to_hex(client.identity.bytes()));
-    for (const config::ClientRole role : client.roles) roles.emplace(config::name(role));
+  for (const config::Client* client : configured.clients) {
+    entry.clients.push_back(to_hex(client->identity.bytes()));
+    for (const config::ClientRole role : client->roles) roles.emplace(config::name(role));
   }
   if (const config::PersonFile* person = folder.person(name)) {
     entry.kind = card::name(person->kind);
@@ -304,6 +316,12 @@ PersonEntry entry_of(const folder::Folder& folder, const std::string& name) {
   entry.keys.assign(keys.begin(), keys.end());
   entry.roles.assign(roles.begin(), roles.end());
   return entry;
+}
+
+}  // namespace
+
+PersonEntry entry_of(const folder::Folder& folder, const std::string& name) {
+  return make_entry(folder, name, configured_people(folder, &name)[name]);
 }
 
 std::vector<PersonEntry> everybody(const folder::Folder& folder) {
@@ -316,7 +334,9 @@ std::vector<PersonEntry> everybody(const folder::Folder& folder) {
   }
   std::vector<PersonEntry> entries;
   entries.reserve(names.size());
-  for (const std::string& name : names) entries.push_back(entry_of(folder, name));
+  auto configured = configured_people(folder, nullptr);
+  for (const std::string& name : names)
+    entries.push_back(make_entry(folder, name, configured[name]));
   return entries;
 }
 
@@ -330,14 +350,19 @@ std::string role_word(config::PersonRole role) {
   return role == config::PersonRole::operator_ ? "node-operator" : std::string(config::name(role));
 }
 
-std::string format_rights(const folder::Folder& folder, const std::string& name) {
+std::string format_roles(const folder::Folder& folder, const std::string& name) {
   const PersonEntry entry = entry_of(folder, name);
   std::string words = name + " has " + groups_and_roles(entry) + ".\n";
   for (const RoleMeaning& role : role_meanings) {
     if (std::ranges::count(entry.roles, role.word) == 0) continue;
     words.append("  ").append(role.word).append(": ").append(role.meaning) += '\n';
   }
-  return words + policy::formatted(policy::rights_of(folder.policy.policy, name), name);
+  return words;
+}
+
+std::string format_rights(const folder::Folder& folder, const std::string& name) {
+  return format_roles(folder, name) +
+         policy::formatted(policy::rights_of(folder.policy.policy, name), name);
 }
 
 std::optional<std::string> system_account(const folder::Folder& folder, const std::string& name,
@@ -443,6 +468,9 @@ Result<Admitted> admit(const folder::Folder& now, const Admission& admission) {
           "  note        It asks for the role administrator, and does not get it. That takes\n"
           "              --role administrator --role operator\n";
     }
+    if (card.kind != card::Kind::person && !admission.grants.person_roles.empty())
+      lines +=
+          "  WARNING     Its key has no passphrase, and gets a role that is meant for people.\n";
     take_card(card, admission.second_card, person);
     out.cards += lines;
     people.emplace(card.name, std::move(person));

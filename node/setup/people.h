@@ -36,6 +36,8 @@ bool is_by_hand(const folder::Folder& folder, const config::Client& client);
 std::string role_word(config::PersonRole role);
 // Groups, what each role means, and what the person could ask for and approve: whole lines.
 std::string format_rights(const folder::Folder& folder, const std::string& name);
+// Its first part: the groups and roles.
+std::string format_roles(const folder::Folder& folder, const std::string& name);
 // The usual account of a system, such as root, that this name gives a member of the groups.
 std::optional<std::string> system_account(const folder::Folder& folder, const std::string& name,
                                           const std::vector<std::string>& groups);

@@ -69,6 +69,9 @@ class Texts {
   // In the record's order. One without a salt is the statement, and its salted hash the request id.
   Status keep(std::uint64_t leaf, std::span<const ErasableText> texts);
 
+  // Reads the page to which keep() would write.
+  Status check_end() { return database_.run("SELECT max(leaf) FROM text"); }
+
   // Reads the rows of `text` in their order.
   class Range {
    public:

@@ -9,6 +9,7 @@
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
 #include "proto/encoding/layout.h"
+#include "proto/encoding/sha256.h"
 
 namespace quorate::store::serial_packs {
 
@@ -16,15 +17,17 @@ namespace quorate::store::serial_packs {
 //
 // From 65,536 rows on, SQLite also keeps their serials in `live_pack`, thousands to a row. A trigger puts
 // each new one into `live_new` until it is packed, so an older release keeps the packs complete as well.
-// They are derived from `live`: a move leaves them out, and they are made anew if a part is missing.
+// They are derived from `live`: a move leaves them out, and they are made anew if a part is missing or damaged.
 
 // By root and highest byte. One part fits the processor's cache, so it is quickly split into buckets.
 using Parts = std::map<ByteArray<32>, std::array<std::deque<std::uint64_t>, 256>>;
 
 // Every serial of `live`, and perhaps pruned ones that end no earlier than one that is there.
-Result<Parts> read(Database& database);
-// Packs the new serials, and thins out a few packs of which half is pruned. Inside a transaction.
+enum class From { packs, rows };
+Result<Parts> read(Database& database, From from);
+// Packs the new serials, and thins out a few packs of which half is pruned. Both have their own transactions.
 Status update(Database& database, std::size_t live_rows);
+Status remove(Database& database);
 
 }  // namespace quorate::store::serial_packs
 
@@ -87,7 +90,12 @@ Status Serials::load() {
   QUORATE_TRY(has_derived_for_ever_,
               database_.has_row("SELECT 1 FROM serial WHERE serial < 0 OR serial >= ?1 LIMIT 1",
                                 first_derived));
-  QUORATE_TRY(serial_packs::Parts all, serial_packs::read(database_));
+  Result<serial_packs::Parts> read = serial_packs::read(database_, serial_packs::From::packs);
+  if (!read) {
+    packs_ = Unexpected(read.error());
+    read = serial_packs::read(database_, serial_packs::From::rows);
+  }
+  QUORATE_TRY(serial_packs::Parts all, std::move(read));
   std::array<std::vector<std::uint64_t>, 256> groups;  // of one part, each for a bucket
   for (auto& [root_id, parts] : all) {
     for (auto& part : parts) {
@@ -104,7 +112,20 @@ Status Serials::load() {
     }
   }
   is_loaded_ = true;
-  return database_.is_in_transaction() ? serial_packs::update(database_, size_) : Done{};
+  are_packs_due_ = true;
+  return Done{};
+}
+
+std::optional<std::string> Serials::update_packs() {
+  if (!are_packs_due_ || !database_.write_problem().empty()) return std::nullopt;
+  are_packs_due_ = false;
+  if (packs_) packs_ = serial_packs::update(database_, size_);
+  if (packs_) return std::nullopt;
+  const std::string why = std::exchange(packs_, Done{}).error().message;
+  Status made = serial_packs::remove(database_);
+  if (made) made = serial_packs::update(database_, size_);
+  if (made) return "the cache of SSH serials is made anew: " + why;
+  return "the node goes on without its cache of SSH serials: " + made.error().message;
 }
 
 Status Serials::settle() {
@@ -199,7 +220,8 @@ Status Serials::take(const Certificate& certificate, const Id& request_id, std::
   QUORATE_CHECK(put_live(row));
   unsure_.push_back(row);
   set_live(row, true);
-  return leaf % leaves_between_packs == 0 ? serial_packs::update(database_, size_) : Done{};
+  are_packs_due_ |= leaf % leaves_between_packs == 0;
+  return Done{};
 }
 
 Status Serials::take_for_ever(const Id& root_id, std::uint64_t serial, const Id& request_id) {
@@ -246,10 +268,15 @@ constexpr std::size_t least_rows = 65'536;
 constexpr std::size_t most_in_pack = 8192;
 
 // `entries` has a u32 end and a u64 serial for each certificate. `due` is the median of the ends.
-constexpr std::array make_anew = {
-    "DROP TRIGGER IF EXISTS live_added",
-    "DROP TABLE IF EXISTS live_new",
-    "DROP TABLE IF EXISTS live_pack",
+// The last entry is a checksum with the end 0, which earlier releases take for pruned.
+constexpr std::size_t entry_size = 12;
+constexpr std::array drop_all = {"DROP TRIGGER IF EXISTS live_added",
+                                 "DROP TABLE IF EXISTS live_new", "DROP TABLE IF EXISTS live_pack"};
+// SQLite can't drop a table that has a damaged page. This leaves its pages unused.
+constexpr std::array forget_all = {
+    "PRAGMA writable_schema=ON",
+    "DELETE FROM sqlite_master WHERE tbl_name IN ('live_new', 'live_pack') OR name = 'live_added'"};
+constexpr std::array create_all = {
     "CREATE TABLE live_new (root_id BLOB, serial INTEGER, valid_before INTEGER) STRICT",
     "CREATE TABLE live_pack (due INTEGER NOT NULL, root_id BLOB, entries BLOB NOT NULL) STRICT",
     "CREATE INDEX live_pack_by_due ON live_pack (due)",
@@ -261,6 +288,27 @@ using Entry = std::pair<std::uint32_t, std::uint64_t>;
 
 std::uint32_t as_end(std::int64_t time_s) {
   return static_cast<std::uint32_t>(std::min<std::int64_t>(time_s, UINT32_MAX));
+}
+
+ByteArray<entry_size> checksum_entry(const RootId& root_id, ByteView entries) {
+  ByteArray<entry_size> entry{};
+  std::copy_n(layout::sha256({root_id, entries}).begin(), sizeof(std::uint64_t),
+              entry.begin() + sizeof(std::uint32_t));
+  return entry;
+}
+
+Status run_all(Database& database, std::span<const char* const> statements) {
+  for (const char* sql : statements) QUORATE_CHECK(database.run(sql));
+  return Done{};
+}
+
+template <typename Write>
+Status in_transaction(Database& database, Write write) {
+  QUORATE_CHECK(database.begin());
+  Status written = write();
+  if (written) return database.commit();
+  database.roll_back();
+  return written;
 }
 
 struct State {
@@ -286,15 +334,17 @@ Status scan(Query& query, std::uint32_t first, Take take) {
     if (!has_row) return Done{};
     QUORATE_TRY(const RootId root_id, exactly<32>(query.view(0)));
     if (!query.is_null(2)) entries.emplace_back(as_end(query.integer(2)), query.integer(1));
-    ByteView rest = entries.empty() ? query.view(1) : ByteView();
-    for (; rest.size() >= 12; rest = rest.subspan(12)) {
+    const ByteView pack = entries.empty() ? query.view(1) : ByteView();
+    ByteView rest = pack.first(pack.size() - std::min(pack.size(), entry_size));
+    if (entries.empty() &&
+        !std::ranges::equal(pack.subspan(rest.size()), checksum_entry(root_id, rest)))
+      return fail(Code::io, "it is damaged, or was written by an earlier release");
+    for (; rest.size() >= entry_size; rest = rest.subspan(entry_size)) {
       std::array<std::uint32_t, 3> words{};
       std::memcpy(words.data(), rest.data(), sizeof words);
       entries.emplace_back(be32toh(words[0]),
                            std::uint64_t{be32toh(words[1])} << 32U | be32toh(words[2]));
     }
-    if (!rest.empty())
-      return fail(Code::io, "a cache is damaged; run: sqlite3 node.db 'DROP TABLE live_pack'");
     std::erase_if(entries, [first](const Entry& entry) { return entry.first < first; });
     QUORATE_CHECK(take(root_id, entries));
   }
@@ -305,6 +355,7 @@ Status put(Database& database, const RootId& root_id, std::vector<Entry> entries
   std::ranges::nth_element(entries, entries.begin() + std::ssize(entries) / 2);
   layout::Writer out;
   for (const auto& [end, serial] : entries) out.u32(end).u64(serial);
+  out.raw(checksum_entry(root_id, out.bytes()));
   return database.run("INSERT INTO live_pack VALUES (?1, ?2, ?3)",
                       entries[entries.size() / 2].first, root_id, out.bytes());
 }
@@ -313,26 +364,11 @@ constexpr const char* all_rows = "SELECT root_id, serial, valid_before FROM live
 constexpr const char* all_packs =
     "SELECT * FROM live_new UNION ALL SELECT root_id, entries, NULL FROM live_pack";
 
-}  // namespace
-
-Result<Parts> read(Database& database) {
-  QUORATE_TRY(const State state, state_of(database));
-  QUORATE_TRY(Query query, database.query(state.has_packs ? all_packs : all_rows));
-  Parts all;
-  QUORATE_CHECK(scan(query, state.first_end, [&](const RootId& root_id, const auto& entries) {
-    auto& parts = all[root_id];
-    for (const auto& [end, serial] : entries) parts[serial >> 56U].push_back(serial);
-    return Status(Done{});
-  }));
-  return all;
-}
-
-Status update(Database& database, std::size_t live_rows) {
-  QUORATE_TRY(const State state, state_of(database));
+Status write_packs(Database& database, const State& state) {
   const auto [has_packs, has_remains, first] = state;
-  if (!has_remains && live_rows < least_rows) return Done{};
   if (!has_packs) {
-    for (const char* sql : make_anew) QUORATE_CHECK(database.run(sql));
+    QUORATE_CHECK(run_all(database, drop_all));
+    QUORATE_CHECK(run_all(database, create_all));
   }
   // More than the busy roots add. Those that are written meanwhile are not due, so both statements mean
   // the same ones.
@@ -351,6 +387,39 @@ Status update(Database& database, std::size_t live_rows) {
   for (auto& [root_id, pack] : packs) QUORATE_CHECK(put(database, root_id, std::move(pack)));
   QUORATE_CHECK(database.run(("DELETE FROM live_pack" + due).c_str(), first));
   return database.run("DELETE FROM live_new");
+}
+
+}  // namespace
+
+Result<Parts> read(Database& database, From from) {
+  QUORATE_TRY(const State state, state_of(database));
+  QUORATE_TRY(Query query,
+              database.query(state.has_packs && from == From::packs ? all_packs : all_rows));
+  Parts all;
+  QUORATE_CHECK(scan(query, state.first_end, [&](const RootId& root_id, const auto& entries) {
+    auto& parts = all[root_id];
+    for (const auto& [end, serial] : entries) parts[serial >> 56U].push_back(serial);
+    return Status(Done{});
+  }));
+  return all;
+}
+
+Status update(Database& database, std::size_t live_rows) {
+  QUORATE_TRY(const State state, state_of(database));
+  if (!state.has_remains && live_rows < least_rows) return Done{};
+  // They are written to the log and to the file, and must leave room for verdicts.
+  if (!state.has_packs)
+    QUORATE_CHECK(
+        database.files().check_capacity(database.folder() / ".", 4 * entry_size * live_rows));
+  return in_transaction(database, [&] { return write_packs(database, state); });
+}
+
+Status remove(Database& database) {
+  Status removed = in_transaction(database, [&] { return run_all(database, drop_all); });
+  if (removed || !database.write_problem().empty()) return removed;
+  removed = in_transaction(database, [&] { return run_all(database, forget_all); });
+  QUORATE_CHECK(database.run("PRAGMA writable_schema=RESET"));
+  return removed;
 }
 
 }  // namespace quorate::store::serial_packs

@@ -45,8 +45,12 @@ class Serials {
   explicit Serials(Database& database, std::size_t most_in_memory = 10'500'000)
       : database_(database), most_in_memory_(most_in_memory) {}
 
-  // Fills the memory, as the first of the other calls would. In a transaction it also writes the packs.
+  // Fills the memory, as the first of the other calls would.
   Status load();
+  // Brings the cache from which load() reads up to date, if that is due, and makes a damaged one anew.
+  // Call it often, outside of transactions. It never fails, and returns a warning for the log.
+  std::optional<std::string> update_packs();
+  void suspect_packs() { are_packs_due_ = true; }  // after a failed write
 
   struct Holder {
     std::optional<Id> request_id;  // memory does not know it
@@ -100,6 +104,8 @@ class Serials {
   Database& database_;
   std::size_t most_in_memory_;
   bool is_loaded_ = false;
+  bool are_packs_due_ = false;
+  Status packs_ = Done{};              // what is wrong with them
   bool has_derived_for_ever_ = false;  // else no derived one is looked for in `serial`
   std::map<Id, Set> live_;             // by root
   std::size_t size_ = 0;

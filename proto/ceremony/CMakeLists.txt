@@ -5,4 +5,4 @@ quorate_module(proto/ceremony
           signing_session.cpp waiting_file.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::crypto_rsa quorate::proto_encoding
          quorate::proto_ssh
-  PRIVATE quorate::proto_ledger quorate::proto_statement quorate::proto_x509)
+  PRIVATE quorate::platform_text quorate::proto_ledger quorate::proto_statement quorate::proto_x509)

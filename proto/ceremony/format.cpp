@@ -7,6 +7,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "platform/text/strings.h"
 #include "proto/ceremony/epoch_record.h"
 #include "proto/ceremony/retirement.h"
 #include "proto/ssh/sshsig.h"
@@ -23,15 +24,21 @@ std::string line(std::string label, const std::string& text) {
 
 // The members of `side` that `but` does not have.
 std::string format_members(const Side& side, const Side& but, const Names& names) {
-  std::string text;
+  std::vector<std::string> known;
+  std::vector<std::string> unknown;
   for (const Member& member : side.members) {
     if (but.find(member.identity) != nullptr) continue;
-    const auto named = names.nodes.find(member.identity);
-    text += text.empty() ? "" : ", ";
-    text +=
-        named != names.nodes.end() ? named->second : "UNKNOWN " + to_hex(member.identity.bytes());
+    if (const auto named = names.nodes.find(member.identity); named != names.nodes.end()) {
+      known.push_back(named->second);
+    } else {
+      unknown.push_back("UNKNOWN " + to_hex(member.identity.bytes()));
+    }
   }
-  return text;
+  // Roots number the same members differently, and must still look alike.
+  std::ranges::sort(known);
+  std::ranges::sort(unknown);
+  known.insert(known.end(), unknown.begin(), unknown.end());
+  return joined(known);
 }
 
 std::string format_quorum(const Side& side, const Names& names) {

@@ -307,10 +307,11 @@ std::string metrics(const Overview& overview) {
   families.begin("quorate_start_time_seconds", MetricType::Gauge, "When it was started");
   families.gauge({}, static_cast<double>(overview.started_ms) / 1000);
   families.begin("quorate_disk_failed", MetricType::Gauge,
-                 "Whether its disk takes no writes now, or a sync failed since it was started");
-  const bool is_unwritable =
-      std::ranges::count(overview.own.faults, health::disk_unwritable, &health::Fault::code) > 0;
-  families.gauge({}, truth(is_unwritable || !overview.disk_problem.empty()));
+                 "Whether its disk or database fails now, or a sync failed since it was started");
+  const bool is_failing = std::ranges::any_of(overview.own.faults, [](const health::Fault& fault) {
+    return fault.code == health::disk_unwritable || fault.code == name(Code::ledger_unavailable);
+  });
+  families.gauge({}, truth(is_failing || !overview.disk_problem.empty()));
   families.begin("quorate_decisions_total", MetricType::Counter,
                  "Decisions since the start, by outcome and stable code");
   for (const auto& [key, count] : overview.tally.totals()) {

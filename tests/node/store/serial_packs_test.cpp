@@ -28,6 +28,7 @@ class SerialPacks : public WithStore {
       }
       return Done{};
     });
+    EXPECT_EQ(serials().update_packs(), std::nullopt);
   }
   void issue_as_older_release() {
     commit([&]() -> Status {
@@ -44,9 +45,11 @@ class SerialPacks : public WithStore {
     });
     pruned_before_ = end_s;
   }
-  void restart() {
+  // Returns whether it warns.
+  bool restart() {
     reopen();
     commit([&] { return serials().load(); });
+    return serials().update_packs().has_value();
   }
   std::ptrdiff_t wrong_answers() {
     return std::ranges::count_if(all_, [&](const Serials::Certificate& one) {
@@ -55,7 +58,7 @@ class SerialPacks : public WithStore {
     });
   }
   std::int64_t packed() {
-    Query query = database().query("SELECT sum(length(entries)) / 12 FROM live_pack").value();
+    Query query = database().query("SELECT sum(length(entries) / 12 - 1) FROM live_pack").value();
     EXPECT_TRUE(query.step().value());
     return query.integer(0);
   }
@@ -82,7 +85,7 @@ TEST_F(SerialPacks, AStartKnowsWhatWasTakenAndForgetsWhatWasPruned) {
 
   // The long lives in each pack must not keep the rest of it.
   prune_before(noon + all_.size());
-  issue(25'000);
+  for (int i = 0; i < 6; ++i) issue(4093);
   EXPECT_LT(packed(), 2 * count("live"));
   restart();
   EXPECT_EQ(wrong_answers(), 0);
@@ -118,10 +121,19 @@ TEST_F(SerialPacks, AreMadeAnewIfAPartIsMissing) {
   commit([&] { return database().run("UPDATE live SET serial = 0"); });
   restart();
   EXPECT_EQ(wrong_answers(), 0);
+}
 
-  commit([&] { return database().run("UPDATE live_pack SET entries = substr(entries, 2)"); });
-  reopen();
-  EXPECT_FALSE(serials().load().has_value());
+TEST_F(SerialPacks, AreMadeAnewWithAWarningIfTheyAreDamaged) {
+  issue(many);
+  for (const char* damage :
+       {"UPDATE live_pack SET entries = substr(entries, 2)",
+        "UPDATE live_pack SET entries = zeroblob(length(entries)) WHERE rowid = 3"}) {
+    commit([&] { return database().run(damage); });
+    EXPECT_TRUE(restart()) << damage;
+    EXPECT_EQ(wrong_answers(), 0);
+    EXPECT_EQ(packed(), count("live"));
+  }
+  EXPECT_FALSE(restart());
 }
 
 }  // namespace
