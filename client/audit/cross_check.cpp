@@ -5,6 +5,7 @@
 
 #include "crypto/base/hex.h"
 #include "platform/text/strings.h"
+#include "proto/statement/kinds.h"
 
 namespace quorate::audit {
 namespace {
@@ -154,32 +155,37 @@ class CrossCheck {
       if (root.members.find(witness.node.identity) == nullptr || approved.contains(name)) continue;
       (refusing.contains(witness.node.identity) ? refused : silent).push_back(name);
     }
-    if (!approved.empty() && std::ranges::all_of(counts, is_ruled_out)) {
-      report_.refused.add(
-          {first.request_id, root.root, {approved.begin(), approved.end()}, refused});
-      if (std::ranges::any_of(entries, [&](const Entry& entry) { return could_be_used(entry); })) {
-        find(Kind::too_few_ledgers,
-             "a certificate of the root " + root.root + " was approved by " + joined(approved) +
-                 " and refused by " + joined(refused) +
-                 ": it came to nothing, or a node signed and recorded a refusal. `quorate revoke " +
-                 to_hex(first.request_id) + "` settles that",
-             entries);
-      }
-      return;
-    }
-    if (may_come) {
+    const bool is_impossible = std::ranges::all_of(counts, is_ruled_out);
+    const bool may_be_at_retired =
+        !is_impossible &&
+        std::ranges::any_of(unread(counts.front(), time_ms),
+                            [&](const auto& node) { return retired_.contains(node); });
+    const auto* const kind = find_kind(statement::Kind{first.kind});
+    const bool is_refused_certificate = kind != nullptr && kind->is_certificate &&
+                                        !refused.empty() && !may_come && !may_be_at_retired;
+    const bool is_disputed = !approved.empty() && (is_impossible || is_refused_certificate);
+    if (may_come && !is_disputed) {
       report_.unsettled.add({first.request_id, root.root, approved.size(), needed});
       return;
+    }
+    const bool is_usable =
+        !may_be_at_retired &&
+        std::ranges::any_of(entries, [&](const Entry& entry) { return could_be_used(entry); });
+    if (is_usable && report_.revocable.size() < max_revocable)
+      report_.revocable.insert(to_hex(first.request_id));
+    if (is_disputed) {
+      report_.refused.add(
+          {first.request_id, root.root, {approved.begin(), approved.end()}, refused});
+      if (!is_usable) return;
     }
     std::string what = "the request " + to_hex(first.request_id) + " for the root " + root.root +
                        " was approved by " + joined_or(approved, "nobody") + ", and " +
                        std::to_string(needed) + " are needed";
     if (!refused.empty()) what += "; " + joined(refused) + " refused it";
     if (!silent.empty()) what += "; there is no record of it at " + joined(silent);
-    what += ": it came to nothing, or a node signed without writing it down";
-    const auto has_left = [&](const ed25519::Point& node) { return retired_.contains(node); };
-    if (std::ranges::any_of(unread(counts.front(), time_ms), has_left))
-      what += ", or the record is with a retired node whose ledger was not pulled since";
+    what += may_be_at_retired
+                ? ". The record may be with a retired node whose ledger was not pulled since"
+                : ". A failed request looks like this, but the ledgers can't prove that it failed";
     find(Kind::too_few_ledgers, std::move(what), entries);
   }
 

@@ -2,8 +2,9 @@
 // members of its epoch, as the same request for the same document; and clocks agree.
 //
 // A request with too few approvals is *disputed* if, by their own word, so many members refused it that
-// the rest could not have signed. That is no proof, since a member can sign and record a refusal. So
-// such requests are reported apart, and a certificate among them is a finding while it could be used.
+// the rest could not have signed, or if it is for a certificate and any member refused it. That is no
+// proof, since a member can sign and record a refusal. So such requests are reported apart, and a
+// certificate among them is a finding while it could be used.
 // Silence alone is never taken for a refusal: a member that was not asked can't be told from one that
 // signed without writing it down.
 
@@ -89,11 +90,16 @@ inline auto spilled_fields(Disputed& one) {
   return std::tie(one.request_id, one.root, one.approved_by, one.refused_by);
 }
 
+inline constexpr std::size_t max_revocable = 1000;
+
 // Where a ledger is missing, a list may have every request.
 struct CrossReport {
   spill::Sorted<Finding> findings;  // by kind; all three by request
   spill::Sorted<Unsettled> unsettled;
   spill::Sorted<Disputed> refused;
+  // The subjects of the first `too_few_ledgers` findings whose certificates could be used. Those that
+  // a retired node may have approved are left out, since they are probably in honest use.
+  std::set<std::string> revocable;
   std::uint64_t settled = 0;         // requests that stand in enough ledgers
   std::uint64_t unknown_roots = 0;   // requests of roots that are not among `roots`
   std::uint64_t unknown_epochs = 0;  // and of epochs that are not

@@ -5,6 +5,7 @@
 #include "client/cli/commands.h"
 #include "client/home/files.h"
 #include "crypto/base/printable.h"
+#include "platform/text/display.h"
 #include "proto/acme/order.h"
 #include "proto/acme/origin.h"
 #include "proto/oidc/jwk.h"
@@ -22,9 +23,9 @@ CommandResult<acme::Account> account_in(const Path& file) {
   QUORATE_TRY(std::string text, home::read_file(file, jose::key_file_limit));
   const Result<std::string> jwk = jose::jwk_in_file(bytes_of(text));
   sodium_memzero(text.data(), text.size());  // it may be the private key
-  if (!jwk) return usage(file.string() + ": " + jwk.error().message);
+  if (!jwk) return usage(display(file) + ": " + jwk.error().message);
   const Result<acme::AccountKey> key = acme::AccountKey::parse(*jwk);
-  if (!key) return usage(file.string() + ": " + key.error().message);
+  if (!key) return usage(display(file) + ": " + key.error().message);
   return key->account();
 }
 

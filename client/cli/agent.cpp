@@ -15,6 +15,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/text/display.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::cli {
@@ -159,7 +160,7 @@ CommandResult<agent::ServerOptions> sockets_of(const AgentArguments& arguments,
   if (out.upstream == "none") out.upstream.clear();
   if (!out.upstream.empty() && resolved(out.upstream) == resolved(out.socket)) {
     client.observer().note(
-        "quorate agent: " + out.upstream.string() +
+        "quorate agent: " + display(out.upstream) +
         " is this agent, so none stands behind it: name your usual agent with --upstream");
     out.upstream.clear();
   }
@@ -178,9 +179,9 @@ CommandResult<std::optional<ssh::PublicKey>> key_in_agent(const Credentials& cre
   if (file.extension() != ".pub") return std::nullopt;
   QUORATE_TRY(const std::string text, home::read_file(file, ssh::key_text_limit));
   Result<ssh::PublicKey> key = ssh::read_signing_key(text);
-  if (!key) return usage(file.string() + " holds no OpenSSH public key: " + key.error().message);
+  if (!key) return usage(display(file) + " holds no OpenSSH public key: " + key.error().message);
   if (!upstream.empty()) return *std::move(key);
-  return usage(file.string() + " is a public key, and no agent is named that holds its private key",
+  return usage(display(file) + " is a public key, and no agent is named that holds its private key",
                "name that agent's socket with --upstream, or the private key's file with --key");
 }
 

@@ -28,6 +28,7 @@
 #include "platform/os/open_file.h"
 #include "platform/os/process_info.h"
 #include "platform/os/this_process.h"
+#include "platform/text/display.h"
 #include "proto/ssh/ssh_buffer.h"
 
 namespace quorate::agent {
@@ -365,13 +366,13 @@ std::optional<JobEnd> Process::end() {
 Result<Listening> listen_at(const std::filesystem::path& path) {
   const auto failed = [&] {
     const std::string why = std::generic_category().message(errno);
-    return fail(Code::configuration, "cannot listen on " + path.string() + ": " + why);
+    return fail(Code::configuration, "cannot listen on " + display(path) + ": " + why);
   };
   const std::string lock_path = path.string() + ".lock";
   OpenFile lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
   if (lock.number() < 0) return failed();
   if (!lock_file(lock, IfLocked::give_up)) {
-    return fail(Code::configuration, "an agent runs at " + path.string() + " already");
+    return fail(Code::configuration, "an agent runs at " + display(path) + " already");
   }
   QUORATE_TRY(OpenFile socket, listener::listen_at(path, 0600));
   if (::fcntl(socket.number(), F_SETFL, O_NONBLOCK) != 0) return failed();

@@ -10,6 +10,7 @@
 #include "client/operations/signing/job.h"
 #include "client/rpc/attest/gather.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/attestation/decision.h"
 #include "proto/attestation/policy_lint.h"
@@ -61,7 +62,7 @@ CommandResult<Exit> save_draft(const AttestationDraft& draft, const AttestArgume
       file + ": a statement" +
       (draft.vouched.empty() ? "" : ", now also vouched for by " + joined(draft.vouched)) +
       "; no quorum was asked\n  an ID token for it has the nonce " + nonce +
-      "\n  next: `quorate attest --policy " + arguments.params.policy.file.string() + " --from " +
+      "\n  next: `quorate attest --policy " + display(arguments.params.policy.file) + " --from " +
       file + " -o OUT`";
   if (file == "-") console.note(words);
   console.result(file == "-" ? "" : words + "\n", json);

@@ -7,8 +7,10 @@
 #include "client/cli/commands.h"
 #include "client/cli/console.h"
 #include "client/cli/format_audit.h"
+#include "client/cli/signing.h"
 #include "client/home/defaults.h"
 #include "client/operations/audit/find_records.h"
+#include "client/operations/audit/settle.h"
 #include "client/operations/audit/verify_ledgers.h"
 #include "client/operations/signing/pending_request.h"
 #include "crypto/base/hex.h"
@@ -23,12 +25,13 @@ namespace {
 // Findings and refusals count before nodes that can't be reached.
 Exit exit_of_pull(const PullReport& report) {
   if (!report.findings.empty()) return Exit::refused;
-  Exit exit = Exit::done;
+  Exit exit = report.has_failed_to_index ? Exit::usage : Exit::done;
   for (const PulledNode& node : report.nodes) {
     if (!node.problem) continue;
     const bool is_away = node.is_locked || node.problem->code == name(Code::unreachable) ||
                          node.problem->code == name(Code::timed_out);
-    if (!is_away) return Exit::refused;
+    if (!is_away)
+      return node.problem->code == name(Code::configuration) ? Exit::usage : Exit::refused;
     // A retired node need not answer, but nobody has asked it where its copy is locked.
     if (!node.is_retired || node.is_locked) exit = Exit::too_few;
   }
@@ -55,6 +58,38 @@ CommandResult<Exit> run_verify(const Common& common, const Console& console) {
   return Exit::too_few;
 }
 
+std::string auditor_name(const Client& client) {
+  if (!client.defaults().name.empty()) return client.defaults().name;
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment
+  const char* const user = std::getenv("USER");
+  return user != nullptr && *user != 0 ? user : "uid " + std::to_string(::getuid());
+}
+
+struct SettleArguments {
+  SettleParams params;
+  bool is_confirmed = false;
+};
+
+CommandResult<Exit> run_settle(const SettleArguments& arguments, const Common& common,
+                               const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  SettleParams params = arguments.params;
+  params.who = auditor_name(client);
+  params.revocation.what.asks =
+      !arguments.is_confirmed && console.style() != Style::json && has_terminal();
+  QUORATE_TRY(const Settled done, settle_requests(client, std::move(params)));
+  console.result("unsettled requests: " + std::to_string(done.revoked.size()) + " revoked, " +
+                     std::to_string(done.accepted) + " accepted, " + std::to_string(done.left) +
+                     " left\n",
+                 {{"revoked", done.revoked}, {"accepted", done.accepted}, {"left", done.left}});
+  if (done.left == 0) return Exit::done;
+  console.warn(
+      "`quorate audit verify` shows those that are left. To accept what can't be revoked, such as "
+      "a "
+      "file's signature, run this again with --reason TEXT");
+  return Exit::refused;
+}
+
 struct ExplainArguments {
   ExplainParams params;
   bool is_undo = false;
@@ -75,14 +110,7 @@ CommandResult<Exit> run_explain(const ExplainArguments& arguments, const Common&
     console.result(words, {{"undone", ids}});
     return Exit::done;
   }
-  if (params.who.empty()) {
-    QUORATE_TRY(const home::Defaults defaults, home::load_defaults(client.home()));
-    params.who = defaults.name;
-  }
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment
-  if (const char* user = std::getenv("USER"); params.who.empty() && user != nullptr)
-    params.who = user;
-  if (params.who.empty()) params.who = "uid " + std::to_string(::getuid());
+  if (params.who.empty()) params.who = auditor_name(client);
   QUORATE_TRY(const std::vector<ExplainedFinding> explained, explain_findings(client, params));
   console.result(formatted(explained), {{"explained", json_of(explained)}});
   return Exit::done;
@@ -153,8 +181,9 @@ void add_pull(CLI::App& audit, Chosen& chosen) {
       audit, "pull",
       "Fetch new records from the nodes, and have the nodes cosign each other's ledgers",
       "  quorate audit pull\n"
-      "  the copies are in audit/ of the home; exits with 1 when a ledger was cut or rewritten,\n"
-      "  and with 3 when a node can't be reached");
+      "  the copies are in audit/ of the home; exits with 0 when all are up to date,\n"
+      "  with 1 when a ledger was cut or rewritten, with 2 when a copy is damaged or its index\n"
+      "  can't be written, and with 3 when a node can't be reached");
   choose(command, chosen, add_common(command, Nodes::asked), pull);
 }
 
@@ -162,8 +191,7 @@ void add_verify(CLI::App& audit, Chosen& chosen) {
   CLI::App& command = add_command(
       audit, "verify", "Verify the pulled ledgers, each by itself and all against each other",
       "  quorate audit pull && quorate audit verify\n"
-      "  asks no node; exits with 1 when anything is wrong and not explained, and shows the "
-      "proof;\n"
+      "  asks no node; exits with 1 when anything is wrong or unsettled, and not explained;\n"
       "  with 3 when a node's ledger was never pulled\n"
       "  quorate audit verify --blame FILE\n"
       "  checks a proof that a node lied; exits with 1 if the proof is not valid");
@@ -176,6 +204,22 @@ void add_verify(CLI::App& audit, Chosen& chosen) {
          [blame](const Common& common, const Console& console) {
            return *blame ? verify_blame(**blame, common, console) : run_verify(common, console);
          });
+}
+
+void add_settle(CLI::App& audit, Chosen& chosen) {
+  CLI::App& command = add_command(
+      audit, "settle", "Revoke the certificates that too few nodes approved, in case they exist",
+      "  quorate audit settle\n"
+      "  quorate audit settle --reason 'bravo lacked the new profile'\n"
+      "  exits with 1 if a request stays unsettled");
+  auto& arguments = bind_command(command, chosen, run_settle, Nodes::asked);
+  add_text(command, {"--reason", "also accept what can't be revoked, and record why", "TEXT"},
+           Need::optional, arguments.params.reason);
+  add_flag(command, {"--yes", "do not ask for confirmation"}, arguments.is_confirmed);
+  ListSigning& signing = arguments.params.revocation.signing;
+  add_text(command, {"--profile", "the profile for revocation lists, if several fit", "NAME"},
+           Need::optional, signing.profile);
+  add_credentials(command, signing.credentials);
 }
 
 void add_explain(CLI::App& audit, Chosen& chosen) {
@@ -260,6 +304,7 @@ void add_audit(CLI::App& program, Chosen& chosen) {
                               "  quorate audit trace release.tar.gz.sig");
   add_pull(audit, chosen);
   add_verify(audit, chosen);
+  add_settle(audit, chosen);
   add_explain(audit, chosen);
   add_show(audit, chosen);
   add_export(audit, chosen);

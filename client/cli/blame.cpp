@@ -7,6 +7,7 @@
 #include "client/home/roster_updates.h"
 #include "client/home/seen_ledgers.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 
 namespace quorate::cli {
 namespace {
@@ -127,7 +128,7 @@ CommandResult<Exit> verify_blame(const Path& file, const Common& common, const C
   const Result<blame::Conviction> guilt = blame::prove(evidence);
   if (!guilt) {
     return command_error(
-        Error{guilt.error().code, file.string() + " proves nothing: " + guilt.error().message});
+        Error{guilt.error().code, display(file) + " proves nothing: " + guilt.error().message});
   }
   const Known known = known_here(evidence, *guilt, common);
   Json json = guilt_json(evidence, *guilt, known.node);

@@ -33,7 +33,9 @@ void write(std::FILE* where, std::string_view text) {
 
 // File names may be no UTF-8, and are shown all the same.
 std::string text_of(const Json& json) {
-  return json.dump(2, ' ', false, Json::error_handler_t::replace);
+  std::string text = json.dump(2, ' ', false, Json::error_handler_t::replace);
+  if (printable_lines(text) == text) return text;
+  return json.dump(2, ' ', true, Json::error_handler_t::replace);
 }
 
 void write_line(std::FILE* where, std::string_view text) { write(where, std::string(text) + "\n"); }
@@ -59,7 +61,7 @@ void Console::result(std::string_view words, const Json& json) const {
   if (style_ == Style::json) {
     write_line(stdout, text_of(json));
   } else {
-    write(stdout, words);
+    write(stdout, printable_lines(words));
   }
 }
 
@@ -76,10 +78,10 @@ void Console::clear() const {
 void Console::progress(std::string_view line) const {
   if (!shows_progress_) return;
   const bool is_slow = std::chrono::steady_clock::now() - started_ >= std::chrono::seconds(1);
-  if (progress_ == ShowProgress::always || is_slow) write_line(stderr, line);
+  if (progress_ == ShowProgress::always || is_slow) write_line(stderr, printable_lines(line));
 }
 
-void Console::note(std::string_view line) const { write_line(stderr, line); }
+void Console::note(std::string_view line) const { write_line(stderr, printable_lines(line)); }
 
 void Console::warn(std::string_view line) const {
   write_problem("quorate: " + std::string(line) + "\n");
@@ -112,7 +114,7 @@ void Console::write_error(const CommandError& problem) const {
 bool has_terminal() { return isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1; }
 
 CommandResult<Done> Console::confirm(const Question& question) const {
-  std::cerr << question.screen << std::flush;
+  std::cerr << printable_lines(question.screen) << std::flush;
   if (question.is_answered) return Done{};
   std::ifstream terminal;
   if (question.is_input_read) terminal.open("/dev/tty");
@@ -174,7 +176,7 @@ void LongResult::add(std::string_view text) {
 
 // A line feed in a string is escaped, so each one here ends a line of the layout.
 void LongResult::add_json(const Json& json, std::string_view indent) {
-  const std::string text = json.dump(2, ' ', false, Json::error_handler_t::replace);
+  const std::string text = text_of(json);
   std::string_view rest = text;
   for (std::size_t end = rest.find('\n'); end != rest.npos; end = rest.find('\n')) {
     waiting_.append(rest.substr(0, end + 1)).append(indent);

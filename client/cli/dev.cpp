@@ -15,6 +15,7 @@
 #include "client/operations/signing/job.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/os/this_process.h"
+#include "platform/text/display.h"
 
 namespace quorate::cli {
 

@@ -21,7 +21,9 @@ std::string format_checks(const std::vector<doctor::Check>& checks) {
       out += indent + "next, " + check.who + ":\n" + indent + "  " + check.next + "\n";
   }
   const auto problems = std::ranges::count(checks, doctor::Level::problem, &doctor::Check::level);
-  if (problems == 0) return out + "nothing is wrong\n";
+  const bool has_notes = std::ranges::count(checks, doctor::Level::note, &doctor::Check::level) > 0;
+  if (problems == 0)
+    return out + (has_notes ? "apart from the notes, " : "") + "nothing is wrong\n";
   if (problems == 1) return out + "1 problem\n";
   return out + std::to_string(problems) +
          " problems: begin with the first, which may cause the others\n";

@@ -225,7 +225,7 @@ std::string format_ledgers(const Verification& verification) {
   return out;
 }
 
-std::string format_conclusion(const Verification& verification) {
+std::string format_conclusion(const Verification& verification, std::size_t unsettled) {
   const audit::CrossReport& across = verification.across;
   std::string out;
   if (across.unknown_roots > 0) {
@@ -237,7 +237,12 @@ std::string format_conclusion(const Verification& verification) {
            " requests are NOT COUNTED, since the members of their epochs are not known here: "
            "`quorate audit pull` fetches them from nodes that were members then\n";
   }
-  const std::size_t found = verification.findings.size();
+  const std::size_t found = verification.findings.size() - unsettled;
+  if (unsettled > 0) {
+    out += std::to_string(unsettled) + (unsettled == 1 ? " request is" : " requests are") +
+           " unsettled, which is no evidence against any node. Next: `quorate audit settle`\n";
+    if (found == 0) return out;
+  }
   if (found == 0) {
     return out + (verification.explained.empty()
                       ? "nothing wrong was found\n"
@@ -250,8 +255,13 @@ std::string format_conclusion(const Verification& verification) {
 
 Status write_as_text(const Verification& verification, LongResult& out) {
   const audit::CrossReport& across = verification.across;
+  std::size_t unsettled = 0;
   QUORATE_CHECK(verification.findings.each([&](const audit::Finding& finding) {
-    out.words(formatted(std::vector<audit::Finding>{finding}));
+    if (finding.kind != audit::Kind::too_few_ledgers)
+      return out.words(formatted(std::vector<audit::Finding>{finding}));
+    ++unsettled;
+    out.words("unsettled (too_few_ledgers): " + finding.what + "\n    id " + audit::id_of(finding) +
+              "\n");
   }));
   out.words(formatted(verification.explained) + format_ledgers(verification) +
             std::to_string(across.settled) + " requests stand in enough ledgers\n");
@@ -260,7 +270,7 @@ Status write_as_text(const Verification& verification, LongResult& out) {
               std::to_string(one.approved) + " of " + std::to_string(one.needed) + "\n");
   }));
   QUORATE_CHECK(write_disputed(across.refused, out));
-  out.words(format_conclusion(verification));
+  out.words(format_conclusion(verification, unsettled));
   return Done{};
 }
 

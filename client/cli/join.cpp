@@ -7,6 +7,7 @@
 #include "client/operations/login/known_hosts.h"
 #include "client/operations/signing/job.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 #include "platform/text/utf8.h"
 
 namespace quorate::cli {
@@ -28,7 +29,7 @@ CommandResult<Done> check_card_output(const Path& file) {
   if (!home::is_there(file)) return Done{};
   const Result<std::string> text = home::read_file(file, card::file_limit);
   if (text && (text->empty() || card::parse_person_card(*text))) return Done{};
-  return usage(file.string() + " exists, and is no card", "name another file with -o");
+  return usage(display(file) + " exists, and is no card", "name another file with -o");
 }
 
 std::string usual_grants(const card::PersonCard& made) {
@@ -44,8 +45,8 @@ std::string usual_grants(const card::PersonCard& made) {
 // `file` is empty where the card was printed.
 std::string what_follows_joining(const Joined& done, const std::string& file) {
   const std::string word = file.empty() ? done.card.name + ".card" : shell_word(file);
-  std::string out = "The home of " + done.card.name + " is " + done.home.home.folder().string() +
-                    ", and its key is " + done.key.string() + ".\n" + "Send " +
+  std::string out = "The home of " + done.card.name + " is " + display(done.home.home.folder()) +
+                    ", and its key is " + display(done.key) + ".\n" + "Send " +
                     (file.empty() ? "this card" : word) + " to each operator, who runs:\n" +
                     "  quorate-node admit DIR " + word + " --group " + usual_grants(done.card) +
                     "\n" + "Tell them its check code by another way, such as the telephone: " +

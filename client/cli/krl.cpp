@@ -4,6 +4,7 @@
 #include "client/cli/commands.h"
 #include "client/cli/revoke.h"
 #include "client/cli/signing.h"
+#include "platform/text/display.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::cli {
@@ -24,7 +25,7 @@ CommandResult<Exit> make(const KrlParams& params, const Common& common, const Co
   }
   Json json = json_of(made.root, *made.signature);
   json.update({{"number", made.number}, {"renewed", true}, {"written", made.file.string()}});
-  console.result(made.file.string() + ": " + krl + ", " + format_signers(*made.signature) +
+  console.result(display(made.file) + ": " + krl + ", " + format_signers(*made.signature) +
                      "\n`quorate krl install` checks it where sshd runs, and puts it in place\n",
                  json);
   return Exit::done;
@@ -46,7 +47,7 @@ CommandResult<Exit> install(const InstallKrlParams& params, const Common& common
   Json json = json_of_krl(header);
   json["written"] = params.target.string();
   const auto word = ssh::sshd_word(params.target);
-  console.result(params.target.string() + ": " + format_krl_header(header) +
+  console.result(display(params.target) + ": " + format_krl_header(header) +
                      (word ? "\nsshd reads it with the line `RevokedKeys " + *word + "`\n"
                            : "\nno line of sshd_config can name this file\n"),
                  json);

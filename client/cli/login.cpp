@@ -7,6 +7,7 @@
 #include "client/operations/login/known_hosts.h"
 #include "client/operations/login/login.h"
 #include "platform/os/open_file.h"
+#include "platform/text/display.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::cli {
@@ -76,7 +77,12 @@ CommandResult<Exit> run_login(const LoginArguments& arguments, const Common& com
   Json json = json_of(done.certificate);
   json.update({{"provider", done.provider}, {"user", done.user}, {"key", done.key.string()}});
   // An IdentityFile in ssh's configuration turns its usual keys off.
-  const std::string key = "-i " + shell_word(done.key) + " ";
+  std::string key = "-i " + shell_word(done.key) + " ";
+  // ssh drops a missing file. Given the certificate, it looks for the key in the agent.
+  if (!home::is_there(done.key)) {
+    key = "-i " + shell_word(done.certificate.target) + " -i " +
+          shell_word(done.key.string() + ".pub") + " ";
+  }
   console.result(format_signed(done.certificate) + "You are logged in as " + done.user + " until " +
                      statement::utc(done.valid_before) + ":\n  ssh " + key + shell_word(done.user) +
                      "@SERVER\n",

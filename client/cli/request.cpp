@@ -10,6 +10,7 @@
 #include "client/operations/base/validity.h"
 #include "client/operations/requests/complete.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/statement/statement.h"
 
@@ -87,7 +88,7 @@ Exit print_trust(const Console& console, const StoredTrust& stored) {
   if (is_crl(made.statement.kind))
     text += "`quorate revoke --renew --to DIR` writes it where servers read it\n";
   if (made.statement.kind == statement::Kind::bundle)
-    text += "`quorate trust sign " + made.target.string() +
+    text += "`quorate trust sign " + display(made.target) +
             "` publishes it, or says who else must sign\n";
   Json json = json_of(made.record, made.signature);
   json.update({{"kind", statement::title(made.statement.kind)}, {"written", made.target.string()}});
@@ -167,7 +168,7 @@ CommandResult<Exit> run_approve(const ApprovalParams& params, const Common& comm
   const auto& [saved, approval, fingerprint] = approved;
   return print(console, saved,
                "approved by " + fingerprint + " until " + statement::utc(approval.expires) +
-                   "\n  next: `quorate request sign " + saved.target.string() + "`\n",
+                   "\n  next: `quorate request sign " + display(saved.target) + "`\n",
                approval_json(approval, fingerprint));
 }
 

@@ -7,6 +7,7 @@
 #include "client/cli/commands.h"
 #include "client/cli/signing.h"
 #include "client/operations/base/validity.h"
+#include "platform/text/display.h"
 #include "proto/acme/origin.h"
 #include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
@@ -175,7 +176,7 @@ std::string format_revocation(const Revocation& done) {
              std::to_string(done.subscribers->postponed) + "\n";
   }
   for (const WrittenCrl& crl : done.crls) {
-    words += crl.file.string() + (crl.is_new ? ": new CRL, " : ": CRL, ") +
+    words += display(crl.file) + (crl.is_new ? ": new CRL, " : ": CRL, ") +
              std::to_string(crl.entries) + " revoked\n";
   }
   return words;

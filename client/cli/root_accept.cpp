@@ -3,6 +3,7 @@
 #include "client/cli/root.h"
 #include "client/operations/roots/accept.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 #include "proto/ssh/armour.h"
 
 namespace quorate::cli {
@@ -21,7 +22,7 @@ CommandResult<WaitingFile> read_waiting(const Path& path) {
               home::read_file(path, ssh::armour_limit(ceremony::waiting_file_limit)));
   Result<WaitingFile> file = ceremony::decode_waiting_file(text);
   if (!file)
-    return usage(path.string() + ": " + file.error().message,
+    return usage(display(path) + ": " + file.error().message,
                  "`quorate root accept CEREMONY --save FILE` writes such a file");
   return *std::move(file);
 }
@@ -38,7 +39,7 @@ CommandResult<Exit> save_waiting(const Console& console, const WaitingFile& file
           ? "on the machine with the key: quorate root accept --from FILE --key KEY --save FILE"
           : "on a machine that reaches the node: quorate root accept --from FILE";
   console.result(
-      "saved in " + path.string() + "; next, " + next + "\n",
+      "saved in " + display(path) + "; next, " + next + "\n",
       {{"ceremony", to_hex(id)}, {"file", path.string()}, {"signed", !file.operator_word.empty()}});
   return Exit::done;
 }

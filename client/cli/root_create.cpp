@@ -13,6 +13,7 @@
 #include "crypto/base/printable.h"
 #include "platform/os/open_file.h"
 #include "platform/os/this_process.h"
+#include "platform/text/display.h"
 #include "proto/ceremony/format.h"
 #include "proto/ssh/armour.h"
 
@@ -204,7 +205,7 @@ ceremony::ToDealer await_proposal(const Console& console, const Path& folder,
       auto asked = read_to_dealer(it->path());
       if (asked && asked->proposal.dealers().find(dealer) != nullptr) return *std::move(asked);
       const std::string why = printable(
-          it->path().string() + ": " + (asked ? "it names another dealer" : asked.error().message));
+          display(it->path()) + ": " + (asked ? "it names another dealer" : asked.error().message));
       if (told.insert(why).second) console.warn("skipping " + why);
     }
   }
@@ -254,7 +255,7 @@ CommandResult<Exit> run_dealer(const DealerArguments& arguments, const Common& /
         "warning: this machine has swap, where parts of a key can stay: on Linux, run `swapoff "
         "-a`");
   if (std::error_code ignored; !is_directory(arguments.folder, ignored))
-    return usage(arguments.folder.string() + " is not a folder",
+    return usage(display(arguments.folder) + " is not a folder",
                  "mount the USB stick, and name its folder");
   QUORATE_TRY(const Dealer dealer, offline_dealer(arguments.source));
   const std::string shown = ceremony::in_groups(dealer.identity.public_key().bytes());
@@ -263,7 +264,7 @@ CommandResult<Exit> run_dealer(const DealerArguments& arguments, const Common& /
   console.warn(
       "have administrators and operators compare this dealer's key (also in dealer.pub):\n  " +
       shown);
-  console.warn("waiting for NAME.to-dealer in " + arguments.folder.string() +
+  console.warn("waiting for NAME.to-dealer in " + display(arguments.folder) +
                "; keep this running");
 
   const ceremony::ToDealer asked =
@@ -277,7 +278,7 @@ CommandResult<Exit> run_dealer(const DealerArguments& arguments, const Common& /
   QUORATE_CHECK(write_dealt(file, {asked.proposal, deal}));
   const std::string fingerprint = record.public_key().fingerprint();
   console.result("dealt the key " + fingerprint + ", which `quorate root show " + record.root +
-                     "` must show too\ncarry " + file.string() +
+                     "` must show too\ncarry " + display(file) +
                      " back, and switch this machine off\n",
                  {{"file", file.string()}, {"fingerprint", fingerprint}});
   return Exit::done;

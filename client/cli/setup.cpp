@@ -18,6 +18,7 @@
 #include "client/operations/setup/usual_roots.h"
 #include "crypto/base/hex.h"
 #include "platform/os/process.h"
+#include "platform/text/display.h"
 
 namespace quorate::cli {
 namespace {
@@ -50,7 +51,7 @@ Exit print_set_up_roots(const Console& console, const Client& client, const SetU
     files.push_back(file.path.string());
   }
   text += "\nNext, as root on the timer's machine:\n  quorate setup timer --from " +
-          done.folder.string() + "\n";
+          display(done.folder) + "\n";
   console.result(
       text, {{"roots", roots},
              {"bundle", {{"version", done.bundle_version}, {"sha256", to_hex(done.bundle_hash)}}},
@@ -82,7 +83,7 @@ CommandResult<Exit> run_setup_alerts(const AlertParams& params, const Common& co
   }
   Json files = Json::array();
   for (const Path& file : done.files) {
-    text += "wrote " + file.string() + "\n";
+    text += "wrote " + display(file) + "\n";
     files.push_back(file.string());
   }
   text +=
@@ -90,7 +91,7 @@ CommandResult<Exit> run_setup_alerts(const AlertParams& params, const Common& co
       "looks for it at " +
       params.alertmanager + ": " + manual_page("docs/run/deliver-alerts.md") + "\n";
   text += done.needs_merge
-              ? "prometheus.yml is yours, and was kept. Next: merge " + done.files.back().string() +
+              ? "prometheus.yml is yours, and was kept. Next: merge " + display(done.files.back()) +
                     " into it, or replace it with --force; then reload Prometheus\n"
               : "Next: reload Prometheus\n";
   console.result(text, {{"files", files}, {"targets", targets}, {"merge", done.needs_merge}});
@@ -175,7 +176,7 @@ CommandResult<Exit> as_owner_of(const Path& home, const Console& console,
     const bool is_owner = ::setgroups(0, nullptr) == 0 && ::setgid(folder.st_gid) == 0 &&
                           ::setuid(folder.st_uid) == 0;
     const CommandResult<Done> done =
-        is_owner ? work() : command_error({Code::io, "can't become the owner of " + home.string()});
+        is_owner ? work() : command_error({Code::io, "can't become the owner of " + display(home)});
     if (!done) console.failed(done.error());
     std::_Exit(static_cast<int>(done ? Exit::done : done.error().exit));
   }
@@ -210,7 +211,7 @@ CommandResult<Exit> run_setup_timer(const TimerArguments& arguments, const Commo
               }));
   if (prepared != Exit::done) return prepared;
 
-  std::string text = "the newest bundle and lists are in " + arguments.to.string() + "\n";
+  std::string text = "the newest bundle and lists are in " + display(arguments.to) + "\n";
   if (arguments.skips_start) {
     const std::string places = " --home " + home.string() + " --to " + arguments.to.string() + "\n";
     text += "No timer was started. Have the home's owner run these every few minutes:\n";

@@ -5,6 +5,7 @@
 #include "crypto/base/code.h"
 #include "crypto/base/hex.h"
 #include "platform/cli/command.h"
+#include "platform/text/display.h"
 #include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
 
@@ -161,8 +162,8 @@ Json json_of(const Signed& made) {
 }
 
 std::string format_signed(const Signed& made) {
-  std::string out = made.inline_file ? made.inline_file->string() + ", " : "";
-  out += made.target.string() + ": " + std::string(statement::title(made.statement.kind));
+  std::string out = made.inline_file ? display(*made.inline_file) + ", " : "";
+  out += display(made.target) + ": " + std::string(statement::title(made.statement.kind));
   if (holder_of(made.statement) != nullptr) {
     out += " for " + format_holder(made.statement) + " until " +
            statement::utc(validity_of(made.statement).value_or(x509::Validity()).valid_before);
@@ -191,7 +192,7 @@ CommandResult<Exit> print(const Console& console, const SavedRequest& saved,
   } else {
     QUORATE_CHECK(write_output(request::armour(saved.request), "-", Overwrite::no));
   }
-  console.result(saved.target == "-" ? "" : saved.target.string() + ": " + text, json);
+  console.result(saved.target == "-" ? "" : display(saved.target) + ": " + text, json);
   return Exit::done;
 }
 

@@ -13,6 +13,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/text/display.h"
 #include "platform/text/settings.h"
 #include "proto/ssh/key_text.h"
 #include "proto/status/metrics.h"
@@ -92,7 +93,7 @@ CommandResult<std::string> key_line(const KeyFile& file, std::string comment) {
   if (!text) return usage(text.error().message);
   const Result<ssh::PublicKey> key = ssh::read_key(*text);
   if (!key) {
-    return usage(file.path.string() + " holds no OpenSSH public key: " + key.error().message,
+    return usage(display(file.path) + " holds no OpenSSH public key: " + key.error().message,
                  file.option + " takes the .pub file that ssh-keygen writes beside a key");
   }
   if (comment.empty()) comment = printable(ssh::read_key_line(*text)->comment);

@@ -8,6 +8,7 @@
 #include "client/operations/trust/follow_trust.h"
 #include "client/operations/trust/propose_bundle.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::cli {
@@ -89,12 +90,12 @@ CommandResult<Exit> verify_file(const Path& path, const Common& common, const Co
   QUORATE_TRY(const VerifiedTrustFile file, verify_trust_file(common, path));
   if (file.is_bundle) {
     console.result(
-        path.string() + (file.is_known ? ": a trust bundle of the chain that this client follows\n"
+        display(path) + (file.is_known ? ": a trust bundle of the chain that this client follows\n"
                                        : ": the next trust bundle, signed as it must be\n"),
         {{"kind", "bundle"}, {"holds", true}, {"known", file.is_known}});
     return Exit::done;
   }
-  std::string words = path.string() + ": a revocation list of the root that counts";
+  std::string words = display(path) + ": a revocation list of the root that counts";
   if (file.is_older) words += ", OLDER than the one that is held here";
   if (file.is_overdue) words += ", OVERDUE";
   console.result(words + "\n", {{"kind", "revocation"},

@@ -9,6 +9,7 @@
 #include "client/operations/certificates/x509_renewal.h"
 #include "client/operations/signing/job.h"
 #include "crypto/base/printable.h"
+#include "platform/text/display.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/statement.h"
 
@@ -99,7 +100,7 @@ CommandResult<x509::Applicant> read_applicant(const X509Subject& subject) {
     QUORATE_TRY(const std::string file,
                 home::read_file(*subject.csr, ssh::armour_limit(x509::csr_limit)));
     Result<x509::Csr> read = x509::read_csr(bytes_of(file));
-    if (!read) return usage(subject.csr->string() + ": " + read.error().message);
+    if (!read) return usage(display(*subject.csr) + ": " + read.error().message);
     csr = *std::move(read);
   }
   QUORATE_TRY(x509::Applicant applicant, x509::applicant_for(csr, wanted));
@@ -158,7 +159,7 @@ CommandResult<Exit> issue_and_print(Client& client, const X509Arguments& argumen
   const CommandResult<X509Format> format = x509_format_of(target);
   const bool is_pkcs12 = format && *format == X509Format::pkcs12;
   if (arguments.request.save && format && *format != X509Format::pem)
-    return usage("--save writes a request, and " + target.string() + " is named like a certificate",
+    return usage("--save writes a request, and " + display(target) + " is named like a certificate",
                  "name it NAME.request");
   if (subject.passphrase_file && format && !is_pkcs12)
     return usage("--passphrase-file is for PKCS#12, and no other key is written with a passphrase",
@@ -193,7 +194,7 @@ Exit print_renewal(const Console& console, const Renewal& renewal) {
                   ? json_of(*renewal.renewed)
                   : Json{{"valid_before", renewal.valid_before}, {"due", renewal.due_s}};
   json.update({{"renewed", renewal.renewed.has_value()}, {"then_ran", renewal.has_run_then}});
-  const std::string not_due = renewal.file.string() + ": valid until " +
+  const std::string not_due = display(renewal.file) + ": valid until " +
                               statement::utc(renewal.valid_before) + ", not due before " +
                               statement::utc(renewal.due_s) + "\n";
   console.result(renewal.renewed ? format_signed(*renewal.renewed) : not_due, json);

@@ -5,6 +5,7 @@
 
 #include "client/home/files.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 #include "proto/encoding/sha256.h"
 #include "proto/ssh/armour.h"
 
@@ -33,7 +34,7 @@ Result<blame::WrongPartial> read_blame(const Path& path) {
   QUORATE_TRY(const std::string content, read_file(path, blame_file_limit));
   Result<blame::WrongPartial> evidence = blame::decode_armour(content);
   if (!evidence) {
-    return fail(evidence.error().code, path.string() + ": " + evidence.error().message);
+    return fail(evidence.error().code, display(path) + ": " + evidence.error().message);
   }
   return evidence;
 }
@@ -61,7 +62,7 @@ Result<std::vector<Blame>> Blames::list() const {
     if (it->path().extension() == ending) files.insert(it->path());  // no half-written one
   }
   if (error && error != std::errc::no_such_file_or_directory) {
-    return fail(Code::io, "can't read " + folder_.string() + ": " + error.message());
+    return fail(Code::io, "can't read " + display(folder_) + ": " + error.message());
   }
   std::vector<Blame> found;
   for (const Path& file : files) {
@@ -92,7 +93,7 @@ Result<std::size_t> Blames::clear(const ed25519::Point& liar) const {
     std::error_code error;
     std::filesystem::rename(blame.file, away / blame.file.filename(), error);
     if (error) {
-      return fail(Code::io, "can't move " + blame.file.string() + ": " + error.message());
+      return fail(Code::io, "can't move " + display(blame.file) + ": " + error.message());
     }
     ++cleared;
   }

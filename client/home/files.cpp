@@ -11,6 +11,7 @@
 #include <system_error>
 
 #include "platform/os/durable.h"
+#include "platform/text/display.h"
 
 namespace quorate::home {
 namespace {
@@ -21,13 +22,13 @@ Status put_in_place(const Path& temporary, const Path& path, Existing existing) 
     std::error_code ignored;
     const auto status = std::filesystem::status(path, ignored);
     if (std::filesystem::exists(status) && !std::filesystem::is_regular_file(status)) {
-      return fail(Code::usage, path.string() + " is not a regular file; name another");
+      return fail(Code::usage, display(path) + " is not a regular file; name another");
     }
     if (::rename(temporary.c_str(), path.c_str()) != 0) return cannot("write", path);
     return Done{};
   }
   if (::link(temporary.c_str(), path.c_str()) != 0) {
-    if (errno == EEXIST) return fail(Code::usage, path.string() + " exists already");
+    if (errno == EEXIST) return fail(Code::usage, display(path) + " exists already");
     return cannot("write", path);
   }
   ::unlink(temporary.c_str());
@@ -94,7 +95,7 @@ Result<AppendFile> AppendFile::open(const Path& path, std::uint64_t size, Shorte
   if (::fstat(file.number(), &status) != 0) return cannot("look at", path);
   const auto found = static_cast<std::uint64_t>(status.st_size);
   if (found < size && shorter == Shorter::refuse) {
-    return fail(Code::io, path.string() + " has only " + std::to_string(found) + " of the " +
+    return fail(Code::io, display(path) + " has only " + std::to_string(found) + " of the " +
                               std::to_string(size) + " bytes that were written to it");
   }
   const std::uint64_t used = std::min(found, size);
@@ -130,7 +131,7 @@ Result<FileReader> FileReader::open(const Path& path, std::uint64_t limit) {
 }
 
 Status FileReader::begin_at(std::uint64_t offset) {
-  if (offset > left_) return fail(Code::io, path_.string() + " ends too early");
+  if (offset > left_) return fail(Code::io, display(path_) + " ends too early");
   if (::lseek(file_.number(), static_cast<off_t>(offset), SEEK_SET) < 0)
     return cannot("read", path_);
   left_ -= offset;
@@ -148,12 +149,12 @@ Status FileReader::fill() {
   } while (got < 0 && errno == EINTR);
   buffer_.resize(kept + static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
   if (got < 0) return cannot("read", path_);
-  if (got == 0) return fail(Code::io, path_.string() + " ends too early");
+  if (got == 0) return fail(Code::io, display(path_) + " ends too early");
   return Done{};
 }
 
 Result<ByteView> FileReader::read(std::size_t size) {
-  if (size > left_) return fail(Code::io, path_.string() + " ends too early");
+  if (size > left_) return fail(Code::io, display(path_) + " ends too early");
   while (buffer_.size() - used_ < size) QUORATE_CHECK(fill());
   const ByteView bytes = ByteView(buffer_).subspan(used_, size);
   used_ += size;
@@ -168,7 +169,7 @@ Result<Bytes> FileReader::read_at(std::uint64_t offset, std::size_t size) const 
                                 static_cast<off_t>(offset + done));
     if (got < 0 && errno == EINTR) continue;
     if (got < 0) return cannot("read", path_);
-    if (got == 0) return fail(Code::io, path_.string() + " ends too early");
+    if (got == 0) return fail(Code::io, display(path_) + " ends too early");
     done += static_cast<std::size_t>(got);
   }
   return bytes;
@@ -179,7 +180,7 @@ Result<ByteView> FileReader::read_blob(std::size_t limit) {
   const std::size_t size = std::size_t{length[0]} << 24 | std::size_t{length[1]} << 16 |
                            std::size_t{length[2]} << 8 | std::size_t{length[3]};
   if (size > limit) {
-    return fail(Code::malformed, path_.string() + " holds an entry of " + std::to_string(size) +
+    return fail(Code::malformed, display(path_) + " holds an entry of " + std::to_string(size) +
                                      " bytes, and none has more than " + std::to_string(limit));
   }
   return read(size);
@@ -197,7 +198,7 @@ Result<MappedFile> MappedFile::open(const Path& path) {
   const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   struct stat about{};
   if (file.number() < 0 || ::fstat(file.number(), &about) != 0) return cannot("read", path);
-  if (!S_ISREG(about.st_mode)) return fail(Code::io, path.string() + " is not a regular file");
+  if (!S_ISREG(about.st_mode)) return fail(Code::io, display(path) + " is not a regular file");
   MappedFile out;
   out.size_ = static_cast<std::size_t>(about.st_size);
   if (out.size_ == 0) return out;

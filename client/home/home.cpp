@@ -11,6 +11,7 @@
 #include "client/home/defaults.h"
 #include "crypto/base/secret_bytes.h"
 #include "platform/os/open_file.h"
+#include "platform/text/display.h"
 
 namespace quorate::home {
 namespace {
@@ -34,8 +35,8 @@ Result<Path> key(const std::optional<Path>& option, const Path& usual, std::stri
   if (is_there(usual)) return usual;
   if (is_there(public_half)) return public_half;
   return fail(Code::configuration,
-              "there is no key to " + std::string(what) + " at " + usual.string() +
-                  "; make one with `ssh-keygen -t ed25519 -f " + usual.string() +
+              "there is no key to " + std::string(what) + " at " + display(usual) +
+                  "; make one with `ssh-keygen -t ed25519 -f " + display(usual) +
                   "`, or name yours with " + std::string(option_name) +
                   ", or for good with `quorate defaults " + std::string(default_name) + "=FILE`");
 }
@@ -141,7 +142,7 @@ Result<ed25519::SigningKey> load_identity(const Path& path) {
   ::close(file);
   if (is_open_to_others) {
     return fail(Code::configuration,
-                path.string() + " may be read by others than you; `chmod 600 " + path.string() +
+                display(path) + " may be read by others than you; `chmod 600 " + path.string() +
                     "`, and think about who could have copied it");
   }
   if (!read) return Unexpected(read.error());

@@ -9,6 +9,7 @@
 #include "client/home/files.h"
 #include "crypto/base/hex.h"
 #include "platform/os/open_file.h"
+#include "platform/text/display.h"
 #include "proto/encoding/layout.h"
 
 namespace quorate::home {
@@ -85,7 +86,7 @@ Result<std::vector<ceremony::EpochRecord>> KnownRoots::list() const {
     if (layout::is_name(name)) names.insert(name);  // not what a crash left half written
   }
   if (error && error != std::errc::no_such_file_or_directory) {
-    return fail(Code::io, "can't read " + folder_.string() + ": " + error.message());
+    return fail(Code::io, "can't read " + display(folder_) + ": " + error.message());
   }
   std::vector<ceremony::EpochRecord> records;
   for (const std::string& name : names) {
@@ -114,7 +115,7 @@ Result<bool> KnownRoots::is_news(const ceremony::EpochRecord& record) const {
               "WARNING: the root " + record.root + " is not the one that this client trusts. Its " +
                   "key is " + to_hex(record.root_id()) + ", and the pinned one is " +
                   to_hex(pinned.root_id()) + ". Somebody may be deceiving you. If you know that " +
-                  "it was made anew, remove " + path.string());
+                  "it was made anew, remove " + display(path));
 }
 
 Status KnownRoots::write(const ceremony::EpochRecord& record) const {
@@ -205,12 +206,12 @@ Result<ceremony::Certificate> KnownRoots::certificate(const ceremony::EpochRecor
   QUORATE_TRY(std::string content, read_file(path, certificate_file_limit));
   if (!content.empty() && content.back() == '\n') content.pop_back();
   const Result<Bytes> bytes = from_hex(content);
-  if (!bytes) return missing(": " + path.string() + " is damaged");
+  if (!bytes) return missing(": " + display(path) + " is damaged");
   Result<ceremony::Certificate> certificate = ceremony::decode_certificate(*bytes);
-  if (!certificate) return missing(": " + path.string() + " is damaged");
+  if (!certificate) return missing(": " + display(path) + " is damaged");
   const auto certified = ceremony::verify(*certificate);
   if (!certified || *certified != record) {
-    return missing(": " + path.string() + " is that of another root or epoch");
+    return missing(": " + display(path) + " is that of another root or epoch");
   }
   return certificate;
 }
@@ -242,13 +243,18 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
         std::max<std::size_t>(record.members.threshold, roster.written() / 2 + 1);
     // Who was left out still knows the root, and counts for the roster alone.
     std::size_t members = 0;
-    for (const ceremony::Member& member : record.members.members)
+    std::size_t listed = 0;
+    for (const ceremony::Member& member : record.members.members) {
       members += who.count(member.identity);
+      if (roster.find(member.identity) != nullptr) ++listed;
+    }
+    const bool has_moved_on =
+        listed < record.members.threshold && who.size() > std::max<std::size_t>(members, 1);
     const std::size_t count = members < record.members.threshold ? members : who.size();
     counts += (counts.empty() ? "" : ", ") + std::to_string(count) + " of the " +
               std::to_string(needed) + " that are needed";
     keys.insert(record.root_id());
-    if (members >= record.members.threshold && roster.is_majority(who))
+    if ((members >= record.members.threshold || has_moved_on) && roster.is_majority(who))
       agreed.push_back(std::move(record));
   }
   if (agreed.size() == 1) return std::move(agreed.front());

@@ -76,6 +76,8 @@ struct Described {
 // The record of the root called `name` that nodes of the roster describe alike: at least a
 // threshold of its members, and more than half of the roster (Roster::is_majority()). A record names its own threshold, so that
 // alone would let two liars make up a 2-of-2. What fewer than half say can at most hide a root.
+// If a reshare has left the roster without a threshold of members, former members stand in. That gives
+// liars nothing: two or more that are most of the roster could name themselves as members anyway.
 //   unknown_root   nobody describes a root of that name
 //   too_few_nodes  not enough describe it
 //   equivocation   different records are described, and not exactly one has enough

@@ -4,6 +4,7 @@
 
 #include "client/home/files.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 
 namespace quorate::home {
 
@@ -20,7 +21,7 @@ Result<Proposals::Dealt> read_dealt(const Path& file) {
     if (proposal) return Proposals::Dealt{*proposal, parts->deals.front()};
   }
   return fail(Code::io,
-              file.string() + " is damaged: have that import rejected, then remove the file");
+              display(file) + " is damaged: have that import rejected, then remove the file");
 }
 
 }  // namespace
@@ -37,7 +38,7 @@ Result<std::vector<Path>> Proposals::files(std::string_view suffix) const {
       found.push_back(file);
   }
   if (error && error != std::errc::no_such_file_or_directory) {
-    return fail(Code::io, "can't read " + folder_.string() + ": " + error.message());
+    return fail(Code::io, "can't read " + display(folder_) + ": " + error.message());
   }
   std::sort(found.begin(), found.end());
   return found;

@@ -1,5 +1,6 @@
 #include "client/home/request_file.h"
 
+#include "platform/text/display.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/statement.h"
 
@@ -17,7 +18,7 @@ Result<request::Request> read_request(const Path& path) {
   Result<request::Request> request = request::decode_armour(content);
   if (!request) {
     return fail(request.error().code,
-                path.string() + " is not a request file: " + request.error().message);
+                display(path) + " is not a request file: " + request.error().message);
   }
   return request;
 }

@@ -6,6 +6,7 @@
 #include "client/home/files.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/display.h"
 
 namespace quorate::home {
 namespace {
@@ -22,7 +23,7 @@ Result<std::optional<SeenNote>> load(const Path& path, const LedgerOwner& owner)
   QUORATE_TRY(const std::string note, read_file(path, record::note_limit));
   Result<record::Checkpoint> seen = record::open_note(note, owner.origin, owner.identity);
   if (seen) return SeenNote{note, seen->tree};
-  return fail(Code::configuration, path.string() + " is not a checkpoint of " + owner.origin +
+  return fail(Code::configuration, display(path) + " is not a checkpoint of " + owner.origin +
                                        ": " + seen.error().message +
                                        "; if a new machine has taken that name, remove the file");
 }
@@ -81,7 +82,7 @@ Result<record::Checkpoint> SeenLedgers::see(const LedgerOwner& owner, const std:
   QUORATE_TRY(const std::optional<SeenNote> newest, load(path, owner));
   const Path proof = contradiction_of(owner.identity);
   const auto rewritten = [&](const std::string& what) {
-    return fail(Code::ledger_rewritten, what + " (kept in " + proof.string() +
+    return fail(Code::ledger_rewritten, what + " (kept in " + display(proof) +
                                             " until `quorate blame clear " + owner.node + "`)");
   };
   if (is_there(proof)) {
@@ -121,7 +122,7 @@ Result<bool> SeenLedgers::clear(const std::string& node, const ed25519::Point& i
   std::error_code failed;
   std::filesystem::remove(folder_ / node, failed);
   if (!failed) std::filesystem::rename(proof, Path(proof).replace_extension(".cleared"), failed);
-  if (failed) return fail(Code::io, proof.string() + ": " + failed.message());
+  if (failed) return fail(Code::io, display(proof) + ": " + failed.message());
   return true;
 }
 

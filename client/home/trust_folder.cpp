@@ -6,6 +6,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 
 namespace quorate::home {
@@ -51,7 +52,7 @@ Status take_stored(HeldLists& lists, const Path& file) {
   const bool is_of_another = !taken && (taken.error().code == Code::signature_invalid ||
                                         taken.error().code == Code::field_not_allowed);
   if (taken || is_of_another) return Done{};
-  return fail(Code::configuration, file.string() + ": " + taken.error().message);
+  return fail(Code::configuration, display(file) + ": " + taken.error().message);
 }
 
 }  // namespace
@@ -60,7 +61,7 @@ Result<Envelope> read_envelope(const Path& path, const attestation::EnvelopeForm
   QUORATE_TRY(const std::string text, read_file(path, form.size_limit()));
   Result<Envelope> envelope = attestation::parse_envelope(bytes_of(text), form);
   if (!envelope)
-    return fail(envelope.error().code, path.string() + ": " + envelope.error().message);
+    return fail(envelope.error().code, display(path) + ": " + envelope.error().message);
   return envelope;
 }
 
@@ -87,7 +88,7 @@ Result<std::vector<Envelope>> TrustFolder::bundles() const {
     if (const auto version = version_in(it->path().filename().string())) versions.insert(*version);
   }
   if (error && error != std::errc::no_such_file_or_directory) {
-    return fail(Code::io, "can't read " + folder_.string() + ": " + error.message());
+    return fail(Code::io, "can't read " + display(folder_) + ": " + error.message());
   }
   std::vector<Envelope> out;
   for (const std::uint64_t version : versions) {
@@ -161,7 +162,7 @@ Status TrustFolder::copy_batches(const TrustFolder& from, const attestation::Env
     const std::optional<Bytes> bytes = from.read_batch(name.hash);
     if (!bytes) {
       return fail(Code::batch_missing,
-                  from.batch(name.hash).string() +
+                  display(from.batch(name.hash)) +
                       " is missing or damaged, and the revocation list names it");
     }
     QUORATE_CHECK(write_batch(name.hash, *bytes));
@@ -220,7 +221,7 @@ Status HeldTrust::read_chain() {
     if (taken) continue;
     return fail(
         Code::configuration,
-        folder_.folder().string() +
+        display(folder_.folder()) +
             " does not hold the chain of bundles that was put there: " + taken.error().message);
   }
   for (const int number : {1, 2}) {
@@ -237,7 +238,7 @@ Status HeldTrust::begin(const statement::Hash& first) {
   if (chain_) {
     return fail(Code::usage, "this client follows the chain that begins with " +
                                  to_hex(chain_->first()) + "; to begin another, move " +
-                                 folder_.folder().string() + " away");
+                                 display(folder_.folder()) + " away");
   }
   QUORATE_CHECK(write_file(first_file(), to_hex(first) + "\n", 0644, Existing::refuse));
   chain_.emplace(first);

@@ -10,10 +10,10 @@ quorate_module(client/operations
        certificates/x509_chain.cpp certificates/x509_renewal.cpp certificates/x509_root.cpp join/join.cpp
        releases/sign_files.cpp releases/release_key.cpp releases/release_output.cpp signing/job.cpp signing/failure.cpp
        signing/crl_and_krl_files.cpp signing/file_digest.cpp signing/pending_request.cpp
-       signing/request_signature.cpp signing/id_token.cpp trust/follow_trust.cpp
+       signing/request_signature.cpp signing/id_token.cpp signing/preflight.cpp trust/follow_trust.cpp
        trust/propose_bundle.cpp
   COLD attest/verify_attestations.cpp attest/attest.cpp dev/local_quorum.cpp dev/acme.cpp dev/folder.cpp dev/process.cpp
-       doctor/examine.cpp login/provider_login.cpp login/login.cpp login/known_hosts.cpp
+       audit/settle.cpp doctor/examine.cpp login/provider_login.cpp login/login.cpp login/known_hosts.cpp
        requests/approve.cpp requests/complete.cpp
        revocation/renew_crls.cpp revocation/krl.cpp revocation/revoke.cpp revocation/revocation_entries.cpp
        revocation/revocation_root.cpp revocation/revocation_targets.cpp roots/accept.cpp

@@ -5,6 +5,7 @@
 #include "client/revocation/ledger_certificates.h"
 #include "crypto/base/hex.h"
 #include "platform/text/strings.h"
+#include "proto/statement/access_payload.h"
 
 namespace quorate::trust {
 
@@ -18,18 +19,32 @@ class Certificates::Selection {
 
   Status run() && {
     for (const auto& [id, one] : read_.certificates_) {
-      Candidate candidate{&id, &one, claims_of_members(id, one), entry_of(id, one)};
+      Candidate candidate{&id, &one, claims_of_members(id, one)};
       if (!candidate.claims.empty()) all_.push_back(std::move(candidate));
     }
-    for (const Candidate& candidate : all_) index(candidate);
+    for (const Candidate& candidate : all_) {
+      index(*candidate.one);
+      note_sharing(candidate);
+    }
     QUORATE_CHECK(read_.each_brief([this](const Id& id, const Certificate& one) {
-      if (!read_.certificates_.contains(id)) see_other(id, one);
+      const Candidate other{&id, &one, claims_of_members(id, one)};
+      if (other.claims.empty() || read_.certificates_.contains(id)) return;
+      note_sharing(other);
+      note_same_key(other);
+      note_hidden(other);
     }));
     for (Candidate& candidate : all_) {
       if (is_living(candidate) && !candidate.one->is_roots_own) decide(candidate);
     }
     bound_single_ledgers();
     write_entries();
+    for (const record::Hash& document : read_.accesses_) {
+      const std::uint64_t until = read_.now_s_ + statement::longest_access_s + clock_tolerance_s;
+      out_.found.certificates.push_back({RevocationType::request, until, to_hex(document)});
+    }
+    if (read_.accesses_.size() == max_accesses)
+      out_.found.gaps.push_back(
+          {.why = "too many access statements are valid: repeat this in an hour"});
     describe_named();
     find_gaps();
     out_.remarks.of_unknown_roots = read_.of_unknown_roots_.size();
@@ -41,7 +56,6 @@ class Certificates::Selection {
     const Id* id;
     const Certificate* one;
     std::vector<const Claim*> claims;
-    std::string value;  // as a list has it; empty if its serial was erased
     enum class Fate { left, entered, certain } fate = Fate::left;
     bool is_proven_theirs = false;
     const Witness* rests_on = nullptr;  // if one ledger alone says so, without proof
@@ -65,13 +79,9 @@ class Certificates::Selection {
     return claims;
   }
 
-  static RevocationType type_of(const Candidate& candidate) {
-    return candidate.one->is_x509 ? RevocationType::person : RevocationType::serial;
-  }
-
   std::string as_typed(const Candidate& candidate) const {
     return read_.root_names_.at(candidate.id->root_id) +
-           candidate.value.substr(candidate.value.rfind(':'));
+           candidate.one->entry.substr(candidate.one->entry.rfind(':'));
   }
 
   static std::string about(const Candidate& candidate) {
@@ -85,9 +95,7 @@ class Certificates::Selection {
            (names.empty() ? "" : ", for " + names);
   }
 
-  bool is_living(const Candidate& candidate) const {
-    return read_.until(*candidate.one) > read_.now_s_;
-  }
+  bool is_living(const Candidate& candidate) const { return candidate.one->until > read_.now_s_; }
 
   // The ledgers that approved it, with that sort of name if one is given.
   static std::set<const Witness*> ledgers_of(const Candidate& candidate,
@@ -100,8 +108,7 @@ class Certificates::Selection {
   }
 
   static bool has_claim(const Candidate& candidate, Claim::Names names) {
-    return std::ranges::any_of(candidate.claims,
-                               [&](const Claim* claim) { return claim->names == names; });
+    return std::ranges::count(candidate.claims, names, &Claim::names) > 0;
   }
 
   enum class Unread { approved, refused };
@@ -114,48 +121,33 @@ class Certificates::Selection {
     });
   }
 
-  void index(const Candidate& candidate) {
-    const Certificate& one = *candidate.one;
-    if (one.is_x509 && !one.key.empty() && read_.serials_.contains(candidate.value))
-      named_keys_.insert(one.key);
-    if (one.is_x509) return;
-    if (!candidate.value.empty()) ++uses_of_serials_[candidate.value];
-    if (one.is_serial_chosen && !one.valid_before)
-      out_.remarks.with_erased_serials.insert(candidate.id->root_id);
+  // Whatever shares a key or a serial with one of these is counted by note_sharing().
+  void index(const Certificate& one) {
+    if (!is_x509(one.kind)) uses_of_serials_.try_emplace(one.entry);
     if (one.key.empty()) return;
-    keys_[one.key].is_shared |= is_of_others(candidate);
+    if (!is_x509(one.kind)) keys_.try_emplace(one.key);
+    if (is_x509(one.kind) && read_.serials_.contains(one.entry)) named_keys_.insert(one.key);
   }
 
-  // One that concerns nothing that is sought, and so is left.
-  void see_other(const Id& id, const Certificate& one) {
-    const Candidate candidate{&id, &one, claims_of_members(id, one), entry_of(id, one)};
-    if (candidate.claims.empty()) return;
-    if (is_living(candidate) && !one.is_roots_own) note_end(candidate);
-    note_same_key(candidate);
-    note_hidden(candidate);
-    if (one.is_x509) return;
-    if (const auto uses = uses_of_serials_.find(candidate.value); uses != uses_of_serials_.end())
-      ++uses->second;
-    if (one.is_serial_chosen && !one.valid_before)
-      out_.remarks.with_erased_serials.insert(id.root_id);
-    if (const auto key = keys_.find(one.key); key != keys_.end())
-      key->second.is_shared |= is_of_others(candidate);
-  }
-
-  bool is_of_others(const Candidate& candidate) const {
-    return is_living(candidate) && (!has_claim(candidate, Claim::Names::revoked) ||
-                                    has_claim(candidate, Claim::Names::other));
-  }
-
-  void note_end(const Candidate& candidate) {
-    std::uint64_t& last_end = out_.remarks.last_ends[candidate.id->root_id];
-    last_end = std::max(last_end, read_.until(*candidate.one) - clock_tolerance_s);
+  void note_sharing(const Candidate& candidate) {
+    const Certificate& one = *candidate.one;
+    if (is_living(candidate) && !one.is_roots_own) {
+      std::uint64_t& last_end = out_.remarks.last_ends[candidate.id->root_id];
+      last_end = std::max(last_end, one.until - clock_tolerance_s);
+    }
+    if (is_x509(one.kind)) return;
+    if (uses_of_serials_.contains(one.entry)) ++uses_of_serials_[one.entry];
+    if (one.is_serial_chosen && one.is_erased)
+      out_.remarks.with_erased_serials.insert(candidate.id->root_id);
+    if (!keys_.contains(one.key) || !is_living(candidate)) return;
+    keys_[one.key].is_shared |=
+        !has_claim(candidate, Claim::Names::revoked) || has_claim(candidate, Claim::Names::other);
   }
 
   void note_same_key(const Candidate& candidate) {
-    if (candidate.one->is_x509 && named_keys_.contains(candidate.one->key) &&
+    if (is_x509(candidate.one->kind) && named_keys_.contains(candidate.one->key) &&
         is_living(candidate) && candidate.fate == Fate::left &&
-        !read_.serials_.contains(candidate.value)) {
+        !read_.serials_.contains(candidate.one->entry)) {
       of_same_keys_.emplace(*candidate.id, as_typed(candidate));
     }
   }
@@ -169,11 +161,11 @@ class Certificates::Selection {
 
   void doubt(Candidate& candidate) {
     candidate.fate = Fate::left;
-    if (candidate.value.empty()) return;
+    if (candidate.one->entry.empty()) return;
     revocation::Doubt one{
         as_typed(candidate),
         {},
-        {type_of(candidate), read_.until(*candidate.one) - clock_tolerance_s, candidate.value}};
+        {candidate.one->type, candidate.one->until - clock_tolerance_s, candidate.one->entry}};
     for (const Claim* claim : candidate.claims) {
       if (claim->names == Claim::Names::revoked || !one.ledgers.contains(claim->by->node))
         one.ledgers[claim->by->node] =
@@ -195,7 +187,8 @@ class Certificates::Selection {
                         coverage_, witnesses_);
     if (ownership == Ownership::refuted) {
       for (const Witness* witness : naming) ++out_.remarks.refuted[witness->node];
-    } else if (read_.keeps_servers_ && one.is_server) {
+    } else if (read_.keeps_servers_ && is_server(one.kind) &&
+               !(one.is_issued && read_.takes_issued_)) {
       out_.remarks.kept_servers.push_back(as_typed(candidate) + " (" + one.names + ")");
     } else if (ownership == Ownership::proven) {
       candidate.fate = Fate::certain;
@@ -210,12 +203,10 @@ class Certificates::Selection {
   void decide(Candidate& candidate) {
     const Certificate& one = *candidate.one;
     const bool is_for_revoked_key = read_.keys_.contains(one.key);
-    note_end(candidate);
-    if (one.is_x509 && read_.serials_.contains(candidate.value)) return;  // it has an entry
-    if (read_.requests_.contains(candidate.id->request_id) ||
-        (one.is_issued && read_.takes_issued_)) {
+    if (is_x509(one.kind) && read_.serials_.contains(one.entry)) return;  // it has an entry
+    if (read_.requests_.contains(candidate.id->request_id)) {
       candidate.fate = Fate::certain;
-    } else if (one.is_x509 && is_for_revoked_key) {
+    } else if (is_x509(one.kind) && is_for_revoked_key) {
       enter_unproven(candidate, ledgers_of(candidate));
       if (candidate.rests_on == nullptr) candidate.fate = Fate::certain;
     } else if (has_claim(candidate, Claim::Names::revoked)) {
@@ -223,10 +214,10 @@ class Certificates::Selection {
     }
     // Honest nodes give no serial twice, so a request that too few approved may be made up, to hit
     // the other certificate.
-    if (candidate.fate != Fate::left && one.is_serial_chosen && one.valid_before &&
+    if (candidate.fate != Fate::left && one.is_serial_chosen && !one.is_erased &&
         !has_threshold(candidate, Unread::refused)) {
       candidate.fate = Fate::entered;
-      if (uses_of_serials_[candidate.value] > 1) doubt(candidate);
+      if (uses_of_serials_[one.entry] > 1) doubt(candidate);
     }
     if (candidate.fate == Fate::left && one.is_issued && !is_for_revoked_key) ++out_.remarks.issued;
   }
@@ -240,7 +231,7 @@ class Certificates::Selection {
     }
     for (auto& [node, candidates] : alone) {
       std::ranges::stable_sort(candidates, [&](const Candidate* one, const Candidate* other) {
-        return read_.until(*one->one) > read_.until(*other->one);
+        return one->one->until > other->one->until;
       });
       for (std::size_t i = entries_of_one_ledger; i < candidates.size(); ++i) doubt(*candidates[i]);
     }
@@ -261,7 +252,8 @@ class Certificates::Selection {
   // Of an SSH certificate that is entered: its key, if that stands for many of a person's. Else null.
   const Key* key_in_place_of(const Candidate& candidate) const {
     const auto key = keys_.find(candidate.one->key);
-    if (candidate.one->is_x509 || !candidate.is_proven_theirs || key == keys_.end()) return nullptr;
+    if (is_x509(candidate.one->kind) || !candidate.is_proven_theirs || key == keys_.end())
+      return nullptr;
     const bool stands_for_many = key->second.certificates > certificates_of_a_key &&
                                  key->second.is_held && !key->second.is_shared &&
                                  is_only_theirs(key->first);
@@ -272,13 +264,13 @@ class Certificates::Selection {
     for (const Candidate& candidate : all_) {
       const Certificate& one = *candidate.one;
       if (candidate.fate == Fate::left || !candidate.is_proven_theirs) continue;
-      if (one.is_x509 || one.key.empty()) continue;
+      if (is_x509(one.kind) || one.key.empty()) continue;
       Key& key = keys_[one.key];
       ++key.certificates;
       key.is_held = key.is_held || std::ranges::any_of(candidate.claims, [&](const Claim* claim) {
                       return is_signed_by({one.key}, *claim, one.statement);
                     });
-      key.until = std::max(key.until, read_.until(one));
+      key.until = std::max(key.until, one.until);
     }
     struct Entry {
       std::uint64_t until = 0;
@@ -287,18 +279,18 @@ class Certificates::Selection {
     std::map<std::pair<RevocationType, std::string>, Entry> entries;
     for (const Candidate& candidate : all_) {
       const Certificate& one = *candidate.one;
-      if (candidate.fate == Fate::left || candidate.value.empty()) continue;
+      if (candidate.fate == Fate::left || one.entry.empty()) continue;
       const Key* key = key_in_place_of(candidate);
-      const std::string& value = key != nullptr ? one.key : candidate.value;
-      Entry& entry = entries[{key != nullptr ? RevocationType::key : type_of(candidate), value}];
-      const std::uint64_t until = read_.until(one);
+      const std::string& value = key != nullptr ? one.key : one.entry;
+      Entry& entry = entries[{key != nullptr ? RevocationType::key : candidate.one->type, value}];
       entry.until =
-          std::max(entry.until, one.is_x509 ? x509_entry_end(until - clock_tolerance_s) : until);
+          std::max(entry.until,
+                   is_x509(one.kind) ? x509_entry_end(one.until - clock_tolerance_s) : one.until);
       entry.is_certain |= candidate.fate == Fate::certain;
       out_.remarks.about[value] =
           key == nullptr ? about(candidate)
                          : "the key of " + std::to_string(key->certificates) + " certificates";
-      if (one.is_x509 && (one.is_server || one.is_issuing_ca))
+      if (is_x509(one.kind) && !one.is_erased && !is_personal(one.kind))
         out_.remarks.servers.insert(one.names);
     }
     for (const auto& [what, entry] : entries) {
@@ -315,14 +307,14 @@ class Certificates::Selection {
     if (read_.serials_.empty()) return;
     for (const Candidate& candidate : all_) {
       const Certificate& one = *candidate.one;
-      if (one.is_x509) {
+      if (is_x509(one.kind)) {
         remarks
             .x509_serials[x509::derived_serial(candidate.id->root_id, candidate.id->request_id)] =
             as_typed(candidate);
       }
       note_same_key(candidate);
-      if (!read_.serials_.contains(candidate.value)) continue;
-      remarks.about[candidate.value] = about(candidate);
+      if (!read_.serials_.contains(one.entry)) continue;
+      remarks.about[one.entry] = about(candidate);
       remarks.names_roots_own |= one.is_roots_own;
     }
     for (const auto& [id, typed] : of_same_keys_) remarks.of_same_keys.push_back(typed);
@@ -331,34 +323,30 @@ class Certificates::Selection {
   // Whether erased texts keep it from being judged, or from being entered.
   bool is_hidden(const Candidate& candidate) const {
     const Certificate& one = *candidate.one;
-    if (!is_living(candidate) || one.is_roots_own || read_.serials_.contains(candidate.value))
+    if (!is_living(candidate) || one.is_roots_own || read_.serials_.contains(one.entry))
       return false;
-    const bool lacks_serial = one.is_serial_chosen && !one.valid_before;
+    const bool lacks_serial = one.is_serial_chosen && one.is_erased;
     if (candidate.fate != Fate::left) return lacks_serial;
     const bool is_claimed = has_claim(candidate, Claim::Names::revoked);
     if (is_claimed && lacks_serial) return true;
-    const bool needs_requester = !read_.people_.empty() || read_.takes_issued_;
-    if (needs_requester && !is_claimed && !has_claim(candidate, Claim::Names::other)) return true;
-    return !read_.keys_.empty() && !one.valid_before && (one.is_x509 || read_.takes_issued_);
+    if (!read_.people_.empty() && !is_claimed && !has_claim(candidate, Claim::Names::other))
+      return true;
+    return !read_.keys_.empty() && one.is_erased && (is_x509(one.kind) || read_.takes_issued_);
   }
 
   void find_gaps() {
     std::set<record::Hash> found_requests;
     for (const Candidate& candidate : all_) {
-      if (candidate.one->valid_before && read_.requests_.contains(candidate.id->request_id))
+      if (!candidate.one->is_erased && read_.requests_.contains(candidate.id->request_id))
         found_requests.insert(candidate.id->request_id);
       note_hidden(candidate);
     }
-    const bool needs_all_roots = !read_.people_.empty() ||
-                                 found_requests.size() < read_.requests_.size() ||
-                                 (!read_.keys_.empty() && read_.takes_issued_);
+    const bool needs_all_roots =
+        !read_.people_.empty() || found_requests.size() < read_.requests_.size();
     // A KRL can name a key; a CRL only its certificates.
-    std::set<std::string> roots_of_keys;
-    for (const auto& root : read_.x509_roots_) {
-      if (!read_.keys_.empty()) roots_of_keys.insert(read_.root_names_.at(root.first));
-    }
     for (const revocation::Gap& gap : coverage_.gaps) {
-      if (needs_all_roots || roots_of_keys.contains(gap.root)) out_.found.gaps.push_back(gap);
+      if (needs_all_roots || (!read_.keys_.empty() && read_.x509_roots_.contains(gap.root_id)))
+        out_.found.gaps.push_back(gap);
     }
     for (const auto& [id, ledgers] : read_.of_unknown_roots_) {
       if (ledgers.size() < 2) continue;  // one node could make a root up

@@ -59,34 +59,25 @@ class Inventory {
   struct Request {
     std::optional<Certificate> certificate = {};  // none until a ledger approves it
     std::vector<Approval> approvals = {};         // one for each ledger
-    std::vector<std::size_t> refusals = {};       // ledgers
+    std::set<std::size_t> refusals = {};          // ledgers
     bool is_left_out = false;  // or a ledger that erased the statement would bring it back
-  };
-  struct Known {
-    std::string node;
-    ed25519::Point identity;
   };
   using Id = std::pair<statement::RootId, statement::RequestId>;
   // What one verdict says.
-  struct Said {
-    enum class What : std::uint8_t { approved, refused, left_out };
+  struct Decision {
     Id id;
-    What what;
-    Approval approval;  // of a refusal, only the ledger
-    std::optional<Certificate> certificate = {};
+    bool is_approval;
+    Approval approval;                            // of a refusal, only the ledger
+    std::optional<Certificate> certificate = {};  // none if it is no certificate that is wanted
 
-    friend auto spilled_fields(Said& one) {
-      return std::tie(one.id.first, one.id.second, one.what, one.approval.ledger,
+    friend auto spilled_fields(Decision& one) {
+      return std::tie(one.id.first, one.id.second, one.is_approval, one.approval.ledger,
                       one.approval.epoch, one.approval.person, one.certificate);
     }
   };
   enum class Support { none, too_few, possible, threshold };
 
-  std::size_t place_of(const trust::Ledger& ledger);
-  // None if its statement shows that it is no certificate, or none that is wanted.
-  std::optional<Certificate> read_approval(const Root& root, const trust::Ledger& ledger,
-                                           const record::Record& record);
-  static void merge(Request& request, Said said);
+  static void merge(Request& request, Decision decision);
   void list(const Id& id, Request request, const trust::Coverage& coverage,
             const IsRevoked& is_revoked, Listing& listing);
   Support support_of(const Id& id, const Request& request, const trust::Coverage& coverage) const;
@@ -96,11 +87,10 @@ class Inventory {
   std::uint64_t now_s_;
   std::uint64_t since_s_;
   std::map<statement::RootId, Root> roots_;
-  std::vector<Known> ledgers_;
+  std::vector<trust::Ledger> ledgers_;
   spill::Capacity room_;
-  spill::Sorted<Said> said_;                       // by request
-  std::map<std::string, std::size_t> erased_;      // by root: those that may still be valid
-  std::map<record::Hash, std::uint64_t> longest_;  // that each profile allows
+  spill::Sorted<Decision> decisions_;          // by request
+  std::map<std::string, std::size_t> erased_;  // by root: those that may still be valid
   std::map<statement::RootId, std::set<std::size_t>> unknown_roots_;  // with who approved for them
 };
 

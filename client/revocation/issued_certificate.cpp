@@ -8,8 +8,6 @@
 namespace quorate::certs {
 namespace {
 
-bool is_personal(Kind kind) { return kind == Kind::ssh_user || kind == Kind::x509_client; }
-
 bool is_login(const Certificate& one) {
   return is_personal(one.kind) &&
          one.ends_s - std::min(one.ends_s, one.begins_s) <= longest_login_s;

@@ -23,6 +23,10 @@ namespace quorate::certs {
 enum class Kind { ssh_user, ssh_host, x509_server, x509_client, x509_ca, x509 };
 // `ssh-user`, `x509-server`, ... Plain `x509` is one whose statement was erased.
 std::string_view name(Kind kind);
+constexpr bool is_x509(Kind kind) { return kind != Kind::ssh_user && kind != Kind::ssh_host; }
+constexpr bool is_personal(Kind kind) {
+  return kind == Kind::ssh_user || kind == Kind::x509_client;
+}
 constexpr bool is_server(Kind kind) { return kind == Kind::ssh_host || kind == Kind::x509_server; }
 
 // The first that applies, in this order. A replaced certificate still works until it ends.
@@ -126,6 +130,7 @@ struct Gap {
   std::uint64_t epoch = 0;
   std::vector<std::string> missing = {};  // members whose ledgers were not read
   std::string why = {};                   // one line, for people
+  statement::RootId root_id = {};         // where ledgers are missing
   bool lacks_people = false;              // what is missing is their policies
 };
 

@@ -21,48 +21,82 @@ using statement::RevocationType;
 
 namespace {
 
-// When it ends, as its request says: no policy allows a later end, and the request's id covers both
-// times.
-std::uint64_t end_of(const statement::Statement& asked, const statement::SshCertificate& fields) {
-  const bool is_longer = fields.valid_before > asked.not_before &&
-                         fields.valid_before - asked.not_before > longest_certificate_s;
-  return is_longer ? asked.not_before + longest_certificate_s : fields.valid_before;
+// How long a profile lets a certificate last, by its text in a ledger.
+std::uint64_t max_validity_in(const Bytes* text) {
+  if (text == nullptr) return UINT64_MAX;
+  const auto profile = nlohmann::json::parse(unless_too_deep(text_of(*text)), nullptr, false);
+  const nlohmann::json::json_pointer place(profile.contains("x509") ? "/x509/max_validity"
+                                                                    : "/ssh/max_validity");
+  const bool has_it =
+      profile.is_object() && profile.contains(place) && profile.at(place).is_number_unsigned();
+  return has_it ? profile.at(place).get<std::uint64_t>() : UINT64_MAX;
+}
+
+void read_subject(const statement::Statement& asked, Approved& one) {
+  using certs::Kind;
+  one.kind = Kind::x509;
+  if (const auto* ssh = std::get_if<statement::SshCertificate>(&asked.body)) {
+    one.kind = ssh->type == ssh::CertificateType::host ? Kind::ssh_host : Kind::ssh_user;
+    one.serial = std::to_string(serial_of(asked, one.request_id));
+    one.key = ssh::PublicKey::fingerprint_of_blob(ssh->subject);
+    for (const std::string& principal : ssh->principals) one.names.push_back(printable(principal));
+    one.summary = joined(one.names);
+  } else if (const x509::Holder* const holder = holder_of(asked)) {
+    const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
+    one.kind = Kind::x509_ca;
+    if (leaf != nullptr)
+      one.kind = has_server(leaf->usages) ? Kind::x509_server : Kind::x509_client;
+    one.key = ssh::PublicKey::fingerprint_of_blob(holder->key);
+    const std::string subject = printable(holder->common_name());
+    if (one.kind != Kind::x509_server && !subject.empty()) one.names.push_back(subject);
+    for (std::size_t i = 0; leaf != nullptr && i < leaf->names.size(); ++i)
+      one.names.push_back(x509::text(leaf->names[i]));
+    one.summary = printable(certified_names(asked));
+  }
 }
 
 }  // namespace
 
-bool is_certificate(const record::Verdict& verdict) {
-  const statement::KindInfo* kind = find_kind(statement::Kind{verdict.kind});
-  return verdict.decision == record::Decision::approve && kind != nullptr && kind->is_certificate;
+bool is_certificate(const record::Record& record) {
+  const auto* verdict = std::get_if<record::Verdict>(&record.body);
+  const auto* kind = verdict != nullptr ? find_kind(statement::Kind{verdict->kind}) : nullptr;
+  return kind != nullptr && kind->is_certificate && verdict->decision == record::Decision::approve;
 }
 
-const Bytes* statement_behind(const record::Hash& request_id, const FindText& text) {
-  const Bytes* const found = text(request_id);
-  return found != nullptr && statement::request_id(*found) == request_id ? found : nullptr;
+std::uint64_t access_end_s(const record::Verdict& verdict) {
+  const bool is_access = statement::Kind{verdict.kind} == statement::Kind::access;
+  return is_access && verdict.decision == record::Decision::approve ? verdict.not_after + 300 : 0;
 }
 
-std::uint64_t longest_validity_in(const Bytes& profile_json) {
-  const auto profile =
-      nlohmann::json::parse(unless_too_deep(text_of(profile_json)), nullptr, false);
-  const nlohmann::json::json_pointer place(profile.contains("x509") ? "/x509/max_validity"
-                                                                    : "/ssh/max_validity");
-  if (!profile.is_object() || !profile.contains(place)) return UINT64_MAX;
-  const nlohmann::json& longest = profile.at(place);
-  return longest.is_number_unsigned() ? longest.get<std::uint64_t>() : UINT64_MAX;
-}
-
-std::uint64_t latest_end_s(const record::Record& approval, const FindText& text) {
-  const auto& verdict = std::get<record::Verdict>(approval.body);
-  if (const Bytes* const bytes = statement_behind(verdict.request_id, text)) {
-    const Result<statement::Statement> asked = statement::parse(*bytes);
-    if (const auto validity = asked ? validity_of(*asked) : std::nullopt)
-      return std::min<std::uint64_t>(validity->valid_before, INT64_MAX);
+std::optional<Approved> read_approval(const record::Record& record, const FindText& text,
+                                      certs::Kind erased_kind) {
+  const auto& verdict = std::get<record::Verdict>(record.body);
+  const record::Hash& id = verdict.request_id;
+  Approved one{{"", id, erased_kind}, statement::Kind{verdict.kind}};
+  one.issued_ms = record.time_ms;
+  // A node could pass a salted hash off as a request id, with any statement behind it.
+  if (const Bytes* const kept = text(id); kept != nullptr && statement::request_id(*kept) == id)
+    one.statement = *kept;
+  if (const Result<statement::Statement> asked = statement::parse(one.statement)) {
+    const std::optional<x509::Validity> validity = validity_of(*asked);
+    if (!validity || asked->root_id != verdict.root_id) return std::nullopt;
+    one.asked_kind = asked->kind;
+    one.issued_s = asked->not_before;
+    one.begins_s = validity->valid_after;
+    one.ends_s = validity->valid_before;
+    read_subject(*asked, one);
+  } else {
+    // Nothing proves that kind, and one ledger must not hide what others say.
+    if (one.asked_kind == statement::Kind::x509_root) return std::nullopt;
+    one.is_erased = true;
+    one.issued_s = one.begins_s = record.time_ms / 1000;
+    one.ends_s = one.issued_s + statement::clock_skew_s +
+                 std::min(longest_life_of(one.asked_kind), max_validity_in(text(verdict.profile)));
+    if (!has_chosen_serial(one.asked_kind))
+      one.serial = std::to_string(ssh::derived_serial(verdict.root_id, id));
   }
-  std::uint64_t life_s =
-      longest_life_of(statement::Kind{verdict.kind} == statement::Kind::x509_long);
-  if (const Bytes* const profile = text(verdict.profile))
-    life_s = std::min(life_s, longest_validity_in(*profile));
-  return approval.time_ms / 1000 + statement::clock_skew_s + life_s;
+  if (is_x509(one.kind)) one.serial = to_hex(x509::derived_serial(verdict.root_id, id));
+  return one;
 }
 
 Names Sought::people() const {
@@ -89,6 +123,7 @@ Certificates::Certificates(const Sought& sought, const SearchedRoots& roots, std
         x509_serials_.insert(named->serial);
     } else if (one.type == RevocationType::key) {
       keys_.insert(one.value);
+      if (takes_issued_) people_.insert(one.value);
     } else if (const auto id = from_hex_exactly<32>(one.value);
                id && !people_.contains(one.value)) {
       requests_.insert(*id);
@@ -99,45 +134,6 @@ Certificates::Certificates(const Sought& sought, const SearchedRoots& roots, std
     root_names_.emplace(root.id, root.name);
     x509_roots_.emplace(root.id, root.own_serial);
   }
-}
-
-std::uint64_t Certificates::until(const Certificate& one) const {
-  // A list takes no entry that is too long, whatever a node's clock says.
-  const std::uint64_t most = longest_life_of(one.is_long);
-  const std::uint64_t latest = now_s_ + std::max(most, 2 * longest_certificate_s);
-  if (one.valid_before) return std::min(*one.valid_before, latest) + clock_tolerance_s;
-  std::uint64_t longest = 0;
-  for (const record::Hash& profile : one.profiles) {
-    const auto known = longest_.find(profile);
-    longest = std::max(longest, known == longest_.end() ? most : std::min(known->second, most));
-  }
-  return std::min(one.approved + longest, latest) + clock_tolerance_s;
-}
-
-// The statement has the last word: its hash is the request's id, whatever kind a ledger claims.
-void Certificates::learn_statement(Certificate& one, const Id& id,
-                                   const statement::Statement& asked) const {
-  if (one.is_x509) {
-    one.is_roots_own |= asked.kind == statement::Kind::x509_root;
-    one.is_long |= asked.kind == statement::Kind::x509_long;
-    const x509::Holder* holder = holder_of(asked);
-    if (holder == nullptr) return;
-    one.valid_before = validity_of(asked)->valid_before;
-    one.key = ssh::PublicKey::fingerprint_of_blob(holder->key);
-    one.names = printable(certified_names(asked));
-    const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
-    one.is_server = leaf != nullptr && has_server(leaf->usages);
-    one.is_issuing_ca = leaf == nullptr;
-    return;
-  }
-  const auto* fields = std::get_if<statement::SshCertificate>(&asked.body);
-  if (fields == nullptr) return;
-  one.is_serial_chosen = has_chosen_serial(asked.kind);
-  one.serial = serial_of(asked, id.request_id);
-  one.valid_before = end_of(asked, *fields);
-  one.names = printable(joined(fields->principals));
-  one.is_server = fields->type == ssh::CertificateType::host;
-  if (!one.is_server) one.key = ssh::PublicKey::fingerprint_of_blob(fields->subject);
 }
 
 Claim Certificates::claim_of(const record::Record& record, const Witness& by,
@@ -162,99 +158,64 @@ Claim Certificates::claim_of(const record::Record& record, const Witness& by,
 }
 
 bool Certificates::is_signed_by(const std::set<std::string>& keys, const Claim& claim,
-                                const Bytes& statement) {
+                                ByteView statement) {
   return std::ranges::any_of(claim.signatures, [&](const Signature& one) {
     return keys.contains(one.signer) && one.verifies(statement);
   });
 }
 
-std::optional<Certificates::Certificate> Certificates::read_approval(const record::Verdict& verdict,
-                                                                     const Claim& claim,
-                                                                     const FindText& text) {
-  const Id id{verdict.root_id, verdict.request_id};
-  const statement::Kind kind{verdict.kind};
-  const Bytes* const bytes = statement_behind(id.request_id, text);
-  std::optional<statement::Statement> asked;
-  if (bytes != nullptr) {
-    if (auto parsed = statement::parse(*bytes)) asked = *std::move(parsed);
-  }
-  // No other root ever signs it.
-  if (asked && asked->root_id != id.root_id) return std::nullopt;
-  // Without the statement nothing proves that kind, and one ledger must not hide what others say.
-  if (!asked && kind == statement::Kind::x509_root) return std::nullopt;
-
-  Certificate one;
-  if (const auto x509_root = x509_roots_.find(id.root_id); x509_root != x509_roots_.end()) {
-    one.is_x509 = true;
-    one.is_long = kind == statement::Kind::x509_long;
-    one.is_roots_own = x509::derived_serial(id.root_id, id.request_id) == x509_root->second;
+Certificates::Certificate Certificates::certificate_of(const Id& id, Approved approved,
+                                                       Claim claim) const {
+  Certificate one{
+      .kind = approved.kind, .is_erased = approved.is_erased, .names = std::move(approved.summary)};
+  // No policy allows a later end, and a list takes no entry that is too long, whatever a clock says.
+  const std::uint64_t life_s = longest_life_of(approved.asked_kind);
+  one.until = std::min(approved.ends_s, now_s_ + std::max(life_s, 2 * longest_certificate_s));
+  if (is_x509(one.kind)) {
+    one.type = RevocationType::person;
+    one.entry = statement::entry_value(id.root_id, id.request_id);
+    one.is_roots_own = approved.asked_kind == statement::Kind::x509_root ||
+                       approved.serial == to_hex(x509_roots_.at(id.root_id));
   } else {
-    one.is_serial_chosen = has_chosen_serial(kind);
-    if (!has_chosen_serial(kind)) one.serial = ssh::derived_serial(id.root_id, id.request_id);
+    if (!one.is_erased) one.until = std::min(one.until, approved.issued_s + life_s);
+    if (!approved.serial.empty()) one.entry = to_hex(id.root_id) + ":" + approved.serial;
+    one.is_serial_chosen = has_chosen_serial(approved.asked_kind);
   }
-  if (asked) learn_statement(one, id, *asked);
-  if (asked && !people_.empty()) one.statement = *bytes;
-  if (!one.valid_before) {
-    one.profiles.insert(verdict.profile);
-    const Bytes* profile = longest_.contains(verdict.profile) ? nullptr : text(verdict.profile);
-    if (profile != nullptr) longest_[verdict.profile] = longest_validity_in(*profile);
-  }
-  one.is_issued = bytes != nullptr && is_signed_by(keys_, claim, *bytes);
+  one.until += clock_tolerance_s;
+  if (one.kind != certs::Kind::ssh_host) one.key = std::move(approved.key);
+  if (!people_.empty()) append(one.statement, approved.statement);
+  one.is_issued = !approved.statement.empty() && is_signed_by(keys_, claim, approved.statement);
+  one.claims.push_back(std::move(claim));
   return one;
 }
 
 // `seen` has one claim. What a statement has said stays.
-void Certificates::merge(Certificate& one, Certificate seen, bool claims_root) {
-  if (one.valid_before && claims_root) return;
-  one.approved = std::max(one.approved, seen.approved);
-  one.is_x509 |= seen.is_x509;
-  one.is_long |= seen.is_long;
-  one.is_roots_own |= seen.is_roots_own;
-  one.is_issued |= seen.is_issued;
-  if (!one.valid_before) {
-    one.is_serial_chosen = seen.is_serial_chosen || (one.is_serial_chosen && !seen.valid_before);
-    if (seen.serial) one.serial = seen.serial;
-    if (!seen.statement.empty()) one.statement = std::move(seen.statement);
-    one.profiles.merge(seen.profiles);
-    one.valid_before = seen.valid_before;
-    one.key = std::move(seen.key);
-    one.names = std::move(seen.names);
-    one.is_server = seen.is_server;
-    one.is_issuing_ca = seen.is_issuing_ca;
-  }
-  Claim& claim = seen.claims.front();
-  const bool is_repeated = std::ranges::any_of(one.claims, [&](const Claim& other) {
-    return other.by == claim.by && other.names == claim.names;
+void Certificates::merge(Certificate& one, Certificate seen) {
+  std::vector<Claim> claims = std::exchange(one.claims, {});
+  const bool is_repeated = std::ranges::any_of(claims, [&](const Claim& other) {
+    return other.by == seen.claims.front().by && other.names == seen.claims.front().names;
   });
-  if (!is_repeated) one.claims.push_back(std::move(claim));
-}
-
-std::string Certificates::entry_of(const Id& id, const Certificate& one) {
-  if (one.is_x509) return statement::entry_value(id.root_id, id.request_id);
-  return one.serial ? serial_value(id.root_id, *one.serial) : std::string();
+  if (!is_repeated) claims.push_back(std::move(seen.claims.front()));
+  one.is_issued = seen.is_issued |= one.is_issued;
+  if (seen.is_erased) {
+    seen.until = std::max(seen.until, one.until);
+    seen.is_serial_chosen |= one.is_serial_chosen;
+    if (seen.entry.empty()) seen.entry = one.entry;
+  }
+  if (one.is_erased) one = std::move(seen);
+  one.claims = std::move(claims);
 }
 
 // Whether it could be entered, or be described because it was named.
 bool Certificates::is_of_concern(const Id& id, const Certificate& one) const {
-  if (requests_.contains(id.request_id)) return true;
-  if (!serials_.empty() && serials_.contains(entry_of(id, one))) return true;
-  if (one.is_x509 && !x509_serials_.empty() &&
+  if (requests_.contains(id.request_id) || serials_.contains(one.entry)) return true;
+  if (is_x509(one.kind) && !x509_serials_.empty() &&
       x509_serials_.contains(x509::derived_serial(id.root_id, id.request_id))) {
     return true;
   }
-  if (until(one) <= now_s_) return false;
-  return one.is_issued || (one.is_x509 && keys_.contains(one.key)) ||
+  if (one.until <= now_s_) return false;
+  return one.is_issued || (is_x509(one.kind) && keys_.contains(one.key)) ||
          std::ranges::count(one.claims, Claim::Names::revoked, &Claim::names) > 0;
-}
-
-void Certificates::keep_briefly(const Id& id, Certificate seen, bool claims_root) {
-  const Claim& claim = seen.claims.front();
-  auto witness = std::ranges::find(witnesses_, claim.by);
-  if (witness == witnesses_.end()) witness = witnesses_.insert(witness, claim.by);
-  Brief brief{id,          claims_root, static_cast<std::uint32_t>(witness - witnesses_.begin()),
-              claim.epoch, claim.names, {}};
-  brief.one = std::move(seen);
-  briefs_.add_by_first(brief, id.root_id, id.request_id);
 }
 
 Status Certificates::each_brief(const TakeCertificate& take) const {
@@ -264,7 +225,7 @@ Status Certificates::each_brief(const TakeCertificate& take) const {
     if (brief.id != id && !one.claims.empty()) take(id, std::exchange(one, {}));
     id = brief.id;
     brief.one.claims.push_back({witnesses_[brief.witness], brief.epoch, brief.names});
-    merge(one, std::move(brief.one), brief.claims_root);
+    merge(one, std::move(brief.one));
   }));
   if (!one.claims.empty()) take(id, one);
   return Done{};
@@ -289,33 +250,33 @@ void Certificates::see(const record::Record& record, const Witness& by, const Fi
   const bool is_of_request = requests_.contains(id.request_id);
   if (is_of_request && requesters_[id.request_id].empty())
     requesters_[id.request_id] = claim_of(record, by, text).person;
-  if (!is_certificate(*verdict)) return;
-  const statement::Kind kind{verdict->kind};
-  // It may have been asked for in a time that began a little later.
-  const std::uint64_t approved = record.time_ms / 1000 + statement::clock_skew_s;
-  const bool is_long = kind == statement::Kind::x509_long;
-  const bool is_over = kind != statement::Kind::x509_root &&
-                       approved + longest_life_of(is_long) + clock_tolerance_s <= now_s_;
+  if (access_end_s(*verdict) > now_s_ && accesses_.size() < max_accesses &&
+      claim_of(record, by, text).names == Claim::Names::revoked)
+    accesses_.insert(verdict->document);
+  if (!is_certificate(record)) return;
+  const bool is_over = latest_end_s(record) + clock_tolerance_s <= now_s_;
   if (is_over && serials_.empty()) return;
+  const bool is_of_x509 = x509_roots_.contains(id.root_id);
+  auto approved =
+      read_approval(record, text, is_of_x509 ? certs::Kind::x509 : certs::Kind::ssh_user);
+  if (!approved) return;
   Claim claim = claim_of(record, by, text);
   if (!root_names_.contains(id.root_id)) {
-    const auto is_revoked = [&](const Signature& one) { return keys_.contains(one.signer); };
-    const bool is_sought = claim.names == Claim::Names::revoked || is_of_request ||
-                           (takes_issued_ && std::ranges::any_of(claim.signatures, is_revoked));
-    if (is_sought && !is_over && latest_end_s(record, text) + clock_tolerance_s > now_s_)
+    const bool is_sought = claim.names == Claim::Names::revoked || is_of_request;
+    if (is_sought && !is_over && approved->ends_s > now_s_ - clock_tolerance_s)
       of_unknown_roots_[id].insert(&by);
     return;
   }
-  std::optional<Certificate> seen = read_approval(*verdict, claim, text);
-  if (!seen || (wholly_shown_ && !wholly_shown_->contains(id.request_id))) return;
-  seen->approved = approved;
-  seen->claims.push_back(std::move(claim));
-  const bool claims_root = kind == statement::Kind::x509_root;
-  if (certificates_.contains(id) || is_of_concern(id, *seen)) {
-    merge(certificates_[id], *std::move(seen), claims_root);
-  } else {
-    keep_briefly(id, *std::move(seen), claims_root);
-  }
+  if (is_x509(approved->kind) != is_of_x509) return;
+  if (wholly_shown_ && !wholly_shown_->contains(id.request_id)) return;
+  const Claim::Names names = claim.names;
+  Certificate seen = certificate_of(id, *std::move(approved), std::move(claim));
+  if (certificates_.contains(id) || is_of_concern(id, seen))
+    return merge(certificates_[id], std::move(seen));
+  if (witnesses_.empty() || witnesses_.back() != &by) witnesses_.push_back(&by);
+  const auto witness = static_cast<std::uint32_t>(witnesses_.size() - 1);
+  briefs_.add_by_first(Brief{id, witness, verdict->epoch, names, std::move(seen)}, id.root_id,
+                       id.request_id);
 }
 
 }  // namespace quorate::trust

@@ -38,19 +38,24 @@ inline constexpr std::size_t certificates_of_a_key = 16;
 // A threshold of nodes, two at least, approved whatever was signed. What one ledger alone says without
 // proof is true where the others could not be read, or invented: of that, so many entries are taken.
 inline constexpr std::size_t entries_of_one_ledger = 100;
+inline constexpr std::size_t max_accesses = 500;  // valid access statements; more are a gap
 
 // Whether it approves an SSH or X.509 certificate.
-bool is_certificate(const record::Verdict& verdict);
+bool is_certificate(const record::Record& record);
+// If it approves an access statement: when no gateway takes that any more. Otherwise 0.
+std::uint64_t access_end_s(const record::Verdict& verdict);
 
-// The statement of this request, if the ledger kept it. A node could pass a salted hash off as a
-// request id, with any statement behind it: then, too, this is null.
-const Bytes* statement_behind(const record::Hash& request_id, const FindText& text);
-
-// How long a profile lets a certificate last, by its text in a ledger. UINT64_MAX if it does not say.
-std::uint64_t longest_validity_in(const Bytes& profile_json);
-
-// When an approved certificate ends at the latest, by this one ledger.
-std::uint64_t latest_end_s(const record::Record& approval, const FindText& text);
+// What one such approval says of its certificate. The statement has the last word, since its hash is
+// the request's id. A root's own certificate has the plain kind `x509`.
+struct Approved : certs::Certificate {
+  statement::Kind asked_kind = {};
+  ByteView statement = {};   // empty if it was erased
+  std::string summary = {};  // its names, for messages
+};
+// None if the statement asks for no certificate of the verdict's root. `erased_kind` is the kind
+// to assume without a statement.
+std::optional<Approved> read_approval(const record::Record& record, const FindText& text,
+                                      certs::Kind erased_kind = certs::Kind::x509);
 
 struct SearchedRoots {
   std::vector<RootPast> pasts;  // those that sign no certificates are passed over
@@ -129,28 +134,22 @@ class Certificates {
     friend auto operator<=>(const Id&, const Id&) = default;
   };
   struct Certificate {
-    std::uint64_t approved = 0;            // by the last node; clocks differ
-    std::vector<Claim> claims = {};        // of each ledger, one of each sort at most
-    std::set<record::Hash> profiles = {};  // of all nodes that approved it
-    std::optional<std::uint64_t> serial = {};
+    std::vector<Claim> claims = {};  // of each ledger, one of each sort at most
+    std::string entry = {};          // as a list has it; empty if its serial was erased
+    std::uint64_t until = 0;         // when it has expired everywhere
+    statement::RevocationType type = statement::RevocationType::serial;  // of that entry
+    certs::Kind kind = {};
     bool is_serial_chosen = false;  // as any ledger says, until the statement is known
-    bool is_x509 = false;
-    bool is_long = false;       // of the kind that may last more than 366 days
-    bool is_roots_own = false;  // never entered: servers would refuse everybody
-    bool is_issued = false;     // a revoked key signed its request
-
-    // Of its statement, once a node has shown it.
-    std::optional<std::uint64_t> valid_before = {};
-    Bytes statement = {};  // only where people are sought
-    std::string key = {};  // its subject's fingerprint; none of SSH hosts
+    bool is_roots_own = false;      // never entered: servers would refuse everybody
+    bool is_issued = false;         // a revoked key signed its request
+    bool is_erased = true;          // no ledger has shown its statement, and so what follows
+    Bytes statement = {};           // only where people are sought
+    std::string key = {};           // its subject's fingerprint; none of SSH hosts
     std::string names = {};
-    bool is_server = false;
-    bool is_issuing_ca = false;
   };
   // What one approval says, without the long parts.
   struct Brief {
     Id id;
-    bool claims_root;       // the verdict's kind is `x509_root`
     std::uint32_t witness;  // its place in `witnesses_`
     std::uint64_t epoch;
     Claim::Names names;
@@ -158,32 +157,24 @@ class Certificates {
 
     friend auto spilled_fields(Brief& brief) {
       auto& of = brief.one;
-      return std::tie(brief.id.root_id, brief.id.request_id, brief.claims_root, brief.witness,
-                      brief.epoch, brief.names, of.approved, of.profiles, of.serial,
-                      of.is_serial_chosen, of.is_x509, of.is_long, of.is_roots_own, of.is_issued,
-                      of.valid_before, of.key);
+      return std::tie(brief.id.root_id, brief.id.request_id, brief.witness, brief.epoch,
+                      brief.names, of.entry, of.until, of.kind, of.is_serial_chosen,
+                      of.is_roots_own, of.is_issued, of.is_erased, of.key);
     }
   };
   using TakeCertificate = std::function<void(const Id&, const Certificate&)>;
 
-  // What this approval alone says, but for its claim. None if it says nothing.
-  std::optional<Certificate> read_approval(const record::Verdict& verdict, const Claim& claim,
-                                           const FindText& text);
-  static void merge(Certificate& one, Certificate seen, bool claims_root);
+  Certificate certificate_of(const Id& id, Approved approved, Claim claim) const;
+  static void merge(Certificate& one, Certificate seen);
   bool is_of_concern(const Id& id, const Certificate& one) const;
-  void keep_briefly(const Id& id, Certificate seen, bool claims_root);
   // By their ids, each with all approvals that were kept briefly.
   Status each_brief(const TakeCertificate& take) const;
-  // As a list has it; empty if its serial was erased.
-  static std::string entry_of(const Id& id, const Certificate& one);
-  void learn_statement(Certificate& one, const Id& id, const statement::Statement& asked) const;
   Claim claim_of(const record::Record& record, const Witness& by, const FindText& text) const;
   static bool is_signed_by(const std::set<std::string>& keys, const Claim& claim,
-                           const Bytes& statement);
-  // When it has expired everywhere.
-  std::uint64_t until(const Certificate& one) const;
+                           ByteView statement);
 
-  std::set<std::string> people_;
+  std::set<std::string> people_;     // with the keys whose certificates are sought
+  std::set<record::Hash> accesses_;  // their documents: a gateway may not know who asked
   std::set<std::string> keys_;
   std::set<record::Hash> requests_;
   std::set<std::string> serials_;  // SSH's and X.509's, as a list has them
@@ -200,7 +191,6 @@ class Certificates {
   bool is_second_pass_ = false;
   std::map<record::Hash, std::string> requesters_;  // of `requests_`, whatever they are for
   std::map<Id, std::set<const Witness*>> of_unknown_roots_;
-  std::map<record::Hash, std::uint64_t> longest_;  // that a profile lets one last
 };
 
 }  // namespace quorate::trust

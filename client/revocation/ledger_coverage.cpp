@@ -83,7 +83,8 @@ void LedgerCoverage::see(const Ledger& ledger, const record::Record& record) {
 
 bool LedgerCoverage::is_recent_time(const Root& root, std::uint64_t time_s) const {
   const bool is_long = with_long_certificates_.contains(root.past.epochs.front().root_id());
-  return time_s >= now_s_ || now_s_ - time_s < longest_life_of(is_long);
+  return time_s >= now_s_ ||
+         now_s_ - time_s < (is_long ? x509::longest_leaf_validity_s : longest_certificate_s);
 }
 
 // The number of a reshare's epoch is the time of its proposal. Its leader may have put the activation
@@ -140,7 +141,8 @@ void LedgerCoverage::cover(const Root& root, const revocation::Counted& counted,
             {epoch.root, side.epoch, missing,
              "for epoch " + std::to_string(side.epoch) + " of " + epoch.root + " it takes " +
                  std::to_string(all - side.threshold + 1) + " of its " + std::to_string(all) +
-                 " members' ledgers, and there is no complete copy of " + joined(missing)});
+                 " members' ledgers, and there is no complete copy of " + joined(missing),
+             epoch.root_id()});
       }
     }
     out.epochs[epoch.root_id()].try_emplace(side.epoch,
@@ -163,7 +165,8 @@ void LedgerCoverage::find_untraced(const Root& root, Coverage& out) const {
                       oldest.members.epoch,
                       {},
                       "neither this home nor a node that answered knows who held " + oldest.root +
-                          " before epoch " + std::to_string(oldest.members.epoch)});
+                          " before epoch " + std::to_string(oldest.members.epoch),
+                      oldest.root_id()});
 }
 
 Coverage LedgerCoverage::finish(const revocation::Counted& counted) const {

@@ -26,11 +26,15 @@
 
 namespace quorate::trust {
 
-// The longest that any policy lets a certificate live, from its request on.
+// The longest that any policy lets a certificate live from its request on, but for `x509_long`.
 inline constexpr std::uint64_t longest_certificate_s = std::uint64_t{366} * 24 * 60 * 60;
-// But for X.509 leaves of the kind `x509_long`.
-constexpr std::uint64_t longest_life_of(bool is_long) {
-  return is_long ? x509::longest_leaf_validity_s : longest_certificate_s;
+constexpr std::uint64_t longest_life_of(statement::Kind kind) {
+  return kind == statement::Kind::x509_long ? x509::longest_leaf_validity_s : longest_certificate_s;
+}
+// Of a verdict's certificate, without reading any text.
+inline std::uint64_t latest_end_s(const record::Record& record) {
+  const statement::Kind kind{std::get<record::Verdict>(record.body).kind};
+  return record.time_ms / 1000 + statement::clock_skew_s + longest_life_of(kind);
 }
 
 // The text behind a salted hash, the statement of a request id, the profile of a hash. Null if it

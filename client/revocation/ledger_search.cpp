@@ -139,13 +139,16 @@ Result<SearchReport> search_ledgers(Sought& sought, const SearchedRoots& roots, 
   Names related = revoked;
   for (const std::string& name : revoked) related.merge(persons.credentials_ever(name));
   for (const std::string& key : related) {
-    if (requester::is_key(key) && !revoked.contains(key) && persons.owner_of(key) == key)
+    const auto has_used = [&](const auto& one) { return one.second.users.contains(key); };
+    if (!requester::is_key(key) || revoked.contains(key)) continue;
+    const std::string owner = persons.owner_of(key);
+    if (revoked.contains(owner) ? std::ranges::any_of(persons.witnesses(), has_used) : owner == key)
       report.remarks.former_keys.push_back(printable(key));
   }
 
   Sought narrowed = sought;
   const ReadLedgers read = open([&](const Select& select) -> Status {
-    QUORATE_TRY(narrowed.wholly_shown, select_for(sought, related, roots, now_s, select));
+    QUORATE_TRY(narrowed.wholly_shown, select_for(sought, related, now_s, select));
     return Done{};
   });
   Certificates certificates(narrowed, roots, now_s, room);
@@ -155,11 +158,11 @@ Result<SearchReport> search_ledgers(Sought& sought, const SearchedRoots& roots, 
     seen.see(ledger, record);
     certificates.see(record, witness, ledger.text);
     if (revoked.empty()) return;
+    const auto approved =
+        is_certificate(record) ? read_approval(record, ledger.text) : std::nullopt;
     for (const Author& author : authors_of(record, ledger.text)) {
       witness.see(author, record.time_ms);
-      if (is_certificate(std::get<record::Verdict>(record.body)) &&
-          latest_end_s(record, ledger.text) > now_s)
-        persons.check_requester(author, revoked);
+      if (approved && approved->ends_s > now_s) persons.check_requester(author, revoked);
     }
   };
   QUORATE_CHECK(read(see));
@@ -175,34 +178,26 @@ Result<SearchReport> search_ledgers(Sought& sought, const SearchedRoots& roots, 
   return report;
 }
 
-TypedIds::TypedIds(const SearchReport& report, const SearchedRoots& roots,
-                   std::set<statement::RootId> open_roots)
-    : report_(report), open_roots_(std::move(open_roots)) {
-  const std::set<statement::RootId>& erased = report.remarks.with_erased_serials;
-  open_roots_.insert(erased.begin(), erased.end());
-  for (const revocation::Gap& gap : report.all_gaps) {
-    if (const auto root = roots.ssh.find(gap.root); root != roots.ssh.end())
-      open_roots_.insert(root->second);
-    for (const X509Root& root : roots.x509) {
-      if (root.name == gap.root) open_roots_.insert(root.id);
-    }
-  }
-}
-
-TypedIds::Checked TypedIds::check(const Reading& read) const {
-  if (read.source == Reading::Source::other || report_.remarks.about.contains(read.what.value))
+TypedId check_typed_id(const Reading& read, const SearchReport& report,
+                       const std::set<statement::RootId>& open_roots) {
+  using Verdict = TypedId::Verdict;
+  const auto is_open_root = [&](const statement::RootId& id) {
+    return open_roots.contains(id) || report.remarks.with_erased_serials.contains(id) ||
+           std::ranges::count(report.all_gaps, id, &revocation::Gap::root_id) > 0;
+  };
+  if (read.source == Reading::Source::other || report.remarks.about.contains(read.what.value))
     return {Verdict::known};
-  bool is_open = !report_.all_gaps.empty();
+  bool is_open = !report.all_gaps.empty();
   if (const auto named = statement::certificate_in({read.what.type, 0, read.what.value})) {
     for (const x509::Serial* serial : {&named->serial, &read.as_decimal}) {
-      const auto meant = report_.remarks.x509_serials.find(*serial);
-      if (meant != report_.remarks.x509_serials.end()) return {Verdict::mistyped, meant->second};
+      const auto meant = report.remarks.x509_serials.find(*serial);
+      if (meant != report.remarks.x509_serials.end()) return {Verdict::mistyped, meant->second};
     }
     if (!read.doubt.empty()) return {Verdict::unknown};
-    is_open = open_roots_.contains(named->root_id);
+    is_open = is_open_root(named->root_id);
   } else if (read.what.type == statement::RevocationType::serial) {
     const auto serial = statement::parse_serial(read.what.value);
-    is_open = serial && open_roots_.contains(serial->root_id);
+    is_open = serial && is_open_root(serial->root_id);
   }
   return {is_open || read.source == Reading::Source::insisted ? Verdict::unchecked
                                                               : Verdict::unknown};

@@ -33,6 +33,12 @@ void ListExchange::warn_once(const std::string& line) {
   if (warnings_.insert(line).second) home_.warn(line);
 }
 
+Status ListExchange::unless_deferred(Status stored) {
+  if (stored || !defers_store_failures_) return stored;
+  stored_ = std::move(stored);
+  return Done{};
+}
+
 const Shown& ListExchange::shown(const Node& node, const RootId& root_id) const {
   static const Shown nothing;
   const auto found = shown_.find({node.identity, root_id});
@@ -74,9 +80,9 @@ Result<bool> ListExchange::take(SignedList list, const Node* from) {
     for (const statement::BatchName& name : names) {
       const Bytes batch = encode(*lists_.batches().at(name.hash));
       if (home_.stored_batch(name.hash) != batch)
-        QUORATE_CHECK(home_.store_batch(name.hash, batch));
+        QUORATE_CHECK(unless_deferred(home_.store_batch(name.hash, batch)));
     }
-    QUORATE_CHECK(home_.store_list(list));
+    if (stored_) QUORATE_CHECK(unless_deferred(home_.store_list(list)));
   }
   lists_.add(std::move(list));
   return true;
@@ -232,7 +238,7 @@ Result<bool> ListExchange::gather() {
 
 Status ListExchange::offer_batch(ByteView batch) {
   QUORATE_TRY(const Hash hash, lists_.add_batch(batch));
-  QUORATE_CHECK(home_.store_batch(hash, batch));
+  QUORATE_CHECK(unless_deferred(home_.store_batch(hash, batch)));
   // A node that has not got it says so when it is asked to sign.
   (void)nodes_.publish(nodes_.all(), envelope_of_batch(batch));
   return Done{};

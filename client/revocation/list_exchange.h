@@ -111,6 +111,10 @@ class ListExchange {
   // Stores a list that was just signed, before any node sees it, and brings it to all.
   Status publish(const attestation::Envelope& envelope);
 
+  // From now on, what the home can't store still goes to the nodes: a full disk must keep nobody in.
+  void defer_store_failures() { defers_store_failures_ = true; }
+  const Status& stored() const { return stored_; }  // the last of those failures
+
   // After a hand-over: nodes that took no list of a root may trust it now.
   void try_all_again() { refusals_.clear(); }
 
@@ -133,12 +137,15 @@ class ListExchange {
   std::vector<nodes::Node> bring_root(const RootId& root_id);
   std::vector<nodes::Node> bring(const SignedList& list, const std::vector<nodes::Node>& to);
   void bring_batches(const SignedList& list, const std::vector<nodes::Node>& to);
+  Status unless_deferred(Status stored);
   void warn_once(const std::string& line);
 
   nodes::Nodes& nodes_;
   ListHome& home_;
   KnownLists lists_;
   bool has_read_home_ = false;
+  bool defers_store_failures_ = false;
+  Status stored_ = Done{};
   std::map<NodeAndRoot, Shown> shown_;
   // A node that does not trust a root is not offered its lists again: refusals count against a limit.
   std::map<NodeAndRoot, Error> refusals_;

@@ -19,12 +19,6 @@ namespace {
 
 constexpr std::uint64_t usual_life_s = std::uint64_t{90} * 24 * 60 * 60;
 
-const ceremony::EpochRecord* find(const std::vector<ceremony::EpochRecord>& known,
-                                  std::string_view name) {
-  const auto found = std::ranges::find(known, name, &ceremony::EpochRecord::root);
-  return found == known.end() ? nullptr : &*found;
-}
-
 void fill_in(json& root, const ceremony::EpochRecord& record) {
   json members = json::array();
   for (const ceremony::Member& member : record.members.members) {
@@ -57,8 +51,8 @@ Result<json> read_root(Section& section, const BundleInputs& surroundings) {
   QUORATE_TRY(const std::string operator_name, section.text("operator"));
   json root = {{"name", name}, {"operator", operator_name}};
   if (!section.has("type") && !section.has("key")) {
-    const ceremony::EpochRecord* const record = find(surroundings.known, name);
-    if (record == nullptr) {
+    const auto record = std::ranges::find(surroundings.known, name, &ceremony::EpochRecord::root);
+    if (record == surroundings.known.end()) {
       return section.wrong("this client knows no root called " + name +
                            ": give its `type` and `key`");
     }
@@ -119,20 +113,6 @@ std::string head_of(const json& update, const json& root, const json& list) {
          line("list", list);
 }
 
-std::string known_root(const std::string& name, const std::string& operator_name) {
-  return "[[root]]\n" + line("name", name) + line("operator", operator_name);
-}
-
-std::string commented(const std::string& text) {
-  std::string out;
-  for (std::size_t begin = 0; begin < text.size();) {
-    const std::size_t end = std::min(text.find('\n', begin), text.size());
-    out += "# " + text.substr(begin, end - begin) + "\n";
-    begin = end + 1;
-  }
-  return out;
-}
-
 // The first of that purpose; what is not there yet has to be made.
 std::string root_for(const std::vector<ceremony::EpochRecord>& known, std::string_view purpose) {
   const auto found = std::ranges::find(known, purpose, &ceremony::EpochRecord::purpose);
@@ -144,7 +124,8 @@ std::string first_draft(const std::vector<ceremony::EpochRecord>& known,
   std::string out =
       head_of("1 of (" + root_for(known, "bundle") + ")", root_for(known, "revocation"), "revoked");
   for (const ceremony::EpochRecord& record : known) {
-    if (record.purpose != x509::root_purpose) out += "\n" + known_root(record.root, operator_name);
+    if (record.purpose != x509::root_purpose)
+      out += "\n[[root]]\n" + line("name", record.root) + line("operator", operator_name);
   }
   return out;
 }
@@ -154,12 +135,7 @@ bool update_members(json& root, const std::vector<ceremony::EpochRecord>& known)
   if (!root.contains("t")) return false;
   const json before = root;
   for (const ceremony::EpochRecord& record : known) {
-    if (root["key"] != to_hex(record.root_id())) continue;
-    root["t"] = record.members.threshold;
-    root["members"] = json::array();
-    for (const ceremony::Member& member : record.members.members) {
-      root["members"].push_back(to_hex(member.identity.bytes()));
-    }
+    if (root["key"] == to_hex(record.root_id())) fill_in(root, record);
   }
   return root != before;
 }
@@ -220,7 +196,7 @@ std::string draft(const attestation::TrustChain::Link* before,
   for (const ceremony::EpochRecord& record : known) {
     if (record.purpose == x509::root_purpose || before->contents.find(record.root) != nullptr)
       continue;
-    out += "\n" + commented(known_root(record.root, operator_name));
+    out += "\n# [[root]]\n# " + line("name", record.root) + "# " + line("operator", operator_name);
   }
   return out;
 }

@@ -57,7 +57,12 @@ class OwnershipJudge {
       const auto has_given = [&](const Witness& witness) {
         return std::ranges::any_of(witness.policy.holders(one.signer), is_revoked);
       };
-      return (is_revoked(one.signer) || do_enough_say(claim, has_given)) &&
+      // Anybody can sign somebody else's statement afterwards.
+      const bool has_rival = std::ranges::any_of(certificate_.claims, [&](const Claim* other) {
+        return other->names == Claim::Names::other &&
+               std::ranges::count(other->signatures, one.signer, &Signature::signer) == 0;
+      });
+      return !has_rival && (is_revoked(one.signer) || do_enough_say(claim, has_given)) &&
              one.verifies(certificate_.statement);
     });
   }

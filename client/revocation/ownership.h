@@ -4,8 +4,8 @@
 //
 // The first case that fits decides. t is the threshold of the certificate's epoch.
 //
-// - t ledgers name the person. Or the requester's signature verifies, and t policies give or gave
-//   that key to the person. Or the revoked ACME account signed the order. It is revoked.
+// - t ledgers name the person. Or a signature verifies, no ledger has somebody else's instead, and its
+//   key or ACME account is revoked, or t policies give or gave it to the person. It is revoked.
 // - Wherever the person is named, the signature is false, or t policies give its key to somebody
 //   else. It stays valid, and a warning names the node.
 // - No ledger names anybody else. It is revoked, but at most 100 on the word of a single ledger.

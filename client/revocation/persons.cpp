@@ -87,9 +87,12 @@ std::vector<const Witness*> Persons::voters_of(const Coverage::Epoch& epoch) con
 bool Persons::do_enough_say(Unread unread, const std::function<bool(const Witness&)>& says) const {
   return std::ranges::any_of(epochs_, [&](const Coverage::Epoch& epoch) {
     std::size_t votes = 0;
-    for (const Witness* voter : voters_of(epoch)) votes += says(*voter) ? 1U : 0U;
-    return votes > 0 &&
-           votes + (unread == Unread::agree ? epoch.unread : 0) >= epoch.side.threshold;
+    std::size_t unheard = unread == Unread::agree ? epoch.side.members.size() : 0;
+    for (const Witness* voter : voters_of(epoch)) {
+      votes += says(*voter) ? 1U : 0U;
+      if (unheard > 0 && (voter->is_fresh || says(*voter))) --unheard;  // nobody counts twice
+    }
+    return votes > 0 && votes + std::min(unheard, epoch.unread) >= epoch.side.threshold;
   });
 }
 
@@ -155,7 +158,11 @@ std::vector<Witness::Login> Persons::last_logins(const std::string& subject) con
         return all.contains(login.first) && all.at(login.first) > 0;
       };
       auto& of_kind = last[login.first.first.empty() ? 1 : 0];
-      if (login.second > of_kind.first && do_enough_say(Unread::agree, has_it))
+      const bool is_contested = std::ranges::any_of(witnesses_, [&](const auto& one) {
+        return one.second.logins.contains(subject) && !has_it(one.second);
+      });
+      if (login.second > of_kind.first &&
+          do_enough_say(is_contested ? Unread::disagree : Unread::agree, has_it))
         of_kind = {login.second, login.first};
     }
   }
@@ -228,7 +235,7 @@ Person Persons::person_of(const std::string& owner) const {
     for (const std::string& one : credentials_of(next)) {
       const auto has_used = [&](const Witness& witness) { return witness.users.contains(one); };
       if (!is_key(one)) person.requesters.insert(one);
-      if (is_key(one) && do_enough_say(Unread::agree, has_used)) person.keys.insert(one);
+      if (is_key(one) && do_enough_say(Unread::disagree, has_used)) person.keys.insert(one);
       for (const auto& [address, account] : last_logins(one)) {
         // One provider must not have somebody revoked for whose domain another one speaks.
         if (!account.empty() || !is_in_trusted_domain(address)) take_bearers(address);
@@ -249,22 +256,24 @@ Person Persons::person_of(const std::string& owner) const {
 
 std::vector<Person> Persons::called(const std::string& text) const {
   Names owners = bearers_of(text);
-  Names by_bare_subject;
-  for (const auto& [identity, witness] : witnesses_) {
-    const auto knows = [&from = witness](const std::string& credential) {
-      return from.users.contains(credential) || !from.policy.holders(credential).empty();
-    };
-    if (knows(text) && !is_key(text)) owners.insert(owner_of(text));
-    for (const oidc::Issuer& issuer : witness.policy.in_force().issuers) {
-      const std::string subject = issuer.name + ":" + text;
-      if (knows(subject)) by_bare_subject.insert(owner_of(subject));
-    }
-  }
   // She has never logged in, and would get this account.
   const std::string account = in_lower_case(text.substr(0, text.find('@')));
-  if (owners.empty() && is_in_trusted_domain(text) && subjects_ever(account).empty())
+  const auto has_account = [&](const std::string& one) { return logs_in_as(one, account); };
+  if (owners.empty() && is_in_trusted_domain(text) &&
+      std::ranges::none_of(subjects_ever(account), has_account))
     owners = bearers_of(account);
-  if (owners.empty()) owners = std::move(by_bare_subject);
+  // One ledger can add a meaning here, and can't take one away.
+  const bool may_be_bare_subject = owners.empty();
+  for (const auto& [identity, witness] : witnesses_) {
+    const auto add_if_known = [&, &from = witness](const std::string& one) {
+      if (from.users.contains(one) || !from.policy.holders(one).empty())
+        owners.insert(owner_of(one));
+    };
+    if (text.find(':') != text.npos && !is_key(text)) add_if_known(text);
+    for (const oidc::Issuer& issuer : witness.policy.in_force().issuers) {
+      if (may_be_bare_subject) add_if_known(issuer.name + ":" + text);
+    }
+  }
   std::vector<Person> all;
   if (owners.contains(text)) all.push_back(person_of(text));
   for (const std::string& owner : owners) {

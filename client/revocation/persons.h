@@ -1,6 +1,6 @@
 // Which names are one person's. proto/requester gives the names of each record, and this weighs what
 // the ledgers say. One node must not get somebody revoked along with another, so what a policy says
-// takes t ledgers. So does a login, or the use of a key, less the ledgers that were not read.
+// takes t ledgers. So does the use of a key. For a login that none contradicts, unread ones count too.
 //
 // What belongs to a person, and on what condition:
 //

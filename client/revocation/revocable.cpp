@@ -1,7 +1,6 @@
 #include "client/revocation/revocable.h"
 
 #include <algorithm>
-#include <charconv>
 #include <vector>
 
 #include "crypto/base/hex.h"
@@ -101,9 +100,9 @@ Result<std::optional<Reading>> find_fingerprint(std::string_view text) {
 // --- certificates
 
 std::string names_of(const RootIds& roots) {
-  std::string names;
-  for (const auto& [name, id] : roots) names += (names.empty() ? "" : ", ") + name;
-  return names.empty() ? "none" : names;
+  std::vector<std::string> names;
+  for (const auto& root : roots) names.push_back(root.first);
+  return joined_or(names, "none");
 }
 
 // Nodes make no KRL of a list that names a root they don't know: one such entry, and sshd learns of
@@ -229,12 +228,7 @@ std::string doubt_of(std::string_view text, const RootIds& roots) {
       return "names a root, and no serial behind it: `ssh-keygen -L` shows that, as a decimal "
              "number; in hex it begins with 0x";
     }
-    std::uint64_t serial = 0;
-    const std::optional<std::string> digits = decimal(text.substr(colon + 1));
-    const bool could_be_serial =
-        digits &&
-        std::from_chars(digits->data(), digits->data() + digits->size(), serial).ec == std::errc();
-    if (could_be_serial) {
+    if (whole_number(decimal(text.substr(colon + 1)).value_or(""))) {
       return "looks like ROOT:SERIAL, and no root that signs certificates is called " +
              std::string(before) + ". Those that do: " + names_of(roots);
     }

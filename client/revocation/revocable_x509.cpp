@@ -66,8 +66,7 @@ std::string as_copied(std::string_view text) {
 }
 
 bool drop_label(std::string_view& text, std::string_view label) {
-  const bool has_label = text.starts_with(label);
-  if (has_label) text.remove_prefix(label.size());
+  const bool has_label = skip(text, label);
   text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
   return has_label;
 }

@@ -75,8 +75,10 @@ class Revoking {
         wanted_(goal.entries) {}
 
   Outcome run() && {
+    exchange_.defer_store_failures();
     if (const Status done = all_steps(); !done) note_failure(done.error());
     report_entries();
+    if (!exchange_.stored()) note_failure(exchange_.stored().error());
     return std::move(out_);
   }
 

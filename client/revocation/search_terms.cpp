@@ -5,63 +5,31 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
-#include "proto/ssh/ssh_certificate.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::trust {
 namespace {
 
-constexpr std::string_view erased_serial = "serial";
 constexpr std::size_t most_requests = 500'000;  // a search holds their ids in memory
 
 std::string as_term(ByteView bytes) { return std::string(text_of(bytes)); }
-
-void add_statement_terms(const statement::Statement& asked, RecordTerms& terms) {
-  const auto add_name = [&](std::string_view name) {
-    if (!name.empty()) terms.all.push_back({Field::name, in_lower_case(printable(name))});
-  };
-  if (const auto* fields = std::get_if<statement::SshCertificate>(&asked.body)) {
-    terms.is_personal = fields->type == ssh::CertificateType::user;
-    terms.all.push_back({Field::key, ssh::PublicKey::fingerprint_of_blob(fields->subject)});
-    std::ranges::for_each(fields->principals, add_name);
-  } else if (const x509::Holder* holder = holder_of(asked)) {
-    terms.all.push_back({Field::key, ssh::PublicKey::fingerprint_of_blob(holder->key)});
-    add_name(holder->common_name());
-    const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
-    if (leaf == nullptr) return;
-    terms.is_personal = !has_server(leaf->usages);
-    for (const x509::Name& name : leaf->names) add_name(x509::text(name));
-  }
-}
 
 // Returns when it ends at the latest.
 std::uint64_t add_certificate_terms(const record::Record& record, const FindText& text,
                                     RecordTerms& terms) {
   const auto& verdict = std::get<record::Verdict>(record.body);
-  const record::Hash& id = verdict.request_id;
-  const Bytes* const bytes = statement_behind(id, text);
-  const Result<statement::Statement> asked = statement::parse(bytes != nullptr ? *bytes : Bytes());
-  const std::optional<x509::Validity> validity = asked ? validity_of(*asked) : std::nullopt;
-  const statement::Kind kind = validity ? asked->kind : statement::Kind{verdict.kind};
-  terms.is_serial_chosen = has_chosen_serial(kind);
-  terms.is_x509 = is_x509(kind);
-  if (terms.is_x509) {
-    terms.all.push_back({Field::serial, as_term(x509::derived_serial(verdict.root_id, id))});
-  } else if (validity) {
-    terms.all.push_back({Field::serial, std::to_string(serial_of(*asked, id))});
-  } else if (terms.is_serial_chosen) {
-    terms.all.push_back({Field::erased, std::string(erased_serial)});
-  } else {
-    terms.all.push_back({Field::serial, std::to_string(ssh::derived_serial(verdict.root_id, id))});
-  }
-  // Which roots sign which kinds, and the profiles that bound the life of what was erased.
-  std::string fact = as_term(verdict.root_id) + static_cast<char>(verdict.kind);
-  if (!validity && text(verdict.profile) != nullptr) fact += text_of(verdict.profile);
-  terms.all.push_back({Field::fact, std::move(fact)});
-  if (!validity) terms.all.push_back({Field::erased});
-  if (!validity) return latest_end_s(record, text);
-  add_statement_terms(*asked, terms);
-  return validity->valid_before;
+  // Which roots sign which kinds.
+  terms.all.push_back({Field::fact, as_term(verdict.root_id) + static_cast<char>(verdict.kind)});
+  terms.kind = is_x509(statement::Kind{verdict.kind}) ? certs::Kind::x509 : certs::Kind::ssh_host;
+  const std::optional<Approved> one = read_approval(record, text, terms.kind);
+  if (!one) return 0;
+  terms.kind = one->kind;
+  terms.is_serial_chosen = has_chosen_serial(one->asked_kind);
+  terms.all.insert(terms.all.end(), {{Field::root}, {Field::serial, one->serial}});
+  terms.all.push_back({one->is_erased ? Field::erased : Field::key, one->key});
+  for (const std::string& name : one->names)
+    terms.all.push_back({Field::name, in_lower_case(name)});
+  return one->ends_s;
 }
 
 Term name_term(const std::string& name, std::uint64_t time_s = 0) {
@@ -105,9 +73,7 @@ class RequestSelector {
     if (is_full()) return fail(Code::too_large, "too many requests are selected");
     return select_(requests, [&](const record::Record& record, const FindText& text) {
       const auto* verdict = std::get_if<record::Verdict>(&record.body);
-      if (see && verdict != nullptr && is_certificate(*verdict) &&
-          ids_.contains(verdict->request_id))
-        see(record, text);
+      if (see && is_certificate(record) && ids_.contains(verdict->request_id)) see(record, text);
     });
   }
   std::set<record::Hash> take_ids() { return std::move(ids_); }
@@ -122,15 +88,13 @@ class RequestSelector {
 Query query_for(const Sought& sought, std::uint64_t living_s) {
   Query query;
   for (const x509::Serial& serial : sought.other_serials)
-    query.terms.insert({Field::serial, as_term(serial)});
+    query.terms.insert({Field::serial, to_hex(serial)});
   for (const Revocable& one : sought.revoked) {
     if (names_one_certificate(one)) {
-      query.terms.insert({Field::erased, std::string(erased_serial)});
-      if (const auto named = statement::certificate_in({one.type, 0, one.value})) {
-        query.terms.insert({Field::serial, as_term(named->serial)});
-      } else {
-        query.terms.insert({Field::serial, one.value.substr(one.value.rfind(':') + 1)});
-      }
+      const auto named = statement::certificate_in({one.type, 0, one.value});
+      const std::string serial =
+          named ? to_hex(named->serial) : one.value.substr(one.value.rfind(':') + 1);
+      query.terms.insert({{Field::serial, serial}, {Field::serial, ""}});
     } else if (one.type == statement::RevocationType::key) {
       query.terms.insert({Field::key, one.value, living_s});
     } else if (const auto id = from_hex_exactly<32>(one.value)) {
@@ -163,8 +127,8 @@ RecordTerms terms_of(const record::Record& record, const FindText& text) {
     const std::vector<Author> authors = authors_of(record, text);
     for (const Author& author : authors) add_author_terms(author, terms);
     if (std::ranges::none_of(authors, &Author::is_requester)) terms.all.push_back({Field::erased});
-    const std::uint64_t end_s =
-        is_certificate(*verdict) ? add_certificate_terms(record, text, terms) : 0;
+    const std::uint64_t end_s = is_certificate(record) ? add_certificate_terms(record, text, terms)
+                                                       : access_end_s(*verdict);
     for (Term& term : terms.all) term.time_s = end_s;
   } else if (std::holds_alternative<record::Ceremony>(record.body)) {
     terms.all.push_back({Field::background});
@@ -183,16 +147,10 @@ Query background_query(const Names& names) {
 }
 
 Result<std::set<record::Hash>> select_for(const Sought& sought, const Names& people,
-                                          const SearchedRoots& roots, std::uint64_t now_s,
-                                          const Select& select) {
+                                          std::uint64_t now_s, const Select& select) {
   const std::uint64_t living_s = now_s - std::min(now_s, clock_tolerance_s);
   Query first = query_for(sought, living_s);
-  if (sought.revoked.empty()) {
-    for (const auto& root : roots.ssh)
-      first.terms.insert({Field::root, as_term(root.second), living_s});
-    for (const X509Root& root : roots.x509)
-      first.terms.insert({Field::root, as_term(root.id), living_s});
-  }
+  if (sought.revoked.empty()) first.terms.insert({Field::root, "", living_s});
   for (const std::string& name : people) {
     first.terms.insert(name_term(name, living_s));
     first.terms.insert({Field::claim, requester::search_key(name), living_s});
@@ -205,7 +163,7 @@ Result<std::set<record::Hash>> select_for(const Sought& sought, const Names& peo
       if (term.field == Field::serial && terms.is_serial_chosen)
         related.terms.insert({term.field, term.value});
       const Term living{term.field, term.value, living_s};
-      if (term.field == Field::key && (terms.is_x509 || !people.empty()) &&
+      if (term.field == Field::key && (is_x509(terms.kind) || !people.empty()) &&
           !first.terms.contains(living))
         related.terms.insert(living);
     }
@@ -216,8 +174,7 @@ Result<std::set<record::Hash>> select_for(const Sought& sought, const Names& peo
   return requests.take_ids();
 }
 
-Status select_for(const certs::Filter& filter, const SearchedRoots& roots, std::uint64_t now_s,
-                  const Select& select) {
+Status select_for(const certs::Filter& filter, std::uint64_t now_s, const Select& select) {
   const std::uint64_t since_s = earliest_end_s(filter, now_s);
   Query first;
   const bool is_of_all = filter.who.empty() && filter.name.empty();
@@ -233,16 +190,13 @@ Status select_for(const certs::Filter& filter, const SearchedRoots& roots, std::
   } else if (since_s == 0) {
     return fail(Code::too_large, "all certificates are wanted");
   }
-  for (const RootPast& past : roots.pasts) {
-    if (is_of_all && !past.epochs.empty())
-      first.terms.insert({Field::root, as_term(past.epochs.back().root_id()), since_s});
-  }
+  if (is_of_all) first.terms.insert({Field::root, "", since_s});
   Query renewals;  // a person's are hers, and a server's have its names
   const auto see = [&](const record::Record& record, const FindText& text) {
     const RecordTerms terms = terms_of(record, text);
     for (const Term& term : terms.all) {
       const Term wanted{term.field, term.value, since_s};
-      if (term.field == (terms.is_personal ? Field::person : Field::name) &&
+      if (term.field == (is_personal(terms.kind) ? Field::person : Field::name) &&
           !first.terms.contains(wanted))
         renewals.terms.insert(wanted);
     }

@@ -17,14 +17,14 @@ enum class Field : std::uint8_t {
   fact,        // such as that a root signs a kind. A lookup finds the last record of every fact
   use,         // the same for facts about people, such as that a name has used a key
   time,        // every record. It has no value
-  root,
-  request,  // the first `request_prefix` bytes of its id
+  root,        // every approval of a certificate also has it without a value
+  request,     // the first `request_prefix` bytes of its id
   document,
   code,
   person,  // person_term() of whoever asked or approved, or an ACME account
   key,     // the fingerprint of a certified key, or of one that asked for a certificate
   claim,   // requester::search_keys() of a token
-  serial,
+  serial,  // as certs::Certificate has it
   name,    // in a certificate, in lower case
   erased,  // certificates without their statement or requester
 };
@@ -45,8 +45,7 @@ struct Term {
 
 struct RecordTerms {
   std::vector<Term> all = {};
-  bool is_personal = false;  // a certificate of a person, and not of a server or a CA
-  bool is_x509 = false;
+  certs::Kind kind = {};  // of a certificate
   bool is_serial_chosen = false;
 };
 
@@ -67,10 +66,8 @@ Query background_query(const Names& names = {});
 // For Certificates, whose `last_ends` are then right only if nothing is sought. `people` are all names
 // and credentials that may be of concern. Returns Sought::wholly_shown.
 Result<std::set<record::Hash>> select_for(const Sought& sought, const Names& people,
-                                          const SearchedRoots& roots, std::uint64_t now_s,
-                                          const Select& select);
+                                          std::uint64_t now_s, const Select& select);
 // For an Inventory, from which certs::select() then takes the same with this filter.
-Status select_for(const certs::Filter& filter, const SearchedRoots& roots, std::uint64_t now_s,
-                  const Select& select);
+Status select_for(const certs::Filter& filter, std::uint64_t now_s, const Select& select);
 
 }  // namespace quorate::trust

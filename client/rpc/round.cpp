@@ -9,6 +9,7 @@ Round::Round(NodeConnections& quorum, std::vector<Question> questions, Terms ter
     : questions_(std::move(questions)),
       wait_policy_(terms.wait_policy),
       enough_(terms.enough),
+      user_(terms.user),
       settled_(std::move(settled)),
       deadline_(quorum.loop()) {
   answers_.resize(questions_.size());
@@ -19,7 +20,7 @@ Round::Round(NodeConnections& quorum, std::vector<Question> questions, Terms ter
 }
 
 Round::~Round() {
-  for (const Question& question : questions_) question.link->forget();
+  for (const Question& question : questions_) question.link->forget(user_);
 }
 
 void Round::ask(std::size_t i) {
@@ -31,16 +32,20 @@ void Round::ask(std::size_t i) {
                [this, i] {
                  failures_[i].reset();
                  if (!answers_[i]) put_question(i);
-               }});
+               }},
+              user_);
   failures_[i] = link.problem();
   put_question(i);
 }
 
 void Round::put_question(std::size_t i) {
-  questions_[i].link->ask(questions_[i].ask, [this, i](const wire::v1::Answer& answer) {
-    answers_[i] = answer;
-    look();
-  });
+  questions_[i].link->ask(
+      questions_[i].ask,
+      [this, i](const wire::v1::Answer& answer) {
+        answers_[i] = answer;
+        look();
+      },
+      user_ * Link::lanes);
 }
 
 // By another turn of the loop: whoever is told may end this round, and its links with it.

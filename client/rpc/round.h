@@ -31,6 +31,7 @@ class Round {
     Milliseconds timeout;
     WaitPolicy wait_policy;
     std::size_t enough = SIZE_MAX;  // with so many answers, the other nodes are not waited for
+    std::size_t user = 0;           // NodeConnections::new_user(), for a round beside another
   };
   Round(NodeConnections& quorum, std::vector<Question> questions, Terms terms,
         std::function<void(Answers)> settled);
@@ -49,6 +50,7 @@ class Round {
   std::vector<Question> questions_;
   WaitPolicy wait_policy_;
   std::size_t enough_;
+  std::size_t user_;
   std::function<void(Answers)> settled_;
   Timer deadline_;
   std::vector<std::optional<wire::v1::Answer>> answers_;

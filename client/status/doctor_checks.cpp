@@ -5,6 +5,7 @@
 #include <set>
 
 #include "crypto/base/printable.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/ceremony/format.h"
 #include "proto/encoding/layout.h"
@@ -35,8 +36,6 @@ inline constexpr const char* administrator = "an administrator";
 std::string operators_of(const std::vector<std::string>& nodes);
 // Where packages keep a node's files. `DIR` for several nodes.
 std::string folder_of(const std::vector<std::string>& nodes);
-// As one word for a shell.
-std::string shell_word(std::string_view text);
 // The home's name, or NAME.
 std::string own_name(const Facts& facts);
 
@@ -165,6 +164,8 @@ void check_node(const NodeStatus& node, Checks& out) {
       check.next = "sudo apt install --only-upgrade quorate-node";
     } else if (code == health::disk_unwritable) {
       check.next = "df -h " + folder_of({name});
+    } else if (code == quorate::name(Code::ledger_unavailable)) {
+      check.next = "quorate-node ledger verify " + folder_of({name});
     } else if (code == health::restart_needed) {
       check.next = "sudo systemctl restart quorate-node@" + name;
     } else if (code == health::database_unavailable || code == health::settings_differ) {
@@ -186,7 +187,7 @@ std::string rights_of(const details::Caller& caller) {
   return printable(out + ", with the roles " + joined_or(caller.roles, "(none)"));
 }
 
-Check advice_on(const Difference& one) {
+Check advice_on(const Difference& one, const Facts& facts) {
   const std::string folder = folder_of({one.node});
   Check check{Level::problem, std::string(name(one.of)) + "_differs", formatted(one),
               "quorate-node people " + folder, operators_of({one.node})};
@@ -195,11 +196,21 @@ Check advice_on(const Difference& one) {
     check.next = "quorate-node policy diff " + folder + " POLICY-OF-" + one.from.front();
     return check;
   }
+  for (const std::string& person : facts.revoked) {
+    const bool is_only_here = std::ranges::count(one.adds, person) > 0;
+    if (!is_only_here && std::ranges::count(one.lacks, person) == 0) continue;
+    const NodeList nodes = is_only_here ? NodeList{one.node} : one.from;
+    check.what += "; " + person + " is revoked";
+    check.next = "quorate-node dismiss " + folder_of(nodes) + " " + shell_word(person);
+    check.who = operators_of(nodes);
+    return check;
+  }
   const auto admit = [&](const NodeList& nodes, const std::string& person) {
     if (!card::is_person_name(person) || !layout::is_name(one.name)) return;
     check.next =
         "quorate-node admit " + folder_of(nodes) + " " + person + ".card --group " + one.name;
     check.who = operators_of(nodes) + ", if " + person + " belongs in that group";
+    check.what += "; if " + person + " has left, use `quorate-node dismiss` instead";
   };
   if (!one.lacks.empty()) {
     admit({one.node}, one.lacks.front());
@@ -262,6 +273,39 @@ void check_members(const status::StatusReport& report, Checks& out) {
   }
 }
 
+// A revocation explains why nodes no longer know somebody, and admitting them again would not help.
+void put_revocation_first(Checks& checks) {
+  const auto is_revocation = [](const Check& check) { return check.code == "trial_own_key"; };
+  if (std::ranges::any_of(checks, is_revocation)) {
+    std::erase_if(checks, [](const Check& check) {
+      return check.code == "client_unknown" || check.code == "client_is_guest";
+    });
+  }
+  std::stable_partition(checks.begin(), checks.end(), is_revocation);
+}
+
+// What makes the quorum weaker than its threshold suggests.
+void check_independence(const status::StatusReport& report, Checks& out) {
+  std::map<std::string, NodeList> by_operator;
+  NodeList in_software;
+  for (const NodeStatus& node : report.nodes) {
+    if (node.is_without_root) continue;
+    if (!node.operator_name.empty()) by_operator[node.operator_name].push_back(node.name);
+    if (node.has_softhsm || node.custody.starts_with("file")) in_software.push_back(node.name);
+  }
+  for (const auto& [name, nodes] : by_operator) {
+    if (nodes.size() < 2) continue;
+    out.push_back({Level::note, "same_operator",
+                   enumerated(nodes, " and ") + " have the same operator, " + printable(name) +
+                       ", who can use all of their shares"});
+  }
+  if (!in_software.empty()) {
+    out.push_back({Level::note, "software_custody",
+                   "the keys of " + enumerated(in_software, " and ") +
+                       " are in SoftHSM or a file: a copy of a node's disk has its shares"});
+  }
+}
+
 Check advice_on_trial(const std::string& root, const status::Notice& notice) {
   Check check{notice.weight == status::Weight::note ? Level::note : Level::problem, notice.code,
               "root " + root + ": " + notice.words, "quorate-node policy check DIR",
@@ -273,9 +317,11 @@ Check advice_on_trial(const std::string& root, const status::Notice& notice) {
   } else if (notice.code == "trial_holders") {
     check.next = "quorate revoke --renew";
     check.who = administrator;
-  } else if (notice.code == "trial_renewal" || notice.code == "trial_own_key") {
-    check.next = notice.code == "trial_renewal" ? "quorate revoke --renew && quorate krl make"
-                                                : "quorate revoke --list";
+  } else if (notice.code == "trial_own_key") {
+    check = {Level::problem, notice.code, "you or your key are revoked: " + notice.words,
+             "quorate revoke --list", you};
+  } else if (notice.code == "trial_renewal") {
+    check.next = "quorate revoke --renew && quorate krl make";
     check.who = you;
   }
   return check;
@@ -424,6 +470,9 @@ void check_home(const Facts& facts, Checks& out) {
         {Level::problem, "roster_invalid", facts.roster.problem, edit_command(facts.roster), you});
   }
   check_identity(facts, out);
+  for (const std::string& line : facts.damaged_copies)
+    out.push_back(
+        {Level::problem, "copy_damaged", line, "quorate audit pull", "you, after moving it away"});
   if (!facts.failure.empty())
     out.push_back({Level::problem, "home_unusable", facts.failure, "quorate status", you});
   if (out.size() == before) out.push_back({Level::ok, "home", "the home is " + home.path});
@@ -494,6 +543,14 @@ void check_nodes(const Facts& facts, Checks& out) {
                        " know this computer yet" + send_card(facts),
                    admit_command(facts, nodes), operators_of(nodes)});
   }
+  if (!report.old_roster.empty()) {
+    // One node's word is no problem by itself, but it explains why others are gone.
+    const bool all_answer = std::ranges::all_of(report.nodes, &NodeStatus::is_reachable);
+    out.push_back({all_answer ? Level::note : Level::problem, "roster_lacks_member",
+                   report.old_roster + "; save a new one as " + facts.roster.path,
+                   "quorate roster show", administrator});
+  }
+  check_independence(report, out);
   NodeList answering;
   for (const NodeStatus& node : report.nodes) {
     check_node(node, out);
@@ -552,7 +609,7 @@ void check_rights(const Facts& facts, Checks& out) {
 
 void check_policies(const Facts& facts, Checks& out) {
   const status::StatusReport& report = *facts.quorum;
-  for (const Difference& one : report.differences) out.push_back(advice_on(one));
+  for (const Difference& one : report.differences) out.push_back(advice_on(one, facts));
   if (report.has_unnamed_differences()) {
     std::vector<std::string> sides;
     for (const auto& [hash, nodes] : report.policies()) sides.push_back(joined(nodes));
@@ -645,13 +702,6 @@ std::string folder_of(const std::vector<std::string>& nodes) {
   return nodes.size() == 1 ? "/var/lib/quorate/" + nodes.front() : "DIR";
 }
 
-std::string shell_word(std::string_view text) {
-  if (!text.empty() && is_made_of(text, Letters::any_case, "-_./@:+=,")) return std::string(text);
-  std::string out = "'";
-  for (const char c : text) out += c == '\'' ? "'\\''" : std::string(1, c);
-  return out + "'";
-}
-
 std::string own_name(const Facts& facts) {
   return facts.name.empty() ? "NAME" : shell_word(facts.name);
 }
@@ -674,6 +724,7 @@ std::vector<Check> diagnose(const Facts& facts) {
     }
   }
   check_own_certificate(facts, checks);
+  put_revocation_first(checks);
   std::ranges::stable_sort(checks, {}, &Check::level);
   return checks;
 }

@@ -50,7 +50,9 @@ struct Facts {
   // None if the home is in no state to ask the nodes; `failure` may say why.
   std::optional<status::StatusReport> quorum = {};
   std::string failure = {};
-  std::vector<std::string> expiring_keys = {};  // a sentence for each OpenPGP key
+  std::vector<std::string> revoked = {};         // of the people whom only some nodes have
+  std::vector<std::string> damaged_copies = {};  // a sentence for each copy of a ledger
+  std::vector<std::string> expiring_keys = {};   // a sentence for each OpenPGP key
   // Our units on this machine: those that are enabled and don't run, and timers' whose last run failed.
   std::vector<std::string> stopped_units = {};
   std::vector<std::string> failed_units = {};

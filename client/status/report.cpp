@@ -64,6 +64,7 @@ NodeStatus node_status(const driver::NodeDescription& answer, const SeenHeads& h
   const driver::Description& description = *answer.description;
   node.is_reachable = true;
   node.custody = description.custody;
+  node.has_softhsm = description.features.contains(layout::softhsm_feature);
   node.custody_state = description.custody_state;
   node.version = description.version;
   node.policies = to_hex(description.policies);
@@ -397,6 +398,25 @@ driver::UpdatedRoots look_at(driver::NodeConnections& quorum, const home::Home& 
   return seen;
 }
 
+std::string why_roster_is_old(const home::Roster& roster,
+                              const std::vector<driver::NodeDescription>& answers,
+                              const std::function<bool(const ceremony::EpochRecord&)>& is_wanted) {
+  const auto is_unlisted = [&](const ceremony::Member& member) {
+    return roster.find(member.identity) == nullptr;
+  };
+  for (const auto& [node, description] : answers) {
+    if (!description) continue;
+    for (const driver::DescribedRoot& root : description->roots) {
+      if (root.state == "retired" || !is_wanted(root.record) ||
+          std::ranges::none_of(root.record.members.members, is_unlisted))
+        continue;
+      return "this home's roster seems out of date: " + node.name + " says that the root " +
+             root.record.root + " has members which it lacks";
+    }
+  }
+  return {};
+}
+
 StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
                    const driver::UpdatedRoots& seen, std::uint64_t now_s, const SeenHeads& heads,
                    const BlameFiles& blames) {
@@ -427,6 +447,8 @@ StatusReport judge(const ed25519::Point& client, const home::Roster& roster,
   for (const auto& [root_name, root] : seen.roots) {
     report.roots.push_back(root_status(roster, root, answers, report));
   }
+  report.old_roster = why_roster_is_old(
+      roster, answers, [&](const auto& record) { return !seen.roots.contains(record.root); });
   report.differences = differences_in(report, seen);
   std::stable_partition(report.nodes.begin(), report.nodes.end(), [](const NodeStatus& node) {
     if (node.is_without_root && !node.is_reachable) return false;

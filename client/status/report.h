@@ -47,6 +47,7 @@ struct NodeStatus {
       {};  // whom it takes this client for; older nodes don't say
   // There are roots, and it is a member of none. Its absence and its policy are no fault.
   bool is_without_root = false;
+  bool has_softhsm = false;
 
   // A replica without its database answers, but with a fault in place of its ledger and its roots.
   bool shows_roots() const {
@@ -89,6 +90,11 @@ struct RootStatus {
   long survives() const { return static_cast<long>(usable()) - record.members.threshold; }
 };
 
+// Empty unless a node describes a wanted root with members that the roster lacks.
+std::string why_roster_is_old(const home::Roster& roster,
+                              const std::vector<driver::NodeDescription>& answers,
+                              const std::function<bool(const ceremony::EpochRecord&)>& is_wanted);
+
 struct StatusReport {
   std::string client;             // our own identity key: what a node lists under [[client]]
   std::vector<NodeStatus> nodes;  // those in trouble first, else in the roster's order
@@ -97,6 +103,7 @@ struct StatusReport {
   std::string own_clock{};  // what is wrong with this machine's, by most nodes; else empty
   // Among the nodes that report details, without those that belong to no root.
   std::vector<Difference> differences{};
+  std::string old_roster{};  // why_roster_is_old(), of the roots that are not in `roots`
 
   // The newest list of each revocation root, and the newest bundle, that any node reports.
   health::Health newest_documents() const;

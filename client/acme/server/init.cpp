@@ -136,7 +136,8 @@ std::string front_policy(const InitOptions& options, const std::string& host,
   return "[[person]]\nname = " + name + "\nkeys = [" + in_quotes(key) +
          "]\n\n[[group]]\nname = " + name + "\nmembers = [" + name + "]\n\n" +
          x509_profile(options.name, options.root) + "requester = { groups = [" + name +
-         "] }\nx509 = { usages = [\"server\"], " + allowed + ", max_validity = \"31d\" }\n";
+         "] }\nx509 = { usages = [\"server\"], " + allowed +
+         ", max_validity = \"31d\" }\nlimits = { per_requester = \"50/1d\" }\n";
 }
 
 std::string orders_policy(const InitOptions& options) {
@@ -161,6 +162,10 @@ Printed instructions(const InitOptions& options, const acme::Origin& origin,
   text += client + "\n" + std::string(example_validation);
   text += "\n# 2. Add to policy.toml at each node, with the names that are yours:\n\n";
   text += (front.empty() ? "" : front + "\n") + orders;
+  text +=
+      "\n# There, also change the timer's profile, renew-the-list, to: revocation = { adds = "
+      "\"x509\" }\n"
+      "# Without that and step 4, what subscribers revoke never reaches the CRL.\n";
   text += "\n# 3. Start quorate-prober beside each node, and restart the node.\n";
   text += "# 4. Add to the timer that runs `quorate revoke --renew`: " + timer + "\n";
   text += "# 5. Start `quorate-acme run " + folder + "`. `quorate-acme check " + folder +

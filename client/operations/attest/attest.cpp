@@ -10,6 +10,7 @@
 #include "client/operations/base/validity.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/attestation/policy.h"
 #include "proto/attestation/verify.h"
@@ -159,7 +160,7 @@ CommandResult<attestation::Envelope> read_begun(const Path& file) {
   Result<attestation::Envelope> envelope =
       attestation::parse_envelope(bytes_of(text), attestation::access_form);
   if (envelope) return *std::move(envelope);
-  return usage(file.string() + " holds no attestation: " + envelope.error().message);
+  return usage(display(file) + " holds no attestation: " + envelope.error().message);
 }
 
 constexpr std::size_t digits_of_names = 16;
@@ -279,7 +280,7 @@ CommandResult<Done> check_named_have_vouched(const attestation::Policy& policy,
       return root.trust.key == known && there.contains(root.trust.name);
     };
     if (known && std::ranges::any_of(policy.roots(), is_theirs)) continue;
-    return usage("the key " + key.string() + " has not vouched, so nothing was saved",
+    return usage("the key " + display(key) + " has not vouched, so nothing was saved",
                  "--vouch takes the key of a person who is a root of the policy, with its .pub "
                  "beside it, and needs --from; nobody can vouch for themselves");
   }
@@ -449,8 +450,8 @@ CommandResult<CommandError> shortfall_of(const home::Home& home, const attest::G
   problem.exit = Exit::refused;
   problem.code = "pending";
   problem.next = "the approvers that the nodes name run " + approvals +
-                 "`, then `quorate attest --policy " + policy_file.string() + " --from " +
-                 begun.string() + " -o OUT`";
+                 "`, then `quorate attest --policy " + display(policy_file) + " --from " +
+                 display(begun) + " -o OUT`";
   problem.file = begun.string();
   return problem;
 }

@@ -4,6 +4,7 @@
 
 #include "client/signing/report.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 #include "proto/ledger/checkpoint.h"
 #include "proto/ledger/merkle_tree.h"
 #include "proto/statement/request.h"
@@ -75,6 +76,10 @@ Result<LedgerCopy> open_signed_copy(const Path& folder, const std::string& name,
   QUORATE_TRY(const record::Checkpoint checkpoint, checkpoint_of(replica, *identity));
   if (replica.mark().held.frontier.tree() != checkpoint.tree)
     return fail(Code::malformed, "its records are not those that were pulled");
+  std::error_code failed;
+  if (std::filesystem::file_size(replica.leaves_file(), failed) < replica.mark().leaves_bytes ||
+      failed)
+    return fail(Code::malformed, "some of its records are missing");
   const home::RosterNode* node = roster.find(name);
   const bool is_former = node == nullptr || node->identity != *identity;
   return LedgerCopy{std::move(replica), *identity, is_former};
@@ -90,8 +95,13 @@ Status check_records(const audit::Replica& replica) {
   }
 }
 
+std::string how_to_replace(const Path& copy) {
+  return "; to replace it, move " + display(copy) + ".* away, and run `quorate audit pull`";
+}
+
 std::string damage_of(Path file, const Error& why) {
-  return "the copy " + file.replace_extension().string() + ".* is damaged: " + why.message;
+  file.replace_extension();
+  return "the copy " + display(file) + ".* is damaged: " + why.message + how_to_replace(file);
 }
 
 void tell_progress(const Client& client, const char* verb, const audit::Replica& copy,
@@ -102,12 +112,19 @@ void tell_progress(const Client& client, const char* verb, const audit::Replica&
 
 }  // namespace
 
-CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client) {
+CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client,
+                                                         std::map<std::string, Error>* damaged) {
   const std::vector<std::string>& names = client.options().nodes;
   std::vector<audit::Replica> replicas;
   for (const home::RosterNode& node : client.roster().nodes) {
     if (!names.empty() && std::ranges::find(names, node.name) == names.end()) continue;
-    QUORATE_TRY(audit::Replica replica, audit::Replica::open(client.home().audit(), node.name));
+    Result<audit::Replica> opened = audit::Replica::open(client.home().audit(), node.name);
+    if (!opened) opened.error().message += how_to_replace(client.home().audit() / node.name);
+    if (!opened && damaged != nullptr) {
+      damaged->emplace(node.name, opened.error());
+      continue;
+    }
+    QUORATE_TRY(audit::Replica replica, std::move(opened));
     // The new node must not be blamed for it.
     if (signer_of(replica, client.roster()).value_or(node.identity) != node.identity) {
       return usage(
@@ -170,7 +187,7 @@ CommandResult<Done> set_former_copies_aside(const Client& client) {
     const Path target = former_folder(client) / to_hex(signer->bytes());
     QUORATE_CHECK(replica->move_to(target));
     client.observer().note("the roster has a new identity key for " + node.name +
-                           ": the ledger of the former node is now kept in " + target.string());
+                           ": the ledger of the former node is now kept in " + display(target));
   }
   return Done{};
 }

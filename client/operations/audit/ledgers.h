@@ -17,7 +17,9 @@ namespace quorate::operations {
 audit::Node audit_node(const home::Roster& roster, const home::RosterNode& node);
 
 // One copy for each node that the client asks, including nodes that were never pulled.
-CommandResult<std::vector<audit::Replica>> open_replicas(const Client& client);
+// One that does not open is left out if it can be noted in `damaged`.
+CommandResult<std::vector<audit::Replica>> open_replicas(
+    const Client& client, std::map<std::string, Error>* damaged = nullptr);
 // Fails with `configuration` if all of them are empty.
 CommandResult<Done> check_pulled(const std::vector<audit::Replica>& replicas);
 
@@ -38,17 +40,21 @@ struct PullReport {
   std::vector<PulledNode> nodes;
   std::vector<audit::Finding> findings;
   TracedFrom traced_from = {};
+  bool has_failed_to_index = false;  // by a fault of the home; a warning has said why
 };
 
 enum class PullTime {
   unlimited,  // each answer is awaited for the client's timeout
-  limited,    // all pages together get that time, and nothing is cosigned
+  limited,    // all pages together get that time
 };
+// Only an audit has the checkpoints cosigned, notes the time of a pull that found nothing, and indexes.
+enum class PullFor { audit, search };
 
-// Fetches the new records of each ledger, and has the nodes cosign each other's checkpoints.
+// Fetches the new records of each ledger. A damaged copy is a problem of that node alone.
 // Findings are stored beside the copies. The copy of a former node of the same name is set aside.
 // It goes on where an earlier pull broke off, and waits for one that is under way in this home.
-CommandResult<PullReport> pull_ledgers(Client& client, PullTime time = PullTime::unlimited);
+CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose = PullFor::audit,
+                                       PullTime time = PullTime::unlimited);
 // The same, with a warning that begins with `prefix` for each node that could not be pulled.
 CommandResult<std::vector<audit::Finding>> pull_or_warn(Client& client, const std::string& prefix);
 // For a node whose ledger was not pulled to its end: says what the home has of it.

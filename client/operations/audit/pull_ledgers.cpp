@@ -18,6 +18,7 @@
 #include "client/rpc/timer.h"
 #include "crypto/base/hex.h"
 #include "platform/os/durable.h"
+#include "platform/text/display.h"
 
 namespace quorate::operations {
 namespace {
@@ -42,10 +43,14 @@ struct Puller {
 
 // Two pulls would write into the same files. A lock ends with its file, or with the process.
 // None if another command has it. A file system without locks does without.
-Result<std::optional<OpenFile>> try_lock(const Path& path, int flags) {
-  OpenFile lock(::open(path.c_str(), O_RDONLY | O_CLOEXEC | flags, 0600));
+Result<std::optional<OpenFile>> try_lock(const Path& path) {
+  // NFS locks only a file that is open for writing.
+  OpenFile lock(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (lock.number() < 0) return cannot("open", path);
-  if (!lock_file(lock, IfLocked::give_up) && errno == EWOULDBLOCK) return std::optional<OpenFile>();
+  if (!lock_file(lock, IfLocked::give_up)) {
+    if (errno == EWOULDBLOCK) return std::optional<OpenFile>();
+    if (errno != ENOTSUP && errno != ENOSYS) return cannot("lock", path);
+  }
   return std::optional<OpenFile>(std::move(lock));
 }
 
@@ -66,7 +71,7 @@ Result<Locks> lock_copies(const Client& client, PullTime time) {
     bool must_wait = false;
     for (const home::RosterNode& node : client.roster().nodes) {
       if (!names.empty() && std::ranges::count(names, node.name) == 0) continue;
-      QUORATE_TRY(auto lock, try_lock(folder / ("." + node.name + ".lock"), O_CREAT));
+      QUORATE_TRY(auto lock, try_lock(folder / ("." + node.name + ".lock")));
       must_wait = !lock && waited < longest;
       if (must_wait) break;
       if (lock) locks.emplace(node.name, *std::move(lock));
@@ -74,14 +79,14 @@ Result<Locks> lock_copies(const Client& client, PullTime time) {
     if (!must_wait) return locks;
     locks.clear();
     if (waited == short_wait)
-      client.observer().note("waiting for another command that pulls into " + folder.string());
+      client.observer().note("waiting for another command that pulls into " + display(folder));
     std::this_thread::sleep_for(pause);
   }
 }
 
 // Another command that is at it does the same.
 CommandResult<Done> set_aside_unless_busy(const Client& client) {
-  QUORATE_TRY(const auto lock, try_lock(client.home().audit(), O_DIRECTORY));
+  QUORATE_TRY(const auto lock, try_lock(client.home().audit() / ".lock"));
   if (!lock) return Done{};
   return set_former_copies_aside(client);
 }
@@ -122,15 +127,16 @@ class Pulling {
         pullers_(std::move(pullers)),
         seen_before_(std::move(seen_before)) {}
 
-  CommandResult<PullReport> run(PullTime time) {
+  CommandResult<PullReport> run(PullFor purpose, PullTime time) {
+    is_audit_ = purpose == PullFor::audit;
     if (time == PullTime::limited) ends_ = Clock::now() + client_.options().timeout();
     fetch_all();
     for (Puller& puller : pullers_) keep_and_unlock(puller);
-    if (failure_) return Unexpected(*failure_);
-    if (time == PullTime::unlimited) cosign_all();
+    if (failure_ && is_audit_) return Unexpected(*failure_);
+    if (is_audit_) cosign_all();
     follow_roots();
     for (Puller& puller : pullers_) {
-      if (time == PullTime::unlimited && puller.report.is_up_to_date) index(puller.replica);
+      if (is_audit_ && puller.report.is_up_to_date) index(puller.replica);
       puller.report.size = puller.replica.mark().held.frontier.size();
       report_.nodes.push_back(std::move(puller.report));
     }
@@ -292,7 +298,12 @@ class Pulling {
       }
       return found(puller, std::move(finding));
     }
-    QUORATE_CHECK(puller.replica.keep(puller.pull.held(), puller.began_s));
+    if (is_audit_ || puller.pull.held().note != puller.replica.mark().held.note) {
+      if (const Status kept = puller.replica.keep(puller.pull.held(), puller.began_s); !kept) {
+        give_up(puller, kept.error());
+        return kept;
+      }
+    }
     puller.report.grown = puller.replica.mark().held.frontier.size() - before;
     puller.report.is_up_to_date = true;
     const std::string& note = puller.replica.mark().held.note;
@@ -342,9 +353,10 @@ class Pulling {
     return Done{};
   }
 
-  void index(const audit::Replica& replica) const {
+  void index(const audit::Replica& replica) {
     const Result<audit::Index> opened = open_index(client_, replica);
     if (opened) return;
+    report_.has_failed_to_index |= opened.error().code != Code::too_large;
     client_.observer().warn(
         "searches will be slow, since the ledger of " + replica.node() +
         " has no index: " + opened.error().message +
@@ -459,6 +471,7 @@ class Pulling {
   std::vector<Puller> pullers_;
   home::SeenNotes seen_before_;
   PullReport report_;
+  bool is_audit_ = true;
   std::optional<Error> failure_;  // the first copy that could not be kept
   std::optional<Clock::time_point> ends_;
   Clock::time_point told_ = Clock::now();
@@ -467,10 +480,11 @@ class Pulling {
 
 }  // namespace
 
-CommandResult<PullReport> pull_ledgers(Client& client, PullTime time) {
+CommandResult<PullReport> pull_ledgers(Client& client, PullFor purpose, PullTime time) {
   QUORATE_TRY(Locks locks, lock_copies(client, time));
   QUORATE_CHECK(set_aside_unless_busy(client));
-  QUORATE_TRY(std::vector<audit::Replica> replicas, open_replicas(client));
+  std::map<std::string, Error> damaged;
+  QUORATE_TRY(std::vector<audit::Replica> replicas, open_replicas(client, &damaged));
   std::vector<Puller> pullers;
   for (audit::Replica& replica : replicas) {
     const home::RosterNode* const node = client.roster().find(replica.node());
@@ -501,7 +515,14 @@ CommandResult<PullReport> pull_ledgers(Client& client, PullTime time) {
     if (puller.link == nullptr)  // the roster has learned of it meanwhile
       puller.link = &quorum->add(*client.roster().find(puller.node.name));
   }
-  return Pulling(client, *quorum, std::move(pullers), std::move(seen_before)).run(time);
+  QUORATE_TRY(
+      PullReport report,
+      Pulling(client, *quorum, std::move(pullers), std::move(seen_before)).run(purpose, time));
+  for (const auto& [node, why] : damaged) {
+    report.nodes.push_back(
+        {.node = node, .problem = NodeOutcome{node, std::string(name(why.code)), why.message}});
+  }
+  return report;
 }
 
 CommandResult<std::vector<audit::Finding>> pull_or_warn(Client& client, const std::string& prefix) {

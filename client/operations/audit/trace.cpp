@@ -8,6 +8,7 @@
 #include "client/operations/signing/file_digest.h"
 #include "client/operations/signing/pending_request.h"
 #include "crypto/base/printable.h"
+#include "platform/text/display.h"
 #include "proto/acme/finalize.h"
 #include "proto/encoding/file_type.h"
 #include "proto/ssh/key_text.h"
@@ -183,7 +184,7 @@ CommandResult<record::Hash> root_of(const ssh::PublicKey& key) {
 CommandResult<Traced> trace_certificate(std::string_view text, const Path& file) {
   const Result<ssh::ParsedCertificate> parsed = ssh::read_certificate(text);
   if (!parsed) {
-    return usage(file.string() +
+    return usage(display(file) +
                  " is not a certificate, signature or request of ours: " + parsed.error().message);
   }
   QUORATE_TRY(const record::Hash root, root_of(parsed->ca));
@@ -206,7 +207,7 @@ CommandResult<Traced> trace_signature(std::string_view text, const Path& file,
   } else if (file.extension() == ".sig") {
     signed_file.replace_extension();
   } else {
-    return usage("what is " + file.string() + " a signature of?", "--file names that file");
+    return usage("what is " + display(file) + " a signature of?", "--file names that file");
   }
   const Result<FileDigest> digest = digest_file(signed_file, {});
   if (!digest) return usage(digest.error().message, "--file names the file that was signed");
@@ -214,7 +215,7 @@ CommandResult<Traced> trace_signature(std::string_view text, const Path& file,
   const bool holds = ssh::verify(sshsig.key, sshsig.signature, signed_bytes).has_value();
   return Traced{std::string(statement::title(statement::Kind::file)), root,
                 layout::document(signed_bytes), std::nullopt,
-                holds ? "" : "it is NOT a signature of " + signed_file.string()};
+                holds ? "" : "it is NOT a signature of " + display(signed_file)};
 }
 
 CommandResult<Traced> trace_request(const Path& file) {
@@ -345,10 +346,10 @@ CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& o
   if (request::is_armour(text)) return trace_request(file);
   if (ssh::Sshsig::is_armour(text)) return trace_signature(text, file, of);
   const Result<std::optional<Traced>> of_x509 = trace_x509(text);
-  if (!of_x509) return usage(file.string() + ": " + of_x509.error().message);
+  if (!of_x509) return usage(display(file) + ": " + of_x509.error().message);
   if (*of_x509) return **of_x509;
   if (const auto other = file_type::wrong_file(text, file_type::Wanted::traceable))
-    return usage(file.string() + ": " + *other);
+    return usage(display(file) + ": " + *other);
   return trace_certificate(text, file);
 }
 

@@ -53,8 +53,7 @@ bool is_usable_certificate(const audit::Approved& approved, const Bytes* text,
   const Result<statement::Statement> asked = statement::parse(is_kept ? *text : Bytes());
   const auto validity = asked ? validity_of(*asked) : std::nullopt;
   const std::uint64_t ends_s =
-      validity ? validity->valid_before
-               : approved.not_after + trust::longest_life_of(kind == statement::Kind::x509_long);
+      validity ? validity->valid_before : approved.not_after + trust::longest_life_of(kind);
   if (ends_s <= now) return false;
   if (is_x509(kind))
     return !is_listed(RevocationType::person,

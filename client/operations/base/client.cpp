@@ -9,6 +9,7 @@
 #include "client/status/report.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/os/clock.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 
 namespace quorate::operations {
@@ -186,6 +187,8 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
         "most nodes of the roster must describe a root before this home uses it. Start those that "
         "are down; if nodes were replaced, get a new roster.toml from an administrator";
   }
+  if (missing.code == quorate::name(Code::too_few_nodes))
+    QUORATE_CHECK(check_roster_has([&](const auto& one) { return one.root == name; }, answers));
   for (const driver::NodeDescription& answer : answers) {
     const std::optional<NodeOutcome> why = why_roots_are_hidden(answer);
     if (!why) continue;
@@ -196,6 +199,23 @@ CommandResult<ceremony::EpochRecord> Client::newest_root(
     missing.exit = Exit::usage;
   }
   return Unexpected<CommandError>(std::move(missing));
+}
+
+CommandResult<Done> Client::check_roster_has(
+    const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
+    const std::vector<driver::NodeDescription>& answers) const {
+  const std::string why = status::why_roster_is_old(roster(), answers, is_wanted);
+  if (why.empty()) return Done{};
+  CommandError error =
+      command_error({Code::too_few_nodes, why},
+                    "get a new roster.toml from an administrator, who prints it with `quorate "
+                    "roster show`, and save it as " +
+                        display(home_.roster()))
+          .value();
+  for (const driver::NodeDescription& answer : answers) {
+    if (const auto hidden = why_roots_are_hidden(answer)) error.nodes.push_back(*hidden);
+  }
+  return Unexpected(std::move(error));
 }
 
 void Client::follow_pinned(const std::string& name) {
@@ -250,6 +270,7 @@ CommandResult<std::string> Client::default_root(std::string_view purpose) {
   std::erase_if(pinned, std::not_fn(fits));
   const std::vector<std::string> names = roots_in_use(std::move(pinned), answers);
   if (names.size() == 1) return names.front();
+  if (names.empty()) QUORATE_CHECK(check_roster_has(fits, answers));
   if (names.empty()) return Unexpected(no_root_for(std::string(purpose), answers));
   return usage("several roots could sign this: " + joined(names),
                "name one with --root" +

@@ -117,6 +117,10 @@ class Client {
   // The same for every root that is pinned, or that its members agree on. This, newest_root() and
   // survey() also learn from the nodes' cards, and bring each node the cards that it lacks.
   CommandResult<Done> learn_roots(const std::vector<driver::NodeDescription>& answers);
+  // For a caller that found no root to use. Fails if a wanted one has members that the roster lacks.
+  CommandResult<Done> check_roster_has(
+      const std::function<bool(const ceremony::EpochRecord&)>& is_wanted,
+      const std::vector<driver::NodeDescription>& answers) const;
 
   // As nodes::TakeSurvey says. A node's wrong answer about a root is only a warning. `answers`, if
   // given, gets all that the nodes said.

@@ -7,6 +7,7 @@
 
 #include "platform/os/this_process.h"
 #include "platform/text/strings.h"
+#include "proto/encoding/protocol.h"
 
 namespace quorate::operations {
 namespace {
@@ -29,8 +30,10 @@ std::string advice(Code code) {
   return {};
 }
 
-// The code `answered` stands for two things that people must tell apart.
+// The codes `unreachable` and `answered` each stand for two things that people must tell apart.
 std::string words_for_code(const NodeOutcome& node) {
+  if (node.code == name(Code::unreachable) && reasons::has(node.reason, reasons::unknown_client))
+    return "is up, but lacks your card";
   if (node.code != coordinator::name(coordinator::Conduct::answered)) return node.code;
   const record::Verdict* const verdict = node.verdict ? node.verdict->decided() : nullptr;
   if (verdict != nullptr && verdict->decision == record::Decision::approve) return "approved";
@@ -90,7 +93,7 @@ std::string manual_page(const std::string& page) {
 Exit exit_of(Code code) {
   if (is_about_reach(code)) return Exit::too_few;
   if (code == Code::configuration || code == Code::usage || code == Code::io ||
-      code == Code::tool_failed) {
+      code == Code::tool_failed || code == Code::too_large) {
     return Exit::usage;
   }
   return code == Code::internal ? Exit::internal : Exit::refused;

@@ -10,6 +10,7 @@
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/usual_names.h"
 #include "crypto/base/printable.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/network.h"
@@ -29,7 +30,7 @@ CommandResult<ssh::Line> read_subject(const Path& path) {
   QUORATE_TRY(const std::string text, home::read_file(path, ssh::key_text_limit));
   Result<ssh::Line> line = ssh::read_key_line(text);
   if (line) return *std::move(line);
-  return usage(path.string() + " holds no OpenSSH public key: " + line.error().message,
+  return usage(display(path) + " holds no OpenSSH public key: " + line.error().message,
                "name the .pub file that ssh-keygen wrote beside the key");
 }
 
@@ -69,14 +70,14 @@ CommandResult<Path> usual_subject(Client& client, const SshCertificateParams& pa
     QUORATE_TRY(Path key, client.home().requester_key(params.request.credentials.key));
     if (key.extension() != ".pub") key += ".pub";
     if (home::is_there(key)) return key;
-    return usage("there is no " + key.string(), "name the public key to certify");
+    return usage("there is no " + display(key), "name the public key to certify");
   }
   const Path key = "/etc/ssh/ssh_host_ed25519_key.pub";
   if (!home::is_there(key))
-    return usage("there is no " + key.string(), "name the host's public key to certify");
+    return usage("there is no " + display(key), "name the host's public key to certify");
   // A certificate that can't be kept would still count against the server's limit.
   if (!params.output && !params.request.save && ::access(key.parent_path().c_str(), W_OK) != 0)
-    return usage("can't write " + certificate_path(key).string(),
+    return usage("can't write " + display(certificate_path(key)),
                  "run the command as root, or name another file with -o");
   return key;
 }

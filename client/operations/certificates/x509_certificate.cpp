@@ -6,6 +6,7 @@
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_chain.h"
 #include "client/operations/certificates/x509_root.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/encoding/protocol.h"
 #include "proto/statement/statement.h"
@@ -25,9 +26,9 @@ CommandResult<Path> new_key_file(const Path& target) {
   }
   file += ".key";
   if (file == target)
-    return usage(file.string() + " is where the key goes", "name the certificate NAME.pem");
+    return usage(display(file) + " is where the key goes", "name the certificate NAME.pem");
   if (home::is_there(file))
-    return usage(file.string() + " exists, and a key is never overwritten",
+    return usage(display(file) + " exists, and a key is never overwritten",
                  "to renew its certificate use --renew-in FILE, for other names use --csr, and for "
                  "a new key move it away");
   return file;
@@ -164,9 +165,9 @@ CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& para
                                           x509::Applicant applicant, const Path& target,
                                           const NewKeyParams& new_key) {
   if (home::is_there(target))
-    return usage(target.string() + " exists, and a file with a key is never overwritten",
+    return usage(display(target) + " exists, and a file with a key is never overwritten",
                  "move it away, or name another file with -o");
-  if (!new_key.passphrase) return usage(target.string() + " needs a passphrase");
+  if (!new_key.passphrase) return usage(display(target) + " needs a passphrase");
   QUORATE_TRY(const Path key_path, new_key_file(target));
   QUORATE_TRY(const x509::NewKey key, x509::make_key(new_key.type));
   applicant.holder.key = key.public_key.blob();
@@ -183,7 +184,7 @@ CommandResult<SigningResult> issue_pkcs12(Client& client, const X509Params& para
       [&](Signed made) { return write_pkcs12(client, std::move(made), key, passphrase); });
   if (!waits_for_approval(result)) return result;
   QUORATE_CHECK(home::write_file(key_path, key.pem.expose_text(), 0600, home::Existing::refuse));
-  client.observer().warn("its new key waits in " + key_path.string() + ", without a passphrase");
+  client.observer().warn("its new key waits in " + display(key_path) + ", without a passphrase");
   result.error().next += " with " + pkcs12_command(target, key_path.string());
   return result;
 }
@@ -264,7 +265,7 @@ CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params
   if (waits_for_approval(result)) result.error().next += " with -o " + shell_word(target.string());
   if (!key) return result;
   if (result || waits_for_approval(result)) {
-    client.observer().warn("its new key is " + key_path.string());
+    client.observer().warn("its new key is " + display(key_path));
   } else {
     std::error_code ignored;  // if the key stays, the next try says that it exists
     std::filesystem::remove(key_path, ignored);
@@ -281,11 +282,11 @@ CommandResult<X509Format> x509_format_of(const Path& target) {
   if (is({".p7b", ".p7c", ".pkcs7", ".spc"})) return X509Format::pkcs7;
   if (is({".p12", ".pfx", ".pkcs12"})) return X509Format::pkcs12;
   if (is({".jks", ".jceks", ".keystore", ".truststore", ".bks", ".bcfks", ".kdb"}))
-    return usage(target.string() + " is named like a key store of a format that is not written",
+    return usage(display(target) + " is named like a key store of a format that is not written",
                  "name it NAME.p12, which Java reads as a key store; `keytool -importkeystore` "
                  "converts that");
   if (is({".key", ".p8", ".pk8", ".pvk", ".ppk", ".csr", ".p10", ".crl", ".p7s", ".p7m", ".sst"}))
-    return usage(target.string() + " is named like something other than a certificate",
+    return usage(display(target) + " is named like something other than a certificate",
                  "name it NAME.pem, .crt, .cer, .der, .p7b or .p12");
   return X509Format::pem;
 }
@@ -293,7 +294,7 @@ CommandResult<X509Format> x509_format_of(const Path& target) {
 CommandResult<X509Format> x509_format_without_key(const Path& target) {
   QUORATE_TRY(const X509Format format, x509_format_of(target));
   if (format != X509Format::pkcs12) return format;
-  return usage(target.string() + " would hold the private key, which no CSR or request has",
+  return usage(display(target) + " would hold the private key, which no CSR or request has",
                "use " + pkcs12_command(target, "KEY") + " where the key is");
 }
 
@@ -308,7 +309,7 @@ CommandResult<Signed> write_x509(Client& client, Signed made, Overwrite overwrit
   } else {
     QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, made.record, made.signature));
     if (!behind.empty())
-      client.observer().warn(made.target.string() +
+      client.observer().warn(display(made.target) +
                              " is DER, which has no room for the chain: `quorate root show " +
                              made.record.root + " --format x509-chain` writes that");
   }

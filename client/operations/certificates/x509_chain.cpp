@@ -7,6 +7,7 @@
 #include "client/rpc/asks.h"
 #include "client/rpc/node_connections.h"
 #include "platform/os/open_file.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/encoding/file_type.h"
 #include "proto/statement/statement.h"

@@ -18,6 +18,7 @@
 #include "platform/os/durable.h"
 #include "platform/os/open_file.h"
 #include "platform/os/process.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
@@ -39,7 +40,7 @@ Path then_marker(const Path& file) { return file.string() + ".then-due"; }
 CommandResult<Installed> read_installed(const Path& file) {
   QUORATE_TRY(const std::string content, home::read_file(file, chain_file_limit));
   Result<x509::Installed> found = x509::find_installed(content);
-  if (!found) return usage(file.string() + ": " + found.error().message);
+  if (!found) return usage(display(file) + ": " + found.error().message);
   return Installed{*std::move(found), file};
 }
 
@@ -54,13 +55,13 @@ CommandResult<ceremony::EpochRecord> root_that_signed(Client& client, const Inst
         !x509::is_signed_by(old.der, record.public_key()))
       continue;
     if (old.certificate.key != record.public_key()) return record;
-    return usage(old.file.string() + " holds the root's own certificate",
+    return usage(display(old.file) + " holds the root's own certificate",
                  x509::how_to_renew(fetch_x509_ending(client, record, client.options().timeout())
                                         .value_or(x509::Ending())
                                         .of,
                                     record.root));
   }
-  return usage(old.file.string() + " is signed by " + x509::subject_text(old.certificate.issuer) +
+  return usage(display(old.file) + " is signed by " + x509::subject_text(old.certificate.issuer) +
                    ", which is " +
                    (wanted.empty() ? "no root that is known here" : "not the root " + wanted),
                "`quorate status` shows the roots; --name or --csr asks for a first certificate");
@@ -140,11 +141,11 @@ CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& 
         exchange.lists().newest(list_root),
         [](const revocation::SignedList* list) { return now_s() < list->contents.next_update; });
     if (ends.until > now_s() || (ends.on_newest > 0 && has_current_list))
-      return command_error({Code::revoked, old.file.string() + " is revoked, and is not renewed"},
+      return command_error({Code::revoked, display(old.file) + " is revoked, and is not renewed"},
                            "ask for a new one, with a new key");
     if (answered < issuer.members.threshold)
       return command_error(
-          {Code::too_few_nodes, "too few nodes say whether " + old.file.string() + " is revoked"},
+          {Code::too_few_nodes, "too few nodes say whether " + display(old.file) + " is revoked"},
           "`quorate status` shows them");
   }
   // An entry lasts 3,650 days at most, so that of a leaf of ten years may end with the leaf.
@@ -155,7 +156,7 @@ CommandResult<Done> refuse_revoked(Client& client, const ceremony::EpochRecord& 
   if (now_s() < std::max(validity.valid_before, listed_s)) return Done{};
   return command_error(
       {Code::expired,
-       old.file.string() +
+       display(old.file) +
            " ended too long ago: the revocation list does not show whether it was revoked"},
       "ask for a new one, with --name or --csr");
 }
@@ -188,7 +189,7 @@ CommandResult<Done> replace_certificate(Client& client, Installed old, const Sig
   QUORATE_TRY(const std::vector<Bytes> behind, chain_behind(client, made.record, made.signature));
   QUORATE_TRY(const std::string content, x509::with_successor(old, der, behind, root));
   if (old.is_der && !behind.empty()) {
-    client.observer().warn(old.file.string() +
+    client.observer().warn(display(old.file) +
                            " is DER, which has no room for the chain: `quorate root show " +
                            made.record.root + " --format x509-chain` writes that");
   }
@@ -210,7 +211,7 @@ CommandResult<Done> run_then(const std::string& command, const Path& file) {
     const std::string how =
         WIFEXITED(ended) ? "ended with " + std::to_string(WEXITSTATUS(ended)) : "did not finish";
     return command_error(
-        {Code::tool_failed, file.string() + " is renewed, but the command of --then " + how},
+        {Code::tool_failed, display(file) + " is renewed, but the command of --then " + how},
         "fix the command; each run tries it again until it succeeds");
   }
   if (::unlink(then_marker(file).c_str()) != 0 && errno != ENOENT)
@@ -249,7 +250,7 @@ bool has_outdated_chain(Client& client, const Installed& old) {
         x509::with_chain(old.after, x509::intermediates((*held)->chain), record->public_key()))};
     if (common_validity(x509::Chain{x509::intermediates(next)}).valid_before > end_s) return true;
   }
-  client.observer().warn("warning: the chain in " + old.file.string() + " ends first, on " +
+  client.observer().warn("warning: the chain in " + display(old.file) + " ends first, on " +
                          statement::utc(end_s) + ", and " +
                          (held ? "the root has no longer one yet" : held.error().what));
   return false;
@@ -277,12 +278,12 @@ CommandResult<x509::Successor> whole_successor(const Observer& observer, const I
                                                const x509::Validity& validity,
                                                const x509::Changes& changes) {
   Result<x509::Successor> next = x509::successor_of(old.der, validity, changes);
-  if (!next) return usage(old.file.string() + ": " + next.error().message);
+  if (!next) return usage(display(old.file) + ": " + next.error().message);
   if (!next->lost.empty()) {
     std::string flags;
     for (const std::string& one : next->lost) flags += " --drop " + shell_word(one);
     return usage(
-        old.file.string() + " is not renewed, because it would lose: " + joined(next->lost),
+        display(old.file) + " is not renewed, because it would lose: " + joined(next->lost),
         "if no peer relies on that, add" + flags);
   }
   for (const std::string& one : changes.dropped) {
@@ -336,7 +337,7 @@ CommandResult<statement::Statement> successor_statement(Client& client,
   if (checked) checked = statement::certificate_to_be_signed(asked, issuer);
   if (!checked)
     return with_way_out({Exit::usage, std::string(name(checked.error().code)),
-                         old.file.string() + " is not renewed: " + checked.error().message, ""},
+                         display(old.file) + " is not renewed: " + checked.error().message, ""},
                         asked);
   return fit_to_chain(client, record, std::move(asked));
 }
@@ -379,7 +380,7 @@ CommandResult<RenewalResult> renew_x509(Client& client, const X509Params& params
   std::error_code missing;
   const Path file = std::filesystem::canonical(renewal.file, missing);
   if (missing)
-    return usage("can't read " + renewal.file.string() + ": " + missing.message(),
+    return usage("can't read " + display(renewal.file) + ": " + missing.message(),
                  "--name or --csr asks for a first certificate");
   // Of two runs at once, the second finds nothing due.
   OpenFile folder(::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));

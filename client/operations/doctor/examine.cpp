@@ -5,6 +5,7 @@
 #include "client/home/files.h"
 #include "client/home/home.h"
 #include "client/home/roster_updates.h"
+#include "client/operations/audit/ledgers.h"
 #include "client/operations/dev/process.h"
 #include "client/operations/join/join.h"
 #include "client/operations/login/login.h"
@@ -131,10 +132,29 @@ void look_at_units(doctor::Facts& facts) {
   }
 }
 
+void look_for_leavers(Client& client, doctor::Facts& facts) {
+  std::set<std::string> names;
+  for (const status::Difference& one : facts.quorum->differences) {
+    names.insert(one.adds.begin(), one.adds.end());
+    names.insert(one.lacks.begin(), one.lacks.end());
+  }
+  if (names.empty() || facts.quorum->newest_documents().lists.empty()) return;
+  const CommandResult<ListRoot> root = fetch_lists(client, "");
+  if (!root) return;  // other checks say why
+  const revocation::Entries& entries = root->lists->lists().entries(root->record.root_id());
+  for (const std::string& name : names) {
+    if (entries.find(statement::RevocationType::person, name).until > facts.now_s)
+      facts.revoked.push_back(name);
+  }
+}
+
 CommandResult<Done> ask_nodes(const ClientOptions& options, const Observer& observer,
                               doctor::Facts& facts) {
   QUORATE_TRY(Client client, Client::open(options, observer));
+  for (const std::string& line : all_ledger_copies(client).damaged)
+    facts.damaged_copies.push_back(utf8::printable(line));
   QUORATE_TRY(facts.quorum, check_status(client));
+  look_for_leavers(client, facts);
   if (std::ranges::any_of(facts.quorum->nodes, &status::NodeStatus::is_reachable))
     facts.expiring_keys = expiring_keys(client);
   return Done{};
@@ -154,6 +174,7 @@ class Trials {
   }
 
   void run() {
+    try_own_key();
     std::vector<Root*> list_roots;
     for (Root& root : report_.roots) {
       if (!can_sign(root)) continue;
@@ -227,6 +248,21 @@ class Trials {
     return fail(code, joined(names) + ": " + printable(said[places.front()].error().message));
   }
 
+  // Nodes that have dismissed a leaver tell them nothing, so most of the others are enough.
+  void try_own_key() {
+    for (Root& root : report_.roots) {
+      const std::vector<nodes::Node> asked = triers_of(root);
+      if (key_.empty() || asked.empty()) continue;
+      std::vector<Status> results = nodes_.try_out(asked, {root.record.root_id(), 0, key_, {}});
+      std::erase_if(results,
+                    [](const Status& one) { return one || one.error().code != Code::revoked; });
+      if (2 * results.size() > asked.size())
+        note(root, Weight::broken, "own_key",
+             "no root signs for this home; " + printable(results.front().error().message));
+      return;
+    }
+  }
+
   void try_for_somebody(Root& root) {
     if (triers_of(root).size() < root.record.members.threshold &&
         !std::exchange(has_skipped_, true))
@@ -295,9 +331,6 @@ class Trials {
     bool is_keeper = home::is_there(folder_.krl());
     for (Root* root : list_roots) {
       const Status may = attempt(*root, Kind::revocation, key_);
-      if (!may && may.error().code == Code::revoked)
-        note(*root, Weight::broken, "own_key",
-             "no root signs for this home; " + may.error().message);
       if (!may && may.error().code != Code::requester_not_allowed) return false;
       is_keeper = is_keeper || (may && std::ssize(triers_of(*root)) > root->survives());
     }

@@ -9,6 +9,7 @@
 #include "client/operations/base/validity.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/os/process.h"
+#include "platform/text/display.h"
 #include "platform/text/utf8.h"
 #include "proto/encoding/layout.h"
 #include "proto/ssh/key_text.h"
@@ -29,7 +30,7 @@ CommandResult<std::string> name_to_join_as(const JoinParams& params, const home:
     return usage("only a person's name may have a dot or an underscore");
   if (!defaults.name.empty() && defaults.name != chosen) {
     return usage(
-        "the home " + home.folder().string() + " belongs to " + defaults.name,
+        "the home " + display(home.folder()) + " belongs to " + defaults.name,
         "name another with --home, or rename it with `quorate defaults name=" + chosen + "`");
   }
   return chosen;
@@ -131,7 +132,7 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
   QUORATE_TRY(const bool is_key_new, make_missing_key(key, who, may_ask));
   if (is_key_new)
     observer.note("made a new SSH key" + std::string(may_ask ? "" : " without a passphrase") +
-                  ", " + key.string());
+                  ", " + display(key));
   QUORATE_TRY(ssh::PublicKey public_key, public_half_of(key));
   card::PersonCard made_card{who, made.identity, {std::move(public_key)}, kind, is_administrator};
   QUORATE_CHECK(card::check(made_card));

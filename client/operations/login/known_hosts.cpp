@@ -9,6 +9,7 @@
 #include "crypto/base/printable.h"
 #include "platform/os/desktop.h"
 #include "platform/os/durable.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 #include "proto/ssh/key_text.h"
@@ -87,7 +88,7 @@ CommandResult<Done> change_known_hosts(const KnownHostsChange& change, const Obs
     return cannot("write", change.file);
   QUORATE_CHECK(sync_folder(change.file.parent_path()));
   for (const std::string_view line : split(change.text, '\n')) {
-    if (!line.empty()) observer.note("added to " + change.file.string() + ": " + std::string(line));
+    if (!line.empty()) observer.note("added to " + display(change.file) + ": " + std::string(line));
   }
   return Done{};
 }

@@ -12,6 +12,7 @@
 #include "client/operations/join/join.h"
 #include "client/status/report.h"
 #include "crypto/base/printable.h"
+#include "platform/text/display.h"
 #include "platform/text/settings.h"
 #include "proto/status/overview.h"
 
@@ -43,6 +44,11 @@ CommandError no_login(const Error& error, const std::vector<driver::NodeDescript
     }
     is_anybody_there = is_anybody_there || said || said.error().code == Code::not_pinned;
   }
+  const auto is_away = [](const NodeOutcome& node) {
+    return node.code == name(Code::unreachable) || node.code == name(Code::timed_out);
+  };
+  if (!out.nodes.empty() && std::ranges::all_of(out.nodes, is_away))
+    out.next = "ask the operators to start the nodes that are missing, or get a new roster.toml";
   if (is_anybody_there) return out;
   return {Exit::too_few, std::string(name(Code::too_few_nodes)), "no node answers",
           "check your network, and the addresses in `quorate roster show`", std::move(out.nodes)};
@@ -68,6 +74,10 @@ CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& prov
       driver::describe(*nodes, client.options().timeout(), driver::WaitPolicy::first_failure);
   QUORATE_CHECK(check_own_clock(answers, client.observer()));
   QUORATE_CHECK(client.learn_roots(answers));
+  // The roots have led to new members, whose offers count.
+  if (nodes->links().size() > answers.size())
+    answers =
+        driver::describe(*nodes, client.options().timeout(), driver::WaitPolicy::first_failure);
   QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, client.roots());
   std::vector<login::Offered> offers;
   for (const driver::NodeDescription& answer : answers) {
@@ -83,7 +93,14 @@ CommandResult<AgreedLogin> ask_for_login(Client& client, const std::string& prov
     }
   }
   Result<details::Login> offer = login::agreed_offer(offers, provider);
-  if (!offer) return Unexpected(no_login(offer.error(), answers));
+  if (!offer) {
+    const auto is_offered = [&](const ceremony::EpochRecord& root) {
+      return std::ranges::any_of(offers,
+                                 [&](const auto& one) { return one.login.root == root.root; });
+    };
+    QUORATE_CHECK(client.check_roster_has(is_offered, answers));
+    return Unexpected(no_login(offer.error(), answers));
+  }
   QUORATE_TRY(const ceremony::EpochRecord named, client.root(offer->root));
   QUORATE_TRY(const std::optional<ceremony::EpochRecord> successor,
               agreed_successor(client, named, answers));
@@ -134,7 +151,7 @@ CommandResult<Path> key_for(const Client& client, const LoginParams& params,
   Path key = *std::move(named);
   if (key.extension() == ".pub") key.replace_extension();
   QUORATE_TRY(const bool is_new, make_missing_key(key, local_account(), params.may_ask_passphrase));
-  if (is_new) client.observer().note("made a new SSH key, " + key.string());
+  if (is_new) client.observer().note("made a new SSH key, " + display(key));
   return key;
 }
 

@@ -3,6 +3,7 @@
 #include "client/home/files.h"
 #include "client/keys/key_file.h"
 #include "client/rpc/asks.h"
+#include "platform/text/display.h"
 #include "platform/text/utf8.h"
 #include "proto/statement/release.h"
 #include "proto/statement/statement.h"
@@ -17,7 +18,7 @@ Path public_file_of(const Client& client, const ceremony::EpochRecord& record) {
 
 Unexpected<CommandError> no_public_file(const Client& client, const ceremony::EpochRecord& record,
                                         const std::string& why) {
-  return command_error({Code::configuration, public_file_of(client, record).string() + ": " + why},
+  return command_error({Code::configuration, display(public_file_of(client, record)) + ": " + why},
                        "put the public key of " + record.root +
                            " there, as its users have it; the home that imported it has a copy");
 }
@@ -85,7 +86,7 @@ CommandResult<Done> keep_public_file(const Client& client, const ceremony::Epoch
   const Path file = public_file_of(client, record);
   QUORATE_CHECK(home::write_file(file, text, 0644, home::Existing::replace));
   client.observer().warn("every home that signs with " + record.root + " needs a copy of " +
-                         file.string());
+                         display(file));
   return Done{};
 }
 

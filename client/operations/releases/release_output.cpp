@@ -8,6 +8,7 @@
 #include "client/operations/releases/release_key.h"
 #include "client/operations/signing/file_digest.h"
 #include "platform/os/process.h"
+#include "platform/text/display.h"
 #include "proto/release/apt.h"
 #include "proto/release/openpgp.h"
 #include "proto/release/rpm.h"
@@ -60,7 +61,7 @@ struct ReleaseWriter {
     for (const Path& output : {target(), inline_target().value_or("")}) {
       std::error_code ignored;
       if (!is_amended && equivalent(output, file, ignored))
-        return usage(output.string() + " is what is signed",
+        return usage(display(output) + " is what is signed",
                      "the signature needs a file of its own");
     }
     QUORATE_CHECK(check_target(target(), overwrite()));
@@ -103,7 +104,7 @@ struct ReleaseWriter {
     if (lacks_list()) QUORATE_CHECK(write_public_file(text, file, overwrite()));
     if (has_lost_blanks()) {
       QUORATE_CHECK(write_public_file(text, file, Overwrite::yes));
-      client.observer().note(file.string() +
+      client.observer().note(display(file) +
                              " is written anew without the blanks at the ends of its lines, which "
                              "InRelease can't hold");
     }
@@ -167,7 +168,7 @@ struct ReleaseWriter {
 
   Unexpected<CommandError> changed() const {
     return command_error(
-        {Code::io, file.string() + " changed while it was being signed, and is left as it is"});
+        {Code::io, display(file) + " changed while it was being signed, and is left as it is"});
   }
 
   // Keeps the file's permissions, and follows a symbolic link.
@@ -278,7 +279,7 @@ CommandResult<ReleaseSignatures> package_signatures(const Path& file) {
   if (!mapped || !release::is_rpm(mapped->bytes())) return std::nullopt;
   const Result<release::RpmPackage> split = release::split_rpm(mapped->bytes());
   if (!split)
-    return command_error({split.error().code, file.string() + ": " + split.error().message});
+    return command_error({split.error().code, display(file) + ": " + split.error().message});
   const release::RpmPackage& package = *split;
   QUORATE_TRY(const openpgp::Packets packets, openpgp::parse_packets(package.openpgp));
   return openpgp_signatures(packets, package.header);
@@ -312,7 +313,7 @@ CommandResult<ReleaseSignatures> release_signatures(std::string_view content, co
   const auto pgp = openpgp::read_signed(content);
   if (!pgp) {
     if (content.find("-----BEGIN PGP") == std::string_view::npos) return std::nullopt;
-    return usage(file.string() + ": " + pgp.error().message);
+    return usage(display(file) + ": " + pgp.error().message);
   }
   if (pgp->text && !is_detached) return openpgp_signatures(pgp->signatures, bytes_of(*pgp->text));
   const auto text = home::read_file(signed_file, 2 * statement::largest_statement);

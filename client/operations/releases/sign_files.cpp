@@ -11,6 +11,7 @@
 #include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
 #include "proto/release/apt.h"
@@ -39,7 +40,7 @@ std::function<void(std::uint64_t)> hashing_progress(const Observer& observer, co
     const auto now = std::chrono::steady_clock::now();
     if (now - last < std::chrono::seconds(1)) return;
     last = now;
-    observer.progress("hashing " + file.string() + ": " + std::to_string(done >> 20) + " MiB");
+    observer.progress("hashing " + display(file) + ": " + std::to_string(done >> 20) + " MiB");
   };
 }
 
@@ -284,7 +285,7 @@ CommandResult<ReleaseInput> minisign_input(const Path& file) {
 
 CommandResult<Done> other_content(const Path& file) {
   return Unexpected(CommandError{Exit::refused, "content_differs",
-                                 file.string() + " is not what the request names",
+                                 display(file) + " is not what the request names",
                                  "`quorate request show` shows what the request names; find "
                                  "out why they differ before you approve or sign"});
 }
@@ -468,14 +469,14 @@ CommandResult<ReleaseInput> read_release(statement::Kind kind, const Path& file,
     QUORATE_TRY(const release::RpmPackage package,
                 in_file(file, release::split_rpm(mapped.bytes())));
     if (package.header.size() > statement::largest_statement) {
-      return usage(file.string() + " has a header of more than 768 KiB, which is some 5,700 files",
+      return usage(display(file) + " has a header of more than 768 KiB, which is some 5,700 files",
                    "split the package");
     }
     return text_input(kind, file, package.header);
   }
   QUORATE_TRY(const std::string text, home::read_file(file, statement::largest_statement));
   if (kind == Kind::git && text.ends_with(" SIGNATURE-----\n"))
-    return usage(file.string() + " is a tag that is signed already",
+    return usage(display(file) + " is a tag that is signed already",
                  "`git tag -a` makes one that is not");
   if (kind != Kind::nix) return text_input(kind, file, bytes_of(text));
   QUORATE_TRY(nix::NarInfo narinfo, in_file(file, nix::parse_narinfo(text)));

@@ -9,6 +9,7 @@
 #include "client/operations/signing/job.h"
 #include "client/operations/signing/pending_request.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 #include "proto/statement/release.h"
 #include "proto/statement/x509.h"
 
@@ -66,7 +67,7 @@ CommandResult<Path> signed_file_of(const CompletionParams& params,
   const bool is_needed =
       params.signed_file || statement.kind == Kind::rpm || statement.kind == Kind::nix;
   if (is_needed && !is_there)
-    return usage("there is no file " + file.string(),
+    return usage("there is no file " + display(file),
                  "--file names the one that the request is for");
   if (is_there && file != params.file) QUORATE_CHECK(check_same_content(statement, file));
   return file;
@@ -171,7 +172,7 @@ CommandResult<std::optional<Path>> kept_request(const home::Home& home, const st
     if (!kept || !to_hex(statement::request_id(kept->statement)).starts_with(digits)) continue;
     if (found)
       return usage("the ids of several requests begin with " + digits,
-                   "give more digits of " + found->stem().string() + " or " + stem);
+                   "give more digits of " + display(found->stem()) + " or " + stem);
     found = file;
   }
   return found;

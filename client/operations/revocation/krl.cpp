@@ -6,6 +6,7 @@
 #include "client/operations/dev/process.h"
 #include "client/operations/revocation/revocation_root.h"
 #include "client/operations/trust/follow_trust.h"
+#include "platform/text/display.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/statement.h"
@@ -25,7 +26,7 @@ CommandResult<ReadKrl> read_krl(const Path& file) {
   QUORATE_TRY(std::string text, home::read_file(file, krl_limit));
   const auto header = ssh::read_krl_header(bytes_of(text));
   if (!header) {
-    return command_error(Error{header.error().code, file.string() + ": " + header.error().message});
+    return command_error(Error{header.error().code, display(file) + ": " + header.error().message});
   }
   return ReadKrl{std::move(text), *header};
 }
@@ -81,7 +82,7 @@ CommandResult<Done> check_signature(const Path& file, const ReadKrl& krl,
   const Path beside = file.string() + ".sig";
   QUORATE_TRY(const std::string armour, home::read_file(beside, signature_limit));
   const auto refused = [&](const std::string& why) {
-    return rejection("signature_invalid", beside.string() + ": " + why,
+    return rejection("signature_invalid", display(beside) + ": " + why,
                      "fetch both files again: they belong together");
   };
   const auto sshsig = ssh::Sshsig::parse_armour(armour);
@@ -113,7 +114,7 @@ CommandResult<Done> check_follows(const ssh::KrlHeader& next, const ssh::PublicK
   const CommandResult<ReadKrl> installed = read_krl(target);
   if (!installed) {
     return usage(
-        target.string() + " exists, and is not a KRL that Quorate made: " + installed.error().what,
+        display(target) + " exists, and is not a KRL that Quorate made: " + installed.error().what,
         "move it away if sshd is to read the KRL from there");
   }
   const ssh::KrlHeader& last = installed->header;
@@ -165,7 +166,9 @@ CommandResult<MadeKrl> make_krl(Client& client, const KrlParams& params) {
 }
 
 CommandResult<InspectedKrl> inspect_krl(const KrlFile& krl) {
-  QUORATE_TRY(const ReadKrl read, read_krl(krl.file));
+  CommandResult<ReadKrl> file = read_krl(krl.file);
+  if (!file) file.error().exit = Exit::usage;  // 1 is for a KRL that is stale
+  QUORATE_TRY(const ReadKrl read, std::move(file));
   QUORATE_TRY(std::string content, judged_by_openssh(krl.file));
   QUORATE_TRY(const bool is_stale, is_older_than(read.header, krl.max_age));
   return InspectedKrl{read.header, std::move(content), is_stale};

@@ -87,7 +87,7 @@ CommandResult<certs::Listing> list_certificates(Client& client, certs::Filter& f
   certs::Filter needed = filter;
   if (listed == Listed::of_everybody) needed.who = needed.name = "";
   const auto choose = [&](const trust::Select& select) {
-    return trust::select_for(needed, searched, now, select);
+    return trust::select_for(needed, now, select);
   };
   certs::Inventory inventory(searched, now, earliest_end_s(filter, now), ledgers.room());
   QUORATE_CHECK(ledgers.copies(pulled, choose)(

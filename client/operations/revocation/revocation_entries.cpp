@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "client/home/files.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_root.h"
 #include "client/operations/revocation/renew_crls.h"
@@ -10,10 +11,12 @@
 #include "client/operations/revocation/revoked_in_ledgers.h"
 #include "client/revocation/ledger_search.h"
 #include "crypto/base/printable.h"
+#include "platform/text/strings.h"
 #include "proto/statement/revocation_entries.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
+#include "proto/wire/cards.h"
 #include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::operations {
@@ -255,11 +258,38 @@ void see_subjects(const std::vector<driver::NodeDescription>& answers, trust::Kn
     if (answer.description && answer.description->details) {
       for (const std::string& person : answer.description->details->other_people)
         people.see_present(person);
+      for (const details::GroupDigest& group : answer.description->details->groups) {
+        if (people.can_tell()) break;  // the ledgers have them all
+        for (const std::string& person : group.members) people.see_present(person);
+      }
     }
     if (!answer.description || !answer.description->access) continue;
     for (const auto& profile : answer.description->access->profiles)
       people.see_subject(profile.subject);
   }
+}
+
+bool is_in_a_group(const std::string& name, const std::vector<driver::NodeDescription>& answers) {
+  const auto has_her = [&](const details::GroupDigest& group) {
+    return std::ranges::count(group.members, name) > 0;
+  };
+  return std::ranges::any_of(answers, [&](const driver::NodeDescription& one) {
+    return one.description && one.description->details &&
+           std::ranges::any_of(one.description->details->groups, has_her);
+  });
+}
+
+// Such as john.key, or joe.pub.
+CommandResult<Done> check_no_name_is_a_file(const std::vector<std::string>& words,
+                                            const std::vector<driver::NodeDescription>& answers) {
+  for (const std::string& word : words) {
+    const bool is_file =
+        word.ends_with(".pub") || (word.find('.') != word.npos && home::is_there(word));
+    if (is_file && card::is_person_name(word) && is_in_a_group(word, answers))
+      return usage(word + " could mean a person or a file",
+                   joined(std::array{"write person:" + word, "./" + word}, " or "));
+  }
+  return Done{};
 }
 
 // Whether only the ledgers can say what it means. A mistyped word must not be entered, nor an account
@@ -272,13 +302,7 @@ bool needs_ledgers_first(const RevocationTarget& target,
   const bool is_doubtful = read.form == trust::Reading::Form::doubtful;  // such as dana.lee
   if (read.form == trust::Reading::Form::certain || value.find_first_of("@:") != std::string::npos)
     return is_doubtful;
-  const auto has_her = [&](const details::GroupDigest& group) {
-    return std::ranges::count(group.members, value) > 0;
-  };
-  return std::ranges::none_of(answers, [&](const driver::NodeDescription& one) {
-    return one.description && one.description->details &&
-           std::ranges::any_of(one.description->details->groups, has_her);
-  });
+  return !is_in_a_group(value, answers);
 }
 
 // Puts ROOT:SERIAL in the place of each serial that was typed without its root or in decimal, if a
@@ -334,9 +358,9 @@ CommandResult<std::set<statement::RootId>> open_roots(const Client& client,
 }
 
 CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets,
-                                    const trust::TypedIds& ids, const InLedgers& read,
+                                    const std::set<statement::RootId>& open, const InLedgers& read,
                                     const Observer& observer) {
-  using Verdict = trust::TypedIds::Verdict;
+  using Verdict = trust::TypedId::Verdict;
   constexpr std::size_t most_lines = 20;
   std::vector<std::string> known;
   std::vector<std::string> unchecked;
@@ -344,7 +368,7 @@ CommandResult<Done> check_typed_ids(const std::vector<RevocationTarget>& targets
     const trust::Reading& one = target.reading;
     if (one.source == trust::Reading::Source::other) continue;
     const std::string typed = printable(target.typed);
-    const auto [verdict, meant] = ids.check(one);
+    const auto [verdict, meant] = trust::check_typed_id(one, read, open);
     if (verdict == Verdict::mistyped)
       return unknown_certificate(
           "no certificate has the serial " + typed + ", but it is another form of " + meant,
@@ -380,9 +404,8 @@ CommandResult<Done> check_with_ledgers(const Client& client,
                                        const trust::SearchedRoots& roots, const InLedgers& read) {
   if (read.remarks.names_roots_own) return trust::refuse_roots_own();
   QUORATE_CHECK(check_names(targets, read.people, read.persons, client.observer()));
-  QUORATE_TRY(std::set<statement::RootId> open, open_roots(client, roots.ssh));
-  const trust::TypedIds ids(read, roots, std::move(open));
-  return check_typed_ids(targets, ids, read, client.observer());
+  QUORATE_TRY(const std::set<statement::RootId> open, open_roots(client, roots.ssh));
+  return check_typed_ids(targets, open, read, client.observer());
 }
 
 // `why` completes "WARNING: ... nothing checks".
@@ -445,6 +468,7 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
   const Observer& observer = client.observer();
   QUORATE_TRY(const trust::RootIds roots, certificate_roots(client, held));
   QUORATE_TRY(const trust::X509Roots x509_roots, revoking_x509_roots(client));
+  QUORATE_CHECK(check_no_name_is_a_file(wanted.targets, answers));
   QUORATE_TRY(const auto words, with_whole_serials(client, wanted, roots, x509_roots));
   QUORATE_TRY(std::vector<RevocationTarget> targets,
               read_targets(words, roots, x509_roots, observer));

@@ -54,6 +54,8 @@ CommandResult<ceremony::EpochRecord> choose_list_root(
     return client.root(usual);
   if (roots.empty()) {
     if (auto hidden = all_roots_hidden(answers)) return Unexpected(*std::move(hidden));
+    QUORATE_CHECK(client.check_roster_has(
+        [](const auto& record) { return record.purpose == list_purpose; }, answers));
     return usage("there is no root that signs revocation lists",
                  "`quorate root create revocations --purpose revocation --help` shows how to make "
                  "one; the nodes' policies need a profile for it (" +
@@ -110,7 +112,7 @@ CommandResult<Done> follow_revocation_root(home::HeldTrust& held,
 
 }  // namespace
 
-CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named) {
+CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named, FullHome full_home) {
   QUORATE_TRY(std::vector<ceremony::EpochRecord> choice, revocation_roots(client));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   driver::ConnectedNodes connected(*quorum, client.options().timeout());
@@ -132,6 +134,7 @@ CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named) {
   roots.emplace(record.root_id(), record.public_key());
   QUORATE_TRY(auto lists, HomeLists::open(client, *held, std::move(roots)));
   lists->nodes().pass_over_silent(connected);
+  if (full_home == FullHome::go_on) lists->exchange().defer_store_failures();
   QUORATE_CHECK(lists->exchange().gather());
   return ListRoot{std::move(record), std::move(held), std::move(lists), std::move(answers)};
 }

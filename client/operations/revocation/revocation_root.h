@@ -9,6 +9,9 @@
 
 namespace quorate::operations {
 
+// If the home can't store a list. After `go_on`, the caller must report ListExchange::stored().
+enum class FullHome { fail, go_on };
+
 struct ListRoot {
   ceremony::EpochRecord record;
   std::unique_ptr<home::HeldTrust> held;  // follows the lists of that root
@@ -18,7 +21,8 @@ struct ListRoot {
 
 // Pins new roots, fetches the lists, and sends them to nodes that are behind. An empty `named` means the
 // root that the newest trust bundle names, else the home's default, else the only one.
-CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named);
+CommandResult<ListRoot> fetch_lists(Client& client, const std::string& named,
+                                    FullHome full_home = FullHome::fail);
 
 // With the certificates of its batches in the place of their names.
 std::vector<statement::RevocationEntry> entries_of(const revocation::KnownLists& lists,

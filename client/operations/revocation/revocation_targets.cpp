@@ -8,9 +8,11 @@
 #include "client/operations/signing/job.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/encoding/file_type.h"
 #include "proto/statement/request.h"
+#include "proto/wire/cards.h"
 #include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::operations {
@@ -65,6 +67,12 @@ CommandResult<Reading> look_into_files(const std::string& typed, Reading doubtfu
   for (const std::string& file : {typed, typed + std::string(public_suffix)}) {
     if (!is_file(file)) continue;
     const Result<Reading> read = read_target_in(file, roots);
+    // dana.lee beside dana.lee.pub is the person, who may have other keys.
+    if (read && card::is_person_name(typed) &&
+        (file != typed || read->what.type == RevocationType::key)) {
+      doubtful.doubt = "could be a name, which no node was seen to know";
+      break;
+    }
     if (read) {
       const RevocationType type = read->what.type;
       observer.warn(printable(typed) + " is taken for the " +
@@ -90,7 +98,10 @@ bool has_certificate_suffix(const std::string& typed) {
 Result<std::optional<Reading>> read_x509_target(const std::string& typed,
                                                 const trust::X509Roots& roots) {
   if (has_certificate_suffix(typed)) {
-    if (!is_file(typed)) return fail(Code::usage, "there is no file " + printable(typed));
+    if (!is_file(typed))
+      return fail(Code::usage,
+                  "there is no file " + printable(typed) +
+                      "; if this is a person's name, write person:" + printable(typed));
   } else {
     const Result<Reading> as_word = trust::read_revocable(typed, {});
     if (!is_file(typed) || (as_word && as_word->form != Form::doubtful))
@@ -114,7 +125,8 @@ Result<std::optional<Reading>> read_x509_target(const std::string& typed,
 std::string quoted_name(const std::string& text) { return "\"" + printable(text) + "\""; }
 
 std::string how_to_say_it(const std::string& typed) {
-  const std::string file = typed + std::string(public_suffix);
+  std::string file = typed + std::string(public_suffix);
+  if (!is_file(file) && card::is_person_name(typed)) file = "./" + typed;
   const std::string beside =
       is_file(file) ? "`quorate revoke " + printable(file) + "` revokes the key in that file; "
                     : "";

@@ -11,6 +11,7 @@
 #include "client/operations/trust/follow_trust.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/io/https_client.h"
 #include "proto/io/ssh_keygen.h"
@@ -85,6 +86,10 @@ void judge_outcome(Revocation& out, const RevocationOrder& order, const Observer
   std::optional<CommandError> shortfall = explain_shortfall(out.outcome, out.root.root);
   if (!shortfall) return;
   const Shortfall which = out.outcome.shortfall();
+  // These two would say that the list is in force.
+  const bool is_in_force =
+      !out.outcome.holders.empty() && out.outcome.entered.size() >= order.targets;
+  if (out.failure && !is_in_force && which >= Shortfall::too_few_ledgers) return;
   const bool is_waived = (which == Shortfall::too_few_holders && order.is_renewal()) ||
                          (order.params.allows_gaps &&
                           (which == Shortfall::too_few_ledgers || which == Shortfall::in_doubt));
@@ -121,6 +126,7 @@ void write_results(Client& client, const ListRoot& root, const RevokeParams& par
   const auto newest = root.lists->lists().newest(root.record.root_id());
   out.list = newest.front()->contents;
   out.entries = entries_of(root.lists->lists(), *newest.front()).size();
+  if (!root.lists->exchange().stored()) return;  // the files would be of an older list
   if (const auto written = write_copy(*root.held, params.to); !written)
     add_failure(out, written.error(), observer);
   if (out.failure && (newest.size() > 1 || !check_fresh(out.list, now_s()))) return;
@@ -317,6 +323,8 @@ CommandError explained(const Error& failure) {
                      "again what is missing from `quorate revoke --list`")
         .value();
   }
+  if (failure.code == Code::io)
+    return command_error(failure, "make room in the home, and run the same command again").value();
   if (failure.code != Code::busy) return command_error(failure).value();
   return {Exit::too_few, "too_few_holders", failure.message,
           "run the command again; `quorate audit show` shows who asks for the other lists"};
@@ -521,7 +529,7 @@ Status ask_front_end(const std::string& url, const std::vector<SubscribedRoot>& 
 }  // namespace
 
 CommandResult<Revocation> revoke(Client& client, const RevokeParams& params) {
-  QUORATE_TRY(ListRoot root, fetch_lists(client, params.signing.root));
+  QUORATE_TRY(ListRoot root, fetch_lists(client, params.signing.root, FullHome::go_on));
   if (params.what.targets.empty() && !params.front_ends.empty())
     return renew_for_subscribers(client, root, params);
   QUORATE_TRY(NamedEntries named, entries_of(client, *root.held, params.what, root.answers));
@@ -536,7 +544,7 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
                                             const Signature& signature,
                                             const Credentials& credentials) {
   note_others(client.observer(), signature);
-  QUORATE_TRY(ListRoot root, fetch_lists(client, record.root));
+  QUORATE_TRY(ListRoot root, fetch_lists(client, record.root, FullHome::go_on));
   const revocation::KnownLists& lists = root.lists->lists();
   const attestation::Envelope envelope = envelope_of(record, statement, signature);
   QUORATE_TRY(const revocation::SignedList list, lists.verify(envelope));

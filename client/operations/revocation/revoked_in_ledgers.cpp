@@ -35,7 +35,7 @@ void LedgerLookUp::warn_once(const std::string& line) {
 }
 
 PullReport LedgerLookUp::pull(PullTime time) {
-  CommandResult<PullReport> report = pull_ledgers(client_, time);
+  CommandResult<PullReport> report = pull_ledgers(client_, PullFor::search, time);
   if (!report) {
     warn_once("no ledger was pulled: " + report.error().what);
     return {};
@@ -133,9 +133,9 @@ void LedgerLookUp::warn_of(const trust::Certificates::Remarks& remarks) {
   warn_of_each({remarks.servers.begin(), remarks.servers.end()},
                "this revokes a certificate that servers may use: ", "");
   warn_of_each(remarks.kept_servers, "this server's certificate stays valid: ", "");
-  warn_of_each(
-      remarks.former_keys, "this does not revoke the key ",
-      ", which the person had only in the past or at too few nodes: name it too if it is theirs");
+  warn_of_each(remarks.former_keys, "this does not revoke the key ",
+               ", which the person had only in the past, or which too few ledgers show in use: "
+               "name it too if it is theirs");
   for (const auto& [node, count] : remarks.refuted) {
     warn_once("WARNING: the ledger of " + node + " gives " + std::to_string(count) +
               " certificates to a revoked person, but the requests' signatures are false or "

@@ -7,6 +7,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
 #include "platform/os/this_process.h"
+#include "platform/text/display.h"
 #include "platform/text/utf8.h"
 #include "proto/ssh/armour.h"
 
@@ -155,11 +156,11 @@ CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, c
               home::read_file(file, ssh::armour_limit(ceremony::dealer_file_limit)));
   const Result<ceremony::FromDealer> dealt = ceremony::decode_from_dealer(text);
   if (!dealt)
-    return usage(file.string() + ": " + dealt.error().message,
+    return usage(display(file) + ": " + dealt.error().message,
                  "--dealt takes the file NAME.dealt that `quorate dealer` wrote");
   const ceremony::Proposal& proposal = dealt->proposal;
   if (proposal.root != root || proposal.kind != kind)
-    return usage(file.string() + " is for `quorate root " + std::string(name(proposal.kind)) + " " +
+    return usage(display(file) + " is for `quorate root " + std::string(name(proposal.kind)) + " " +
                  proposal.root + "`");
   const home::Proposals proposals(client.home());
   if (!home::is_there(proposals.path(id(proposal)))) {
@@ -168,7 +169,7 @@ CommandResult<EpochRecord> lead_dealt(Client& client, const std::string& root, c
     const bool was_brought =
         std::ranges::count(earlier, proposal, &home::Proposals::Dealt::proposal) > 0;
     if (was_brought && known && known->terms == proposal.terms) return *known;
-    return usage(file.string() + " answers no proposal that is open in this home",
+    return usage(display(file) + " answers no proposal that is open in this home",
                  "use the home that wrote " + root +
                      ".to-dealer; a ceremony that has ended needs a new dealer");
   }

@@ -14,6 +14,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
 #include "crypto/rsa/primes.h"
+#include "platform/text/display.h"
 #include "proto/ssh/ssh_key.h"
 #include "proto/statement/x509.h"
 
@@ -309,7 +310,7 @@ CommandResult<bool> end_key_file(const Observer& observer, const ImportParams& p
     return command_error({Code::io, file + " changed during the import, so it was not destroyed"},
                          "the root can sign; run the same command to read the file again");
   QUORATE_TRY(const key_file::Destroyed destroyed, key_file::destroy(params.source.file));
-  observer.warn(destroyed.file.string() + " is overwritten and removed" +
+  observer.warn(display(destroyed.file) + " is overwritten and removed" +
                 (destroyed.other_links > 0 ? "; its other hard links now hold zeros" : "") +
                 ". The key may remain in copies, backups, an agent or keyring, and old blocks of a "
                 "flash disk or a copy-on-write file system. Switch off whatever signed with it.");

@@ -13,6 +13,7 @@
 #include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/system_entropy.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/ceremony/handover.h"
 #include "proto/statement/root_id.h"
@@ -319,7 +320,7 @@ std::vector<std::string> pull_ledgers_of(const Client& client,
                          " for another year, or for ten if a certificate lasts over 366 days: "
                          "before those nodes are switched off, run `quorate audit "
                          "pull` in each home that revokes, or copy " +
-                         client.home().audit().string());
+                         display(client.home().audit()));
   return lacking;
 }
 

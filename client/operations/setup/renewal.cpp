@@ -6,6 +6,7 @@
 #include "client/operations/revocation/revoke.h"
 #include "client/operations/roots/survey.h"
 #include "client/operations/trust/propose_bundle.h"
+#include "platform/text/display.h"
 
 namespace quorate::operations {
 
@@ -13,7 +14,7 @@ CommandResult<Done> make_public_folder(const Path& folder) {
   std::error_code failed;
   std::filesystem::create_directories(folder, failed);
   if (!failed) return Done{};
-  return command_error({Code::io, "can't make " + folder.string() + ": " + failed.message()});
+  return command_error({Code::io, "can't make " + display(folder) + ": " + failed.message()});
 }
 
 CommandResult<std::uint64_t> renew_lists(Client& client, const ListRenewalParams& params) {
@@ -41,9 +42,9 @@ CommandResult<Done> prepare_timer(const ClientOptions& options, const Observer& 
   QUORATE_TRY(const home::Home home,
               home::Home::locate(options.home, home::Environment::of_process()));
   if (!home::is_there(home.identity()))
-    return usage(home.folder().string() + " is not the home of a timer yet",
+    return usage(display(home.folder()) + " is not the home of a timer yet",
                  "as that folder's owner, run `quorate join timer --timer --home " +
-                     home.folder().string() +
+                     display(home.folder()) +
                      "`, and have each operator admit its card with --group timers");
   if (nodes) QUORATE_CHECK(add_to_roster(home, {.entries = {*nodes}, .trusts_rosters = true}));
   if (!home::is_there(home.roster()))

@@ -66,6 +66,19 @@ void warn_of_missing_profiles(const Client& client, const Survey& survey,
   }
 }
 
+void warn_of_different_policies(const Client& client, const Survey& survey,
+                                const Identities& members) {
+  const auto differs = [&](const ed25519::Point& node) {
+    return survey.of(node)->policies != survey.of(members.front())->policies;
+  };
+  const auto other = std::ranges::find_if(members, differs);
+  if (other == members.end()) return;
+  client.observer().warn("warning: the policies differ at " +
+                         node_name(client.roster(), members.front()) + " and " +
+                         node_name(client.roster(), *other) +
+                         ", as after a mistyped domain; `quorate doctor` names the profiles");
+}
+
 CommandResult<Done> check_can_be_kept(const Client& client, const Survey& survey,
                                       const UsualRootsParams& params, const RootParams& wanted,
                                       const EpochRecord& record) {
@@ -248,6 +261,7 @@ CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) 
                               "creating roots needs every member: `quorate doctor` says what is "
                               "wrong; then run the same command again"));
   warn_of_missing_profiles(client, survey, wanted, members);
+  warn_of_different_policies(client, survey, members);
 
   QUORATE_TRY(const std::vector<EpochRecord> pinned, client.roots());
   std::vector<RootParams> missing;

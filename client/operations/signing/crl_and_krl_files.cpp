@@ -1,5 +1,6 @@
 #include "client/operations/signing/crl_and_krl_files.h"
 
+#include "platform/text/display.h"
 #include "proto/statement/build_krl.h"
 #include "proto/statement/revocation_list.h"
 #include "proto/statement/x509.h"
@@ -118,7 +119,7 @@ Status write_root_certificate(const home::TrustFolder& folder, const ceremony::E
   const auto read = x509::read_certificate(there);
   const bool is_own = as_certificate_of(record, there).has_value();
   if (home::is_there(file) && !is_own && !(held && read && read->key == record.public_key())) {
-    observer.warn("WARNING: " + file.string() +
+    observer.warn("WARNING: " + display(file) +
                   " holds something other than the certificate of the root " + record.root +
                   ", and is left as it is");
     return Done{};
@@ -131,7 +132,7 @@ Status write_root_certificate(const home::TrustFolder& folder, const ceremony::E
     return write_certificate_file(file, real);
   QUORATE_TRY(const x509::Certificate kept, x509::read_certificate(is_own ? own : there));
   if (there != real)
-    observer.note(file.string() + " stays a self-signed certificate, valid until " +
+    observer.note(display(file) + " stays a self-signed certificate, valid until " +
                   statement::utc(kept.validity.valid_before) +
                   ", since servers may trust it; remove it to get the root's real one there");
   return write_certificate_file(file, is_own ? own : there);
@@ -153,7 +154,7 @@ Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord
     if (crl) {
       QUORATE_CHECK(write_crl(copy.to, record, *crl));
     } else if (copy.from.has_crl(record.root)) {
-      observer.warn(copy.from.crl(record.root).string() +
+      observer.warn(display(copy.from.crl(record.root)) +
                     " is not the CRL of the newest list, and is not copied: `quorate revoke "
                     "--renew` makes a new one");
     }

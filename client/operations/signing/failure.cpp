@@ -7,6 +7,7 @@
 #include "client/rpc/asks.h"
 #include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/encoding/protocol.h"
 
@@ -138,7 +139,8 @@ void advise_upgrade(const coordinator::Report& report, CommandError& error) {
 
 bool is_anybody_not_pinned(const driver::NodeConnections& quorum) {
   return std::ranges::any_of(quorum.links(), [](const auto& link) {
-    return link->problem() && link->problem()->code == Code::not_pinned;
+    return link->problem() && link->problem()->code == Code::not_pinned &&
+           !reasons::has(link->problem()->message, reasons::unknown_client);
   });
 }
 
@@ -206,6 +208,13 @@ CommandError explain_failure(const Client& client, const ceremony::EpochRecord& 
     if (node.conduct == coordinator::Conduct::not_asked && member != nullptr)
       out.nodes.back().node = node_name(client.roster(), member->identity);
   }
+  const auto is_missing = [](const coordinator::NodeReport& node) {
+    return node.conduct != coordinator::Conduct::answered &&
+           node.conduct != coordinator::Conduct::refused &&
+           !reasons::has(node.reason, reasons::unknown_client);
+  };
+  if (out.exit == Exit::too_few && std::ranges::none_of(report.nodes, is_missing))
+    out.next = advice_on_refusals(report);
   std::string unlisted;
   for (const ceremony::Member& member : record.members.members) {
     if (client.roster().find(member.identity) != nullptr) continue;
@@ -213,16 +222,13 @@ CommandError explain_failure(const Client& client, const ceremony::EpochRecord& 
   }
   if (!unlisted.empty()) {
     out.next = (out.exit == Exit::too_few ? "" : out.next + "; also, ") +
-               "the root has members that " + client.home().roster().string() +
+               "the root has members that " + display(client.home().roster()) +
                " lacks: ask their operators for the [[node]] entries with the identities " +
                unlisted + ", and add them";
   }
   if (is_anybody_not_pinned(quorum)) {
     out.next =
-        "the identity keys do not match: send the node's operator the card that `quorate join "
-        "NAME` "
-        "prints, for `quorate-node admit` or [[client]] in node.toml, and check the node's key in "
-        "roster.toml";
+        "the identity keys do not match: compare the node's key in roster.toml with its card";
   }
   return out;
 }

@@ -10,6 +10,7 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/owned.h"
 #include "platform/os/open_file.h"
+#include "platform/text/display.h"
 
 namespace quorate::operations {
 namespace {
@@ -26,7 +27,7 @@ const EVP_MD* algorithm_of(Hashed by) {
 }
 
 Unexpected<Error> unreadable(const std::filesystem::path& path, int error) {
-  return fail(Code::io, "can't read " + (path == "-" ? "standard input" : path.string()) + ": " +
+  return fail(Code::io, "can't read " + (path == "-" ? "standard input" : display(path)) + ": " +
                             std::system_category().message(error));
 }
 

@@ -8,6 +8,7 @@
 #include "client/operations/signing/pending_request.h"
 #include "client/rpc/round.h"
 #include "crypto/base/invariant.h"
+#include "platform/text/display.h"
 #include "proto/release/lines.h"
 #include "proto/ssh/armour.h"
 #include "proto/ssh/sshsig.h"
@@ -117,7 +118,7 @@ void make_default(const Client& client, statement::Kind kind, const std::string&
       home::DefaultChange{std::string(home::root_key(statement::purpose(kind))), root}};
   if (home::change_defaults(client.home(), changes))
     client.observer().note(root + " is now the default root in " +
-                           client.home().defaults().string());
+                           display(client.home().defaults()));
 }
 
 // The daily commands ask beside their signature. The others can spare a round trip.
@@ -196,7 +197,8 @@ CommandResult<Done> check_several(const std::vector<std::string>& files,
 }
 
 CommandError about_file(const std::string& file, CommandError error) {
-  if (error.what.find(file) == std::string::npos) error.what.insert(0, file + ": ");
+  if (error.what.find(display(file)) == std::string::npos)
+    error.what.insert(0, display(file) + ": ");
   return error;
 }
 
@@ -251,7 +253,7 @@ CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochR
   }
   for (const auto& [i, refusal] : waiting) {
     client.observer().note(several.files[indexes[i]] + " needs approvals: request " +
-                           Path(refusal.file).stem().string());
+                           display(Path(refusal.file).stem()));
   }
   for (const auto& [i, refusal] : waiting) {
     conclude(indexes[i], finish_job(client, record, jobs[i],
@@ -286,13 +288,13 @@ CommandResult<Done> check_target(const Path& path, Overwrite overwrite) {
   if (path != "-" && is_regular_file(path, failed) &&
       home::read_file(path, key_file_limit).value_or("").find(" PRIVATE KEY-----") !=
           std::string::npos) {
-    return usage(path.string() + " holds a private key, and is never overwritten",
+    return usage(display(path) + " holds a private key, and is never overwritten",
                  "-o names another file");
   }
   if (path == "-" || overwrite == Overwrite::yes || !std::filesystem::exists(path, failed)) {
     return Done{};
   }
-  return usage(path.string() + " exists", "--force overwrites it, -o names another file");
+  return usage(display(path) + " exists", "--force overwrites it, -o names another file");
 }
 
 CommandResult<Done> check_is_no_input(const Path& target, std::vector<std::optional<Path>> inputs,
@@ -303,7 +305,7 @@ CommandResult<Done> check_is_no_input(const Path& target, std::vector<std::optio
     std::error_code missing;
     if (target != "-" && input &&
         std::filesystem::equivalent(target, *input == "-" ? "/dev/stdin" : *input, missing))
-      return usage(target.string() + " is an input of this command, and is never overwritten",
+      return usage(display(target) + " is an input of this command, and is never overwritten",
                    "name another file for the result, with -o or --save");
   }
   return Done{};
@@ -333,13 +335,6 @@ CommandResult<SavedRequest> save_request(SavedRequest saved, Overwrite overwrite
   if (saved.target != "-")
     QUORATE_CHECK(home::write_request(saved.target, saved.request, existing(overwrite)));
   return saved;
-}
-
-std::string shell_word(const std::string& text) {
-  if (release::is_word(text, text.size(), "._+@%/:=-")) return text;
-  std::string word = "'";
-  for (const char c : text) word += c == '\'' ? "'\\''" : std::string(1, c);
-  return word + "'";
 }
 
 struct SuccessorQuery::Asking {

@@ -48,9 +48,6 @@ struct SavedRequest {
 };
 CommandResult<SavedRequest> save_request(SavedRequest saved, Overwrite overwrite);
 
-// Quotes a file's name for a command that a message suggests, if a shell needs that.
-std::string shell_word(const std::string& text);
-
 // Whom to ask and how, whatever is asked for.
 struct RequestParams {
   std::string root = {};

@@ -10,13 +10,30 @@
 #include "client/operations/signing/id_token.h"
 #include "client/rpc/node_connections.h"
 #include "crypto/base/printable.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
+#include "proto/encoding/layout.h"
 #include "proto/encoding/protocol.h"
 #include "proto/ssh/sshsig.h"
 #include "proto/statement/x509.h"
 
 namespace quorate::operations {
 namespace {
+
+// Empty unless a node has too few people who could approve.
+std::string advice_on_approvers(const CommandError& refusal) {
+  constexpr std::string_view phrase = reasons::too_few_approvers;
+  for (const NodeOutcome& node : refusal.nodes) {
+    const std::size_t at = node.reason.find(phrase);
+    if (at == std::string::npos) continue;
+    std::string group = node.reason.substr(at + phrase.size());
+    group = group.substr(0, group.find_first_of(", "));
+    return "too few people can approve it: each operator adds one with `quorate-node admit DIR "
+           "NAME.card --group " +
+           (layout::is_name(group) ? group : "GROUP") + "`";
+  }
+  return {};
+}
 
 constexpr std::size_t target_file_limit = 8192;
 constexpr std::uint64_t minute_ms = 60'000;
@@ -122,8 +139,10 @@ class Wait {
       for (const NodeOutcome& node : refusal.nodes)
         observer.note("  " + node.node + "  " + formatted(node));
     }
-    const std::string who = summary.may_approve.empty() ? "the approvers named above"
-                                                        : enumerated(summary.may_approve, " or ");
+    if (const std::string advice = advice_on_approvers(refusal); !advice.empty())
+      observer.note("  " + advice);
+    const std::string who =
+        summary.may_approve.empty() ? "the approvers" : enumerated(summary.may_approve, " or ");
     const bool is_by_file = inboxes_.are_too_old(root);
     const std::string file = shell_word(file_.string());
     observer.note("  " + who + " can approve it with: quorate approve " + (is_by_file ? file : id));
@@ -289,12 +308,14 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
   refusal.exit = Exit::refused;
   refusal.code = "pending";
   refusal.what = "the request waits for approvals, and can be completed until " +
-                 until(statement.not_after) + "; it is kept in " + kept.string();
+                 until(statement.not_after) + "; it is kept in " + display(kept);
+  const std::string advice = advice_on_approvers(refusal);
   refusal.next =
       std::string(is_by_file ? "the nodes run an older release and pass no approvals on, so send "
                                "the file there and back: "
                              : "") +
-      "the approvers named above run `quorate approve " + id + "`, then `quorate request sign " +
+      (advice.empty() ? "the approvers named above" : advice + ". The approvers") +
+      " run `quorate approve " + id + "`, then `quorate request sign " +
       (kept == pending_file(client, request) ? id : path) + "`";
   refusal.file = kept;
   return refusal;

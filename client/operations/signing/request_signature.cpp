@@ -11,6 +11,7 @@
 #include "client/operations/signing/crl_and_krl_files.h"
 #include "client/operations/signing/failure.h"
 #include "client/operations/signing/pending_request.h"
+#include "client/operations/signing/preflight.h"
 #include "client/rpc/asks.h"
 #include "client/rpc/show_request.h"
 #include "client/rpc/signing.h"
@@ -464,12 +465,16 @@ CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& recor
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   std::optional<driver::Signing> signing;
   signing.emplace(*quorum, record);
+  std::optional<Preflight> preflight;
+  if (evidence) preflight.emplace(client, *quorum, record, statement.kind, credentials.key);
   if (evidence || before_sending) signing->fetch_commitments();
   if (evidence) {
     quorum->run_until_readable(evidence->output());
     QUORATE_CHECK(finish_evidence(*evidence, request));
   }
   if (before_sending) QUORATE_CHECK(before_sending());
+  if (preflight) QUORATE_CHECK(preflight->finish());
+  preflight.reset();
   return gather_all(client, signing, underway, std::move(to_be_signed));
 }
 

@@ -5,6 +5,7 @@
 #include "client/operations/signing/crl_and_krl_files.h"
 #include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 
 namespace quorate::operations {
 namespace {
@@ -18,7 +19,7 @@ using NotTaken = std::optional<CommandError>;
 
 NotTaken not_taken(const home::TrustFolder& folder, const std::string& what, const Error& why) {
   return rejection(std::string(name(why.code)),
-                   what + " in " + folder.folder().string() + " is not valid: " + why.message,
+                   what + " in " + display(folder.folder()) + " is not valid: " + why.message,
                    "fetch the folder again; if that does not help, ask those who publish it")
       .value();
 }
@@ -44,13 +45,13 @@ CommandResult<NotTaken> take_folder(const Observer& observer, HeldTrust& held,
   }
   if (held.chain()->links().empty()) {
     return command_error(
-        Error{Code::unknown_root, folder.folder().string() + " does not have the trust bundle " +
+        Error{Code::unknown_root, display(folder.folder()) + " does not have the trust bundle " +
                                       to_hex(held.chain()->first())},
         "check the hash with the person who gave it to you");
   }
   QUORATE_TRY(const std::optional<Envelope> list, folder.revocation_list());
   if (bundles.empty() && !list) {
-    return usage(folder.folder().string() + " has neither a trust bundle nor a revocation list",
+    return usage(display(folder.folder()) + " has neither a trust bundle nor a revocation list",
                  "--from names a folder that --to has written");
   }
   const NotTaken of_bundles = bundle_left_over(held, folder, bundles);
@@ -89,8 +90,8 @@ CommandResult<Done> check_crls_came(const HeldTrust& held, const home::TrustFold
     return rejection("stale", "the root " + record.root + " has no CRL of the newest list here",
                      "run `quorate revoke --renew --to DIR` where the folder is made, and fetch it "
                      "again; if the root has ended, remove " +
-                         from.crl(record.root).string() + " and " +
-                         from.der_crl(record.root).string());
+                         display(from.crl(record.root)) + " and " +
+                         display(from.der_crl(record.root)));
   }
   return Done{};
 }
@@ -117,7 +118,7 @@ CommandResult<std::vector<NodeHolding>> ask_for_bundle(Client& client, std::uint
 Unexpected<CommandError> split_error(const HeldTrust& held, const Error& error) {
   return rejection("split", error.message,
                    "ask the people who sign the bundles which one is right; the proof is in " +
-                       held.folder().folder().string() + "/split-1.json and split-2.json");
+                       display(held.folder().folder()) + "/split-1.json and split-2.json");
 }
 
 CommandResult<bool> take_version(Client& client, HeldTrust& held, std::uint64_t version) {
@@ -447,7 +448,7 @@ CommandResult<Done> HomeLists::check_has_newest() const {
                        " is signed, but this home could not take it: the warning above says why",
                    "if a batch is missing, start the nodes that are down, or copy its file from "
                    "the keeper's trust folder to " +
-                       held_.folder().folder().string());
+                       display(held_.folder().folder()));
 }
 
 std::uint64_t HomeLists::now_s() const { return operations::now_s(); }

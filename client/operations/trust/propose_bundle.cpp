@@ -8,6 +8,7 @@
 #include "client/rpc/asks.h"
 #include "client/rpc/node_connections.h"
 #include "crypto/base/hex.h"
+#include "platform/text/display.h"
 #include "platform/text/strings.h"
 #include "proto/io/ssh_keygen.h"
 #include "proto/ssh/key_text.h"
@@ -42,7 +43,7 @@ class PendingBundle {
 
   CommandResult<PublishedBundle> sign_and_publish(Proposer proposer) {
     const std::string version = std::to_string(contents_.version);
-    const std::string command = "`quorate trust sign " + file_.string() + "`";
+    const std::string command = "`quorate trust sign " + display(file_) + "`";
     if (CommandResult<Done> done = sign_all(); !done) {
       CommandError& error = done.error();
       if (error.next.empty() || error.exit == Exit::too_few) {
@@ -157,7 +158,7 @@ class PendingBundle {
     });
     if (is_vouched_for) return Done{};
     return usage(
-        "no bundle root that this client knows has signed " + file_.string() +
+        "no bundle root that this client knows has signed " + display(file_) +
             ", and it follows no chain of trust bundles yet",
         "check the hash with the person who made the bundle; then `quorate trust init --sha256 " +
             to_hex(statement::bundle_hash(envelope_.payload)) +

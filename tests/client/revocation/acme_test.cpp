@@ -106,7 +106,7 @@ TEST_F(AcmeAccounts, TheyAreFoundWhereLedgersHaveThePersonWhoseAccountItIs) {
 TEST_F(AcmeAccounts, OneLedgerWithTheOrderOutweighsAnotherThatLies) {
   const Ordered own = order_by(owner);
   alpha.approve(own.asked, own.as(name_of(owner)));
-  bravo.approve(own.asked, {name_of(stranger)});
+  bravo.approve(own.asked, own.as(name_of(stranger)));
   EXPECT_THAT(values(entries(person(name_of(owner)))), ElementsAre(own.asked.value()));
 }
 

@@ -24,9 +24,8 @@ class InventoryTest : public ::testing::Test {
   Listing listing(const Filter& filter = {}) {
     Inventory inventory(quorum.roots, today, earliest_end_s(filter, today),
                         {folder.path().string(), 1});
-    quorum.select_records([&](const trust::Select& select) {
-      return select_for(filter, quorum.roots, quorum.now_s, select);
-    });
+    quorum.select_records(
+        [&](const trust::Select& select) { return select_for(filter, quorum.now_s, select); });
     quorum.read_ledgers([&](const auto& ledger, const auto& one) { inventory.see(ledger, one); });
     return inventory
         .finish([&](statement::RevocationType, const std::string& value) {

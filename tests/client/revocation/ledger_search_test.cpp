@@ -27,7 +27,7 @@ TEST_F(Whose, IsSettledByAThresholdOfLedgers) {
 TEST_F(Whose, IsSettledByHerSignatureIfEnoughPoliciesGaveHerTheKey) {
   const Asked hers = ask_tls();
   alpha.approve(hers, with_key("alice", hers, alices_key));
-  bravo.approve(hers, {"bob"});
+  bravo.approve(hers, with_key("bob", hers, alices_key));
   for (Node* node : all()) node->load_people({{"bob", bobs_key}});
   EXPECT_THAT(values(search(person("alice")).certain), ElementsAre(hers.value()));
 }
@@ -230,12 +230,12 @@ TEST_F(Passes, AreThreeOnlyWhereLedgersDifferAndFindTheSameInTemporaryFiles) {
 
 class Typed : public ::testing::Test, protected Quorum {
  protected:
-  using Verdict = TypedIds::Verdict;
-  TypedIds::Checked check(const std::string& text, const std::set<statement::RootId>& open = {}) {
+  using Verdict = TypedId::Verdict;
+  TypedId check(const std::string& text, const std::set<statement::RootId>& open = {}) {
     const std::optional<Reading> serial = read_x509_serial(text, roots.x509, today).value();
     const Reading read = serial ? *serial : read_revocable(text, roots.ssh).value();
     const SearchReport report = search({{read.what}, false, false, {read.as_decimal}});
-    return TypedIds(report, roots, open).check(read);
+    return check_typed_id(read, report, open);
   }
 };
 
@@ -290,7 +290,7 @@ TEST_F(Typed, X509SerialsInDecimalOrUnderTheWrongRootAreRefusedWithTheirRightFor
   for (const std::string& text :
        {"tls:" + in_decimal(serial), "serial:tls:" + in_decimal(serial),
         "old-tls:" + in_decimal(serial), "serial:old-tls:" + to_hex(serial)}) {
-    const TypedIds::Checked checked = check(text, {point(4).bytes()});
+    const TypedId checked = check(text, {point(4).bytes()});
     EXPECT_EQ(checked.verdict, Verdict::mistyped) << text;
     EXPECT_EQ(checked.meant, one.typed());
   }

@@ -84,7 +84,7 @@ class RandomLedgers : public ::testing::TestWithParam<unsigned>, protected Quoru
 
   std::string result_of(const certs::Filter& filter) {
     certs::Inventory inventory(roots, today, earliest_end_s(filter, today));
-    select_records([&](const Select& select) { return select_for(filter, roots, today, select); });
+    select_records([&](const Select& select) { return select_for(filter, today, select); });
     read_ledgers([&](const auto& ledger, const auto& one) { inventory.see(ledger, one); });
     const auto listing = inventory.finish([](auto, const auto&) { return false; }).value();
     const certs::Selected shown = certs::select(listing.certificates, filter, today).value();

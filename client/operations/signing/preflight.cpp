@@ -1,0 +1,124 @@
+#include "client/operations/signing/preflight.h"
+
+#include <algorithm>
+
+#include "client/operations/signing/failure.h"
+#include "client/operations/signing/request_signature.h"
+#include "client/rpc/asks.h"
+#include "crypto/base/printable.h"
+#include "proto/encoding/protocol.h"
+#include "proto/statement/kinds.h"
+
+namespace quorate::operations {
+
+using coordinator::Conduct;
+
+namespace {
+
+bool are_alike(const driver::Description& one, const driver::Description& other) {
+  if (!one.details || !other.details) return true;  // it is too old for a trial
+  const details::Caller& caller = one.details->caller;
+  return caller.groups == other.details->caller.groups &&
+         caller.keys == other.details->caller.keys && one.policies == other.policies &&
+         std::ranges::equal(one.health.lists, other.health.lists, {}, &health::List::number,
+                            &health::List::number);
+}
+
+bool knows_other_members(const driver::Description& description,
+                         const ceremony::EpochRecord& root) {
+  return std::ranges::any_of(description.roots, [&](const driver::DescribedRoot& one) {
+    const ceremony::Side& side = one.record.members;
+    return is_same_root(one.record, root) && is_newer(one.record, root) &&
+           (side.members != root.members.members || side.threshold != root.members.threshold);
+  });
+}
+
+}  // namespace
+
+Preflight::Preflight(const Client& client, driver::NodeConnections& quorum,
+                     const ceremony::EpochRecord& root, statement::Kind kind,
+                     const std::optional<Path>& key)
+    : client_(client),
+      quorum_(quorum),
+      root_(root),
+      is_own_key_(!key),
+      timeout_(std::min(client.options().timeout(), driver::Milliseconds(2000))),
+      trial_{root.root_id(), static_cast<std::uint8_t>(plain_kind(kind)), {}, {}} {
+  // A trial knows only the policy, and node.toml also decides these.
+  if (is_root_certificate(kind) || kind == statement::Kind::revocation) return;
+  const Result<Path> file = client.home().requester_key(key);
+  const std::optional<ssh::PublicKey> public_key = file ? public_half(*file) : std::nullopt;
+  if (!public_key) return;
+  trial_.key = public_key->blob();
+  const driver::Round::Terms terms{timeout_, driver::WaitPolicy::first_failure, 1,
+                                   quorum.new_user()};
+  for (const driver::Question& question : driver::describe_questions(quorum)) {
+    if (root.members.find(question.link->node().identity) == nullptr) continue;
+    ++open_;
+    const auto take = [this, link = question.link](const driver::Answers& answers) {
+      --open_;
+      driver::NodeDescription one = driver::description_from(*link, answers.front());
+      if (one.description) described_.push_back(std::move(one));
+    };
+    rounds_.emplace_back(quorum, std::vector{question}, terms, take);
+  }
+}
+
+std::size_t Preflight::try_key() {
+  std::vector<nodes::Node> asked;
+  for (const auto& [node, description] : described_) {
+    // An older node would close the connection.
+    if (tried_.emplace(node.identity, Done{}).second &&
+        description->features.contains(layout::trials_feature))
+      asked.push_back({node.name, node.identity});
+  }
+  const std::vector<Status> results =
+      driver::ConnectedNodes(quorum_, timeout_).try_out(asked, trial_);
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    if (results[i]) continue;
+    const Code code = results[i].error().code;
+    // A node also says `key_unknown` of somebody else's key, for which it would sign.
+    if (code == Code::requester_not_allowed || code == Code::revoked ||
+        (code == Code::key_unknown && is_own_key_))
+      tried_.at(asked[i].identity) = results[i];
+  }
+  return static_cast<std::size_t>(
+      std::ranges::count_if(tried_, [](const auto& one) { return one.second.has_value(); }));
+}
+
+coordinator::NodeReport Preflight::report_of(const ceremony::Member& member) const {
+  const std::string name = node_name(client_.roster(), member.identity);
+  const driver::Link* const link = quorum_.find(member.identity);
+  if (link == nullptr) return {member.index, name, Conduct::not_asked, 0, "", {}};
+  if (const auto tried = tried_.find(member.identity); tried != tried_.end() && !tried->second) {
+    const Error& why = tried->second.error();
+    return {member.index, name, Conduct::refused, number(why.code), why.message, {}};
+  }
+  if (const std::optional<Error>& problem = link->problem())
+    return {member.index, name, Conduct::unreachable, 0, printable(problem->message), {}};
+  return {member.index, name, Conduct::answered, 0, "", {}};
+}
+
+CommandResult<Done> Preflight::finish() {
+  const std::size_t threshold = root_.members.threshold;
+  quorum_.run_until([&] { return open_ == 0 || described_.size() >= threshold; });
+  const auto is_like_first = [&](const driver::NodeDescription& one) {
+    return are_alike(*one.description, *described_.front().description);
+  };
+  if (std::ranges::all_of(described_, is_like_first) || try_key() >= threshold) return Done{};
+  quorum_.run_until([&] { return open_ == 0; });
+  const auto is_ahead = [&](const driver::NodeDescription& one) {
+    return knows_other_members(*one.description, root_);
+  };
+  if (try_key() == 0 || std::ranges::any_of(described_, is_ahead)) return Done{};
+  coordinator::Report report{coordinator::Outcome::too_few_nodes, root_.members.threshold, {}, 0};
+  std::map<Conduct, std::size_t> count;
+  for (const ceremony::Member& member : root_.members.members)
+    ++count[report.nodes.emplace_back(report_of(member)).conduct];
+  if (count[Conduct::refused] == 0 || count[Conduct::answered] >= threshold) return Done{};
+  if (count[Conduct::answered] + count[Conduct::unreachable] < threshold)
+    report.outcome = coordinator::Outcome::refused;
+  return Unexpected(explain_failure(client_, root_, quorum_, report));
+}
+
+}  // namespace quorate::operations
