@@ -7,13 +7,13 @@ quorate_program(quorate-stolen-share SOURCES stolen_share.cpp
   LINK quorate::node_server quorate::node_custody_pkcs11 sodium)
 
 # Preloaded into programs that may not be built as this one is.
-foreach(shim crash_points moved_clock)
+foreach(shim bad_disk crash_points moved_clock)
   add_library(quorate_${shim} MODULE ${shim}.cpp)
   target_compile_options(quorate_${shim} PRIVATE -fno-sanitize=all -U_FORTIFY_SOURCE)
   target_link_options(quorate_${shim} PRIVATE -fno-sanitize=all)
   target_link_libraries(quorate_${shim} PRIVATE quorate_warnings ${CMAKE_DL_LIBS})
 endforeach()
-add_dependencies(test_programs quorate-load quorate-stolen-share quorate_crash_points quorate_moved_clock)
+add_dependencies(test_programs quorate-load quorate-stolen-share quorate_bad_disk quorate_crash_points quorate_moved_clock)
 
 function(quorate_lifecycle_test name)
   add_test(NAME lifecycle_${name}_test

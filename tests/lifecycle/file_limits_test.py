@@ -363,7 +363,7 @@ class Commands(unittest.TestCase):
                     ended = measured(row.line)
                     runs.append(ended)
                     self.is_sound(ended)
-                    self.assertIn(ended.exit, (1, 2), ended.said)
+                    self.assertIn(ended.exit, (2,) if file == "huge" else (1, 2), ended.said)
                     if file == "huge" or file in TOML:
                         self.assertIn(row.name or os.path.basename(row.at), ended.said)
                         self.assertRegex(ended.said, A_SIZE if file == "huge" else "at most 16 (parts|levels)")

@@ -13,9 +13,13 @@ import re
 import shlex
 import shutil
 import signal
+import sqlite3
 import subprocess
 import tempfile
 import time
+
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from acme_client import Client, b64, sha256
 from name_server import Resolver, Zone
@@ -23,6 +27,7 @@ from namespace import is_listening, wait_for
 from policy_text import PEOPLE, profile
 from ports import reserve_port
 from provider import Provider
+from saved_request import put_certificate_for_key
 from stock_servers import Postgres, url_of
 
 ADMINS = ("alice", "adam")
@@ -59,6 +64,7 @@ class Deployment(contextlib.ExitStack):
         self.nodes, self.members, self.homes = [], [], []
         self.list_roots, self.user_roots, self.tls_roots = ["revocations"], ["ssh-users"], ["tls"]
         self.postgres, self.archiving = None, set()
+        self.bad_disks = set()  # the places that have tests/lifecycle/bad_disk.cpp
 
     def now(self):
         return int(time.time()) + self.ahead_s
@@ -68,9 +74,11 @@ class Deployment(contextlib.ExitStack):
 
     def environment(self, place):
         programs = self.programs.get(place) or self.programs.get(None) or self.build
+        shims = ["moved_clock"] + ["bad_disk"] * (place in self.bad_disks)
         return {name: value for name, value in os.environ.items() if name.endswith(("SAN_OPTIONS", "SYMBOLIZER_PATH"))} | {
             "PATH": f"{programs}:{os.environ['PATH']}", "HOME": str(self.folder / place), "TMPDIR": str(self.folder),
-            "LD_PRELOAD": str(self.shim("moved_clock")), "QUORATE_TEST_CLOCK": str(self.folder / "clock")}
+            "LD_PRELOAD": " ".join(str(self.shim(name)) for name in shims), "QUORATE_TEST_CLOCK": str(self.folder / "clock"),
+            "QUORATE_TEST_DISK": str(self.folder.resolve() / place)}
 
     def attempt(self, place, line, killed_at=None):
         """`killed_at` is the number of a crash point: tests/lifecycle/crash_points.cpp."""
@@ -134,6 +142,15 @@ class Deployment(contextlib.ExitStack):
         program = "quorate-node run --small-segments" if is_small else "quorate-node run"
         self.serve(node, f"{program} {node} {options}", lambda: "listening on" in self.log(node))
 
+    def start_if_it_can(self, node):
+        """A node that meets a damaged page while it starts ends with 2."""
+        try:
+            self.start(node)
+        except Broken:
+            if self.running[node].poll() != 2:
+                raise
+            del self.running[node]
+
     def kill(self, *names):
         for name in names:
             self.typed.append(f"{name}$ kill -9 %1")
@@ -157,6 +174,34 @@ class Deployment(contextlib.ExitStack):
             self.typed.append(f"# all clocks move by {(ahead_s - self.ahead_s) // DAY_S} days")
             self.ahead_s = ahead_s
             (self.folder / "clock").write_text(str(ahead_s))
+
+    # Bad luck.
+
+    @contextlib.contextmanager
+    def full_disk(self, place):
+        with self.stopped(place):
+            self.bad_disks.add(place)
+        self.run(place, f"touch {place}.full")
+        try:
+            yield
+        finally:
+            self.run(place, f"rm {place}.full")
+
+    def zero_page(self, node, table):
+        """The table's last, in a stopped node. Returns a function that puts it back."""
+        file = self.folder / node / "node.db"
+        with contextlib.closing(sqlite3.connect(file)) as database:
+            offset, size = database.execute("SELECT pgoffset, pgsize FROM dbstat WHERE name = ? AND pagetype = 'leaf'"
+                                            " ORDER BY path DESC", (table,)).fetchone()
+
+        def swap(page):
+            self.typed.append(f"# {node}/node.db: the last page of `{table}` is {'put back' if any(page) else 'zeroed'}")
+            with file.open("r+b") as opened:
+                before = os.pread(opened.fileno(), size, offset)
+                os.pwrite(opened.fileno(), page, offset)
+            return before
+        sound = swap(bytes(size))
+        return lambda: swap(sound)
 
     # Nodes.
 
@@ -260,6 +305,31 @@ class Deployment(contextlib.ExitStack):
         self.homes.append(home)
         self.at_nodes(f"quorate-node admit DIR {home}.card {rights} --yes")
 
+    def add_staff(self, numbers):
+        """People who never ask for anything. The nodes have yet to reload."""
+        for number in numbers:
+            key = Ed25519PrivateKey.generate().public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH).decode()
+            for node in self.nodes:
+                (self.folder / node / f"people.d/staff{number}.toml").write_text(f'keys = ["{key}"]\ngroups = ["engineers"]\n')
+        self.typed.append(f"# people.d gets staff{numbers[0]} to staff{numbers[-1]}")
+
+    def ask_behind_certificate(self, home, options, file):
+        """For a new key. The request's signature has a certificate of another CA in the place of the home's key."""
+        name = f"request{len(self.typed)}"
+        saved = self.attempt(home, f"ssh-keygen -q -t ed25519 -N '' -f {name} && cp ~/.ssh/id_ed25519.pub {name}-own.pub &&"
+                                   f" ssh-keygen -q -s {name} -I x {name}-own.pub && quorate ssh-cert {name}.pub {options} --save {name}.req")
+        if saved.returncode:
+            return saved
+        self.typed.append(f"# {name}-own-cert.pub goes into the signature of {name}.req")
+        put_certificate_for_key(self.folder / f"{name}.req", self.folder / f"{name}-own-cert.pub")
+        return self.attempt(home, f"quorate request sign {name}.req -o {file}")
+
+    def mistype_subject(self, name, subject):
+        """The operators take it back at once."""
+        self.give_subject(name, subject)
+        self.at_nodes(f"sed -i 1d DIR/people.d/{name}.toml")
+        self.reload()
+
     def give(self, name, setting):
         self.at_nodes(f"sed -i '1i {setting}' DIR/people.d/{name}.toml")
         self.reload()
@@ -267,11 +337,12 @@ class Deployment(contextlib.ExitStack):
     def give_subject(self, name, subject):
         self.give(name, f'oidc = [{{ issuer = "login", subject = "{subject}" }}]')
 
-    def log_in(self, subject, address, file):
-        """From a computer that no node knows, with a new key."""
+    def log_in(self, subject, address, file, quirks=""):
+        """From a computer that no node knows, with a new key. provider.py has the quirks."""
         home = f"guest{len(self.typed)}"
         (self.folder / home).mkdir()
-        return self.attempt(home, f"WHO='sub={subject}&email={address}' BROWSER=./browser quorate login --roster acme-public/roster.toml"
+        return self.attempt(home, f"WHO='sub={subject}&email={address}{quirks}' BROWSER=./browser quorate login"
+                                  " --roster acme-public/roster.toml"
                                   f" --ca-file provider.pem --port {self.login_port} --user {address.split('@')[0]}"
                                   f" && cp ~/.ssh/id_ed25519-cert.pub {file}")
 
@@ -318,7 +389,7 @@ class Deployment(contextlib.ExitStack):
     def deploy(self):
         self.run("provider", "openssl req -x509 -newkey ed25519 -nodes -keyout provider.key -out provider.pem -days 999"
                              " -subj /CN=provider -addext subjectAltName=IP:127.0.0.1")
-        provider = self.enter_context(Provider(self.folder / "provider.pem", self.folder / "provider.key", self.now))
+        provider = self.provider = self.enter_context(Provider(self.folder / "provider.pem", self.folder / "provider.key", self.now))
         (self.folder / "browser").write_text('#!/bin/sh\nexec curl -sfL --cacert provider.pem "$1&$WHO"\n')
         (self.folder / "browser").chmod(0o755)
         self.zone, self.login_port, front = Zone(), reserve_port(), f"127.0.0.1:{reserve_port()}"

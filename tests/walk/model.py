@@ -26,6 +26,7 @@ class State(enum.IntEnum):
 class Revocable:
     name: str
     state: State = State.GOOD
+    mistyped: set = dataclasses.field(default_factory=set, kw_only=True)  # others' subjects that a policy once gave to it
 
     def __str__(self):
         return self.name

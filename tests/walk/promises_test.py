@@ -15,54 +15,12 @@ import unittest
 sys.path += [str(pathlib.Path(__file__).parents[1] / folder) for folder in ("acme", "lifecycle", "replicas", "guides")]
 
 from acme_client import Key, Problem  # noqa: E402
+from case import BIN, DANA, Case  # noqa: E402
 from deployment import DAY_S, Deployment, said  # noqa: E402
 from earlier_release import unpack_programs  # noqa: E402
 from ports import reserve_port  # noqa: E402
-from terminal import Terminal  # noqa: E402
 
-BIN = sys.argv.pop(1)
 JUMP = "quorate root create jump --purpose ssh-user-ca --algorithm ed25519 --threshold 2 --members charlie,delta,echo"
-DANA = "00u1", "dana@corp.example"
-
-
-class Case(unittest.TestCase):
-    def setUp(self):
-        self.d = self.enterContext(Deployment(BIN)).deploy()
-
-    def ends(self, code, place, line):
-        done = self.d.attempt(place, line)
-        self.assertEqual(done.returncode, code, said(done))
-        return done.stdout + done.stderr
-
-    def alice(self, words, code=0):
-        return self.ends(code, "alice", f"quorate {words}")
-
-    def hire(self, name):
-        self.d.join(name)
-        self.d.run(name, f"quorate ssh-cert -o {name}-cert.pub")
-
-    def logs_in(self, subject, address, file="login-cert.pub"):
-        done = self.d.log_in(subject, address, file)
-        self.assertTrue(done.returncode == 0 or "revoked" in done.stderr, said(done))
-        return done.returncode == 0
-
-    def listed(self, *files, home="timer"):
-        self.d.run(home, self.d.renewal(home))
-        return [file for file in files if self.d.is_listed(file, home)]
-
-    def entries(self):
-        return {entry["value"] for entry in json.loads(self.d.run("adam", "quorate revoke --list --json"))["entries"]}
-
-    def edit_policies(self, script):
-        self.d.at_nodes(f"sed -i '{script}' DIR/policy.toml")
-        self.d.reload()
-
-    def is_red(self, home, words):
-        for command in ("status", "doctor"):
-            self.assertIn(words, self.ends(1, home, f"quorate {command}"))
-
-    def at_terminal(self, line):
-        return Terminal(line.split(), line, cwd=self.d.folder, env=self.d.environment("alice")).finish()
 
 
 class OnePerson(Case):
@@ -177,7 +135,8 @@ class OnePerson(Case):
         self.assertTrue(self.logs_in(*DANA))
         self.d.run("alpha", """sed -i '1i oidc = [{ issuer = "login", subject = "00u1" }]' alpha/people.d/bob.toml""")
         self.d.reload()
-        self.alice("revoke bob")
+        self.assertIn("login:00u1", self.alice("revoke bob", 1))
+        self.alice("revoke bob --except login:00u1")
         self.assertFalse(self.listed("login-cert.pub"))
 
     def test_a_subject_does_not_make_a_card_name_its_profile(self):
@@ -355,9 +314,6 @@ class Green(Case):
 
 
 class Ledgers(Case):
-    def verify(self, code):
-        return self.alice("audit pull && quorate audit verify", code)
-
     def test_a_disputed_certificate_fails_the_audit_until_it_is_revoked_or_over(self):
         self.d.run("alpha", """sed -i 's/"deploy"/&, "root"/' alpha/policy.toml && quorate-node reload alpha""")
 

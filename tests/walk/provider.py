@@ -1,4 +1,6 @@
-"""An identity provider. It believes whatever the browser adds to the link: `&sub=...&email=...`. Its Habits imitate a product."""
+"""An identity provider. It believes whatever the browser adds to the link: `&sub=...&email=...`. Its Habits imitate a product.
+
+The link may also have `typ` and `jku` for the token's header, and `azp` and a comma-separated `aud` for its claims."""
 
 import base64
 import dataclasses
@@ -73,7 +75,9 @@ class Pages(http.server.BaseHTTPRequestHandler):
             return self.refuse("invalid_grant", "PKCE")
         claims = {"iss": provider.url, "aud": "quorate", "exp": now + 600, "sub": asked["sub"], "nonce": asked["nonce"]}
         claims |= dict.fromkeys(("iat", "nbf") if habits.backdating_s else ("iat",), now - habits.backdating_s)
-        signed = provider.key.jws(claims | habits.claims(asked["email"], asked["scope"].split()), kid="one")
+        claims |= {name: asked[name].split(",") if "," in asked[name] else asked[name] for name in ("aud", "azp") if name in asked}
+        header = {name: asked[name] for name in ("typ", "jku") if name in asked}
+        signed = provider.key.jws(claims | habits.claims(asked["email"], asked["scope"].split()), kid="one", **header)
         self.answer({"id_token": ".".join(signed.values())})
 
 

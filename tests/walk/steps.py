@@ -37,7 +37,7 @@ class Life:
         self.d, self.found, self.model = deployment, found, Model()
         self.draw = ""
         self.new_nodes = ["delta", "echo", "foxtrot", "golf", "hotel", "india"]
-        self.has_jump = False
+        self.has_jump, self.staff = False, 0
         self.ordered = {}  # what the ACME client got, by file
         self.retired, self.on_postgres = set(), set()
         self.restored = None  # the node that has run on an old copy. It counts as corrupt, so no other may be absent
@@ -71,9 +71,12 @@ class Life:
         need(self.are_all_up() and not self.restored)
         return self.pick(ADMINS)
 
-    def keep_list(self, home, line, what):
+    def keep_list(self, home, line, what, mistyped=()):
         """A revocation or renewal. If it fails with good reason, the operators follow its advice."""
         done = self.d.attempt(home, line)
+        if done.returncode and (doubted := [name for name in sorted(mistyped) if name in done.stderr]):
+            line += "".join(f" --except {name}" for name in doubted)
+            done = self.d.attempt(home, line)
         if done.returncode and self.d.is_green(home):
             self.found(Broken(3, f"all is green, and {what} fails", said(done)))
         if done.returncode and "too few members hold" in done.stderr:
@@ -127,6 +130,13 @@ class Life:
         file = self.new_file(person, "-cert.pub")
         self.ask(person, "the root jump" if root == "jump" else "ssh-cert", f"quorate ssh-cert {options}-o {file}", file)
 
+    @step(2)
+    def ask_behind_certificate(self):
+        person = self.employee()
+        file = self.new_file(person, "-cert.pub")
+        done = self.d.ask_behind_certificate(person.laptop.name, f"--root {self.d.user_roots[-1]}", file)
+        self.judge_request(person, person.laptop, "a certificate as the key", said(done) if done.returncode else "", file)
+
     @step(3)
     def tls_certificate(self, person=None):
         person = person or self.employee()
@@ -146,7 +156,8 @@ class Life:
     def log_in(self, person=None):
         person = person or self.somebody()
         file = self.new_file(person, "-cert.pub")
-        done = self.d.log_in(person.subject, person.address, file)
+        quirks = "" if self.d.programs else self.pick(["", "&typ=application/jwt&jku=keys", "&aud=quorate,mail&azp=quorate"])
+        done = self.d.log_in(person.subject, self.pick([person.address, f"{person}@Corp.Example"]), file, quirks)
         person.has_logged_in |= done.returncode == 0
         self.judge_request(person, None, "login", said(done) if done.returncode else "", file)
 
@@ -180,6 +191,20 @@ class Life:
         self.d.give_subject(person.name, person.subject)
         person.has_listed_subject = True
 
+    @step(1)
+    def mistype_subject(self):
+        person = self.somebody(lambda one: one.is_admitted and not one.has_listed_subject and one.state == State.GOOD)
+        other = self.somebody(lambda one: one is not person and not one.has_listed_subject)
+        self.d.mistype_subject(person.name, other.subject)
+        person.mistyped.add(f"login:{other.subject}")
+
+    @step(1)
+    def company_grows(self):
+        """The ledgers then have the people in several parts."""
+        self.d.add_staff(range(self.staff, self.staff + 80))
+        self.staff += 80
+        self.d.reload()
+
     @step(2)
     def list_account(self):
         person = self.somebody(lambda one: one.is_admitted and not one.account.is_listed and one.state == one.account.state == State.GOOD)
@@ -205,7 +230,7 @@ class Life:
     # Revocations.
 
     def revoke(self, what, words):
-        is_done = self.keep_list(self.pick(ADMINS), f"quorate revoke {words}", "a revocation")
+        is_done = self.keep_list(self.pick(ADMINS), f"quorate revoke {words}", "a revocation", what.mistyped)
         self.model.revoke(what, State.REVOKED if is_done else State.UNSURE)
 
     @step(4)
@@ -439,6 +464,60 @@ class Life:
                 any(one["kind"] != "too_few_ledgers" for one in json.loads(done.stdout)["findings"]):
             raise Broken(4, "`audit verify` accuses honest nodes", said(done))
 
+    @step(1)
+    def settle(self):
+        """No certificate that somebody got may be revoked by this."""
+        admin = self.for_ceremony()
+        need(not self.d.programs)
+        self.d.attempt(admin, "quorate audit pull")
+        if self.keep_list(admin, "quorate audit settle --reason 'a request failed'", "settling"):
+            self.d.run(admin, "quorate audit verify")
+        self.deliver_lists(admin)
+
+    # Bad luck.
+
+    @step(1)
+    def revoke_from_full_home(self):
+        admin, person = self.for_ceremony(), self.employee()
+        self.d.attempt(admin, "quorate root list")
+        with self.d.full_disk(admin):
+            done = self.d.attempt(admin, f"quorate revoke {person.name}")
+        self.model.revoke(person, State.UNSURE if done.returncode else State.REVOKED)
+        if "is in force" in done.stderr and self.d.attempt(person.laptop.name, "quorate ssh-cert -o late-cert.pub").returncode == 0:
+            raise Broken(1, "a list is said to be in force, and is not", said(done))
+        self.revoke_person(person)
+
+    def go_on_beside(self, node, admin):
+        """That node's disk is full or damaged."""
+        other = self.pick(one for one in self.d.members if one != node)
+        tried = self.d.attempt(admin, f"quorate ssh-cert --root {self.d.user_roots[-1]} --nodes {node},{other} --timeout 2")
+        if "ledger_unavailable" in tried.stderr and self.d.attempt(admin, "quorate doctor").returncode == 0:
+            raise Broken(3, "all is green, and a node can't write", said(tried))
+        person = self.employee()
+        self.ssh_certificate(person)
+        self.revoke_person(person)
+
+    @step(1)
+    def fill_disk_of_node(self):
+        admin, node = self.for_ceremony(), self.pick(set(self.d.members) - self.on_postgres)
+        need("delta" in self.new_nodes and self.employee())
+        with self.d.full_disk(node):
+            self.go_on_beside(node, admin)
+
+    @step(1)
+    def damage_page(self):
+        admin, node = self.for_ceremony(), self.pick(set(self.d.members) - self.on_postgres)
+        need("delta" in self.new_nodes and self.employee())
+        self.d.kill(node)
+        put_back = self.d.zero_page(node, "text")
+        try:
+            self.d.start_if_it_can(node)
+            self.go_on_beside(node, admin)
+        finally:
+            self.d.kill(*{node} & set(self.d.running))
+            put_back()
+            self.d.start(node)
+
     @step(3)
     def revoke_with_stale_index(self):
         """The index of the ledgers is from before the person's last certificate, or is damaged, or its making was killed."""
@@ -453,7 +532,7 @@ class Life:
             place = self.pick(range(1000, 4000, 100))
             self.d.attempt(admin, f"for file in {index}/*/*; do dd if=/dev/zero of=$file bs=1 seek={place} count=999 conv=notrunc; done")
         self.d.run(admin, "rm -rf old-index")
-        is_done = self.keep_list(admin, f"quorate revoke {person.name}", "a revocation")
+        is_done = self.keep_list(admin, f"quorate revoke {person.name}", "a revocation", person.mistyped)
         self.model.revoke(person, State.REVOKED if is_done else State.UNSURE)
         self.deliver_lists(admin)
 
