@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
 #include "crypto/base/system_entropy.h"
 #include "node/cli/change.h"
 #include "node/cli/commands.h"
@@ -88,6 +89,12 @@ Result<int> verify_ledger(const Arguments& arguments) {
     return fail(whole.error().code,
                 whole.error().message +
                     (may_pass ? " (if a replica has erased texts meanwhile, run this again)" : ""));
+  }
+  if (store::Database& database = opened.store->database(); database.server() == nullptr) {
+    // No hash covers the other tables, and a node signs nothing without them either.
+    QUORATE_TRY(const auto pages, database.value_or<std::string>("", "PRAGMA quick_check(1)"));
+    if (pages != "ok")
+      return fail(Code::io, "the ledger is whole, but node.db is damaged: " + printable(pages));
   }
   QUORATE_TRY(const ledger::Tree tree, ledger->tree());
   const std::string root = to_hex(tree.root);

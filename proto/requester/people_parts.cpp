@@ -126,7 +126,7 @@ PeopleChange plan_change(const std::string& whole, std::span<const std::string> 
   if (whole.size() <= size) return {{whole}, {0}};
   std::vector<StoredPart> stored = read_parts(in_force);
   std::vector<json> bodies;
-  Entries entries = take_entries(bodies.emplace_back(json::parse(whole)));
+  Entries entries = take_entries(bodies.emplace_back(json::parse(unless_too_deep(whole))));
   for (std::size_t i = 1; i < stored.size(); ++i)
     bodies.push_back(updated_part(stored[i].body, entries, 2 * size));
   place_entries(std::move(entries), bodies, size);

@@ -53,7 +53,7 @@ class Operators(Case):
 
     def test_replacing_a_node_is_one_change_however_roots_number_their_members(self):
         self.alice("root create jump --purpose ssh-user-ca --threshold 2 --members charlie,bravo,alpha")
-        dealt = self.d.with_consent("alice", "quorate root deal rsa --algorithm rsa-2048 --threshold 2"
+        dealt = self.d.with_consent("alice", "quorate root deal rsa --purpose x509-ca --algorithm rsa-2048 --threshold 2"
                                              " --members alpha,bravo,charlie --subject CN=rsa --scope corp.example")
         self.assertEqual(dealt.returncode, 0, dealt.stderr)
         self.d.add_node("delta")

@@ -106,6 +106,12 @@ class Disks(Case):
         self.d.bad_disks.add("alice")
         self.ends(3, "alice", f"exec 9>>{AUDIT}/.alpha.lock && flock 9 && quorate audit pull --timeout 1 9>&-")
 
+    def test_a_damaged_cache_stops_no_node(self):
+        self.alice("ssh-cert --nodes alpha,bravo")
+        with self.d.stopped("alpha"):
+            self.d.zero_page("alpha", "live_pack")
+        self.alice("ssh-cert --nodes alpha,bravo && quorate doctor")
+
     def test_a_damaged_page_shows_everywhere(self):
         web = f"127.0.0.1:{reserve_port()}"
         self.d.append("alpha", "alpha/node.toml", f'[web]\nlisten = "{web}"')

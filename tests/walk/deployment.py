@@ -310,14 +310,16 @@ class Deployment(contextlib.ExitStack):
         for number in numbers:
             key = Ed25519PrivateKey.generate().public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH).decode()
             for node in self.nodes:
-                (self.folder / node / f"people.d/staff{number}.toml").write_text(f'keys = ["{key}"]\ngroups = ["engineers"]\n')
+                (self.folder / node / f"people.d/staff{number}.toml").write_text(
+                    f'version = 1\nname = "staff{number}"\nkeys = ["{key}"]\ngroups = ["engineers"]\n')
         self.typed.append(f"# people.d gets staff{numbers[0]} to staff{numbers[-1]}")
 
     def ask_behind_certificate(self, home, options, file):
         """For a new key. The request's signature has a certificate of another CA in the place of the home's key."""
         name = f"request{len(self.typed)}"
         saved = self.attempt(home, f"ssh-keygen -q -t ed25519 -N '' -f {name} && cp ~/.ssh/id_ed25519.pub {name}-own.pub &&"
-                                   f" ssh-keygen -q -s {name} -I x {name}-own.pub && quorate ssh-cert {name}.pub {options} --save {name}.req")
+                                   f" ssh-keygen -q -s {name} -I x {name}-own.pub &&"
+                                   f" quorate ssh-cert {name}.pub {options} --save {name}.req")
         if saved.returncode:
             return saved
         self.typed.append(f"# {name}-own-cert.pub goes into the signature of {name}.req")
