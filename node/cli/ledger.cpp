@@ -91,10 +91,12 @@ Result<int> verify_ledger(const Arguments& arguments) {
                     (may_pass ? " (if a replica has erased texts meanwhile, run this again)" : ""));
   }
   if (store::Database& database = opened.store->database(); database.server() == nullptr) {
-    // No hash covers the other tables, and a node signs nothing without them either.
-    QUORATE_TRY(const auto pages, database.value_or<std::string>("", "PRAGMA quick_check(1)"));
-    if (pages != "ok")
-      return fail(Code::io, "the ledger is whole, but node.db is damaged: " + printable(pages));
+    // No hash covers the other tables, and a node needs all of them but the packs.
+    constexpr const char* find_damage =
+        "SELECT name FROM sqlite_master, pragma_quick_check(name) WHERE type = 'table'"
+        " AND name NOT IN ('live_new', 'live_pack') AND quick_check <> 'ok' LIMIT 1";
+    QUORATE_TRY(const auto table, database.value<std::string>(find_damage));
+    if (table) return fail(Code::io, "node.db is damaged in its table " + printable(*table));
   }
   QUORATE_TRY(const ledger::Tree tree, ledger->tree());
   const std::string root = to_hex(tree.root);

@@ -108,12 +108,13 @@ Status Core::begin_serving(const Now& now, ClockWord word) {
   QUORATE_CHECK(cards_.load());
   QUORATE_TRY(store::Transaction transaction, store_.begin());
   QUORATE_CHECK(migration::upgrade(store_, found.size, std::min(latest, now.wall_ms)));
-  QUORATE_CHECK(store_.verdicts().serials().load());
   QUORATE_CHECK(maintenance_.begin(moment));
   // They would not refill until the clock is where it wrongly was.
   if (is_vouched) QUORATE_CHECK(store_.buckets().forget_used(now.wall_ms + 1));
   QUORATE_CHECK(record_start(now));
   QUORATE_CHECK(transaction.commit());
+  // Afterwards, because SQLite writes nothing more in a transaction that has met a damaged page.
+  QUORATE_CHECK(store_.verdicts().serials().load());
   update_packs();
   if (auto warning = maintenance_.warning_of_lowering()) alarms_.push_back(*std::move(warning));
   if (is_vouched && found.size > 0) {

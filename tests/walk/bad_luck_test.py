@@ -3,9 +3,11 @@
     bad_luck_test.py BIN [what unittest takes]
 """
 
+import contextlib
 import json
 import os
 import pathlib
+import sqlite3
 import sys
 import unittest
 
@@ -108,9 +110,17 @@ class Disks(Case):
 
     def test_a_damaged_cache_stops_no_node(self):
         self.alice("ssh-cert --nodes alpha,bravo")
-        with self.d.stopped("alpha"):
-            self.d.zero_page("alpha", "live_pack")
+        with self.d.stopped("alpha"), contextlib.closing(sqlite3.connect(self.d.folder / "alpha/node.db")) as database, database:
+            found = database.execute("SELECT * FROM live")
+            row = dict(zip((column[0] for column in found.description), found.fetchone()))
+            database.executemany(f"INSERT INTO live VALUES (:{', :'.join(row)})",
+                                 (row | {"serial": 2**50 + number, "leaf": 10**9 + number} for number in range(70_000)))
+        self.d.kill("alpha")
+        self.d.zero_page("alpha", "live_pack")
+        self.d.start("alpha")
         self.alice("ssh-cert --nodes alpha,bravo && quorate doctor")
+        self.d.kill("alpha")
+        self.d.run("alpha", "quorate-node ledger verify alpha")
 
     def test_a_damaged_page_shows_everywhere(self):
         web = f"127.0.0.1:{reserve_port()}"
