@@ -52,7 +52,7 @@ TEST(Validity, RefusesWhatMeansNothingOrSomethingElseElsewhere) {
                            "-2h:-1h",
                            "+99999999999999999999h",
                            "+9999999999w",
-                           "+1.5h",
+                           "+1.5s",
                            " +8h"}) {
     const Result<Validity> parsed = parse_validity(text, now);
     ASSERT_FALSE(parsed.has_value()) << text;

@@ -93,7 +93,7 @@ TEST(AcmeRules, OrdersAndOtherRequestsNeverShareAProfile) {
   // alice is in the groups of both.
   EXPECT_EQ(code(judge_order(policy, {.way = Way::direct})), Code::requester_not_allowed);
   EXPECT_EQ(judge_order(policy, {.way = Way::direct, .profile = ""}).profile_name, "plain");
-  EXPECT_THAT(warnings(policy), Not(Contains(HasSubstr("must always name"))));
+  EXPECT_THAT(added_warnings(policy), Not(Contains(HasSubstr("must always name"))));
   EXPECT_EQ(policy.acme_rules("tls", "plain"), nullptr);
   EXPECT_EQ(policy.acme_rules("files", "acme"), nullptr);
 }
@@ -111,7 +111,8 @@ TEST(AcmeRules, AListedAccountIsItsPerson) {
 TEST(AcmeRules, GroupsWithoutAnAccountGiveAWarningAndNoCertificate) {
   const Policy policy =
       load(replaced(acme_file("accounts = 'listed'"), "['servers']", "['engineers']"));
-  EXPECT_THAT(warnings(policy), Contains(HasSubstr("nobody in engineers has an `acme` account")));
+  EXPECT_THAT(added_warnings(policy),
+              Contains(HasSubstr("nobody in engineers has an `acme` account")));
   EXPECT_EQ(code(judge_order(policy, {.thumb = web_thumb})), Code::requester_not_allowed);
 }
 
@@ -195,15 +196,15 @@ TEST(AcmeRules, TheDescriptionSaysWhoMustProveWhat) {
 }
 
 TEST(AcmeRules, WarnsOfAnyAccountOfManyViewsAndOfARootThatSignsForClients) {
-  EXPECT_THAT(warnings(load(acme_file("accounts = 'listed', views = 2"))), IsEmpty());
-  EXPECT_THAT(warnings(load(acme_file("accounts = 'listed', views = 3"))),
+  EXPECT_THAT(added_warnings(load(acme_file("accounts = 'listed', views = 2"))), IsEmpty());
+  EXPECT_THAT(added_warnings(load(acme_file("accounts = 'listed', views = 3"))),
               ElementsAre(HasSubstr("above the threshold")));
   const std::string any = acme_file("accounts = 'any'");
-  EXPECT_THAT(warnings(load(any)), ElementsAre(HasSubstr("takes any ACME account")));
+  EXPECT_THAT(added_warnings(load(any)), ElementsAre(HasSubstr("takes any ACME account")));
   const std::string clients =
       replaced(servers_profile("people", "", "common_name = '{person}'"), "'server'", "'client'");
-  EXPECT_THAT(warnings(load(any + clients)), Contains(HasSubstr("for clients (people)")));
-  EXPECT_THAT(warnings(load(any + replaced(clients, "'tls'", "'other'"))),
+  EXPECT_THAT(added_warnings(load(any + clients)), Contains(HasSubstr("for clients (people)")));
+  EXPECT_THAT(added_warnings(load(any + replaced(clients, "'tls'", "'other'"))),
               Not(Contains(HasSubstr("for clients"))));
 }
 
@@ -220,7 +221,7 @@ TEST(AcmeRules, WarnsWhereAnyAccountGetsNamesThatAnotherProfilePins) {
                                    {"dns = ['x{person}.lan']", false},
                                    {"ip = ['10.2.0.0/16']", false}}) {
     const Policy policy = load(any + servers_profile("pinned", "accounts = 'listed'", names));
-    EXPECT_EQ(::testing::Value(warnings(policy), Contains(HasSubstr("profile pinned pins"))),
+    EXPECT_EQ(::testing::Value(added_warnings(policy), Contains(HasSubstr("profile pinned pins"))),
               are_shared)
         << names;
   }

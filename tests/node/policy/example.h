@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "crypto/base/hex.h"
+#include "node/policy/format.h"
 #include "node/policy/policy.h"
 #include "node/policy/profile.h"
 #include "proto/ssh/ssh_buffer.h"
@@ -177,6 +178,15 @@ inline request::Requester by_key(const std::string& person, const ssh::PublicKey
   if (ssh::is_fido(key.kind())) out.fido = ssh::Fido{1, 0};
   return out;
 }
+// Without the one that the example itself draws, since its gateway shares the issuer's client.
+inline std::vector<std::string> added_warnings(const Policy& policy) {
+  std::vector<std::string> all = warnings(policy);
+  std::erase_if(all, [](const std::string& one) {
+    return one.starts_with("profile prod-access takes ID tokens alone");
+  });
+  return all;
+}
+
 inline request::Requester by_token(const std::string& person, const std::string& subject,
                                    std::map<std::string, std::vector<std::string>> claims = {}) {
   return {0, person, std::nullopt, std::nullopt,

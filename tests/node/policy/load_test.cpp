@@ -340,7 +340,7 @@ TEST(PolicyFile, AGroupOfNobodyLoadsAndApprovesNothing) {
   for (const char* members : {"", "members = []\n"}) {
     const Policy policy = load(with("members = [\"carol\", \"dave\", \"erin\"]\n", members));
     EXPECT_THAT(
-        warnings(policy),
+        added_warnings(policy),
         ::testing::ElementsAre("profile release-files allows nothing yet: it needs 1 approval, and "
                                "nobody in release-managers has a FIDO key (sk-…)"));
     request::Judgement asked = asked_by_alice();
@@ -353,7 +353,7 @@ TEST(PolicyFile, AGroupOfNobodyLoadsAndApprovesNothing) {
 
 TEST(PolicyFile, TooFewApproversWithTheRightKeyGiveAWarning) {
   // erin has no FIDO key.
-  EXPECT_THAT(warnings(load(with("count = 1", "count = 3"))),
+  EXPECT_THAT(added_warnings(load(with("count = 1", "count = 3"))),
               ::testing::ElementsAre(HasSubstr(
                   "it needs 3 approvals, and only 2 in release-managers have a FIDO key")));
 }
@@ -364,7 +364,7 @@ TEST(PolicyFile, AProfileThatNobodyCouldUseGivesAWarning) {
       replaced(with("requester = { groups = [\"engineers\"] }",
                     "requester = { groups = [\"testers\"], evidence = \"key+oidc\" }"),
                "[[issuer]]", "[[group]]\nname = \"testers\"\nmembers = [\"erin\"]\n[[issuer]]");
-  EXPECT_THAT(warnings(load(text)),
+  EXPECT_THAT(added_warnings(load(text)),
               ::testing::ElementsAre("profile release-files allows nothing yet: nobody in testers "
                                      "has a key and an `oidc` entry"));
 }
@@ -375,7 +375,7 @@ TEST(PolicyFile, AThresholdThatOnlyTheRequesterCouldMeetGivesAWarning) {
       replaced(with("oidc = [{ issuer = \"corp\", claim = \"groups\", value = \"eng\" }]\n", ""),
                "count = 1\ngroups = [\"release-managers\"]", "count = 2\ngroups = [\"engineers\"]"),
       "evidence = \"key-touch\"", "evidence = \"key\"");
-  EXPECT_THAT(warnings(load(text)),
+  EXPECT_THAT(added_warnings(load(text)),
               ::testing::Contains(HasSubstr(
                   "its approvals can't be met, since nobody can approve their own request")));
 }
@@ -385,8 +385,8 @@ TEST(PolicyFile, OneOfThreeRulesThatShareTwoPeopleIsTooMany) {
       "\n[[profile.approval]]\ncount = 1\ngroups = [\"release-managers\"]\nevidence = "
       "\"key-touch\"\n";
   const std::string first = "within = \"12h\"\nevidence = \"key-touch\"\n";
-  EXPECT_THAT(warnings(load(with(first, first + rule))), ::testing::IsEmpty());
-  EXPECT_THAT(warnings(load(with(first, first + rule + rule))),
+  EXPECT_THAT(added_warnings(load(with(first, first + rule))), ::testing::IsEmpty());
+  EXPECT_THAT(added_warnings(load(with(first, first + rule + rule))),
               ::testing::ElementsAre(HasSubstr("its approvals can't be met")));
 }
 

@@ -38,7 +38,7 @@ TEST(Logins, OfferWhatTheirProfileAllows) {
                                                           28'800,
                                                           {"permit-pty"}}));
   EXPECT_EQ(policy.login_profile("corp"), "login");
-  EXPECT_TRUE(warnings(policy).empty());
+  EXPECT_TRUE(added_warnings(policy).empty());
 }
 
 TEST(Logins, AdmitGuestsOnlyWhereTheOperatorSaysSo) {
@@ -65,7 +65,7 @@ TEST(Logins, ThatCouldNotWorkDoNotLoad) {
 }
 
 TEST(Logins, ThatWouldAlwaysBeRefusedGiveAWarning) {
-  EXPECT_THAT(warnings(load(with_login(plain_login) + "force_command = '/bin/true'\n")),
+  EXPECT_THAT(added_warnings(load(with_login(plain_login) + "force_command = '/bin/true'\n")),
               ElementsAre(HasSubstr("which requires `force_command`")));
 }
 
@@ -82,8 +82,8 @@ TEST(Logins, AtAGatewayNeedAClientOfTheirOwn) {
   const Policy shared = load(with_gateway(oidc));
   const Policy own = load(with_gateway(oidc + ", " + client));
   const auto warns = ::testing::Contains(HasSubstr("profile wiki takes ID tokens alone"));
-  EXPECT_THAT(warnings(shared), warns);
-  EXPECT_THAT(warnings(own), ::testing::Not(warns));
+  EXPECT_THAT(added_warnings(shared), warns);
+  EXPECT_THAT(added_warnings(own), ::testing::Not(warns));
   EXPECT_NE(shared.policies(), own.policies());
   for (const std::string& wrong :
        {client, oidc + ", client = { url = 'https://id.example.com', id = 'quorate' }",

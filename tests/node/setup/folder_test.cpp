@@ -211,7 +211,10 @@ TEST_F(Directory, ASnippetInTheWrongFileIsFound) {
   home_.write("node.toml", std::string(node_toml) + files_toml);
   const Result<Folder> read = load(home_.path());
   ASSERT_FALSE(read);
-  EXPECT_THAT(read.error().message, HasSubstr("node.toml:9: nothing is called `profile` here"));
+  EXPECT_THAT(
+      read.error().message,
+      HasSubstr(
+          "node.toml:9: `profile`: expected no such section here: it belongs in policy.toml"));
 }
 
 TEST_F(Directory, WithoutPolicyTomlNothingIsSignedWhateverTheDropInsSay) {

@@ -90,6 +90,7 @@ TEST(ListDelivery, ShutsOutASubjectOfTheGatewaysProvider) {
   fixture.statement["sub"]["idp"] = "https://other.example";
   EXPECT_TRUE(fixture.decide().is_allowed());
   fixture.statement["sub"]["idp"] = "https://id.example";
+  fixture.statement["jti"] = std::string(32, 'b');
   EXPECT_EQ(fixture.decide().reason, Reason::revoked);
 }
 

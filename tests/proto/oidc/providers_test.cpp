@@ -30,7 +30,7 @@ class ProvidersTest : public ::testing::Test {
   bool has(const std::string& kid, std::uint64_t at_ms) const {
     return providers_.find(*issuer(), kid, Algorithm::es256, at_ms) != nullptr;
   }
-  const Issuer* issuer() const { return providers_.issuers().at(0); }
+  const Issuer* issuer() const { return providers_.issuers().back(); }
 
   // The one fetch that is due; zero if there is none.
   std::uint64_t due() {

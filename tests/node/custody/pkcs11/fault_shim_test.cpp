@@ -343,7 +343,7 @@ TEST_F(FaultTest, ASecondKeyOfOneNameIsFoundIfTheTokenReturnsOneAtATime) {
   const auto backend = opened(with_shim());
   ASSERT_TRUE(backend->create_key(a_share_key, entropy_));
   faults().finds_twins = true;
-  EXPECT_FALSE(backend->has_key(a_share_key).has_value());
+  EXPECT_FALSE(backend->wrap(a_share_key, DataKey(), Bytes{1}, entropy_));
 }
 
 TEST_F(FaultTest, ALoginAfterALogoutDoesNotSpendTheLastTry) {
