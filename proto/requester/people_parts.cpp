@@ -86,7 +86,8 @@ void place_entries(Entries entries, std::vector<json>& bodies, std::size_t max_s
   std::size_t size = max_size;
   for (auto& [key, entry] : entries) {
     if (size >= max_size) {
-      while (++index < bodies.size() && bodies[index] != empty) continue;
+      ++index;
+      while (index < bodies.size() && bodies[index] != empty) ++index;
       if (index == bodies.size()) bodies.push_back(empty);
       size = 0;
     }

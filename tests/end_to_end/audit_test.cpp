@@ -174,7 +174,7 @@ TEST_F(Audit, APullThatCannotWriteTheIndexSaysSo) {
       run("rm -rf blocked && cp -a d/client blocked && rm -rf blocked/audit/index && "
           "mkdir -p blocked/audit && touch blocked/audit/index && quorate audit pull --home "
           "blocked");
-  EXPECT_EQ(pulled.exit, 0) << shown(pulled);
+  EXPECT_EQ(pulled.exit, 2) << shown(pulled);
   EXPECT_THAT(pulled.complaints, HasSubstr("the ledger of bravo has no index: "));
 }
 

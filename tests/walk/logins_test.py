@@ -208,7 +208,7 @@ class Laptops(Case):
 
     def test_an_unusable_known_hosts_is_reported_and_leaves_the_certificate(self):
         self.ends(0, "mkdir -p ~/.ssh && truncate -s 65M ~/.ssh/known_hosts")
-        self.assertRegex(self.login(1, "--known-hosts acme-public/known_hosts"), r"you are logged in, but .*\.ssh/known_hosts")
+        self.assertRegex(self.login(2, "--known-hosts acme-public/known_hosts"), r"you are logged in, but .*\.ssh/known_hosts")
         self.assertEqual(self.principal(), "dana.lee")
         self.assertRegex(self.login(), r"may not know the CA .*\.ssh/known_hosts")
 
