@@ -7,6 +7,7 @@
 #include "platform/http/message.h"
 #include "platform/text/address.h"
 #include "platform/text/strings.h"
+#include "proto/attestation/verify.h"
 #include "proto/ssh/key_text.h"
 
 namespace quorate::gateway {
@@ -14,7 +15,6 @@ namespace {
 
 using settings::Section;
 
-constexpr std::uint64_t largest_skew_s = 300;
 constexpr std::uint64_t longest_refresh_s = 86'400;
 
 // Where it is asked: at one place, or at both.
@@ -213,7 +213,7 @@ Result<Config> parse(std::string_view text, const std::string& file_name) {
   QUORATE_CHECK(read_trusted(file, config));
   QUORATE_CHECK(read_certificate_header(file, config));
   QUORATE_TRY(config.skew_s, file.duration_s_or("skew", 60));
-  if (config.skew_s > largest_skew_s) return file.expected("skew", "at most 5m");
+  if (config.skew_s > attestation::largest_skew_s) return file.expected("skew", "at most 5m");
   QUORATE_CHECK(read_not_demanded(file, config));
   QUORATE_CHECK(read_trust(file, config));
   QUORATE_CHECK(read_routes(file, config));

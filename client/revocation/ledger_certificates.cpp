@@ -11,6 +11,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/json_depth.h"
 #include "platform/text/strings.h"
+#include "proto/attestation/verify.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/statement/kinds.h"
 #include "proto/statement/statement.h"
@@ -65,7 +66,8 @@ bool is_certificate(const record::Record& record) {
 
 std::uint64_t access_end_s(const record::Verdict& verdict) {
   const bool is_access = statement::Kind{verdict.kind} == statement::Kind::access;
-  return is_access && verdict.decision == record::Decision::approve ? verdict.not_after + 300 : 0;
+  if (!is_access || verdict.decision != record::Decision::approve) return 0;
+  return verdict.not_after + attestation::largest_skew_s;
 }
 
 std::optional<Approved> read_approval(const record::Record& record, const FindText& text,

@@ -104,17 +104,6 @@ Status put_row(store::Database& database, const Row& row);
 Status put_struck_off(store::Database& database, const Id& replica);
 Status add_change(store::Database& database, const Change& change, Topics topics);
 
-// Runs `write`, which returns a Status, in a transaction of its own.
-template <typename Write>
-Status in_transaction(store::Database& database, const Write& write) {
-  QUORATE_CHECK(database.begin());
-  if (Status written = write(); !written) {
-    database.roll_back();
-    return written;
-  }
-  return database.commit();
-}
-
 // Which replicas may serve, and why the others may not: from the rows alone, so that every replica and
 // every command comes to the same answer.
 

@@ -302,15 +302,6 @@ Status run_all(Database& database, std::span<const char* const> statements) {
   return Done{};
 }
 
-template <typename Write>
-Status in_transaction(Database& database, Write write) {
-  QUORATE_CHECK(database.begin());
-  Status written = write();
-  if (written) return database.commit();
-  database.roll_back();
-  return written;
-}
-
 struct State {
   bool has_packs;           // both tables and the trigger
   bool has_remains;         // any of the three

@@ -386,4 +386,15 @@ class Server {
   virtual ~Server() = default;
 };
 
+// Runs `write`, which returns a Status, in a transaction of its own.
+template <typename Write>
+Status in_transaction(Database& database, const Write& write) {
+  QUORATE_CHECK(database.begin());
+  if (Status written = write(); !written) {
+    database.roll_back();
+    return written;
+  }
+  return database.commit();
+}
+
 }  // namespace quorate::store

@@ -4,7 +4,6 @@
 #include <openssl/evp.h>
 #include <unistd.h>
 #include <cerrno>
-#include <system_error>
 #include <vector>
 
 #include "crypto/base/invariant.h"
@@ -26,19 +25,15 @@ const EVP_MD* algorithm_of(Hashed by) {
   return EVP_sha512();
 }
 
-Unexpected<Error> unreadable(const std::filesystem::path& path, int error) {
-  return fail(Code::io, "can't read " + (path == "-" ? "standard input" : display(path)) + ": " +
-                            std::system_category().message(error));
-}
-
 }  // namespace
 
 // OpenSSL's SHA-512 rather than libsodium's: twice as quick, which is felt with images of disks.
 Result<FileDigest> digest_file(const std::filesystem::path& path,
                                const std::function<void(std::uint64_t)>& progress, Hashed by) {
+  const std::string name = path == "-" ? "standard input" : display(path);
   const OpenFile file(path == "-" ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
                                   : open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.number() < 0) return unreadable(path, errno);
+  if (file.number() < 0) return cannot("read", name);
   const Owned<EVP_MD_CTX, EVP_MD_CTX_free> hash(EVP_MD_CTX_new());
   QUORATE_INVARIANT(hash && EVP_DigestInit_ex(hash.get(), algorithm_of(by), nullptr) == 1);
 
@@ -47,7 +42,7 @@ Result<FileDigest> digest_file(const std::filesystem::path& path,
   while (true) {
     const ssize_t count = read(file.number(), chunk.data(), chunk.size());
     if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return unreadable(path, errno);
+    if (count < 0) return cannot("read", name);
     if (count == 0) break;
     const auto size = static_cast<std::size_t>(count);
     QUORATE_INVARIANT(EVP_DigestUpdate(hash.get(), chunk.data(), size) == 1);
