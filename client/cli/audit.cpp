@@ -81,12 +81,23 @@ CommandResult<Exit> run_settle(const SettleArguments& arguments, const Common& c
   console.result("unsettled requests: " + std::to_string(done.revoked.size()) + " revoked, " +
                      std::to_string(done.accepted) + " accepted, " + std::to_string(done.left) +
                      " left\n",
-                 {{"revoked", done.revoked}, {"accepted", done.accepted}, {"left", done.left}});
-  if (done.left == 0) return Exit::done;
+                 {{"revoked", done.revoked},
+                  {"accepted", done.accepted},
+                  {"left", done.left},
+                  {"undecided", done.undecided},
+                  {"unread", done.unread}});
+  if (done.undecided > 0) {
+    console.warn("requests that can't be judged before the next `quorate audit pull`: " +
+                 std::to_string(done.undecided));
+  }
+  for (const std::string& node : done.unread) {
+    console.warn("there may be more, since the copy of the ledger of " + node +
+                 " is missing or damaged; `quorate audit verify` says what to do");
+  }
+  if (done.left == 0) return done.unread.empty() ? Exit::done : Exit::too_few;
   console.warn(
       "`quorate audit verify` shows those that are left. To accept what can't be revoked, such as "
-      "a "
-      "file's signature, run this again with --reason TEXT");
+      "a file's signature, run this again with --reason TEXT");
   return Exit::refused;
 }
 
@@ -211,7 +222,7 @@ void add_settle(CLI::App& audit, Chosen& chosen) {
       audit, "settle", "Revoke the certificates that too few nodes approved, in case they exist",
       "  quorate audit settle\n"
       "  quorate audit settle --reason 'bravo lacked the new profile'\n"
-      "  exits with 1 if a request stays unsettled");
+      "  exits with 1 if a request stays unsettled, and with 3 if a ledger was not read");
   auto& arguments = bind_command(command, chosen, run_settle, Nodes::asked);
   add_text(command, {"--reason", "also accept what can't be revoked, and record why", "TEXT"},
            Need::optional, arguments.params.reason);

@@ -17,6 +17,9 @@ CommandResult<Settled> settle_requests(Client& client, SettleParams params) {
     QUORATE_TRY(verification, verify_ledgers(client));
   }
 
+  std::vector<std::string> unread = verification.missing;
+  unread.insert(unread.end(), verification.damaged.begin(), verification.damaged.end());
+
   // If no member recorded a refusal, a finding outlasts the revocation.
   ExplainParams by_revocation{{}, "the certificate was revoked", params.who};
   ExplainParams by_reason{{}, params.reason, params.who};
@@ -35,7 +38,13 @@ CommandResult<Settled> settle_requests(Client& client, SettleParams params) {
   }));
   if (!by_revocation.ids.empty()) QUORATE_CHECK(explain_findings(client, by_revocation));
   if (!by_reason.ids.empty()) QUORATE_CHECK(explain_findings(client, by_reason));
-  return Settled{{revoked.begin(), revoked.end()}, by_reason.ids.size(), left};
+  const audit::CrossReport& across = verification.across;
+  return Settled{
+      .revoked = {revoked.begin(), revoked.end()},
+      .accepted = by_reason.ids.size(),
+      .left = left,
+      .undecided = across.unsettled.size() + across.unknown_epochs + across.unknown_roots,
+      .unread = std::move(unread)};
 }
 
 }  // namespace quorate::operations

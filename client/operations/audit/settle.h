@@ -16,6 +16,8 @@ struct Settled {
   std::vector<std::string> revoked;  // requests, in hex
   std::size_t accepted = 0;          // by the reason
   std::size_t left = 0;
+  std::uint64_t undecided = 0;      // requests that only a later pull lets the audit judge
+  std::vector<std::string> unread;  // nodes whose copies are missing or damaged, and may hide more
 };
 
 // Goes by the copies in the home, as verify_ledgers() does. It revokes the certificates that could
