@@ -196,7 +196,8 @@ void put(v1::Answer& answer, const Description& description) {
         layout::batches_feature, layout::brief_feature, layout::cards_feature,
         layout::details_feature, layout::guests_feature, layout::inbox_feature,
         layout::openpgp_rsa_feature, layout::packed_feature, layout::replicas_feature,
-        layout::revocation_feature, layout::trials_feature}) {
+        layout::revocation_feature, layout::softhsm_feature, layout::trials_feature}) {
+    if (feature == layout::softhsm_feature && !description.uses_softhsm) continue;
     message.add_features(std::string(feature));
   }
   *message.mutable_health() = wire::message_of(description.health);

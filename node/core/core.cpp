@@ -177,7 +177,7 @@ health::Health Core::report_health(const Now& now) {
   return sharing_ ? sharing_->report_health(now) : health_.report(now);
 }
 
-bool Core::take_news_of_roots() { return sharing_ && sharing_->take_news_of_roots(); }
+bool Core::take_replica_changes() { return sharing_ && sharing_->take_replica_changes(); }
 
 std::vector<std::string> Core::take_alarms() {
   std::vector<std::string> alarms = std::exchange(alarms_, {});

@@ -139,8 +139,8 @@ class Core {
   // What a Description says of the node's health. Alone on its database, a node writes nothing for
   // this and asks no token. A replica takes a turn: call it each second, or the others hear nothing.
   health::Health report_health(const Now& now);
-  // Whether another replica has changed roots, ceremonies or what waits for people, since the last call.
-  bool take_news_of_roots();
+  // Whether another replica has changed roots, ceremonies, cards or revocation lists since the last call.
+  bool take_replica_changes();
   // What a Description has in the states of its roots: shares that are lost, damaged, or wait for a
   // hand-over. For the log.
   std::vector<health::Fault> faults_of_shares() const { return roots_.faults_of_shares(); }

@@ -173,6 +173,7 @@ struct Description {
   std::vector<layout::Signed> cards{};
   // Without their requests, the oldest first. Only the node's own key gets them.
   std::vector<inbox::PendingRequest> pending_requests{};
+  bool uses_softhsm = false;  // set by the process, which knows the token's URI
 };
 
 struct Commitments {

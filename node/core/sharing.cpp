@@ -144,19 +144,20 @@ Status Core::Sharing::read_again(const Now& now) {
     core_.held_trust_.read_again();
     // Verifies the lists now, since a later turn may have less time. Their next use reports a failure.
     (void)core_.held_trust_.trusted();
+    has_replica_changes_ = true;
   }
   if (stale_.roots) {
     core_.roots_.mark_old();
     core_.handovers_.read_again();
     QUORATE_CHECK(core_.ceremonies_.read_again(now.wall_ms));
-    has_news_of_roots_ = true;
+    has_replica_changes_ = true;
   }
   stale_.roots = false;
   if (stale_.inbox && !QUORATE_PLANTED(inbox_not_reread)) QUORATE_CHECK(core_.pending_.load());
   stale_.inbox = false;
   if (stale_.cards) {
     QUORATE_CHECK(core_.cards_.load());
-    has_news_of_roots_ = true;  // a newcomer's card gives what waits its name
+    has_replica_changes_ = true;  // a newcomer's card gives what waits its name
   }
   stale_.cards = false;
   return Done{};

@@ -45,7 +45,7 @@ class Core::Sharing {
   bool maintain(const Now& now);
   health::Health report_health(const Now& now);
   Status stop(const Now& now);
-  bool take_news_of_roots() { return std::exchange(has_news_of_roots_, false); }
+  bool take_replica_changes() { return std::exchange(has_replica_changes_, false); }
   // Makes these the settings of the node, and so of all replicas that may serve.
   Status take_policy(PolicyFiles files, const config::NodeConfig& config, const Now& now);
 
@@ -79,7 +79,7 @@ class Core::Sharing {
   bool was_reloaded_ = false;  // before it could start: then it sets the settings, alone or not
   bool ends_with_stop_ = false;
   bool is_memory_durable_ = true;  // no turn has failed since the last that ended well
-  bool has_news_of_roots_ = false;
+  bool has_replica_changes_ = false;
   std::uint64_t served_at_ms_ = 0;  // ticks()
 };
 

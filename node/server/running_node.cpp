@@ -153,13 +153,9 @@ wire::v1::Answer RunningNode::send_off(const server::Worker::Asked& asked, Answe
   auto* const description = std::get_if<Description>(&said);
   if (description == nullptr || asked.is_guest) return encode(said);
   health_.add_warnings(description->health);
-  wire::v1::Answer message = encode(said);
-  if (in_lower_case(config_.custody.uri).find("softhsm") != std::string::npos) {
-    auto& features = *message.mutable_description()->mutable_features();
-    features.Add(std::string(layout::softhsm_feature));
-    std::sort(features.begin(), features.end());
-  }
-  return message;
+  description->uses_softhsm =
+      in_lower_case(config_.custody.uri).find("softhsm") != std::string::npos;
+  return encode(said);
 }
 
 void RunningNode::say_alarms() {
@@ -290,7 +286,7 @@ void RunningNode::follow_database(bool serves) {
   say_alarms();
   const bool has_returned = !std::exchange(is_serving_, serves) && serves;
   if (!has_returned) return follow_replicas();
-  (void)core_->take_news_of_roots();
+  (void)core_->take_replica_changes();
   note_roots(read_clocks());
   if (std::exchange(has_served_, true)) return show_waiting();
   check_rsa_shares(*rsa_, *core_, *custody_);
@@ -299,7 +295,7 @@ void RunningNode::follow_database(bool serves) {
 
 // The replica that took a proposal has told the operator of it.
 void RunningNode::follow_replicas() {
-  if (!is_serving_ || !core_->take_news_of_roots()) return;
+  if (!is_serving_ || !core_->take_replica_changes()) return;
   note_roots(read_clocks());
   show_waiting(Notify::no);
 }

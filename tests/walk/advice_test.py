@@ -7,12 +7,17 @@ import json
 import pathlib
 import re
 import shlex
+import shutil
 import sys
+import tomllib
 import unittest
 
-sys.path += [str(pathlib.Path(__file__).parents[1] / folder) for folder in ("acme", "lifecycle", "replicas", "guides")]
+sys.path += [str(pathlib.Path(__file__).parents[1] / folder) for folder in ("acme", "lifecycle", "replicas", "guides", "bench")]
 
 from case import DANA, Case  # noqa: E402
+from namespace import wait_for  # noqa: E402
+from ports import reserve_port  # noqa: E402
+from replicated_quorum import with_key  # noqa: E402
 
 INIT = "quorate-node init new --name new --quorum acme --operator olga --listen 127.0.0.1:1 --custody pkcs11 --usual-profiles corp.exmaple"
 
@@ -89,6 +94,17 @@ class People(Case):
         self.d.run("adam", "quorate revoke --list && quorate audit pull && quorate audit verify")
         self.assertFalse(self.listed("bob-cert.pub"))
 
+    def test_settling_is_not_done_while_a_ledger_is_unread(self):
+        self.alice("audit pull --nodes alpha,bravo")
+        self.assertIn("charlie", self.alice("audit settle", 3))
+        self.alice("audit pull && quorate audit settle")
+        self.d.run("alice", "printf damage | dd of=$HOME/.config/quorate/audit/bravo.leaves bs=1 seek=300 conv=notrunc")
+        self.assertIn("bravo", self.alice("audit settle", 3))
+
+    def test_settling_counts_the_requests_that_wait_for_a_pull(self):
+        self.alice("audit pull && quorate ssh-cert --nodes alpha,bravo && quorate audit pull --nodes alpha")
+        self.assertEqual(json.loads(self.d.run("alice", "quorate audit settle --json"))["undecided"], 1)
+
     def test_an_old_roster_is_followed_or_called_old(self):
         for name in ("bob", "carol"):
             self.d.join(name)
@@ -125,6 +141,24 @@ class People(Case):
         self.d.run("dana", f"""mkdir -p /run/sshd; ssh-agent sh -c 'ssh-add hidden && ssh {ssh} -F none -o BatchMode=yes"""
                            """ -o UserKnownHostsFile=known -o StrictHostKeyChecking=no"""
                            """ -o ProxyCommand="env -u LD_PRELOAD /usr/sbin/sshd -i -f sshd_config -o StrictModes=no" server true'""")
+
+
+class Replicas(Case):
+    def test_a_replica_warns_of_a_name_that_was_revoked_through_another(self):
+        self.d.join("bob")
+        self.d.move_to_postgres("alpha")
+        file = self.d.folder / "alpha/node.toml"
+        address = tomllib.loads(file.read_text())["listen"]
+        with self.d.stopped("alpha"):
+            settings = with_key(file.read_text(), "address", address)
+            file.write_text(settings)
+            shutil.copytree(file.parent, self.d.folder / "twin", ignore=shutil.ignore_patterns("node.db*", "replica*", "pid", "known.json"))
+        settings = with_key(with_key(settings, "replica", "two"), "listen", f"127.0.0.1:{reserve_port()}")
+        (self.d.folder / "twin/node.toml").write_text(settings)
+        self.d.start("twin")
+        wait_for("the replica to serve", (self.d.folder / "twin/known.json").exists)
+        self.alice("revoke bob")
+        wait_for("the warning", lambda: "bob is revoked" in self.d.run("twin", "quorate-node people twin bob"))
 
 
 if __name__ == "__main__":
