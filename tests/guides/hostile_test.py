@@ -126,6 +126,13 @@ def labels_and_reasons_stay_text(c):
         shown(c, BOB, f"quorate request show {request}", None)
         assert "img" not in Page(c.page("alpha")).tags
 
+    names = ["first", "second\nsigned"]
+    for name in names:
+        (c.home(BOB) / name).write_text(name)
+    asking = c.terminal(BOB, f"quorate sign --wait {shlex.join(names)}")
+    c.at_the_end.append(asking.kill)
+    expect("second", asking.wait_for(r"[^\n]*signed needs approvals")[0])
+
     c.run(ALICE, "quorate audit pull")
     shown(c, ALICE, "quorate audit show")
     for node in c.nodes.values():  # a log at a terminal has colours of its own

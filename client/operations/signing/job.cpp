@@ -252,7 +252,7 @@ CommandResult<SigningResult> sign_several(Client& client, const ceremony::EpochR
     }
   }
   for (const auto& [i, refusal] : waiting) {
-    client.observer().note(several.files[indexes[i]] + " needs approvals: request " +
+    client.observer().note(display(several.files[indexes[i]]) + " needs approvals: request " +
                            display(Path(refusal.file).stem()));
   }
   for (const auto& [i, refusal] : waiting) {
