@@ -1,31 +1,34 @@
 #include "proto/requester/recorded_people.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "platform/text/json_depth.h"
 #include "proto/acme/order.h"
+#include "proto/statement/json_reader.h"
 
 namespace quorate::requester {
 namespace {
 
-using nlohmann::json;
+// simdjson, since each search reads every text of every ledger. A node may run a later release, or
+// lie, so what is missing or of another type counts as empty.
+using Value = simdjson::simdjson_result<simdjson::dom::element>;
 
-// A node may run a later release, or lie. What is missing or of another type counts as empty.
-const json& member(const json& object, const char* key) {
-  static const json none;
-  const auto found = object.find(key);
-  return found == object.end() ? none : *found;
+std::string as_text(const Value& value) {
+  return std::string(value.is_string() ? value.get_string().value() : "");
 }
 
-std::string as_text(const json& value) { return value.is_string() ? value.get<std::string>() : ""; }
+std::vector<Value> as_list(const Value& value) {
+  std::vector<Value> items;
+  if (!value.is_array()) return items;
+  for (simdjson::dom::element item : value) items.emplace_back(simdjson::dom::element(item));
+  return items;
+}
 
-std::vector<std::string> credentials_in(const json& person) {
+std::vector<std::string> credentials_in(const Value& person) {
   std::vector<std::string> all;
-  for (const json& key : member(person, "keys")) all.push_back(as_text(key));
-  for (const json& one : member(person, "oidc"))
-    all.push_back(as_text(member(one, "issuer")) + ":" + as_text(member(one, "subject")));
-  for (const json& thumb : member(person, "acme"))
+  for (const Value& key : as_list(person["keys"])) all.push_back(as_text(key));
+  for (const Value& one : as_list(person["oidc"]))
+    all.push_back(as_text(one["issuer"]) + ":" + as_text(one["subject"]));
+  for (const Value& thumb : as_list(person["acme"]))
     all.push_back(std::string(acme::requester_prefix) + as_text(thumb));
   std::ranges::sort(all);
   return all;
@@ -36,11 +39,11 @@ std::vector<std::string> credentials_in(const json& person) {
 void RecordedPeople::see(const record::Hash& salted_hash, ByteView text) {
   if (std::exchange(last_hash_, salted_hash) == salted_hash && expected_sum_ > 0) return;
   expected_sum_ = 0;
-  const json all = json::parse(unless_too_deep(text_of(text)), nullptr, false);
-  if (!all.contains("persons")) return;
+  simdjson::dom::parser parser;
+  const auto all = statement::parse_json(parser, text_of(text));
+  if (!all || !all->at_key("persons").is_array()) return;
   const auto number = [&](const char* key, std::uint64_t of_whole) {
-    const json& value = member(all, key);
-    return value.is_number_unsigned() ? value.get<std::uint64_t>() : of_whole;
+    return all->at_key(key).is_uint64() ? all->at_key(key).get_uint64().value() : of_whole;
   };
   const std::uint64_t index = number("part", 0);
   const std::uint64_t revision = number("revision", 1);
@@ -48,11 +51,11 @@ void RecordedPeople::see(const record::Hash& salted_hash, ByteView text) {
   drop_parts(index, expected_sum_ == 1 ? UINT64_MAX : index);
   Part& part = parts_[index] = {revision};
   sum_ += revision;
-  for (const json& person : member(all, "persons")) {
-    part.names.push_back(as_text(member(person, "name")));
+  for (const Value& person : as_list(all->at_key("persons"))) {
+    part.names.push_back(as_text(person["name"]));
     see_person(part.names.back(), credentials_in(person), index);
   }
-  if (index == 0) see_issuers(member(all, "issuers"));
+  if (index == 0) see_issuers(as_list(all->at_key("issuers")));
 }
 
 void RecordedPeople::drop_parts(std::uint64_t first, std::uint64_t last) {
@@ -77,21 +80,21 @@ void RecordedPeople::see_person(const std::string& name, std::vector<std::string
   person.part = part;
 }
 
-void RecordedPeople::see_issuers(const json& list) {
+void RecordedPeople::see_issuers(const auto& list) {
   constexpr std::size_t max_issuers = 10'000;  // of a policy
   const std::vector<oidc::Issuer> former = std::exchange(issuers_, {});
   std::set<std::string> urls;
   issuers_with_login_.clear();
-  for (const json& one : list) {
+  for (const Value& one : list) {
     oidc::Issuer& issuer = issuers_.emplace_back();
-    issuer.name = as_text(member(one, "name"));
-    issuer.identifier = *urls.insert(as_text(member(one, "issuer"))).first;
-    if (member(one, "binding") == "audience") issuer.binding = oidc::Binding::audience;
-    for (const json& domain : member(one, "email_domains"))
+    issuer.name = as_text(one["name"]);
+    issuer.identifier = *urls.insert(as_text(one["issuer"])).first;
+    if (as_text(one["binding"]) == "audience") issuer.binding = oidc::Binding::audience;
+    for (const Value& domain : as_list(one["email_domains"]))
       issuer.email_domains.insert(as_text(domain));
-    issuer.trusted_email_claim = as_text(member(one, "trusted_email_claim"));
-    issuer.account_claim = as_text(member(one, "account_claim"));
-    if (one.contains("login")) issuers_with_login_.insert(issuer.name);
+    issuer.trusted_email_claim = as_text(one["trusted_email_claim"]);
+    issuer.account_claim = as_text(one["account_claim"]);
+    if (!one["login"].error()) issuers_with_login_.insert(issuer.name);
   }
   for (const oidc::Issuer& issuer : former) {
     if (!urls.contains(issuer.identifier)) issuers_.push_back(issuer);

@@ -40,7 +40,7 @@ class RecordedPeople {
   void drop_parts(std::uint64_t first, std::uint64_t last);
   void see_person(const std::string& name, std::vector<std::string> credentials,
                   std::uint64_t part);
-  void see_issuers(const nlohmann::json& list);
+  void see_issuers(const auto& list);  // `auto` keeps the JSON library out of this header
 
   record::Hash last_hash_ = {};
   std::map<std::uint64_t, Part> parts_;
