@@ -129,6 +129,12 @@ class OnePerson(Case):
         self.alice("revoke login:00u5 --except alice && quorate ssh-cert")
         self.assertTrue(self.listed("login-cert.pub"))
 
+    def test_an_administrator_is_also_spared_if_the_list_is_signed_before_the_search(self):
+        self.assertTrue(self.logs_in("00u5", "alice@corp.example"))
+        self.alice("audit pull && truncate -s 20M ~/.config/quorate/audit/padding")  # imitates long ledgers
+        self.assertRegex(self.alice("revoke login:00u5", 2), "(?s)what is named was entered.*--except alice")
+        self.assertEqual(self.entries() & {"alice", "login:00u5"}, {"login:00u5"})
+
     def test_one_operator_can_not_have_somebody_revoked_with_another(self):
         self.hire("bob")
         self.assertTrue(self.logs_in(*DANA))

@@ -16,38 +16,12 @@
 #include "node/ledger/erasure.h"
 #include "platform/sql/database.h"
 #include "tests/node/ledger/aged.h"
+#include "tests/support/watched_files.h"
 
 namespace quorate::testing {
 
 // Which driver has it depends on the program: on_sqlite.cpp or on_postgres.cpp.
 std::unique_ptr<store::Store> new_store_to_share(const std::filesystem::path& folder);
-
-// The real files. Before each call that lists or changes names, `before_call` runs.
-class WatchedFiles final : public store::Files {
- public:
-  using Path = std::filesystem::path;
-  std::function<void()> before_call = [] {};
-
-  std::vector<std::string> names_in(const Path& folder) override { return next().names_in(folder); }
-  Status create_private(const Path& file) override { return next().create_private(file); }
-  Status name_durably(const Path& written, const Path& file) override {
-    return next().name_durably(written, file);
-  }
-  void remove(const Path& file) override { next().remove(file); }
-  Result<std::unique_ptr<store::File>> open(const Path& file, Access access) override {
-    return store::real_files().open(file, access);
-  }
-  Status settle_folder(const Path& folder) override {
-    return store::real_files().settle_folder(folder);
-  }
-  const char* sqlite_vfs() const override { return nullptr; }
-
- private:
-  store::Files& next() const {
-    before_call();
-    return store::real_files();
-  }
-};
 
 // What one process knows of its connection.
 struct Line {

@@ -3,6 +3,7 @@
 #include <random>
 
 #include "tests/node/store/test_database.h"
+#include "tests/support/watched_files.h"
 
 namespace quorate::store {
 namespace {
@@ -121,6 +122,23 @@ TEST_F(SerialPacks, AreMadeAnewIfAPartIsMissing) {
   commit([&] { return database().run("UPDATE live SET serial = 0"); });
   restart();
   EXPECT_EQ(wrong_answers(), 0);
+}
+
+TEST_F(SerialPacks, AStartDoesWithoutThemWhileTheDiskIsNearlyFull) {
+  issue(many);
+  commit([&] { return database().run("DROP TABLE live_pack"); });
+  testing::WatchedFiles files;
+  files.free_bytes = 2'000'000;
+  store_.reset();
+  store_ = Store::open(folder_ / "node.db", files).value();
+  commit([&] { return serials().load(); });
+  EXPECT_EQ(serials().update_packs(),
+            "the node goes on without its cache of SSH serials: its disk is full");
+  issue(1);
+  EXPECT_EQ(wrong_answers(), 0);
+
+  EXPECT_FALSE(restart());
+  EXPECT_EQ(packed(), count("live"));
 }
 
 TEST_F(SerialPacks, AreMadeAnewWithAWarningIfTheyAreDamaged) {
