@@ -7,6 +7,7 @@ import contextlib
 import json
 import os
 import pathlib
+import re
 import sqlite3
 import sys
 import unittest
@@ -52,6 +53,14 @@ class Names(Case):
         self.alice("revoke frank --except login:8002")
         self.assertEqual(self.listed("frank-cert.pub", "login-cert.pub"), ["frank-cert.pub"])
         self.assertTrue(self.logs_in("8002", "gina@corp.example"))
+
+    def test_one_run_names_all_that_is_in_doubt(self):
+        self.hire("frank")
+        for subject in ("8002", "8003", "8004"):
+            self.d.mistype_subject("frank", subject)
+        advised = re.findall(r"--except \S+\d", self.alice("revoke frank", 1))
+        self.alice(f"revoke frank {' '.join(advised)}")
+        self.assertFalse([name for name in self.entries() if name.startswith("login:")])
 
     def test_tokens_of_a_gateways_client_count_only_in_its_profile(self):
         self.assertTrue(self.logs_in(*DANA))
@@ -125,12 +134,14 @@ class Disks(Case):
     def test_a_damaged_page_shows_everywhere(self):
         web = f"127.0.0.1:{reserve_port()}"
         self.d.append("alpha", "alpha/node.toml", f'[web]\nlisten = "{web}"')
+        self.alice("audit pull")
         self.d.run("alice", "for i in $(seq 30); do quorate ssh-cert --nodes alpha,bravo || exit; done")
         with self.d.stopped("alpha", "bravo"):
             for node in ("alpha", "bravo"):
                 self.d.zero_page(node, "text")
             self.assertNotEqual(self.d.attempt("alpha", "quorate-node ledger verify alpha").returncode, 0)
         self.assertIn("ledger_unavailable", self.alice("ssh-cert", 1))
+        self.assertIn("ledger_unavailable", self.alice("audit pull", 1))
         self.assertIn("ledger verify", self.alice("status", 3))
         self.assertIn("ledger verify", self.alice("doctor", 1))
         self.assertIn("quorate_disk_failed 1", self.d.run("web", f"curl -s {web}/metrics"))

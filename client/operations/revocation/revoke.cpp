@@ -401,36 +401,48 @@ CommandError too_few_ledgers(const Outcome& outcome) {
       "with copies of their ledgers in the home; --allow-gaps accepts the risk"};
 }
 
-CommandError in_doubt(const Outcome& outcome) {
+struct DoubtText {
+  std::string problem;
+  std::string advice;
+};
+
+DoubtText describe_doubt(const revocation::Doubt& doubt) {
   std::vector<std::string> claims;
-  const revocation::Doubt& first = outcome.found.in_doubt.front();
-  for (const auto& [node, person] : first.ledgers) claims.push_back(node + " says " + person);
-  if (first.is_refused) {
-    return rejection("in_doubt",
-                     "the list is in force, and nodes now refuse " + first.certificate +
-                         " too, whose certificates are NOT revoked: " + joined(claims),
-                     "if that is the same person, `quorate revoke " +
-                         shell_word(first.certificate) +
-                         "`; if not, the operators give that subject a name of its own: " +
-                         manual_page("docs/use/revoke.md"))
-        .value();
+  for (const auto& [node, person] : doubt.ledgers) claims.push_back(node + " says " + person);
+  const std::string command = "`quorate revoke " + shell_word(doubt.certificate) + "`";
+  if (doubt.is_refused) {
+    return {"nodes now refuse " + doubt.certificate +
+                " too, whose certificates are NOT revoked: " + joined(claims),
+            "if that is the same person, " + command +
+                "; if not, the operators give that subject a name of its own: " +
+                manual_page("docs/use/revoke.md")};
   }
-  if (!revocation::is_certificate_entry(first.entry)) {
-    return rejection("in_doubt",
-                     "the list is in force, but " + first.certificate +
-                         " may be the same person, and is NOT revoked: " + joined(claims),
-                     "if so, `quorate revoke " + shell_word(first.certificate) +
-                         "`; if not, add --except " + shell_word(printable(first.entry.value)))
-        .value();
+  if (!revocation::is_certificate_entry(doubt.entry)) {
+    return {
+        doubt.certificate + " may be the same person, and is NOT revoked: " + joined(claims),
+        "if so, " + command + "; if not, add --except " + shell_word(printable(doubt.entry.value))};
   }
-  return rejection("in_doubt",
-                   "the list is in force, but the ledgers disagree about whose " +
-                       std::to_string(outcome.found.in_doubt.size()) +
-                       " certificates are, which are NOT revoked; of " + first.certificate + " " +
-                       joined(claims),
-                   "revoke those that should end by their serials: `quorate revoke " +
-                       first.certificate + "`; --allow-gaps leaves them")
-      .value();
+  return {"the ledgers disagree about whose certificate " + doubt.certificate +
+              " is, and it is NOT revoked: " + joined(claims),
+          "if it should end, " + command + "; --allow-gaps leaves it"};
+}
+
+// Lists every doubt with its advice, so that one more run can settle them all.
+CommandError in_doubt(const Outcome& outcome) {
+  constexpr std::size_t max_shown = 20;
+  const std::vector<revocation::Doubt>& doubts = outcome.found.in_doubt;
+  std::string what = "the list is in force, but ";
+  if (doubts.size() == 1) {
+    const DoubtText text = describe_doubt(doubts.front());
+    return rejection("in_doubt", what + text.problem, text.advice).value();
+  }
+  what += std::to_string(doubts.size()) + " names or certificates are in doubt:";
+  for (std::size_t i = 0; i < std::min(doubts.size(), max_shown); ++i) {
+    const DoubtText text = describe_doubt(doubts[i]);
+    what.append("\n  ").append(text.problem).append("\n    ").append(text.advice);
+  }
+  if (doubts.size() > max_shown) what += "\n  --json lists the others";
+  return rejection("in_doubt", what, "decide about each, and run the command again").value();
 }
 
 // None if it is missing or damaged.
