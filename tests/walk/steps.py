@@ -73,15 +73,16 @@ class Life:
 
     def keep_list(self, home, line, what, mistyped=()):
         """A revocation or renewal. If it fails with good reason, the operators follow its advice."""
-        done = self.d.attempt(home, line)
-        if done.returncode and (doubted := [name for name in sorted(mistyped) if name in done.stderr]):
-            line += "".join(f" --except {name}" for name in doubted)
+        def attempt():
             done = self.d.attempt(home, line)
+            exceptions = "".join(f" --except {name}" for name in sorted(mistyped) if name in done.stderr)
+            return self.d.attempt(home, line + exceptions) if done.returncode and exceptions else done
+        done = attempt()
         if done.returncode and self.d.is_green(home):
             self.found(Broken(3, f"all is green, and {what} fails", said(done)))
         if done.returncode and "too few members hold" in done.stderr:
             self.d.heed_lists()
-            done = self.d.attempt(home, line)
+            done = attempt()
         if done.returncode and self.are_enough_up() and not self.restored:
             self.found(Broken(2, f"{what} fails", said(done)))
         return done.returncode == 0
