@@ -201,20 +201,22 @@ Result<std::string> metrics(const Listing& listing, std::uint64_t now_s) {
       best->second.names = std::vector<std::string>();  // there may be a hundred
     }
   }));
-  std::string out;
-  for (const auto& [edge, verb, time] : {std::tuple("start", "began", &Certificate::begins_s),
-                                         std::tuple("end", "ends", &Certificate::ends_s)}) {
-    const std::string metric = std::string("quorate_issued_certificate_") + edge + "_seconds";
-    out += "# HELP " + metric + " When the newest living certificate for a server's name " + verb;
-    out += ", in unix time\n# TYPE " + metric + " gauge\n";
+  const auto series = [&](const std::string& metric, std::uint64_t Certificate::* time) {
+    std::string out = "# TYPE " + metric + " gauge\n";
     for (const auto& [use, one] : newest) {
       out += metric + "{root=" + in_quotes(one.root) + ",kind=" + in_quotes(name(use.first)) +
              ",name=" + in_quotes(use.second) +
              ",who=" + in_quotes(one.who.empty() ? "" : one.who.front()) + "} " +
              std::to_string(one.*time) + "\n";
     }
-  }
-  return out +
+    return out;
+  };
+  return "# HELP quorate_issued_certificate_start_seconds When the newest living certificate for a "
+         "server's name began, in unix time\n" +
+         series("quorate_issued_certificate_start_seconds", &Certificate::begins_s) +
+         "# HELP quorate_issued_certificate_end_seconds When the newest living certificate for a "
+         "server's name ends, in unix time\n" +
+         series("quorate_issued_certificate_end_seconds", &Certificate::ends_s) +
          "# HELP quorate_issued_certificates_complete Whether enough ledgers were read to have "
          "found every certificate\n"
          "# TYPE quorate_issued_certificates_complete gauge\n"

@@ -94,12 +94,7 @@ class Inventory {
   std::map<statement::RootId, std::set<std::size_t>> unknown_roots_;  // with who approved for them
 };
 
-// When the servers' certificates end, in the text format of Prometheus.
-//
-//   quorate_issued_certificate_end_seconds{root,kind,name,who}   one series for each kind and name
-//   quorate_issued_certificate_start_seconds                     the same labels
-//   quorate_issued_certificates_complete                         0 if certificates may be missing
-
+// When the servers' certificates end, in the text format of Prometheus: docs/reference/metrics.md.
 // Each name of a server or issuing CA has its newest certificate that has not ended and is not revoked.
 // One that is not confirmed, or has not begun, counts only where there is no other.
 // Fails with `io`.

@@ -61,8 +61,8 @@ def read_source(file: pathlib.Path, prefix: str, pattern: str) -> list[Metric]:
         text = " ".join(re.sub(r'"\n\s*"', "", text).split())
         parts = re.split(pattern, text)
         for name, help_text, rest in zip(parts[1::3], parts[2::3], parts[3::3]):
-            is_printed = f'"{name}" + labels' in text  # without the Prometheus library
-            labels = re.findall(r'\blabel\("(\w+)"', text) if is_printed else re.findall(r'(?:\{|\}, )\{"(\w+)",', rest)
+            is_printed = f'"{name}", &' in text  # without the Prometheus library
+            labels = re.findall(r'"[{,](\w+)="', rest) if is_printed else re.findall(r'(?:\{|\}, )\{"(\w+)",', rest)
             metrics.append(Metric(prefix + name, help_text, list(dict.fromkeys(labels))))
     return metrics
 
