@@ -29,8 +29,9 @@ struct SearchReport : Certificates::Entries {
   KnownPeople people = {};
   Persons persons = {};
 };
-// Adds the names that it finds to `sought.other_names`, for the next search. Without a room it does no
-// I/O, and its memory grows with the ledgers. Fails as reading does, and with `io`.
+// Adds the names that it finds to `sought.other_names`. Repeat it while `needs_another_search` is set:
+// only the next search reads all past logins under those names, so only the last has every doubt.
+// Without a room it does no I/O, and memory grows with the ledgers. Fails as reading does, or with `io`.
 Result<SearchReport> search_ledgers(Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
                                     const OpenLedgers& open, const revocation::Counted& counted,
                                     const spill::Capacity& room = {});

@@ -13,7 +13,9 @@ quorate_test(cores_test
 quorate_test(cores_revocation_rule_test SOURCES quorum_fixture.cpp revocation_rule_test.cpp
   LINK quorate::client_ceremony quorate::client_revocation quorate::node_core quorate::sim_world quorate_test_provider_key)
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
-  add_test(NAME cores_revocation_rule_at_length COMMAND cores_revocation_rule_test)
-  set_tests_properties(cores_revocation_rule_at_length PROPERTIES
-    TIMEOUT 3600 COST 600 LABELS heavy ENVIRONMENT QUORATE_TEST_COMPANIES=1000)
+  foreach(first 0 250 500 750)  # 10,000 cases in all
+    add_test(NAME cores_revocation_rule_from_${first} COMMAND cores_revocation_rule_test)
+    set_tests_properties(cores_revocation_rule_from_${first} PROPERTIES TIMEOUT 3600 COST 600 LABELS heavy
+      ENVIRONMENT "QUORATE_TEST_FIRST_COMPANY=${first};QUORATE_TEST_COMPANIES=250")
+  endforeach()
 endif()

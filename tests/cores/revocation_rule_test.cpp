@@ -348,10 +348,10 @@ class Company : public AcmeNodes {
     client_.now_s = now_s();
     client_.charlie.is_read = below(4) > 0;
     client_.has_index = true;
-    const revocation::Found found = client_.search(sought).found;
+    const revocation::Found found = client_.search_to_the_end(sought);
     SCOPED_TRACE(story_ + naming_ + "revoke " + target + ": " + summary(found).dump());
     client_.has_index = false;
-    EXPECT_EQ(summary(client_.search(sought).found), summary(found)) << "without the index";
+    EXPECT_EQ(summary(client_.search_to_the_end(sought)), summary(found)) << "without the index";
     ++tally_.cases;
     if (!found.gaps.empty() || !found.in_doubt.empty()) return;
     ++tally_.complete;
@@ -404,6 +404,7 @@ TEST(RevocationRule, NoRefusedRequesterKeepsACertificateAndNobodyElseIsRefused) 
   }
   std::cout << tally.complete << " of " << tally.cases << " cases had no gap and no doubt\n";
   EXPECT_GT(tally.complete, tally.cases / 2) << "a search that always fails would keep the rule";
+  if (companies == 1) return;  // a failure is being repeated
   EXPECT_GE(tally.revoked_forms.size(), companies < 100 ? 3U : 8U);
 }
 

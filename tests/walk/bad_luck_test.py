@@ -54,6 +54,17 @@ class Names(Case):
         self.assertEqual(self.listed("frank-cert.pub", "login-cert.pub"), ["frank-cert.pub"])
         self.assertTrue(self.logs_in("8002", "gina@corp.example"))
 
+    def test_a_past_login_under_a_name_that_the_search_finds_is_in_doubt(self):
+        """Of the namesake's two logins, the first search reads only the last, which no longer gives the name."""
+        self.assertTrue(self.logs_in("8002", "gina@lab.example"))
+        self.d.at_nodes("sed -i 's/{oidc.email.local}/{oidc.email}/; s/lab.example/old.example/' DIR/policy.d/login.toml")
+        self.d.reload()
+        self.assertTrue(self.logs_in("8002", "gina@lab.example"))
+        self.assertTrue(self.logs_in("8001", "gina@corp.example"))
+        self.assertIn("--except login:8002", self.alice("revoke login:8001", 1))
+        self.alice("revoke login:8001 --except login:8002")
+        self.assertTrue(self.logs_in("8002", "gina@lab.example"))
+
     def test_one_run_names_all_that_is_in_doubt(self):
         self.hire("frank")
         for subject in ("8002", "8003", "8004"):

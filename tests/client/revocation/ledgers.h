@@ -287,7 +287,22 @@ struct Quorum {
     };
     if (!choose(select)) selected.reset();
   }
-  SearchReport search(Sought sought) {
+  SearchReport search(Sought sought) { return search_once(sought); }
+  // Repeats the search until it finds no new name, as revocation::revoke() does.
+  revocation::Found search_to_the_end(Sought sought) {
+    revocation::Found found = search_once(sought).found;
+    while (found.needs_another_search) {
+      const revocation::Found earlier = std::exchange(found, search_once(sought).found);
+      std::ranges::copy(earlier.names, std::back_inserter(found.names));
+      std::ranges::copy_if(earlier.certificates, std::back_inserter(found.certificates),
+                           [&](const RevocationEntry& entry) {
+                             return std::ranges::count(found.certificates, entry.value,
+                                                       &RevocationEntry::value) == 0;
+                           });
+    }
+    return found;
+  }
+  SearchReport search_once(Sought& sought) {
     const auto open = [this](const ChooseRecords& choose) {
       select_records(choose);
       return [this](const SeeRecord& see) -> Status {
