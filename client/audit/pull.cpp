@@ -43,12 +43,14 @@ std::optional<HistoryAsk> Pull::next() {
   return parts_.back().ask;
 }
 
-bool Pull::is_refused() {
+Status Pull::take_refusal(Error reason) {
   const bool may_be_shorter = stage_ == Stage::asking_first && held_.frontier.size() > 0;
   stage_ = may_be_shorter ? Stage::asking_checkpoint : Stage::ended;
   parts_.clear();
-  if (may_be_shorter) parts_.push_back({{0, 1, 0}});
-  return may_be_shorter;
+  if (!may_be_shorter) return Unexpected(std::move(reason));
+  refusal_ = std::move(reason);
+  parts_.push_back({{0, 1, 0}});
+  return Done{};
 }
 
 void Pull::contradict(Kind kind, std::string what, const std::string& note) {
@@ -73,7 +75,7 @@ Status Pull::look_at(const Page& page) {
                    records(now.tree.size),
                page.checkpoint);
   } else if (asked == Stage::asking_checkpoint) {
-    return fail(Code::malformed, "it does not give the records behind those pulled before");
+    return Unexpected(refusal_);
   } else if (before.size > 0 && !record::extends(now.tree, before, page.consistency)) {
     contradict(Kind::rewritten,
                node_.name + " can't show that the " + records(now.tree.size) +

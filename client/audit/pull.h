@@ -110,8 +110,8 @@ class Pull {
   // `signature_invalid` where it can't be read: that proves nothing, and the next pull may try again.
   Result<NewLeaves> take(const HistoryAsk& ask, Page page);
   // The node refused what next() said. It may be that its ledger does not reach so far any more:
-  // then it is asked for its checkpoint alone. False: there is nothing more to ask.
-  bool is_refused();
+  // then it is asked for its checkpoint alone. Otherwise this, or the next take(), fails with `reason`.
+  Status take_refusal(Error reason);
 
   const std::optional<Finding>& finding() const { return finding_; }
   // How large the node's ledger is, once it has said so.
@@ -146,6 +146,7 @@ class Pull {
   std::uint64_t per_ask_ = leaves_per_ask;
   bool has_unproven_;
   std::optional<Finding> finding_;
+  Error refusal_ = {};  // why it is asking for the checkpoint alone
 };
 
 // Carries one node's checkpoint to another, which vouches for having seen nothing else: then the

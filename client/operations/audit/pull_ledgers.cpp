@@ -37,7 +37,6 @@ struct Puller {
   std::chrono::steady_clock::duration waited = {};
   std::optional<OpenFile> lock = {};  // until the copy is kept; none if it is left as it is
   bool has_failed_to_write = false;
-  std::optional<Error> refusal = {};  // the cause to report, unless the ledger turns out shorter
 
   bool is_busy() const { return !report.problem && !pull.has_ended(); }
 };
@@ -232,18 +231,12 @@ class Pulling {
     Puller& puller = *arrival.puller;
     if (!puller.is_busy()) return;
     puller.waited = {};
-    if (const Status taken = take_page(puller, arrival); !taken) {
-      const bool was_refused = puller.refusal && taken.error().code == Code::malformed;
-      give_up(puller, was_refused ? *puller.refusal : taken.error());
-    }
+    if (const Status taken = take_page(puller, arrival); !taken) give_up(puller, taken.error());
     ask_more(puller);
   }
 
   Status take_page(Puller& puller, Arrival& arrival) {
-    if (arrival.is_refusal && puller.pull.is_refused()) {
-      puller.refusal = arrival.page.error();
-      return Done{};
-    }
+    if (arrival.is_refusal) return puller.pull.take_refusal(arrival.page.error());
     QUORATE_TRY(audit::Page page, std::move(arrival.page));
     QUORATE_TRY(const audit::NewLeaves grown, puller.pull.take(arrival.ask, std::move(page)));
     ask_more(puller);  // the node works while this is written

@@ -187,7 +187,7 @@ TEST(Pull, AsksARefusingNodeForItsCheckpointAlone) {
   Ledger ledger = ledger_of(7);
   const Held held = pull_all(ledger, {}).pull.held();
   Pull pull(ledger.node(), held);
-  ASSERT_TRUE(pull.is_refused());
+  ASSERT_TRUE(pull.take_refusal({Code::malformed, "no such record"}));
   const HistoryAsk alone{0, 1, 0};
   EXPECT_EQ(pull.next(), alone);
   ledger.leaves.resize(3);
@@ -198,12 +198,14 @@ TEST(Pull, AsksARefusingNodeForItsCheckpointAlone) {
 TEST(Pull, DoesNotCallANodeARewriterThatOnlyRefuses) {
   const Ledger ledger = ledger_of(7);
   Pull first(ledger.node(), {});
-  EXPECT_FALSE(first.is_refused());
+  EXPECT_FALSE(first.take_refusal({Code::io, "a bad disk"}));
   EXPECT_FALSE(first.next());
 
   Pull pull(ledger.node(), pull_all(ledger, {}).pull.held());
-  ASSERT_TRUE(pull.is_refused());
-  EXPECT_FALSE(answer_next(pull, ledger).has_value());
+  ASSERT_TRUE(pull.take_refusal({Code::io, "a bad disk"}));
+  const auto taken = answer_next(pull, ledger);
+  ASSERT_FALSE(taken.has_value());
+  EXPECT_EQ(taken.error().message, "a bad disk");
   EXPECT_FALSE(pull.finding());
 }
 
