@@ -18,10 +18,9 @@ using settings::in_quotes;  // for printable text, Prometheus has the same escap
 using statement::RevocationType;
 
 std::string requester_in(const record::Verdict& verdict, const trust::FindText& text) {
-  constexpr std::size_t longest_name = 320;
   for (const record::SeenEvidence& evidence : verdict.evidence) {
     const Bytes* const name = evidence.type == request::approval ? nullptr : text(evidence.person);
-    if (name != nullptr) return printable(text_of(*name).substr(0, longest_name));
+    if (name != nullptr) return printable(text_of(*name).substr(0, trust::max_name_size));
   }
   return "";
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/revocation/revocable.h"
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 
@@ -11,8 +12,6 @@ using requester::is_key;
 using requester::is_subject;
 
 namespace {
-
-constexpr std::size_t max_name_size = 320;  // on a list
 
 template <typename Value>
 const Value& value_at(const std::map<std::string, Value>& all, const std::string& key) {

@@ -19,7 +19,6 @@ using Source = Reading::Source;
 namespace {
 
 constexpr std::size_t hash_digits = 64;
-constexpr std::size_t person_limit = 320;
 constexpr std::string_view blanks = " \t\r\n";
 
 bool consists_of(std::string_view text, std::string_view characters) {
@@ -165,7 +164,7 @@ bool looks_like_serial(std::string_view text, const RootIds& roots) {
 // --- people
 
 Result<Reading> read_person(std::string_view text) {
-  if (text.empty() || !is_printable(text) || text.size() > person_limit) {
+  if (text.empty() || !is_printable(text) || text.size() > max_name_size) {
     return misread(text, "is nobody's name: those are printable ASCII, of 320 characters at most");
   }
   return Reading{{RevocationType::person, std::string(text)}};

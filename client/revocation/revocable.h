@@ -26,6 +26,8 @@
 
 namespace quorate::trust {
 
+inline constexpr std::size_t max_name_size = 320;  // of a person on a list
+
 struct Revocable {
   statement::RevocationType type;
   std::string value;        // as a list has it

@@ -107,8 +107,7 @@ Query query_for(const Sought& sought, std::uint64_t living_s) {
 }  // namespace
 
 std::string person_term(std::string_view name) {
-  constexpr std::size_t longest_shown = 320;
-  std::string term(name.substr(0, longest_shown));
+  std::string term(name.substr(0, max_name_size));
   for (char& c : term) c = is_printable(c) ? c : '?';
   return term;
 }
