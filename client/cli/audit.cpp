@@ -91,7 +91,7 @@ CommandResult<Exit> run_settle(const SettleArguments& arguments, const Common& c
                  std::to_string(done.undecided));
   }
   for (const std::string& node : done.unread) {
-    console.warn("there may be more, since the copy of the ledger of " + node +
+    console.warn("more requests may be unsettled, since the copy of the ledger of " + node +
                  " is missing or damaged; `quorate audit verify` says what to do");
   }
   if (done.left == 0) return done.unread.empty() ? Exit::done : Exit::too_few;
@@ -222,7 +222,8 @@ void add_settle(CLI::App& audit, Chosen& chosen) {
       audit, "settle", "Revoke the certificates that too few nodes approved, in case they exist",
       "  quorate audit settle\n"
       "  quorate audit settle --reason 'bravo lacked the new profile'\n"
-      "  exits with 1 if a request stays unsettled, and with 3 if a ledger was not read");
+      "  exits with 1 if a request stays unsettled, and with 3 if a ledger was not read\n"
+      "  a request that the audit can't judge before the next pull gives only a warning");
   auto& arguments = bind_command(command, chosen, run_settle, Nodes::asked);
   add_text(command, {"--reason", "also accept what can't be revoked, and record why", "TEXT"},
            Need::optional, arguments.params.reason);

@@ -424,7 +424,7 @@ DoubtText describe_doubt(const revocation::Doubt& doubt) {
   }
   return {"the ledgers disagree about whose certificate " + doubt.certificate +
               " is, and it is NOT revoked: " + joined(claims),
-          "if it should end, " + command + "; --allow-gaps leaves it"};
+          "if it should end, " + command + "; --allow-gaps accepts every doubt and gap"};
 }
 
 // Lists every doubt with its advice, so that one more run can settle them all.

@@ -9,7 +9,6 @@
 #include "crypto/base/invariant.h"
 #include "crypto/base/owned.h"
 #include "platform/os/open_file.h"
-#include "platform/text/display.h"
 
 namespace quorate::operations {
 namespace {
@@ -30,7 +29,7 @@ const EVP_MD* algorithm_of(Hashed by) {
 // OpenSSL's SHA-512 rather than libsodium's: twice as quick, which is felt with images of disks.
 Result<FileDigest> digest_file(const std::filesystem::path& path,
                                const std::function<void(std::uint64_t)>& progress, Hashed by) {
-  const std::string name = path == "-" ? "standard input" : display(path);
+  const std::string name = path == "-" ? "standard input" : path.string();
   const OpenFile file(path == "-" ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
                                   : open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (file.number() < 0) return cannot("read", name);
