@@ -14,9 +14,10 @@ ANSWERS = ((re.compile(r"Type yes to [^\n]*: $"), "yes\n"), (re.compile(r"Enter 
 
 
 class Terminal:
-    def __init__(self, words, title, **options):
+    def __init__(self, words, title, answers=ANSWERS, **options):
         """`title` names it in failures. `options` are those of Popen."""
         self.title = title
+        self.answers = answers
         self.text = ""
         self.has_ended = False
         self.changed = threading.Condition()
@@ -36,7 +37,7 @@ class Terminal:
                 with self.changed:
                     self.text += part.decode(errors="replace")
                     self.changed.notify_all()
-                for question, answer in ANSWERS:
+                for question, answer in self.answers:
                     if question.search(self.text[-1000:]):
                         os.write(self.keyboard, answer.encode())
         except OSError:  # nobody is at the other end any more

@@ -18,6 +18,7 @@ from case import BIN, DANA, Case  # noqa: E402
 from deployment import DAY_S, Deployment, said  # noqa: E402
 from earlier_release import unpack_programs  # noqa: E402
 from ports import reserve_port  # noqa: E402
+from terminal import Terminal  # noqa: E402
 
 JUMP = "quorate root create jump --purpose ssh-user-ca --algorithm ed25519 --threshold 2 --members charlie,delta,echo"
 
@@ -133,6 +134,17 @@ class OnePerson(Case):
         self.assertTrue(self.logs_in("00u5", "alice@corp.example"))
         self.alice("audit pull && truncate -s 20M ~/.config/quorate/audit/padding")  # imitates long ledgers
         self.assertRegex(self.alice("revoke login:00u5", 2), "(?s)what is named was entered.*--except alice")
+        self.assertEqual(self.entries() & {"alice", "login:00u5"}, {"login:00u5"})
+
+    def test_an_administrator_is_also_spared_if_only_a_later_search_finds_her_name(self):
+        self.assertTrue(self.logs_in("00u5", "zoe@corp.example"))
+        revoke = Terminal(["quorate", "revoke", "login:00u5"], "revoke", answers=(), cwd=self.d.folder, env=self.d.environment("alice"))
+        self.addCleanup(revoke.kill)
+        revoke.wait_for("Type yes")
+        self.assertTrue(self.logs_in("00u5", "alice@corp.example"))
+        os.write(revoke.keyboard, b"yes\n")
+        self.assertIn("--except alice", revoke.wait_for("(?s)Type yes.*(--except alice|Type yes)")[0])
+        revoke.finish(2)
         self.assertEqual(self.entries() & {"alice", "login:00u5"}, {"login:00u5"})
 
     def test_one_operator_can_not_have_somebody_revoked_with_another(self):
