@@ -168,6 +168,28 @@ Status Nodes::activate(const Node& node, const ceremony::Certificate& certificat
   return check_answer(ask({&node, 1}, message).front(), v1::Answer::kCeremony);
 }
 
+v1::Ask inbox_message(const wire::InboxAsk& ask) {
+  v1::Ask message;
+  v1::Inbox& inbox = *message.mutable_inbox();
+  inbox.set_id(wire::field(ask.id));
+  inbox.set_approved(wire::field(ask.approved));
+  if (ask.decline) {
+    inbox.mutable_decline()->set_reason(ask.decline->reason);
+    inbox.mutable_decline()->set_signature(wire::field(ask.decline->signature));
+  }
+  return message;
+}
+
+std::vector<Result<std::vector<inbox::PendingRequest>>> Nodes::ask_inboxes(
+    std::span<const Node> asked, const wire::InboxAsk& request) {
+  std::vector<Result<std::vector<inbox::PendingRequest>>> out;
+  for (const auto& answer : ask(asked, inbox_message(request))) {
+    const Status is_inbox = check_answer(answer, v1::Answer::kLetters);
+    out.push_back(is_inbox ? wire::decode(answer->letters()) : Unexpected(is_inbox.error()));
+  }
+  return out;
+}
+
 std::vector<Status> Nodes::try_out(std::span<const Node> asked, const Trial& trial) {
   v1::Ask message;
   v1::Trial& fields = *message.mutable_trial();

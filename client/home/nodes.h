@@ -17,6 +17,7 @@
 #include "proto/ceremony/transcript.h"
 #include "proto/wire/forward.h"
 #include "proto/wire/messages.h"
+#include "proto/wire/pending_request.h"
 
 namespace quorate::nodes {
 
@@ -44,6 +45,8 @@ struct Taking {
   std::optional<layout::Signed> wrong_note = {};
 };
 
+wire::v1::Ask inbox_message(const wire::InboxAsk& ask);
+
 // Answers come in the order of `asked`. A refusal is an error, as a node that is out of reach is.
 // A node that has let one question time out is asked no other: each would cost as much again.
 class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs are not copied
@@ -63,6 +66,10 @@ class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs 
   Result<Bytes> give_part(const Node& giver, const Reshare& reshare, const layout::Hash& part);
   Taking take(const Node& member, const Reshare& reshare, std::span<const layout::Signed> notes,
               ByteView part);
+
+  // Only of nodes with the feature `inbox`.
+  std::vector<Result<std::vector<inbox::PendingRequest>>> ask_inboxes(
+      std::span<const Node> asked, const wire::InboxAsk& request);
 
   // Only of nodes with the feature `trials`.
   std::vector<Status> try_out(std::span<const Node> asked, const Trial& trial);

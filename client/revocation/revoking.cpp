@@ -33,36 +33,6 @@ Status check_is_in_epoch(const nodes::Surveyed& said, const ceremony::EpochRecor
   return Done{};
 }
 
-// One for each root that is not retired. A member counts if it showed `list` as its only newest, and
-// afterwards described the root in the survey's epoch and did not wait. So the survey must be
-// younger than what `exchange` was shown: else the member may have left before it took the list.
-std::vector<Holders> count_holders(const ListExchange& exchange, const SignedList& list,
-                                   const nodes::Survey& survey) {
-  std::vector<Holders> all;
-  for (const ceremony::EpochRecord& record : survey.roots) {
-    if (survey.is_retired(record)) continue;
-    Holders& holders = all.emplace_back(Holders{record});
-    for (const ceremony::Member& member : record.members.members) {
-      const nodes::Surveyed* said = survey.find(member.identity);
-      if (said == nullptr) {
-        holders.absent.push_back(
-            {to_hex(member.identity.bytes()).substr(0, 16),
-             {Code::unreachable, "it is not in the roster, or not in --nodes"}});
-        continue;
-      }
-      Status counts = check_holds(exchange.shown(said->node, list.root_id), list);
-      if (counts) counts = check_is_in_epoch(*said, record);
-      if (!counts) {
-        holders.absent.push_back({said->node.name, counts.error()});
-        continue;
-      }
-      holders.counted.insert(member.identity);
-      if (!said->has_revocation) holders.of_older_release.push_back(said->node.name);
-    }
-  }
-  return all;
-}
-
 class Revoking {
  public:
   Revoking(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
@@ -283,7 +253,9 @@ class Revoking {
     const std::vector<const SignedList*> newest = exchange_.lists().newest(goal_.root_id);
     if (newest.empty()) return;
     const SignedList& list = *newest.front();
-    out_.holders = count_holders(exchange_, list, survey_);
+    out_.holders = count_holders(survey_, [&](const nodes::Node& node) {
+      return check_holds(exchange_.shown(node, list.root_id), list);
+    });
     const std::vector<nodes::Node> all = nodes_.all();
     out_.holding_nodes =
         static_cast<std::size_t>(std::ranges::count_if(all, [&](const nodes::Node& node) {
@@ -353,6 +325,33 @@ bool is_forgotten(const ListExchange& exchange, const RootId& root_id,
 }
 
 }  // namespace
+
+std::vector<Holders> count_holders(const nodes::Survey& survey,
+                                   const std::function<Status(const nodes::Node&)>& holds) {
+  std::vector<Holders> all;
+  for (const ceremony::EpochRecord& record : survey.roots) {
+    if (survey.is_retired(record)) continue;
+    Holders& holders = all.emplace_back(Holders{record});
+    for (const ceremony::Member& member : record.members.members) {
+      const nodes::Surveyed* said = survey.find(member.identity);
+      if (said == nullptr) {
+        holders.absent.push_back(
+            {to_hex(member.identity.bytes()).substr(0, 16),
+             {Code::unreachable, "it is not in the roster, or not in --nodes"}});
+        continue;
+      }
+      Status counts = holds(said->node);
+      if (counts) counts = check_is_in_epoch(*said, record);
+      if (!counts) {
+        holders.absent.push_back({said->node.name, counts.error()});
+        continue;
+      }
+      holders.counted.insert(member.identity);
+      if (!said->has_revocation) holders.of_older_release.push_back(said->node.name);
+    }
+  }
+  return all;
+}
 
 Outcome::Shortfall Outcome::shortfall() const {
   if (!without_room.empty()) return Shortfall::list_full;

@@ -62,6 +62,12 @@ struct Holders {
   std::size_t survives() const;
 };
 
+// One for each root that is not retired. A member counts if it `holds` the list or change, and
+// afterwards described the root in the survey's epoch and did not wait. So the survey must be younger
+// than the responses behind `holds`: else the member may have left before it took the document.
+std::vector<Holders> count_holders(const nodes::Survey& survey,
+                                   const std::function<Status(const nodes::Node&)>& holds);
+
 // A revocation root of whose lists the node should hold the newest, and does not; none if the node
 // knows all that is revoked. The lists of one root will do if they have the others' entries. A root
 // that a threshold of its own members have forgotten does not count. `exchange` has gathered.

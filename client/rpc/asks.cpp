@@ -24,18 +24,6 @@ std::optional<ceremony::Id> ceremony_of(const wire::v1::Answer& answer, const Li
   return std::nullopt;
 }
 
-wire::v1::Ask inbox_message(const InboxAsk& ask) {
-  wire::v1::Ask message;
-  wire::v1::Inbox& inbox = *message.mutable_inbox();
-  inbox.set_id(wire::field(ask.id));
-  inbox.set_approved(wire::field(ask.approved));
-  if (ask.decline) {
-    inbox.mutable_decline()->set_reason(ask.decline->reason);
-    inbox.mutable_decline()->set_signature(wire::field(ask.decline->signature));
-  }
-  return message;
-}
-
 Result<std::vector<inbox::PendingRequest>> pending_in(const Result<wire::v1::Answer>& answer) {
   if (!answer) return Unexpected<Error>(answer.error());
   QUORATE_CHECK(expect_body(*answer, wire::v1::Answer::kLetters));
@@ -114,7 +102,7 @@ std::vector<NodeInbox> ask_inboxes(NodeConnections& quorum,
     if (!said) {
       out.back().pending_requests = Unexpected<Error>(said.error());
     } else if (link != nullptr && said->features.contains(layout::inbox_feature)) {
-      questions.push_back({link, inbox_message(ask)});
+      questions.push_back({link, nodes::inbox_message(ask)});
       indexes.push_back(out.size() - 1);
     }
   }

@@ -71,15 +71,6 @@ std::vector<inbox::Declined> agreed_declines(std::span<const Held> held, std::si
   return declines;
 }
 
-bool has_sound_requester(const request::Request& request) {
-  const auto is_sound = [&](const request::Evidence& evidence) {
-    if (evidence.type != request::requester) return evidence.type == request::oidc;
-    const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(evidence.data);
-    return sshsig && ssh::verify(*sshsig, request::requester_namespace, request.statement);
-  };
-  return !request.evidence.empty() && std::ranges::all_of(request.evidence, is_sound);
-}
-
 bool has_evidence(const request::Request& request, const request::Evidence& evidence) {
   return std::ranges::find(request.evidence, evidence) != request.evidence.end();
 }
@@ -166,6 +157,15 @@ std::optional<request::Request> request_in(const inbox::PendingRequest& pending)
   Result<request::Request> request = request::decode(pending.request);
   if (!request || statement::request_id(request->statement) != pending.id) return std::nullopt;
   return *std::move(request);
+}
+
+bool has_sound_requester(const request::Request& request) {
+  const auto is_sound = [&](const request::Evidence& evidence) {
+    if (evidence.type != request::requester) return evidence.type == request::oidc;
+    const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(evidence.data);
+    return sshsig && ssh::verify(*sshsig, request::requester_namespace, request.statement);
+  };
+  return !request.evidence.empty() && std::ranges::all_of(request.evidence, is_sound);
 }
 
 std::optional<request::Request> request_of(std::span<const Held> held) {

@@ -60,6 +60,9 @@ request::Request without_approvals(request::Request request);
 // None unless `pending` has the request's bytes, and those have its id.
 std::optional<request::Request> request_in(const inbox::PendingRequest& pending);
 
+// Whether a request without approvals has evidence, and every signature in it verifies.
+bool has_sound_requester(const request::Request& request);
+
 // The request without approvals, with the requester's evidence that most nodes have. Evidence with a
 // wrong signature, or none, comes last. None: no node has sent the request.
 std::optional<request::Request> request_of(std::span<const Held> held);

@@ -107,6 +107,13 @@ constexpr auto all = std::to_array<Named>({
     {Bug::revoked_approver_counts, "revoked_approver_counts"},
     {Bug::revoked_account_orders, "revoked_account_orders"},
     {Bug::inbox_not_reread, "inbox_not_reread"},
+    {Bug::any_operator_agrees, "any_operator_agrees"},
+    {Bug::first_rival_wins, "first_rival_wins"},
+    {Bug::changes_not_handed_over, "changes_not_handed_over"},
+    {Bug::claim_forgotten, "claim_forgotten"},
+    {Bug::bundle_without_operator, "bundle_without_operator"},
+    {Bug::proposer_unchecked, "proposer_unchecked"},
+    {Bug::founded_by_threshold, "founded_by_threshold"},
     {Bug::canary, "canary"},
 });
 

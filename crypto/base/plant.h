@@ -117,6 +117,13 @@ enum class Bug {
   revoked_approver_counts,
   revoked_account_orders,
   inbox_not_reread,
+  any_operator_agrees,
+  first_rival_wins,
+  changes_not_handed_over,
+  claim_forgotten,
+  bundle_without_operator,
+  proposer_unchecked,
+  founded_by_threshold,
   canary,  // a property that fails after an hour of virtual time
 };
 

@@ -64,8 +64,24 @@ Result<bool> HandOvers::check_may_give(const Give& ask) {
   return false;
 }
 
-Result<std::vector<Bytes>> HandOvers::own_parts(const ByteArray<32>& root_id) {
+std::optional<Bytes> changes_in(ByteView part) {
+  if (handover::is_part_of_names(part)) return std::nullopt;
+  Result<handover::Part> decoded = handover::decode_part(part);
+  auto* const published = decoded ? std::get_if<handover::Published>(&*decoded) : nullptr;
+  if (published == nullptr || published->type != statement::batch_type ||
+      !changes::is_pack(published->payload))
+    return std::nullopt;
+  return std::move(published->payload);
+}
+
+Result<std::vector<Bytes>> HandOvers::own_parts(const ByteArray<32>& root_id,
+                                                const changes::ChangeSet* held) {
   std::vector<Bytes> parts;
+  // Packs travel as batches. Earlier releases pass over a batch that no list names, but they refuse
+  // the whole note for a type that they don't know.
+  for (Bytes& pack : held != nullptr ? held->packs(held->ids()) : std::vector<Bytes>())
+    parts.push_back(handover::encode(
+        handover::Published{std::string(statement::batch_type), std::move(pack), {}}));
   QUORATE_TRY(std::vector<trust::Envelope> binding, held_trust_.all_that_binds());
   for (trust::Envelope& one : binding) {
     parts.push_back(handover::encode(handover::Published{
@@ -93,7 +109,8 @@ Result<std::vector<Bytes>> HandOvers::own_parts(const ByteArray<32>& root_id) {
   return parts;
 }
 
-Result<handover::Note> HandOvers::own_note(const Give& ask, std::uint64_t now_s) {
+Result<handover::Note> HandOvers::own_note(const Give& ask, std::uint64_t now_s,
+                                           const changes::ChangeSet* held) {
   handover::Note note{ask.root, ask.transcript, identity_.public_key().bytes()};
   QUORATE_TRY(const revocation::ListRoots trusted, held_trust_.trusted_list_roots());
   for (const auto& [root_id, key] : trusted) note.list_roots.insert(key);
@@ -106,7 +123,7 @@ Result<handover::Note> HandOvers::own_note(const Give& ask, std::uint64_t now_s)
   }
   QUORATE_TRY(const std::optional<layout::Hash> first, held_trust_.first_bundle());
   note.first_bundle = first.value_or(layout::Hash{});
-  QUORATE_TRY(std::vector<Bytes> parts, own_parts(ask.root));
+  QUORATE_TRY(std::vector<Bytes> parts, own_parts(ask.root, held));
   if (note.list_roots.size() > handover::most_list_roots ||
       note.retirements.size() > handover::most_retirements || parts.size() > handover::most_parts) {
     return fail(Code::too_large,
@@ -121,10 +138,11 @@ Result<handover::Note> HandOvers::own_note(const Give& ask, std::uint64_t now_s)
   return note;
 }
 
-Answered<Given> HandOvers::give(const Give& ask, std::uint64_t now_s) {
+Answered<Given> HandOvers::give(const Give& ask, std::uint64_t now_s,
+                                const changes::ChangeSet* held) {
   if (is_costly(ask)) {
     QUORATE_TRY(const bool is_done, check_may_give(ask));
-    QUORATE_TRY(handover::Note note, own_note(ask, now_s));
+    QUORATE_TRY(handover::Note note, own_note(ask, now_s, held));
     note.is_done = is_done;
     if (!ask.part) return Given{handover::sign(identity_, note)};
   }
@@ -198,7 +216,8 @@ Result<handover::Known> HandOvers::known_here(const ByteArray<32>& root_id) {
 
 Answered<HandOvers::Collection> HandOvers::choose_notes(const Row& row,
                                                         const std::vector<Signed>& notes,
-                                                        std::uint64_t now_s) {
+                                                        std::uint64_t now_s,
+                                                        const changes::ChangeSet* held) {
   QUORATE_TRY(const ceremony::Proposal proposal, stored_proposal(row.proposal));
   std::vector<Note> opened;
   for (const Signed& one : notes) {
@@ -231,7 +250,7 @@ Answered<HandOvers::Collection> HandOvers::choose_notes(const Row& row,
         collection.notes.push_back({*note, signed_of(note)});
         collection.lacking.insert(note->parts.begin(), note->parts.end());
       }
-      QUORATE_TRY(const std::vector<Bytes> own, own_parts(row.root_id));
+      QUORATE_TRY(const std::vector<Bytes> own, own_parts(row.root_id, held));
       for (const Bytes& part : own) QUORATE_CHECK(use_own_part(collection, part));
       return collection;
     }
@@ -254,7 +273,8 @@ Status HandOvers::use_own_part(Collection& collection, const Bytes& bytes) {
   return Done{};
 }
 
-Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes) {
+Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes,
+                                   const Changes& shared) {
   const layout::Hash hash = handover::part_hash(bytes);
   if (collection.lacking.erase(hash) == 0) return Done{};  // it came twice, or nobody asked for it
   const auto giver = std::ranges::find_if(collection.notes, [&](const TakenNote& taken) {
@@ -263,6 +283,15 @@ Answered<Done> HandOvers::add_part(Collection& collection, const Bytes& bytes) {
   Result<handover::Part> part = handover::decode_part(bytes);
   if (!part)
     return invalid_note(giver->note, giver->as_signed, "has a wrong part: " + part.error().message);
+  if (const std::optional<Bytes> pack = changes_in(bytes)) {
+    if (QUORATE_PLANTED(changes_not_handed_over)) return Done{};
+    const Result<bool> taken = shared.take(*pack);
+    if (taken || taken.error().code == Code::unknown_root)
+      return Done{};  // it follows another, or none
+    if (taken.error().code == Code::io) return refuse(taken.error());
+    return invalid_note(giver->note, giver->as_signed,
+                        "has a wrong part: " + taken.error().message);
+  }
   collection.bytes += bytes.size();
   if (const auto* names = std::get_if<handover::Names>(&*part))
     collection.bytes += names->size() * sizeof(handover::ReleasedName);
@@ -356,7 +385,8 @@ Answered<Done> HandOvers::finish(const Row& row, const Collection& collection,
 }
 
 Answered<Lacking> HandOvers::take(const ed25519::Point& client, const Take& ask,
-                                  std::uint64_t now_s, const TakeCertificate& take_certificate) {
+                                  std::uint64_t now_s, const TakeCertificate& take_certificate,
+                                  const Changes& shared) {
   QUORATE_TRY(const std::optional<Row> row, find_row(ask.root, ask.transcript));
   if (!row)
     return refuse(Code::epoch_behind, "this node has not seen the certificate of that reshare");
@@ -367,11 +397,11 @@ Answered<Lacking> HandOvers::take(const ed25519::Point& client, const Take& ask,
   std::optional<Collection> collection;
   if (auto begun = collections_.extract(client)) collection = std::move(begun.mapped());
   if (!ask.notes.empty()) {
-    QUORATE_TRY(collection, choose_notes(*row, ask.notes, now_s));
+    QUORATE_TRY(collection, choose_notes(*row, ask.notes, now_s, shared.held));
   } else if (!collection || collection->transcript != ask.transcript) {
     return refuse(Code::part_gone, "this node has no notes from this client: bring them first");
   }
-  if (!ask.part.empty()) QUORATE_CHECK(add_part(*collection, ask.part));
+  if (!ask.part.empty()) QUORATE_CHECK(add_part(*collection, ask.part, shared));
   if (collection->lacking.empty()) {
     QUORATE_CHECK(finish(*row, *collection, take_certificate));
     return Lacking{{}, true};

@@ -3,7 +3,8 @@
 //   a giver               give(no part) -> its note       give(hash) -> that part
 //   a member that waits   take(notes) -> what it lacks    take(part) -> what it lacks, or done
 //
-// Nothing is written before all parts are there, and then everything in one transaction.
+// Nothing is written before all parts are there, and then everything in one transaction. Only signed
+// changes are taken as they come, since any client may publish those at any time.
 
 #pragma once
 
@@ -14,6 +15,7 @@
 
 #include "node/ceremony/ceremonies.h"
 #include "proto/ceremony/handover.h"
+#include "proto/changes/change_set.h"
 
 namespace quorate::node {
 
@@ -39,10 +41,18 @@ struct Lacking {
   bool is_done = false;
 };
 
+// The pack of changes in a part; none if it is another part.
+std::optional<Bytes> changes_in(ByteView part);
+
 class HandOvers {
  public:
   // Verifies a root's own certificate, and stores it in the transaction that is open.
   using TakeCertificate = std::function<Status(const handover::Published&)>;
+  // The changes that this node holds, and how it takes a pack of further ones.
+  struct Changes {
+    const changes::ChangeSet* held;  // null if it follows no root
+    std::function<Result<bool>(ByteView pack)> take;
+  };
 
   // Everything outlives the object.
   HandOvers(const ed25519::SigningKey& identity, store::Store& store, trust::HeldTrust& held_trust,
@@ -50,13 +60,13 @@ class HandOvers {
       : identity_(identity), store_(store), held_trust_(held_trust), ceremonies_(ceremonies) {}
 
   // `epoch_behind`: bring the reshare's certificate. `handover_pending`: this node may give no note.
-  Answered<Given> give(const Give& ask, std::uint64_t now_s);
+  Answered<Given> give(const Give& ask, std::uint64_t now_s, const changes::ChangeSet* held);
   // Whether give() would read all that the node knows, and not only look a part up.
   bool is_costly(const Give& ask) const { return !ask.part || !offered_.contains(*ask.part); }
 
   // `note_invalid`, with the note at fault as evidence: try without its giver. `part_gone`: begin anew.
   Answered<Lacking> take(const ed25519::Point& client, const Take& ask, std::uint64_t now_s,
-                         const TakeCertificate& take_certificate);
+                         const TakeCertificate& take_certificate, const Changes& shared);
 
   // Frees what clients that went away have left in memory.
   void tidy(std::uint64_t now_s);
@@ -85,15 +95,17 @@ class HandOvers {
   const HeldRoot* find_root(const ByteArray<32>& root_id) const;
   // Whether its own hand-over of that reshare is done.
   Result<bool> check_may_give(const Give& ask);
-  Result<std::vector<Bytes>> own_parts(const ByteArray<32>& root_id);
-  Result<handover::Note> own_note(const Give& ask, std::uint64_t now_s);
+  Result<std::vector<Bytes>> own_parts(const ByteArray<32>& root_id,
+                                       const changes::ChangeSet* held);
+  Result<handover::Note> own_note(const Give& ask, std::uint64_t now_s,
+                                  const changes::ChangeSet* held);
 
   // handovers.cpp
   Result<handover::Known> known_here(const ByteArray<32>& root_id);
   Answered<Collection> choose_notes(const Row& row, const std::vector<Signed>& notes,
-                                    std::uint64_t now_s);
+                                    std::uint64_t now_s, const changes::ChangeSet* held);
   static Status use_own_part(Collection& collection, const Bytes& bytes);
-  Answered<Done> add_part(Collection& collection, const Bytes& bytes);
+  Answered<Done> add_part(Collection& collection, const Bytes& bytes, const Changes& shared);
   Answered<Done> finish(const Row& row, const Collection& collection,
                         const TakeCertificate& take_certificate);
   Status write_trusted(const Collection& collection);

@@ -39,6 +39,9 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Retire& ask) {
   } else {
     QUORATE_TRY(const std::uint64_t now_s, context_.judging_time_s());
     if (now_s >= word.until) return refuse(Code::outside_window, "its time is over");
+    if (word.what == Retirement::What::retire && config_.follow == word.root_id)
+      return refuse(Code::limits,
+                    "this node follows that root, and nobody could be dismissed without it");
     QUORATE_TRY(consents, consent_.administrators(ceremony::retire_namespace, ask.retirement,
                                                   ask.administrators));
     const std::uint64_t not_after = std::min(word.until, now_s + ceremony::longest_window_s);

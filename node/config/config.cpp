@@ -32,6 +32,15 @@ Status read_address(Section& section, NodeConfig& config) {
   return Done{};
 }
 
+Status read_follow(Section& section, NodeConfig& config) {
+  QUORATE_TRY(const std::optional<std::string> hex, section.text_if_present("follow"));
+  if (!hex) return Done{};
+  const Result<Point> root = Point::parse(from_hex(*hex).value_or(Bytes()));
+  if (!root) return section.expected("follow", "64 hex digits: the key of the root `trust`");
+  config.follow = root->bytes();
+  return Done{};
+}
+
 Result<std::vector<std::string>> read_on_waiting(Section& section) {
   constexpr std::string_view key = "on_waiting";
   constexpr std::size_t most_words = 64;
@@ -444,6 +453,7 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file,
   config.listen_host = std::move(listen.host);
   config.listen_port = listen.port;
   QUORATE_CHECK(read_address(section, config));
+  QUORATE_CHECK(read_follow(section, config));
   QUORATE_TRY(config.on_waiting, read_on_waiting(section));
   QUORATE_TRY(config.administrators_needed,
               section.integer<std::size_t>("administrators_needed", 1, 16));
@@ -558,6 +568,7 @@ Applied apply_changes(const NodeConfig& running, NodeConfig wanted) {
     needs_restart.push_back(std::move(key));
   next.address = std::move(wanted.address);
   next.on_waiting = std::move(wanted.on_waiting);
+  next.follow = wanted.follow;
   next.administrators_needed = wanted.administrators_needed;
   next.refresh_every_s = wanted.refresh_every_s;
   next.retire_wait_s = wanted.retire_wait_s;

@@ -36,7 +36,8 @@ Answered<Given> CeremonyAsks::answer(const Point& client, const Give& ask, const
   if (handovers_.is_costly(ask) &&
       !notes_.count(client.bytes(), limits::notes_a_minute, ticks(now)))
     return limits::too_often("carries hand-overs");
-  QUORATE_TRY(Given given, handovers_.give(ask, time_s(journal_, now)));
+  QUORATE_TRY(Given given, handovers_.give(ask, time_s(journal_, now), in_force_.changes()));
+  if (changes_in(given.part)) QUORATE_CHECK(clients_.check_may_read_changes(client));
   // What was released may be nobody else's business before it is published.
   if (handover::is_part_of_names(given.part) && !clients_.is_operator_or_auditor(client)) {
     return refuse(
@@ -56,7 +57,10 @@ Answered<Lacking> CeremonyAsks::answer(const Point& client, const Take& ask, con
     if (taken || taken.error().code != Code::not_yet) QUORATE_CHECK(taken);
     return Done{};
   };
-  Answered<Lacking> lacking = handovers_.take(client, ask, time_s(journal_, now), take_part);
+  const HandOvers::Changes shared{in_force_.changes(),
+                                  [&](ByteView pack) { return in_force_.take_changes(pack, now); }};
+  Answered<Lacking> lacking =
+      handovers_.take(client, ask, time_s(journal_, now), take_part, shared);
   const Status loaded = roots_.load(now);
   if (lacking) QUORATE_CHECK(loaded);
   return lacking;

@@ -10,10 +10,11 @@ namespace quorate::node {
 
 class CeremonyAsks {
  public:
-  CeremonyAsks(const Clients& clients, const Journal& journal, Ceremonies& ceremonies,
-               HandOvers& handovers, Roots& roots, Publishing& publishing)
+  CeremonyAsks(const Clients& clients, const Journal& journal, PolicyInForce& in_force,
+               Ceremonies& ceremonies, HandOvers& handovers, Roots& roots, Publishing& publishing)
       : clients_(clients),
         journal_(journal),
+        in_force_(in_force),
         ceremonies_(ceremonies),
         handovers_(handovers),
         roots_(roots),
@@ -28,6 +29,7 @@ class CeremonyAsks {
  private:
   const Clients& clients_;
   const Journal& journal_;
+  PolicyInForce& in_force_;
   Ceremonies& ceremonies_;
   HandOvers& handovers_;
   Roots& roots_;

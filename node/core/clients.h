@@ -6,18 +6,25 @@
 #include <set>
 
 #include "crypto/ed25519/point.h"
-#include "node/config/config.h"
+#include "node/core/policy_in_force.h"
 
 namespace quorate::node {
 
-// By the configuration in force.
+// By the configuration and the changes in force.
 class Clients {
  public:
-  Clients(const config::NodeConfig& config, const ed25519::Point& self)
-      : config_(config), self_(self) {}
+  Clients(const config::NodeConfig& config, const PolicyInForce& in_force,
+          const ed25519::Point& self)
+      : config_(config), in_force_(in_force), self_(self) {}
 
-  // Null if node.toml does not have the key.
-  const config::Client* find(const ed25519::Point& key) const { return config_.find_client(key); }
+  // Null if neither has the key. A local client hides a shared one.
+  const config::Client* find(const ed25519::Point& key) const {
+    const config::Client* const local = config_.find_client(key);
+    if (local != nullptr || in_force_.merged() == nullptr) return local;
+    const auto& shared = in_force_.merged()->clients();
+    const auto found = shared.find(key);
+    return found == shared.end() ? nullptr : &found->second;
+  }
   // Under its own key the program asks for its status page, and hands in its operator's word.
   bool is_self(const ed25519::Point& key) const { return key == self_; }
   bool is_guest(const ed25519::Point& key) const { return find(key) == nullptr && !is_self(key); }
@@ -29,9 +36,22 @@ class Clients {
     return has_role(key, config::ClientRole::operator_) ||
            has_role(key, config::ClientRole::auditor);
   }
+  // Changes name everybody, with their keys and groups.
+  Status check_may_read_changes(const ed25519::Point& key) const {
+    const config::Client* const known = find(key);
+    const auto is_in = [&](const char* group) {
+      return known != nullptr && in_force_.policy().is_in_group(known->person, group);
+    };
+    if (is_operator_or_auditor(key) || is_in(changes::operators_group) ||
+        is_in(changes::timers_group))
+      return Done{};
+    return fail(Code::requester_not_allowed,
+                "this node shows changes only to operators, auditors and timers");
+  }
 
  private:
   const config::NodeConfig& config_;
+  const PolicyInForce& in_force_;
   const ed25519::Point& self_;
 };
 

@@ -74,8 +74,10 @@ Result<std::unique_ptr<Core>> Core::start(const Parts& parts, PolicyFiles policy
     QUORATE_TRY(trust::HeldTrust held_trust, trust::HeldTrust::open(database, parts.list_limits));
     core.reset(new Core(parts, std::move(ledger), std::move(held_trust),
                         word == ClockWord::given ? 0 : latest));
+    policy.follow = parts.config.follow;
+    QUORATE_CHECK(core->policy_.take_unrecorded(std::move(policy)));
+    QUORATE_CHECK(core->policy_.refresh());
   }
-  QUORATE_CHECK(core->policy_.take_unrecorded(std::move(policy)));
   if (parts.earlier_card) core->cards_.continue_after(*parts.earlier_card, now.wall_ms / 1000);
   core->cards_.describe_self(core->config_, now.wall_ms / 1000);
   if (parts.replica) {
@@ -132,6 +134,7 @@ Status Core::begin_serving(const Now& now, ClockWord word) {
 }
 
 Status Core::record_start(const Now& now) {
+  QUORATE_CHECK(policy_.refresh());
   QUORATE_TRY(const ledger::Tree found, ledger_->tree());
   QUORATE_CHECK(journal_.start(
       {std::string(version), policy_.policy().policies(), found.size, found.root}, now.wall_ms));
@@ -142,6 +145,7 @@ Status Core::record_start(const Now& now) {
 
 Status Core::reload(Result<PolicyFiles> files, const config::NodeConfig& config, const Now& now) {
   Status taken = Done{};
+  if (files) files->follow = config.follow;
   if (!files) {
     taken = Unexpected(files.error());
   } else if (sharing_) {
@@ -170,11 +174,15 @@ Result<std::vector<std::string>> Core::reload_all(Result<NodeFiles> files, const
 Admission Core::admission() const {
   Admission out{{}, policy_.policy().admits_guests()};
   for (const config::Client& client : config_.clients) out.clients.insert(client.identity);
+  if (policy_.merged() == nullptr) return out;
+  for (const auto& [identity, client] : policy_.merged()->clients()) out.clients.insert(identity);
   return out;
 }
 
 health::Health Core::report_health(const Now& now) {
-  return sharing_ ? sharing_->report_health(now) : health_.report(now);
+  if (sharing_) return sharing_->report_health(now);
+  (void)policy_.refresh();  // a failure is a fault of the report
+  return health_.report(now);
 }
 
 bool Core::take_replica_changes() { return sharing_ && sharing_->take_replica_changes(); }
@@ -182,6 +190,7 @@ bool Core::take_replica_changes() { return sharing_ && sharing_->take_replica_ch
 std::vector<std::string> Core::take_alarms() {
   std::vector<std::string> alarms = std::exchange(alarms_, {});
   for (std::string& alarm : ceremonies_.take_alarms()) alarms.push_back(std::move(alarm));
+  for (std::string& alarm : policy_.take_alarms()) alarms.push_back(std::move(alarm));
   if (auto failed = store_.database().take_alarm()) alarms.push_back(*std::move(failed));
   return alarms;
 }
@@ -212,6 +221,7 @@ std::optional<Answer> Core::handle_acme(const Asked& asked, const Now& now) {
   if (sharing_) return sharing_->handle_acme(asked, now);
   held_trust_.set_time(time_s(journal_, now));
   (void)store_.database().recover();  // as in handle()
+  if (const Status read = policy_.refresh(); !read) return Refused{refusal(read.error())};
   return acme_.answer(asked, now);
 }
 
@@ -252,13 +262,16 @@ Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<
     signing_.decode_commitments(batch, asks);
     if (sharing_) signing_.read_ahead(batch, asks, guests_, now);
   }
+  const std::uint64_t revision = policy_.revision();
   std::vector<std::size_t> commits;
   for (std::size_t index = 0; index < asks.size(); ++index) {
     const Asked& asked = asks[index];
+    // For each ask, because storing the changes of the one before may have failed.
+    const Status ready = disk ? policy_.refresh() : disk;
     if (const Answered<Done> admitted = guests_.admit(asked, now); !admitted) {
       slots[index] = Refused{admitted.error()};
-    } else if (!disk && !std::holds_alternative<Describe>(asked.ask)) {
-      slots[index] = Refused{refusal(disk.error())};
+    } else if (!ready && !std::holds_alternative<Describe>(asked.ask)) {
+      slots[index] = Refused{refusal(ready.error())};
     } else if (std::holds_alternative<Commit>(asked.ask)) {
       commits.push_back(index);  // last: a new pair may displace one that this batch needs
     } else if (const auto* const ask = std::get_if<SignAsk>(&asked.ask)) {
@@ -279,6 +292,9 @@ Slots Core::answer_all(std::span<const Asked> asks, const Now& now, std::vector<
   if (!disk) return slots;
   signing_.commit_batch(batch, now, slots);
   signing_.answer_commits(asks, commits, now, slots);
+  // If this fails, they stay in the inbox until the next change, or until they expire.
+  if (policy_.revision() != revision && !policy_.is_stale())
+    (void)pending_.close_changes(*policy_.changes(), now);
   for (const Asked& asked : asks) {
     if (!clients_.is_guest(asked.client)) roots_.note_client(asked, now);
   }
@@ -308,7 +324,8 @@ std::optional<Answer> Core::answer(const Asked& asked, const Now& now,
       return as_answer(publishing_.answer(client, ask, now));
     } else if constexpr (std::is_same_v<What, WantedHolding>) {
       const bool is_audit = ask.type == statement::kept_statement_type;
-      return as_answer(is_audit ? audit_.held_statement(client, ask) : publishing_.answer(ask));
+      return as_answer(is_audit ? audit_.held_statement(client, ask)
+                                : publishing_.answer(client, ask));
     } else if constexpr (std::is_same_v<What, History>) {
       return as_answer(audit_.answer(client, ask));
     } else if constexpr (std::is_same_v<What, Cosign>) {

@@ -114,8 +114,10 @@ class Core {
 
   // The configuration in force. A reload changes it, so only the core's thread may read it.
   const config::NodeConfig& config() const { return config_; }
-  // Who may connect, as a copy for other threads. Take a new one after each reload.
+  // Who may connect, as a copy for other threads. Take a new one after each reload, and whenever
+  // changes_revision() has grown.
   Admission admission() const;
+  std::uint64_t changes_revision() const { return policy_.revision(); }
   // Refuses what a guest has no pass for, as handle() would, and changes nothing. So the program can
   // keep such asks out of its counters and its recording.
   Answered<Done> may_ask(const Asked& asked, const Now& now) const {
@@ -179,13 +181,13 @@ class Core {
   Journal journal_;
   trust::HeldTrust held_trust_;
   std::vector<std::string> alarms_;
-  Clients clients_{config_, parts_.identity.public_key()};
   StoredVerdicts verdicts_{store_, *ledger_, journal_, parts_.identity};
   Maintenance maintenance_{store_, *ledger_, parts_.segments};
   Ceremonies ceremonies_{config_, parts_.identity, store_, parts_.custody, journal_, held_trust_};
   HandOvers handovers_{parts_.identity, store_, held_trust_, ceremonies_};
   Cards cards_{store_, parts_.identity, parts_.cosigner.public_key()};
   PolicyInForce policy_{store_, *ledger_, journal_};
+  Clients clients_{config_, policy_, parts_.identity.public_key()};
   Roots roots_{config_, store_, parts_.custody, journal_, ceremonies_, held_trust_};
 
   // The parts. Each uses only those before it.
@@ -202,12 +204,14 @@ class Core {
   AcmeOrders acme_{config_,           clients_,       parts_.identity,
                    store_.database(), parts_.custody, journal_,
                    policy_.policy(),  roots_,         judge_};
-  Publishing publishing_{config_, store_, journal_, held_trust_, roots_, cards_, alarms_};
-  CeremonyAsks ceremony_asks_{clients_, journal_, ceremonies_, handovers_, roots_, publishing_};
+  Publishing publishing_{config_,     clients_, store_, journal_, policy_,
+                         held_trust_, roots_,   cards_, alarms_};
+  CeremonyAsks ceremony_asks_{clients_,   journal_, policy_,    ceremonies_,
+                              handovers_, roots_,   publishing_};
   Audit audit_{clients_, parts_.cosigner, store_, *ledger_, roots_};
-  HealthCheck health_{config_,     store_.database(), journal_, maintenance_,
-                      held_trust_, policy_,           roots_,   judge_,
-                      acme_};
+  HealthCheck health_{config_,      clients_,    store_.database(), journal_,
+                      maintenance_, held_trust_, policy_,           roots_,
+                      judge_,       acme_};
   Describer describer_{parts_,  clients_, *ledger_, journal_, held_trust_, ceremonies_,
                        policy_, roots_,   cards_,   pending_, health_};
 

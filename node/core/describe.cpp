@@ -38,7 +38,7 @@ details::Details Describer::details_for(const ed25519::Point& client) const {
   details::Details told{
       {parts_.config.name}, policy_.profile_digests(), {}, policy_.logins(), successors()};
   bool sees_members = true;  // the node itself
-  const config::Client* known = parts_.config.find_client(client);
+  const config::Client* known = clients_.find(client);
   if (known != nullptr && client != parts_.identity.public_key()) {
     told.caller.client = known->name;
     for (const config::ClientRole role : known->roles) told.caller.roles.emplace_back(name(role));

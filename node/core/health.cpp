@@ -27,6 +27,14 @@ health::Fault fault_of_database(const std::string& why, bool stops_signing = tru
           stops_signing};
 }
 
+// Without the names: the page is open to whoever reaches it.
+health::Fault fault_of_changes(std::size_t count) {
+  return {"changes_not_applied", "",
+          "it does not fully apply " + std::to_string(count) +
+              " of the shared entries, because local files hide them or changes disagree: its log "
+              "names them"};
+}
+
 health::Fault fault_of_pinned_keys(const std::string& issuer, const std::string& node) {
   return {"pinned_keys_stale", "",
           "it refused an ID token of issuer " + issuer +
@@ -51,6 +59,7 @@ health::Health HealthCheck::report(const Now& now) {
   }
   Status read = add_health_of_roots(out, now);
   if (read && roots_.are_old()) read = fail(Code::io, "it can't read its roots");
+  if (read && in_force_.is_stale()) read = fail(Code::io, "it can't read its changes");
   if (read && database_.server() == nullptr) read = store::Texts(database_).check_end();
   if (!read && disk.empty()) out.faults.push_back(fault_of_database(read.error().message));
   if (read && !failed_asks_.empty()) {
@@ -62,6 +71,8 @@ health::Health HealthCheck::report(const Now& now) {
                           "it could not fetch an identity provider's keys (" + failure +
                               "): check that its machine reaches the [[issuer]] of policy.toml"});
   }
+  if (in_force_.merged() != nullptr && !in_force_.merged()->problems().empty())
+    out.faults.push_back(fault_of_changes(in_force_.merged()->problems().size()));
   if (auto fault = acme_.fault_of_prober()) out.faults.push_back(*std::move(fault));
   for (const std::string& issuer : in_force_.stale_issuers())
     out.faults.push_back(fault_of_pinned_keys(issuer, config_.name));
@@ -220,7 +231,7 @@ Answered<Pass> HealthCheck::answer(const ed25519::Point& client, const Trial& as
     QUORATE_TRY(const ssh::PublicKey key, ssh::PublicKey::parse(ask.key));
     // Nobody has signed with the key, and the answer tells what its owner may do. A client of node.toml
     // belongs to no person, so nothing says which key is its own.
-    const config::Client* const known = config_.find_client(client);
+    const config::Client* const known = clients_.find(client);
     if (known != nullptr && !known->person.empty() && known->person != policy_.person_of(key))
       return refuse(Code::key_unknown, "that key is not of this client's person");
     tried = try_for_key(*root, ask, key, now);

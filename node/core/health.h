@@ -10,10 +10,12 @@ namespace quorate::node {
 
 class HealthCheck {
  public:
-  HealthCheck(const config::NodeConfig& config, store::Database& database, const Journal& journal,
-              Maintenance& maintenance, trust::HeldTrust& held_trust, const PolicyInForce& in_force,
-              const Roots& roots, Judge& judge, const AcmeOrders& acme)
+  HealthCheck(const config::NodeConfig& config, const Clients& clients, store::Database& database,
+              const Journal& journal, Maintenance& maintenance, trust::HeldTrust& held_trust,
+              const PolicyInForce& in_force, const Roots& roots, Judge& judge,
+              const AcmeOrders& acme)
       : config_(config),
+        clients_(clients),
         database_(database),
         journal_(journal),
         maintenance_(maintenance),
@@ -41,6 +43,7 @@ class HealthCheck {
   Status try_for_key(const Root& root, const Trial& ask, const ssh::PublicKey& key, const Now& now);
 
   const config::NodeConfig& config_;
+  const Clients& clients_;
   store::Database& database_;
   const Journal& journal_;
   Maintenance& maintenance_;

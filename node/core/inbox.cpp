@@ -43,9 +43,11 @@ Result<const StoredRequest*> Inbox::giving_way_to(const std::string& requester,
     if (is_over && (!has_share || one.requester == requester)) return &one;
   }
   // The first of the greatest, which is that requester's oldest.
-  const auto most = std::ranges::max_element(
-      pending_, {}, [&](const StoredRequest& one) { return counts[one.requester]; });
-  if (!has_share && counts[most->requester] > own + 1) return &*most;
+  const auto rank = [&](const StoredRequest& one) {
+    return std::pair(!is_operator_(one.requester), counts[one.requester]);
+  };
+  const auto most = std::ranges::max_element(pending_, {}, rank);
+  if (!has_share && rank(*most) > std::pair(!is_operator_(requester), own + 1)) return &*most;
   return fail(Code::rate_limited, "this node keeps no more requests of " + requester +
                                       " for approvers: " + std::to_string(own) + " wait already");
 }

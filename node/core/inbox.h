@@ -36,7 +36,7 @@ struct StoredRequest {
   ByteArray<32> id{};
   inbox::State state = inbox::State::waiting;  // when it was last judged
   std::string requester{};
-  std::string profile{};  // empty for a root's own certificate, which administrators approve
+  std::string profile{};  // empty for a change or a root's own certificate
   std::string root{};
   std::string what{};
   std::uint64_t since = 0;
@@ -64,7 +64,11 @@ class Inbox {
  public:
   static constexpr std::size_t most_of_a_requester = 32;  // and inbox::most_pending in all
 
-  explicit Inbox(store::Store& store) : store_(store) {}
+  // Those for whom `is_operator` holds get their share before anybody else.
+  using IsOperator = std::function<bool(const std::string& requester)>;
+  explicit Inbox(
+      store::Store& store, IsOperator is_operator = [](const std::string&) { return false; })
+      : store_(store), is_operator_(std::move(is_operator)) {}
 
   // First, and again where another replica may have written, or a failed commit may stand. A damaged
   // row is passed over. Fails with `io`.
@@ -91,6 +95,7 @@ class Inbox {
                                              std::uint64_t now_s) const;
 
   store::Store& store_;
+  IsOperator is_operator_;
   std::vector<StoredRequest> pending_;
 };
 

@@ -50,7 +50,7 @@ class PeopleOfLists final : public request::People {
     if (auto person = policy_.person_of(key)) return person;
     const std::optional<std::string> person = own_.person_of(key);
     if (!person || !own_.has_role(*person, config::PersonRole::administrator)) return std::nullopt;
-    return *person + " (node.toml)";
+    return *person + std::string(of_node_toml);
   }
 
  private:
@@ -210,6 +210,7 @@ Status Judge::judge_form(Judged& judged, const Root& root, const SignAsk& ask,
     return fail(Code::malformed, "the statement is for another root than the ask");
   }
   QUORATE_CHECK(check_fits_root(asked, root.record));
+  if (asked.kind == Kind::change) QUORATE_CHECK(in_force_.check_follows(asked.root_id));
   QUORATE_CHECK(statement::check_time(asked, time_ms / 1000));
   QUORATE_CHECK(statement::check_life(asked));
   if (!ask.first.empty()) {
@@ -244,6 +245,8 @@ Status Judge::identify_requester(Judged& judged, const Time& time) {
             judged.first.empty() ? judged.earlier : judged.earlier_of_first,
             [&](const StoredVerdict& one) { return std::ranges::count(one.listed, wanted) > 0; });
       });
+  if (is_for_operators(asked.kind))
+    return identify_among_operators(judged, tokens, time.wall_ms / 1000);
   const PeopleOfLists of_lists(policy_, config_.people);
   const request::People& people =
       asked.kind == Kind::revocation ? static_cast<const request::People&>(of_lists) : policy_;
@@ -295,6 +298,7 @@ Status Judge::judge_into(Judged& judged, const Root& root, const SignAsk& ask, c
   QUORATE_CHECK(judge_requester(judged, root, time));
   const Statement& asked = *judged.statement;
   if (is_root_certificate(asked.kind)) return judge_self_signature(judged, root, time.wall_ms);
+  if (asked.kind == Kind::change) return judge_change(judged, time.wall_ms / 1000);
   QUORATE_CHECK(find_stored_approval(judged, time.wall_ms));
   if (judged.stored_approval) {
     judged.decision.profile = judged.stored_approval->verdict.profile;
@@ -314,6 +318,9 @@ Status Judge::judge_into(Judged& judged, const Root& root, const SignAsk& ask, c
     QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
   }
   if (is_about_approvals(judged.decision.status)) QUORATE_REACHED("core: approval pending");
+  if (judged.decision.status && is_for_operators(asked.kind) &&
+      !QUORATE_PLANTED(bundle_without_operator))
+    return check_own_operator(judged, "a trust bundle", time.wall_ms / 1000);
   return judged.decision.status;
 }
 
@@ -327,7 +334,16 @@ Status Judge::judge_list(Judged& judged, std::uint64_t time_ms) {
   if (!decided && !is_about_approvals(decided)) return decided;
   QUORATE_CHECK(added);
   QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
-  return decided ? check_protected(judged, *added, time_ms / 1000) : decided;
+  QUORATE_CHECK(decided);
+  QUORATE_CHECK(check_protected(judged, *added, time_ms / 1000));
+  if (!config_.follow) return Done{};
+  // Each operator has a timer, and one of them must not let the list expire.
+  constexpr std::uint64_t min_validity_s = std::uint64_t{6} * 24 * 3600;
+  QUORATE_TRY(const statement::RevocationContents list,
+              statement::parse_revocation(
+                  std::get<statement::RevocationList>(judged.statement->body).payload));
+  if (list.next_update >= time_ms / 1000 + min_validity_s) return Done{};
+  return check_own_operator(judged, "a list that is valid for less than six days", time_ms / 1000);
 }
 
 // An approval that was written before stands under the very policy file and revocation lists that
@@ -336,6 +352,8 @@ Status Judge::find_stored_approval(Judged& judged, std::uint64_t time_ms) {
   QUORATE_TRY(judged.lists, held_trust_.trusted());
   // A name may have got other content since, and have become final: such a request is judged anew.
   if (has_names(judged.statement->kind)) return Done{};
+  // The operator may have another key in node.toml by now.
+  if (is_for_operators(judged.statement->kind)) return Done{};
   const auto newest =
       std::find_if(judged.earlier.rbegin(), judged.earlier.rend(), [&](const StoredVerdict& one) {
         return one.is_approval() && one.person == judged.requester->person &&

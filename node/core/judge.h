@@ -26,6 +26,9 @@ Status check_fits_root(const statement::Statement& asked, const ceremony::EpochR
 // What the witnesses of an ACME order must have seen.
 Demand demand_of(const policy::AcmeRules& rules, const ceremony::Side& members);
 
+// Ends the name of somebody whom only node.toml knows, so that they are in no group of the policy.
+inline constexpr std::string_view of_node_toml = " (node.toml)";
+
 // One request on its way through the judgement.
 struct Judged {
   ByteArray<32> client{};
@@ -43,6 +46,13 @@ struct Judged {
   std::vector<StoredVerdict> earlier_of_first;
   std::optional<std::uint64_t> serial;          // of SSH certificates
   std::optional<request::Judgement> requester;  // once evidence of type 1, 3 or 5 has held
+  // What a node remembers when it signs a claim, as it does of a released name.
+  struct Claim {
+    RootId stored_under;
+    std::string invitation;
+    std::string change_id;
+  };
+  std::optional<Claim> claim{};
   policy::Decision decision{};
   bool was_approved = false;  // before, under whatever policy: it was charged then
   // The approval that was written for this request before, and stands.
@@ -114,6 +124,11 @@ class Judge {
   Status check_not_revoked(const std::string& person,
                            const std::optional<ssh::PublicKey>& key = std::nullopt);
 
+  // Both are false at a node that follows no root. Whether the kind may need this node's own operator:
+  bool is_for_operators(statement::Kind kind) const;
+  // Whether the person is in `operators`, or is an operator whom only node.toml names.
+  bool is_operator(const std::string& person) const;
+
   // For an ask that would have a long CRL or KRL built. Nothing is judged.
   std::optional<BackgroundJob> job_before(const Ask& ask);
   // The roots whose last CRL was refused.
@@ -138,11 +153,19 @@ class Judge {
 
   // judge_administrators.cpp
   Status judge_self_signature(Judged& judged, const Root& root, std::uint64_t time_ms);
-  Status count_administrators(Judged& judged, std::size_t needed, std::uint64_t time_ms);
+  // The persons of node.toml with this role who ask or approve, and are not revoked.
+  Result<std::size_t> count_agreeing(const request::Judgement& judgement, config::PersonRole role,
+                                     std::uint64_t now_s);
   Result<ProtectedEntries> protected_entries();
-  Result<bool> is_backed_by_administrator(const Judged& judged, std::uint64_t now_s);
   Status check_protected(const Judged& judged, const std::vector<statement::RevocationEntry>& added,
                          std::uint64_t now_s);
+
+  // judge_operators.cpp
+  Status identify_among_operators(Judged& judged, const request::Tokens& tokens,
+                                  std::uint64_t now_s);
+  Status check_own_operator(const Judged& judged, const std::string& what, std::uint64_t now_s);
+  Status judge_change(Judged& judged, std::uint64_t now_s);
+  Status check_claim(const Judged& judged, const changes::Entry& entry);
 
   const config::NodeConfig& config_;
   const ed25519::Point& self_;

@@ -31,7 +31,7 @@ Status check_self_signature(const openpgp::Certificate& held, const openpgp::Sel
 
 Status Judge::judge_self_signature(Judged& judged, const Root& root, std::uint64_t time_ms) {
   const std::string& person = judged.requester->person;
-  if (!config_.people.has_role(person, config::PersonRole::administrator))
+  if (!config_.follow && !config_.people.has_role(person, PersonRole::administrator))
     return fail(Code::requester_not_allowed, person + " is no administrator of this node");
   if (!judged.statement->profile.empty())
     return fail(Code::profile_unknown, "a root's own certificate is signed under no profile");
@@ -48,22 +48,36 @@ Status Judge::judge_self_signature(Judged& judged, const Root& root, std::uint64
     // Enough of them signed these times with the proposal.
     if (validity_of(*judged.statement) == terms.validity) needed = 1;
   }
-  return count_administrators(judged, needed, time_ms);
+  if (config_.follow)
+    QUORATE_CHECK(check_own_operator(judged, "a root's own certificate", time_ms / 1000));
+  QUORATE_TRY(const std::size_t count,
+              count_agreeing(*judged.requester, PersonRole::administrator, time_ms / 1000));
+  if (count >= needed) return Done{};
+  return fail(Code::approval_missing, "this node needs the approval of " +
+                                          std::to_string(needed - count) +
+                                          " more of its administrators");
 }
 
-Status Judge::count_administrators(Judged& judged, std::size_t needed, std::uint64_t time_ms) {
-  std::set<std::string> counted = {judged.requester->person};
-  for (const request::Approver& approver : judged.requester->approvers) {
-    QUORATE_TRY(const bool revoked, is_revoked(approver.person, approver.key));
-    if (!revoked && request::check_time(approver.approval, time_ms / 1000) &&
-        config_.people.has_role(approver.person, config::PersonRole::administrator)) {
-      counted.insert(approver.person);
-    }
+Result<std::size_t> Judge::count_agreeing(const request::Judgement& judgement, PersonRole role,
+                                          std::uint64_t now_s) {
+  std::vector<ssh::PublicKey> keys;
+  for (const request::Requester& one : judgement.requesters) {
+    if (one.key) keys.push_back(*one.key);
   }
-  if (counted.size() >= needed) return Done{};
-  return fail(Code::approval_missing, "this node needs the approval of " +
-                                          std::to_string(needed - counted.size()) +
-                                          " more of its administrators");
+  for (const request::Approver& one : judgement.approvers) {
+    if (request::check_time(one.approval, now_s)) keys.push_back(one.key);
+  }
+  std::set<std::string> counted;
+  for (const ssh::PublicKey& key : keys) {
+    const std::optional<std::string> person = config_.people.person_of(key);
+    if (!person || !config_.people.has_role(*person, role)) continue;
+    // The other nodes protect an operator's shared name, and don't know the one in this node.toml.
+    const std::string shared_name = policy_.person_of(key).value_or("");
+    QUORATE_TRY(const bool revoked,
+                is_revoked(is_operator(shared_name) ? shared_name : *person, key));
+    if (!revoked) counted.insert(*person);
+  }
+  return counted.size();
 }
 
 // Whatever would end a root, or lock out those who could repair it.
@@ -77,6 +91,14 @@ Result<Judge::ProtectedEntries> Judge::protected_entries() {
     all[{RevocationType::person, person}] = who + " in this node's node.toml";
     all[{RevocationType::key, key.fingerprint()}] =
         "the key of " + who + " in this node's node.toml";
+  }
+  for (const std::string group : {changes::operators_group, changes::timers_group}) {
+    if (!config_.follow) break;
+    for (const std::string& person : policy_.contents().group(group)->members) {
+      all[{RevocationType::person, person}] = "in the group " + group;
+      for (const std::string& key : policy_.keys_of(person))
+        all[{RevocationType::key, key}] = "the key of somebody in the group " + group;
+    }
   }
   QUORATE_TRY(const std::vector<statement::TrustRoot> named, held_trust_.bundle_roots());
   for (const statement::TrustRoot& root : named) {
@@ -104,23 +126,6 @@ Result<Judge::ProtectedEntries> Judge::protected_entries() {
   return all;
 }
 
-Result<bool> Judge::is_backed_by_administrator(const Judged& judged, std::uint64_t now_s) {
-  std::vector<ssh::PublicKey> keys;
-  for (const request::Requester& one : judged.requester->requesters) {
-    if (one.key) keys.push_back(*one.key);
-  }
-  for (const request::Approver& one : judged.requester->approvers) {
-    if (request::check_time(one.approval, now_s)) keys.push_back(one.key);
-  }
-  for (const ssh::PublicKey& key : keys) {
-    const std::optional<std::string> person = config_.people.person_of(key);
-    if (!person || !config_.people.has_role(*person, PersonRole::administrator)) continue;
-    QUORATE_TRY(const bool revoked, is_revoked(*person, key));
-    if (!revoked) return true;
-  }
-  return false;
-}
-
 Status Judge::check_protected(const Judged& judged,
                               const std::vector<statement::RevocationEntry>& added,
                               std::uint64_t now_s) {
@@ -128,9 +133,17 @@ Status Judge::check_protected(const Judged& judged,
   QUORATE_TRY(const ProtectedEntries all, protected_entries());
   for (const statement::RevocationEntry& entry : added) {
     const auto found = all.find({entry.type, entry.value});
+    // Whoever could revoke request ids, or the names that verdicts give an operator who is not in the
+    // policy, could stop every change.
+    const bool could_stop_changes =
+        entry.type == RevocationType::request || entry.value.ends_with(of_node_toml) ||
+        (entry.type == RevocationType::person && requester::is_key(entry.value));
+    if (config_.follow && (found != all.end() || could_stop_changes))
+      return check_own_operator(judged, "revoking " + entry.value, now_s);
     if (found == all.end()) continue;
-    QUORATE_TRY(const bool is_backed, is_backed_by_administrator(judged, now_s));
-    if (is_backed) return Done{};
+    QUORATE_TRY(const std::size_t count,
+                count_agreeing(*judged.requester, PersonRole::administrator, now_s));
+    if (count > 0) return Done{};
     return fail(Code::administrator_needed,
                 entry.value + " is " + found->second +
                     ": only an administrator of node.toml can have it revoked");

@@ -66,6 +66,7 @@ struct PolicyFiles {
   policy::Policy policy = policy::Policy::none();
   std::vector<oidc::Issuer> issuers{};
   std::map<std::string, std::string> pinned_keys{};
+  std::optional<ByteArray<32>> follow{};  // the core copies it from the configuration
 };
 
 // All that a reload reads.

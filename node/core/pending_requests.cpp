@@ -16,8 +16,17 @@ namespace {
 
 bool is_approval(const request::Evidence& evidence) { return evidence.type == request::approval; }
 
-Bytes without_approvals(request::Request request) {
+// Without approvals, and with one signature for each of the requester's keys. Anybody can encode a
+// signature in other ways, and the copies would use up the room for approvals.
+Bytes bare_request(const Judged& judged) {
+  request::Request request = judged.request;
   std::erase_if(request.evidence, is_approval);
+  std::set<ssh::PublicKey> keys;
+  for (const request::Requester& one : judged.requester->requesters) {
+    const request::Evidence& evidence = judged.request.evidence[one.evidence];
+    if (evidence.type == request::requester && !keys.insert(*one.key).second)
+      std::erase(request.evidence, evidence);
+  }
   return request::encode(request);
 }
 
@@ -56,7 +65,12 @@ bool PendingRequests::is_administrator(const ssh::PublicKey& key) const {
   return person && config_.people.has_role(*person, PersonRole::administrator);
 }
 
-// Only those that count, so that nobody else can use up a request's room for evidence.
+bool PendingRequests::is_operator(const ssh::PublicKey& key) const {
+  return judge_.is_operator(policy_.person_of(key).value_or("")) ||
+         judge_.is_operator(config_.people.person_of(key).value_or("") + std::string(of_node_toml));
+}
+
+// Only those that count, here or at another operator's node, so that nobody else can use up a request's room for evidence.
 std::vector<KeptApproval> PendingRequests::approvals_to_keep(const Judged& judged,
                                                              std::uint64_t now_s) const {
   const statement::Kind kind = judged.statement->kind;
@@ -66,10 +80,11 @@ std::vector<KeptApproval> PendingRequests::approvals_to_keep(const Judged& judge
   std::vector<KeptApproval> kept;
   for (std::size_t index = 0; index < approvers.size(); ++index) {
     const request::Approver* best = &approvers[index];
-    const bool counts =
-        std::ranges::count(judged.decision.approvals, index) > 0 ||
-        (takes_administrators && is_administrator(best->key) &&
-         best->person != judged.requester->person && request::check_time(best->approval, now_s));
+    const bool has_role = (takes_administrators && is_administrator(best->key)) ||
+                          (judge_.is_for_operators(kind) && is_operator(best->key));
+    const bool counts = std::ranges::count(judged.decision.approvals, index) > 0 ||
+                        (has_role && best->person != judged.requester->person &&
+                         request::check_time(best->approval, now_s));
     if (!counts || has_approved(kept, best->person)) continue;
     for (const request::Approver& other : approvers) {
       if (renews(other, *best) && request::check_time(other.approval, now_s)) best = &other;
@@ -86,10 +101,9 @@ Result<std::vector<KeptApproval>> PendingRequests::standing_approvals(const Stor
   std::vector<KeptApproval> standing;
   for (const KeptApproval& one : pending.approvals) {
     // Only an administrator's can stand under a name that the policy never had.
-    const bool is_as_administrator =
-        pending.profile.empty() || one.person.ends_with(" (node.toml)");
-    const bool is_known =
-        is_as_administrator ? is_administrator(one.key) : policy_.person_of(one.key) == one.person;
+    const bool is_as_administrator = pending.profile.empty() || one.person.ends_with(of_node_toml);
+    const bool is_known = is_as_administrator ? is_administrator(one.key) || is_operator(one.key)
+                                              : policy_.person_of(one.key) == one.person;
     QUORATE_TRY(const bool revoked, judge_.is_revoked(one.person, one.key));
     if (is_known && !revoked && now_s < one.expires) standing.push_back(one);
   }
@@ -102,15 +116,40 @@ void PendingRequests::note_verdict(const Point& client, const Judged& judged, co
     (void)take_pending(client, judged.request, now);
     return;
   }
-  const StoredRequest* kept = judged.status ? inbox_.find(judged.statement_id) : nullptr;
+  // A change is over only when it is published: whoever asked for this partial may withhold it.
+  if (!judged.status || judged.statement->kind == statement::Kind::change) return;
+  const StoredRequest* kept = inbox_.find(judged.statement_id);
   if (kept == nullptr || kept->state == State::signed_ ||
       kept->requester != judged.requester->person) {
     return;
   }
   StoredRequest pending = *kept;
   pending.state = State::signed_;
-  if (!judged.stored_approval) pending.approvals = approvals_to_keep(judged, time_s(journal_, now));
-  (void)inbox_.put(std::move(pending), without_approvals(judged.request), time_s(journal_, now));
+  // The other operators' nodes may still need the approvals that this request left out.
+  if (!judged.stored_approval && !judge_.is_for_operators(judged.statement->kind))
+    pending.approvals = approvals_to_keep(judged, time_s(journal_, now));
+  (void)inbox_.put(std::move(pending), bare_request(judged), time_s(journal_, now));
+}
+
+Status PendingRequests::close_changes(const changes::ChangeSet& held, const Now& now) {
+  const std::uint64_t now_s = time_s(journal_, now);
+  for (StoredRequest pending : std::vector(inbox_.pending_requests())) {
+    if (!pending.profile.empty() || pending.state == State::signed_ || pending.not_after <= now_s)
+      continue;
+    QUORATE_TRY(const Bytes bare, inbox_.request_of(pending.id));
+    const auto asked =
+        statement::parse(request::decode(bare).value_or(request::Request()).statement);
+    const auto* const change = asked ? std::get_if<statement::Change>(&asked->body) : nullptr;
+    if (change == nullptr) continue;
+    QUORATE_TRY(const changes::Entries entries, changes::decode(change->payload));
+    if (held.find(changes::change_id(change->payload)) != nullptr) {
+      pending.state = State::signed_;
+    } else if (held.heads().next(entries) != entries) {
+      pending.not_after = now_s;
+    }
+    QUORATE_CHECK(inbox_.put(std::move(pending), bare, now_s));
+  }
+  return Done{};
 }
 
 // Judges the request together with the approvals that are here, as a signature would.
@@ -137,11 +176,17 @@ Answered<Done> PendingRequests::take_pending(const Point& client, request::Reque
                                    judged.status.error().code == Code::administrator_needed;
   if (!judged.status && !judged.lacks_only_approvals() && !lacks_administrator)
     return Unexpected(judged.refused().refusal);
-  if (before != nullptr && before->requester != judged.requester->person)
+  if (judged.claim) return refuse(Code::evidence_malformed, "a claim waits for no approvals");
+  // A change names its proposer's key, whatever this node calls it by now.
+  if (before != nullptr && before->requester != judged.requester->person &&
+      asked.kind != statement::Kind::change)
     return refuse(Code::requesters_differ, "that statement waits here for another requester");
 
   std::vector<KeptApproval> approvals = approvals_to_keep(judged, time_s(journal_, now));
-  if (before == nullptr && judged.status && approvals.empty()) return Done{};  // it needs none
+  const auto& key = judged.requester->requesters.front().key;
+  const bool may_wait_elsewhere = judge_.is_for_operators(asked.kind) && key && is_operator(*key);
+  if (before == nullptr && judged.status && approvals.empty() && !may_wait_elsewhere)
+    return Done{};  // it needs none
   // A rule counts only as many as it needs. One that ends in a second must not displace one that lasts.
   QUORATE_TRY(const auto able, approvers_under(judged.decision.profile_name));
   for (KeptApproval& one : standing) {
@@ -188,8 +233,7 @@ Status PendingRequests::store_pending(const Point& client, const Judged& judged,
     });
   }
   const bool is_news = is_new && pending.state == State::waiting;
-  QUORATE_CHECK(
-      inbox_.put(std::move(pending), without_approvals(judged.request), time_s(journal_, now)));
+  QUORATE_CHECK(inbox_.put(std::move(pending), bare_request(judged), time_s(journal_, now)));
   if (is_news && newly_pending_.size() < inbox::most_pending)
     newly_pending_.push_back(judged.statement_id);
   return Done{};
@@ -222,9 +266,9 @@ Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArra
   const StoredRequest* kept = inbox_.find(id);
   if (kept == nullptr) return Done{};
   StoredRequest pending = *kept;
-  const std::optional<std::string> person = pending.profile.empty()
-                                                ? config_.people.person_of(signature.key)
-                                                : policy_.person_of(signature.key);
+  std::optional<std::string> person = policy_.person_of(signature.key);
+  if (pending.profile.empty() && !judge_.is_operator(person.value_or("")))
+    person = config_.people.person_of(signature.key);
   if (!person)
     return refuse(Code::key_unknown,
                   "the key " + signature.key.fingerprint() + " is nobody's here");
@@ -260,6 +304,14 @@ Result<std::vector<std::string>> PendingRequests::approvers_under(const std::str
     for (const std::string& person : config_.people.names()) {
       if (config_.people.has_role(person, PersonRole::administrator)) named.push_back(person);
     }
+  }
+  const auto& profiles = policy_.contents().profiles;
+  const auto found = std::ranges::find(profiles, profile, &policy::Profile::name);
+  if (config_.follow &&
+      (profile.empty() || (found != profiles.end() && judge_.is_for_operators(found->kind)))) {
+    std::set<std::string> all = policy_.contents().group(changes::operators_group)->member_set;
+    all.insert(named.begin(), named.end());
+    named.assign(all.begin(), all.end());
   }
   std::vector<std::string> able;
   for (std::string& person : named) {
@@ -316,7 +368,8 @@ Result<std::vector<inbox::PendingRequest>> PendingRequests::pending_for(const Po
     }
     // Nobody is asked to approve for somebody who has left. A token alone names ISSUER:SUBJECT.
     const bool is_here = kept.requester.find(':') != std::string::npos ||
-                         policy_.has_person(kept.requester) || config_.people.has(kept.requester);
+                         policy_.has_person(kept.requester) || config_.people.has(kept.requester) ||
+                         judge_.is_operator(kept.requester);
     QUORATE_TRY(const bool revoked, judge_.is_revoked(kept.requester, std::nullopt));
     if (!is_here || revoked) continue;
     QUORATE_TRY(inbox::PendingRequest pending, pending_of(kept, able, now_s));

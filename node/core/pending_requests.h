@@ -34,6 +34,8 @@ class PendingRequests {
   // After the verdict is durable. No answer rests on it, and a client that misses its request here
   // brings it.
   void note_verdict(const ed25519::Point& client, const Judged& judged, const Now& now);
+  // Marks the changes that the node holds as signed, and drops those that other changes have made void.
+  Status close_changes(const changes::ChangeSet& held, const Now& now);
   // Those that the client may see and whose id begins with `id`, without their bytes.
   Result<std::vector<inbox::PendingRequest>> pending_for(const ed25519::Point& client, ByteView id,
                                                          const Now& now);
@@ -49,6 +51,8 @@ class PendingRequests {
   Answered<Done> take_decline(const ed25519::Point& client, const ByteArray<32>& id,
                               const Decline& decline, const Now& now);
   bool is_administrator(const ssh::PublicKey& key) const;
+  // Of this node or of another. False at a node that follows no root.
+  bool is_operator(const ssh::PublicKey& key) const;
   std::vector<KeptApproval> approvals_to_keep(const Judged& judged, std::uint64_t now_s) const;
   Result<std::vector<KeptApproval>> standing_approvals(const StoredRequest& pending,
                                                        std::uint64_t now_s);
@@ -66,7 +70,7 @@ class PendingRequests {
   const Roots& roots_;
   Judge& judge_;
   VerdictWriter& verdict_writer_;
-  Inbox inbox_{store_};
+  Inbox inbox_{store_, [this](const std::string& person) { return judge_.is_operator(person); }};
   std::vector<ByteArray<32>> newly_pending_;             // their ids
   RateLimiter brought_requests_ = limits::per_minute();  // per client, as the next
   RateLimiter inbox_asks_ = limits::per_minute();

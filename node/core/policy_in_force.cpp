@@ -9,6 +9,12 @@ namespace quorate::node {
 
 namespace {
 
+constexpr std::uint64_t max_replaced_bytes = std::uint64_t{4} << 20;
+
+std::string people_of(const PolicyFiles& files, const policy::Policy& in_force) {
+  return files.follow ? canonical_people(in_force.contents()) : in_force.people_json();
+}
+
 std::vector<std::string> texts_in(const std::vector<store::ErasableText>& stored) {
   std::vector<std::string> texts;
   texts.reserve(stored.size());
@@ -20,7 +26,6 @@ std::vector<std::string> texts_in(const std::vector<store::ErasableText>& stored
 
 // A text in force keeps its salted hash, so that neither a start nor a change stores it once more.
 Status PolicyInForce::record_people(const std::string& people_json, const Now& now) {
-  constexpr std::uint64_t max_replaced_bytes = std::uint64_t{4} << 20;
   store::Texts texts(store_.database());
   QUORATE_TRY(std::vector<store::ErasableText> before, texts.people_in_force());
   std::erase_if(before, [](const store::ErasableText& one) {
@@ -54,6 +59,27 @@ Status PolicyInForce::record_people(const std::string& people_json, const Now& n
   return Done{};
 }
 
+Status PolicyInForce::record_newcomers(std::size_t first_person, const Now& now) {
+  const policy::Contents& contents = policy_.contents();
+  if (first_person == contents.persons.size()) return Done{};
+  store::Texts texts(store_.database());
+  QUORATE_TRY(const auto newest, texts.newest_people());
+  QUORATE_TRY(const auto replaced, texts.replaced_people(max_replaced_bytes));
+  const auto parts = newest ? requester::plan_addition(canonical_people(contents, first_person),
+                                                       std::string(text_of(newest->text)),
+                                                       newest->count, texts_in(replaced))
+                            : std::nullopt;
+  if (!parts) return record_people(canonical_people(contents), now);
+  QUORATE_TRY(const ledger::Tree tree, ledger_.tree());
+  TextSalter salter(journal_.salts());
+  for (const std::string& part : *parts) {
+    const record::Hash hash = salter.salted_hash(bytes_of(part));
+    QUORATE_CHECK(texts.add_shared(salter.texts().back(), tree.size + 1));
+    QUORATE_CHECK(journal_.people({hash, hash}, now.wall_ms));
+  }
+  return Done{};
+}
+
 // Verdicts have a profile's hash.
 Status PolicyInForce::keep_profiles(const policy::Policy& policy, std::uint64_t from) {
   std::vector<store::ErasableText> texts;
@@ -64,47 +90,140 @@ Status PolicyInForce::keep_profiles(const policy::Policy& policy, std::uint64_t 
   return store::Texts(store_.database()).keep_shared(store::Texts::Shared::profiles, texts, from);
 }
 
+PolicyInForce::Next::Next(PolicyFiles its_files, std::shared_ptr<StoredChanges> its_changes)
+    : files(std::move(its_files)), stored(std::move(its_changes)) {
+  if (stored) merged.emplace(files.policy, stored->set());
+}
+
+std::shared_ptr<StoredChanges> PolicyInForce::changes_for(const PolicyFiles& files) const {
+  if (files.follow == files_.follow) return stored_;
+  return files.follow ? std::make_shared<StoredChanges>(store_, *files.follow) : nullptr;
+}
+
+Status PolicyInForce::configure_providers(const PolicyFiles& files, const policy::Policy& policy) {
+  std::vector<oidc::Issuer> issuers = files.follow ? policy.issuers() : files.issuers;
+  // The local issuers come first, and only `files` has their absolute paths.
+  for (std::size_t i = 0; i < files.issuers.size(); ++i)
+    issuers.at(i).ca_file = files.issuers[i].ca_file;
+  return providers_.configure(std::move(issuers), files.pinned_keys);
+}
+
 Status PolicyInForce::take(PolicyFiles files, const std::function<Status()>& beside,
                            const Now& now) {
-  const policy::Policy& next = files.policy;
   QUORATE_TRY(store::Transaction transaction, store_.begin());
+  QUORATE_CHECK(refresh());
+  std::shared_ptr<StoredChanges> stored = changes_for(files);
+  if (stored) QUORATE_CHECK(stored->read());
+  Next loaded(std::move(files), std::move(stored));
+  const policy::Policy next = loaded.policy();
   if (next.policies() != policy().policies()) {
     QUORATE_CHECK(journal_.policy_change({policy().policies(), next.policies()}, now.wall_ms));
   }
-  if (next.people_json() != policy().people_json())
-    QUORATE_CHECK(record_people(next.people_json(), now));
+  if (const std::string people = people_of(loaded.files, next);
+      people != people_of(files_, policy_))
+    QUORATE_CHECK(record_people(people, now));
   QUORATE_TRY(const ledger::Tree recorded, ledger_.tree());
   QUORATE_CHECK(keep_profiles(next, recorded.size));
   QUORATE_CHECK(beside());
   QUORATE_CHECK(journal_.seal());
   // Keys that are pinned and broken refuse the whole policy, before anything of it is written.
-  QUORATE_CHECK(providers_.configure(files.issuers, files.pinned_keys));
+  QUORATE_CHECK(configure_providers(loaded.files, next));
   // A commit that fails with the disk may stand, and with it the record of the change: then the new
   // policy is in force, and nothing is judged by it before the database has recovered.
   const store::Database& database = store_.database();
   const std::uint64_t rolled_back = database.rolled_back();
   if (Status durable = transaction.commit(); !durable && database.rolled_back() != rolled_back) {
-    QUORATE_CHECK(providers_.configure(files_.issuers, files_.pinned_keys));
+    QUORATE_CHECK(configure_providers(files_, policy_));
     return durable;
   }
-  put_in_force(std::move(files));
+  put_in_force(std::move(loaded));
   return Done{};
 }
 
+// It reads nothing, since a replica may be outside of a turn.
 Status PolicyInForce::take_unrecorded(PolicyFiles files) {
-  QUORATE_CHECK(providers_.configure(files.issuers, files.pinned_keys));
-  put_in_force(std::move(files));
+  std::shared_ptr<StoredChanges> stored = changes_for(files);
+  Next next(std::move(files), std::move(stored));
+  QUORATE_CHECK(configure_providers(next.files, next.policy()));
+  if (next.stored != stored_) mark_stale();
+  put_in_force(std::move(next));
   return Done{};
 }
 
 Status PolicyInForce::record_at_start(std::uint64_t from, const Now& now) {
-  QUORATE_CHECK(record_people(policy().people_json(), now));
+  QUORATE_CHECK(record_people(people_of(files_, policy_), now));
   return keep_profiles(policy(), from);
 }
 
-void PolicyInForce::put_in_force(PolicyFiles files) {
-  files_ = std::move(files);
+void PolicyInForce::put_in_force(Next next) {
+  policy_ = next.policy();
+  files_ = std::move(next.files);
+  stored_ = std::move(next.stored);
+  merged_ = std::move(next.merged);
   stale_issuers_.clear();
+  if (stored_) note_merge();
+}
+
+void PolicyInForce::note_merge() {
+  constexpr std::size_t max_alarms = 20;
+  (void)stored_->take_changed_names();
+  ++revision_;
+  for (const auto& [name, problem] : merged_->problems()) {
+    if (alarms_.size() < max_alarms && reported_problems_[name] != problem)
+      alarms_.push_back(changes::display_name(name) + " is not applied as shared: " + problem);
+  }
+  reported_problems_ = merged_->problems();
+}
+
+Result<bool> PolicyInForce::merge_new_changes() {
+  const std::set<std::string> names = stored_->take_changed_names();
+  if (names.empty()) return true;
+  if (merged_->add_newcomers(stored_->set(), names)) {
+    note_merge();
+    return true;
+  }
+  put_in_force({files_, stored_});
+  QUORATE_CHECK(configure_providers(files_, policy_));
+  return false;
+}
+
+Status PolicyInForce::refresh() {
+  if (!is_stale()) return Done{};
+  QUORATE_CHECK(stored_->read());
+  QUORATE_CHECK(merge_new_changes());
+  is_stale_ = false;
+  return Done{};
+}
+
+Status PolicyInForce::check_follows(const changes::RootId& root) const {
+  if (files_.follow == root) return Done{};
+  return fail(Code::unknown_root, "this node does not follow that root");
+}
+
+Result<bool> PolicyInForce::take_changes(ByteView pack, const Now& now) {
+  QUORATE_TRY(const changes::Pack decoded, changes::decode_pack(pack));
+  QUORATE_CHECK(check_follows(decoded.root));
+  QUORATE_CHECK(refresh());
+  QUORATE_TRY(std::vector<changes::VerifiedChange> verified, stored_->set().verify(decoded));
+  if (verified.empty()) return false;
+  const record::Hash policies_before = policy_.policies();
+  const std::size_t persons_before = policy_.contents().persons.size();
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  is_stale_ = true;  // memory is ahead of the database until the commit
+  QUORATE_CHECK(stored_->add(std::move(verified)));
+  QUORATE_TRY(const bool has_only_newcomers, merge_new_changes());
+  QUORATE_CHECK(journal_.policy_change({policies_before, policy_.policies()}, now.wall_ms));
+  if (has_only_newcomers) {
+    QUORATE_CHECK(record_newcomers(persons_before, now));
+  } else {
+    QUORATE_CHECK(record_people(people_of(files_, policy_), now));
+    QUORATE_TRY(const ledger::Tree recorded, ledger_.tree());
+    QUORATE_CHECK(keep_profiles(policy_, recorded.size));
+  }
+  QUORATE_CHECK(journal_.seal());
+  QUORATE_CHECK(transaction.commit());
+  is_stale_ = false;
+  return true;
 }
 
 void PolicyInForce::note_reload(const Status& taken) {

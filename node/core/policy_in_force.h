@@ -1,5 +1,5 @@
 // The policy by which the node judges, the keys of its identity providers, and how another policy
-// takes its place.
+// takes its place. At a node that follows a root, that is its own policy merged with the root's changes.
 
 #pragma once
 
@@ -8,6 +8,8 @@
 #include <set>
 
 #include "node/core/parts.h"
+#include "node/core/stored_changes.h"
+#include "node/policy/merged_policy.h"
 #include "proto/oidc/provider_keys.h"
 #include "proto/statement/request.h"
 
@@ -19,8 +21,8 @@ class PolicyInForce {
       : store_(store), ledger_(ledger), journal_(journal) {}
 
   // These references stay valid, and show each new policy.
-  const PolicyFiles& files() const { return files_; }
-  const policy::Policy& policy() const { return files_.policy; }
+  const PolicyFiles& files() const { return files_; }  // without the changes
+  const policy::Policy& policy() const { return policy_; }
   oidc::Providers& providers() { return providers_; }
 
   // Records what changes. `beside` is written in the same transaction.
@@ -29,6 +31,24 @@ class PolicyInForce {
   Status take_unrecorded(PolicyFiles files);
   // In the transaction of a start, whose record is the leaf `from`.
   Status record_at_start(std::uint64_t from, const Now& now);
+
+  // --- changes. The pointers are null at a node that follows no root.
+
+  const changes::ChangeSet* changes() const { return stored_ ? &stored_->set() : nullptr; }
+  const policy::MergedPolicy* merged() const { return merged_ ? &*merged_ : nullptr; }
+  // Fails with `unknown_root` for another root.
+  Status check_follows(const changes::RootId& root) const;
+  // Verifies, stores, applies and records them, in a transaction of its own. Returns whether any was new.
+  Result<bool> take_changes(ByteView pack, const Now& now);
+  // Another replica may have stored changes.
+  void mark_stale() { is_stale_ = true; }
+  bool is_stale() const { return stored_ && is_stale_; }
+  // Reads the stored changes if memory may differ from them. Nothing may be judged while it fails.
+  Status refresh();
+  // Counts how often the shared people or policy may have changed.
+  std::uint64_t revision() const { return revision_; }
+  // The names that are no longer fully applied, with the reasons, since the last call.
+  std::vector<std::string> take_alarms() { return std::exchange(alarms_, {}); }
 
   void note_reload(const Status& taken);
   // Why a newer policy is not in force; empty: none was brought.
@@ -53,7 +73,23 @@ class PolicyInForce {
     std::uint64_t failed_ms = 0;
   };
 
-  void put_in_force(PolicyFiles files);
+  // A policy that is about to be put in force.
+  struct Next {
+    PolicyFiles files;
+    std::shared_ptr<StoredChanges> stored;
+    std::optional<policy::MergedPolicy> merged;
+
+    Next(PolicyFiles its_files, std::shared_ptr<StoredChanges> its_changes);
+    policy::Policy policy() const { return merged ? merged->policy() : files.policy; }
+  };
+
+  std::shared_ptr<StoredChanges> changes_for(const PolicyFiles& files) const;
+  Status configure_providers(const PolicyFiles& files, const policy::Policy& policy);
+  void put_in_force(Next next);
+  // Returns whether it has only appended persons.
+  Result<bool> merge_new_changes();
+  void note_merge();
+  Status record_newcomers(std::size_t first_person, const Now& now);
   Status record_people(const std::string& people_json, const Now& now);
   Status keep_profiles(const policy::Policy& policy, std::uint64_t from);
 
@@ -61,6 +97,13 @@ class PolicyInForce {
   ledger::Ledger& ledger_;
   Journal& journal_;
   PolicyFiles files_;
+  std::shared_ptr<StoredChanges> stored_;
+  std::optional<policy::MergedPolicy> merged_;
+  policy::Policy policy_ = policy::Policy::none();
+  bool is_stale_ = false;
+  std::uint64_t revision_ = 0;
+  std::map<std::string, std::string> reported_problems_;
+  std::vector<std::string> alarms_;
   std::string trouble_;
   oidc::Providers providers_;
   std::map<std::string, ProviderFetch> provider_fetches_;  // by the issuer's name

@@ -1,9 +1,32 @@
 #include "node/core/publishing.h"
 
+#include "crypto/base/printable.h"
 #include "proto/statement/access_payload.h"
 #include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::node {
+namespace {
+
+// Whether node.toml or people.d still grants a key, client or role that a change has taken away.
+bool is_granted_locally(const config::NodeConfig& config, const changes::Head& head,
+                        const changes::Attribute& removed) {
+  using changes::Field;
+  constexpr std::size_t identity_size = 32;
+  if (removed.field == Field::key) {
+    const Result<ssh::PublicKey> key = ssh::PublicKey::parse(bytes_of(removed.value));
+    return key && config.people.person_of(*key);
+  }
+  if (removed.field != Field::client && removed.field != Field::role) return false;
+  const auto identity = ed25519::Point::parse(bytes_of(removed.value.substr(0, identity_size)));
+  const config::Client* const client = identity ? config.find_client(*identity) : nullptr;
+  if (client == nullptr) return false;
+  // A claim can name anybody's client, and its dismissal could then never be confirmed.
+  if (removed.field == Field::client) return values_of(head.ever, Field::token_key).empty();
+  const auto role = config::client_role_of(removed.value.substr(identity_size));
+  return role && client->roles.contains(*role);
+}
+
+}  // namespace
 
 using ed25519::Point;
 
@@ -17,13 +40,25 @@ Result<trust::Taken> Publishing::take(const Point& client, const Publish& ask, c
   return held_trust_.take({ask.type, ask.payload, ask.signatures}, client.bytes());
 }
 
+Result<trust::Taken> Publishing::take_durably(const Point& client, const Publish& ask,
+                                              const Now& now) {
+  if (ask.type == changes::pack_type) {
+    QUORATE_TRY(const bool is_new, in_force_.take_changes(ask.payload, now));
+    return trust::Taken{in_force_.changes()->size(), {}, is_new};
+  }
+  QUORATE_TRY(store::Transaction transaction, store_.begin());
+  QUORATE_TRY(trust::Taken taken, take(client, ask, now));
+  QUORATE_CHECK(transaction.commit());
+  return taken;
+}
+
 Answered<Published> Publishing::answer(const Point& client, const Publish& ask, const Now& now) {
   const ByteArray<32>& who = client.bytes();
   if (refused_publishes_.is_full(who, limits::refused_publishes_a_minute, ticks(now)) ||
       idle_publishes_.is_full(who, limits::idle_publishes_a_minute, ticks(now)))
     return limits::too_often("publishes");
-  QUORATE_TRY(store::Transaction transaction, store_.begin());
-  const Result<trust::Taken> taken = take(client, ask, now);
+  const Result<trust::Taken> taken = take_durably(client, ask, now);
+  if (!taken && taken.error().code == Code::io) return refuse(taken.error());  // no client's fault
   // A new node is offered the bundle with each root that it gets, until it has the bundle's.
   const bool is_early =
       !taken && ask.type == statement::bundle_type && taken.error().code == Code::unknown_root;
@@ -35,12 +70,56 @@ Answered<Published> Publishing::answer(const Point& client, const Publish& ask, 
     (void)idle_publishes_.count(who, limits::idle_publishes_a_minute, ticks(now));
   }
   QUORATE_CHECK(taken);
-  QUORATE_CHECK(transaction.commit());
   if (!taken->alarm.empty()) alarms_.push_back(taken->alarm);
   return Published{taken->number};
 }
 
-Result<Holding> Publishing::answer(const WantedHolding& ask) {
+Status Publishing::check_in_force(const layout::Hash& change_id) const {
+  const changes::SignedChange* const change = in_force_.changes()->find(change_id);
+  if (change == nullptr) return fail(Code::field_not_allowed, "it does not hold that change");
+  QUORATE_TRY(const changes::Entries entries, changes::decode(change->payload));
+  const auto& problems = in_force_.merged()->problems();
+  for (const changes::Entry& entry : entries) {
+    const std::string name = changes::display_name(entry.name);
+    const changes::Head& head = in_force_.changes()->heads().of(entry.name);
+    if (head.number > entry.number)
+      return fail(Code::field_not_allowed, name + ": a later change has replaced this one");
+    if (const auto problem = problems.find(entry.name); problem != problems.end())
+      return fail(Code::field_not_allowed, name + ": " + printable(problem->second));
+    for (const changes::Attribute& attribute : head.ever) {
+      if (!head.agreed.contains(attribute) && is_granted_locally(config_, head, attribute))
+        return fail(Code::field_not_allowed,
+                    name + ": a local file still has the " + format(attribute));
+    }
+  }
+  return Done{};
+}
+
+Result<Holding> Publishing::held_changes(const Point& client, const WantedHolding& ask) const {
+  QUORATE_TRY(const changes::Query query, changes::decode_query(ask));
+  QUORATE_CHECK(in_force_.check_follows(query.root));
+  QUORATE_CHECK(clients_.check_may_read_changes(client));
+  const changes::ChangeSet& set = *in_force_.changes();
+  std::vector<Bytes> pages;
+  switch (query.type) {
+    case changes::Query::Type::bucket_hashes: pages = {changes::encode(set.bucket_hashes())}; break;
+    case changes::Query::Type::bucket: pages = set.packs(set.ids_in(query.bucket)); break;
+    case changes::Query::Type::in_force: QUORATE_CHECK(check_in_force(query.id)); break;
+    case changes::Query::Type::heads: {
+      std::set<layout::Hash> ids;
+      for (const std::string& name : query.names)
+        ids.merge(std::set(set.heads().of(name).change_ids));
+      pages = set.packs(ids);
+    }
+  }
+  Holding holding{set.size(), static_cast<std::uint32_t>(pages.size()), {}};
+  if (query.page < pages.size())
+    holding.envelope = Publish{ask.type, std::move(pages[query.page]), {}};
+  return holding;
+}
+
+Result<Holding> Publishing::answer(const Point& client, const WantedHolding& ask) {
+  if (ask.type == changes::pack_type) return held_changes(client, ask);
   if (ask.type == openpgp::certificate_type || ask.type == x509::certificate_type ||
       ask.type == x509::chain_type)
     return certificates_.held(ask);

@@ -42,6 +42,7 @@ layout::Hash hash_of_settings(const policy::Policy& policy,
   // Each replica signs the node's card, and clients follow the newest.
   const settings::Address listened{config.listen_host, config.listen_port};
   out.blob(bytes_of(config.address.value_or(listened).text()));
+  if (config.follow) out.raw(*config.follow);
   return layout::hash("replica-settings", out.bytes());
 }
 
@@ -68,7 +69,7 @@ Core::Sharing::Sharing(Core& core, std::unique_ptr<replicas::Replica> replica, C
     : core_(core),
       replica_(std::move(replica)),
       word_(word),
-      settings_(hash_of_settings(core.policy_.policy(), core.policy_.files().pinned_keys,
+      settings_(hash_of_settings(core.policy_.files().policy, core.policy_.files().pinned_keys,
                                  core.config_)) {}
 
 Result<std::unique_ptr<Core::Sharing>> Core::Sharing::open(Core& core, ClockWord word) {
@@ -139,7 +140,9 @@ Status Core::Sharing::prepare_to_serve(const Turn& turn, const Now& now) {
 // What fails stays stale. Writes nothing.
 Status Core::Sharing::read_again(const Now& now) {
   if (stale_.ledger) QUORATE_CHECK(follow_ledger());
-  stale_.ledger = false;
+  // Changes are stored together with a record.
+  if (std::exchange(stale_.ledger, false)) core_.policy_.mark_stale();
+  QUORATE_CHECK(core_.policy_.refresh());
   if (std::exchange(stale_.trust, false)) {
     core_.held_trust_.read_again();
     // Verifies the lists now, since a later turn may have less time. Their next use reports a failure.

@@ -197,11 +197,15 @@ Status VerdictWriter::renew_approval(StoredVerdict before, const Judged& judged)
   return verdicts_.renew(before);
 }
 
-// What an approval changes beside its verdict: a list, bundle or release is remembered, and the limits
+// What an approval changes beside its verdict: a list, bundle, release or claim is remembered, and the limits
 // are charged.
 Status VerdictWriter::apply_approval(const Judged& judged, std::uint64_t time_ms) {
   QUORATE_CHECK(held_trust_.remember(*judged.statement));
   QUORATE_CHECK(remember_release(judged, time_ms));
+  if (const auto& claim = judged.claim) {
+    QUORATE_CHECK(store_.releases().put_name(claim->stored_under, claim->invitation,
+                                             {claim->change_id, time_ms / 1000}));
+  }
   if (judged.stored_approval || judged.was_approved) return Done{};
   QUORATE_CHECK(remember_server(judged, time_ms / 1000));
   for (const policy::Charge& charge : judged.decision.charges) {

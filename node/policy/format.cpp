@@ -415,6 +415,8 @@ version = 1
 // nodes. docs/protocol/ledger.md, "The group's hash", has the layout.
 
 void compute_digests(Contents& contents) {
+  contents.profile_digests.clear();
+  contents.group_digests.clear();
   for (const Profile& profile : contents.profiles)
     contents.profile_digests.push_back({profile.name, profile.root, profile.hash});
   std::ranges::sort(contents.profile_digests, {}, &details::ProfileDigest::name);

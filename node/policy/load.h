@@ -37,9 +37,10 @@ Status join_groups(const config::PersonFile& file, Contents& contents);
 record::Hash hash_of_files(std::string_view text, const DropIns& drop_ins,
                            const Contents& contents);
 
-// load_people.cpp and load_profile.cpp: settle_...() once all profiles are read.
+// load_people.cpp and load_profile.cpp: settle_...() once all profiles are read. They can be repeated.
 Status read_login(Section& section, const std::string& file, const oidc::Issuer& issuer,
                   Contents& contents);
+Status check_login(const LoginRule& login, const Contents& contents);
 Status settle_logins(Contents& contents);
 Status read_successor(Section& section, const std::string& file, Contents& contents);
 Status settle_successors(Contents& contents);

@@ -521,24 +521,31 @@ Status read_login(Section& section, const std::string& file, const oidc::Issuer&
   return Done{};
 }
 
+Status check_login(const LoginRule& login, const Contents& contents) {
+  const auto profile = std::ranges::find(contents.profiles, login.profile, &Profile::name);
+  const std::string expected = login.place.text() + ": `profile`: expected ";
+  if (profile == contents.profiles.end()) {
+    return fail(Code::configuration,
+                expected + "the name of a [[profile]], not `" + login.profile + "`");
+  }
+  if (profile->kind != statement::Kind::ssh_user || profile->evidence != Evidence::oidc) {
+    return fail(Code::configuration,
+                expected + "a profile of the statement `ssh-user` with the evidence `oidc`; " +
+                    profile->name + " has `" + std::string(word(profile->kind)) + "` and `" +
+                    std::string(name(profile->evidence)) + "`");
+  }
+  if (profile->client) {
+    return fail(Code::configuration,
+                expected + "a profile without `client`: logins use the issuer's `audience`");
+  }
+  return Done{};
+}
+
 Status settle_logins(Contents& contents) {
+  contents.logins.clear();
   for (const auto& [issuer, login] : contents.login_rules) {
+    QUORATE_CHECK(check_login(login, contents));
     const auto profile = std::ranges::find(contents.profiles, login.profile, &Profile::name);
-    const std::string expected = login.place.text() + ": `profile`: expected ";
-    if (profile == contents.profiles.end()) {
-      return fail(Code::configuration,
-                  expected + "the name of a [[profile]], not `" + login.profile + "`");
-    }
-    if (profile->kind != statement::Kind::ssh_user || profile->evidence != Evidence::oidc) {
-      return fail(Code::configuration,
-                  expected + "a profile of the statement `ssh-user` with the evidence `oidc`; " +
-                      profile->name + " has `" + std::string(word(profile->kind)) + "` and `" +
-                      std::string(name(profile->evidence)) + "`");
-    }
-    if (profile->client) {
-      return fail(Code::configuration,
-                  expected + "a profile without `client`: logins use the issuer's `audience`");
-    }
     if (!takes_tokens_of(*profile, issuer, contents)) {
       contents.warnings.push_back("nobody can log in with " + issuer +
                                   " yet: no group of profile " + profile->name +

@@ -305,6 +305,7 @@ Status settle_successors(Contents& contents) {
   std::map<std::string, const Profile*> first_of;  // a profile that judges for each root
   for (const Profile& profile : contents.profiles) first_of.emplace(profile.root, &profile);
   for (Profile& profile : contents.profiles) {
+    profile.later_roots.clear();
     for (const details::Successor* step = successor_of(profile.root, contents); step != nullptr;
          step = successor_of(step->by, contents)) {
       profile.later_roots.push_back(step->by);

@@ -160,6 +160,11 @@ bool Policy::has_person(const std::string& person) const {
   return contents_->person(person) != nullptr;
 }
 
+bool Policy::is_in_group(const std::string& person, const std::string& group) const {
+  const Group* const found = contents_->group(group);
+  return found != nullptr && found->has_member(person);
+}
+
 std::vector<std::string> Policy::groups_of(const std::string& person) const {
   std::vector<std::string> names;
   for (const auto& [group, place] : contents_->group_places) {
@@ -284,7 +289,9 @@ record::Hash Policy::policies() const {
   for (const Profile& profile : contents_->profiles) {
     hashes.emplace_back(profile.name, profile.hash);
   }
-  return record::policies_hash(std::move(hashes));
+  const record::Hash of_profiles = record::policies_hash(std::move(hashes));
+  if (!contents_->changes_digest) return of_profiles;
+  return layout::hash("with-changes", {of_profiles, *contents_->changes_digest});
 }
 
 }  // namespace quorate::policy

@@ -131,6 +131,8 @@ class Policy final : public request::People {
   const std::vector<oidc::Issuer>& issuers() const;
 
   bool has_person(const std::string& person) const;
+  // By name, and not by the claims of a token.
+  bool is_in_group(const std::string& person, const std::string& group) const;
   // Those that have the person as a member by name, ascending. Empty for an unknown person.
   std::vector<std::string> groups_of(const std::string& person) const;
   // The person's keys as `SHA256:` fingerprints, ascending. Empty for an unknown person.
@@ -169,7 +171,7 @@ class Policy final : public request::People {
   bool has_profile_for(const std::string& person, std::string_view root,
                        statement::Kind kind) const;
 
-  // hash("policies", ...) over all profiles: records of type 3 and 4.
+  // hash("policies", ...) over all profiles, and over the changes if there are any: records of type 3 and 4.
   record::Hash policies() const;
   // Those for access statements, in the file's order; of very many the first.
   std::vector<AccessProfile> access_profiles() const;
@@ -186,6 +188,7 @@ class Policy final : public request::People {
   const Contents& contents() const { return *contents_; }
 
  private:
+  friend class MergedPolicy;
   explicit Policy(std::shared_ptr<const Contents> contents) : contents_(std::move(contents)) {}
   std::shared_ptr<const Contents> contents_;
 };

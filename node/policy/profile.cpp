@@ -126,9 +126,9 @@ std::string canonical_json(const Profile& profile) {
   return statement::canonical(out);
 }
 
-std::string canonical_people(const Contents& contents) {
+std::string canonical_people(const Contents& contents, std::size_t first_person) {
   json persons = json::array();
-  for (const Person& person : contents.persons) {
+  for (const Person& person : std::span(contents.persons).subspan(first_person)) {
     json keys = json::array();
     for (const ssh::PublicKey& key : person.keys) keys.push_back(key.fingerprint());
     json subjects = json::array();
@@ -143,7 +143,13 @@ std::string canonical_people(const Contents& contents) {
   for (const Group& group : contents.groups) {
     json claims = json::array();
     for (const ClaimRule& rule : group.claims) claims.push_back(json_of(rule));
-    groups.push_back({{"members", group.members}, {"name", group.name}, {"oidc", claims}});
+    // Persons who are added later also join their groups later.
+    const auto first = std::ranges::partition_point(group.members, [&](const std::string& name) {
+      return contents.person_places.at(name) < first_person;
+    });
+    groups.push_back({{"members", std::vector(first, group.members.end())},
+                      {"name", group.name},
+                      {"oidc", claims}});
   }
   json issuers = json::array();
   for (const oidc::Issuer& issuer : contents.issuers) {

@@ -202,6 +202,7 @@ struct Contents {
   bool has_people_folder = false;
   std::string people_json;
   record::Hash file_hash{};
+  std::optional<record::Hash> changes_digest;  // of the changes that are merged in
 
   const Person* person(const std::string& name) const;
   const Group* group(const std::string& name) const;
@@ -220,7 +221,7 @@ std::vector<std::string_view> kind_names();
 // The profile as others must have it, too: every key but `root`, defaults filled in. Its SHA-256 is
 // the profile's hash.
 std::string canonical_json(const Profile& profile);
-// Persons, groups, issuers and successors.
-std::string canonical_people(const Contents& contents);
+// Persons, groups, issuers and successors. It leaves out the persons before `first_person`.
+std::string canonical_people(const Contents& contents, std::size_t first_person = 0);
 
 }  // namespace quorate::policy

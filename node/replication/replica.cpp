@@ -57,7 +57,7 @@ constexpr std::string_view routine_tables[] = {
     "server_certificate",
     // Texts.
     "text", "shared_text", "found", "text_mark", "veiled",
-    // Serials, nonces, rate limits, the horizon.
+    // Serials, nonces, rate limits, the horizon, signed changes.
     "live", "serial", "spent_nonce", "spent", "bucket", "fact",
     // The replicas' own.
     "head", "replica", "change"};

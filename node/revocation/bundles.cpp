@@ -252,6 +252,7 @@ Status HeldTrust::may_sign(const Statement& statement) {
     case Kind::sums:
     case Kind::rpm:
     case Kind::repomd:
+    case Kind::change:
     case Kind::minisign:
     case Kind::nix:
     case Kind::x509:

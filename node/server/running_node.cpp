@@ -130,6 +130,7 @@ std::vector<std::optional<wire::v1::Answer>> RunningNode::answer(
   if (has_ceremony) note_roots(now);
   if (std::ranges::any_of(formatted, [](const auto* one) { return one->ask.has_publish(); }))
     update_known_file();
+  admit_shared_clients();
   follow_replicas();
   const auto took_us = static_cast<std::uint64_t>(read_clock_us(CLOCK_MONOTONIC) - began_us);
   for (std::size_t i = 0; i < indexes.size(); ++i) {
@@ -282,6 +283,7 @@ void RunningNode::show_waiting(Notify of_new) {
 // A replica that refuses reads nothing beside its turns: its database is away, or not to be believed.
 // That also holds back what a node on SQLite does at its start, so that no word is spent on a refusal.
 void RunningNode::follow_database(bool serves) {
+  admit_shared_clients();
   if (!replica_) return;
   say_alarms();
   const bool has_returned = !std::exchange(is_serving_, serves) && serves;
@@ -291,6 +293,14 @@ void RunningNode::follow_database(bool serves) {
   if (std::exchange(has_served_, true)) return show_waiting();
   check_rsa_shares(*rsa_, *core_, *custody_);
   take_decisions();
+}
+
+// Before the responses leave, so that whoever hears of a change finds it in force at the sockets too.
+void RunningNode::admit_shared_clients() {
+  if (std::exchange(admitted_revision_, core_->changes_revision()) == core_->changes_revision())
+    return;
+  boost::asio::post(
+      io_, [this, admission = core_->admission()]() mutable { admit(std::move(admission)); });
 }
 
 // The replica that took a proposal has told the operator of it.

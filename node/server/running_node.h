@@ -99,6 +99,7 @@ class RunningNode {
   void show_waiting(Notify of_new = Notify::yes);
   void follow_database(bool serves);
   void follow_replicas();
+  void admit_shared_clients();
   void notify_of_pending();
   void notify_of_ceremonies(const std::vector<ceremony::Id>& ids);
 
@@ -127,9 +128,10 @@ class RunningNode {
   folder::Known known_ = folder::read_known(options_.directory);
   Inventory inventory_;
   std::set<ceremony::Id> notified_;
-  StrangerLog guest_log_;    // of their refused ID tokens
-  bool is_serving_ = false;  // of a replica: at the last look at its health
-  bool has_served_ = false;  // at any
+  StrangerLog guest_log_;                // of their refused ID tokens
+  std::uint64_t admitted_revision_ = 0;  // Core::changes_revision() that the sockets know
+  bool is_serving_ = false;              // of a replica: at the last look at its health
+  bool has_served_ = false;              // at any
 
   std::optional<OwedPartials> owed_partials_;
   std::optional<server::RsaQueue> rsa_;  // outlives the worker, whose replies come through it

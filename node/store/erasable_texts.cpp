@@ -153,16 +153,26 @@ Status Texts::keep_shared(Shared kind, std::span<const ErasableText> texts, std:
         database_.run("UPDATE shared_text SET until = ?2 WHERE hash = ?1", text.salted_hash, from));
   }
   for (const ErasableText& text : texts) {
-    if (!to_add.contains(text.salted_hash)) continue;
-    QUORATE_TRY(Query put,
-                database_.query("INSERT INTO shared_text (number, hash, since, salt, text)"
-                                " VALUES ((SELECT coalesce(max(number), 0) + 1"
-                                " FROM shared_text), ?1, ?2, ?3, ?4) ON CONFLICT (hash)"
-                                " DO UPDATE SET until = NULL"));
-    put.bind(1, text.salted_hash).bind(2, from > 0 ? from - 1 : 0);
-    QUORATE_CHECK(put.bind(3, text.salt).bind_view(4, text.text).run());
+    if (to_add.contains(text.salted_hash)) QUORATE_CHECK(add_shared(text, from));
   }
   return Done{};
+}
+
+Status Texts::add_shared(const ErasableText& text, std::uint64_t from) {
+  QUORATE_TRY(Query put, database_.query("INSERT INTO shared_text (number, hash, since, salt, text)"
+                                         " VALUES ((SELECT coalesce(max(number), 0) + 1"
+                                         " FROM shared_text), ?1, ?2, ?3, ?4) ON CONFLICT (hash)"
+                                         " DO UPDATE SET until = NULL"));
+  put.bind(1, text.salted_hash).bind(2, from > 0 ? from - 1 : 0);
+  return put.bind(3, text.salt).bind_view(4, text.text).run();
+}
+
+Result<std::optional<Texts::NewestPeople>> Texts::newest_people() {
+  return database_.first(
+      row_of<NewestPeople, std::uint64_t, Bytes>,
+      "SELECT total, text FROM (SELECT count(*) AS total, max(number) AS newest FROM shared_text"
+      " WHERE until IS NULL AND salt <> ?1) AS in_force JOIN shared_text ON number = newest",
+      without_salt);
 }
 
 Result<std::vector<ErasableText>> Texts::people_in_force() {

@@ -96,7 +96,15 @@ class Texts {
   // These take the place of the others of their kind, from leaf `from` on. The leaf before may
   // name both.
   Status keep_shared(Shared kind, std::span<const ErasableText> texts, std::uint64_t from);
+  // The same for one text, beside those that are in force.
+  Status add_shared(const ErasableText& text, std::uint64_t from);
   Result<std::vector<ErasableText>> people_in_force();
+  // How many of those there are, and the one that was stored last.
+  struct NewestPeople {
+    std::uint64_t count;
+    Bytes text;
+  };
+  Result<std::optional<NewestPeople>> newest_people();
   // The newest of the others, the oldest of those first.
   Result<std::vector<ErasableText>> replaced_people(std::uint64_t max_bytes);
   // A shared text, or any text of a leaf from before layout 4.

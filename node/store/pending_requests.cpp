@@ -15,7 +15,7 @@ Status put_pending(Database& database, const ByteArray<32>& id, std::uint64_t no
   return database.run(
       "INSERT INTO letter (rowid, id, not_after, notes, request) VALUES ((SELECT "
       "coalesce(max(rowid), 0) + 1 FROM letter), ?1, ?2, ?3, ?4) ON CONFLICT (id) DO UPDATE SET "
-      "notes = ?3, request = ?4",
+      "not_after = ?2, notes = ?3, request = ?4",
       id, not_after, notes, request);
 }
 

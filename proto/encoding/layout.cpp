@@ -23,6 +23,12 @@ ByteArray<sizeof(Integer)> big_endian(Integer value) {
 
 }  // namespace
 
+bool is_person_name(std::string_view text) {
+  std::string plain(text);
+  std::ranges::replace_if(plain, [](char c) { return c == '.' || c == '_'; }, '-');
+  return is_name(plain);
+}
+
 bool is_name(std::string_view text) {
   if (text.empty() || text.size() > 63 || !is_lower_alphanumeric(text.front())) return false;
   return std::ranges::all_of(text, [](char c) { return is_lower_alphanumeric(c) || c == '-'; });

@@ -69,6 +69,8 @@ class Reader {
 // `[a-z0-9][a-z0-9-]{0,62}`: roots, purposes, profiles, nodes, quorums.
 bool is_name(std::string_view text);
 inline constexpr std::string_view name_rule = "1 to 63 of a-z, 0-9 and -, not beginning with -";
+// The same, with the dots and underscores that accounts have: people and their clients.
+bool is_person_name(std::string_view text);
 
 // Writes the layout of docs/protocol/README.md, "One encoding": integers big-endian, fixed sizes, counted
 // lists; one encoding for each value by construction. The caller keeps the limits: exceeding one

@@ -96,18 +96,19 @@ void place_entries(Entries entries, std::vector<json>& bodies, std::size_t max_s
   }
 }
 
+void see_part(RecordedPeople& people, std::string_view text) {
+  people.see(record::salted_hash({}, bytes_of(text)), bytes_of(text));
+}
+
 // Releases up to 611317e7 take each part for a whole policy. If it gives somebody a credential of a
 // person in another part, they take that person for renamed, until they see that part again.
 std::set<std::size_t> parts_of_former_holders(const PeopleChange& change,
                                               std::vector<std::string_view> earlier) {
   RecordedPeople changed;
   RecordedPeople all;
-  const auto see = [](RecordedPeople& people, std::string_view text) {
-    people.see(record::salted_hash({}, bytes_of(text)), bytes_of(text));
-  };
   earlier.insert(earlier.end(), change.parts.begin(), change.parts.end());
-  for (const std::string_view text : earlier) see(all, text);
-  for (const std::size_t index : change.to_record) see(changed, change.parts[index]);
+  for (const std::string_view text : earlier) see_part(all, text);
+  for (const std::size_t index : change.to_record) see_part(changed, change.parts[index]);
   std::set<std::size_t> parts;
   for (const auto& [name, person] : changed.persons()) {
     for (const std::string& credential : person.credentials) {
@@ -158,6 +159,35 @@ PeopleChange plan_change(const std::string& whole, std::span<const std::string> 
   if (change.to_record.empty() || change.to_record.back() != newest)
     change.to_record.push_back(newest);
   return change;
+}
+
+std::optional<std::vector<std::string>> plan_addition(const std::string& added,
+                                                      const std::string& newest, std::size_t count,
+                                                      std::span<const std::string> replaced,
+                                                      std::size_t size) {
+  const json last = json::parse(unless_too_deep(newest), nullptr, false);
+  if (!last.contains("sum") || !last["sum"].is_number_unsigned()) return std::nullopt;
+  RecordedPeople former;
+  RecordedPeople newcomers;
+  for (const std::string& text : replaced) see_part(former, text);
+  see_part(newcomers, added);
+  for (const auto& [name, person] : newcomers.persons()) {
+    for (const std::string& credential : person.credentials) {
+      if (!former.holders(credential).empty()) return std::nullopt;
+    }
+  }
+
+  std::vector<json> bodies;
+  Entries entries = take_entries(bodies.emplace_back(json::parse(unless_too_deep(added))));
+  std::erase_if(entries, [](const auto& entry) { return entry.first.first != "persons"; });
+  place_entries(std::move(entries), bodies, size);
+  const std::uint64_t sum = last["sum"];
+  std::vector<std::string> parts;
+  for (std::size_t i = 1; i < bodies.size(); ++i) {
+    bodies[i].update({{"part", count + i - 1}, {"revision", 1}, {"sum", sum + i}});
+    parts.push_back(bodies[i].dump());
+  }
+  return parts;
 }
 
 }  // namespace quorate::requester

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -21,5 +22,13 @@ struct PeopleChange {
 // some that they have replaced. If `in_force` is incomplete or damaged, all parts are written anew.
 PeopleChange plan_change(const std::string& whole, std::span<const std::string> in_force,
                          std::span<const std::string> replaced, std::size_t size = part_size);
+
+// The parts to record when persons are added and nothing else changes. It reads no other part in
+// force than the `newest`, of which there are `count`. `added` has the form of `whole`, with only those
+// persons. None: plan_change() is needed, because the people are one text or a credential has moved.
+std::optional<std::vector<std::string>> plan_addition(const std::string& added,
+                                                      const std::string& newest, std::size_t count,
+                                                      std::span<const std::string> replaced,
+                                                      std::size_t size = part_size);
 
 }  // namespace quorate::requester

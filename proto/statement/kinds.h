@@ -32,6 +32,7 @@ const BodyFormat& x509_root_format();
 const BodyFormat& issuing_ca_format();
 const BodyFormat& parent_request_format();  // x509.cpp, as the next
 const BodyFormat& chain_format();
+const BodyFormat& change_format();  // change.cpp
 
 struct KindInfo {
   Kind kind;
@@ -79,6 +80,7 @@ inline constexpr auto kinds = [] {
     {issuing_ca_wide,     "",           x509_ca,       "X.509 issuing CA",        small, issuing_ca_format, certificate},
     {x509_request,        "",           x509_ca,       "CSR of an X.509 root",    small, parent_request_format},
     {x509_chain,          "",           x509_ca,       "chain of an X.509 root",  small, chain_format},
+    {change,              "",           "bundle",      "change",                  large, change_format},
   });
   // clang-format on
 }();

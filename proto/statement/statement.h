@@ -79,6 +79,7 @@ enum class Kind : std::uint8_t {
   // 37 to 43 stand only in the bytes, for wide bodies of 11 to 17: release.h
   repomd = 44,
   // 48 stands only in the bytes, for a body of 15 that is not plain: release.h
+  change = 50,  // of the shared people or policy: change.h
 };
 
 // The kind whose profiles judge it: 1 for 18, 2 for 19, 9 for 22, 8 for 30 and 32, 21 for 31, else itself.
@@ -139,6 +140,15 @@ struct RevocationList {
   friend bool operator==(const RevocationList&, const RevocationList&) = default;
 };
 
+struct Change {
+  // The SSH key that must sign the request. Otherwise another operator could take the requester's
+  // place in the nodes' inboxes, and the proposer's agreement would be lost.
+  Bytes proposer;
+  Bytes payload;
+
+  friend bool operator==(const Change&, const Change&) = default;
+};
+
 struct Krl {
   std::uint64_t number;  // of the revocation list that it is built from
   Hash list_document;    // the document of that list
@@ -161,9 +171,10 @@ struct ReleaseText {
   friend bool operator==(const ReleaseText&, const ReleaseText&) = default;
 };
 
-using Body = std::variant<SshCertificate, File, Access, Bundle, RevocationList, Krl, ReleaseText,
-                          openpgp::SelfSignature, minisign::File, nix::PathInfo, x509::Leaf, Crl,
-                          x509::RootCertificate, x509::IssuingCa, x509::ParentRequest, x509::Chain>;
+using Body =
+    std::variant<SshCertificate, File, Access, Bundle, RevocationList, Krl, ReleaseText,
+                 openpgp::SelfSignature, minisign::File, nix::PathInfo, x509::Leaf, Crl,
+                 x509::RootCertificate, x509::IssuingCa, x509::ParentRequest, x509::Chain, Change>;
 
 // The kind goes with the body.
 struct Statement {
@@ -247,7 +258,7 @@ using calendar::utc;
 //
 //   1, 2, 18, 19         SSH certificate up to its signature
 //   3                    SSHSIG over the file's hash
-//   4 to 6               DSSE PAE of the payload
+//   4 to 6, 50           DSSE PAE of the payload
 //   7                    SSHSIG, namespace `krl`, over the KRL
 //   8, 20, 21, 30 to 32  TBSCertificate
 //   9, 22                TBSCertList

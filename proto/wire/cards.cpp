@@ -287,12 +287,6 @@ std::optional<Kind> kind_of(std::string_view word) {
   return std::nullopt;
 }
 
-bool is_person_name(std::string_view text) {
-  std::string plain(text);
-  std::ranges::replace_if(plain, [](char c) { return c == '.' || c == '_'; }, '-');
-  return layout::is_name(plain);
-}
-
 Status check(const PersonCard& card) {
   if (!is_person_name(card.name))
     return fail(Code::malformed, std::string("a name has ") + person_name_rule);

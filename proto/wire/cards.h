@@ -13,6 +13,7 @@
 #include "crypto/ed25519/signing_key.h"
 #include "platform/text/address.h"
 #include "proto/encoding/labelled.h"
+#include "proto/encoding/layout.h"
 #include "proto/ssh/ssh_key.h"
 
 namespace quorate::card {
@@ -31,8 +32,7 @@ enum class Kind { person, server, timer };
 std::string_view name(Kind kind);
 std::optional<Kind> kind_of(std::string_view word);
 
-// As other names, and with the dots and underscores that accounts have. Also for a person's clients.
-bool is_person_name(std::string_view text);
+using layout::is_person_name;
 inline constexpr const char* person_name_rule =
     "1 to 63 of a-z, 0-9 and ._-, beginning with a letter or digit";
 

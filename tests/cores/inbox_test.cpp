@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "proto/ssh/ssh_buffer.h"
 #include "proto/statement/request.h"
 #include "tests/cores/quorum_fixture.h"
 
@@ -93,6 +94,26 @@ TEST_F(Inboxes, NobodyCrowdsOutTheApprovalOfAnother) {
   EXPECT_EQ(code_of(bring(request::encode(full))), Code::too_large);
   sign(request::encode(full));
   EXPECT_THAT(pending().approved_by, ElementsAre("carol"));
+}
+
+TEST_F(Inboxes, CopiesOfTheRequestersSignatureTakeNoRoom) {
+  const Bytes& original = bare_.evidence.at(0).data;
+  constexpr std::size_t key_at = 10;
+  constexpr std::size_t key_end = key_at + 4 + 51;
+  request::Request full = bare_;
+  for (std::uint8_t nonce = 1; nonce < request::evidence_limit; ++nonce) {
+    ssh::Writer wrapped;
+    wrapped.text("ssh-ed25519-cert-v01@openssh.com")
+        .string(Bytes{nonce})
+        .string(world_.requester.key.public_key().bytes());
+    ssh::Writer copy;
+    copy.raw(ByteView(original).first(key_at))
+        .string(wrapped.bytes())
+        .raw(ByteView(original).subspan(key_end));
+    ASSERT_TRUE(request::add(full, {request::requester, copy.bytes()}));
+  }
+  bring(request::encode(full));
+  EXPECT_THAT(request::decode(pending().request).value().evidence, SizeIs(1));
 }
 
 TEST_F(Inboxes, AShortApprovalDisplacesNoneThatLasts) {

@@ -52,10 +52,19 @@ Bytes QuorumFixture::propose(const std::string& name, const std::string& purpose
   return ceremony::encode(ceremony_leader::propose(root, now_s(), entropy).value());
 }
 
-Bytes QuorumFixture::request_for(const statement::Statement& asked, const Person& who) const {
+Bytes QuorumFixture::request_for(const statement::Statement& asked, const Person& who,
+                                 const Person* approver) const {
   const Bytes bytes = statement::encode(asked);
   request::Request request{bytes, {}};
   EXPECT_TRUE(request::add(request, {request::requester, who.sshsig("quorate-request", bytes)}));
+  if (approver != nullptr) {
+    Bytes evidence;
+    append(evidence,
+           request::encode(request::Approval{
+               statement::request_id(bytes), asked.root_id, now_s(), asked.not_after, {}}));
+    append(evidence, approver->sshsig(request::approval_namespace, evidence));
+    EXPECT_TRUE(request::add(request, {request::approval, evidence}));
+  }
   return request::encode(request);
 }
 

@@ -138,8 +138,9 @@ class QuorumFixture {
                                                    const std::string& purpose,
                                                    std::uint16_t threshold = 2);
 
-  // An encoded request for the statement, with the requester's evidence.
-  Bytes request_for(const statement::Statement& asked, const Person& who) const;
+  // An encoded request for the statement, with the requester's evidence and perhaps an approval.
+  Bytes request_for(const statement::Statement& asked, const Person& who,
+                    const Person* approver = nullptr) const;
   statement::Statement file_statement(const ceremony::EpochRecord& root);
   statement::Statement certificate_statement(const ceremony::EpochRecord& root);
 

@@ -72,19 +72,8 @@ class Revocation : public ::testing::Test {
   // `signed`, or the name of the refusal's code.
   std::string verdict_on(const std::string& text, const Person& keeper,
                          const Person* approver = nullptr) {
-    const statement::Statement asked = list(text);
-    request::Request whole = request::decode(world_.request_for(asked, keeper)).value();
-    if (approver != nullptr) {
-      Bytes evidence;
-      append(evidence, request::encode(request::Approval{statement::request_id(whole.statement),
-                                                         asked.root_id,
-                                                         world_.now_s(),
-                                                         asked.not_after,
-                                                         {}}));
-      append(evidence, approver->sshsig(std::string(request::approval_namespace), evidence));
-      EXPECT_TRUE(request::add(whole, {request::approval, evidence}));
-    }
-    const node::Answer answer = world_.sign_with(0, *revocations_, request::encode(whole));
+    const node::Answer answer =
+        world_.sign_with(0, *revocations_, world_.request_for(list(text), keeper, approver));
     return std::holds_alternative<node::PartialAnswer>(answer) ? "signed"
                                                                : std::string(name(code_of(answer)));
   }

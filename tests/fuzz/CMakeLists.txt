@@ -7,7 +7,7 @@ endif()
 
 # NAME is the function quorate::fuzz::NAME in NAME_fuzz.cpp.
 set(targets
-  access acme_evidence answer armour ask attestation batch blame bundle caa card ceremony checkpoint csr curve handover json jws krl
+  access acme_evidence answer armour ask attestation batch blame bundle caa card ceremony change checkpoint csr curve handover json jws krl
   node_config node_export node_folder oidc_keys oidc_provider
   oidc_token policy probes record recording release_file replicas request revocation roster rule settings ssh_certificate ssh_key sshsig spki
   acme_config acme_request acme_waiting

@@ -63,6 +63,8 @@ std::vector<Table> all() {
           batches(),
           handover_notes(),
           handover_parts(),
+          change_payloads(),
+          change_packs(),
           waiting_revocations(),
           flattened_signatures(),
           acme_terms(),

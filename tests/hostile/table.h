@@ -70,6 +70,9 @@ Table probes();
 Table probe_answers();
 // blames.cpp
 Table blames();
+// changes.cpp
+Table change_payloads();
+Table change_packs();
 // handovers.cpp
 Table batches();
 Table handover_notes();

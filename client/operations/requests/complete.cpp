@@ -115,6 +115,8 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   QUORATE_CHECK(check_waiting(client, {.waits = params.waits}));
   if (kind == Kind::access)
     return usage("this request is for an attestation: use `quorate attest`");
+  if (kind == Kind::change)
+    return usage("this request is for a change, which has no file to write");
   const std::optional<Path>& output = params.written.output;
   const Path target = output.value_or(target_of(params.file, statement));
   const bool is_own_certificate =

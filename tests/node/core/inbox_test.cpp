@@ -27,7 +27,7 @@ class FullInbox : public ::testing::Test {
 
   testing::TemporaryFolder folder_;
   std::unique_ptr<store::Store> store_ = store::Store::open(folder_ / "node.db").value();
-  Inbox inbox_{*store_};
+  Inbox inbox_{*store_, [](const std::string& name) { return name == "operator"; }};
 };
 
 TEST_F(FullInbox, HasRoomForANewcomerAtTheCostOfWhoeverHasMost) {
@@ -38,6 +38,15 @@ TEST_F(FullInbox, HasRoomForANewcomerAtTheCostOfWhoeverHasMost) {
   ASSERT_THAT(again.load(), IsOk());
   EXPECT_EQ(again.pending_requests(), inbox_.pending_requests());
   EXPECT_EQ(again.pending_requests().size(), inbox::most_pending);
+}
+
+TEST_F(FullInbox, GivesAnOperatorRoomThatNobodyElseTakesBack) {
+  for (std::size_t i = 0; i < inbox::most_pending; ++i)
+    ASSERT_THAT(put(i, "p" + std::to_string(i)), IsOk());
+  for (std::size_t i = 0; i < Inbox::most_of_a_requester; ++i)
+    ASSERT_THAT(put(1000 + i, "operator"), IsOk());
+  EXPECT_THAT(put(2000, "operator"), FailsWith(Code::rate_limited));
+  EXPECT_THAT(put(2001, "newcomer"), FailsWith(Code::rate_limited));
 }
 
 TEST_F(FullInbox, DropsWhatIsSignedAndNothingThatWaits) {

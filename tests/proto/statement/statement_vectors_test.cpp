@@ -67,6 +67,7 @@ Body body_of(const json& fields) {
     case Kind::sums:
     case Kind::rpm:
     case Kind::repomd:
+    case Kind::change:
     case Kind::openpgp_certificate:
     case Kind::minisign:
     case Kind::nix: break;  // x509_test.cpp, release_test.cpp

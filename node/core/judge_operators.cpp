@@ -1,0 +1,132 @@
+// The part of judge.h that is about a node which follows a root: changes, and what else needs the
+// agreement of this node's own operator. docs/protocol/changes.md.
+
+#include <algorithm>
+
+#include "crypto/base/hex.h"
+#include "crypto/base/plant.h"
+#include "node/core/judge.h"
+#include "proto/statement/x509.h"
+
+namespace quorate::node {
+namespace {
+
+// This node may lack the change that admitted another operator, so a stranger's key must not refuse a
+// request. It is named by its fingerprint, which is in no group.
+class AnyKey final : public request::People {
+ public:
+  AnyKey(const policy::Policy& policy, const config::People& own) : policy_(policy), own_(own) {}
+
+  std::optional<std::string> person_of(const ssh::PublicKey& key) const override {
+    if (auto person = policy_.person_of(key)) return person;
+    if (const auto person = own_.person_of(key)) return *person + std::string(of_node_toml);
+    return key.fingerprint();
+  }
+
+ private:
+  const policy::Policy& policy_;
+  const config::People& own_;
+};
+
+// The id under which Releases keeps the claims that this node has signed. No root has it.
+RootId claims_id(const RootId& root) { return layout::hash("claims", root); }
+
+}  // namespace
+
+bool Judge::is_for_operators(statement::Kind kind) const {
+  using statement::Kind;
+  return config_.follow && (kind == Kind::change || kind == Kind::bundle ||
+                            kind == Kind::revocation || is_root_certificate(kind));
+}
+
+bool Judge::is_operator(const std::string& person) const {
+  if (!config_.follow) return false;
+  if (!person.ends_with(of_node_toml)) return policy_.is_in_group(person, changes::operators_group);
+  return config_.people.has_role(person.substr(0, person.find(' ')), config::PersonRole::operator_);
+}
+
+Status Judge::identify_among_operators(Judged& judged, const request::Tokens& tokens,
+                                       std::uint64_t now_s) {
+  QUORATE_TRY(request::Judgement judgement,
+              request::judge_evidence(judged.request, *judged.statement,
+                                      AnyKey(policy_, config_.people), tokens));
+  std::vector<std::string> token_keys;
+  Status is_claimable = Done{};
+  const auto* const change = std::get_if<statement::Change>(&judged.statement->body);
+  if (change != nullptr) {
+    for (const request::Requester& one : judgement.requesters) {
+      if ((!one.key || one.key->blob() != change->proposer) && !QUORATE_PLANTED(proposer_unchecked))
+        return fail(Code::requesters_differ, "only the key that a change names can propose it");
+    }
+    QUORATE_TRY(const changes::Entries entries, changes::decode(change->payload));
+    if (const changes::Entry& first = entries.front(); first.type == changes::EntryType::claim) {
+      token_keys =
+          values_of(in_force_.changes()->heads().of(first.name).agreed, changes::Field::token_key);
+      is_claimable = in_force_.changes()->heads().check_next(entries, now_s);
+      judged.claim = {claims_id(*config_.follow), first.name + " " + std::to_string(first.number),
+                      to_hex(changes::change_id(change->payload))};
+    }
+  }
+  // A claim keeps the token's approval alone.
+  std::erase_if(judgement.approvers, [&](const request::Approver& one) {
+    if (!judged.claim) return requester::is_key(one.person);
+    return std::ranges::count(token_keys, text_of(one.key.blob())) == 0 ||
+           !request::check_time(one.approval, now_s);
+  });
+  // Without a requester nothing is recorded, so strangers can't fill the ledger.
+  if (judged.claim && judgement.approvers.empty())
+    return fail(Code::key_unknown, "this node has no open invitation of that name for that token");
+  QUORATE_CHECK(is_claimable);
+  if (!judged.claim && requester::is_key(judgement.person)) {
+    QUORATE_TRY(const std::size_t agreeing,
+                count_agreeing(judgement, config::PersonRole::operator_, now_s));
+    // Only a change names its proposer. Any other statement could be sent again with ever new keys.
+    if (agreeing == 0 || change == nullptr)
+      return fail(Code::key_unknown, "the key " + judgement.person + " is nobody's here");
+  }
+  judged.requester = std::move(judgement);
+  return Done{};
+}
+
+Status Judge::check_own_operator(const Judged& judged, const std::string& what,
+                                 std::uint64_t now_s) {
+  const std::string& person = judged.requester->person;
+  QUORATE_TRY(const std::size_t agreeing,
+              count_agreeing(*judged.requester, config::PersonRole::operator_, now_s));
+  if (agreeing > 0) return Done{};
+  // Where a profile has judged, it has said who may ask.
+  if (judged.decision.profile_name.empty() && !is_operator(person))
+    return fail(Code::requester_not_allowed, person + " is not in the group operators");
+  return fail(Code::approval_missing,
+              "this node needs the approval of its own operator for " + what);
+}
+
+Status Judge::judge_change(Judged& judged, std::uint64_t now_s) {
+  const auto& change = std::get<statement::Change>(judged.statement->body);
+  Status agreed = judged.claim ? Status(Done{}) : check_own_operator(judged, "a change", now_s);
+  // The refusals below would tell anybody who is admitted.
+  if (!agreed && agreed.error().code != Code::approval_missing) return agreed;
+  QUORATE_TRY(const changes::Entries entries, changes::decode(change.payload));
+  QUORATE_CHECK(in_force_.changes()->heads().check_next(entries, now_s));
+  // This may parse a whole policy, which another operator alone must not be able to cause.
+  if (agreed) QUORATE_CHECK(policy::check_applies(entries));
+  if (judged.claim) QUORATE_CHECK(check_claim(judged, entries.front()));
+  QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
+  if (QUORATE_PLANTED(any_operator_agrees)) return Done{};
+  return agreed;
+}
+
+Status Judge::check_claim(const Judged& judged, const changes::Entry& entry) {
+  if (!entry.attributes.contains(changes::key_attribute(*judged.requester->requesters.front().key)))
+    return fail(Code::requester_not_allowed, "a claim must be signed by the key that it brings");
+  QUORATE_CHECK(check_not_revoked(entry.name, judged.requester->approvers.front().key));
+  const Judged::Claim& claim = *judged.claim;
+  QUORATE_TRY(const auto earlier,
+              store_.releases().find_name(claim.stored_under, claim.invitation));
+  if (!earlier || earlier->content == claim.change_id || QUORATE_PLANTED(claim_forgotten))
+    return Done{};
+  return fail(Code::field_not_allowed,
+              "this node has signed another claim of " + entry.name + "; invite it again");
+}
+
+}  // namespace quorate::node

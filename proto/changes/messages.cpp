@@ -1,0 +1,105 @@
+#include "proto/changes/messages.h"
+
+#include "proto/encoding/layout.h"
+
+namespace quorate::changes {
+
+Hash change_id(ByteView payload) { return layout::hash("change", payload); }
+
+std::vector<Bytes> encode_packs(const RootId& root, std::span<const SignedChange* const> changes) {
+  constexpr std::size_t overhead = 4 + sizeof(ed25519::Signature);
+  std::vector<Bytes> packs;
+  while (!changes.empty()) {
+    std::size_t count = 0;
+    for (std::size_t size = 0; count < changes.size(); ++count) {
+      size += overhead + changes[count]->payload.size();
+      if (size > max_payload_size && count > 0) break;
+    }
+    layout::Writer out;
+    out.text(pack_type).raw(root).count(count);
+    for (const SignedChange* change : changes.first(count))
+      out.blob(change->payload).raw(change->signature);
+    packs.push_back(std::move(out).bytes());
+    changes = changes.subspan(count);
+  }
+  return packs;
+}
+
+bool is_pack(ByteView bytes) {
+  return layout::Reader(bytes).text(pack_type.size(), "the type").value_or("") == pack_type;
+}
+
+Result<Pack> decode_pack(ByteView bytes) {
+  if (!is_pack(bytes)) return fail(Code::malformed, "this is not a pack of changes");
+  layout::Reader in(bytes.subspan(2 + pack_type.size()));
+  Pack pack{};
+  QUORATE_TRY(pack.root, in.array<32>("the root id"));
+  QUORATE_TRY(const std::uint16_t count, in.count(UINT16_MAX, "changes"));
+  if (count == 0) return fail(Code::malformed, "a pack needs at least one change");
+  for (std::uint16_t i = 0; i < count; ++i) {
+    QUORATE_TRY(const ByteView payload, in.blob(max_payload_size, "a change"));
+    QUORATE_TRY(const ed25519::Signature signature, in.array<64>("a signature"));
+    pack.changes.push_back({Bytes(payload.begin(), payload.end()), signature});
+  }
+  QUORATE_CHECK(in.finish("the pack"));
+  return pack;
+}
+
+Bytes encode(const BucketHashes& hashes) {
+  layout::Writer out;
+  out.count(hashes.size());
+  for (const auto& [bucket, hash] : hashes) out.u8(bucket).raw(hash);
+  return std::move(out).bytes();
+}
+
+Result<BucketHashes> decode_bucket_hashes(ByteView bytes) {
+  layout::Reader in(bytes);
+  QUORATE_TRY(const std::uint16_t count, in.count(256, "buckets"));
+  BucketHashes hashes;
+  for (std::uint16_t i = 0; i < count; ++i) {
+    QUORATE_TRY(const std::uint8_t bucket, in.u8("a bucket"));
+    if (i > 0 && bucket <= hashes.rbegin()->first)
+      return fail(Code::malformed, "buckets must ascend, each once");
+    QUORATE_TRY(hashes[bucket], in.array<32>("a bucket's hash"));
+  }
+  QUORATE_CHECK(in.finish("the buckets"));
+  return hashes;
+}
+
+wire::WantedHolding encode(const Query& query) {
+  layout::Writer out;
+  out.raw(query.root);
+  switch (query.type) {
+    case Query::Type::bucket_hashes: break;
+    case Query::Type::bucket: out.u8(query.bucket); break;
+    case Query::Type::in_force: out.raw(query.id); break;
+    case Query::Type::heads:
+      out.count(query.names.size());
+      for (const std::string& name : query.names) out.text(name);
+  }
+  return {std::string(pack_type), std::move(out).bytes(), static_cast<std::uint64_t>(query.type),
+          query.page};
+}
+
+Result<Query> decode_query(const wire::WantedHolding& message) {
+  if (message.number > static_cast<std::uint64_t>(Query::Type::in_force))
+    return fail(Code::malformed, "a query about changes has a number from 0 to 3");
+  layout::Reader in(message.root);
+  Query query{.type = static_cast<Query::Type>(message.number), .root = {}, .page = message.place};
+  QUORATE_TRY(query.root, in.array<32>("the root id"));
+  if (query.type == Query::Type::bucket) {
+    QUORATE_TRY(query.bucket, in.u8("the bucket"));
+  } else if (query.type == Query::Type::in_force) {
+    QUORATE_TRY(query.id, in.array<32>("the change's id"));
+  } else if (query.type == Query::Type::heads) {
+    QUORATE_TRY(const std::uint16_t count, in.count(max_entries, "names"));
+    query.names.resize(count);
+    for (std::string& name : query.names) {
+      QUORATE_TRY(name, in.text(UINT8_MAX, "a name"));
+    }
+  }
+  QUORATE_CHECK(in.finish("the query"));
+  return query;
+}
+
+}  // namespace quorate::changes

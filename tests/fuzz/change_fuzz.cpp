@@ -1,0 +1,35 @@
+// A change has one form, and a node can merge whatever a root has signed.
+
+#include "node/policy/merged_policy.h"
+#include "tests/fuzz/promise.h"
+
+namespace quorate::fuzz {
+
+void change(ByteView input) {
+  if (const auto pack = changes::decode_pack(input); !pack)
+    refused(pack.error(), {Code::malformed, Code::too_large});
+  if (const auto hashes = changes::decode_bucket_hashes(input))
+    same(changes::encode(*hashes), input);
+  for (std::uint64_t type = 0; type < 5; ++type) {
+    if (const auto query = changes::decode_query({"", Bytes(input.begin(), input.end()), type}))
+      same(encode(*query).root, input);
+  }
+
+  // An input that is no payload is taken for a policy's text.
+  changes::Entries entries = {{changes::EntryType::policy,
+                               changes::policy_name,
+                               {{changes::Field::text, std::string(text_of(input))}},
+                               1}};
+  if (auto decoded = changes::decode(input)) {
+    entries = *std::move(decoded);
+    same(changes::encode(entries), input);
+  }
+  if (const Status checked = changes::check(entries); !checked) {
+    refused(checked.error(), {Code::malformed, Code::too_large});
+    printable(checked.error().message);
+  }
+  if (const Status applied = policy::check_applies(entries); !applied)
+    refused(applied.error(), {Code::field_not_allowed});
+}
+
+}  // namespace quorate::fuzz
