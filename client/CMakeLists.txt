@@ -1,5 +1,5 @@
 # Each module comes after those that it uses.
-set(modules home signing ceremony keys audit revocation index rpc status operations agent cli)
+set(modules home signing ceremony keys audit revocation changes index rpc status operations agent cli)
 if(QUORATE_KEY_IMPORT)
   list(APPEND modules keys/reader)
 endif()

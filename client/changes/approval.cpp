@@ -1,0 +1,170 @@
+#include "client/changes/approval.h"
+
+#include <algorithm>
+
+#include "client/ceremony/handover.h"
+#include "crypto/base/invariant.h"
+#include "proto/ssh/sshsig.h"
+
+namespace quorate::changes {
+namespace {
+
+struct InboxResponses {
+  std::vector<inbox::Held> held;
+  std::optional<Error> refusal;  // the first
+};
+
+// `brought` may be empty.
+InboxResponses ask_about(nodes::Nodes& nodes, const std::vector<nodes::Node>& asked,
+                         const inbox::Id& id, Bytes brought) {
+  auto responses = nodes.ask_inboxes(asked, {{id.begin(), id.end()}, std::move(brought)});
+  InboxResponses out;
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    if (responses[i]) {
+      const auto found = std::ranges::find(*responses[i], id, &inbox::PendingRequest::id);
+      if (found != responses[i]->end()) out.held.push_back({asked[i].name, std::move(*found)});
+    } else if (!out.refusal) {
+      out.refusal = {responses[i].error().code,
+                     asked[i].name + ": " + responses[i].error().message};
+    }
+  }
+  return out;
+}
+
+bool is_signed_by_proposer(const request::Request& bare) {
+  const Result<statement::Statement> asked = statement::parse(bare.statement);
+  const auto* const change = asked ? std::get_if<statement::Change>(&asked->body) : nullptr;
+  if (change == nullptr || bare.evidence.size() != 1 ||
+      bare.evidence.front().type != request::requester)
+    return false;
+  const Result<ssh::Sshsig> signature = ssh::Sshsig::parse_blob(bare.evidence.front().data);
+  return signature && signature->key.blob() == change->proposer && inbox::has_sound_requester(bare);
+}
+
+// A request has room for 15 approvals, and a corrupt node can show as many by keys of its own. So
+// those that t inboxes have come first, and then the inboxes take turns.
+std::vector<request::Evidence> approvals_by_priority(const request::Request& request,
+                                                     std::span<const inbox::Held> held,
+                                                     const ApprovalContext& context) {
+  const std::size_t threshold = context.root.members.threshold;
+  std::vector<request::Evidence> ordered =
+      inbox::new_approvals(request, held, threshold, context.now_s).agreed;
+  std::multimap<std::size_t, request::Evidence> by_turn;
+  for (const inbox::Held& one : held) {
+    std::size_t turn = 0;
+    for (request::Evidence& approval :
+         inbox::new_approvals(request, {&one, 1}, 1, context.now_s).agreed) {
+      if (std::ranges::count(ordered, approval) == 0) by_turn.emplace(turn++, std::move(approval));
+    }
+  }
+  for (auto& [turn, approval] : by_turn) ordered.push_back(std::move(approval));
+  return ordered;
+}
+
+// Step 2. Adds the approvals to `request`, and returns the members that wait if too few are ready.
+Result<std::vector<std::string>> exchange_approvals(nodes::Nodes& nodes,
+                                                    const ChangeExchange& exchange,
+                                                    const ApprovalContext& context,
+                                                    request::Request& request) {
+  std::vector<nodes::Node> members = exchange.followers();
+  std::erase_if(members, [&](const nodes::Node& node) {
+    return context.root.members.find(node.identity) == nullptr;
+  });
+  const inbox::Id id = statement::request_id(request.statement);
+  const request::Request own = request;
+  InboxResponses responses = ask_about(nodes, members, id, request::encode(own));
+  if (inbox::add_approvals(request, approvals_by_priority(own, responses.held, context),
+                           context.now_s)) {
+    // A member may have been down when its operator approved. Each approval goes alone, so that a
+    // wrong one costs no other.
+    for (const request::Evidence& evidence : request.evidence) {
+      request::Request single = inbox::without_approvals(own);
+      if (inbox::add_approvals(single, {&evidence, 1}, context.now_s))
+        (void)ask_about(nodes, members, id, request::encode(single));
+    }
+    responses.held = ask_about(nodes, members, id, {}).held;
+  }
+  const std::size_t threshold = context.root.members.threshold;
+  if (responses.held.size() < threshold) {
+    return Unexpected(responses.refusal.value_or(
+        Error{Code::too_few_nodes,
+              "too few members of the root " + context.root.root + " follow it and answer"}));
+  }
+  std::vector<std::string> waiting;
+  for (const auto& [node, pending] : responses.held) {
+    if (pending.state == inbox::State::waiting) waiting.push_back(node);
+  }
+  if (responses.held.size() - waiting.size() >= threshold) waiting.clear();
+  return waiting;
+}
+
+// Step 4.
+Result<std::vector<revocation::Holders>> count_change_holders(nodes::Nodes& nodes,
+                                                              ChangeExchange& exchange,
+                                                              const nodes::TakeSurvey& take_survey,
+                                                              const Hash& id) {
+  for (bool is_first = true;; is_first = false) {
+    const std::map<ed25519::Point, Status> in_force = exchange.ask_in_force(id);
+    QUORATE_TRY(const nodes::Survey survey, take_survey());
+    // A member that waits does not count, and its hand-over may bring it a rival.
+    bool has_handed_over = false;
+    for (const ceremony::EpochRecord& root : survey.roots)
+      has_handed_over |= is_first && !handover::carry(nodes, survey, root).finished.empty();
+    if (has_handed_over) continue;
+    return revocation::count_holders(survey, [&](const nodes::Node& node) -> Status {
+      const auto found = in_force.find(node.identity);
+      if (found != in_force.end()) return found->second;
+      return fail(Code::unreachable, "it has only just joined the roster");
+    });
+  }
+}
+
+}  // namespace
+
+std::optional<request::Request> find_proposal(nodes::Nodes& nodes, const ChangeExchange& exchange,
+                                              const inbox::Id& id) {
+  for (const inbox::Held& one : ask_about(nodes, exchange.followers(), id, {}).held) {
+    request::Request bare =
+        inbox::without_approvals(inbox::request_in(one.pending).value_or(request::Request()));
+    if (is_signed_by_proposer(bare)) return bare;
+  }
+  return std::nullopt;
+}
+
+bool ApprovalOutcome::is_in_force() const {
+  return !holders.empty() && std::ranges::all_of(holders, &revocation::Holders::are_enough);
+}
+
+Result<ApprovalOutcome> approve(nodes::Nodes& nodes, ChangeExchange& exchange,
+                                const ApprovalContext& context, const request::Request& request) {
+  QUORATE_TRY(const statement::Statement asked, statement::parse(request.statement));
+  const Bytes& payload = std::get<statement::Change>(asked.body).payload;
+  QUORATE_TRY(const Entries entries, decode(payload));
+  const Hash id = change_id(payload);
+  const auto is_published = [&] {
+    exchange.carry();
+    exchange.fetch_heads(entries);
+    return exchange.known().find(id) != nullptr;
+  };
+  ApprovalOutcome outcome;
+  const auto sign_and_publish = [&]() -> Status {
+    request::Request approved = request;
+    QUORATE_TRY(outcome.waiting, exchange_approvals(nodes, exchange, context, approved));
+    if (!outcome.waiting.empty()) return Done{};
+    QUORATE_TRY(const Bytes signature, context.sign(approved));
+    SignedChange change{payload, {}};
+    QUORATE_INVARIANT(signature.size() == change.signature.size());
+    std::ranges::copy(signature, change.signature.begin());
+    return exchange.publish(change);
+  };
+  if (!is_published()) {
+    // Nodes refuse a change that they hold, so another operator may just have been faster.
+    if (const Status done = sign_and_publish(); !done && !is_published())
+      return Unexpected(done.error());
+    if (!outcome.waiting.empty()) return outcome;
+  }
+  QUORATE_TRY(outcome.holders, count_change_holders(nodes, exchange, context.survey, id));
+  return outcome;
+}
+
+}  // namespace quorate::changes

@@ -1,0 +1,47 @@
+// One operator's proposal or approval of a change, from the inboxes to the count of its holders.
+// That a removal holds rests on this order:
+//
+//   1. carry changes between the nodes, so that all judge by the same heads
+//   2. leave the request with the root's members, and collect the other operators' approvals
+//   3. if t members are ready, have it signed and publish it
+//   4. ask each node whether it applies the change, and only then for its epochs and hand-overs
+//
+// The client stores nothing. After a crash or a shortfall, the same call goes on where it ended.
+
+#pragma once
+
+#include "client/changes/change_exchange.h"
+#include "client/revocation/revoking.h"
+#include "client/signing/pending_requests.h"
+
+namespace quorate::changes {
+
+// The request for the change with this request id, without approvals. One inbox is enough, because the
+// statement names the key that must have signed it. `exchange` has carried. None: no member shows it.
+std::optional<request::Request> find_proposal(nodes::Nodes& nodes, const ChangeExchange& exchange,
+                                              const inbox::Id& id);
+
+// What approve() needs of the program around it.
+struct ApprovalContext {
+  ceremony::EpochRecord root;
+  std::uint64_t now_s;
+  nodes::TakeSurvey survey;
+  // Returns the root's Ed25519 signature, verified.
+  std::function<Result<Bytes>(const request::Request&)> sign;
+};
+
+struct ApprovalOutcome {
+  // The members that still lack their operator's approval, by name. Empty once the change is signed.
+  std::vector<std::string> waiting = {};
+  // For each root, once the change is signed. Operators must not rely on it unless is_in_force().
+  std::vector<revocation::Holders> holders = {};
+
+  bool is_in_force() const;
+};
+
+// `request` is for a change, and has this operator's signature as proposer or approver. Fails with a
+// member's reason if fewer than t keep the request, and as `sign` and `survey` do.
+Result<ApprovalOutcome> approve(nodes::Nodes& nodes, ChangeExchange& exchange,
+                                const ApprovalContext& context, const request::Request& request);
+
+}  // namespace quorate::changes

@@ -1,0 +1,141 @@
+#include "client/changes/change_exchange.h"
+
+#include <algorithm>
+
+namespace quorate::changes {
+
+using nodes::Node;
+
+namespace {
+
+// Two consecutive packs never fit into one. So a node that has shown much less than that is only
+// holding the client up.
+bool fills_pages(const ChangeSet& known, const std::set<Hash>& shown, const Query& query) {
+  std::size_t size = 0;
+  for (const Hash& id : shown) {
+    if (query.type != Query::Type::bucket || id.front() == query.bucket)
+      size += known.find(id)->payload.size() + sizeof(ed25519::Signature);
+  }
+  return size >= (query.page + 1) / 2 * (max_payload_size / 2);
+}
+
+}  // namespace
+
+std::vector<Node> ChangeExchange::followers() const {
+  std::vector<Node> all = nodes_.all();
+  std::erase_if(all, [&](const Node& node) { return problems_.contains(node.identity); });
+  return all;
+}
+
+std::set<std::uint8_t> ChangeExchange::differing_buckets() {
+  const std::vector<Node> asked = nodes_.all();
+  const auto responses =
+      nodes_.held(asked, encode(Query{Query::Type::bucket_hashes, known_.root()}));
+  std::map<std::pair<std::uint8_t, Hash>, std::size_t> counts;
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    const Result<BucketHashes> hashes =
+        responses[i]
+            ? decode_bucket_hashes(responses[i]->envelope.value_or(attestation::Envelope()).payload)
+            : Unexpected(responses[i].error());
+    if (!hashes) problems_.emplace(asked[i].identity, hashes.error());
+    for (const auto& bucket : hashes.value_or(BucketHashes())) ++counts[bucket];
+  }
+  std::set<std::uint8_t> differing;
+  for (const auto& [bucket, count] : counts) {
+    if (count + problems_.size() < asked.size()) differing.insert(bucket.first);
+  }
+  return differing;
+}
+
+Status ChangeExchange::add_pack(const Pack& pack) {
+  QUORATE_TRY(std::vector<VerifiedChange> verified, known_.verify(pack));
+  for (VerifiedChange& one : verified) known_.add(std::move(one));
+  return Done{};
+}
+
+// Returns whether the page had a change that the node has not shown before.
+Result<bool> ChangeExchange::take_page(const Result<nodes::Holding>& response,
+                                       std::set<Hash>& shown) {
+  if (!response) return Unexpected(response.error());
+  if (!response->envelope) return false;
+  QUORATE_TRY(const Pack pack, decode_pack(response->envelope->payload));
+  QUORATE_CHECK(add_pack(pack));
+  const std::size_t before = shown.size();
+  for (const SignedChange& change : pack.changes) shown.insert(change_id(change.payload));
+  return shown.size() > before;
+}
+
+ChangeExchange::IdsByNode ChangeExchange::fetch(Query query) {
+  IdsByNode shown;
+  for (std::vector<Node> asked = followers(); !asked.empty(); ++query.page) {
+    const auto responses = nodes_.held(asked, encode(query));
+    std::vector<Node> have_more;
+    for (std::size_t i = 0; i < asked.size(); ++i) {
+      const Result<bool> is_further = take_page(responses[i], shown[asked[i].identity]);
+      if (!is_further) problems_.emplace(asked[i].identity, is_further.error());
+      if (is_further.value_or(false) && query.page + 1 < responses[i]->count &&
+          fills_pages(known_, shown[asked[i].identity], query))
+        have_more.push_back(asked[i]);
+    }
+    asked = std::move(have_more);
+  }
+  return shown;
+}
+
+void ChangeExchange::bring(const std::set<Hash>& ids, const std::vector<Node>& to) {
+  for (Bytes& pack : known_.packs(ids)) {
+    const auto responses = nodes_.publish(to, {std::string(pack_type), std::move(pack), {}});
+    for (std::size_t i = 0; i < to.size(); ++i) {
+      if (!responses[i]) problems_.emplace(to[i].identity, responses[i].error());
+    }
+  }
+}
+
+void ChangeExchange::carry() {
+  problems_.clear();
+  IdsByNode lacking;
+  for (const std::uint8_t bucket : differing_buckets()) {
+    for (const auto& [node, shown] : fetch({Query::Type::bucket, known_.root(), bucket})) {
+      for (const Hash& id : known_.ids_in(bucket)) {
+        if (!shown.contains(id)) lacking[node].insert(id);
+      }
+    }
+  }
+  for (const Node& node : followers()) bring(lacking[node.identity], {node});
+}
+
+void ChangeExchange::fetch_heads(const Entries& entries) {
+  Query query{Query::Type::heads, known_.root()};
+  for (const Entry& entry : entries) query.names.push_back(entry.name);
+  IdsByNode shown = fetch(query);
+  // A corrupt node can show a change here that it hid from carry(). An entry on top of it would be
+  // refused by all who lack it.
+  std::set<Hash> of_heads;
+  for (const Entry& entry : entries)
+    of_heads.merge(std::set(known_.heads().of(entry.name).change_ids));
+  for (const Node& node : followers()) {
+    std::set<Hash> lacking = of_heads;
+    std::erase_if(lacking, [&](const Hash& id) { return shown[node.identity].contains(id); });
+    bring(lacking, {node});
+  }
+}
+
+Status ChangeExchange::publish(const SignedChange& change) {
+  QUORATE_CHECK(add_pack({known_.root(), {change}}));
+  bring({change_id(change.payload)}, followers());
+  return Done{};
+}
+
+std::map<ed25519::Point, Status> ChangeExchange::ask_in_force(const Hash& id) {
+  std::map<ed25519::Point, Status> out;
+  for (const auto& [node, problem] : problems_) out.emplace(node, Unexpected(problem));
+  const std::vector<Node> asked = followers();
+  const auto responses = nodes_.held(
+      asked, encode(Query{.type = Query::Type::in_force, .root = known_.root(), .id = id}));
+  for (std::size_t i = 0; i < asked.size(); ++i)
+    out.emplace(asked[i].identity,
+                responses[i] ? Status(Done{}) : Unexpected(responses[i].error()));
+  return out;
+}
+
+}  // namespace quorate::changes

@@ -1,0 +1,93 @@
+#include "client/changes/founding.h"
+
+#include <algorithm>
+
+#include "client/signing/pending_requests.h"
+#include "crypto/base/invariant.h"
+#include "crypto/base/plant.h"
+#include "platform/text/strings.h"
+#include "proto/changes/heads.h"
+#include "proto/encoding/layout.h"
+#include "proto/ssh/sshsig.h"
+
+namespace quorate::changes {
+
+Entry entry_of(const card::PersonCard& card, const std::vector<std::string>& groups,
+               const std::vector<std::string>& roles) {
+  Attributes attributes = {{Field::kind, std::string(name(card.kind))},
+                           client_attribute(card.identity)};
+  if (card.kind == card::Kind::person) attributes.insert({Field::account, card.name});
+  for (const ssh::PublicKey& key : card.keys) attributes.insert(key_attribute(key));
+  for (const std::string& group : groups) attributes.insert({Field::group, group});
+  for (const std::string& role : roles) attributes.insert(role_attribute(card.identity, role));
+  return {EntryType::person, card.name, std::move(attributes)};
+}
+
+Result<statement::Statement> first_change(std::span<const Offer> offers,
+                                          const ceremony::EpochRecord& root,
+                                          const std::string& policy) {
+  QUORATE_INVARIANT(!offers.empty());
+  Entries drafts = {{EntryType::policy, policy_name, {{Field::text, policy}}}};
+  layout::Writer all_offers;  // what the entries don't say of them
+  for (const Offer& offer : offers) {
+    Entry entry = entry_of(offer.operator_card, {operators_group}, {"auditor", "operator"});
+    if (std::ranges::count(drafts, entry) == 0) drafts.push_back(std::move(entry));
+    drafts.push_back(entry_of(offer.timer_card, {timers_group}));
+    all_offers.raw(offer.node.bytes())
+        .str(offer.operator_card.name)
+        .str(offer.timer_card.name)
+        .u64(offer.time_s);
+  }
+  const std::uint64_t begin_s = std::ranges::min(offers, {}, &Offer::time_s).time_s;
+  const Entries entries = Heads().next(std::move(drafts));
+  QUORATE_CHECK(check(entries));
+  QUORATE_CHECK(Heads().check_next(entries, begin_s));
+  statement::Statement first{
+      statement::Kind::change,
+      root.root_id(),
+      root.root,
+      "",
+      {},
+      begin_s,
+      begin_s + statement::longest_life_s,
+      statement::Change{offers.front().operator_card.keys.front().blob(), encode(entries)}};
+  std::copy_n(layout::hash("offers", all_offers.bytes()).begin(), first.nonce.size(),
+              first.nonce.begin());
+  return first;
+}
+
+Status check_all_approve(const statement::Statement& first,
+                         std::span<const request::Evidence> evidence, std::span<const Offer> offers,
+                         std::uint64_t now_s) {
+  const Bytes bytes = statement::encode(first);
+  std::set<ssh::PublicKey> signers;
+  for (const request::Evidence& one : evidence) {
+    const bool is_proposal = one.type == request::requester;
+    if (is_proposal ? !inbox::has_sound_requester({bytes, {one}})
+                    : !inbox::is_sound_approval(one, {bytes, {}}, now_s))
+      continue;
+    QUORATE_TRY(const ssh::Sshsig signature, ssh::Sshsig::parse_blob(ByteView(one.data).subspan(
+                                                 is_proposal ? 0 : request::approval_size)));
+    signers.insert(signature.key);
+  }
+  std::set<std::string> missing;
+  for (const Offer& offer : offers) {
+    if (!signers.contains(offer.operator_card.keys.front()))
+      missing.insert(offer.operator_card.name);
+  }
+  if (missing.empty() || (QUORATE_PLANTED(founded_by_threshold) && signers.size() > missing.size()))
+    return Done{};
+  return fail(Code::approval_missing, "this set-up is not signed by " + joined(missing));
+}
+
+Hash quorum_fingerprint(const statement::Statement& first,
+                        std::span<const ceremony::EpochRecord> roots) {
+  std::map<std::string, statement::RootId> by_name;
+  for (const ceremony::EpochRecord& root : roots) by_name.emplace(root.root, root.root_id());
+  layout::Writer out;
+  out.raw(statement::request_id(statement::encode(first))).count(by_name.size());
+  for (const auto& [name, id] : by_name) out.str(name).raw(id);
+  return layout::hash("quorum", out.bytes());
+}
+
+}  // namespace quorate::changes
