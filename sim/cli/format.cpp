@@ -75,6 +75,23 @@ constexpr std::array properties = {
     Property{
         "P24",
         "one node: replicas together exceed no rate limit, and change no row without the lock"},
+    Property{"P25",
+             "approved: every shared entry in force was approved by an honest operator, or is a "
+             "claim under such an invitation"},
+    Property{"P26",
+             "one policy: nodes with the same changes have the same shared policy, in any order "
+             "and after any crash"},
+    Property{"P27",
+             "stays removed: once a removal is confirmed, nothing is signed under that right, also "
+             "after a reshare"},
+    Property{"P28",
+             "one claim: a claim gives only the group servers, and no honest node uses two for one "
+             "invitation"},
+    Property{"P29", "not alone: t - 1 operators get no bundle and no new list entry signed"},
+    Property{
+        "P30",
+        "removable: t honest operators can dismiss another, and their timers keep the list fresh"},
+    Property{"P31", "one fingerprint: honest operators who finish a set-up have the same one"},
     Property{"crash", "no run may end the process"},
 };
 

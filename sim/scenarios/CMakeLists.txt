@@ -11,11 +11,12 @@ quorate_module(sim/scenarios
         acme/thief.cpp people/clients.cpp people/play.cpp people/oracle.cpp people/staff.cpp
   APART replicas/clients.cpp replicas/connection.cpp replicas/faults.cpp replicas/oracle.cpp replicas/play.cpp
         replicas/site.cpp years/play.cpp
+  APART changes/board.cpp changes/oracle.cpp changes/play.cpp
   APART gateway/gateway.cpp gateway/slow_gateway.cpp gateway/tricks.cpp
   PUBLIC quorate::client_acme quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_revocation
-         quorate::client_rpc quorate::client_signing quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost
+         quorate::client_changes quorate::client_rpc quorate::client_signing quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost
          quorate::node_core quorate::node_ledger quorate::node_store quorate::platform_sql quorate::proto_acme
          quorate::proto_attestation quorate::proto_ceremony quorate::proto_encoding quorate::proto_ledger quorate::proto_ssh
-         quorate::proto_wire quorate::proto_x509 quorate::sim_crypto quorate::sim_world nlohmann_json::nlohmann_json
+         quorate::proto_changes quorate::proto_wire quorate::proto_x509 quorate::sim_crypto quorate::sim_world nlohmann_json::nlohmann_json
   PRIVATE quorate::crypto_rsa quorate::node_replication quorate::node_revocation quorate::node_setup quorate::platform_text
           quorate::proto_oidc quorate::proto_statement sodium OpenSSL::Crypto)

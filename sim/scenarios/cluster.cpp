@@ -34,6 +34,16 @@ Bytes request_of(const Person& who, const statement::Statement& asked) {
       {bytes, {{request::requester, who.sshsig(request::requester_namespace, bytes)}}});
 }
 
+request::Evidence approval_by(const Person& who, const request::Request& request,
+                              std::uint64_t now_s) {
+  const auto body = request::encode(request::Approval{
+      statement::request_id(request.statement), statement::parse(request.statement).value().root_id,
+      now_s, now_s + 43'200, request::shown_hash("")});
+  Bytes data = who.sshsig(request::approval_namespace, body);
+  data.insert(data.begin(), body.begin(), body.end());
+  return {request::approval, std::move(data)};
+}
+
 Cluster::Cluster(Seed its_seed, const ClusterShape& its_shape, const std::string& profiles,
                  Trace::Reader reader, Trace::Watcher watcher)
     : seed(its_seed),

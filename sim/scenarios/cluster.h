@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "proto/statement/request.h"
 #include "sim/scenarios/oracle/observer.h"
 #include "sim/world/setting.h"
 
@@ -162,6 +163,7 @@ class Cluster {
   std::vector<Time> moments;  // ascending. After the last, there is one every few minutes
   Hosts reserved;             // a workload follows their disks, so no operator restores one
   std::map<std::string, RootHistory> roots;
+  bool is_following = false;  // all nodes follow a root, so a bundle needs their operators
   // What the adversary makes of the answers to commands.
   std::function<void(Host host, node::Answer& answer)> falsify;
   std::map<std::string, std::uint64_t> counts;
@@ -199,5 +201,8 @@ class Workload : public Witness {
 using Violate = std::function<void(const std::string& property, const std::string& what)>;
 
 Bytes request_of(const Person& who, const statement::Statement& asked);
+// With what the approver signs, good for twelve hours.
+request::Evidence approval_by(const Person& who, const request::Request& request,
+                              std::uint64_t now_s);
 
 }  // namespace quorate::sim

@@ -107,13 +107,14 @@ enum class Activity {
   acme_order,
   login,
   approval,
+  change,
   failover,
   pruning,  // these two are seen only in builds that have the cores' probes
   archiving,
 };
 inline constexpr auto activity_names = std::to_array<std::string_view>(
     {"signing", "creation", "refresh", "reshare", "repair", "import", "retirement", "hand-over",
-     "revoking", "ACME order", "login", "approval", "failover", "pruning", "archiving"});
+     "revoking", "ACME order", "login", "approval", "change", "failover", "pruning", "archiving"});
 inline constexpr std::size_t activity_count = activity_names.size();
 
 // A reshare to the same members is a repair.

@@ -177,6 +177,12 @@ std::string group_table(const std::string& name, const std::vector<std::string>&
   return "[[group]]\nname = \"" + name + "\"\nmembers = " + quoted(members) + "\n";
 }
 
+std::string profile_table(const std::string& name, const std::string& root, const char* kind,
+                          const char* groups, const char* rest) {
+  return "[[profile]]\nname = \"" + name + "\"\nroot = \"" + root + "\"\nstatement = \"" + kind +
+         "\"\nrequester = { groups = [" + groups + "] }\n" + rest + "\n";
+}
+
 std::string client_table(const std::string& name, const ed25519::Point& identity,
                          const std::vector<std::string>& roles) {
   return "[[client]]\nname = \"" + name + "\"\nidentity = \"" + to_hex(identity.bytes()) +

@@ -110,6 +110,9 @@ std::string client_table(const std::string& name, const ed25519::Point& identity
                          const std::vector<std::string>& roles = {"operator", "auditor"});
 std::string person_table(const Listed& who);
 std::string group_table(const std::string& name, const std::vector<std::string>& members);
+// `groups` are in quotes, and `rest` is TOML.
+std::string profile_table(const std::string& name, const std::string& root, const char* kind,
+                          const char* groups, const char* rest = "");
 
 // `users` may have certificates for `alice` from the root ssh-users, files from the plain roots, and
 // files from `releases` where others approve: carol, dave and `requester` may.

@@ -101,6 +101,13 @@ const std::vector<Mutant>& mutants() {
       {Bug::revoked_approver_counts, {"P17"}, ""},
       {Bug::revoked_account_orders, {"P17"}, ""},
       {Bug::inbox_not_reread, {"P22"}, ""},
+      {Bug::any_operator_agrees, {"P25"}, ""},
+      {Bug::first_rival_wins, {"P26"}, ""},
+      {Bug::changes_not_handed_over, {"P27"}, ""},
+      {Bug::claim_forgotten, {"P28"}, ""},
+      {Bug::bundle_without_operator, {"P29"}, ""},
+      {Bug::proposer_unchecked, {"P30"}, ""},
+      {Bug::founded_by_threshold, {"P31"}, ""},
   };
   return all;
 }

@@ -114,6 +114,13 @@
 // - revoked_account_orders: a revoked ACME account gets certificates. It takes ACME and revocation
 // - inbox_not_reread: a replica does not read the pending requests that another has stored. It takes
 //   replicas and approvals
+// - any_operator_agrees: a node signs a change for any member of `operators`, not only for its own
+// - first_rival_wins: of two entries with one number, a node applies the one that came first
+// - changes_not_handed_over: a new member drops the changes that a hand-over brings
+// - claim_forgotten: a node does not remember which claim it has signed for an invitation
+// - bundle_without_operator: a following node signs a trust bundle without its own operator
+// - proposer_unchecked: another operator can take the proposer's place in a request that waits
+// - founded_by_threshold: a set-up goes on after t approvals of the first change, not after all
 //
 // Some of these need an explanation:
 //

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "sim/scenarios/acme/play.h"
+#include "sim/scenarios/changes/play.h"
 #include "sim/scenarios/people/play.h"
 #include "sim/scenarios/replicas/play.h"
 #include "sim/scenarios/revocation/scenes.h"
@@ -25,6 +26,8 @@ constexpr std::array all_workloads = {
                  years::make_workload},
     WorkloadKind{"replicas", "kill and freeze one node's replicas, and fail over (P24)", 3, 7,
                  replicated::make_workload},
+    WorkloadKind{"operators", "change people and policy beside hostile operators (P25 to P31)", 2,
+                 6, board::make_workload},
 };
 
 std::vector<Time> draw_moments(const RunPlan& plan) {

@@ -187,17 +187,25 @@ statement::Statement Command::new_statement(const EpochRecord& root, statement::
 
 Result<Bytes> Command::sign(const EpochRecord& root, const std::string& who,
                             const statement::Statement& asked, Bytes to_be_signed) {
+  request::Request request = request::decode(request_of(cluster.person(who), asked)).value();
+  if (cluster.is_following && asked.kind == statement::Kind::bundle)
+    QUORATE_CHECK(
+        request::add(request, approval_by(cluster.setting.administrator(), request, now_s())));
+  return sign(root, request, std::move(to_be_signed));
+}
+
+Result<Bytes> Command::sign(const EpochRecord& root, const request::Request& request,
+                            Bytes to_be_signed) {
   if (!step(Step::begin_signing)) return fail(Code::io, "killed");
   is_signing_ = true;
-  auto signature =
-      cluster.sign(root, request_of(cluster.person(who), asked), std::move(to_be_signed),
-                   [&](Host host, const node::Ask& what) -> Cluster::Reply {
-                     if (!step(Step::other) || fate.away.contains(host)) return {};
-                     return cluster.ask(host, home.client, what);
-                   });
+  auto signature = cluster.sign(root, request::encode(request), std::move(to_be_signed),
+                                [&](Host host, const node::Ask& what) -> Cluster::Reply {
+                                  if (!step(Step::other) || fate.away.contains(host)) return {};
+                                  return cluster.ask(host, home.client, what);
+                                });
   is_signing_ = false;
   say(root.root + (signature ? " has signed: " : " has not signed: ") +
-      std::string(statement::title(asked.kind)));
+      std::string(statement::title(statement::parse(request.statement).value().kind)));
   if (!signature) return Unexpected(error_of(signature.error()));
   return *std::move(signature);
 }

@@ -75,6 +75,7 @@ class Command final : public nodes::Nodes, public revocation::ListHome {
   // A refusal fails with the code that says most about a list.
   Result<Bytes> sign(const EpochRecord& root, const std::string& who,
                      const statement::Statement& asked, Bytes to_be_signed);
+  Result<Bytes> sign(const EpochRecord& root, const request::Request& request, Bytes to_be_signed);
   // Over the revocation roots that the home has pinned.
   revocation::ListExchange list_exchange();
 

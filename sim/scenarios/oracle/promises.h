@@ -75,6 +75,23 @@
 //   two living certificates. That holds under pruning, erasing, migration and wrong clocks.
 // - P24, one node: The replicas of a node together exceed no rate limit. None changes a row outside
 //   of a transaction, or without the lock.
+// - P25, approved: An honest node gives a partial for a change only if its own operator approved
+//   it, or for a claim under an approved invitation. It serves a shared person only under entries
+//   of that kind.
+// - P26, one policy: Honest nodes with the same changes describe the same shared groups and
+//   profiles, at any time.
+// - P27, stays removed: After `approve` has confirmed a removal, fewer than t members sign under
+//   that right, until an honest operator approves a later entry. That holds while corrupt and
+//   absent members are fewer than t.
+// - P28, one claim: An honest node signs one claim for an invitation. Of two signed claims it uses
+//   neither. A claimed name is in no group but `servers`.
+// - P29, not alone: The hostile operators and their timers get no bundle signed, and nobody
+//   revoked.
+// - P30, removable: When all faults have ended, t honest operators dismiss a hostile one, and get a
+//   list signed that revokes him. An honest timer gets a renewal signed, and a hostile one none
+//   that ends early.
+// - P31, one fingerprint: Honest operators who finish a set-up have the same one, whatever offers
+//   each was shown.
 //
 // A test of the coordinator checks the percentiles of P5a.
 

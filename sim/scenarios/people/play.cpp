@@ -186,16 +186,6 @@ std::unique_ptr<Workload> make_workload(Cluster& cluster) {
   return std::make_unique<Play>(cluster);
 }
 
-request::Evidence approval_by(const Person& who, const request::Request& request,
-                              std::uint64_t now_s) {
-  const auto body = request::encode(request::Approval{
-      statement::request_id(request.statement), statement::parse(request.statement).value().root_id,
-      now_s, now_s + 43'200, request::shown_hash("")});
-  Bytes data = who.sshsig(request::approval_namespace, body);
-  data.insert(data.begin(), body.begin(), body.end());
-  return {request::approval, std::move(data)};
-}
-
 void Forger::choose_lie() {
   lie_ = std::array{Lie::none, Lie::silence, Lie::rosy, Lie::gloomy}.at(stream_.below(4));
 }

@@ -36,10 +36,6 @@ std::unique_ptr<Workload> make_workload(Cluster& cluster);
 // What hostile nodes make of their cores' answers: forged cards, pending requests and offers of a
 // login. They all tell the same lie, since a client counts how many agree.
 
-// With what the approver signs, good for twelve hours.
-request::Evidence approval_by(const Person& who, const request::Request& request,
-                              std::uint64_t now_s);
-
 class Forger {
  public:
   explicit Forger(Staff& staff)

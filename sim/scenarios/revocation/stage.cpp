@@ -9,12 +9,6 @@
 namespace quorate::sim::lists {
 namespace {
 
-std::string profile_table(const std::string& name, const std::string& root, const char* kind,
-                          const char* groups, const char* rest = "") {
-  return "[[profile]]\nname = \"" + name + "\"\nroot = \"" + root + "\"\nstatement = \"" + kind +
-         "\"\nrequester = { groups = [" + groups + "] }\n" + rest + "\n";
-}
-
 std::string policy_of(Cluster& cluster, bool is_false) {
   std::vector<std::string> holders{bystander, last_leaver};
   std::string toml = cluster.person_tables({"keeper", "timer", "mallory", bystander, last_leaver});
