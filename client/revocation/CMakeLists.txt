@@ -8,4 +8,4 @@ quorate_module(client/revocation
          quorate::proto_attestation quorate::proto_ceremony quorate::proto_ledger quorate::proto_requester quorate::proto_statement
          quorate::proto_x509
   PRIVATE quorate::client_ceremony quorate::platform_text quorate::proto_acme quorate::proto_encoding
-          quorate::proto_ssh nlohmann_json::nlohmann_json)
+          quorate::proto_release quorate::proto_ssh nlohmann_json::nlohmann_json)

@@ -8,22 +8,19 @@
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
+#include "proto/release/lines.h"
 #include "proto/x509/read_certificate_and_crl.h"
 #include "proto/x509/subject.h"
 
 namespace quorate::trust {
 namespace {
 
+using release::skip;
+
 Reading x509_reading(const X509Root& root, const x509::Serial& serial, std::uint64_t valid_before) {
   return {.what = {statement::RevocationType::person, statement::entry_value({root.id, serial})},
           .valid_before = valid_before,
           .is_x509 = true};
-}
-
-bool skip(std::string_view& text, std::string_view prefix) {
-  if (!text.starts_with(prefix)) return false;
-  text.remove_prefix(prefix.size());
-  return true;
 }
 
 constexpr std::size_t derived_size = 16;
