@@ -28,12 +28,14 @@ std::string_view name(Kind kind) {
     case Kind::two_documents: return "two_documents";
     case Kind::too_few_ledgers: return "too_few_ledgers";
     case Kind::clocks_disagree: return "clocks_disagree";
+    case Kind::change_unrecorded: return "change_unrecorded";
+    case Kind::change_withheld: return "change_withheld";
   }
   return "unknown";
 }
 
 std::optional<Kind> kind_of_name(std::string_view name) {
-  for (int i = 0; i <= static_cast<int>(Kind::clocks_disagree); ++i) {
+  for (int i = 0; i <= static_cast<int>(Kind::change_withheld); ++i) {
     const auto kind = static_cast<Kind>(i);
     if (audit::name(kind) == name) return kind;
   }

@@ -34,6 +34,9 @@ enum class Kind {
   two_documents,    // one request, and two things to be signed
   too_few_ledgers,  // too few approvals to sign, and too few refusals to account for that
   clocks_disagree,  // by more than two minutes
+  // Between ledgers and signed changes.
+  change_unrecorded,
+  change_withheld,
 };
 
 // `tree_differs`, `two_documents`, ...: for programs.

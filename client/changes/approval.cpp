@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/ceremony/handover.h"
+#include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
 #include "proto/ssh/sshsig.h"
 
@@ -61,15 +62,20 @@ std::vector<request::Evidence> approvals_by_priority(const request::Request& req
   return ordered;
 }
 
-// Step 2. Adds the approvals to `request`, and returns the members that wait if too few are ready.
-Result<std::vector<std::string>> exchange_approvals(nodes::Nodes& nodes,
-                                                    const ChangeExchange& exchange,
-                                                    const ApprovalContext& context,
-                                                    request::Request& request) {
+std::vector<nodes::Node> following_members(const ChangeExchange& exchange,
+                                           const ceremony::EpochRecord& root) {
   std::vector<nodes::Node> members = exchange.followers();
   std::erase_if(members, [&](const nodes::Node& node) {
-    return context.root.members.find(node.identity) == nullptr;
+    return root.members.find(node.identity) == nullptr;
   });
+  return members;
+}
+
+// Step 2. Adds the approvals to `request`, and returns the members that wait if too few are ready.
+Result<ApprovalOutcome> exchange_approvals(nodes::Nodes& nodes, const ChangeExchange& exchange,
+                                           const ApprovalContext& context,
+                                           request::Request& request) {
+  const std::vector<nodes::Node> members = following_members(exchange, context.root);
   const inbox::Id id = statement::request_id(request.statement);
   const request::Request own = request;
   InboxResponses responses = ask_about(nodes, members, id, request::encode(own));
@@ -94,17 +100,17 @@ Result<std::vector<std::string>> exchange_approvals(nodes::Nodes& nodes,
   for (const auto& [node, pending] : responses.held) {
     if (pending.state == inbox::State::waiting) waiting.push_back(node);
   }
-  if (responses.held.size() - waiting.size() >= threshold) waiting.clear();
-  return waiting;
+  const std::size_t ready = responses.held.size() - waiting.size();
+  if (ready >= threshold) return ApprovalOutcome{};
+  return ApprovalOutcome{std::move(waiting), threshold - ready};
 }
 
 // Step 4.
-Result<std::vector<revocation::Holders>> count_change_holders(nodes::Nodes& nodes,
-                                                              ChangeExchange& exchange,
-                                                              const nodes::TakeSurvey& take_survey,
-                                                              const Hash& id) {
+Result<std::vector<revocation::Holders>> count_change_holders(
+    nodes::Nodes& nodes, ChangeExchange& exchange, const nodes::TakeSurvey& take_survey,
+    const ChangeExchange::NamesByChange& changes) {
   for (bool is_first = true;; is_first = false) {
-    const std::map<ed25519::Point, Status> in_force = exchange.ask_in_force(id);
+    const std::map<ed25519::Point, Status> in_force = exchange.ask_in_force(changes);
     QUORATE_TRY(const nodes::Survey survey, take_survey());
     // A member that waits does not count, and its hand-over may bring it a rival.
     bool has_handed_over = false;
@@ -149,7 +155,7 @@ Result<ApprovalOutcome> approve(nodes::Nodes& nodes, ChangeExchange& exchange,
   ApprovalOutcome outcome;
   const auto sign_and_publish = [&]() -> Status {
     request::Request approved = request;
-    QUORATE_TRY(outcome.waiting, exchange_approvals(nodes, exchange, context, approved));
+    QUORATE_TRY(outcome, exchange_approvals(nodes, exchange, context, approved));
     if (!outcome.waiting.empty()) return Done{};
     QUORATE_TRY(const Bytes signature, context.sign(approved));
     SignedChange change{payload, {}};
@@ -163,8 +169,44 @@ Result<ApprovalOutcome> approve(nodes::Nodes& nodes, ChangeExchange& exchange,
       return Unexpected(done.error());
     if (!outcome.waiting.empty()) return outcome;
   }
-  QUORATE_TRY(outcome.holders, count_change_holders(nodes, exchange, context.survey, id));
+  QUORATE_TRY(outcome.holders, count_change_holders(nodes, exchange, context.survey, {{id, {}}}));
   return outcome;
+}
+
+std::vector<inbox::Summary> list_proposals(nodes::Nodes& nodes, const ChangeExchange& exchange,
+                                           const ceremony::EpochRecord& root,
+                                           const std::string& digits) {
+  // A node can invent any number of them, and each costs a question to all.
+  constexpr std::size_t max_doubtful_of_a_node = 4;
+  const std::vector<nodes::Node> asked = following_members(exchange, root);
+  const auto responses = nodes.ask_inboxes(asked, {});
+  std::vector<inbox::Held> held;
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    for (inbox::PendingRequest& pending :
+         responses[i].value_or(std::vector<inbox::PendingRequest>())) {
+      const bool is_sought = digits.empty() ? pending.state != inbox::State::signed_
+                                            : to_hex(pending.id).starts_with(digits);
+      if (is_sought && pending.root == root.root && pending.profile.empty())
+        held.push_back({asked[i].name, std::move(pending)});
+    }
+  }
+  std::vector<inbox::Summary> all = inbox::summarize_each(held, root.members.threshold);
+  std::map<std::string, std::size_t> doubtful;
+  std::erase_if(all, [&](const inbox::Summary& one) {
+    return one.nodes.size() < root.members.threshold &&
+           ++doubtful[one.nodes.front()] > max_doubtful_of_a_node;
+  });
+  std::ranges::stable_sort(all, {}, &inbox::Summary::since);
+  return all;
+}
+
+Result<std::vector<revocation::Holders>> count_holders_of_heads(
+    nodes::Nodes& nodes, ChangeExchange& exchange, const nodes::TakeSurvey& survey,
+    const std::vector<std::string>& names) {
+  ChangeExchange::NamesByChange changes;
+  for (const std::string& name : names)
+    changes[*exchange.known().heads().of(name).change_ids.begin()].push_back(name);
+  return count_change_holders(nodes, exchange, survey, changes);
 }
 
 }  // namespace quorate::changes

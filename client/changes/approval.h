@@ -16,6 +16,12 @@
 
 namespace quorate::changes {
 
+// What the members' inboxes say of the changes whose request ids begin with `digits`, the oldest first.
+// Without digits, of those that are not signed.
+std::vector<inbox::Summary> list_proposals(nodes::Nodes& nodes, const ChangeExchange& exchange,
+                                           const ceremony::EpochRecord& root,
+                                           const std::string& digits);
+
 // The request for the change with this request id, without approvals. One inbox is enough, because the
 // statement names the key that must have signed it. `exchange` has carried. None: no member shows it.
 std::optional<request::Request> find_proposal(nodes::Nodes& nodes, const ChangeExchange& exchange,
@@ -33,6 +39,7 @@ struct ApprovalContext {
 struct ApprovalOutcome {
   // The members that still lack their operator's approval, by name. Empty once the change is signed.
   std::vector<std::string> waiting = {};
+  std::size_t lacking = 0;  // how many of those are needed
   // For each root, once the change is signed. Operators must not rely on it unless is_in_force().
   std::vector<revocation::Holders> holders = {};
 
@@ -43,5 +50,10 @@ struct ApprovalOutcome {
 // member's reason if fewer than t keep the request, and as `sign` and `survey` do.
 Result<ApprovalOutcome> approve(nodes::Nodes& nodes, ChangeExchange& exchange,
                                 const ApprovalContext& context, const request::Request& request);
+
+// Step 4 alone, for names whose heads `exchange` has fetched.
+Result<std::vector<revocation::Holders>> count_holders_of_heads(
+    nodes::Nodes& nodes, ChangeExchange& exchange, const nodes::TakeSurvey& survey,
+    const std::vector<std::string>& names);
 
 }  // namespace quorate::changes

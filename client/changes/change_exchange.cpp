@@ -13,7 +13,7 @@ namespace {
 bool fills_pages(const ChangeSet& known, const std::set<Hash>& shown, const Query& query) {
   std::size_t size = 0;
   for (const Hash& id : shown) {
-    if (query.type != Query::Type::bucket || id.front() == query.bucket)
+    if (query.type != Query::Type::buckets || query.buckets.contains(id.front()))
       size += known.find(id)->payload.size() + sizeof(ed25519::Signature);
   }
   return size >= (query.page + 1) / 2 * (max_payload_size / 2);
@@ -93,31 +93,38 @@ void ChangeExchange::bring(const std::set<Hash>& ids, const std::vector<Node>& t
 
 void ChangeExchange::carry() {
   problems_.clear();
-  IdsByNode lacking;
-  for (const std::uint8_t bucket : differing_buckets()) {
-    for (const auto& [node, shown] : fetch({Query::Type::bucket, known_.root(), bucket})) {
-      for (const Hash& id : known_.ids_in(bucket)) {
-        if (!shown.contains(id)) lacking[node].insert(id);
-      }
-    }
+  const std::set<std::uint8_t> buckets = differing_buckets();
+  if (buckets.empty()) return;
+  const IdsByNode shown = fetch({Query::Type::buckets, known_.root(), buckets});
+  bring_lacking(known_.ids_in(buckets), shown);
+}
+
+void ChangeExchange::fetch_all() {
+  Query query{Query::Type::buckets, known_.root()};
+  for (int bucket = 0; bucket <= UINT8_MAX; ++bucket)
+    query.buckets.insert(static_cast<std::uint8_t>(bucket));
+  fetch(query);
+}
+
+void ChangeExchange::bring_lacking(const std::set<Hash>& ids, const IdsByNode& shown) {
+  for (const Node& node : followers()) {
+    std::set<Hash> lacking = ids;
+    if (const auto own = shown.find(node.identity); own != shown.end())
+      std::erase_if(lacking, [&](const Hash& id) { return own->second.contains(id); });
+    bring(lacking, {node});
   }
-  for (const Node& node : followers()) bring(lacking[node.identity], {node});
 }
 
 void ChangeExchange::fetch_heads(const Entries& entries) {
   Query query{Query::Type::heads, known_.root()};
   for (const Entry& entry : entries) query.names.push_back(entry.name);
-  IdsByNode shown = fetch(query);
+  const IdsByNode shown = fetch(query);
   // A corrupt node can show a change here that it hid from carry(). An entry on top of it would be
   // refused by all who lack it.
   std::set<Hash> of_heads;
   for (const Entry& entry : entries)
     of_heads.merge(std::set(known_.heads().of(entry.name).change_ids));
-  for (const Node& node : followers()) {
-    std::set<Hash> lacking = of_heads;
-    std::erase_if(lacking, [&](const Hash& id) { return shown[node.identity].contains(id); });
-    bring(lacking, {node});
-  }
+  bring_lacking(of_heads, shown);
 }
 
 Status ChangeExchange::publish(const SignedChange& change) {
@@ -126,15 +133,18 @@ Status ChangeExchange::publish(const SignedChange& change) {
   return Done{};
 }
 
-std::map<ed25519::Point, Status> ChangeExchange::ask_in_force(const Hash& id) {
+std::map<ed25519::Point, Status> ChangeExchange::ask_in_force(const NamesByChange& changes) {
   std::map<ed25519::Point, Status> out;
   for (const auto& [node, problem] : problems_) out.emplace(node, Unexpected(problem));
   const std::vector<Node> asked = followers();
-  const auto responses = nodes_.held(
-      asked, encode(Query{.type = Query::Type::in_force, .root = known_.root(), .id = id}));
-  for (std::size_t i = 0; i < asked.size(); ++i)
-    out.emplace(asked[i].identity,
-                responses[i] ? Status(Done{}) : Unexpected(responses[i].error()));
+  for (const auto& [id, names] : changes) {
+    const auto responses =
+        nodes_.held(asked, encode(Query{Query::Type::in_force, known_.root(), {}, names, id}));
+    for (std::size_t i = 0; i < asked.size(); ++i) {
+      if (!responses[i]) out.emplace(asked[i].identity, Unexpected(responses[i].error()));
+    }
+  }
+  for (const Node& node : asked) out.emplace(node.identity, Done{});
   return out;
 }
 

@@ -23,10 +23,14 @@ class ChangeExchange {
   void carry();
   // Afterwards known() has the newest heads of these names that any of followers() has.
   void fetch_heads(const Entries& entries);
+  // Afterwards known() has every change that any of followers() has.
+  void fetch_all();
   // Fails only if the root has not signed it.
   Status publish(const SignedChange& change);
-  // For each node, whether it applies all of this change, and otherwise why not.
-  std::map<ed25519::Point, Status> ask_in_force(const Hash& id);
+  // For each node, whether it applies these changes, and otherwise why not. Where a change comes with
+  // names, only their entries count.
+  using NamesByChange = std::map<Hash, std::vector<std::string>>;
+  std::map<ed25519::Point, Status> ask_in_force(const NamesByChange& changes);
 
   const ChangeSet& known() const { return known_; }
   // The nodes that follow the root and have answered every question since carry(), and why the others don't count.
@@ -40,6 +44,7 @@ class ChangeExchange {
   IdsByNode fetch(Query query);
   Status add_pack(const Pack& pack);
   Result<bool> take_page(const Result<nodes::Holding>& response, std::set<Hash>& shown);
+  void bring_lacking(const std::set<Hash>& ids, const IdsByNode& shown);
   void bring(const std::set<Hash>& ids, const std::vector<nodes::Node>& to);
 
   nodes::Nodes& nodes_;

@@ -11,6 +11,29 @@
 #include "proto/ssh/sshsig.h"
 
 namespace quorate::changes {
+namespace {
+
+// The proposer signs as requester, and all others as approvers.
+std::map<ssh::PublicKey, request::Evidence> signatures_by_key(
+    const statement::Statement& first, std::span<const request::Evidence> evidence,
+    std::uint64_t now_s) {
+  const Bytes encoded = statement::encode(first);
+  std::map<ssh::PublicKey, request::Evidence> found;
+  for (const request::Evidence& one : evidence) {
+    const bool is_proposal = one.type == request::requester;
+    if (is_proposal ? !inbox::has_sound_requester({encoded, {one}})
+                    : !inbox::is_sound_approval(one, {encoded, {}}, now_s))
+      continue;
+    const auto signature = ssh::Sshsig::parse_blob(
+        ByteView(one.data).subspan(is_proposal ? 0 : request::approval_size));
+    if (signature &&
+        is_proposal == (signature->key.blob() == std::get<statement::Change>(first.body).proposer))
+      found.emplace(signature->key, one);
+  }
+  return found;
+}
+
+}  // namespace
 
 Entry entry_of(const card::PersonCard& card, const std::vector<std::string>& groups,
                const std::vector<std::string>& roles) {
@@ -23,25 +46,40 @@ Entry entry_of(const card::PersonCard& card, const std::vector<std::string>& gro
   return {EntryType::person, card.name, std::move(attributes)};
 }
 
-Result<statement::Statement> first_change(std::span<const Offer> offers,
-                                          const ceremony::EpochRecord& root,
-                                          const std::string& policy) {
+Hash hash_of(std::span<const Offer> offers) {
+  layout::Writer out;
+  for (const Offer& offer : offers)
+    out.raw(offer.node.bytes())
+        .str(offer.operator_card.name)
+        .str(offer.timer_card.name)
+        .u64(offer.time_s)
+        .blob(bytes_of(offer.text));
+  return layout::hash("offers", out.bytes());
+}
+
+std::uint64_t founding_time(std::span<const Offer> offers) {
   QUORATE_INVARIANT(!offers.empty());
-  Entries drafts = {{EntryType::policy, policy_name, {{Field::text, policy}}}};
-  layout::Writer all_offers;  // what the entries don't say of them
+  return std::ranges::min(offers, {}, &Offer::time_s).time_s;
+}
+
+Result<Entries> first_entries(std::span<const Offer> offers, const std::string& policy) {
+  Entries drafts = {policy_entry(policy)};
   for (const Offer& offer : offers) {
     Entry entry = entry_of(offer.operator_card, {operators_group}, {"auditor", "operator"});
     if (std::ranges::count(drafts, entry) == 0) drafts.push_back(std::move(entry));
     drafts.push_back(entry_of(offer.timer_card, {timers_group}));
-    all_offers.raw(offer.node.bytes())
-        .str(offer.operator_card.name)
-        .str(offer.timer_card.name)
-        .u64(offer.time_s);
   }
-  const std::uint64_t begin_s = std::ranges::min(offers, {}, &Offer::time_s).time_s;
-  const Entries entries = Heads().next(std::move(drafts));
+  Entries entries = Heads().next(std::move(drafts));
   QUORATE_CHECK(check(entries));
-  QUORATE_CHECK(Heads().check_next(entries, begin_s));
+  QUORATE_CHECK(Heads().check_next(entries, founding_time(offers)));
+  return entries;
+}
+
+Result<statement::Statement> first_change(std::span<const Offer> offers,
+                                          const ceremony::EpochRecord& root,
+                                          const std::string& policy) {
+  const std::uint64_t begin_s = founding_time(offers);
+  QUORATE_TRY(const Entries entries, first_entries(offers, policy));
   statement::Statement first{
       statement::Kind::change,
       root.root_id(),
@@ -51,25 +89,27 @@ Result<statement::Statement> first_change(std::span<const Offer> offers,
       begin_s,
       begin_s + statement::longest_life_s,
       statement::Change{offers.front().operator_card.keys.front().blob(), encode(entries)}};
-  std::copy_n(layout::hash("offers", all_offers.bytes()).begin(), first.nonce.size(),
-              first.nonce.begin());
+  std::copy_n(hash_of(offers).begin(), first.nonce.size(), first.nonce.begin());
   return first;
+}
+
+request::Request first_request(const statement::Statement& first,
+                               std::span<const request::Evidence> evidence,
+                               std::span<const Offer> offers, std::uint64_t now_s) {
+  request::Request request{statement::encode(first), {}};
+  const auto signers = signatures_by_key(first, evidence, now_s);
+  for (const Offer& offer : offers) {
+    const auto found = signers.find(offer.operator_card.keys.front());
+    if (found != signers.end() && std::ranges::count(request.evidence, found->second) == 0)
+      (void)request::add(request, found->second);
+  }
+  return request;
 }
 
 Status check_all_approve(const statement::Statement& first,
                          std::span<const request::Evidence> evidence, std::span<const Offer> offers,
                          std::uint64_t now_s) {
-  const Bytes bytes = statement::encode(first);
-  std::set<ssh::PublicKey> signers;
-  for (const request::Evidence& one : evidence) {
-    const bool is_proposal = one.type == request::requester;
-    if (is_proposal ? !inbox::has_sound_requester({bytes, {one}})
-                    : !inbox::is_sound_approval(one, {bytes, {}}, now_s))
-      continue;
-    QUORATE_TRY(const ssh::Sshsig signature, ssh::Sshsig::parse_blob(ByteView(one.data).subspan(
-                                                 is_proposal ? 0 : request::approval_size)));
-    signers.insert(signature.key);
-  }
+  const auto signers = signatures_by_key(first, evidence, now_s);
   std::set<std::string> missing;
   for (const Offer& offer : offers) {
     if (!signers.contains(offer.operator_card.keys.front()))

@@ -18,7 +18,11 @@ struct Offer {
   card::PersonCard operator_card;
   card::PersonCard timer_card;
   std::uint64_t time_s;
+  std::string text = {};  // all of it, as offers.h writes it
 };
+Hash hash_of(std::span<const Offer> offers);
+// That of the earliest.
+std::uint64_t founding_time(std::span<const Offer> offers);
 
 // The entry that admits the card's bearer to these groups, and gives their client these roles.
 Entry entry_of(const card::PersonCard& card, const std::vector<std::string>& groups,
@@ -30,6 +34,14 @@ Entry entry_of(const card::PersonCard& card, const std::vector<std::string>& gro
 Result<statement::Statement> first_change(std::span<const Offer> offers,
                                           const ceremony::EpochRecord& root,
                                           const std::string& policy);
+
+// Its entries alone.
+Result<Entries> first_entries(std::span<const Offer> offers, const std::string& policy);
+
+// The request for it, with each operator's first valid signature in `evidence`, and with nothing else.
+request::Request first_request(const statement::Statement& first,
+                               std::span<const request::Evidence> evidence,
+                               std::span<const Offer> offers, std::uint64_t now_s);
 
 // Fails with `approval_missing`, and names the operators, unless `evidence` has the signature of each.
 Status check_all_approve(const statement::Statement& first,

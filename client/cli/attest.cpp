@@ -356,9 +356,7 @@ Json json_of(const attest::Gathered& gathered) {
 
 // quorate policy lint: what a gateway's policy means, and what any single compromise could do.
 
-void add_policy_lint(CLI::App& program, Chosen& chosen) {
-  CLI::App& policy = add_group(program, "policy", "Explain a gateway's policy",
-                               "  quorate policy lint gateway-policy.toml");
+void add_policy_lint(CLI::App& policy, Chosen& chosen) {
   CLI::App& command = add_command(
       policy, "lint", "Say which roots and operators can let somebody in, alone or together",
       "  quorate policy lint gateway-policy.toml\n"

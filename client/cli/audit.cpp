@@ -10,6 +10,7 @@
 #include "client/cli/signing.h"
 #include "client/home/defaults.h"
 #include "client/operations/audit/find_records.h"
+#include "client/operations/audit/pull_changes.h"
 #include "client/operations/audit/settle.h"
 #include "client/operations/audit/verify_ledgers.h"
 #include "client/operations/signing/pending_request.h"
@@ -42,7 +43,10 @@ CommandResult<Exit> pull(const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const PullReport report, pull_ledgers(client));
   console.result(formatted(report), json_of(report));
-  return exit_of_pull(report);
+  const Exit exit = exit_of_pull(report);
+  const CommandResult<Done> changes = common.nodes.empty() ? pull_changes(client) : Done{};
+  if (!changes) console.explain(changes.error());
+  return changes || exit != Exit::done ? exit : changes.error().exit;
 }
 
 CommandResult<Exit> run_verify(const Common& common, const Console& console) {

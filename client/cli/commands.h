@@ -7,6 +7,7 @@
 
 #include "client/cli/arguments.h"
 #include "client/operations/releases/release_output.h"
+#include "client/operations/trust/propose_bundle.h"
 
 namespace quorate::cli {
 
@@ -25,7 +26,7 @@ void add_introduce(CLI::App& program, Chosen& chosen);  // status.cpp
 void add_join(CLI::App& program, Chosen& chosen);
 void add_krl(CLI::App& program, Chosen& chosen);
 void add_login(CLI::App& program, Chosen& chosen);
-void add_policy_lint(CLI::App& program, Chosen& chosen);  // attest.cpp
+void add_policy(CLI::App& program, Chosen& chosen);
 void add_request(CLI::App& program, Chosen& chosen);
 void add_revoke(CLI::App& program, Chosen& chosen);
 void add_root(CLI::App& program, Chosen& chosen);
@@ -38,8 +39,25 @@ void add_trust(CLI::App& program, Chosen& chosen);
 void add_verification(CLI::App& program, Chosen& chosen);  // attest.cpp
 void add_x509_cert(CLI::App& program, Chosen& chosen);
 
+// people.cpp
+void add_admit(CLI::App& program, Chosen& chosen);
+void add_dismiss(CLI::App& program, Chosen& chosen);
+void add_enroll(CLI::App& program, Chosen& chosen);
+void add_invite(CLI::App& program, Chosen& chosen);
+void add_link(CLI::App& program, Chosen& chosen);
+void add_people(CLI::App& program, Chosen& chosen);
+void add_domain(CLI::App& command, std::string& domain);
+
+// Subcommands that stand in another file than their group.
+void add_policy_lint(CLI::App& policy, Chosen& chosen);  // attest.cpp
+void add_setup_acme(CLI::App& setup, Chosen& chosen);    // policy.cpp
+void add_setup_logins(CLI::App& setup, Chosen& chosen);  // policy.cpp
+void add_setup_quorum(CLI::App& setup, Chosen& chosen);  // and `setup node`
+
 // --inline, --beside, --tauri and --key-name of `sign`, which `request sign` takes too.
 void add_release_options(CLI::App& command, ReleaseOptions& options);
+// trust.cpp
+Exit show_published(const PublishedBundle& bundle, const Console& console);
 // The flag --to of `trust`.
 void add_copy(CLI::App& command, std::optional<Path>& to);
 

@@ -124,9 +124,8 @@ std::string format_newcomer(const StatusReport& report) {
   const bool is_known = std::ranges::any_of(report.nodes, &NodeStatus::is_reachable);
   const std::string who = is_known ? joined(nodes) : "the nodes";
   return "  " + who + (is_known && nodes.size() == 1 ? " doesn't" : " don't") +
-         " know this computer yet: send the operators the card that `quorate join NAME` prints; "
-         "each "
-         "runs `quorate-node admit DIR CARD`\n";
+         " know this computer yet: send the operators the card that `quorate join NAME` prints, "
+         "for `quorate admit CARD`; with local files each runs `quorate-node admit DIR CARD`\n";
 }
 
 // Each cause once, however many roots it concerns.

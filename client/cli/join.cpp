@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/cli/commands.h"
+#include "client/operations/changes/link.h"
 #include "client/operations/join/join.h"
 #include "client/operations/login/known_hosts.h"
 #include "client/operations/signing/job.h"
@@ -22,6 +23,7 @@ struct JoinArguments {
   bool is_timer = false;
   bool is_administrator = false;
   std::optional<Path> output;
+  std::string link;
 };
 
 // A slip such as -o ~/.ssh/id_ed25519 must not cost a key.
@@ -45,11 +47,14 @@ std::string usual_grants(const card::PersonCard& made) {
 // `file` is empty where the card was printed.
 std::string what_follows_joining(const Joined& done, const std::string& file) {
   const std::string word = file.empty() ? done.card.name + ".card" : shell_word(file);
+  const bool is_shared = home::is_there(done.home.home.domain());
   std::string out = "The home of " + done.card.name + " is " + display(done.home.home.folder()) +
                     ", and its key is " + display(done.key) + ".\n" + "Send " +
-                    (file.empty() ? "this card" : word) + " to each operator, who runs:\n" +
-                    "  quorate-node admit DIR " + word + " --group " + usual_grants(done.card) +
-                    "\n" + "Tell them its check code by another way, such as the telephone: " +
+                    (file.empty() ? "this card" : word) +
+                    (is_shared ? " to an operator, who runs:\n  quorate admit "
+                               : " to each operator, who runs:\n  quorate-node admit DIR ") +
+                    word + " --group " + usual_grants(done.card) + "\n" +
+                    "Tell the operators its check code by another way, such as the telephone: " +
                     card::check_code(done.card);
   if (done.card.asks_to_administer || done.card.kind == card::Kind::timer) {
     out += std::string(
@@ -76,8 +81,17 @@ CommandResult<Exit> run_join(const JoinArguments& arguments, const Common& commo
   if (arguments.is_timer) params.kind = card::Kind::timer;
   params.is_administrator = arguments.is_administrator;
   params.may_ask_passphrase = has_terminal();
-  QUORATE_TRY(const auto authorities, read_host_authorities(arguments.known_hosts));
+  std::optional<Path> known_hosts = arguments.known_hosts;
+  std::string domain;
+  if (!arguments.link.empty()) {
+    QUORATE_TRY(const home::QuorumLink link, home::parse_link(arguments.link));
+    params.home.roster.emplace_back(home::format(link));
+    if (!known_hosts && params.kind == card::Kind::person) known_hosts = home::format(link);
+    domain = link.domain;
+  }
+  QUORATE_TRY(const auto authorities, read_host_authorities(known_hosts));
   QUORATE_TRY(const Joined done, join(params, console));
+  if (!domain.empty()) QUORATE_CHECK(quorum_domain(done.home.home, domain));
   QUORATE_CHECK(add_known_hosts(authorities, done.key, console));
 
   const std::string text = card::format(done.card);
@@ -138,7 +152,7 @@ CommandResult<Exit> run_defaults(const std::vector<std::string>& assignments, co
 void add_join(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       program, "join", "Set this computer up, and print the card that the operators admit",
-      "  quorate join bob --roster roster.toml -o bob.card\n"
+      "  quorate join bob --to LINK -o bob.card\n"
       "  quorate join wiki --server --roster roster.toml -o wiki.card\n"
       "  quorate join                            prints the card again");
   auto& arguments = bind_command(command, chosen, run_join, Nodes::home);
@@ -150,6 +164,11 @@ void add_join(CLI::App& program, Chosen& chosen) {
             "else ~/.ssh/id_ed25519, or a key in the home for a server or timer)",
             "KEY"},
            arguments.key);
+  add_text(
+      command,
+      {"--to", "the quorum, as `quorate link` prints it; adds its host CA to ~/.ssh/known_hosts",
+       "LINK"},
+      Need::optional, arguments.link);
   add_positionals(command, {"--roster", "the nodes: a roster, or their cards", "FILE"},
                   arguments.roster);
   add_path(

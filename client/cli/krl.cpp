@@ -54,6 +54,16 @@ CommandResult<Exit> install(const InstallKrlParams& params, const Common& common
   return Exit::done;
 }
 
+CommandResult<Exit> run_krl_fetch(const Path& target, const Common& common,
+                                  const Console& console) {
+  QUORATE_TRY(Client client, Client::open(common, console));
+  QUORATE_TRY(const ssh::KrlHeader header, fetch_krl(client, target));
+  Json json = json_of_krl(header);
+  json["written"] = target.string();
+  console.result(display(target) + ": " + format_krl_header(header) + "\n", json);
+  return Exit::done;
+}
+
 void add_max_age(CLI::App& command, std::string& max_age) {
   add_text(command, {"--max-age", "treat a KRL that is older than this as overdue", "P"},
            Need::optional, max_age);
@@ -108,6 +118,11 @@ void add_krl(CLI::App& program, Chosen& chosen) {
                             "  quorate krl install revocation.krl /etc/ssh/revoked_keys");
   add_make(krl, chosen);
   add_install(krl, chosen);
+  CLI::App& fetch = add_command(
+      krl, "fetch", "Build the KRL from the nodes' signed list, and install it where sshd reads it",
+      "  quorate krl fetch /etc/quorate/ssh/revoked_keys --home /var/lib/quorate-tls");
+  add_path(fetch, {"TARGET", "the file that `RevokedKeys` names in sshd_config", "TARGET"},
+           Need::required, bind_command(fetch, chosen, run_krl_fetch, Nodes::asked));
   add_krl_show(krl, chosen);
 }
 

@@ -4,6 +4,7 @@
 
 #include "client/cli/commands.h"
 #include "client/cli/signing.h"
+#include "client/home/quorum_link.h"
 #include "client/operations/login/known_hosts.h"
 #include "client/operations/login/login.h"
 #include "platform/os/open_file.h"
@@ -18,6 +19,7 @@ constexpr std::size_t longest_pasted_address = std::size_t{16} * 1024;
 struct LoginArguments : LoginParams {
   std::optional<Path> roster_file;
   std::optional<Path> known_hosts;
+  std::string link;
   bool wants_device = false;
   bool wants_paste = false;
 };
@@ -50,8 +52,15 @@ CommandResult<Done> offer_known_hosts(const Path& source, const Path& key, const
   return Done{};
 }
 
-CommandResult<Exit> run_login(const LoginArguments& arguments, const Common& common,
+CommandResult<Exit> run_login(const LoginArguments& typed, const Common& common,
                               const Console& console) {
+  LoginArguments arguments = typed;
+  if (!typed.link.empty()) {
+    if (typed.roster_file || typed.known_hosts)
+      return usage("--to takes the place of --roster and --known-hosts");
+    QUORATE_TRY(const home::QuorumLink link, home::parse_link(typed.link));
+    arguments.roster_file = arguments.known_hosts = home::format(link);
+  }
   if (arguments.wants_device && arguments.wants_paste)
     return usage("--device and --paste are two ways to log in: use only one of them");
   LoginParams params = static_cast<const LoginParams&>(arguments);
@@ -95,10 +104,15 @@ CommandResult<Exit> run_login(const LoginArguments& arguments, const Common& com
 void add_login(CLI::App& program, Chosen& chosen) {
   CLI::App& command = add_command(
       program, "login", "Log in with your identity provider, and get an SSH certificate",
-      "  quorate login --roster roster.toml      the first time\n"
+      "  quorate login --to LINK                 the first time\n"
       "  quorate login                           each day; then ssh works",
       "It opens $BROWSER, or else xdg-open; on macOS, open.");
   auto& arguments = bind_command(command, chosen, run_login, Nodes::asked);
+  add_text(
+      command,
+      {"--to", "the quorum, as `quorate link` prints it; adds its host CA to ~/.ssh/known_hosts",
+       "LINK"},
+      Need::optional, arguments.link);
   add_path(command, {"--roster", "the nodes, if this home does not know them yet", "FILE"},
            arguments.roster_file);
   add_path(command,

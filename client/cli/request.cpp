@@ -4,10 +4,12 @@
 
 #include <algorithm>
 
+#include "client/cli/changes.h"
 #include "client/cli/commands.h"
 #include "client/cli/revoke.h"
 #include "client/cli/root_certify.h"
 #include "client/operations/base/validity.h"
+#include "client/operations/changes/joint_requests.h"
 #include "client/operations/requests/complete.h"
 #include "crypto/base/hex.h"
 #include "platform/text/display.h"
@@ -107,9 +109,7 @@ CommandResult<Completion> complete_either(const CompletionParams& params, const 
   return complete_request(client, params, std::move(loaded));
 }
 
-CommandResult<Exit> run_send(const CompletionParams& params, const Common& common,
-                             const Console& console) {
-  QUORATE_TRY(const Completion result, complete_either(params, common, console));
+CommandResult<Exit> print_completion(const Console& console, const Completion& result) {
   if (const auto* revoked = std::get_if<Revocation>(&result))
     return print_revocation(console, *revoked, {{"kind", title(statement::Kind::revocation)}});
   if (const auto* stored = std::get_if<StoredTrust>(&result)) return print_trust(console, *stored);
@@ -117,6 +117,12 @@ CommandResult<Exit> run_send(const CompletionParams& params, const Common& commo
     return print(console, *certified);
   if (const auto* chain = std::get_if<PublishedChain>(&result)) return print(console, *chain);
   return print(console, std::get<Signed>(result));
+}
+
+CommandResult<Exit> run_send(const CompletionParams& params, const Common& common,
+                             const Console& console) {
+  QUORATE_TRY(const Completion result, complete_either(params, common, console));
+  return print_completion(console, result);
 }
 
 Json approval_json(const request::Approval& approval, const std::string& fingerprint) {
@@ -154,15 +160,62 @@ CommandResult<Exit> run_decline(const DeclineParams& params, const Common& commo
                          {{"declined_by", declined.fingerprint}, {"reason", params.reason}});
 }
 
-CommandResult<Exit> run_approve(const ApprovalParams& params, const Common& common,
+CommandResult<Exit> print_approval(const Console& console, const Approval& approval) {
+  if (const auto* change = std::get_if<ChangeResult>(&approval))
+    return print_changes(console, {*change});
+  if (const auto* completion = std::get_if<Completion>(&approval))
+    return print_completion(console, *completion);
+  if (const auto* bundle = std::get_if<PublishedBundle>(&approval))
+    return show_published(*bundle, console);
+  if (const auto* accepted = std::get_if<AcceptedCeremonies>(&approval)) {
+    for (const ceremony::Id& id : accepted->ids)
+      console.result(
+          "ceremony " + inbox::short_id(id) + " is accepted; its proposer's command goes on\n", {});
+    return Exit::done;
+  }
+  const auto& made = std::get<ApprovedAtNodes>(approval);
+  Json json = approval_json(made.approval, made.fingerprint);
+  json["state"] = inbox::name(made.delivered.summary.state);
+  return print_delivered(console, made.delivered,
+                         "approved until " + statement::utc(made.approval.expires), json);
+}
+
+struct ApproveArguments : ApprovalParams {
+  bool takes_all = false;
+};
+
+CommandResult<Exit> run_approve_all(const ApprovalParams& params, const Common& common,
+                                    const Console& console) {
+  if (params.is_confirmed || common.wants_json || params.output || params.own)
+    return usage(
+        "--all asks a person about each request, since any operator can leave one; it takes no "
+        "--yes, --json, -o or --file",
+        "a script names the ID");
+  QUORATE_TRY(Client client, Client::open(common, console));
+  std::optional<Exit> worst;
+  QUORATE_CHECK(approve_all(client, params, [&](const CommandResult<Approval>& result) {
+    const CommandResult<Exit> exit =
+        result ? print_approval(console, *result) : Unexpected(result.error());
+    if (!exit) console.explain(exit.error());
+    worst = std::max(worst.value_or(Exit::done), exit ? *exit : exit.error().exit);
+  }));
+  if (worst) return *worst;
+  return rejection("not_waiting", "no change, revocation, bundle or ceremony waits for you",
+                   "`quorate request list` shows all requests");
+}
+
+CommandResult<Exit> run_approve(const ApproveArguments& params, const Common& common,
                                 const Console& console) {
+  if (params.takes_all != params.file.empty())
+    return usage("give either a request's ID or file, or --all",
+                 "`quorate request list` shows the IDs");
+  if (params.takes_all) return run_approve_all(params, common, console);
   if (const std::optional<std::string> digits = typed_request_id(params.file)) {
-    QUORATE_TRY(Client client, Client::open(common, console));
-    QUORATE_TRY(const ApprovedAtNodes made, approve_waiting(client, *digits, params));
-    Json json = approval_json(made.approval, made.fingerprint);
-    json["state"] = inbox::name(made.delivered.summary.state);
-    return print_delivered(console, made.delivered,
-                           "approved until " + statement::utc(made.approval.expires), json);
+    ClientOptions options = static_cast<const ClientOptions&>(common);
+    options.is_brief = true;
+    QUORATE_TRY(Client client, Client::open(options, console));
+    QUORATE_TRY(const Approval approval, approve_by_id(client, *digits, params));
+    return print_approval(console, approval);
   }
   QUORATE_TRY(const Approved approved, approve_request(common, console, params));
   const auto& [saved, approval, fingerprint] = approved;
@@ -177,12 +230,12 @@ void add_request_file(CLI::App& command, Path& file) {
            Need::required, file);
 }
 
-void add_request_id_or_file(CLI::App& command, Path& argument) {
+void add_request_id_or_file(CLI::App& command, Path& argument, Need need = Need::required) {
   add_path(command,
            {"FILE",
             "the first 4 or more digits of the request's ID, or the file that --save wrote; - is "
             "standard input"},
-           Need::required, argument);
+           need, argument);
 }
 
 void add_decline(CLI::App& program, Chosen& chosen) {
@@ -293,9 +346,11 @@ void add_approve(CLI::App& program, Chosen& chosen) {
                   "  quorate approve 3fa94c01\n"
                   "  leaves your approval with the nodes; `quorate request list` shows the IDs\n"
                   "  quorate approve alice.request\n"
-                  "  adds your approval to the file; then `quorate request sign alice.request`");
+                  "  adds your approval to the file; then `quorate request sign alice.request`",
+                  "An operator whose approval is the last that a change, a revocation or a bundle "
+                  "needs also puts it in force.");
   const auto common = add_common(command, Nodes::asked);
-  const auto arguments = std::make_shared<ApprovalParams>();
+  const auto arguments = std::make_shared<ApproveArguments>();
   add_path(command,
            {"--key",
             "the SSH key that signs your approval (default: `approver` or `requester` in the home)",
@@ -314,7 +369,12 @@ void add_approve(CLI::App& program, Chosen& chosen) {
        "OWN"},
       arguments->own);
   add_flag(command, {"--yes", "approve without asking, for scripts"}, arguments->is_confirmed);
-  add_request_id_or_file(command, arguments->file);
+  add_flag(
+      command,
+      {"--all",
+       "as an operator: ask about each change, revocation, bundle and ceremony that waits for you"},
+      arguments->takes_all);
+  add_request_id_or_file(command, arguments->file, Need::optional);
   choose(command, chosen, common, [arguments](const Common& all, const Console& console) {
     return run_approve(*arguments, all, console);
   });

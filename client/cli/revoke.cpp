@@ -369,7 +369,8 @@ Exit print_revocation(const Console& console, const Revocation& done, Json json)
   }
   std::string advice;
   if (!done.subscribers) {
-    const std::vector<std::string> commands = dismissals(done.outcome);
+    const std::vector<std::string> commands =
+        done.is_shared ? std::vector<std::string>() : dismissals(done.outcome);
     advice = what_follows(done.outcome.entered) + format_dismissals(commands);
     if (!commands.empty()) json["dismiss"] = commands;
   }

@@ -43,10 +43,17 @@ constexpr TopCommand top_commands[] = {
     {"doctor", add_doctor, everyday},
     {"dev", add_dev, setting_up},
     {"join", add_join, setting_up},
+    {"enroll", add_enroll, setting_up},
     {"setup", add_setup, setting_up},
     {"defaults", add_defaults, setting_up},
     {"roster", add_roster, setting_up},
     {"acme", add_acme, setting_up},
+    {"admit", add_admit, administering},
+    {"invite", add_invite, administering},
+    {"dismiss", add_dismiss, administering},
+    {"people", add_people, administering},
+    {"link", add_link, administering},
+    {"policy", add_policy, administering},
     {"revoke", add_revoke, administering},
     {"certs", add_certs, administering},
     {"root", add_root, administering},
@@ -55,7 +62,7 @@ constexpr TopCommand top_commands[] = {
     {"dealer", add_dealer, administering},
     {"attest", add_attest, gateways},
     {"verify", add_verification, gateways},
-    {"policy", add_policy_lint, gateways},
+
     {"trust", add_trust, gateways},
     {"introduce", add_introduce, command_line::rarely_needed},
     {"blame", add_blame, command_line::rarely_needed},
@@ -76,7 +83,8 @@ void add_commands(CLI::App& program, Chosen& chosen, std::string_view first_word
       "\n"
       "Exit codes:\n"
       "  0   the whole job was done\n"
-      "  1   the nodes refused or are out of order, or something does not verify\n"
+      "  1   the nodes refused or are out of order, approvals are missing, or something does not "
+      "verify\n"
       "  2   a mistake in the command line or a file, a missing tool, or a result that can't be "
       "written\n"
       "  3   too few nodes answered in time\n"

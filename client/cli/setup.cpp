@@ -11,6 +11,7 @@
 #include "client/cli/commands.h"
 #include "client/cli/root.h"
 #include "client/cli/signing.h"
+#include "client/operations/changes/link.h"
 #include "client/operations/dev/process.h"
 #include "client/operations/roots/dealing.h"
 #include "client/operations/setup/alerts.h"
@@ -50,8 +51,9 @@ Exit print_set_up_roots(const Console& console, const Client& client, const SetU
     text += "  " + padded(file.path.string(), width) + "  " + file.use + "\n";
     files.push_back(file.path.string());
   }
-  text += "\nNext, as root on the timer's machine:\n  quorate setup timer --from " +
-          display(done.folder) + "\n";
+  if (!client.followed_root())
+    text += "\nNext, as root on the timer's machine:\n  quorate setup timer --from " +
+            display(done.folder) + "\n";
   console.result(
       text, {{"roots", roots},
              {"bundle", {{"version", done.bundle_version}, {"sha256", to_hex(done.bundle_hash)}}},
@@ -98,11 +100,51 @@ CommandResult<Exit> run_setup_alerts(const AlertParams& params, const Common& co
   return Exit::done;
 }
 
-void add_setup_roots(CLI::App& setup, Chosen& chosen) {
+CommandResult<Exit> run_setup_tls(const SetupRootsArguments& typed, const Common& common,
+                                  const Console& console) {
+  SetupRootsArguments arguments = typed;
+  arguments.waits = true;
+  QUORATE_TRY(const home::Home home,
+              home::Home::locate(common.home, home::Environment::of_process()));
+  QUORATE_TRY(arguments.domain, quorum_domain(home, typed.domain));
+  QUORATE_TRY(const EpochRecord trust, home::KnownRoots(home).find("trust"));
+  arguments.threshold = trust.members.threshold;
+  arguments.without = {"ssh-users", "ssh-hosts", "releases"};
+  return run_setup_roots(arguments, common, console);
+}
+
+void add_tls_options(CLI::App& command, SetupRootsArguments& arguments) {
+  add_text(command, {"--subject", "tls: its name (default: made of the quorum's)", "DN"},
+           Need::optional, arguments.terms.subject);
+  add_list(command,
+           {"--scope", "tls: more domains and networks that it may certify; can't be changed later",
+            "A,B,..."},
+           Need::optional, arguments.terms.scope);
+  add_text(command, {"--crl", "tls: the http:// address that will serve tls.crl.der", "URL"},
+           Need::optional, arguments.terms.crl);
+  add_text(command, {"--algorithm", "tls: the size of its key", "A"}, Need::optional,
+           arguments.algorithm, {"rsa-2048", "rsa-3072", "rsa-4096"});
+}
+
+void add_setup_tls(CLI::App& setup, Chosen& chosen) {
   CLI::App& command =
-      add_command(setup, "roots", "Create the usual roots for SSH, TLS, releases and revocation",
-                  "  quorate setup roots --domain corp.example --wait\n"
-                  "  Meanwhile each operator runs: quorate-node accept DIR --all --key KEY");
+      add_command(setup, "tls", "Add the root for TLS certificates",
+                  "  quorate setup tls --crl http://trust.corp.example/tls.crl.der",
+                  "It waits until all other operators have run `quorate approve --all`. The RSA "
+                  "key is whole on this computer while it is split.");
+  auto& arguments = bind_command(command, chosen, run_setup_tls, Nodes::asked, usual_timeout_s);
+  add_domain(command, arguments.domain);
+  add_tls_options(command, arguments);
+  add_path(command,
+           {"-o,--output", "the folder for the public files (default: QUORUM-public)", "DIR"},
+           arguments.folder);
+}
+
+void add_setup_roots(CLI::App& setup, Chosen& chosen) {
+  CLI::App& command = add_command(
+      setup, "roots", "Create the usual roots, at nodes that keep their people in local files",
+      "  quorate setup roots --domain corp.example --wait\n"
+      "  Meanwhile each operator runs: quorate-node accept DIR --all --key KEY");
   auto& arguments = bind_command(command, chosen, run_setup_roots, Nodes::asked, usual_timeout_s);
   add_text(
       command,
@@ -115,16 +157,7 @@ void add_setup_roots(CLI::App& setup, Chosen& chosen) {
   add_list(command,
            {"--without", "roots to leave out: ssh-users, ssh-hosts, releases or tls", "A,B,..."},
            Need::optional, arguments.without);
-  add_text(command, {"--subject", "tls: its name (default: made of the quorum's)", "DN"},
-           Need::optional, arguments.terms.subject);
-  add_list(command,
-           {"--scope", "tls: more domains and networks that it may certify; can't be changed later",
-            "A,B,..."},
-           Need::optional, arguments.terms.scope);
-  add_text(command, {"--crl", "tls: the http:// address that will serve tls.crl.der", "URL"},
-           Need::optional, arguments.terms.crl);
-  add_text(command, {"--algorithm", "tls: the size of its key", "A"}, Need::optional,
-           arguments.algorithm, {"rsa-2048", "rsa-3072", "rsa-4096"});
+  add_tls_options(command, arguments);
   add_wait_for_operators(command, arguments.waits);
   add_path(command,
            {"-o,--output", "the folder for the files to hand out (default: QUORUM-public)", "DIR"},
@@ -237,11 +270,11 @@ void add_setup_timer(CLI::App& setup, Chosen& chosen) {
   CLI::App& command = add_command(
       setup, "timer", "Start renewing the revocation list, the KRL and the CRLs on this machine",
       "  sudo -u quorate-client quorate join timer --timer --home /var/lib/quorate-client\n"
-      "  sudo quorate setup timer --from acme-public\n"
+      "  sudo quorate setup timer --from corp-public\n"
       "  Here --home is the timer's, and its default is /var/lib/quorate-client.");
   auto& arguments = bind_command(command, chosen, run_setup_timer, Nodes::asked);
   add_path(command,
-           {"--from", "a roster, or the folder that `quorate setup roots` wrote", "ROSTER"},
+           {"--from", "a link, a roster, or the folder that `quorate setup roots` wrote", "ROSTER"},
            arguments.from);
   add_path(command, {"--to", "the trust folder to publish in", "DIR"}, Need::optional,
            arguments.to);
@@ -253,12 +286,16 @@ void add_setup_timer(CLI::App& setup, Chosen& chosen) {
 
 void add_setup(CLI::App& program, Chosen& chosen) {
   CLI::App& setup = add_group(program, "setup", "Take a new quorum into service",
-                              "  quorate setup roots --domain corp.example --wait\n"
-                              "  sudo quorate setup timer --from acme-public\n"
+                              "  quorate setup quorum --help\n"
+                              "  quorate setup tls\n"
                               "  quorate setup alerts");
+  add_setup_quorum(setup, chosen);
+  add_setup_tls(setup, chosen);
+  add_setup_logins(setup, chosen);
+  add_setup_acme(setup, chosen);
+  add_setup_alerts(setup, chosen);
   add_setup_roots(setup, chosen);
   add_setup_timer(setup, chosen);
-  add_setup_alerts(setup, chosen);
 }
 
 }  // namespace quorate::cli

@@ -105,20 +105,6 @@ CommandResult<Exit> verify_file(const Path& path, const Common& common, const Co
   return file.is_older || file.is_overdue ? Exit::refused : Exit::done;
 }
 
-Exit show_published(const PublishedBundle& bundle, const Console& console) {
-  const std::string hash = to_hex(bundle.hash);
-  console.result("trust bundle " + std::to_string(bundle.version) + " holds, and " +
-                     std::to_string(bundle.holders) + " nodes have it\n  sha256 " + hash +
-                     "\nClients that follow this chain get it with `quorate trust update`. New "
-                     "clients run\n  quorate trust init --sha256 " +
-                     hash + "\n",
-                 {{"version", bundle.version},
-                  {"sha256", hash},
-                  {"holders", bundle.holders},
-                  {"written", bundle.file.string()}});
-  return Exit::done;
-}
-
 struct BundleArguments {
   BundleParams params;
   std::optional<Path> output;
@@ -312,6 +298,20 @@ void add_trust(CLI::App& program, Chosen& chosen) {
   add_propose(trust, chosen);
   add_trust_sign(trust, chosen);
   add_trust_renew(trust, chosen);
+}
+
+Exit show_published(const PublishedBundle& bundle, const Console& console) {
+  const std::string hash = to_hex(bundle.hash);
+  console.result("trust bundle " + std::to_string(bundle.version) + " holds, and " +
+                     std::to_string(bundle.holders) + " nodes have it\n  sha256 " + hash +
+                     "\nClients that follow this chain get it with `quorate trust update`. New "
+                     "clients run\n  quorate trust init --sha256 " +
+                     hash + "\n",
+                 {{"version", bundle.version},
+                  {"sha256", hash},
+                  {"holders", bundle.holders},
+                  {"written", bundle.file.string()}});
+  return Exit::done;
 }
 
 }  // namespace quorate::cli

@@ -5,6 +5,7 @@
 //   roster.learned             what the nodes' cards have added to it (roster_updates.h)
 //   defaults.toml              what commands take where no option says it (defaults.h)
 //   card                       what `quorate join` printed last
+//   domain                     of the servers, where the nodes share their people and policy
 //   identity.key               who we are to them
 //   roots/NAME                 epoch records that we trust (known_roots.h)
 //   roots/NAME.certificate     of the ceremony that the record came from
@@ -54,6 +55,7 @@ class Home {
   Path learned() const { return folder_ / "roster.learned"; }
   Path defaults() const { return folder_ / "defaults.toml"; }
   Path card() const { return folder_ / "card"; }
+  Path domain() const { return folder_ / "domain"; }
   Path identity() const { return folder_ / "identity.key"; }
   Path roots() const { return folder_ / "roots"; }
   Path requests() const { return folder_ / "requests"; }

@@ -13,20 +13,22 @@ quorate_module(client/operations
        signing/request_signature.cpp signing/id_token.cpp signing/preflight.cpp trust/follow_trust.cpp
        trust/propose_bundle.cpp
   COLD attest/verify_attestations.cpp attest/attest.cpp dev/local_quorum.cpp dev/acme.cpp dev/folder.cpp dev/process.cpp
-       audit/settle.cpp doctor/examine.cpp login/provider_login.cpp login/login.cpp login/known_hosts.cpp
+       audit/settle.cpp audit/pull_changes.cpp doctor/examine.cpp login/provider_login.cpp login/login.cpp login/known_hosts.cpp
        requests/approve.cpp requests/complete.cpp
        revocation/renew_crls.cpp revocation/krl.cpp revocation/revoke.cpp revocation/revocation_entries.cpp
        revocation/revocation_root.cpp revocation/revocation_targets.cpp roots/accept.cpp
        roots/certify.cpp roots/create.cpp roots/dealing.cpp roots/reshare.cpp roots/import.cpp roots/lead_ceremony.cpp
        roots/open_ceremonies.cpp roots/refresh.cpp roots/replace_nodes.cpp roots/retire.cpp roots/survey.cpp
        roots/succession.cpp roots/trust_file.cpp setup/alerts.cpp setup/renewal.cpp setup/usual_roots.cpp
+  COLD changes/change_session.cpp changes/enroll.cpp changes/joint_requests.cpp changes/link.cpp changes/shared_people.cpp
+       changes/shared_policy.cpp changes/token.cpp doctor/following.cpp setup/machine.cpp setup/new_quorum.cpp
   PUBLIC quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_index quorate::client_keys
          quorate::client_revocation quorate::client_rpc quorate::client_signing quorate::client_status quorate::crypto_base quorate::crypto_ed25519
          quorate::platform_os quorate::platform_text quorate::proto_acme quorate::proto_attestation quorate::proto_ceremony
          quorate::proto_encoding quorate::proto_ledger quorate::proto_oidc quorate::proto_release quorate::proto_ssh
-         quorate::proto_statement quorate::proto_wire quorate::proto_x509
+         quorate::proto_statement quorate::proto_wire quorate::proto_x509 quorate::client_changes quorate::proto_policy
   PRIVATE quorate::crypto_rsa quorate::platform_containers quorate::platform_net quorate::proto_io quorate::proto_status sodium
-          nlohmann_json::nlohmann_json OpenSSL::Crypto Boost::headers)
+          nlohmann_json::nlohmann_json quorate::proto_changes OpenSSL::Crypto Boost::headers)
 
 # The program carries the rules, so that they always name the metrics of its own release.
 set(rules_file ${PROJECT_SOURCE_DIR}/deploy/prometheus/quorate.rules.yml)

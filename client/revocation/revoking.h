@@ -110,6 +110,14 @@ struct Goal {
   Limits limits = {};
 };
 
+// Any new list voids one that waits for approvals. So a timer then signs none, unless `newest` would
+// end within two days.
+inline bool must_leave_waiting(const statement::RevocationContents& newest,
+                               const statement::RevocationContents& waiting, std::uint64_t now_s) {
+  return waiting.number > newest.number &&
+         newest.next_update > now_s + std::uint64_t{2} * 24 * 3600;
+}
+
 struct Outcome {
   // What ended the signing or the look-up early; `io` where the home could not store a list.
   std::optional<Error> failure = {};

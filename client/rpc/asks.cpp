@@ -1,4 +1,5 @@
 #include "client/rpc/asks.h"
+#include "client/rpc/connection.h"
 
 #include <limits>
 
@@ -175,6 +176,31 @@ nodes::Survey survey_of(std::vector<ceremony::EpochRecord> roots,
       said.roots.push_back({root.record, root.state, root.life.handovers});
   }
   return survey;
+}
+
+Result<std::string> fetch_offer(const home::Address& address, const ed25519::SigningKey& identity,
+                                Milliseconds timeout) {
+  QUORATE_TRY(const channel::Context context,
+              channel::Context::make(channel::Side::client, identity));
+  boost::asio::io_context loop;
+  Result<wire::v1::Answer> response = fail(Code::unreachable, address.text() + " gave no answer");
+  std::shared_ptr<Connection> connection;
+  const auto finish = [&](Result<wire::v1::Answer> result) {
+    response = std::move(result);
+    connection->close();
+  };
+  connection = Connection::open(loop, context, {address.host, address.port, std::nullopt}, {},
+                                [&](const Status& opened) {
+                                  if (!opened) return finish(Unexpected(opened.error()));
+                                  wire::v1::Ask ask;
+                                  ask.mutable_describe();
+                                  connection->ask(std::move(ask), timeout, finish);
+                                });
+  loop.run();
+  if (!response && response.error().code != Code::not_pinned) return Unexpected(response.error());
+  if (!response || response->description().details().offer().empty())
+    return fail(Code::unreachable, "the node at " + address.text() + " is not being set up");
+  return response->description().details().offer();
 }
 
 }  // namespace quorate::driver

@@ -84,6 +84,10 @@ struct NodePass {
 std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescription>& described,
                             ByteView request, Milliseconds timeout);
 
+// The offer that whoever listens there shows. Nothing is known of who that is.
+Result<std::string> fetch_offer(const home::Address& address, const ed25519::SigningKey& identity,
+                                Milliseconds timeout);
+
 // The Nodes of client/home/nodes.h, over a client's connections.
 
 class ConnectedNodes final : public nodes::Nodes {

@@ -78,10 +78,10 @@ void Connection::connect(const Tcp::resolver::results_type& endpoints) {
 
 void Connection::shake_hands() {
   const auto check = [name = name(), wanted = peer_.identity](const ed25519::Point& key) -> Status {
-    if (key == wanted) return Done{};
+    if (!wanted || key == *wanted) return Done{};
     return fail(Code::not_pinned, "the node at " + name + " has the identity key " +
                                       to_hex(key.bytes()) + "; the roster says " +
-                                      to_hex(wanted.bytes()));
+                                      to_hex(wanted->bytes()));
   };
   stream_ = channel::Stream::make(std::move(socket_), context_, deadlines_.channel, check);
   stream_->handshake([self = shared_from_this()](const Status& done) { self->on_opened(done); });
@@ -118,9 +118,9 @@ void Connection::ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answ
   if (ask.has_describe() && !end_ && protocol() >= layout::Protocol::v3) {
     // Here, and not where the ask is made: it may have waited long for this connection.
     ask.mutable_describe()->set_time_s(unix_s());
-    ask.mutable_describe()->clear_features();
-    for (const std::string_view feature : {layout::accounts_feature, layout::cards_feature,
-                                           layout::details_feature, layout::replicas_feature}) {
+    for (const std::string_view feature :
+         {layout::accounts_feature, layout::cards_feature, layout::changes_feature,
+          layout::details_feature, layout::replicas_feature}) {
       ask.mutable_describe()->add_features(std::string(feature));
     }
   }

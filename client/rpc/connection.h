@@ -45,7 +45,8 @@ namespace quorate::driver {
 struct Peer {
   std::string host;  // an address, or a name to look up; nothing rests on it
   std::uint16_t port;
-  ed25519::Point identity;
+  std::optional<ed25519::Point>
+      identity;  // none: anybody may answer, so nothing that it says is proven
 };
 
 struct Deadlines {

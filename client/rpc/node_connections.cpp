@@ -278,6 +278,7 @@ void Link::learn_features() {
   if (!is_open() || protocol_ < layout::Protocol::v3 || std::exchange(is_described_, true)) return;
   wire::v1::Ask describe;
   describe.mutable_describe();
+  name_features(describe);
   // No question has the number 0.
   connection_->ask(
       std::move(describe), longest_ask,
@@ -300,8 +301,14 @@ void Link::on_opened() {
   }
 }
 
+void Link::name_features(wire::v1::Ask& ask) const {
+  if (is_brief_ && ask.has_describe() && protocol_ >= layout::Protocol::v3)
+    ask.mutable_describe()->add_features(std::string(layout::brief_feature));
+}
+
 void Link::send(std::size_t lane) {
   Question& question = open_.at(lane);
+  name_features(*question.ask);
   connection_->ask(std::move(*question.ask), longest_ask,
                    while_alive([lane, number = question.number](Link& link, const auto& answer) {
                      link.on_answer(lane, number, answer);

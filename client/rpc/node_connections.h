@@ -98,6 +98,8 @@ class Link {
   bool offers(std::string_view feature) const { return features_.contains(feature); }
   // Has the node describe itself, once for each connection and beside all lanes.
   void learn_features();
+  // From now on descriptions have only the names of groups, so they don't grow with the people.
+  void be_brief() { is_brief_ = true; }
 
  private:
   struct Question {
@@ -118,6 +120,7 @@ class Link {
   void on_answer(std::size_t lane, std::uint64_t number, const Result<wire::v1::Answer>& answer);
   void on_lost(const Error& why);
   void send(std::size_t lane);
+  void name_features(wire::v1::Ask& ask) const;
 
   boost::asio::io_context& loop_;
   const channel::Context& context_;
@@ -136,6 +139,7 @@ class Link {
   std::uint64_t round_ = 0;  // attempts of earlier rounds are not listened to
   Timer head_start_;
   bool has_moved_ = false;
+  bool is_brief_ = false;
   bool is_described_ = false;                    // on this connection, or about to be
   std::set<std::string, std::less<>> features_;  // that it has named on this connection
   std::function<void(const Result<wire::v1::Answer>&)> overheard_;

@@ -312,8 +312,14 @@ Check advice_on_trial(const std::string& root, const status::Notice& notice) {
               "each operator"};
   if (notice.code == "trial_administrators") {
     check.next = "quorate-node admit DIR NAME --role administrator --role operator";
-  } else if (notice.code == "trial_skipped") {
+  } else if (notice.code == "trial_skipped" || notice.code == "trial_operators") {
     check.next = check.who = "";
+  } else if (notice.code == "trial_following") {
+    check.next = "quorate-node follow DIR OWN.card OTHER.card ...";
+    check.who = "their operators";
+  } else if (notice.code == "trial_governing") {
+    check.next = "quorate root reshare " + root + " --threshold T --members A,B,...";
+    check.who = "an operator";
   } else if (notice.code == "trial_holders") {
     check.next = "quorate revoke --renew";
     check.who = administrator;
@@ -325,6 +331,32 @@ Check advice_on_trial(const std::string& root, const status::Notice& notice) {
     check.who = you;
   }
   return check;
+}
+
+// Where nodes share their people and policy, an edit of one node's files would only hide those.
+void advise_operators(Checks& checks) {
+  constexpr std::array of_a_lagging_node = {"client_unknown",  "client_is_guest", "group_differs",
+                                            "policies_differ", "profile_differs", "roles_differ"};
+  for (Check& check : checks) {
+    if (check.next.empty()) continue;
+    if (check.who == administrator) check.who = "an operator";
+    if (std::ranges::count(of_a_lagging_node, check.code) > 0) {
+      check.what = check.what.substr(0, check.what.find("; if "));
+      check.next = "quorate people";
+      check.who =
+          "an operator, which brings each node the changes that it lacks; what differs afterwards "
+          "is in a node's own files";
+    } else if (check.code == "ceremony_waits") {
+      check.next = "quorate approve --all";
+    } else if (check.code == "key_unknown") {
+      check = {check.level, check.code, check.what, "quorate admit CARD --add", "an operator"};
+    } else if (check.code == "trial_signing" && check.level == Level::note) {
+      check = {check.level, check.code, check.what, "quorate admit CARD --group GROUP",
+               "an operator, who also invites servers"};
+    } else if (check.code == "trial_signing" || check.code == "trial_revoking") {
+      check = {check.level, check.code, check.what, "quorate policy show", "an operator"};
+    }
+  }
 }
 
 void check_notices(const RootStatus& root, std::uint64_t now_s, Checks& out) {
@@ -724,6 +756,16 @@ std::vector<Check> diagnose(const Facts& facts) {
     }
   }
   check_own_certificate(facts, checks);
+  if (facts.quorum && facts.quorum->shares_policy) {
+    advise_operators(checks);
+  } else if (facts.has_link) {
+    for (Check& check : checks) {
+      if (check.code == "client_unknown" || check.code == "client_is_guest")
+        check = {check.level, check.code, check.what,
+                 "quorate admit " + own_name(facts) + ".card --group GROUP",
+                 "an operator, unless you were dismissed"};
+    }
+  }
   put_revocation_first(checks);
   std::ranges::stable_sort(checks, {}, &Check::level);
   return checks;

@@ -52,7 +52,8 @@ struct Facts {
   std::string failure = {};
   std::vector<std::string> revoked = {};         // of the people whom only some nodes have
   std::vector<std::string> damaged_copies = {};  // a sentence for each copy of a ledger
-  std::vector<std::string> expiring_keys = {};   // a sentence for each OpenPGP key
+  bool has_link = false;  // the home was made from one, so the nodes share their people
+  std::vector<std::string> expiring_keys = {};  // a sentence for each OpenPGP key
   // Our units on this machine: those that are enabled and don't run, and timers' whose last run failed.
   std::vector<std::string> stopped_units = {};
   std::vector<std::string> failed_units = {};

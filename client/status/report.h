@@ -103,7 +103,8 @@ struct StatusReport {
   std::string own_clock{};  // what is wrong with this machine's, by most nodes; else empty
   // Among the nodes that report details, without those that belong to no root.
   std::vector<Difference> differences{};
-  std::string old_roster{};  // why_roster_is_old(), of the roots that are not in `roots`
+  std::string old_roster{};    // why_roster_is_old(), of the roots that are not in `roots`
+  bool shares_policy = false;  // the nodes follow a root
 
   // The newest list of each revocation root, and the newest bundle, that any node reports.
   health::Health newest_documents() const;

@@ -107,8 +107,13 @@ CeremonyReply Activation::supersede(const Certified& certified) {
   if (has_skipped) {
     // Else anybody could make certificates up, and fill the disk with them.
     const ceremony::Certificate& certificate = certified.certificate;
-    QUORATE_CHECK(consent_.administrators(ceremony::proposal_namespace, certificate.proposal,
-                                          certificate.administrators));
+    QUORATE_TRY(const Consents consents,
+                consent_.administrators(ceremony::proposal_namespace, certificate.proposal,
+                                        certificate.administrators));
+    if (consent_.proposer(consents)) {
+      QUORATE_TRY(const std::vector<Side> quorums, who_may_evict(certified));
+      QUORATE_CHECK(certified.check_dealt_by_one_of(quorums));
+    }
     QUORATE_TRY(const EpochRecord record, certified.verify());
     QUORATE_CHECK(context_.durably([&] { return write_skipped_handover(proposal, record); }));
   }

@@ -18,6 +18,9 @@ using store::Consent;
 
 namespace {
 
+// Ends the name of a member of `operators`, which then has no role of node.toml.
+constexpr const char* of_operators = " (operators)";
+
 Unexpected<Error> other_base(const HeldRoot& own) {
   return fail(Code::base_differs, "the proposal does not begin from root " + own.record.root +
                                       " as this node has it, in epoch " +
@@ -162,7 +165,11 @@ Result<std::string> ConsentCheck::signer(std::string_view name_space, ByteView m
   // What a FIDO key says beyond the touch is not asked for here.
   QUORATE_CHECK(ssh::verify(signature, name_space, message));
   const std::string fingerprint = signature.key.fingerprint();
-  const std::optional<std::string> person = config_.people.person_of(signature.key);
+  const std::optional<std::string> local = config_.people.person_of(signature.key);
+  const std::optional<std::string> shared =
+      config_.follow ? find_operator_(signature.key) : std::nullopt;
+  // The other nodes protect an operator's shared name from lists, and don't know the local one.
+  const std::optional<std::string>& person = shared ? shared : local;
   if (!person)
     return fail(Code::key_unknown, "nobody whom this node knows has the key " + fingerprint);
   QUORATE_TRY(const bool by_name, held_trust_.is_revoked(trust::RevocationType::person, *person));
@@ -170,7 +177,7 @@ Result<std::string> ConsentCheck::signer(std::string_view name_space, ByteView m
   if (by_name || by_key) {
     return fail(Code::revoked, *person + " is on the revocation list, by name or by key");
   }
-  return *person;
+  return local.value_or(*person + of_operators);
 }
 
 Result<std::vector<Consent>> ConsentCheck::administrators(
@@ -184,7 +191,8 @@ Result<std::vector<Consent>> ConsentCheck::administrators(
       const Code code = person.error().code;
       if (code != Code::key_unknown && code != Code::revoked) return Unexpected(person.error());
       passed_over = person.error();
-    } else if (config_.people.has_role(*person, PersonRole::administrator)) {
+    } else if (config_.people.has_role(*person, PersonRole::administrator) ||
+               person->ends_with(of_operators)) {
       counted.insert(*person);
     }
     consents.push_back({Consent::Role::administrator, person.value_or(""), blob});
@@ -195,6 +203,17 @@ Result<std::vector<Consent>> ConsentCheck::administrators(
                                                 std::to_string(config_.administrators_needed) +
                                                 " of its administrators signed the proposal; " +
                                                 std::to_string(counted.size()) + " did");
+}
+
+std::optional<std::string> ConsentCheck::proposer(const std::vector<Consent>& consents) const {
+  std::set<std::string> own;
+  std::optional<std::string> first;
+  for (const Consent& consent : consents) {
+    if (config_.people.has_role(consent.person, PersonRole::administrator))
+      own.insert(consent.person);
+    if (!first && consent.person.ends_with(of_operators)) first = consent.person;
+  }
+  return own.size() >= config_.administrators_needed ? std::nullopt : first;
 }
 
 Result<Consent> ConsentCheck::own_operator(const ceremony::Id& id, ByteView signature) const {

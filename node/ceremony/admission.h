@@ -4,6 +4,7 @@
 
 #pragma once
 
+#include <functional>
 #include <string_view>
 #include <vector>
 
@@ -46,11 +47,18 @@ Result<ceremony::EpochRecord> stored_record(ByteView bytes);
 // Whose word starts a ceremony, and whose word ends one: persons of node.toml who are on no
 // revocation list that the node holds.
 
+//
+// At a node that follows a root, the members of `operators` also count as administrators. Whatever
+// rests on them must wait for the node's own operator.
 class ConsentCheck {
  public:
-  // Both outlive the object.
-  ConsentCheck(const config::NodeConfig& config, trust::HeldTrust& held_trust)
-      : config_(config), held_trust_(held_trust) {}
+  // The name under which a key is in `operators`.
+  using FindOperator = std::function<std::optional<std::string>(const ssh::PublicKey&)>;
+
+  // The first two outlive the object.
+  ConsentCheck(const config::NodeConfig& config, trust::HeldTrust& held_trust,
+               FindOperator find_operator)
+      : config_(config), held_trust_(held_trust), find_operator_(std::move(find_operator)) {}
 
   // Did as many distinct administrators sign these bytes as the configuration says? Two keys of one
   // person are one administrator. Each signature must hold; one by a stranger, who may be the
@@ -58,6 +66,9 @@ class ConsentCheck {
   // why one did not count: `key_unknown`, `revoked`; `signature_invalid`, ...
   Result<std::vector<store::Consent>> administrators(std::string_view name_space, ByteView body,
                                                      const std::vector<Bytes>& signatures) const;
+
+  // The first member of `operators` among these consents, unless the node's own administrators suffice.
+  std::optional<std::string> proposer(const std::vector<store::Consent>& consents) const;
 
   // The word of this node's own operator, over the id. Fails with `operator_missing`, which says
   // what is to be done; `io`.
@@ -71,6 +82,7 @@ class ConsentCheck {
 
   const config::NodeConfig& config_;
   trust::HeldTrust& held_trust_;
+  FindOperator find_operator_;
 };
 
 }  // namespace quorate::node

@@ -31,20 +31,21 @@ namespace quorate::node {
 
 class Ceremonies {
  public:
-  // Those that wait for the operator count as open.
+  // Those that wait for the operator count as open, unless another operator has proposed them.
   static constexpr std::size_t most_open_of_a_root = 4;
   static constexpr std::size_t most_open = 32;
+  static constexpr std::size_t max_waiting_of_an_operator = 8;
 
-  // Everything outlives the object.
+  // Everything outlives the object. Only a node that follows a root needs `find_operator`.
   Ceremonies(const config::NodeConfig& config, const ed25519::SigningKey& identity,
              store::Store& store, custody::Custody& custody, Journal& journal,
-             trust::HeldTrust& held_trust)
+             trust::HeldTrust& held_trust, ConsentCheck::FindOperator find_operator = {})
       : config_(config),
         identity_(identity),
         store_(store),
         custody_(custody),
         journal_(journal),
-        consent_(config, held_trust),
+        consent_(config, held_trust, std::move(find_operator)),
         keys_(store, custody) {}
 
   // Once, first: reads the roots. Fails with `io`.
@@ -107,6 +108,7 @@ class Ceremonies {
   CeremonyReply on(const ceremony::ask::Open& ask);
   Result<store::Ceremonies::Open> count_open(const std::string& root, const ceremony::Id& but);
   Status check_capacity(const std::string& root, const ceremony::Id& id);
+  Result<std::vector<store::WaitingRow>> waiting_from(const std::optional<std::string>& proposer);
   Status check_timed(const Proposal& proposal);
   // Adds the operator's to the administrators'; without it the body is kept for him.
   Status add_operator(const store::WaitingRow& waiting, ByteView word, Consents& consents);

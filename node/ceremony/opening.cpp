@@ -33,7 +33,7 @@ CeremonyAnswer greeting(const store::CeremonyRow& row) {
 
 CeremonyReply Ceremonies::on(const ceremony::ask::Open& ask) {
   QUORATE_TRY(const Proposal proposal, ceremony::decode_proposal(ask.proposal));
-  if (!ask.operator_word.empty() && !proposal.needs_operators()) {
+  if (!ask.operator_word.empty() && !proposal.needs_operators() && !config_.follow) {
     return refuse(Code::malformed, "a ceremony of this kind takes no operator's signature");
   }
   const ceremony::Id id = ceremony::id(proposal);
@@ -55,7 +55,7 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Open& ask) {
   QUORATE_CHECK(context_.check_fits(proposal));
   if (is_timed) QUORATE_CHECK(check_timed(proposal));
   QUORATE_CHECK(check_capacity(proposal.root, id));
-  if (proposal.needs_operators()) {
+  if (proposal.needs_operators() || consent_.proposer(consents)) {
     QUORATE_CHECK(add_operator(
         {id, std::string(name(proposal.kind)), proposal.root, ask.proposal, proposal.not_after},
         ask.operator_word, consents));
@@ -63,12 +63,27 @@ CeremonyReply Ceremonies::on(const ceremony::ask::Open& ask) {
   return begin(proposal, consents);
 }
 
+// Without a proposer: those that the node's own administrators have signed.
+Result<std::vector<store::WaitingRow>> Ceremonies::waiting_from(
+    const std::optional<std::string>& proposer) {
+  QUORATE_TRY(std::vector<store::WaitingRow> all, store_.consents().waiting());
+  std::vector<store::WaitingRow> rows;
+  for (store::WaitingRow& row : all) {
+    QUORATE_TRY(const std::vector<std::string> persons, store_.consents().persons(row.id));
+    Consents consents;
+    for (const std::string& person : persons)
+      consents.push_back({store::Consent::Role::administrator, person, {}});
+    if (!row.is_rejected && consent_.proposer(consents) == proposer) rows.push_back(std::move(row));
+  }
+  return rows;
+}
+
 Result<store::Ceremonies::Open> Ceremonies::count_open(const std::string& root,
                                                        const ceremony::Id& but) {
   QUORATE_TRY(store::Ceremonies::Open open, store_.ceremonies().count_open(root));
-  QUORATE_TRY(const std::vector<store::WaitingRow> waiting, store_.consents().waiting());
+  QUORATE_TRY(const std::vector<store::WaitingRow> waiting, waiting_from({}));
   for (const store::WaitingRow& row : waiting) {
-    if (row.is_rejected || row.id == but) continue;
+    if (row.id == but) continue;
     ++open.in_all;
     if (row.root == root) ++open.of_root;
   }
@@ -104,8 +119,13 @@ Status Ceremonies::add_operator(const store::WaitingRow& waiting, ByteView word,
   if (!kept && consent.error().code == Code::operator_missing) {
     QUORATE_REACHED("ceremonies: waits for the operator");
     QUORATE_CHECK(check_capacity(waiting.root, waiting.id));
+    const std::optional<std::string> proposer = consent_.proposer(consents);
+    QUORATE_TRY(const std::vector<store::WaitingRow> earlier, waiting_from(proposer));
+    if (proposer && earlier.size() >= max_waiting_of_an_operator)
+      return fail(Code::busy,
+                  "too many proposals of " + *proposer + " wait here for this node's operator");
     const auto writes = [&]() -> Status {
-      QUORATE_CHECK(context_.write_end_of_timed(waiting.root));
+      if (!proposer) QUORATE_CHECK(context_.write_end_of_timed(waiting.root));
       QUORATE_CHECK(store_.consents().put(waiting));
       return store_.consents().put(waiting.id, consents);
     };
@@ -152,7 +172,7 @@ CeremonyReply Ceremonies::begin(const Proposal& proposal, const Consents& consen
     QUORATE_CHECK(store_.ceremonies().put(row));
     QUORATE_CHECK(
         journal_.ceremony({row.id, CeremonyEvent::opened, epoch, row.id}, context_.now_ms()));
-    if (proposal.kind != Kind::create)
+    if (proposal.kind != Kind::create || config_.follow)
       QUORATE_CHECK(context_.write_consents(row.id, epoch, consents));
     if (!proposal.terms.empty()) QUORATE_CHECK(store_.bar_older_releases());
     // Auditors want a hello before a deal: who sends none records the hash of nothing.

@@ -159,6 +159,7 @@ Standing standing_of(const fs::path& directory, const folder::Folder& files) {
 }  // namespace
 
 Result<int> check_node(const Arguments& arguments) {
+  mention_shared(arguments.directory);
   constexpr int exit_mistake = 2;
   QUORATE_TRY(const folder::Folder files, folder::load(arguments.directory));
   const Findings findings = look_over(arguments.directory, files);

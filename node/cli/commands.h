@@ -38,7 +38,10 @@ struct Arguments {
   bool adds = false, replaces = false;     // admit
   bool allows_system_account = false;      // admit
   std::vector<std::string> keys, clients;  // dismiss
-  std::string person;                      // people
+  std::string person;                      // people; operator: the card
+  std::string offer;                       // operator, with `clients`
+  bool tidies = false;                     // follow
+  bool is_shared = false;                  // export
   bool restarts_later = false;             // reload
   std::string output;                      // card, export
   bool turns_off = false;                  // allow-login, replace-root, notify
@@ -68,6 +71,12 @@ Result<int> check_node(const Arguments& arguments);
 Result<int> reload_node(const Arguments& arguments);
 Result<int> print_card(const Arguments& arguments);
 Result<int> export_node(const Arguments& arguments);
+// follow.cpp: the node may be running, except for --tidy and --off.
+Result<int> follow_root(const Arguments& arguments);
+Result<int> set_operator(const Arguments& arguments);
+// For commands that see only the local files: says so, if the node follows a root.
+void mention_shared(const std::filesystem::path& directory);
+
 // custody.cpp: a node on SQLite must be stopped.
 Result<int> bench_custody(const Arguments& arguments);
 // ledger.cpp and trust.cpp: a node on SQLite must be stopped, and the HSM is not needed.

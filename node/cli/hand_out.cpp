@@ -11,6 +11,7 @@
 #include "node/server/clocks.h"
 #include "node/server/directory.h"
 #include "node/setup/export_file.h"
+#include "node/setup/following.h"
 
 namespace quorate::node {
 
@@ -71,6 +72,15 @@ Result<int> export_node(const Arguments& arguments) {
   QUORATE_CHECK(become_owner(arguments.directory));
   QUORATE_TRY(const OpenFile lock, lock_directory(arguments.directory));
   QUORATE_TRY(const folder::Folder files, folder::load(arguments.directory));
+  if (arguments.is_shared) {
+    QUORATE_TRY(setup::SharedDrafts drafts, setup::drafts_of(files));
+    for (const std::string& file : drafts.left_out)
+      tell("note: " + file + " names a local file, so each node keeps its own");
+    QUORATE_TRY(const std::string text, changes::format_drafts(std::move(drafts.entries)));
+    QUORATE_CHECK(output.run(bytes_of(text)));
+    return 0;
+  }
+  mention_shared(arguments.directory);
   setup::ByIssuer ca_files;
   for (const oidc::Issuer& issuer : files.policy.issuers) {
     if (issuer.ca_file.empty()) continue;

@@ -304,7 +304,7 @@ void add_init(CLI::App& app, InitArguments& arguments) {
   init->footer(
       "Example:\n  quorate-node init /var/lib/quorate/alpha --name alpha --quorum demo \\\n"
       "      --operator ops-a --listen 127.0.0.1:7201 --custody pkcs11\n"
-      "  quorate-node init /var/lib/quorate/alpha --name alpha --quorum acme --operator olga \\\n"
+      "  quorate-node init /var/lib/quorate/alpha --name alpha --quorum corp --operator olga \\\n"
       "      --operator-key olga.pub --listen alpha.example:7201 --custody pkcs11 \\\n"
       "      --usual-profiles corp.example --admin alice.card --timer timer.card --card "
       "alpha.card");

@@ -318,7 +318,8 @@ void arrange_help(CLI::App& app) {
     for (const char* name : names) app.get_subcommand(name)->group(group);
   };
   put("Running the node", {"init", "run", "check", "reload", "move", "card"});
-  put("People and policy", {"admit", "dismiss", "people", "allow-login", "notify", "policy"});
+  put("People and policy",
+      {"follow", "operator", "admit", "dismiss", "people", "allow-login", "notify", "policy"});
   put("Roots", {"accept", "reject", "replace-root"});
   put("Stored data", {"export", "ledger", "database"});
   command_line::set_group(app, command_line::rarely_needed,

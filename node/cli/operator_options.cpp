@@ -86,6 +86,43 @@ void add_dismiss(CLI::App& app, Commands& all) {
   people->footer("Example:\n  quorate-node people /var/lib/quorate/alpha bob");
 }
 
+void add_follow(CLI::App& app, Commands& all) {
+  Arguments& arguments = all.arguments;
+  CLI::App* follow =
+      all.add(&app, "follow", "Apply the people and policy that the operators decide on together",
+              of_node, follow_root);
+  CLI::Option* cards =
+      follow->add_option("CARD", arguments.words, "The cards of all operators, your own first");
+  follow->add_option("--root", arguments.root,
+                     "The name or key of the root that signs changes (default: trust)");
+  CLI::Option* tidy =
+      follow
+          ->add_flag("--tidy", arguments.tidies,
+                     "Move aside the local files that hide shared people or sections")
+          ->excludes(cards);
+  follow
+      ->add_flag("--off", arguments.turns_off,
+                 "Write the shared people and policy into local files, and stop following")
+      ->excludes(cards, tidy);
+  add_change_flags(follow, arguments, "Do not ask for confirmation");
+  follow->footer(
+      "Stop the node for --tidy and --off.\nExample:\n  quorate-node follow /var/lib/quorate/alpha "
+      "olga.card omar.card oona.card");
+
+  CLI::App* own = all.add(&app, "operator", "Replace the key and client of this node's operator",
+                          of_node, set_operator);
+  own->add_option("CARD", arguments.person, "A file that `quorate join` wrote")->required();
+  CLI::Option* offer = own->add_option("--offer", arguments.offer,
+                                       "For `quorate setup quorum`: a text to show to anybody")
+                           ->type_name("TEXT");
+  add_repeated(own, "--founder", arguments.clients, "With --offer: another operator's client")
+      ->type_name("IDENTITY")
+      ->needs(offer);
+  command_line::set_group(*own, command_line::rarely_needed, {"--offer", "--founder"});
+  add_change_flags(own, arguments, "Do not ask for confirmation");
+  own->footer("Example:\n  quorate-node operator /var/lib/quorate/alpha olga.card");
+}
+
 void add_check(CLI::App& app, Commands& all) {
   CLI::App* check =
       all.add(&app, "check", "Check all of a node's files, and say whether they are in force",
@@ -113,9 +150,11 @@ void add_hand_outs(CLI::App& app, Commands& all) {
       all.add(&app, "export", "Write out people and policy, for a new node or a backup", of_node,
               export_node);
   exported->add_option("-o,--output", all.arguments.output, output);
+  exported->add_flag("--shared", all.arguments.is_shared,
+                     "Write them for `quorate admit --export` instead");
   exported->footer(
       "It holds no secret, and nothing of this machine or its operator. `init --adopt` reads it.\n"
-      "Example:\n  quorate-node export /var/lib/quorate/alpha -o acme.export");
+      "Example:\n  quorate-node export /var/lib/quorate/alpha -o corp.export");
 }
 
 void add_allow_login(CLI::App& app, Commands& all) {
@@ -245,6 +284,7 @@ void Commands::add_json(CLI::App* command) {
 void add_operator_commands(CLI::App& app, Commands& all) {
   add_admit(app, all);
   add_dismiss(app, all);
+  add_follow(app, all);
   add_check(app, all);
   add_accept(app, all);
   add_allow_login(app, all);

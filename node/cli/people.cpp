@@ -208,6 +208,7 @@ Result<int> admit_people(const Arguments& arguments) {
     }
   }
   QUORATE_CHECK(become_owner(arguments.directory));
+  mention_shared(arguments.directory);
   QUORATE_CHECK(check_not_the_node(arguments.directory, admission.cards));
   const auto planner = [&](const folder::Folder& now) {
     return plan_admission(arguments, admission, maybe_names, now);
@@ -217,6 +218,7 @@ Result<int> admit_people(const Arguments& arguments) {
 }
 
 Result<int> dismiss_people(const Arguments& arguments) {
+  mention_shared(arguments.directory);
   setup::Dismissal dismissal{arguments.words, arguments.keys, arguments.clients};
   for (std::string& fingerprint : dismissal.keys) {
     if (!fingerprint.starts_with("SHA256:")) fingerprint.insert(0, "SHA256:");
@@ -232,6 +234,7 @@ Result<int> dismiss_people(const Arguments& arguments) {
 }
 
 Result<int> list_people(const Arguments& arguments) {
+  mention_shared(arguments.directory);
   QUORATE_TRY(const folder::Folder files, folder::load(arguments.directory));
   std::vector<setup::PersonEntry> people = setup::everybody(files);
   if (!arguments.person.empty()) {

@@ -71,6 +71,7 @@ Result<std::uint64_t> parse_time(const std::string& text) {
 }  // namespace
 
 Result<int> check_policy(const Arguments& arguments) {
+  mention_shared(arguments.directory);
   QUORATE_TRY(const PolicyFiles files, read_from(arguments.directory));
   const std::vector<std::string> warnings = policy::warnings(files.policy);
   if (!arguments.as_json) {
@@ -94,6 +95,7 @@ Result<int> check_policy(const Arguments& arguments) {
 }
 
 Result<int> explain_policy(const Arguments& arguments) {
+  mention_shared(arguments.directory);
   QUORATE_TRY(const std::uint64_t at_s, parse_time(arguments.at));
   QUORATE_TRY(const PolicyFiles files, read_from(arguments.directory));
   QUORATE_TRY(const std::string text, read_text(arguments.request, Pipes::read));

@@ -454,6 +454,7 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file,
   config.listen_port = listen.port;
   QUORATE_CHECK(read_address(section, config));
   QUORATE_CHECK(read_follow(section, config));
+  QUORATE_TRY(config.offer, section.text_or("offer", ""));
   QUORATE_TRY(config.on_waiting, read_on_waiting(section));
   QUORATE_TRY(config.administrators_needed,
               section.integer<std::size_t>("administrators_needed", 1, 16));
@@ -569,6 +570,7 @@ Applied apply_changes(const NodeConfig& running, NodeConfig wanted) {
   next.address = std::move(wanted.address);
   next.on_waiting = std::move(wanted.on_waiting);
   next.follow = wanted.follow;
+  next.offer = std::move(wanted.offer);
   next.administrators_needed = wanted.administrators_needed;
   next.refresh_every_s = wanted.refresh_every_s;
   next.retire_wait_s = wanted.retire_wait_s;

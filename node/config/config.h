@@ -104,6 +104,7 @@ struct NodeConfig {
   // Empty: none. The program's path is as the file has it.
   std::vector<std::string> on_waiting;
   std::optional<ByteArray<32>> follow;  // the root whose changes this node applies
+  std::string offer;  // what `quorate setup quorum` has the node show to anybody; usually empty
   std::size_t administrators_needed = 1;
   std::uint64_t refresh_every_s = 0;  // shares of that age are refreshed without them; 0: never
   std::uint64_t retire_wait_s = 7ULL * 24 * 3600;  // from a retirement to the share's end, at least
@@ -136,7 +137,7 @@ Result<NodeConfig> parse(std::string_view text, const std::string& file,
 // What a running node makes of a changed node.toml.
 struct Applied {
   // Clients, persons and their roles, `administrators_needed`, `refresh_every`, `retire_wait`,
-  // `keep_texts`, `archive_after`, `address`, `on_waiting`, `follow` and the core's limits as they are wanted;
+  // `keep_texts`, `archive_after`, `address`, `on_waiting`, `follow`, `offer` and the core's limits as they are wanted;
   // all else as it is running.
   NodeConfig config;
   // What differs besides: "name", "quorum", "operator", "listen", "threads", "custody", "memory",

@@ -82,6 +82,8 @@ struct PersonFile {
   std::vector<Subject> subjects{};  // `oidc`
   std::vector<Word> accounts{};     // `acme`
 
+  std::optional<std::string> own_account{};  // `account`; none: the name
+
   std::string file{};
   std::size_t line = 0;  // of `name`
 

@@ -23,7 +23,19 @@ class Clients {
     if (local != nullptr || in_force_.merged() == nullptr) return local;
     const auto& shared = in_force_.merged()->clients();
     const auto found = shared.find(key);
-    return found == shared.end() ? nullptr : &found->second;
+    if (found != shared.end()) return &found->second;
+    const auto token = in_force_.merged()->tokens().find(key);
+    return token == in_force_.merged()->tokens().end() ? nullptr : &token->second.client;
+  }
+  // Null unless the key is only a token's.
+  const policy::TokenClient* token(const ed25519::Point& key) const {
+    if (in_force_.merged() == nullptr || is_self(key)) return nullptr;
+    const auto& tokens = in_force_.merged()->tokens();
+    const auto found = tokens.find(key);
+    return found != tokens.end() && find(key) == &found->second.client ? &found->second : nullptr;
+  }
+  bool admits_guests() const {
+    return in_force_.policy().admits_guests() || !config_.offer.empty();
   }
   // Under its own key the program asks for its status page, and hands in its operator's word.
   bool is_self(const ed25519::Point& key) const { return key == self_; }

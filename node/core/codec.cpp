@@ -123,7 +123,9 @@ Result<Ask> decode_describe(const v1::Describe& message) {
   return Ask(Describe{.with_details = names(layout::details_feature),
                       .with_cards = names(layout::cards_feature),
                       .with_replicas = names(layout::replicas_feature),
-                      .with_accounts = names(layout::accounts_feature)});
+                      .with_accounts = names(layout::accounts_feature),
+                      .with_changes = names(layout::changes_feature),
+                      .is_brief = names(layout::brief_feature)});
 }
 
 Result<Ask> decode_inbox(const v1::Inbox& message) {

@@ -172,10 +172,12 @@ Result<std::vector<std::string>> Core::reload_all(Result<NodeFiles> files, const
 }
 
 Admission Core::admission() const {
-  Admission out{{}, policy_.policy().admits_guests()};
+  Admission out{{}, clients_.admits_guests()};
   for (const config::Client& client : config_.clients) out.clients.insert(client.identity);
   if (policy_.merged() == nullptr) return out;
-  for (const auto& [identity, client] : policy_.merged()->clients()) out.clients.insert(identity);
+  for (const auto& [identity, client] : policy_.merged()->clients())
+    out.clients.insert(out.clients.end(), identity);
+  for (const auto& [identity, token] : policy_.merged()->tokens()) out.clients.insert(identity);
   return out;
 }
 

@@ -183,7 +183,14 @@ class Core {
   std::vector<std::string> alarms_;
   StoredVerdicts verdicts_{store_, *ledger_, journal_, parts_.identity};
   Maintenance maintenance_{store_, *ledger_, parts_.segments};
-  Ceremonies ceremonies_{config_, parts_.identity, store_, parts_.custody, journal_, held_trust_};
+  Ceremonies ceremonies_{
+      config_,
+      parts_.identity,
+      store_,
+      parts_.custody,
+      journal_,
+      held_trust_,
+      [this](const ssh::PublicKey& key) { return policy_.shared_operator(key); }};
   HandOvers handovers_{parts_.identity, store_, held_trust_, ceremonies_};
   Cards cards_{store_, parts_.identity, parts_.cosigner.public_key()};
   PolicyInForce policy_{store_, *ledger_, journal_};

@@ -15,6 +15,11 @@ constexpr std::size_t ceremonies_described = 16;
 }  // namespace
 
 details::Details Describe::readable(details::Details all) const {
+  if (!with_changes) {
+    all.follows.reset();
+    all.operator_keys.clear();
+    all.offer.clear();
+  }
   if (with_accounts) return all;
   all.other_people.clear();
   for (details::Login& login : all.logins) {
@@ -34,7 +39,7 @@ std::vector<details::Successor> Describer::successors() const {
   return all;
 }
 
-details::Details Describer::details_for(const ed25519::Point& client) const {
+details::Details Describer::details_for(const ed25519::Point& client, const Describe& ask) const {
   details::Details told{
       {parts_.config.name}, policy_.profile_digests(), {}, policy_.logins(), successors()};
   bool sees_members = true;  // the node itself
@@ -50,8 +55,20 @@ details::Details Describer::details_for(const ed25519::Point& client) const {
     }
     sees_members = clients_.is_operator_or_auditor(client);
   }
-  for (const details::GroupDigest& group : policy_.group_digests())
-    told.groups.push_back(sees_members ? group : details::GroupDigest{group.name, group.hash});
+  if (ask.is_brief) {
+    for (const policy::Group& group : policy_.contents().groups)
+      told.groups.push_back({group.name, {}});
+  } else {
+    for (const details::GroupDigest& group : policy_.group_digests())
+      told.groups.push_back(sees_members ? group : details::GroupDigest{group.name, group.hash});
+  }
+  const config::NodeConfig& config = parts_.config;
+  told.follows = config.follow;
+  told.offer = config.offer;
+  for (const auto& [key, person] : config.people.keys()) {
+    if (sees_members && config.people.has_role(person, config::PersonRole::operator_))
+      told.operator_keys.push_back(key.fingerprint());
+  }
   for (const std::string& person : parts_.config.people.names()) {
     if (sees_members && !policy_.has_person(person)) told.other_people.push_back(person);
   }
@@ -75,7 +92,7 @@ Description Describer::describe_from_memory(const ed25519::Point& client, const 
   for (const auto& [id, root] : roots_.all())
     answer.roots.push_back(roots_.line_of(root, time_s(journal_, now)));
   answer.refresh_every_s = parts_.config.refresh_every_s;
-  if (ask.with_details) answer.details = ask.readable(details_for(client));
+  if (ask.with_details) answer.details = ask.readable(details_for(client, ask));
   return answer;
 }
 
@@ -102,6 +119,7 @@ Description Describer::describe_to_guest(const Describe& ask, const Now& now) co
   std::erase_if(told.successors, [this](const details::Successor& one) {
     return !is_for_logins(policy_, one.root);
   });
+  told.offer = parts_.config.offer;
   out.details = ask.readable(std::move(told));
   if (ask.with_cards) out.cards = cards_.own_and(members);
   return out;

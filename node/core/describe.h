@@ -33,7 +33,7 @@ class Describer {
 
  private:
   Description describe_to_guest(const Describe& ask, const Now& now) const;
-  details::Details details_for(const ed25519::Point& client) const;
+  details::Details details_for(const ed25519::Point& client, const Describe& ask) const;
   std::vector<details::Successor> successors() const;
   Status add_certificates(RootLine& line, const Root& root, std::uint64_t now_s);
 

@@ -26,11 +26,42 @@ bool lasts(const GuestPass& pass, std::uint64_t now_ms) {
   return now_ms < pass.given_ms + std::uint64_t{Passes::life_s} * 1000;
 }
 
+bool is_own_claim(const policy::TokenClient& token, const SignAsk& ask) {
+  const auto asked =
+      statement::parse(request::decode(ask.request).value_or(request::Request()).statement);
+  const auto* const change = asked ? std::get_if<statement::Change>(&asked->body) : nullptr;
+  if (change == nullptr) return false;
+  const Result<changes::Entries> entries = changes::decode(change->payload);
+  return entries && entries->front().type == changes::EntryType::claim &&
+         token.ends.contains(entries->front().name);
+}
+
+// A token lies on many machines, so it may only learn the roots, and claim its names.
+Answered<Done> check_token_may_ask(const policy::TokenClient& token, const Ask& ask,
+                                   std::uint64_t now_s) {
+  if (std::ranges::none_of(token.ends, [&](const auto& end) { return now_s < end.second; }))
+    return refuse(Code::expired, "the invitations of this token have ended");
+  const auto* const sign = std::get_if<SignAsk>(&ask);
+  const auto* const publish = std::get_if<Publish>(&ask);
+  const auto* const held = std::get_if<WantedHolding>(&ask);
+  const auto* const step = std::get_if<CeremonyAsk>(&ask);
+  if (std::holds_alternative<Describe>(ask) || std::holds_alternative<Commit>(ask) ||
+      (sign != nullptr && is_own_claim(token, *sign)) ||
+      (publish != nullptr && publish->type == changes::pack_type) ||
+      (held != nullptr && held->type == changes::pack_type) ||
+      (step != nullptr && std::holds_alternative<ceremony::ask::Fetch>(*step)))
+    return Done{};
+  return refuse(Code::requester_not_allowed,
+                "a token can only claim the names that are still open to it");
+}
+
 }  // namespace
 
 Answered<Done> Guests::may_ask(const Asked& asked, const Now& now) const {
+  if (const policy::TokenClient* const token = clients_.token(asked.client))
+    return check_token_may_ask(*token, asked.ask, now.wall_ms / 1000);
   if (!clients_.is_guest(asked.client)) return Done{};
-  if (!policy_.admits_guests()) return refuse_guest("takes no guests");
+  if (!clients_.admits_guests()) return refuse_guest("takes no guests");
   // A client that can't read details would not learn that it is a guest.
   const auto* describe = std::get_if<Describe>(&asked.ask);
   if ((describe != nullptr && describe->with_details) || std::holds_alternative<Visit>(asked.ask))
@@ -51,8 +82,8 @@ Answered<Done> Guests::may_ask(const Asked& asked, const Now& now) const {
 }
 
 Answered<Done> Guests::admit(const Asked& asked, const Now& now) {
-  if (!clients_.is_guest(asked.client)) return Done{};
   QUORATE_CHECK(may_ask(asked, now));
+  if (!clients_.is_guest(asked.client)) return Done{};
   const GuestPass* pass = passes_.find(asked.client, ticks(now));
   if (pass == nullptr) return Done{};  // the ask needs none
   if (std::holds_alternative<Commit>(asked.ask) && !passes_.count_pairs(*pass, ticks(now)))

@@ -47,6 +47,12 @@ Status Judge::judge_self_signature(Judged& judged, const Root& root, std::uint64
     QUORATE_TRY(const x509::Terms terms, x509::decode_terms(root.record.terms));
     // Enough of them signed these times with the proposal.
     if (validity_of(*judged.statement) == terms.validity) needed = 1;
+    // So has this node's operator, who need not be asked again for the root's first certificate.
+    QUORATE_TRY(const Bytes held, store_.releases().certificate(root.record.root_id()));
+    if (judged.statement->kind == statement::Kind::x509_root &&
+        validity_of(*judged.statement) == terms.validity && held.empty() &&
+        !root.life.is_imported() && is_operator(person))
+      return Done{};
   }
   if (config_.follow)
     QUORATE_CHECK(check_own_operator(judged, "a root's own certificate", time_ms / 1000));

@@ -6,7 +6,7 @@
 #include "crypto/base/hex.h"
 #include "crypto/base/plant.h"
 #include "node/core/judge.h"
-#include "proto/statement/x509.h"
+#include "proto/changes/governing.h"
 
 namespace quorate::node {
 namespace {
@@ -34,9 +34,7 @@ RootId claims_id(const RootId& root) { return layout::hash("claims", root); }
 }  // namespace
 
 bool Judge::is_for_operators(statement::Kind kind) const {
-  using statement::Kind;
-  return config_.follow && (kind == Kind::change || kind == Kind::bundle ||
-                            kind == Kind::revocation || is_root_certificate(kind));
+  return config_.follow && changes::is_joint(kind);
 }
 
 bool Judge::is_operator(const std::string& person) const {

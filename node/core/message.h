@@ -48,6 +48,8 @@ struct Describe {
   bool with_cards = false;         // the client named the feature `cards`
   bool with_replicas = false;      // the client named the feature `replicas`
   bool with_accounts = false;      // the client named the feature `accounts`
+  bool with_changes = false;       // the client named the feature `changes`
+  bool is_brief = false;           // the client named the feature `brief`
 
   // Without the fields that the client can't read.
   details::Details readable(details::Details all) const;

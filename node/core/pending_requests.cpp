@@ -275,7 +275,9 @@ Answered<Done> PendingRequests::take_decline(const Point& client, const ByteArra
   QUORATE_CHECK(judge_.check_not_revoked(*person, signature.key));
   QUORATE_TRY(const std::vector<std::string> approvers, approvers_under(pending.profile));
   if (*person == pending.requester || std::ranges::count(approvers, *person) == 0)
-    return refuse(Code::requester_not_allowed, *person + " is no approver of that request");
+    return refuse(Code::requester_not_allowed,
+                  *person + " is no approver of that request" +
+                      (*person == pending.requester ? ", and nobody can withdraw their own" : ""));
   QUORATE_TRY(const auto standing, standing_approvals(pending, time_s(journal_, now)));
   if (pending.state == State::signed_)
     return refuse(Code::requester_not_allowed, "that request is signed already");
@@ -362,7 +364,13 @@ Result<std::vector<inbox::PendingRequest>> PendingRequests::pending_for(const Po
       QUORATE_TRY(approvers[kept.profile], approvers_under(kept.profile));
     }
     const std::vector<std::string>& able = approvers[kept.profile];
-    if (!sees_all && person != kept.requester && std::ranges::count(able, person) == 0 &&
+    // A timer must not void a list that waits.
+    const policy::Profile* const profile = policy_.contents().profile(kept.root, kept.profile);
+    const bool concerns_timer = config_.follow && profile != nullptr &&
+                                profile->kind == statement::Kind::revocation &&
+                                policy_.is_in_group(person, changes::timers_group);
+    if (!sees_all && !concerns_timer && person != kept.requester &&
+        std::ranges::count(able, person) == 0 &&
         std::ranges::count(kept.senders, client.bytes()) == 0) {
       continue;
     }

@@ -195,6 +195,11 @@ Status PolicyInForce::refresh() {
   return Done{};
 }
 
+std::optional<std::string> PolicyInForce::shared_operator(const ssh::PublicKey& key) const {
+  const std::optional<std::string> person = policy_.person_of(key);
+  return person && policy_.is_in_group(*person, changes::operators_group) ? person : std::nullopt;
+}
+
 Status PolicyInForce::check_follows(const changes::RootId& root) const {
   if (files_.follow == root) return Done{};
   return fail(Code::unknown_root, "this node does not follow that root");

@@ -36,6 +36,8 @@ class PolicyInForce {
 
   const changes::ChangeSet* changes() const { return stored_ ? &stored_->set() : nullptr; }
   const policy::MergedPolicy* merged() const { return merged_ ? &*merged_ : nullptr; }
+  // The name under which the key is in the group `operators`.
+  std::optional<std::string> shared_operator(const ssh::PublicKey& key) const;
   // Fails with `unknown_root` for another root.
   Status check_follows(const changes::RootId& root) const;
   // Verifies, stores, applies and records them, in a transaction of its own. Returns whether any was new.

@@ -11,18 +11,16 @@ namespace {
 bool is_granted_locally(const config::NodeConfig& config, const changes::Head& head,
                         const changes::Attribute& removed) {
   using changes::Field;
-  constexpr std::size_t identity_size = 32;
   if (removed.field == Field::key) {
     const Result<ssh::PublicKey> key = ssh::PublicKey::parse(bytes_of(removed.value));
     return key && config.people.person_of(*key);
   }
-  if (removed.field != Field::client && removed.field != Field::role) return false;
-  const auto identity = ed25519::Point::parse(bytes_of(removed.value.substr(0, identity_size)));
-  const config::Client* const client = identity ? config.find_client(*identity) : nullptr;
+  const auto parts = client_and_role(removed);
+  const config::Client* const client = parts ? config.find_client(parts->client) : nullptr;
   if (client == nullptr) return false;
   // A claim can name anybody's client, and its dismissal could then never be confirmed.
   if (removed.field == Field::client) return values_of(head.ever, Field::token_key).empty();
-  const auto role = config::client_role_of(removed.value.substr(identity_size));
+  const auto role = config::client_role_of(parts->role);
   return role && client->roles.contains(*role);
 }
 
@@ -74,12 +72,14 @@ Answered<Published> Publishing::answer(const Point& client, const Publish& ask, 
   return Published{taken->number};
 }
 
-Status Publishing::check_in_force(const layout::Hash& change_id) const {
-  const changes::SignedChange* const change = in_force_.changes()->find(change_id);
+Status Publishing::check_in_force(const changes::Query& query) const {
+  const changes::SignedChange* const change = in_force_.changes()->find(query.id);
   if (change == nullptr) return fail(Code::field_not_allowed, "it does not hold that change");
   QUORATE_TRY(const changes::Entries entries, changes::decode(change->payload));
   const auto& problems = in_force_.merged()->problems();
+  const std::set<std::string> names(query.names.begin(), query.names.end());
   for (const changes::Entry& entry : entries) {
+    if (!names.empty() && !names.contains(entry.name)) continue;
     const std::string name = changes::display_name(entry.name);
     const changes::Head& head = in_force_.changes()->heads().of(entry.name);
     if (head.number > entry.number)
@@ -89,7 +89,7 @@ Status Publishing::check_in_force(const layout::Hash& change_id) const {
     for (const changes::Attribute& attribute : head.ever) {
       if (!head.agreed.contains(attribute) && is_granted_locally(config_, head, attribute))
         return fail(Code::field_not_allowed,
-                    name + ": a local file still has the " + format(attribute));
+                    name + ": node.toml or people.d still has the " + format(attribute));
     }
   }
   return Done{};
@@ -98,17 +98,27 @@ Status Publishing::check_in_force(const layout::Hash& change_id) const {
 Result<Holding> Publishing::held_changes(const Point& client, const WantedHolding& ask) const {
   QUORATE_TRY(const changes::Query query, changes::decode_query(ask));
   QUORATE_CHECK(in_force_.check_follows(query.root));
-  QUORATE_CHECK(clients_.check_may_read_changes(client));
+  const policy::TokenClient* const token = clients_.token(client);
+  const auto is_invited = [&](const std::string& name) { return token->ends.contains(name); };
+  if (token == nullptr || query.type != changes::Query::Type::heads) {
+    QUORATE_CHECK(clients_.check_may_read_changes(client));
+  } else if (!std::ranges::all_of(query.names, is_invited)) {
+    return fail(Code::requester_not_allowed, "this token has no open invitation of that name");
+  }
   const changes::ChangeSet& set = *in_force_.changes();
   std::vector<Bytes> pages;
   switch (query.type) {
     case changes::Query::Type::bucket_hashes: pages = {changes::encode(set.bucket_hashes())}; break;
-    case changes::Query::Type::bucket: pages = set.packs(set.ids_in(query.bucket)); break;
-    case changes::Query::Type::in_force: QUORATE_CHECK(check_in_force(query.id)); break;
+    case changes::Query::Type::buckets: pages = set.packs(set.ids_in(query.buckets)); break;
+    case changes::Query::Type::in_force: QUORATE_CHECK(check_in_force(query)); break;
     case changes::Query::Type::heads: {
       std::set<layout::Hash> ids;
-      for (const std::string& name : query.names)
+      for (const std::string& name : query.names) {
         ids.merge(std::set(set.heads().of(name).change_ids));
+        if (token != nullptr) continue;
+        for (const std::string& owner : set.heads().names_with({changes::Field::account, name}))
+          ids.merge(std::set(set.heads().of(owner).change_ids));
+      }
       pages = set.packs(ids);
     }
   }

@@ -36,7 +36,7 @@ class Publishing {
   Result<trust::Taken> take_durably(const ed25519::Point& client, const Publish& ask,
                                     const Now& now);
   Result<Holding> held_changes(const ed25519::Point& client, const WantedHolding& ask) const;
-  Status check_in_force(const layout::Hash& change_id) const;
+  Status check_in_force(const changes::Query& query) const;
   // The nodes whose cards this one passes on.
   Result<std::vector<ed25519::Point>> partners(std::uint64_t now_s);
 

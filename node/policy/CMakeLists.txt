@@ -7,4 +7,4 @@ quorate_module(node/policy
   PUBLIC quorate::crypto_base quorate::node_config quorate::node_store quorate::platform_text quorate::proto_acme
          quorate::proto_ledger quorate::proto_oidc quorate::proto_requester quorate::proto_ssh quorate::proto_statement
          quorate::proto_changes quorate::proto_wire
-  PRIVATE quorate::proto_encoding quorate::proto_release nlohmann_json::nlohmann_json sodium date::date-tz)
+  PRIVATE quorate::proto_encoding quorate::proto_policy quorate::proto_release nlohmann_json::nlohmann_json sodium date::date-tz)

@@ -170,11 +170,10 @@ json profiles_of(const Contents& contents) {
   return out;
 }
 
-std::string with_name(std::string text, const std::string& person) {
-  constexpr std::string_view place = "{person}";
-  for (std::size_t at = text.find(place); at != std::string::npos;
-       at = text.find(place, at + person.size()))
-    text.replace(at, place.size(), person);
+std::string with_name(std::string text, const std::string& name, const Contents& contents) {
+  const Person* const person = contents.person(name);
+  replace_all(text, "{account}", person == nullptr ? name : person->own_account);
+  replace_all(text, "{person}", name);
   return text;
 }
 
@@ -229,7 +228,8 @@ std::string ask_as_text(const Profile& profile, const std::string& person,
                     (rule.count == 1 ? " approval from " : " approvals from ") +
                     either(rule.groups));
   }
-  return subject_of(profile) + (terms.empty() ? "" : ": " + with_name(joined(terms, "; "), person));
+  return subject_of(profile) +
+         (terms.empty() ? "" : ": " + with_name(joined(terms, "; "), person, contents));
 }
 
 using ByteSet = std::set<Bytes>;
@@ -362,7 +362,8 @@ std::vector<std::string> accounts_by_name(const Policy& policy, const std::strin
       continue;
     const nlohmann::json rules = profile.rules->to_json();
     for (const std::string& principal : rules.value("principals", std::vector<std::string>())) {
-      if (std::string account = with_name(principal, person); account != principal)
+      if (std::string account = with_name(principal, person, policy.contents());
+          account != principal)
         accounts.push_back(std::move(account));
     }
   }
@@ -416,15 +417,21 @@ version = 1
 
 void compute_digests(Contents& contents) {
   contents.profile_digests.clear();
-  contents.group_digests.clear();
+  contents.group_digests.reset();
   for (const Profile& profile : contents.profiles)
     contents.profile_digests.push_back({profile.name, profile.root, profile.hash});
   std::ranges::sort(contents.profile_digests, {}, &details::ProfileDigest::name);
   contents.profile_digests.resize(std::min(contents.profile_digests.size(), details::most_digests));
-  for (const auto& [name, place] : contents.group_places) {
-    if (contents.group_digests.size() == details::most_digests) break;
-    contents.group_digests.push_back(digest_of(contents.groups[place], contents));
+}
+
+const std::vector<details::GroupDigest>& Policy::group_digests() const {
+  if (contents_->group_digests) return *contents_->group_digests;
+  std::vector<details::GroupDigest>& digests = contents_->group_digests.emplace();
+  for (const auto& [name, place] : contents_->group_places) {
+    if (digests.size() == details::most_digests) break;
+    digests.push_back(digest_of(contents_->groups[place], *contents_));
   }
+  return digests;
 }
 
 }  // namespace quorate::policy

@@ -371,6 +371,7 @@ Status read_issuer(Section& section, const std::string& file, Contents& contents
 Status read_person(Section& section, const std::string& file, Contents& contents) {
   Person person;
   QUORATE_TRY(person.name, read_new_name(section, file, "person", contents));
+  person.own_account = person.name;
   QUORATE_CHECK(read_keys(section, file, person, contents));
   QUORATE_CHECK(read_subjects(section, file, person, contents));
   QUORATE_CHECK(read_accounts(section, file, person, contents));
@@ -450,7 +451,7 @@ Status add_person(const PersonFile& file, Contents& contents) {
   if (const auto taken = claim_name("person", file.name, {file.file, file.line}, contents))
     return expected_at(file, file.line, "name",
                        *taken + "; keep the person in one of the two files");
-  Person person{file.name, {}, {}};
+  Person person{file.name, {}, {}, {}, file.own_account.value_or(file.name)};
   QUORATE_CHECK(add_identifiers(file, person, contents));
   contents.person_places.emplace(person.name, contents.persons.size());
   contents.persons.push_back(std::move(person));

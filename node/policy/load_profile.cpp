@@ -221,7 +221,7 @@ Result<Template> parse_template(Section& section, std::string_view key, const It
   if (item.text.empty() || !is_printable(item.text) || !parsed) {
     return section.expected(
         key, item,
-        "a printable text, with no placeholders other than {person}, {oidc.sub}, "
+        "a printable text, with no placeholders other than {person}, {account}, {oidc.sub}, "
         "{oidc.account}, {oidc.email} and {oidc.email.local}" +
             (is_printable(item.text) ? ", not `" + item.text + "`" : ""));
   }

@@ -4,6 +4,7 @@
 
 #include "node/policy/load.h"
 #include "node/policy/shared_sections.h"
+#include "platform/text/strings.h"
 #include "proto/acme/order.h"
 
 namespace quorate::policy {
@@ -59,17 +60,31 @@ std::optional<std::string> MergedPolicy::local_owner(const changes::Attribute& a
   return found == local.owners.end() ? std::nullopt : std::optional(found->second);
 }
 
+void MergedPolicy::update_tokens(const std::string& name, const changes::Head& head) {
+  using changes::Field;
+  for (const std::string& value : values_of(head.ever, Field::token_client)) {
+    const Result<ed25519::Point> identity = ed25519::Point::parse(bytes_of(value));
+    if (!identity) continue;
+    auto& ends = tokens_.try_emplace(*identity, TokenClient{{"token", *identity, {}}, {}})
+                     .first->second.ends;
+    ends.erase(name);
+    if (head.only_entry() != nullptr && head.agreed.contains({Field::token_client, value}))
+      ends[name] = whole_number(values_of(head.agreed, Field::expires).front()).value_or(0);
+    if (ends.empty()) tokens_.erase(*identity);
+  }
+}
+
 void MergedPolicy::add_name(const std::string& name, const changes::Heads& heads) {
   const changes::Head& head = heads.of(name);
   check_head(name, head);
+  update_tokens(name, head);
   if (local_.has_person(name)) {
     problems_.emplace(name,
                       contents_->places.at("person " + name).text() + " keeps its own " + name);
     return;
   }
-  const bool is_present =
-      std::ranges::any_of(head.agreed, changes::is_exclusive, &changes::Attribute::field);
-  Person person{name, {}, {}};
+  const bool is_present = head.is_present();
+  Person person{name, {}, {}, {}, ""};
   for (const changes::Attribute& attribute : head.ever) {
     // Also for a key that a change has removed: it still works under the local name.
     if (const std::optional<std::string> owner = local_owner(attribute)) {
@@ -91,7 +106,6 @@ void MergedPolicy::add_name(const std::string& name, const changes::Heads& heads
 // A group or issuer that the policy lacks gives nothing, and is no problem: the two change separately.
 bool MergedPolicy::add_attribute(const changes::Attribute& attribute, Person& person) {
   using changes::Field;
-  constexpr std::size_t identity_size = 32;
   const std::string& value = attribute.value;
   const Location place{"shared people"};
   switch (attribute.field) {
@@ -108,10 +122,10 @@ bool MergedPolicy::add_attribute(const changes::Attribute& attribute, Person& pe
       return identity.has_value();
     }
     case Field::role: {
-      const auto identity = ed25519::Point::parse(bytes_of(value.substr(0, identity_size)));
-      const auto client = identity ? clients_.find(*identity) : clients_.end();
+      const auto parts = client_and_role(attribute);
+      const auto client = parts ? clients_.find(parts->client) : clients_.end();
       if (client == clients_.end() || client->second.person != person.name) return false;
-      const auto role = config::client_role_of(value.substr(identity_size));
+      const auto role = config::client_role_of(parts->role);
       if (role) client->second.roles.insert(*role);
       return role.has_value();
     }
@@ -129,7 +143,7 @@ bool MergedPolicy::add_attribute(const changes::Attribute& attribute, Person& pe
              !claim_subject(subject, place, person, *contents_);
     }
     case Field::acme: return !claim_account(value, place, person, *contents_);
-    case Field::account:
+    case Field::account: person.own_account = value; break;
     case Field::token_key:
     case Field::token_client:
     case Field::expires:

@@ -11,6 +11,12 @@
 
 namespace quorate::policy {
 
+// The client of the servers that have not yet claimed their invitations.
+struct TokenClient {
+  config::Client client;
+  std::map<std::string, std::uint64_t> ends;  // of the invitations, by name
+};
+
 class MergedPolicy {
  public:
   MergedPolicy(Policy local, const changes::ChangeSet& set);
@@ -24,12 +30,14 @@ class MergedPolicy {
   // add_newcomers() changes it, and its copies too. Its people_json() has only the local people.
   Policy policy() const { return Policy(contents_); }
   const std::map<ed25519::Point, config::Client>& clients() const { return clients_; }
+  const std::map<ed25519::Point, TokenClient>& tokens() const { return tokens_; }
   // For each name that is not fully applied, the first reason.
   const std::map<std::string, std::string>& problems() const { return problems_; }
 
  private:
   void check_head(const std::string& name, const changes::Head& head);
   void add_name(const std::string& name, const changes::Heads& heads);
+  void update_tokens(const std::string& name, const changes::Head& head);
   bool add_attribute(const changes::Attribute& attribute, Person& person);
   std::optional<std::string> local_owner(const changes::Attribute& attribute) const;
   void update_hashes(const changes::ChangeSet& set);
@@ -37,6 +45,7 @@ class MergedPolicy {
   Policy local_;
   std::shared_ptr<Contents> contents_;
   std::map<ed25519::Point, config::Client> clients_;
+  std::map<ed25519::Point, TokenClient> tokens_;
   std::map<std::string, std::string> problems_;
 };
 

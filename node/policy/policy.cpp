@@ -185,9 +185,6 @@ std::vector<std::string> Policy::keys_of(const std::string& person) const {
 const std::vector<details::ProfileDigest>& Policy::profile_digests() const {
   return contents_->profile_digests;
 }
-const std::vector<details::GroupDigest>& Policy::group_digests() const {
-  return contents_->group_digests;
-}
 const std::vector<details::Login>& Policy::logins() const { return contents_->logins; }
 const std::vector<details::Successor>& Policy::successors() const { return contents_->successors; }
 

@@ -138,11 +138,12 @@ class Policy final : public request::People {
   // The person's keys as `SHA256:` fingerprints, ascending. Empty for an unknown person.
   std::vector<std::string> keys_of(const std::string& person) const;
 
-  // For a node's details, in the order and within the limits of proto/wire. They are computed at
-  // load. A profile is listed once, with the root that it names.
+  // For a node's details, in the order and within the limits of proto/wire.
+  // A profile is listed once, with the root that it names.
   const std::vector<details::ProfileDigest>& profile_digests() const;
   // With `members`, which not every client may see. The hash covers the members, their keys, subjects
   // and accounts, and the claims, with issuers by URL. Order and file make no difference to it.
+  // The first call computes them, so only one thread may ask.
   const std::vector<details::GroupDigest>& group_digests() const;
   const std::vector<details::Login>& logins() const;
   // Without `id`, which only the node's store knows. Of a chain, each step is listed.

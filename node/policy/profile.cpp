@@ -138,6 +138,8 @@ std::string canonical_people(const Contents& contents, std::size_t first_person)
     persons.push_back({{"keys", keys}, {"name", person.name}, {"oidc", subjects}});
     // Only where there are any, so that other people keep their text.
     if (!person.accounts.empty()) persons.back()["acme"] = person.accounts;
+    if (!person.own_account.empty() && person.own_account != person.name)
+      persons.back()["account"] = person.own_account;
   }
   json groups = json::array();
   for (const Group& group : contents.groups) {

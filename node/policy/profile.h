@@ -84,6 +84,7 @@ struct Person {
   std::vector<ssh::PublicKey> keys;
   std::vector<Subject> subjects;
   std::vector<std::string> accounts{};  // of ACME, by their keys' thumbprints
+  std::string own_account = name;       // for {account}; empty: none
 
   bool is_known_to(const std::string& issuer) const;
   bool has_fido_key() const;
@@ -195,7 +196,8 @@ struct Contents {
   std::vector<details::Login> logins;
   std::vector<details::Successor> successors;
   std::vector<details::ProfileDigest> profile_digests;
-  std::vector<details::GroupDigest> group_digests;
+  mutable std::optional<std::vector<details::GroupDigest>> group_digests{
+      std::in_place};  // none: outdated
   // Of all that must be unique: "group admins", "key SHA256:..."
   std::map<std::string, Location> places;
   std::vector<std::string> warnings;  // what loading found: a sentence each

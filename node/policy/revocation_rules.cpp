@@ -4,6 +4,7 @@
 
 #include "crypto/base/plant.h"
 #include "node/policy/rules.h"
+#include "proto/acme/origin.h"
 
 namespace quorate::policy {
 namespace {
@@ -38,6 +39,12 @@ Result<RulesPointer> read_revocation(Section& section, const Profile& /*profile*
   const std::string adds = written.value_or("all");
   if (adds != "all" && adds != "x509" && adds != "nothing")
     return section.expected("adds", "`all`, `x509` or `nothing`");
+  // The timers read these from the shared policy. They change nothing that a node signs.
+  QUORATE_TRY(const std::vector<std::string> front_ends, section.texts("front_ends"));
+  for (const std::string& url : front_ends) {
+    if (const auto origin = acme::parse_origin(url); !origin || origin->url != url)
+      return section.expected("front_ends", "URLs without a path, as in https://acme.corp.example");
+  }
   QUORATE_CHECK(section.finish());
   // The same profile, with the same hash, as without the section.
   if (adds == "all") return RulesPointer();

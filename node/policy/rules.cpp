@@ -183,13 +183,15 @@ std::string claim_that_is_off(const std::vector<std::string>& groups,
 
 Identity identity_of(const request::Judgement& judgement, const Contents& contents) {
   const subject::Naming none;
-  for (const Requester& requester : judgement.requesters) {
-    if (!requester.token) continue;
-    const oidc::Issuer* issuer = contents.issuer(requester.token->issuer);
-    return subject::identity_of(judgement.person, &*requester.token,
-                                issuer == nullptr ? none : issuer->naming());
-  }
-  return subject::identity_of(judgement.person, nullptr, none);
+  const auto bearer = std::ranges::find_if(
+      judgement.requesters, [](const Requester& one) { return one.token.has_value(); });
+  const auto* const token = bearer == judgement.requesters.end() ? nullptr : &*bearer->token;
+  const oidc::Issuer* const issuer = token == nullptr ? nullptr : contents.issuer(token->issuer);
+  Identity identity =
+      subject::identity_of(judgement.person, token, issuer == nullptr ? none : issuer->naming());
+  const Person* const person = contents.person(judgement.person);
+  identity.own_account = {person == nullptr ? "" : person->own_account, "no account"};
+  return identity;
 }
 
 Check check_life(const Case& asked) {

@@ -4,39 +4,17 @@
 
 #include "node/policy/load.h"
 #include "platform/text/strings.h"
+#include "proto/policy/sections.h"
 
 namespace quorate::policy {
 namespace {
+
+using setup::SectionText;
 
 constexpr const char* shared_file = "shared policy";
 constexpr std::size_t max_shared_sections = 1000;
 // Each section is parsed behind as many empty lines as stand before it.
 constexpr std::size_t max_section_line = 20'000;
-// Sections may refer to those of the earlier types.
-constexpr std::array<std::string_view, 4> section_types = {"issuer", "group", "profile",
-                                                           "successor"};
-
-struct SectionText {
-  std::string_view type;  // empty for what stands before the first section
-  std::size_t line;
-  std::string_view text;  // without the comments at its end, which introduce the next section
-};
-
-std::vector<SectionText> split_sections(std::string_view policy) {
-  std::vector<SectionText> sections = {{"", 1, policy.substr(0, 0)}};
-  std::size_t number = 0;
-  for (const std::string_view line : split(policy, '\n')) {
-    ++number;
-    std::string bare(line.substr(0, line.find('#')));
-    std::erase_if(bare, [](char c) { return c == ' ' || c == '\t'; });
-    if (bare.empty()) continue;
-    for (const std::string_view type : section_types) {
-      if (bare == "[[" + std::string(type) + "]]") sections.push_back({type, number, line});
-    }
-    sections.back().text = {sections.back().text.data(), line.data() + line.size()};
-  }
-  return sections;
-}
 
 // Messages have the line numbers of the whole policy.
 Result<Section> parse_section(const SectionText& section) {
@@ -86,24 +64,11 @@ Status add_section(const SectionText& text, Contents& contents) {
   return settled;
 }
 
-std::vector<SectionText> agreed_sections(const changes::Head& head) {
-  std::optional<std::vector<SectionText>> agreed;
-  for (const auto& [hash, entry] : head.entries) {
-    if (!has_known_form(entry)) return {};
-    const std::vector<SectionText> own = split_sections(entry.attributes.begin()->value);
-    if (!agreed) agreed = own;
-    std::set<std::string_view> texts;
-    for (const SectionText& one : own) texts.insert(one.text);
-    std::erase_if(*agreed, [&](const SectionText& one) { return !texts.contains(one.text); });
-  }
-  return agreed.value_or(std::vector<SectionText>());
-}
-
 // Otherwise the removal of a section would seem to be in force here.
 Status check_no_former_section_is_local(const changes::Head& head, const Contents& contents) {
   std::set<std::string_view> seen;
   for (const changes::Attribute& policy : head.ever) {
-    for (const SectionText& text : split_sections(policy.value)) {
+    for (const SectionText& text : setup::split_sections(policy.value)) {
       if (!seen.insert(text.text).second) continue;
       Result<Section> section = parse_section({text.type, 1, text.text});
       if (section && !is_declared_locally(text.type, *section, contents))
@@ -121,7 +86,7 @@ std::vector<std::string> add_shared_sections(const changes::Head& head, Contents
     if (!status) problems.push_back(status.error().message);
     return status.has_value();
   };
-  std::vector<SectionText> sections = agreed_sections(head);
+  std::vector<SectionText> sections = setup::agreed_sections(head);
   if (sections.size() > 1 + max_shared_sections ||
       (!sections.empty() && sections.back().line > max_section_line)) {
     problems.emplace_back(
@@ -133,7 +98,7 @@ std::vector<std::string> add_shared_sections(const changes::Head& head, Contents
       if (section.type == type) holds(add_section(section, contents));
     }
   };
-  for (const char* type : {"", "issuer", "group"}) add_all(type);
+  for (const char* type : {"", "person", "issuer", "group"}) add_all(type);
   for (const char* name : {changes::operators_group, changes::timers_group}) {
     if (contents.group_places.emplace(name, contents.groups.size()).second)
       contents.groups.push_back({name, {}, {}, {}});

@@ -343,8 +343,8 @@ std::vector<std::string> warnings(const Policy& policy) {
 Status TemplateCheck::operator()(const Template& text, const std::string& key) const {
   const Item place{text.text(), profile.line_of(key)};
   const std::string name = key.substr(key.find('.') + 1);
-  if (profile.acme &&
-      (text.needs_token() || (profile.groups.empty() && text.has(Template::Placeholder::person)))) {
+  if (profile.acme && (text.needs_token() || text.has(Template::Placeholder::own_account) ||
+                       (profile.groups.empty() && text.has(Template::Placeholder::person)))) {
     return section.expected(
         name, place,
         "no such placeholder in `" + text.text() +

@@ -232,9 +232,8 @@ void RunningNode::log_stranger(const ed25519::Point& key, const boost::asio::ip:
       "an unknown client from " + from.to_string() + " with the key " + to_hex(key.bytes());
   const auto line = stranger_log_.filter(
       key,
-      is_guest
-          ? who + " connected as a guest"
-          : "turned away " + who + "; if it is a newcomer, `quorate-node admit` takes their card",
+      is_guest ? who + " connected as a guest"
+               : "turned away " + who + "; if it is a newcomer, the operators admit their card",
       ticks(read_clocks()));
   if (line) spdlog::log(is_guest ? spdlog::level::info : spdlog::level::warn, "{}", *line);
 }
@@ -253,7 +252,12 @@ void RunningNode::update_known_file() {
   auto revoked = core_->revoked_names();
   if (!revoked) return;
   folder::Known known{{}, *std::move(revoked)};
-  for (const Bytes& record : root_records()) known.roots.emplace(ceremony::root_name(record));
+  const auto rows = store_->roots().all();
+  if (!rows) return;
+  for (const store::RootRow& row : *rows) {
+    known.roots.insert(row.name);
+    if (row.share) known.records.insert(to_hex(row.record));
+  }
   // After a failure, which the node's health reports, the next call tries again.
   if (known != known_ && folder::write_known(options_.directory, known)) known_ = std::move(known);
 }

@@ -10,6 +10,7 @@
 #include "crypto/base/result.h"
 #include "node/setup/export_file.h"
 #include "node/setup/folder.h"
+#include "proto/policy/usual_policy.h"
 #include "proto/wire/cards.h"
 
 namespace quorate::setup {
@@ -35,18 +36,9 @@ struct FirstFiles {
 // Fails with `configuration` or `usage`, and never gives files that would not load.
 Result<FirstFiles> first_files(const config::InitialConfig& node, const Beginning& beginning);
 
-// The policy that `quorate-node init --usual-profiles DOMAIN` writes. It fits the roots that
-// `quorate setup roots` makes: ssh-users, ssh-hosts, tls, releases, revocations and trust.
-
+// Groups of the usual policy.
 inline constexpr std::string_view admins_group = "admins";
 inline constexpr std::string_view engineers_group = "engineers";
 inline constexpr std::string_view timers_group = "timers";
-
-// In lower case and without a final dot. Fails with `usage` unless it is a domain name.
-Result<std::string> domain_as_typed(std::string_view typed);
-
-// A whole policy.toml, with comments. Its groups are empty, so it allows nothing until somebody is
-// admitted. The same domain gives the same profiles, with the same hashes, at every node.
-Result<std::string> usual_policy(std::string_view domain);
 
 }  // namespace quorate::setup

@@ -14,7 +14,8 @@ bool Known::is_revoked(const std::string& name, std::uint64_t now_s) const {
 }
 
 Status write_known(const std::filesystem::path& directory, const Known& known) {
-  const nlohmann::json out = {{"roots", known.roots}, {"revoked", known.revoked}};
+  const nlohmann::json out = {
+      {"roots", known.roots}, {"revoked", known.revoked}, {"records", known.records}};
   return write(directory, {{known_file, out.dump() + "\n"}});
 }
 
@@ -26,6 +27,7 @@ Known read_known(const std::filesystem::path& directory) {
     Known known;
     in.at("roots").get_to(known.roots);
     in.at("revoked").get_to(known.revoked);
+    known.records = in.value("records", known.records);
     return known;
   } catch (const nlohmann::json::exception&) {
     return {};

@@ -16,7 +16,8 @@ namespace quorate::folder {
 struct Known {
   std::set<std::string> roots;
   std::map<std::string, std::uint64_t>
-      revoked;  // people and key fingerprints, with the entry's end
+      revoked;                         // people and key fingerprints, with the entry's end
+  std::set<std::string> records = {};  // in hex, of the roots of which it has a share
 
   bool is_revoked(const std::string& name, std::uint64_t now_s) const;
   friend bool operator==(const Known&, const Known&) = default;

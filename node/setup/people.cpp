@@ -416,7 +416,9 @@ Result<Grants> grants_as_typed(const folder::Folder& now, const std::vector<std:
   for (const std::string& group : groups) {
     if (std::ranges::count(known, std::string_view(group)) > 0) continue;
     return fail(Code::usage, "the policy has no group `" + printable(group) + "`; it has " +
-                                 joined_or(known, "none: add a [[group]] to policy.toml") +
+                                 joined_or(known,
+                                           "none: add a [[group]] to policy.toml, or use `quorate "
+                                           "admit` if the nodes share their people") +
                                  settings::did_you_mean(group, known));
   }
   for (const std::string& role : roles) {

@@ -35,6 +35,10 @@ Status read_head(Section& top, PersonFile& person) {
   const std::optional<card::Kind> kind = card::kind_of(word);
   if (!kind) return top.expected_word("kind", word, {"person", "server", "timer"});
   person.kind = *kind;
+  QUORATE_TRY(person.own_account, top.text_if_present("account"));
+  if (const std::string account = person.own_account.value_or("");
+      !account.empty() && !card::is_person_name(account))
+    return top.expected("account", card::person_name_rule);
   return Done{};
 }
 
@@ -168,6 +172,7 @@ std::string format(const PersonFile& person) {
       "version = 1\n";
   text += "name = " + in_quotes(person.name) + "\n";
   text += "kind = " + in_quotes(card::name(person.kind)) + "\n";
+  if (person.own_account) text += "account = " + in_quotes(*person.own_account) + "\n";
   text += list_line("groups", person.groups, word);
   if (!person.roles.empty()) text += list_line("roles", person.roles, role);
   text += "keys = [\n";

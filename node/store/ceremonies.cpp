@@ -202,6 +202,11 @@ Result<std::vector<Bytes>> Consents::administrators(const layout::Hash& id) {
       row_of<Bytes>, "SELECT signature FROM consent WHERE id = ?1 AND role = 1 ORDER BY place", id);
 }
 
+Result<std::vector<std::string>> Consents::persons(const layout::Hash& id) {
+  return database_.all(row_of<std::string>,
+                       "SELECT person FROM consent WHERE id = ?1 ORDER BY place", id);
+}
+
 Result<std::vector<WaitingRow>> Consents::waiting() {
   return database_.all(
       row_of<WaitingRow, Hash, std::string, std::string, Bytes, std::uint64_t, bool>,

@@ -150,6 +150,7 @@ class Consents {
   // In the place of those before.
   Status put(const layout::Hash& id, const std::vector<Consent>& consents);
   Result<std::vector<Bytes>> administrators(const layout::Hash& id);
+  Result<std::vector<std::string>> persons(const layout::Hash& id);
 
   Result<std::vector<WaitingRow>> waiting();  // the rejected ones too
   Result<std::optional<WaitingRow>> waiting(const layout::Hash& id);

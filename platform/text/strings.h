@@ -79,6 +79,12 @@ inline std::vector<std::string_view> split(std::string_view text, char separator
   }
 }
 
+inline void replace_all(std::string& text, std::string_view from, std::string_view to) {
+  for (std::size_t at = text.find(from); at != std::string::npos;
+       at = text.find(from, at + to.size()))
+    text.replace(at, from.size(), to);
+}
+
 // Lists in messages.
 
 // `alpha, bravo, charlie`

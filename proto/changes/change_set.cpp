@@ -49,6 +49,12 @@ std::set<Hash> ChangeSet::ids_in(std::uint8_t bucket) const {
   return found;
 }
 
+std::set<Hash> ChangeSet::ids_in(const std::set<std::uint8_t>& buckets) const {
+  std::set<Hash> all;
+  for (const std::uint8_t bucket : buckets) all.merge(ids_in(bucket));
+  return all;
+}
+
 std::vector<Bytes> ChangeSet::packs(const std::set<Hash>& wanted) const {
   std::vector<const SignedChange*> chosen;
   for (const Hash& id : wanted) chosen.push_back(&changes_.at(id));

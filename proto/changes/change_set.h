@@ -32,6 +32,7 @@ class ChangeSet {
 
   std::set<Hash> ids() const;
   std::set<Hash> ids_in(std::uint8_t bucket) const;
+  std::set<Hash> ids_in(const std::set<std::uint8_t>& buckets) const;
   // The set must have these.
   std::vector<Bytes> packs(const std::set<Hash>& ids) const;
 

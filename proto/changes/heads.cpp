@@ -15,6 +15,10 @@ Hash Head::hash() const {
   return layout::hash("change-head", out.bytes());
 }
 
+bool Head::is_present() const {
+  return std::ranges::any_of(agreed, is_exclusive, &Attribute::field);
+}
+
 const Entry* Head::only_entry() const {
   return entries.size() == 1 ? &entries.begin()->second : nullptr;
 }
@@ -75,11 +79,11 @@ Status Heads::check_follows_head(const Entry& entry, std::uint64_t now_s) const 
   const Head& head = of(entry.name);
   const std::string name = display_name(entry.name);
   if (entry.number > head.number + 1)
-    return fail(Code::field_not_allowed, "this node lacks earlier changes of " + name);
+    return fail(Code::field_not_allowed, "this node lacks earlier changes of " + name +
+                                             "; the timers bring them within minutes");
   if (entry.number <= head.number || entry.replaces != head.hash())
     return fail(Code::field_not_allowed, name + " has changed meanwhile; propose this again");
-  if (entry.type == EntryType::invitation &&
-      std::ranges::any_of(head.agreed, is_exclusive, &Attribute::field))
+  if (entry.type == EntryType::invitation && head.is_present())
     return fail(Code::field_not_allowed, name + " is in use; dismiss it before you invite it");
   if (entry.type != EntryType::claim) return Done{};
   const std::vector<std::string> expires = values_of(head.agreed, Field::expires);

@@ -18,6 +18,8 @@ struct Head {
 
   // What the next entry `replaces`. Zeros if there is no entry.
   Hash hash() const;
+  // Whether somebody has this name: it is neither dismissed nor only invited.
+  bool is_present() const;
   // Null unless there is exactly one.
   const Entry* only_entry() const;
 };

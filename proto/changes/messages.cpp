@@ -1,6 +1,9 @@
 #include "proto/changes/messages.h"
 
+#include <algorithm>
+#include "proto/changes/heads.h"
 #include "proto/encoding/layout.h"
+#include "proto/ssh/armour.h"
 
 namespace quorate::changes {
 
@@ -66,13 +69,57 @@ Result<BucketHashes> decode_bucket_hashes(ByteView bytes) {
   return hashes;
 }
 
+std::vector<Entries> split_into_changes(Entries entries) {
+  std::vector<Entries> parts;
+  std::size_t size = 0;
+  for (Entry& entry : entries) {
+    std::size_t own_size = 128;  // more than an entry has beside its attributes
+    for (const Attribute& attribute : entry.attributes) own_size += 5 + attribute.value.size();
+    size += own_size;
+    if (parts.empty() || parts.back().size() == max_entries || size > max_payload_size) {
+      parts.emplace_back();
+      size = own_size;
+    }
+    parts.back().push_back(std::move(entry));
+  }
+  return parts;
+}
+
+constexpr std::string_view drafts_label = "QUORATE PEOPLE AND POLICY";
+
+Result<std::string> format_drafts(Entries drafts) {
+  const std::vector<Entries> parts = split_into_changes(Heads().next(std::move(drafts)));
+  layout::Writer out;
+  out.count(parts.size());
+  for (const Entries& part : parts) {
+    QUORATE_CHECK(check(part));
+    out.blob(encode(part));
+  }
+  return ssh::armour(drafts_label, out.bytes());
+}
+
+Result<Entries> parse_drafts(std::string_view text) {
+  QUORATE_TRY(const Bytes bytes, ssh::from_armour(drafts_label, text, max_drafts_size));
+  layout::Reader in(bytes);
+  QUORATE_TRY(const std::uint16_t count, in.count(UINT8_MAX, "changes"));
+  Entries drafts;
+  for (std::uint16_t i = 0; i < count; ++i) {
+    QUORATE_TRY(const ByteView payload, in.blob(max_payload_size, "a change"));
+    QUORATE_TRY(const Entries part, decode(payload));
+    QUORATE_CHECK(check(part));
+    drafts.insert(drafts.end(), part.begin(), part.end());
+  }
+  QUORATE_CHECK(in.finish("the export"));
+  return drafts;
+}
+
 wire::WantedHolding encode(const Query& query) {
   layout::Writer out;
   out.raw(query.root);
   switch (query.type) {
     case Query::Type::bucket_hashes: break;
-    case Query::Type::bucket: out.u8(query.bucket); break;
-    case Query::Type::in_force: out.raw(query.id); break;
+    case Query::Type::buckets: out.raw(Bytes(query.buckets.begin(), query.buckets.end())); break;
+    case Query::Type::in_force: out.raw(query.id); [[fallthrough]];
     case Query::Type::heads:
       out.count(query.names.size());
       for (const std::string& name : query.names) out.text(name);
@@ -87,11 +134,15 @@ Result<Query> decode_query(const wire::WantedHolding& message) {
   layout::Reader in(message.root);
   Query query{.type = static_cast<Query::Type>(message.number), .root = {}, .page = message.place};
   QUORATE_TRY(query.root, in.array<32>("the root id"));
-  if (query.type == Query::Type::bucket) {
-    QUORATE_TRY(query.bucket, in.u8("the bucket"));
+  if (query.type == Query::Type::buckets) {
+    QUORATE_TRY(const ByteView buckets, in.raw(in.left(), "the buckets"));
+    if (std::ranges::adjacent_find(buckets, std::greater_equal{}) != buckets.end())
+      return fail(Code::malformed, "buckets must ascend, each once");
+    query.buckets = {buckets.begin(), buckets.end()};
   } else if (query.type == Query::Type::in_force) {
     QUORATE_TRY(query.id, in.array<32>("the change's id"));
-  } else if (query.type == Query::Type::heads) {
+  }
+  if (query.type == Query::Type::heads || query.type == Query::Type::in_force) {
     QUORATE_TRY(const std::uint16_t count, in.count(max_entries, "names"));
     query.names.resize(count);
     for (std::string& name : query.names) {

@@ -30,6 +30,15 @@ std::vector<Bytes> encode_packs(const RootId& root, std::span<const SignedChange
 Result<Pack> decode_pack(ByteView bytes);
 bool is_pack(ByteView bytes);
 
+// Splits any number of entries into changes that keep the limits.
+std::vector<Entries> split_into_changes(Entries entries);
+
+// Entries that nobody has signed, as `quorate-node export --shared` writes them: the armour
+// "QUORATE PEOPLE AND POLICY" around list(blob payload).
+inline constexpr std::size_t max_drafts_size = std::size_t{16} << 20;
+Result<std::string> format_drafts(Entries drafts);
+Result<Entries> parse_drafts(std::string_view text);
+
 // A change's *bucket* is the first byte of its id. Nodes are compared by the hashes of their buckets
 // that are not empty, so a client fetches only those that differ.
 //
@@ -42,13 +51,13 @@ Result<BucketHashes> decode_bucket_hashes(ByteView bytes);
 struct Query {
   enum class Type : std::uint8_t {
     bucket_hashes,
-    bucket,    // the packs with the changes of `bucket`
-    heads,     // the packs with the heads of `names`
-    in_force,  // whether the change `id` is fully applied; a refusal says why not
+    buckets,   // the packs with the changes of `buckets`
+    heads,     // the packs with the heads of `names`, and of those who have them as accounts
+    in_force,  // whether the change `id` is applied, for `names` or else fully; or a refusal
   };
   Type type;
   RootId root;
-  std::uint8_t bucket = 0;
+  std::set<std::uint8_t> buckets = {};
   std::vector<std::string> names = {};  // at most max_entries, printable
   Hash id = {};
   std::uint32_t page = 0;  // which of the packs

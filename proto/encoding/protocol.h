@@ -28,7 +28,7 @@ inline constexpr std::string_view cards_feature = "cards";
 inline constexpr std::string_view inbox_feature = "inbox";
 // The ask `visit`.
 inline constexpr std::string_view guests_feature = "guests";
-// `brief` in a request for a signature.
+// `brief` in a request for a signature. A client that names this gets only the names of groups.
 inline constexpr std::string_view brief_feature = "brief";
 // `packed` in the ask `history`.
 inline constexpr std::string_view packed_feature = "packed";
@@ -40,6 +40,8 @@ inline constexpr std::string_view addresses_feature = "addresses";
 inline constexpr std::string_view accounts_feature = "accounts";
 // The ask `trial`.
 inline constexpr std::string_view trials_feature = "trials";
+// Only clients name this. They then get the fields of `details` that are about changes.
+inline constexpr std::string_view changes_feature = "changes";
 // The node's token is SoftHSM's.
 inline constexpr std::string_view softhsm_feature = "softhsm";
 

@@ -32,9 +32,11 @@ bool is_valid(const Attribute& attribute, const Entry& entry) {
     case Field::token_key: return ssh::PublicKey::parse(bytes_of(value)).has_value();
     case Field::client:
     case Field::token_client: return ed25519::Point::parse(bytes_of(value)).has_value();
-    case Field::role:
-      return value.size() > identity_size && layout::is_name(value.substr(identity_size)) &&
-             entry.attributes.contains({Field::client, value.substr(0, identity_size)});
+    case Field::role: {
+      const auto parts = client_and_role(attribute);
+      return parts && layout::is_name(parts->role) &&
+             entry.attributes.contains(client_attribute(parts->client));
+    }
     case Field::account: return layout::is_person_name(value);
     case Field::subject: return is_subject(value);
     case Field::acme: return value.size() == 43 && is_made_of(value, Letters::any_case, "-_");
@@ -224,6 +226,26 @@ Attribute role_attribute(const ed25519::Point& client, std::string_view role) {
   return {Field::role, client_attribute(client).value + std::string(role)};
 }
 
+std::optional<ClientAndRole> client_and_role(const Attribute& attribute) {
+  if (attribute.field != Field::client && attribute.field != Field::role) return std::nullopt;
+  const auto client = ed25519::Point::parse(bytes_of(attribute.value.substr(0, identity_size)));
+  if (!client) return std::nullopt;
+  return ClientAndRole{*client, attribute.value.substr(identity_size)};
+}
+
+Entry policy_entry(std::string text) {
+  return {EntryType::policy, policy_name, {{Field::text, std::move(text)}}};
+}
+
+Entry invitation_entry(std::string name, const ssh::PublicKey& token_key,
+                       const ed25519::Point& token_client, std::uint64_t expires_s) {
+  return {EntryType::invitation,
+          std::move(name),
+          {{Field::token_key, key_attribute(token_key).value},
+           {Field::token_client, client_attribute(token_client).value},
+           {Field::expires, std::to_string(expires_s)}}};
+}
+
 Entry claim_entry(std::string name, const ssh::PublicKey& key, const ed25519::Point& client) {
   return {EntryType::claim,
           std::move(name),
@@ -241,10 +263,8 @@ std::string format(const Attribute& attribute) {
   if (field == Field::key || field == Field::token_key)
     return name + ssh::PublicKey::fingerprint_of_blob(bytes_of(value));
   if (field == Field::client || field == Field::token_client) return name + to_hex(bytes_of(value));
-  if (field == Field::role && value.size() > identity_size) {
-    return name + printable(value.substr(identity_size)) + " of client " +
-           to_hex(bytes_of(value).first(identity_size));
-  }
+  if (const auto parts = client_and_role(attribute))
+    return name + printable(parts->role) + " of client " + to_hex(parts->client.bytes());
   const std::uint64_t time_s = whole_number(value).value_or(UINT64_MAX);
   const bool is_time = field == Field::expires && time_s <= calendar::last_second;
   return name + (is_time ? calendar::utc(time_s) : printable(value));

@@ -90,6 +90,16 @@ bool is_exclusive(Field field);
 Attribute key_attribute(const ssh::PublicKey& key);
 Attribute client_attribute(const ed25519::Point& client);
 Attribute role_attribute(const ed25519::Point& client, std::string_view role);
+// The two parts of a role's value. Also reads a client's, whose role is empty.
+struct ClientAndRole {
+  ed25519::Point client;
+  std::string role;
+};
+std::optional<ClientAndRole> client_and_role(const Attribute& attribute);
+
+Entry policy_entry(std::string text);
+Entry invitation_entry(std::string name, const ssh::PublicKey& token_key,
+                       const ed25519::Point& token_client, std::uint64_t expires_s);
 Entry claim_entry(std::string name, const ssh::PublicKey& key, const ed25519::Point& client);
 
 // "group engineers", "key SHA256:...". Printable ASCII.

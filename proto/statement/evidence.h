@@ -115,6 +115,7 @@ struct Identity {
   Value email;
   Value email_local;
   Value account = {};
+  Value own_account = {};  // by the policy, and not by a token
 
   friend bool operator==(const Identity&, const Identity&) = default;
 };

@@ -10,8 +10,9 @@ struct NamedPlaceholder {
   std::string_view name;
   Template::Placeholder place;
 };
-constexpr std::array<NamedPlaceholder, 5> places = {
+constexpr std::array<NamedPlaceholder, 6> places = {
     {{"person", Template::Placeholder::person},
+     {"account", Template::Placeholder::own_account},
      {"oidc.sub", Template::Placeholder::subject},
      {"oidc.email", Template::Placeholder::email},
      {"oidc.email.local", Template::Placeholder::email_local},
@@ -29,6 +30,7 @@ const Identity::Value& value_of(Template::Placeholder place, const Identity& ide
     case Template::Placeholder::email: return identity.email;
     case Template::Placeholder::email_local: return identity.email_local;
     case Template::Placeholder::account: return identity.account;
+    case Template::Placeholder::own_account: return identity.own_account;
     case Template::Placeholder::subject:
     case Template::Placeholder::person: break;
   }

@@ -2,6 +2,7 @@
 // reads the request, so nobody writes his own rights into it.
 //
 //   {person}            the requester's name in the policy, or ISSUER:SUBJECT
+//   {account}           that person's account on servers, which is usually their name
 //   {oidc.sub}          the token's subject
 //   {oidc.email}        its address, where the provider verified it
 //   {oidc.email.local}  what stands before the @, where the issuer speaks for the domain
@@ -21,7 +22,7 @@ namespace quorate::subject {
 
 class Template {
  public:
-  enum class Placeholder { person, subject, email, email_local, account };
+  enum class Placeholder { person, subject, email, email_local, account, own_account };
 
   // None where a brace opens none of these places.
   static std::optional<Template> parse(std::string_view text);

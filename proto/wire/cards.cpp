@@ -255,10 +255,11 @@ bool is_node_card(std::string_view text) { return has_card(node_armour, text); }
 Result<SignedNodeCard> parse_node_card(std::string_view text) {
   QUORATE_TRY(const std::string tidy, saved::tidied(saved::narrowed(text)));
   if (!is_node_card(text)) {
-    return fail(Code::malformed,
-                has_card(person_armour, text)
-                    ? "this is a person's card, which is for `quorate-node admit`"
-                    : "this is not a node's card; `quorate-node card DIR -o FILE` writes one");
+    return fail(
+        Code::malformed,
+        has_card(person_armour, text)
+            ? "this is a person's card, which is for `quorate admit` or `quorate-node admit`"
+            : "this is not a node's card; `quorate-node card DIR -o FILE` writes one");
   }
   QUORATE_TRY(const Bytes both,
               card_bytes(node_armour, text, node_card_body_limit + signature_size));
@@ -302,7 +303,7 @@ Status check(const PersonCard& card) {
 std::string format(const PersonCard& card) {
   QUORATE_INVARIANT(check(card).has_value());
   return "The Quorate card of the " + std::string(name(card.kind)) + " " + card.name +
-         ". It holds no secret.\nEach operator gives it to `quorate-node admit`.\n" +
+         ". It holds no secret.\nThe operators admit it.\n" +
          ssh::armour(person_armour, body_of(card), 64);
 }
 
@@ -326,7 +327,11 @@ Result<PersonCard> parse_person_card(std::string_view text) {
 }
 
 std::string check_code(const PersonCard& card) {
-  const std::string digits = to_hex(layout::hash("person-card", body_of(card)));
+  return check_code(layout::hash("person-card", body_of(card)));
+}
+
+std::string check_code(const layout::Hash& hash) {
+  const std::string digits = to_hex(hash);
   std::string code;
   for (std::size_t at = 0; at < 2 * code_bytes; at += 4)
     code += (at == 0 ? "" : "-") + digits.substr(at, 4);

@@ -59,6 +59,8 @@ Result<PersonCard> parse_person_card(std::string_view text);
 // "3f2a-91c0-77de-0b41-c5e8": 80 bits of a hash over all fields. It is not in the card's text, so
 // that nobody compares a code that came with the card.
 std::string check_code(const PersonCard& card);
+// The same form, of any hash.
+std::string check_code(const layout::Hash& hash);
 
 // A node's own word on who it is and where it is reached, signed by its identity under the label
 // "node-card". Others can pass it on, but can't change it.

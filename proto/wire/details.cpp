@@ -171,6 +171,11 @@ Result<details::Details> decode(const v1::Details& message) {
   QUORATE_TRY(out.successors,
               read_details(message.successors(), most_successors, &Successor::root, "successors"));
   QUORATE_TRY(out.other_people, read_texts(message.other_people(), "other people"));
+  if (!message.follows().empty()) {
+    QUORATE_TRY(out.follows, read_hash(message.follows(), "the followed root"));
+  }
+  QUORATE_TRY(out.operator_keys, read_text_set(message.operator_keys(), "operator's keys"));
+  QUORATE_TRY(out.offer, read_printable(message.offer(), "the offer"));
   return out;
 }
 
@@ -183,6 +188,9 @@ v1::Details message_of(const details::Details& told) {
   write_details(*out.mutable_logins(), told.logins, most_logins, &Login::issuer);
   write_details(*out.mutable_successors(), told.successors, most_successors, &Successor::root);
   for (const std::string& person : told.other_people) out.add_other_people(printable(person));
+  if (told.follows) out.set_follows(field(*told.follows));
+  write_text_set(*out.mutable_operator_keys(), told.operator_keys);
+  out.set_offer(printable(told.offer));
   return out;
 }
 

@@ -82,6 +82,10 @@ struct Details {
   std::vector<Successor> successors{};
   // Administrators and operators whom only node.toml names, for those who see the groups' members.
   std::vector<std::string> other_people{};
+  std::optional<ByteArray<32>> follows{};
+  std::vector<std::string>
+      operator_keys{};  // as fingerprints, for those who see the groups' members
+  std::string offer{};  // printable; client/changes/founding.h
 
   friend bool operator==(const Details&, const Details&) = default;
 };

@@ -67,6 +67,7 @@ FAMILIES = (
     Family("Notices about a root", "proto/status/notices.toml", "`quorate status` shows these with the root that they concern.",
            "As a notice",
            (Use("proto/status/root_life.cpp", rf"(?:Weight::\w+, |nodes\[\{{){EITHER},"),
+            Use("client/operations/doctor/following.cpp", rf"Weight::\w+, {CODE},"),
             Use("client/operations/doctor/examine.cpp", rf"(?:Weight::\w+|note_failure\([^,]+), {CODE},", "trial_{}"))),
     Family("Findings of quorate doctor", "client/status/checks.toml", "`quorate doctor` also reports faults and notices.",
            "From `quorate doctor`",

@@ -239,6 +239,24 @@ TEST_F(Following, AnInvitationIsClaimedOnceWithItsToken) {
   EXPECT_EQ(host().records(), records);
 }
 
+TEST_F(Following, ATokensClientReadsOnlyItsOpenNames) {
+  apply({invitation("web", stranger_, world_.now_s() + 3600)});
+  const auto asks = [&](const node::Ask& ask) {
+    return outcome(host().handle(stranger_.key.public_key(), ask, world_.now()).value());
+  };
+  const auto reads = [&](const std::string& name) {
+    return asks(encode(changes::Query{
+        .type = changes::Query::Type::heads, .root = signed_.root(), .names = {name}}));
+  };
+  EXPECT_EQ(reads("web"), "ok");
+  EXPECT_EQ(reads("olga"), "requester_not_allowed");
+  EXPECT_EQ(last_is_in_force(stranger_), "requester_not_allowed");
+  EXPECT_EQ(asks(node::InboxAsk{}), "requester_not_allowed");
+  EXPECT_TRUE(host().core().admission().clients.contains(stranger_.key.public_key()));
+  apply({dismissal("web")});
+  EXPECT_FALSE(host().core().admission().clients.contains(stranger_.key.public_key()));
+}
+
 TEST_F(Following, ARootsCertificateNeedsThisNodesOwnOperator) {
   x509::Terms terms;
   terms.subject = x509::subject_of({}, "Root");
@@ -250,6 +268,13 @@ TEST_F(Following, ARootsCertificateNeedsThisNodesOwnOperator) {
                                     "roles = [\"administrator\"]\n",
                                 host().policy(), world_.now()),
               IsOk());
+  // The operator has accepted these times with the ceremony, and no others.
+  EXPECT_EQ(
+      verdict(tls,
+              statement_of(tls, statement::Kind::x509_root, x509::RootCertificate{terms.validity}),
+              olga_),
+      "ok");
+  terms.validity.valid_before += x509::day_s;
   const Statement asked =
       statement_of(tls, statement::Kind::x509_root, x509::RootCertificate{terms.validity});
   EXPECT_EQ(verdict(tls, asked, olga_), "approval_missing");

@@ -151,7 +151,7 @@ TEST_F(Oidc, AnIssuerWithASlashMoreIsNamedBesideTheOneExpected) {
   expect_refused(refused, "token_issuer");
   const std::string both = "`" + issuer + "/`, and the issuers here are `" + issuer + "`";
   EXPECT_THAT(refused.complaints, HasSubstr(both));
-  EXPECT_THAT(refused.complaints, HasSubstr("change the [[issuer]] in policy.toml"));
+  EXPECT_THAT(refused.complaints, HasSubstr("change the [[issuer]] in the policy"));
   std::string logs;
   for (const char* name : nodes) logs += shell().read(node(name) / "log");
   EXPECT_THAT(logs, HasSubstr("refused an ID token, token_issuer: "));

@@ -1,6 +1,10 @@
 // A change has one form, and a node can merge whatever a root has signed.
 
+#include "client/changes/offers.h"
+#include "client/home/quorum_link.h"
+#include "crypto/base/base64url.h"
 #include "node/policy/merged_policy.h"
+#include "proto/policy/sections.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {
@@ -14,6 +18,15 @@ void change(ByteView input) {
     if (const auto query = changes::decode_query({"", Bytes(input.begin(), input.end()), type}))
       same(encode(*query).root, input);
   }
+
+  const std::string word = to_base64url(input);
+  if (const auto link = home::parse_link("qr1-" + word); !link)
+    refused(link.error(), {Code::usage});
+  const changes::Host host = changes::parse_host("alpha.example").value();
+  if (const auto offer = changes::parse_offer(word, {"corp", "corp.example", 2, {host}}, host);
+      !offer)
+    refused(offer.error(), {Code::usage});
+  QUORATE_INVARIANT(setup::format_difference(text_of(input), text_of(input)).empty());
 
   // An input that is no payload is taken for a policy's text.
   changes::Entries entries = {{changes::EntryType::policy,

@@ -19,6 +19,7 @@ import zlib
 
 from certificate_authority import make_old_ca
 from local_quorum import Quorum
+from ports import reserve_port
 
 PROGRAMS = sys.argv.pop(1)
 LEVELS = 100_000
@@ -39,6 +40,7 @@ IMPORT = f"quorate root import new {THREE} --keep-key"
 CA = f"{IMPORT} --purpose x509-ca --from ca/ca.key"
 ALPHA = "q/nodes/alpha"
 NEW_NODE = "new --name new --quorum dev --operator ops --listen 127.0.0.1:7201 --custody file"
+NEW_QUORUM = "corp --as olga --domain corp.example --dir sharing --custody file --yes --node a,b --hosts"
 FRONT = "--url https://127.0.0.1 --root web"
 # `init` only writes the names of these files down.
 TLS_FILES = f"rm -rf fresh; quorate-acme init fresh {FRONT} --roster q/client/roster.toml >/dev/null"
@@ -73,6 +75,14 @@ REFUSED = [
     option("quorate login --key"),
     option("quorate login --known-hosts"),
     option("quorate join --known-hosts", "--home joined --server web"),
+    option("quorate enroll --token-file", "--prefix server"),
+    option("quorate setup quorum --key", f"{NEW_QUORUM} a=127.0.0.1:$NOBODY,b=localhost:$NOBODY --home unfounded"),
+    Row("quorate setup acme CARD", "quorate setup acme bad --url https://acme.corp.example --home olga"),
+    Row("quorate admit CARD", "quorate admit bad --home olga", DER),
+    option("quorate admit --export", "--home olga", DER),
+    Row("quorate admit --key", "cp olga/operator.pub own.pub && quorate admit olga --group servers --yes --home olga --key own", (), "own"),
+    option("quorate policy edit --file", "--home olga", TOML[:3]),
+    Row("quorate-node operator CARD", "quorate-node operator stopped bad --yes", DER),
     option("quorate decline --key", "00000000"),
     Row("quorate roster add FILE", "quorate roster add bad", TOML + DER),
     Row("quorate krl install KRL", "quorate krl install bad installed", DER),
@@ -192,7 +202,7 @@ HASHED = [
 # Their help speaks of a file, which is only written, or of something else.
 NOT_READ = {"--beside", "--comment", "--custody", "--dir", "--follow", "--inline", "--metrics", "--namespace", "--output",
             "--page", "--purpose", "--record", "--save", "--seeds", "--sign", "--subkey", "--tls", "--years", "quorate-node init --card",
-            "quorate-sim describe FILE"}
+            "quorate-sim describe FILE", "quorate setup quorum --pin-file", "quorate setup node --pin-file"}
 
 Ended = collections.namedtuple("Ended", "exit said kib seconds line")
 runs = []
@@ -281,6 +291,8 @@ def setUpModule():
     q.environment["ARCHIVE_KEY"] = q.json("root show archive")["openpgp_fingerprint"]
     q.create_ca("web", "ed25519")
     make_old_ca(q, "ca", "ed25519")
+    unittest.addModuleCleanup(q.run, "kill -9 $(cat sharing/?/pid)", None)
+    q.run(f"HOME=$PWD quorate setup quorum {NEW_QUORUM} a=127.0.0.1:{reserve_port()},b=127.0.0.1:{reserve_port()} --home olga")
     write_bad_files()
     nobody = unittest.enterModuleContext(socket.socket())  # a port of ours where nothing listens
     nobody.bind(("127.0.0.1", 0))
@@ -352,6 +364,8 @@ def options_of(program):
 
 
 class Commands(unittest.TestCase):
+    maxDiff = None
+
     def is_sound(self, ended):
         self.assertNotRegex(ended.said, "Sanitizer|runtime error")
         self.assertLess(ended.kib, harmless_kib + MOST_KIB)

@@ -39,11 +39,7 @@ inline changes::Entry shared_policy(const std::string& text) {
 
 inline changes::Entry invitation(const std::string& name, const Person& token,
                                  std::uint64_t until_s) {
-  return {changes::EntryType::invitation,
-          name,
-          {{changes::Field::token_key, changes::key_attribute(ssh_key(token)).value},
-           {changes::Field::token_client, changes::client_attribute(token.key.public_key()).value},
-           {changes::Field::expires, std::to_string(until_s)}}};
+  return changes::invitation_entry(name, ssh_key(token), token.key.public_key(), until_s);
 }
 
 inline changes::Entry claim(const std::string& name, const Person& server) {

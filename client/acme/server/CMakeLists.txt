@@ -4,8 +4,8 @@ quorate_module(client/acme/server
   PUBLIC quorate::client_acme quorate::client_keys quorate::client_operations quorate::client_rpc quorate::client_status
          quorate::crypto_base quorate::platform_net quorate::proto_x509 Boost::headers
   PRIVATE quorate::client_ceremony quorate::client_home quorate::platform_cli quorate::platform_os quorate::platform_text
-          quorate::proto_acme quorate::proto_encoding quorate::proto_io quorate::proto_ssh quorate::proto_statement
-          quorate_version nlohmann_json::nlohmann_json sodium Threads::Threads spdlog::spdlog)
+          quorate::proto_acme quorate::proto_encoding quorate::proto_io quorate::proto_policy quorate::proto_ssh quorate::proto_statement
+          quorate::proto_wire quorate_version nlohmann_json::nlohmann_json sodium Threads::Threads spdlog::spdlog)
 
 quorate_program(quorate-acme COLD
   SOURCES main.cpp

@@ -23,18 +23,6 @@ constexpr driver::Milliseconds stamp_timeout = std::chrono::seconds(5);
 constexpr driver::Milliseconds validation_timeout =
     std::chrono::seconds(12);  // a node takes up to 10
 
-// What goes wrong is in the result.
-class Unobserved final : public operations::Observer {
- public:
-  void progress(std::string_view /*line*/) const override {}
-  void note(std::string_view /*line*/) const override {}
-  void warn(std::string_view /*line*/) const override {}
-  void explain(const operations::CommandError& /*error*/) const override {}
-  CommandResult<Done> confirm(const operations::Question& /*question*/) const override {
-    return operations::usage("`check` asks nobody");
-  }
-};
-
 struct CheckedNode {
   enum class Part { does_it, away, refuses };
   std::string name;
@@ -144,7 +132,7 @@ CheckedRoot judged(std::vector<CheckedNode> nodes, std::size_t threshold) {
 }
 
 CommandResult<CheckedRoot> check_root(const Path& home, acme::Terms terms) {
-  const Unobserved observer;
+  const operations::QuietObserver observer;  // what goes wrong is in the result
   QUORATE_TRY(operations::Client client, operations::Client::open({home, 5, {}, {}}, observer));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   auto answers = driver::describe(*quorum, stamp_timeout, driver::WaitPolicy::first_failure);

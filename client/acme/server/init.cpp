@@ -2,6 +2,7 @@
 
 #include "client/acme/server/commands.h"
 #include "client/home/home.h"
+#include "client/home/quorum_link.h"
 #include "client/home/roster.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
@@ -10,7 +11,9 @@
 #include "platform/text/strings.h"
 #include "proto/acme/origin.h"
 #include "proto/encoding/layout.h"
+#include "proto/policy/acme_policy.h"
 #include "proto/ssh/key_text.h"
+#include "proto/wire/cards.h"
 #include "proto/x509/name_constraints.h"
 
 namespace quorate::acme_program {
@@ -22,11 +25,6 @@ constexpr std::string_view example_validation =
     "[validation]\n"
     "resolvers = [\"10.0.0.53\"]  # this node's own DNS resolvers\n"
     "reach = [\"10.0.0.0/8\"]     # the networks in which it may fetch proofs\n";
-
-bool is_ip_address(const std::string& host) {
-  return host.find(':') != std::string::npos ||
-         host.find_first_not_of("0123456789.") == std::string::npos;
-}
 
 // The options, checked, and with their defaults.
 Result<InitOptions> completed(InitOptions options, const acme::Origin& origin) {
@@ -54,11 +52,6 @@ Result<InitOptions> completed(InitOptions options, const acme::Origin& origin) {
     return fail(Code::usage, "--metrics takes HOST:PORT, as in 127.0.0.1:9203");
   if (!options.identity.empty() && !x509::is_host(options.identity))
     return fail(Code::usage, "--identity takes a host name in lower case, as in ca.corp.example");
-  if (options.dns.empty()) {
-    const std::size_t dot = origin.host.find('.');
-    options.dns = {dot == std::string::npos ? origin.host : "**" + origin.host.substr(dot)};
-    if (is_ip_address(origin.host)) options.dns = {"**.internal"};
-  }
   return options;
 }
 
@@ -102,8 +95,8 @@ std::string config_text(const InitOptions& options, const acme::Origin& origin) 
   return text + "from = [{ root = " + root + ", profile = " + in_quotes(options.profile) + " }]\n";
 }
 
-// The line of its public half.
-Result<std::string> make_requester_key(const Path& home_folder, const std::string& comment) {
+// Returns its public half.
+Result<ssh::PublicKey> make_requester_key(const Path& home_folder, const std::string& comment) {
   const std::string key = (home_folder / "requester").string();
   if (!home::is_there(key)) {
     process::Spawning spawning;
@@ -116,48 +109,37 @@ Result<std::string> make_requester_key(const Path& home_folder, const std::strin
       return fail(Code::tool_failed, "ssh-keygen did not make " + key);
   }
   QUORATE_TRY(const std::string text, home::read_file(key + ".pub", ssh::key_text_limit));
-  QUORATE_TRY(const ssh::PublicKey made, ssh::read_key(text));
-  return made.line(comment);
+  return ssh::read_key(text);
 }
 
-std::string x509_profile(const std::string& name, const std::string& root) {
-  return "[[profile]]\nname = " + in_quotes(name) + "\nroot = " + in_quotes(root) +
-         "\nstatement = \"x509\"\n";
-}
-
-std::string front_policy(const InitOptions& options, const std::string& host,
+std::string front_policy(const InitOptions& options, const setup::AcmeSettings& acme,
                          const std::string& key) {
   if (options.tls != "own") return "";
   const std::string name = in_quotes(options.name);
-  const bool is_ipv6 = host.find(':') != std::string::npos;
-  const std::string allowed = is_ip_address(host)
-                                  ? "ip = [" + in_quotes(host + (is_ipv6 ? "/128" : "/32")) + "]"
-                                  : "dns = [" + in_quotes(host) + "]";
   return "[[person]]\nname = " + name + "\nkeys = [" + in_quotes(key) +
          "]\n\n[[group]]\nname = " + name + "\nmembers = [" + name + "]\n\n" +
-         x509_profile(options.name, options.root) + "requester = { groups = [" + name +
-         "] }\nx509 = { usages = [\"server\"], " + allowed +
-         ", max_validity = \"31d\" }\nlimits = { per_requester = \"50/1d\" }\n";
-}
-
-std::string orders_policy(const InitOptions& options) {
-  std::vector<std::string> patterns;
-  for (const std::string& pattern : options.dns) patterns.push_back(in_quotes(pattern));
-  return x509_profile(options.profile, options.root) + "x509 = { usages = [\"server\"], dns = [" +
-         joined(patterns) + "], max_validity = \"90d\" }\nacme = { accounts = \"any\"" +
-         (options.identity.empty() ? "" : ", identity = " + in_quotes(options.identity)) + " }\n";
+         setup::front_end_profile(acme);
 }
 
 Printed instructions(const InitOptions& options, const acme::Origin& origin,
-                     const std::string& identity, const std::string& key) {
+                     const card::PersonCard& own_card) {
+  const std::string identity = to_hex(own_card.identity.bytes());
+  const std::string key = own_card.keys.front().line(options.name);
   const std::string client = "[[client]]\nname = " + in_quotes(options.name) +
                              "\nidentity = " + in_quotes(identity) + "\nroles = [\"acme\"]\n";
-  const std::string front = front_policy(options, origin.host, key);
-  const std::string orders = orders_policy(options);
+  const setup::AcmeSettings acme{options.name,    origin.host, options.root,
+                                 options.profile, options.dns, options.identity};
+  const std::string front = front_policy(options, acme, key);
+  const std::string orders = setup::orders_profile(acme);
   const std::string timer = "--acme " + origin.url;
   const std::string folder = printable(options.folder.string());
   std::string text =
       "# Made " + folder + ". The directory will be " + origin.url + "/directory\n\n";
+  text += "# Send " + folder + "/card to an operator, and read them its check code, " +
+          card::check_code(own_card) + ".\n# They run `quorate setup acme CARD --url " +
+          origin.url +
+          "`, which says what follows.\n\n"
+          "# The rest is only for nodes that keep their people in local files.\n";
   text += "# 1. Add to node.toml at each node, with that node's own resolvers and networks:\n\n";
   text += client + "\n" + std::string(example_validation);
   text += "\n# 2. Add to policy.toml at each node, with the names that are yours:\n\n";
@@ -191,20 +173,28 @@ Result<Printed> init(const InitOptions& given) {
   const Path file = options.folder / front_end::config_file;
   if (home::is_there(file))
     return fail(Code::usage, file.string() + " exists: edit it, or name another folder");
-  QUORATE_TRY(const home::Roster roster, home::load_roster(options.roster));
+  home::QuorumLink quorum{};
+  if (home::is_link(options.roster.native())) {
+    QUORATE_TRY(quorum, home::parse_link(options.roster.native()));
+  } else {
+    QUORATE_TRY(quorum.roster, home::load_roster(options.roster));
+  }
   const std::string text = config_text(options, *origin);
   QUORATE_CHECK(front_end::parse_config(text, file.string()));
 
   const home::Home client(options.folder / "client");
-  QUORATE_CHECK(
-      home::write_file(client.roster(), home::format(roster), 0644, home::Existing::replace));
+  QUORATE_CHECK(home::write_file(client.roster(), home::format(quorum.roster), 0644,
+                                 home::Existing::replace));
   SystemEntropy entropy;
   QUORATE_TRY(const ed25519::SigningKey identity,
               home::load_or_create_identity(client.identity(), entropy));
-  QUORATE_TRY(const std::string key, make_requester_key(client.folder(), options.name));
+  QUORATE_TRY(const ssh::PublicKey key, make_requester_key(client.folder(), options.name));
+  const card::PersonCard own_card{options.name, identity.public_key(), {key}, card::Kind::server};
+  QUORATE_CHECK(home::write_file(options.folder / "card", card::format(own_card), 0644,
+                                 home::Existing::replace));
   // Last, so that `init` can be run again after a failure.
   QUORATE_CHECK(home::write_file(file, text, 0644, home::Existing::refuse));
-  return instructions(options, *origin, to_hex(identity.public_key().bytes()), key);
+  return instructions(options, *origin, own_card);
 }
 
 }  // namespace quorate::acme_program

@@ -60,7 +60,7 @@ void add_init(CLI::App& app, commands::InitOptions& options) {
     return command.add_option(flag, value, what)->type_name(type);
   };
   add("--url", options.url, "URL", "The address that clients use, without a path")->required();
-  add("--roster", options.roster, "FILE", "The quorum's roster.toml")->required();
+  add("--roster", options.roster, "FILE", "The quorum's link, or its roster.toml")->required();
   add("--root", options.root, "NAME", "The X.509 root that signs")->required();
   add("--listen", options.listen, "HOST:PORT",
       "Where it listens; default: [::] and the URL's port");

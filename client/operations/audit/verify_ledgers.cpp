@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "client/audit/change_check.h"
 #include "client/audit/ledger_copy.h"
 #include "client/audit/pull.h"
 #include "client/home/seen_ledgers.h"
@@ -74,6 +75,8 @@ class Verifying {
     QUORATE_TRY(const std::vector<audit::Replica> replicas, open_with_former(client_));
     QUORATE_TRY(const std::vector<ceremony::EpochRecord> roots, known_epochs(client_));
     QUORATE_CHECK(check_pulled(replicas));
+    QUORATE_TRY(audit::SeenChanges seen, audit::read_seen_changes(client_.home().audit()));
+    changes_ = audit::ChangeCheck(std::move(seen));
     for (const audit::Replica& replica : replicas) {
       if (!replica.is_pulled()) {
         // A machine that burnt can't be pulled any more.
@@ -91,6 +94,14 @@ class Verifying {
       if (client_.roster().find(witness.node.identity) == nullptr)
         retired.insert(witness.node.identity);
     }
+    // A change has two signers or more, so one ledger may be out of date.
+    std::multiset<std::uint64_t> pulled_s;
+    for (const home::RosterNode& node : client_.roster().nodes) {
+      const auto found = std::ranges::find(
+          witnesses_, node.identity, [](const audit::Witness& one) { return one.node.identity; });
+      if (!node.is_retired) pulled_s.insert(found == witnesses_.end() ? 0 : found->pulled_at_s);
+    }
+    add(changes_.findings(pulled_s.size() < 2 ? 0 : *std::next(pulled_s.begin())));
     std::optional<revocation::Entries> revoked;
     const auto is_usable = [&](const audit::Approved& approved, const Bytes* statement) {
       if (!revoked) revoked = revoked_in(home::TrustFolder(client_.home().trust()));
@@ -160,7 +171,12 @@ class Verifying {
 
   CommandResult<Done> verify(const audit::Replica& replica) {
     const std::uint32_t number = ledgers_++;
-    audit::LedgerCheck check(owner_of(replica, client_.roster()), decisions_.of_ledger(number));
+    const auto take = [&, tell = decisions_.of_ledger(number)](const record::Hash& request_id,
+                                                               const audit::Approved* approved) {
+      if (approved != nullptr) changes_.take(replica.node(), *approved);
+      tell(request_id, approved);
+    };
+    audit::LedgerCheck check(owner_of(replica, client_.roster()), take);
     VerifiedLedger verified{replica.node(), replica.mark().pulled_at_s, {}, {}};
     if (client_.roster().find(check.node().identity) != nullptr)
       QUORATE_CHECK(expect_what_others_saw(replica, check, verified));
@@ -276,6 +292,7 @@ class Verifying {
   const Client& client_;
   Verification out_;
   audit::Decisions decisions_;
+  audit::ChangeCheck changes_;
   std::uint32_t ledgers_ = 0;
   std::vector<audit::Witness> witnesses_;
   std::vector<audit::Finding> of_single_ledgers_;  // a few of each kind

@@ -11,6 +11,7 @@
 #include "platform/os/clock.h"
 #include "platform/text/display.h"
 #include "platform/text/strings.h"
+#include "proto/statement/change.h"
 
 namespace quorate::operations {
 namespace {
@@ -67,10 +68,12 @@ std::vector<std::string> roots_in_use(std::vector<ceremony::EpochRecord> roots,
 
 CommandError no_root_for(const std::string& purpose,
                          const std::vector<driver::NodeDescription>& answers) {
-  CommandError out = usage("the nodes have no root of the purpose " + purpose,
-                           "`quorate root list` shows all roots; an administrator makes the usual "
-                           "ones with `quorate setup roots`")
-                         .value();
+  CommandError out =
+      usage(
+          "the nodes have no root of the purpose " + purpose,
+          "`quorate root list` shows all roots; an operator adds one with `quorate setup tls` or "
+          "`quorate root create`, and with local files `quorate setup roots` makes the usual ones")
+          .value();
   for (const driver::NodeDescription& answer : answers) {
     if (const auto why = why_roots_are_hidden(answer)) out.nodes.push_back(*why);
   }
@@ -92,7 +95,8 @@ CommandResult<Client> Client::open(const ClientOptions& options, const Observer&
              [told = &observer](const driver::Unknown& unknown) { told->unknown_at(unknown); }});
   if (!keeper) {
     return command_error(std::move(keeper).error(),
-                         "`quorate join NAME --roster FILE` makes a home; QUORATE_HOME or --home "
+                         "`quorate join NAME --to LINK` or `quorate join NAME --roster FILE` makes "
+                         "a home; QUORATE_HOME or --home "
                          "names the folder with roster.toml; `quorate dev up` starts a test quorum "
                          "and makes such a folder");
   }
@@ -130,7 +134,11 @@ CommandResult<driver::NodeConnections*> Client::quorum() {
     QUORATE_TRY(const ed25519::SigningKey identity,
                 home::load_or_create_identity(home_.identity(), entropy));
     QUORATE_TRY(std::vector<home::RosterNode> asked, chosen_nodes(roster(), options_.nodes));
-    QUORATE_TRY(quorum_, driver::NodeConnections::make(identity, std::move(asked)));
+    QUORATE_TRY(quorum_, driver::NodeConnections::make(
+                             options_.identity ? *options_.identity : identity, std::move(asked)));
+    for (const auto& link : quorum_->links()) {
+      if (options_.is_brief) link->be_brief();
+    }
     quorum_->keep_roster(keeper_);
   }
   return quorum_.get();
@@ -165,6 +173,7 @@ CommandResult<Done> Client::update_roots(
       *nodes, {known_roots(), roster(), options_.timeout(), driver::NewRoots::pin, is_wanted},
       std::move(answers));
   answers = std::move(updated.answers);
+  note_details(answers);
   for (const auto& [its_name, one] : updated.roots) {
     if (one.problem) return command_error(*one.problem);
     if (one.is_imported) imported_.insert(its_name);
@@ -275,6 +284,38 @@ CommandResult<std::string> Client::default_root(std::string_view purpose) {
   return usage("several roots could sign this: " + joined(names),
                "name one with --root" +
                    (key.empty() ? "" : ", or for good with `quorate defaults " + key + "=NAME`"));
+}
+
+void Client::note_details(const std::vector<driver::NodeDescription>& answers) {
+  for (const auto& [node, description] : answers) {
+    if (!description || !description->details) continue;
+    for (details::GroupDigest& group : (details_[node.identity] = *description->details).groups)
+      group.members = {};
+  }
+}
+
+bool Client::is_followed(const ceremony::EpochRecord& root) const {
+  const auto follows = [&](const auto& node) {
+    return root.members.find(node.first) != nullptr && node.second.follows == root.root_id();
+  };
+  return std::ranges::count_if(details_, follows) >= root.members.threshold;
+}
+
+std::optional<ceremony::EpochRecord> Client::followed_root() const {
+  if (std::ranges::none_of(details_,
+                           [](const auto& node) { return node.second.follows.has_value(); }))
+    return std::nullopt;
+  for (const ceremony::EpochRecord& root : roots().value_or(std::vector<ceremony::EpochRecord>())) {
+    if (is_followed(root)) return root;
+  }
+  return std::nullopt;
+}
+
+bool Client::is_operator() const {
+  const auto lists_caller = [](const auto& node) {
+    return std::ranges::count(node.second.caller.groups, changes::operators_group) > 0;
+  };
+  return std::ranges::any_of(details_, lists_caller) && followed_root();
 }
 
 }  // namespace quorate::operations

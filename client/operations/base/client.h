@@ -55,6 +55,19 @@ class Observer {
   virtual CommandResult<Done> confirm(const Question& question) const = 0;
 };
 
+// For steps whose messages would only confuse. It confirms what was agreed to in advance, and no more.
+class QuietObserver final : public Observer {
+ public:
+  void progress(std::string_view /*line*/) const override {}
+  void note(std::string_view /*line*/) const override {}
+  void warn(std::string_view /*line*/) const override {}
+  void explain(const CommandError& /*error*/) const override {}
+  CommandResult<Done> confirm(const Question& question) const override {
+    if (question.is_answered) return Done{};
+    return usage("nobody can be asked to " + question.act + " this");
+  }
+};
+
 using Path = std::filesystem::path;
 
 struct ClientOptions {
@@ -64,6 +77,8 @@ struct ClientOptions {
   std::optional<Path> record;      // a new file for the coordinator's events
   // Whether the caller shows the nodes' signed approvals to anybody. If not, their receipts will do.
   bool hands_verdicts_on = true;
+  bool is_brief = false;                                     // see Link::be_brief()
+  std::shared_ptr<const ed25519::SigningKey> identity = {};  // in the place of the home's
 
   std::chrono::milliseconds timeout() const {
     return std::chrono::milliseconds(static_cast<std::int64_t>(timeout_s * 1000));
@@ -135,6 +150,15 @@ class Client {
   CommandResult<std::vector<ceremony::EpochRecord>> roots() const;
   bool is_imported(const std::string& name) const;
 
+  // What each node said of its files when roots were last learned from it, without the groups' members.
+  const std::map<ed25519::Point, details::Details>& node_details() const { return details_; }
+  void note_details(const std::vector<driver::NodeDescription>& answers);
+  // By those: whether a threshold of its members follow the root, and the pinned root that they do.
+  bool is_followed(const ceremony::EpochRecord& root) const;
+  std::optional<ceremony::EpochRecord> followed_root() const;
+  // Whether there is such a root, and a node has this client's person in the group `operators`.
+  bool is_operator() const;
+
  private:
   Client(home::Home home, home::Defaults defaults, std::shared_ptr<driver::RosterKeeper> keeper,
          ClientOptions options, const Observer& observer);
@@ -149,6 +173,7 @@ class Client {
   const Observer* observer_;
   std::shared_ptr<driver::NodeConnections> quorum_;  // unique_ptr would need the whole type here
   std::set<std::string> imported_;
+  std::map<ed25519::Point, details::Details> details_;
 };
 
 // `bravo`, or the beginning of the key of a member that the roster does not have.

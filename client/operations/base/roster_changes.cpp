@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/home/quorum_link.h"
 #include "client/home/roster_updates.h"
 #include "client/rpc/node_connections.h"
 #include "client/rpc/roster_keeper.h"
@@ -220,6 +221,11 @@ CommandResult<Done> check_one_change(const RosterEdit& edit, const RosterAdditio
 }  // namespace
 
 CommandResult<NodeEntries> read_node_entries(const Path& file) {
+  if (home::is_link(file.native())) {
+    QUORATE_TRY(home::QuorumLink link, home::parse_link(file.native()));
+    return NodeEntries{
+        "the link", std::move(link.roster.quorum), std::move(link.roster.nodes), {}, true};
+  }
   const std::string shown = file == "-" ? "standard input" : utf8::printable(file.string());
   const Result<std::string> text = home::read_file(file, home::roster_limit);
   if (!text) return usage(text.error().message, "name a roster, or a node's card");

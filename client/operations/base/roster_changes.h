@@ -26,7 +26,7 @@ struct NodeEntries {
 };
 
 // Takes a node's card, a roster, or text with [[node]] entries such as `quorate-node init` prints.
-// "-" is standard input.
+// "-" is standard input, and a quorum's link stands for its roster.
 CommandResult<NodeEntries> read_node_entries(const Path& file);
 
 enum class Clash {

@@ -9,6 +9,7 @@
 
 #include "client/operations/base/validity.h"
 #include "client/operations/certificates/usual_names.h"
+#include "client/operations/join/join.h"
 #include "crypto/base/printable.h"
 #include "platform/text/display.h"
 #include "platform/text/strings.h"
@@ -68,9 +69,14 @@ CommandResult<Path> usual_subject(Client& client, const SshCertificateParams& pa
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(params.request.root));
   if (!is_for_host(params, record)) {
     QUORATE_TRY(Path key, client.home().requester_key(params.request.credentials.key));
+    // An operator's key must stay out of agents that are forwarded, so it does not log in.
+    if (key == client.defaults().admin_key && home::is_there(client.home().domain())) {
+      QUORATE_TRY(key, usual_ssh_key());
+    }
     if (key.extension() != ".pub") key += ".pub";
     if (home::is_there(key)) return key;
-    return usage("there is no " + display(key), "name the public key to certify");
+    return usage("there is no " + display(key),
+                 "name the public key to certify, or make one with `ssh-keygen -t ed25519`");
   }
   const Path key = "/etc/ssh/ssh_host_ed25519_key.pub";
   if (!home::is_there(key))

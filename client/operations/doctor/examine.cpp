@@ -104,6 +104,7 @@ void look_at_key(const home::Home& home, const home::Defaults& defaults, doctor:
 void look_at_defaults(const home::Home& home, const home::Defaults& defaults,
                       doctor::Facts& facts) {
   facts.name = utf8::printable(defaults.name);
+  facts.has_link = home::is_there(home.domain());
   for (const home::DefaultKey& one : home::default_keys()) {
     const std::string root = one.key.ends_with("_root") ? value_of(defaults, one.key) : "";
     if (!root.empty()) facts.default_roots.push_back({std::string(one.key), utf8::printable(root)});
@@ -501,6 +502,8 @@ doctor::Facts examine(const ClientOptions& options, const Observer& observer) {
 CommandResult<Done> add_trials(Client& client, const std::vector<driver::NodeDescription>& answers,
                                status::StatusReport& report) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
+  client.note_details(answers);
+  check_following(client, report);
   Trials(client, *quorum, answers, report).run();
   return Done{};
 }

@@ -21,4 +21,7 @@ doctor::Facts examine(const ClientOptions& options, const Observer& observer);
 CommandResult<Done> add_trials(Client& client, const std::vector<driver::NodeDescription>& answers,
                                status::StatusReport& report);
 
+// Adds what is wrong with the root that the nodes follow, if they follow one.
+void check_following(const Client& client, status::StatusReport& report);
+
 }  // namespace quorate::operations

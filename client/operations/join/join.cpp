@@ -129,6 +129,8 @@ CommandResult<Joined> join(const JoinParams& params, const Observer& observer) {
 
   QUORATE_TRY(MadeHome made, make_home(params.home));
   const bool may_ask = params.may_ask_passphrase && kind == card::Kind::person;
+  if (may_ask && !home::is_there(key) && !home::is_there(key.string() + ".pub"))
+    observer.note("Choose a passphrase for your new SSH key.");
   QUORATE_TRY(const bool is_key_new, make_missing_key(key, who, may_ask));
   if (is_key_new)
     observer.note("made a new SSH key" + std::string(may_ask ? "" : " without a passphrase") +

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "client/home/files.h"
+#include "client/home/quorum_link.h"
 #include "client/operations/join/join.h"
 #include "crypto/base/printable.h"
 #include "platform/os/desktop.h"
@@ -36,6 +37,13 @@ std::optional<std::string> authority_in(std::string_view line) {
 
 CommandResult<std::vector<std::string>> read_host_authorities(const std::optional<Path>& file) {
   if (!file) return std::vector<std::string>{};
+  if (home::is_link(file->native())) {
+    QUORATE_TRY(const home::QuorumLink link, home::parse_link(file->native()));
+    std::vector<std::string> lines;
+    for (const ssh::PublicKey& key : link.host_authorities)
+      lines.push_back("@cert-authority *." + link.domain + " " + key.line(""));
+    return lines;
+  }
   QUORATE_TRY(const std::string content, home::read_file(*file, ssh::key_text_limit));
   const std::string text = saved::tidied(saved::narrowed(content)).value_or("");
   const std::string advice = "use the known_hosts from your administrator's public folder";

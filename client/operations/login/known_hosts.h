@@ -12,7 +12,8 @@
 namespace quorate::operations {
 
 // The `@cert-authority` lines of a file that `quorate setup roots` or `quorate root trust` wrote. Fails
-// with `usage` if it has none, or anything else but comments. Empty without a file.
+// with `usage` if it has none, or anything else but comments. Empty without a file. A quorum's link
+// may stand in the place of its name.
 CommandResult<std::vector<std::string>> read_host_authorities(const std::optional<Path>& file);
 
 struct KnownHostsChange {

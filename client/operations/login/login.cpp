@@ -29,10 +29,10 @@ struct AgreedLogin {
 
 // Why nobody offers a login, node by node.
 CommandError no_login(const Error& error, const std::vector<driver::NodeDescription>& answers) {
-  CommandError out{
-      Exit::refused, "no_login", error.message,
-      "each operator turns logins on with `quorate-node allow-login`; until then, send "
-      "them the card that `quorate join NAME` prints"};
+  CommandError out{Exit::refused, "no_login", error.message,
+                   "the operators turn logins on with `quorate setup logins`, or in local files "
+                   "with `quorate-node allow-login`; until then, send "
+                   "them the card that `quorate join NAME` prints"};
   bool is_anybody_there = false;
   for (const driver::NodeDescription& answer : answers) {
     const auto& said = answer.description;

@@ -16,14 +16,6 @@
 namespace quorate::operations {
 namespace {
 
-bool is_requester(const request::Request& request, const ssh::PublicKey& key) {
-  return std::ranges::any_of(request.evidence, [&](const request::Evidence& evidence) {
-    if (evidence.type != request::requester) return false;
-    const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(evidence.data);
-    return sshsig && sshsig->key == key;
-  });
-}
-
 CommandResult<Done> refuse_own(const request::Request& request, const ssh::PublicKey& key) {
   if (!is_requester(request, key)) return Done{};
   return command_error(Error{Code::approval_by_requester,
@@ -76,7 +68,9 @@ CommandResult<SignedApproval> read_and_approve(const home::Home& home, const Obs
   if (known) QUORATE_CHECK(refuse_own(loaded.request, *known));
   QUORATE_TRY(request::Approval approval, draft(loaded, params.expires, now));
   const std::string screen =
-      screen_of(loaded, names, approval, known ? "the key " + known->fingerprint() : key.string());
+      !params.screen.empty() ? params.screen
+                             : screen_of(loaded, names, approval,
+                                         known ? "the key " + known->fingerprint() : key.string());
   // The approval includes the hash of this screen: the approver signs what they saw.
   QUORATE_CHECK(observer.confirm({screen, "approve", params.is_confirmed, params.file == "-"}));
 
@@ -90,11 +84,10 @@ CommandResult<SignedApproval> read_and_approve(const home::Home& home, const Obs
   return SignedApproval{approval, {request::approval, std::move(data)}, sshsig.key.fingerprint()};
 }
 
-CommandResult<WaitingRequest> find_unsigned(Client& client, const std::string& digits) {
-  QUORATE_TRY(WaitingRequest waiting, find_waiting(client, digits));
-  if (waiting.summary.state != inbox::State::signed_) return waiting;
-  return rejection("already_signed",
-                   "the request " + inbox::short_id(waiting.summary.id) + " is signed already",
+CommandResult<Done> check_unsigned(const WaitingRequest& waiting) {
+  if (waiting.summary.state != inbox::State::signed_) return Done{};
+  const std::string digits = inbox::short_id(waiting.summary.id);
+  return rejection("already_signed", "the request " + digits + " is signed already",
                    "`quorate request show " + digits + "` says who approved it");
 }
 
@@ -106,6 +99,7 @@ struct Listing {
   Inboxes inboxes;
   std::vector<NodeOutcome> failures;
   std::vector<std::pair<ceremony::EpochRecord, inbox::Summary>> requests;  // the oldest first
+  std::size_t doubtful = 0;  // of those that were wanted
 };
 
 Unexpected<CommandError> no_listing(const InboxAnswers& answers) {
@@ -173,6 +167,19 @@ std::optional<WaitingRequest> fetch_waiting(const Inboxes& inboxes,
       inboxes, root, {*std::move(request), *std::move(asked)}, inbox::summarize(held, threshold)};
 }
 
+std::vector<WaitingRequest> fetch_listed(Listing& listing, const IsWanted& is_wanted) {
+  std::vector<WaitingRequest> found;
+  for (const auto& [root, summary] : listing.requests) {
+    if (!is_wanted(root, summary)) continue;
+    if (summary.nodes.size() < root.members.threshold &&
+        ++listing.doubtful > most_doubtful_requests)
+      continue;
+    if (auto one = fetch_waiting(listing.inboxes, root, summary.id, listing.failures))
+      found.push_back(*std::move(one));
+  }
+  return found;
+}
+
 CommandResult<Delivered> check_delivered(
     const WaitingRequest& waiting, const InboxAnswers& answers, const std::string& what,
     const std::function<bool(const inbox::PendingRequest&)>& shows_it) {
@@ -229,11 +236,9 @@ CommandResult<Approved> approve_request(const ClientOptions& options, const Obse
   return Approved{std::move(saved), made.approval, made.fingerprint};
 }
 
-CommandResult<ApprovedAtNodes> approve_waiting(Client& client, const std::string& digits,
+CommandResult<ApprovedAtNodes> approve_waiting(Client& client, const WaitingRequest& waiting,
                                                const ApprovalParams& params) {
-  if (params.output)
-    return usage("-o is for a request in a file; this approval goes to the nodes", "leave -o out");
-  QUORATE_TRY(const WaitingRequest waiting, find_unsigned(client, digits));
+  QUORATE_CHECK(check_unsigned(waiting));
   QUORATE_TRY(const SignedApproval made,
               read_and_approve(client.home(), client.observer(), waiting.loaded,
                                names_of(waiting.summary), params));
@@ -258,7 +263,8 @@ CommandResult<DeclinedAtNodes> decline_waiting(Client& client, const DeclinePara
   if (params.reason.size() > inbox::longest_reason)
     return usage("--reason has more than " + std::to_string(inbox::longest_reason) + " bytes");
   QUORATE_TRY(const Path key, client.home().approver_key(params.key));
-  QUORATE_TRY(const WaitingRequest waiting, find_unsigned(client, *digits));
+  QUORATE_TRY(const WaitingRequest waiting, find_waiting(client, *digits));
+  QUORATE_CHECK(check_unsigned(waiting));
   QUORATE_TRY(const ssh::Sshsig sshsig,
               ssh_keygen::sign({std::string(inbox::decline_namespace), key,
                                 inbox::decline_message(waiting.summary.id, params.reason)}));
@@ -287,15 +293,10 @@ CommandResult<std::vector<inbox::Summary>> list_waiting(Client& client) {
 
 CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& digits) {
   QUORATE_TRY(Listing listing, take_listing(client));
-  std::vector<WaitingRequest> found;
-  std::size_t doubtful = 0;
-  for (const auto& [root, summary] : listing.requests) {
-    if (!to_hex(summary.id).starts_with(digits)) continue;
-    if (summary.nodes.size() < root.members.threshold && ++doubtful > most_doubtful_requests)
-      continue;
-    if (auto one = fetch_waiting(listing.inboxes, root, summary.id, listing.failures))
-      found.push_back(*std::move(one));
-  }
+  std::vector<WaitingRequest> found =
+      fetch_listed(listing, [&](const auto& /*root*/, const inbox::Summary& summary) {
+        return to_hex(summary.id).starts_with(digits);
+      });
   if (found.size() == 1) return std::move(found.front());
   if (!found.empty()) {
     std::vector<std::string> ids;
@@ -306,7 +307,8 @@ CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& di
   }
   return Unexpected(CommandError{
       Exit::refused, "unknown_request",
-      (doubtful == 0 ? "the nodes show you no request " : "too few nodes hold the request ") +
+      (listing.doubtful == 0 ? "the nodes show you no request "
+                             : "too few nodes hold the request ") +
           digits,
       "`quorate request list` shows what waits for you; if the nodes have dropped it, its "
       "requester brings it back with `quorate request sign " +
@@ -324,6 +326,28 @@ Fields names_of(const inbox::Summary& summary) {
                         reason.empty() ? person : joined(std::array{person, reason}, ": "));
   if (!summary.may_approve.empty()) fields.emplace_back("may approve", joined(summary.may_approve));
   return fields;
+}
+
+bool is_requester(const request::Request& request, const ssh::PublicKey& key) {
+  return std::ranges::any_of(request.evidence, [&](const request::Evidence& evidence) {
+    if (evidence.type != request::requester) return false;
+    const Result<ssh::Sshsig> sshsig = ssh::Sshsig::parse_blob(evidence.data);
+    return sshsig && sshsig->key == key;
+  });
+}
+
+CommandResult<Done> add_approval(const Client& client, const ApprovalParams& params,
+                                 LoadedRequest& loaded) {
+  QUORATE_TRY(const SignedApproval made,
+              read_and_approve(client.home(), client.observer(), loaded, {}, params));
+  QUORATE_CHECK(request::add(loaded.request, made.evidence));
+  return Done{};
+}
+
+CommandResult<std::vector<WaitingRequest>> fetch_all_waiting(Client& client,
+                                                             const IsWanted& is_wanted) {
+  QUORATE_TRY(Listing listing, take_listing(client));
+  return fetch_listed(listing, is_wanted);
 }
 
 }  // namespace quorate::operations

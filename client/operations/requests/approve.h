@@ -28,6 +28,11 @@ struct WaitingRequest {
 // Fails with `unknown_request`, and with `usage` if the digits fit several.
 CommandResult<WaitingRequest> find_waiting(Client& client, const std::string& digits);
 
+// The same for all that are wanted, the oldest first.
+using IsWanted = std::function<bool(const ceremony::EpochRecord& root, const inbox::Summary&)>;
+CommandResult<std::vector<WaitingRequest>> fetch_all_waiting(Client& client,
+                                                             const IsWanted& is_wanted);
+
 // Who asks, and who has answered or may: by name, as a threshold of members say. Printable ASCII.
 Fields names_of(const inbox::Summary& summary);
 
@@ -44,6 +49,7 @@ struct ApprovalParams {
   std::optional<Path> output = {};  // else the request's own file
   std::string expires = "12h";
   bool is_confirmed = false;
+  std::string screen = {};  // what the approver reads, in the place of the request's fields
 };
 
 struct Approved {
@@ -62,10 +68,14 @@ struct ApprovedAtNodes {
   std::string fingerprint;
 };
 
-// The same for the request whose id begins with `digits`, in the place of `params.file`. What is
+// The same for a request at the nodes, in the place of `params.file`. What is
 // signed is shown from the request's own bytes; the nodes add only people's names.
-CommandResult<ApprovedAtNodes> approve_waiting(Client& client, const std::string& digits,
+CommandResult<ApprovedAtNodes> approve_waiting(Client& client, const WaitingRequest& waiting,
                                                const ApprovalParams& params);
+// Only adds it to the request.
+CommandResult<Done> add_approval(const Client& client, const ApprovalParams& params,
+                                 LoadedRequest& loaded);
+bool is_requester(const request::Request& request, const ssh::PublicKey& key);
 
 struct DeclineParams {
   std::string id;  // as typed

@@ -116,7 +116,8 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   if (kind == Kind::access)
     return usage("this request is for an attestation: use `quorate attest`");
   if (kind == Kind::change)
-    return usage("this request is for a change, which has no file to write");
+    return usage("this request is for a change, which has no file to write",
+                 "`quorate approve ID` finishes it");
   const std::optional<Path>& output = params.written.output;
   const Path target = output.value_or(target_of(params.file, statement));
   const bool is_own_certificate =

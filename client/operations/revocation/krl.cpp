@@ -2,10 +2,15 @@
 
 #include <algorithm>
 
+#include <algorithm>
+#include "client/changes/change_screen.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/dev/process.h"
 #include "client/operations/revocation/revocation_root.h"
+#include "client/operations/roots/survey.h"
+#include "client/operations/signing/crl_and_krl_files.h"
 #include "client/operations/trust/follow_trust.h"
+#include "client/operations/trust/propose_bundle.h"
 #include "platform/text/display.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/sshsig.h"
@@ -134,6 +139,23 @@ CommandResult<Done> check_follows(const ssh::KrlHeader& next, const ssh::PublicK
       "fetch the newest KRL; the server that gave you this one is behind, or is lying");
 }
 
+CommandResult<ssh::KrlHeader> put_in_place(const ReadKrl& krl, const ssh::PublicKey& signer,
+                                           const std::string& max_age, const Path& target) {
+  QUORATE_CHECK(check_age(krl.header, max_age));
+  QUORATE_CHECK(check_follows(krl.header, signer, target));
+  // sshd reads the file at every login, so a copy is tested first, and the file is replaced at once.
+  const Path candidate = target.string() + ".candidate";
+  QUORATE_CHECK(home::write_file(candidate, krl.text, 0644, home::Existing::replace));
+  const CommandResult<std::string> judged = judged_by_openssh(candidate);
+  std::error_code ignored;
+  std::filesystem::remove(candidate, ignored);
+  if (!judged) return Unexpected(judged.error());
+  QUORATE_CHECK(home::write_file(target, krl.text, 0644, home::Existing::replace));
+  QUORATE_CHECK(
+      home::write_file(signer_file(target), signer.fingerprint(), 0644, home::Existing::replace));
+  return krl.header;
+}
+
 }  // namespace
 
 std::string format_krl_header(const ssh::KrlHeader& header) {
@@ -179,19 +201,38 @@ CommandResult<ssh::KrlHeader> install_krl(const ClientOptions& options,
   QUORATE_TRY(const ssh::PublicKey signer, krl_signer(options, params));
   QUORATE_TRY(const ReadKrl krl, read_krl(params.krl.file));
   QUORATE_CHECK(check_signature(params.krl.file, krl, signer));
-  QUORATE_CHECK(check_age(krl.header, params.krl.max_age));
-  QUORATE_CHECK(check_follows(krl.header, signer, params.target));
-  // sshd reads the file at every login, so a copy is tested first, and the file is replaced at once.
-  const Path candidate = params.target.string() + ".candidate";
-  QUORATE_CHECK(home::write_file(candidate, krl.text, 0644, home::Existing::replace));
-  const CommandResult<std::string> judged = judged_by_openssh(candidate);
-  std::error_code ignored;
-  std::filesystem::remove(candidate, ignored);
-  if (!judged) return Unexpected(judged.error());
-  QUORATE_CHECK(home::write_file(params.target, krl.text, 0644, home::Existing::replace));
-  QUORATE_CHECK(home::write_file(signer_file(params.target), signer.fingerprint(), 0644,
-                                 home::Existing::replace));
-  return krl.header;
+  return put_in_place(krl, signer, params.krl.max_age, params.target);
+}
+
+CommandResult<ssh::KrlHeader> fetch_krl(Client& client, const Path& target) {
+  QUORATE_CHECK(list_roots(client));
+  QUORATE_CHECK(follow_own_bundles(client));  // it names the list, and has the keys of RSA roots
+  QUORATE_TRY(const ListRoot root, fetch_lists(client, ""));
+  QUORATE_TRY(const auto list, home::read_list(root.held->list_of(root.record.root_id())));
+  const CommandResult<Done> is_newest =
+      check_enough_answered(client, *root.lists, root.record.root_id());
+  if (!list)
+    return is_newest
+               ? usage("there is no revocation list yet", "an operator's timer makes the first one")
+               : Unexpected(is_newest.error());
+  const statement::Krl body{root.held->lists()->number(), statement::list_document(list->payload)};
+  QUORATE_TRY(const statement::Statement of_list,
+              new_statement(root.record, {statement::Kind::krl, "", usual_life_s, body}));
+  QUORATE_TRY(const Bytes krl, build_krl(client.home(), of_list));
+  QUORATE_TRY(ssh::KrlHeader header, ssh::read_krl_header(krl));
+  QUORATE_CHECK(put_in_place({std::string(text_of(krl)), header}, root.record.public_key(),
+                             KrlFile().max_age, target));
+  QUORATE_CHECK(is_newest);
+  QUORATE_TRY(const statement::RevocationContents installed,
+              statement::parse_revocation(list->payload));
+  for (const revocation::SignedList* rival : root.lists->lists().newest(root.record.root_id())) {
+    if (std::ranges::any_of(changes::added_entries(rival->contents, installed.entries),
+                            [](const auto& entry) { return entry.until > now_s(); }))
+      return rejection(
+          "stale", "two revocation lists have one number, and this KRL lacks entries of the other",
+          "the operators' timers merge them within minutes; then run the command again");
+  }
+  return header;
 }
 
 }  // namespace quorate::operations

@@ -45,6 +45,10 @@ struct InstallKrlParams {
 CommandResult<ssh::KrlHeader> install_krl(const ClientOptions& options,
                                           const InstallKrlParams& params);
 
+// The same for a KRL that it builds of the newest signed list at the nodes. If too few of them answer,
+// it installs what it has got, and fails.
+CommandResult<ssh::KrlHeader> fetch_krl(Client& client, const Path& target);
+
 // `KRL revoked 7 of 2026-01-01 00:00:00 UTC`
 std::string format_krl_header(const ssh::KrlHeader& header);
 

@@ -428,11 +428,11 @@ CommandResult<Done> check_without_ledgers(const std::vector<RevocationTarget>& t
 }
 
 // Adds what the ledgers show so far, for the question and the first list. None if they were not read.
-CommandResult<std::optional<About>> preview(LedgerLookUp& ledgers, bool is_needed, bool are_short,
-                                            const CheckFound& check,
+CommandResult<std::optional<About>> preview(LedgerLookUp& ledgers, const ToRevoke& wanted,
+                                            bool is_needed, bool are_short, const CheckFound& check,
                                             std::vector<RevocationEntry>& entries,
                                             const Observer& observer) {
-  if (!is_needed && !are_short) return std::optional<About>();
+  if (!is_needed && !are_short && !wanted.searches_first) return std::optional<About>();
   const PullTime time = is_needed ? PullTime::unlimited : PullTime::limited;
   CommandResult<InLedgers> searched = ledgers.search(time, {});
   if (is_fault_of_disk(searched)) {
@@ -447,7 +447,14 @@ CommandResult<std::optional<About>> preview(LedgerLookUp& ledgers, bool is_neede
     if (std::ranges::count(entries, name.value, &RevocationEntry::value) == 0)
       entries.push_back(name);
   }
+  if (wanted.searches_first && read.found.needs_another_search) {
+    QUORATE_TRY(std::optional<About> more,
+                preview(ledgers, wanted, is_needed, are_short, check, entries, observer));
+    if (more) more->merge(read.remarks.about);
+    return more;
+  }
   ledgers.warn_of(read.remarks);
+  if (wanted.searches_first) read.certain = read.found.certificates;
   // The others wait for the next search, in which a ledger that is missing now may speak against them.
   entries.insert(entries.end(), read.certain.begin(), read.certain.end());
   return std::optional(std::move(read.remarks.about));
@@ -506,9 +513,9 @@ CommandResult<NamedEntries> entries_of(Client& client, const home::HeldTrust& he
   };
   const bool is_needed = std::ranges::any_of(
       targets, [&](const auto& one) { return needs_ledgers_first(one, answers); });
-  QUORATE_TRY(
-      const std::optional<About> about,
-      preview(*ledgers, is_needed, ledgers->are_short(answers), check, named.entries, observer));
+  QUORATE_TRY(const std::optional<About> about,
+              preview(*ledgers, wanted, is_needed, ledgers->are_short(answers), check,
+                      named.entries, observer));
   if (about) {
     check = {};
   } else if (is_needed) {

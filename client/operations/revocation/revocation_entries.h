@@ -24,7 +24,8 @@ struct ToRevoke {
   bool keeps_servers = false;        // leave a person's host and server certificates
   bool asks = true;  // the observer, before anything is signed, and before further names are
   std::vector<std::string> spared =
-      {};  // names of other people, whom the ledgers take for a target
+      {};                       // names of other people, whom the ledgers take for a target
+  bool searches_first = false;  // however long it takes, because each list needs approvals
 };
 
 // Pulls the ledgers again, and reads them. Empty if nothing is to be looked up.

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "client/operations/certificates/x509_root.h"
+#include "client/operations/changes/change_session.h"
 #include "client/operations/revocation/revocation_root.h"
 #include "client/operations/signing/job.h"
 #include "client/operations/trust/follow_trust.h"
@@ -15,9 +16,11 @@
 #include "platform/text/strings.h"
 #include "proto/io/https_client.h"
 #include "proto/io/ssh_keygen.h"
+#include "proto/policy/acme_policy.h"
 #include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 #include "proto/statement/x509.h"
+#include "proto/wire/cards.h"
 #include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::operations {
@@ -189,6 +192,7 @@ CommandResult<Revocation> run_revocation(Client& client, ListRoot& root,
   }
   Revocation out{root.record, root.held->list_of(root.record.root_id())};
   out.signature = std::move(run.signature);
+  out.is_shared = client.followed_root().has_value();
   out.outcome = std::move(run.outcome);
   out.failure = std::move(run.failure);
   const bool has_list = !root.lists->lists().newest(root.record.root_id()).empty();
@@ -290,13 +294,19 @@ CommandResult<Signature> sign_with_approval(Client& client, const ceremony::Epoc
 CommandResult<attestation::Envelope> sign_list(Client& client, const ListRoot& root,
                                                const revocation::NextList& next,
                                                const ListSigning& signing, KeptRun& run) {
+  if (signing.is_forbidden)
+    return rejection("list_incomplete",
+                     "the list is in force, but the ledgers show further names or certificates of "
+                     "whom it names, which are NOT revoked",
+                     "unless its proposer left them out with --keep-servers or --except, run the "
+                     "same `quorate revoke` again");
   QUORATE_TRY(const ceremony::EpochRecord record, client.root(root.record.root));
-  QUORATE_TRY(const statement::Statement statement,
+  QUORATE_TRY(statement::Statement statement,
               new_statement(record, {statement::Kind::revocation, signing.profile, usual_life_s,
                                      statement::RevocationList{next.payload}, next.issued}));
-  CommandResult<Signature> signature = signing.admin_key
-                                           ? sign_with_approval(client, record, statement, signing)
-                                           : sign(client, record, statement, signing.credentials);
+  CommandResult<Signature> signature =
+      signing.admin_key ? sign_with_approval(client, record, statement, signing)
+                        : sign_joint(client, record, statement, signing.credentials);
   if (!signature) {
     if (signature.error().code == "pending") run.pending = statement::list_document(next.payload);
     return Unexpected(std::move(signature).error());
@@ -538,17 +548,111 @@ Status ask_front_end(const std::string& url, const std::vector<SubscribedRoot>& 
   return Done{};
 }
 
+// Whether a renewal now would void a list that waits for approvals, and can wait itself.
+bool is_list_awaited(Client& client, const ListRoot& root) {
+  const auto newest = root.lists->lists().newest(root.record.root_id());
+  const auto waiting =
+      fetch_all_waiting(client, [&](const auto& record, const inbox::Summary& /*summary*/) {
+        return record.root == root.record.root;
+      });
+  return waiting && !newest.empty() &&
+         std::ranges::any_of(*waiting, [&](const WaitingRequest& one) {
+           const auto* const body =
+               std::get_if<statement::RevocationList>(&one.loaded.statement.body);
+           const auto list = statement::parse_revocation(body == nullptr ? Bytes() : body->payload);
+           return list && revocation::must_leave_waiting(newest.front()->contents, *list, now_s());
+         });
+}
+
+// Where the nodes share their policy, this also carries changes between them.
+CommandResult<Revocation> renew(Client& client, ListRoot& root, RevokeParams params) {
+  Goal goal{{}, {}, Goal::Signing::when_due};
+  if (client.followed_root()) {
+    if (const auto session = ChangeSession::open(client); !session) {
+      client.observer().warn("no changes were carried between the nodes: " + session.error().what);
+    } else if (params.front_ends.empty() && !client.is_operator()) {
+      params.front_ends = setup::front_ends_in((*session)->fetch_policy());
+    }
+    if (is_list_awaited(client, root)) {
+      client.observer().note("a revocation waits for approvals, so no other list is signed now");
+      goal.signing = Goal::Signing::when_needed;
+      params.front_ends.clear();
+    }
+  }
+  return params.front_ends.empty() ? run_revocation(client, root, {params}, goal, {})
+                                   : renew_for_subscribers(client, root, params);
+}
+
+// Somebody who returned under a new name may still be called by the old one.
+CommandResult<Done> check_no_target_is_an_account(ChangeSession& session,
+                                                  std::vector<std::string> words) {
+  std::erase_if(words, std::not_fn(card::is_person_name));
+  const changes::Heads& heads = session.fetch_heads(words);
+  for (const std::string& word : words) {
+    for (const std::string& owner : heads.names_with({changes::Field::account, word})) {
+      if (std::ranges::count(words, owner) == 0)
+        return usage(word + " is the account of " + owner,
+                     "write " + owner + " for that person, or person:" + word + " for the name");
+    }
+  }
+  return Done{};
+}
+
+// Proposes it for the shared people among the entries. Returns why it is not in force.
+std::optional<CommandError> dismiss_revoked(ChangeSession& session, const RevokeParams& params,
+                                            const std::vector<RevocationEntry>& entries) {
+  std::set<std::string> names;
+  for (const RevocationEntry& entry : entries) {
+    if (entry.type == statement::RevocationType::person && card::is_person_name(entry.value))
+      names.insert(entry.value);
+  }
+  const changes::Heads& heads = session.fetch_heads({names.begin(), names.end()});
+  changes::Entries drafts;
+  for (const std::string& name : names) {
+    if (!heads.of(name).agreed.empty()) drafts.push_back({changes::EntryType::person, name});
+  }
+  if (drafts.empty()) return std::nullopt;
+  // The operator has just agreed to revoke them, which is more.
+  const auto results = session.propose(std::move(drafts), {params.signing.credentials.key, true});
+  if (!results) return results.error();
+  for (const ChangeResult& result : *results) {
+    if (result.failure) return result.failure;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 CommandResult<Revocation> revoke(Client& client, const RevokeParams& params) {
   QUORATE_TRY(ListRoot root, fetch_lists(client, params.signing.root, FullHome::go_on));
-  if (params.what.targets.empty() && !params.front_ends.empty())
-    return renew_for_subscribers(client, root, params);
-  QUORATE_TRY(NamedEntries named, entries_of(client, *root.held, params.what, root.answers));
+  if (params.what.targets.empty()) return renew(client, root, params);
+  ToRevoke what = params.what;
+  std::unique_ptr<ChangeSession> session;
+  std::optional<CommandError> not_dismissed;  // must not keep anybody off the list
+  if (client.is_operator()) {
+    what.searches_first = true;
+    if (auto opened = ChangeSession::open(client)) {
+      session = *std::move(opened);
+      QUORATE_CHECK(check_no_target_is_an_account(*session, what.targets));
+    } else {
+      not_dismissed = std::move(opened).error();
+    }
+  }
+  QUORATE_TRY(NamedEntries named, entries_of(client, *root.held, what, root.answers));
+  // With --until they are meant to come back.
+  if (session && what.until.empty())
+    not_dismissed = dismiss_revoked(*session, params, named.entries);
   const RevocationOrder order{params, std::move(named.entries), named.targets};
-  const Goal goal{
-      {}, order.entries, order.is_renewal() ? Goal::Signing::when_due : Goal::Signing::always};
-  return run_revocation(client, root, order, goal, named.look_up);
+  CommandResult<Revocation> done = run_revocation(
+      client, root, order, {{}, order.entries, Goal::Signing::always}, named.look_up);
+  if (!not_dismissed) return done;
+  not_dismissed->what.insert(0, "the dismissal: ");
+  if (done) {
+    add_failure(*done, *std::move(not_dismissed), client.observer());
+  } else {
+    client.observer().warn(not_dismissed->what);
+  }
+  return done;
 }
 
 CommandResult<Revocation> finish_revocation(Client& client, const ceremony::EpochRecord& record,
@@ -569,11 +673,14 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
     return is_clock_mark(entry) || before.find(entry.type, entry.value).until >= entry.until;
   });
   std::optional<RevocationOrder> order = kept_order(client.home(), list.document);
+  // An entry can't be taken back. So an operator who finishes another's list only checks that it has
+  // everything, and anybody else leaves the servers' certificates alone.
+  const bool only_checks = !order && client.is_operator();
   if (!order) {
-    order = RevocationOrder{{}, goal.entries, goal.entries.size(), true};
-    order->params.what.keeps_servers = true;  // an entry can't be taken back
+    order = RevocationOrder{{}, goal.entries, goal.entries.size(), !only_checks};
+    order->params.what.keeps_servers = !only_checks;
   }
-  order->params.signing = {record.root, statement.profile, credentials};
+  order->params.signing = {record.root, statement.profile, credentials, {}, only_checks};
   goal.entries.insert(goal.entries.begin(), order->entries.begin(), order->entries.end());
   QUORATE_TRY(const LookUp look_up,
               look_up_for(client, *root.held, order->params.what,

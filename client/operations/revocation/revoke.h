@@ -16,6 +16,7 @@ struct ListSigning {
   std::string profile = {};
   Credentials credentials = {};
   std::optional<Path> admin_key = {};  // approves each list: protected entries need that
+  bool is_forbidden = false;  // a list that would be needed is a failure, `list_incomplete`
 };
 
 struct RevokeParams {
@@ -53,6 +54,7 @@ struct Revocation {
   std::optional<CommandError> failure = {};
   bool is_complete = false;                      // nothing failed, and nothing was waived
   std::optional<LeftRequests> subscribers = {};  // where front ends were named
+  bool is_shared = false;  // the nodes share their people, so nobody dismisses by hand
 };
 
 // An entry can't be taken back. It fails outright only if nothing has changed; after that it does

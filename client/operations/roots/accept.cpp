@@ -7,6 +7,9 @@
 #include "client/operations/roots/lead_ceremony.h"
 #include "crypto/base/hex.h"
 #include "proto/ceremony/handover.h"
+#include "proto/changes/governing.h"
+#include "proto/encoding/layout.h"
+#include "proto/ssh/sshsig.h"
 
 namespace quorate::operations {
 
@@ -104,6 +107,67 @@ CommandResult<Done> add_acceptance(const Client& client, const AcceptParams& par
   return Done{};
 }
 
+struct ToAccept {
+  FoundCeremony found;
+  WaitingFile file;
+  ceremony::Proposal proposal;
+};
+
+// Equal for proposals of one kind, by the same people, that lead to the same members.
+Bytes group_of(const ceremony::Proposal& proposal, const WaitingFile& file) {
+  layout::Writer out;
+  out.str(name(proposal.kind)).u16(proposal.target.threshold);
+  const Identities members = identities_of(proposal.target);
+  for (const ed25519::Point& member : std::set(members.begin(), members.end()))
+    out.raw(member.bytes());
+  for (const Bytes& blob : file.administrators) {
+    if (const auto signature = ssh::Sshsig::parse_blob(blob)) out.blob(signature->key.blob());
+  }
+  return std::move(out).bytes();
+}
+
+std::string warnings_after(const std::vector<ToAccept>& group,
+                           const std::vector<EpochRecord>& pinned, const EpochRecord& followed) {
+  std::map<std::string, EpochRecord> roots;
+  for (const EpochRecord& root : pinned) roots.emplace(root.root, root);
+  for (const ToAccept& one : group) {
+    EpochRecord& root = roots.emplace(one.proposal.root, followed).first->second;
+    root.root = one.proposal.root;
+    root.members = one.proposal.target;
+  }
+  std::string text;
+  for (const auto& [name, root] : roots) {
+    if (const Status governs = changes::check_governs(roots.at(followed.root), root); !governs)
+      text += "WARNING: afterwards " + governs.error().message + "\n";
+  }
+  return text;
+}
+
+CommandResult<Done> accept_group(Client& client, const AcceptParams& params,
+                                 std::vector<ToAccept>& group,
+                                 std::vector<OperatorResult>& results) {
+  std::vector<ceremony::Id> ids;
+  std::string screen;
+  for (const ToAccept& one : group) {
+    QUORATE_TRY(const ceremony::Shown shown,
+                ceremony::show(one.file.body, one.file.administrators, known_names(client)));
+    screen += shown.text + "\n";
+    ids.push_back(shown.id);
+  }
+  QUORATE_TRY(const std::vector<EpochRecord> pinned, client.roots());
+  if (params.followed_root) screen += warnings_after(group, pinned, *params.followed_root);
+  QUORATE_CHECK(client.observer().confirm({screen, "accept all of", params.is_confirmed}));
+  QUORATE_TRY(const std::vector<Bytes> words,
+              sign_ids(client.home(), params.key, "--key", ceremony::operator_namespace, ids));
+  for (std::size_t i = 0; i < group.size(); ++i) {
+    group[i].file.operator_word = words[i];
+    QUORATE_TRY(OperatorResult result, tell_nodes(client, ids[i], group[i].found.waits_at,
+                                                  ask_of(group[i].file), "accepted"));
+    results.push_back(std::move(result));
+  }
+  return Done{};
+}
+
 }  // namespace
 
 CommandResult<OperatorResult> accept_ceremony(Client& client, const AcceptParams& params) {
@@ -152,34 +216,36 @@ CommandResult<std::vector<OperatorResult>> accept_all_ceremonies(Client& client,
       found.try_emplace(one.id, FoundCeremony{one.id})
           .first->second.waits_at.push_back(answer.node.identity);
   }
-  std::vector<std::pair<FoundCeremony, WaitingFile>> accepted;
-  std::vector<ceremony::Id> ids;
-  std::string screen;
+  std::map<Bytes, std::vector<ToAccept>> groups;
+  std::vector<OperatorResult> results;
+  const auto is_fatal = [&](const CommandError& error) {
+    if (params.on_failure) params.on_failure(error);
+    return !params.on_failure;
+  };
   for (const auto& [id, one] : found) {
     QUORATE_TRY(WaitingFile file, fetch_waiting(client, one));
-    if (ceremony::decode_retirement(file.body)) {
+    Result<ceremony::Proposal> proposal = ceremony::decode_proposal(file.body);
+    if (!proposal && params.followed_root) {
+      AcceptParams alone = params;
+      alone.ceremony = to_hex(id);
+      const CommandResult<OperatorResult> done = accept_ceremony(client, alone);
+      if (done) results.push_back(*done);
+      if (!done && is_fatal(done.error())) return Unexpected(done.error());
+    } else if (!proposal) {
       client.observer().note("left out: a retirement or drill; `quorate root accept " +
                              ceremony::short_id(id) + "` shows it");
-      continue;
+    } else if (const auto checked =
+                   params.is_without_handover ? Done{} : check_has_handover(client, file);
+               checked) {
+      groups[params.followed_root ? group_of(*proposal, file) : Bytes()].push_back(
+          {one, file, *proposal});
+    } else if (is_fatal(checked.error())) {
+      return Unexpected(checked.error());
     }
-    if (!params.is_without_handover) QUORATE_CHECK(check_has_handover(client, file));
-    QUORATE_TRY(const ceremony::Shown shown,
-                ceremony::show(file.body, file.administrators, known_names(client)));
-    screen += shown.text + "\n";
-    ids.push_back(id);
-    accepted.emplace_back(one, std::move(file));
   }
-  std::vector<OperatorResult> results;
-  if (accepted.empty()) return results;
-  QUORATE_CHECK(client.observer().confirm({screen, "accept all of", params.is_confirmed}));
-  QUORATE_TRY(const std::vector<Bytes> words,
-              sign_ids(client.home(), params.key, "--key", ceremony::operator_namespace, ids));
-  for (std::size_t i = 0; i < accepted.size(); ++i) {
-    auto& [one, file] = accepted[i];
-    file.operator_word = words[i];
-    QUORATE_TRY(OperatorResult result,
-                tell_nodes(client, one.id, one.waits_at, ask_of(file), "accepted"));
-    results.push_back(std::move(result));
+  for (auto& [key, group] : groups) {
+    const CommandResult<Done> done = accept_group(client, params, group, results);
+    if (!done && is_fatal(done.error())) return Unexpected(done.error());
   }
   return results;
 }

@@ -15,6 +15,10 @@ struct AcceptParams {
   bool is_confirmed = false;                    // these two are as in Question
   bool is_input_read = false;
   bool is_without_handover = false;  // agrees to a reshare that could have one, and has none
+  // For accept_all_ceremonies() at a node where any operator can leave a proposal: it then asks about
+  // each proposer's change of members by itself.
+  std::optional<EpochRecord> followed_root{};
+  std::function<void(const CommandError&)> on_failure{};  // if set, it goes on with the others
 };
 
 // Exactly one of the last three is filled.

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "client/home/proposals.h"
+#include "client/operations/roots/open_ceremonies.h"
 #include "client/operations/roots/reshare.h"
 #include "proto/ceremony/handover.h"
 #include "proto/ceremony/proposal.h"
@@ -206,8 +207,10 @@ CommandResult<driver::CeremonyEnd> lead_once(Client& client, const CeremonyParam
                 ceremony::show(plan.proposal, {}, known_names(client)));
     client.observer().note(shown.text + "  each node's operator agrees with: quorate root accept " +
                            ceremony::short_id(shown.id) +
-                           "\n  or, on the node's machine: quorate-node accept DIR " +
-                           ceremony::short_id(shown.id) + " --key KEY");
+                           (client.followed_root()
+                                ? "\n  or: quorate approve --all"
+                                : "\n  or, on the node's machine: quorate-node accept DIR " +
+                                      ceremony::short_id(shown.id) + " --key KEY"));
   }
   if (signs) {
     QUORATE_TRY(plan.administrators,
@@ -331,6 +334,13 @@ CommandResult<Done> endorse(const Client& client, const Signers& signers,
 
 CommandResult<EpochRecord> lead_ceremony(Client& client, const Survey& survey,
                                          const CeremonyParams& params) {
+  // Nodes that follow a root need their operators for every kind of ceremony.
+  if (params.signers && params.signers->made.empty() && !params.proposal.needs_operators() &&
+      client.followed_root()) {
+    CeremonyParams accepted = params;
+    QUORATE_TRY(accepted.signers, await_consent(client, survey, params, *params.signers));
+    return lead_ceremony(client, survey, accepted);
+  }
   QUORATE_CHECK(check_releases(client.roster(), survey, params.proposal));
   QUORATE_CHECK(check_founders_know_lists(client, survey, params.proposal));
   const ceremony::Side& target = params.proposal.target;

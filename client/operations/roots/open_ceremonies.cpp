@@ -10,7 +10,10 @@
 namespace quorate::operations {
 namespace {
 
-constexpr std::string_view accept_command = "quorate-node accept DIR --all --key KEY";
+std::string accept_command(const Client& client) {
+  return client.followed_root() ? "quorate approve --all"
+                                : "quorate-node accept DIR --all --key KEY";
+}
 
 bool may_pass(Code code) {
   constexpr std::array passing = {Code::operator_missing, Code::busy, Code::unreachable,
@@ -26,7 +29,7 @@ bool is_over(const OpenCeremony& one) {
 }
 
 void ask_to_open(Client& client, const Survey& survey, const Signers& signers, OpenCeremony& one) {
-  if (!one.proposal.needs_operators()) return;
+  if (!one.proposal.needs_operators() && !client.followed_root()) return;
   Identities nodes = identities_of(one.proposal.target);
   for (const ed25519::Point& node : identities_of(one.proposal.base)) {
     if (one.proposal.target.find(node) == nullptr && survey.of(node) != nullptr)
@@ -72,8 +75,9 @@ std::string awaited_consent(const home::Roster& roster, const std::vector<OpenCe
 
 void announce_waiting(const Client& client, const std::vector<OpenCeremony>& opened,
                       const std::string& awaited) {
-  std::string text = "waiting for " + awaited + ". Each runs, on the node's machine:\n  " +
-                     std::string(accept_command) + "\nThey should see these ceremonies:";
+  std::string text = "waiting for " + awaited + ". Each runs" +
+                     (client.followed_root() ? "" : ", on the node's machine") + ":\n  " +
+                     accept_command(client) + "\nThey should see these ceremonies:";
   for (const OpenCeremony& one : opened) {
     if (!one.waits()) continue;
     text += "\n  " + ceremony::short_id(id(one.proposal)) + "  " + one.proposal.root;
@@ -96,7 +100,7 @@ void give_up_waiting(const Client& client, std::vector<OpenCeremony>& opened) {
     }
   }
   if (why.nodes.empty()) return;
-  why.next = "each operator runs `" + std::string(accept_command) +
+  why.next = "each operator runs `" + accept_command(client) +
              "`; then run the same command again, before " + ceremony::format_minute(ends) +
              ". With --wait it keeps waiting for them";
   if (std::ranges::count(why.nodes, why.code, &NodeOutcome::code) == 0) {

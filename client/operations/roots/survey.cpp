@@ -73,8 +73,10 @@ ceremony_leader::ProposalBounds Survey::bounds(const std::string& root,
 
 CommandResult<Survey> take_survey(Client& client) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  return Survey{
+  Survey survey{
       driver::describe(*quorum, timeout_for_a_node(client), driver::WaitPolicy::first_failure)};
+  client.note_details(survey.answers);
+  return survey;
 }
 
 CommandResult<ceremony_leader::Base> find_base(Client& client, Survey& survey,
@@ -248,7 +250,7 @@ std::optional<CommandError> refusals_of(const std::vector<StepAnswer>& answers,
 CommandResult<std::vector<EpochRecord>> list_roots(Client& client, Survey* survey) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   const std::vector<driver::NodeDescription> answers =
-      driver::describe(*quorum, client.options().timeout(), driver::WaitPolicy::first_failure);
+      driver::describe(*quorum, timeout_for_a_node(client), driver::WaitPolicy::first_failure);
   QUORATE_CHECK(client.learn_roots(answers));
   if (survey != nullptr) survey->answers = answers;
   QUORATE_TRY(std::vector<EpochRecord> roots, client.roots());

@@ -41,12 +41,21 @@ CommandResult<std::vector<WatchedNode>> nodes_of_cards(const std::vector<std::st
 CommandResult<std::vector<WatchedNode>> nodes_of_roster(const ClientOptions& options,
                                                         const Observer& observer,
                                                         const std::vector<std::string>& typed) {
+  std::vector<WatchedNode> nodes;
+  QUORATE_TRY(const home::Home home,
+              home::Home::locate(options.home, home::Environment::of_process()));
+  if (!typed.empty() && !options.home && !home::is_there(home.roster())) {
+    for (const std::string& target : typed) {
+      nodes.push_back({target.substr(0, target.find('=')), std::nullopt});
+      if (!layout::is_name(nodes.back().name)) return usage("--target takes NAME=HOST:PORT");
+    }
+    return nodes;
+  }
   QUORATE_TRY(Client client, Client::open(options, observer));
   QUORATE_TRY(Survey survey, take_survey(client));
   // The roster learns who has come and who has left.
   QUORATE_CHECK(client.learn_roots(survey.answers));
   QUORATE_TRY(survey, take_survey(client));
-  std::vector<WatchedNode> nodes;
   for (const driver::NodeDescription& answer : survey.answers) {
     const home::RosterNode* const node = client.roster().find(answer.node.identity);
     if (node == nullptr || node->is_retired) continue;

@@ -12,6 +12,7 @@
 #include "client/operations/setup/renewal.h"
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
+#include "proto/policy/usual_policy.h"
 
 namespace quorate::operations {
 namespace {
@@ -35,18 +36,6 @@ constexpr std::array<UsualRoot, 6> usual_table = {{
     {"releases", "file", false, "allowed_signers", "for `ssh-keygen -Y verify -I releases`"},
     {"tls", "x509-ca", false, "tls.pem", "for the trust stores of browsers and curl"},
 }};
-
-CommandResult<std::string> plain_domain(const std::string& typed) {
-  std::string domain = in_lower_case(typed);
-  if (domain.ends_with('.')) domain.pop_back();
-  const auto is_label = [](std::string_view label) {
-    return !label.empty() && label.front() != '-' &&
-           label.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string::npos;
-  };
-  if (!domain.empty() && std::ranges::all_of(split(domain, '.'), is_label)) return domain;
-  return usage("\"" + printable(typed) + "\" is not a domain",
-               "give the one that the operators gave to --usual-profiles, such as corp.example");
-}
 
 // A root without a profile can be made, and then signs nothing. Older nodes don't name their profiles.
 void warn_of_missing_profiles(const Client& client, const Survey& survey,
@@ -202,7 +191,7 @@ CommandResult<Done> write_hand_out(Client& client, const std::string& domain, Se
 
 CommandResult<std::vector<RootParams>> usual_roots(const UsualRootsParams& params,
                                                    const home::Roster& roster) {
-  QUORATE_TRY(const std::string domain, plain_domain(params.domain));
+  QUORATE_TRY(const std::string domain, setup::domain_as_typed(params.domain));
   for (const std::string& name : params.without) {
     const auto found = std::ranges::find(usual_table, name, &UsualRoot::name);
     if (found == usual_table.end() || found->is_needed)
@@ -243,7 +232,7 @@ CommandResult<std::vector<RootParams>> usual_roots(const UsualRootsParams& param
 CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) {
   if (!client.options().nodes.empty())
     return usage("--nodes has no meaning here", "choose the members with --members");
-  QUORATE_TRY(const std::string domain, plain_domain(params.domain));
+  QUORATE_TRY(const std::string domain, setup::domain_as_typed(params.domain));
   SetUpRoots out;
   out.folder = params.folder.value_or(Path(client.roster().quorum + "-public"));
   if (std::error_code absent;
@@ -295,12 +284,16 @@ CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) 
     if (!is_new) QUORATE_CHECK(certify_unless_certified(client, record, params.signers));
     out.roots.push_back({std::move(record), is_new});
   }
-  QUORATE_CHECK(set_default_roots(client, out));
-  QUORATE_CHECK(write_hand_out(client, domain, out));
+  QUORATE_CHECK(write_public_files(client, domain, out));
   const Credentials credentials = params.signers.credentials(client.home(), params.credentials);
   QUORATE_CHECK(sign_first_bundle(client, credentials, out));
   QUORATE_TRY(out.list_number, renew_lists(client, {"", credentials, {}}));
   return out;
+}
+
+CommandResult<Done> write_public_files(Client& client, const std::string& domain, SetUpRoots& out) {
+  QUORATE_CHECK(set_default_roots(client, out));
+  return write_hand_out(client, domain, out);
 }
 
 }  // namespace quorate::operations

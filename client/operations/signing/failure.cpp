@@ -94,7 +94,7 @@ std::string advice_on_refusals(const coordinator::Report& report) {
   }
   if (code >= number(Code::token_invalid) && code <= number(Code::token_key_unknown)) {
     return "the nodes' reasons say what is wrong with the ID token: get another one, or ask their "
-           "operators to change the [[issuer]] in policy.toml";
+           "operators to change the [[issuer]] in the policy";
   }
   if (code >= 200 && code < 300) {
     return "the nodes do not accept this evidence: name another key with --key, or ask their "
@@ -103,7 +103,7 @@ std::string advice_on_refusals(const coordinator::Report& report) {
   if (code == number(Code::rate_limited)) return "ask again later";
   if (code >= 300 && code < 400) {
     return "ask for what the nodes allow, or ask their operators to change the profile in "
-           "policy.toml";
+           "the policy";
   }
   return "`quorate status` shows which nodes answer, and what is wrong";
 }

@@ -12,6 +12,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/display.h"
 #include "platform/text/strings.h"
+#include "proto/changes/governing.h"
 #include "proto/encoding/layout.h"
 #include "proto/encoding/protocol.h"
 #include "proto/ssh/sshsig.h"
@@ -21,16 +22,17 @@ namespace quorate::operations {
 namespace {
 
 // Empty unless a node has too few people who could approve.
-std::string advice_on_approvers(const CommandError& refusal) {
+std::string advice_on_approvers(const Client& client, const CommandError& refusal) {
   constexpr std::string_view phrase = reasons::too_few_approvers;
   for (const NodeOutcome& node : refusal.nodes) {
     const std::size_t at = node.reason.find(phrase);
     if (at == std::string::npos) continue;
     std::string group = node.reason.substr(at + phrase.size());
     group = group.substr(0, group.find_first_of(", "));
-    return "too few people can approve it: each operator adds one with `quorate-node admit DIR "
-           "NAME.card --group " +
-           (layout::is_name(group) ? group : "GROUP") + "`";
+    return std::string("too few people can approve it: ") +
+           (client.followed_root() ? "the operators add one with `quorate admit"
+                                   : "each operator adds one with `quorate-node admit DIR") +
+           " NAME.card --group " + (layout::is_name(group) ? group : "GROUP") + "`";
   }
   return {};
 }
@@ -139,7 +141,7 @@ class Wait {
       for (const NodeOutcome& node : refusal.nodes)
         observer.note("  " + node.node + "  " + formatted(node));
     }
-    if (const std::string advice = advice_on_approvers(refusal); !advice.empty())
+    if (const std::string advice = advice_on_approvers(client_, refusal); !advice.empty())
       observer.note("  " + advice);
     const std::string who =
         summary.may_approve.empty() ? "the approvers" : enumerated(summary.may_approve, " or ");
@@ -309,7 +311,7 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
   refusal.code = "pending";
   refusal.what = "the request waits for approvals, and can be completed until " +
                  until(statement.not_after) + "; it is kept in " + display(kept);
-  const std::string advice = advice_on_approvers(refusal);
+  const std::string advice = advice_on_approvers(client, refusal);
   refusal.next =
       std::string(is_by_file ? "the nodes run an older release and pass no approvals on, so send "
                                "the file there and back: "
@@ -317,6 +319,16 @@ CommandError keep_pending(Client& client, const ceremony::EpochRecord& record,
       (advice.empty() ? "the approvers named above" : advice + ". The approvers") +
       " run `quorate approve " + id + "`, then `quorate request sign " +
       (kept == pending_file(client, request) ? id : path) + "`";
+
+  if (changes::is_joint(statement.kind) && client.is_operator()) {
+    refusal.what = "the request " + id + " (" + std::string(statement::title(statement.kind)) +
+                   ") waits for other operators until " + until(statement.not_after);
+    refusal.next = "they run `quorate approve --all`, which also finishes it";
+    std::erase_if(refusal.nodes, [](const NodeOutcome& node) {
+      return node.code == name(Code::approval_missing) ||
+             node.code == coordinator::name(coordinator::Conduct::answered);
+    });
+  }
   refusal.file = kept;
   return refusal;
 }
@@ -366,6 +378,7 @@ CommandResult<Inboxes> Inboxes::open(Client& client) {
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
   Inboxes inboxes(*quorum, client.options().timeout());
   inboxes.describe_again();
+  client.note_details(inboxes.described());
   return inboxes;
 }
 

@@ -568,4 +568,17 @@ Status bind_to_client(const Client& client, statement::Statement& statement) {
   return Done{};
 }
 
+CommandResult<Signature> sign_joint(Client& client, const ceremony::EpochRecord& record,
+                                    statement::Statement& statement,
+                                    const Credentials& credentials) {
+  if (client.is_operator()) statement.not_after = statement.not_before + saved_life_s;
+  CommandResult<Signature> signature = sign(client, record, statement, credentials);
+  const auto life_s =
+      signature ? std::nullopt
+                : shorter_life(signature.error(), statement.not_after - statement.not_before);
+  if (!life_s) return signature;
+  statement.not_after = statement.not_before + *life_s;
+  return sign(client, record, statement, credentials);
+}
+
 }  // namespace quorate::operations

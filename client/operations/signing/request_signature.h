@@ -81,7 +81,12 @@ CommandResult<Done> add_evidence(const Client& client, const statement::Statemen
 CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                               const statement::Statement& statement, const Credentials& credentials,
                               const std::function<CommandResult<Done>()>& before_sending = {});
-// The same for a request that was made before. If it is in a `file` already, it stays there. If it
+// For a list or a bundle. An operator's lives a day, since others must approve it, unless the profile
+// allows less. `statement` gets the life with which it was sent.
+CommandResult<Signature> sign_joint(Client& client, const ceremony::EpochRecord& record,
+                                    statement::Statement& statement,
+                                    const Credentials& credentials);
+// As sign(), for a request that was made before. If it is in a `file` already, it stays there. If it
 // lacks approvals, those that wait at the nodes are added, and it is sent once more.
 CommandResult<Signature> sign(Client& client, const ceremony::EpochRecord& record,
                               const statement::Statement& statement,

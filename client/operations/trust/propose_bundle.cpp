@@ -166,10 +166,11 @@ class PendingBundle {
   }
 
   CommandResult<Done> sign_with(const ceremony::EpochRecord& record) {
-    QUORATE_TRY(const statement::Statement statement,
+    QUORATE_TRY(statement::Statement statement,
                 new_statement(record, {statement::Kind::bundle, params_.profile, usual_life_s,
                                        statement::Bundle{envelope_.payload}}));
-    QUORATE_TRY(const Signature signature, sign(client_, record, statement, params_.credentials));
+    QUORATE_TRY(const Signature signature,
+                sign_joint(client_, record, statement, params_.credentials));
     note_others(client_.observer(), signature);
     return add(envelope_of(record, statement, signature).signatures.front());
   }
@@ -285,10 +286,7 @@ CommandResult<std::string> renewal_draft(Client& client, const RenewBundleParams
   QUORATE_TRY(std::string text, draft_bundle(client));
   if (params.life_s || before != nullptr) {
     const std::uint64_t life_s = params.life_s ? *params.life_s : before->expires - before->issued;
-    const std::size_t line = text.find("\nlife = ");
-    QUORATE_INVARIANT(line != std::string::npos);
-    text.replace(line, text.find('\n', line + 1) - line,
-                 "\nlife = \"" + std::to_string(life_s) + "s\"");
+    text = with_life(std::move(text), life_s);
   }
   if (before == nullptr) return text;
   for (const std::string& name : std::set(params.added.begin(), params.added.end())) {
@@ -473,6 +471,18 @@ CommandResult<std::optional<PublishedBundle>> renew_bundle(Client& client,
     if (is_resumed && is_as_asked && params.when == RenewBundleParams::When::always) break;
   }
   return last;
+}
+
+std::string with_life(std::string draft, std::uint64_t life_s) {
+  const std::size_t line = draft.find("\nlife = ");
+  QUORATE_INVARIANT(line != std::string::npos);
+  return draft.replace(line, draft.find('\n', line + 1) - line,
+                       "\nlife = \"" + std::to_string(life_s) + "s\"");
+}
+
+CommandResult<PublishedBundle> publish_signed_bundle(Client& client, const Path& file) {
+  QUORATE_CHECK(follow_own_bundles(client));
+  return resume_bundle(client, {file});
 }
 
 }  // namespace quorate::operations

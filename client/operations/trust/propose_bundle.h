@@ -11,6 +11,8 @@ namespace quorate::operations {
 // The text of a draft, filled in from the newest bundle and the pinned roots.
 CommandResult<std::string> draft_bundle(Client& client);
 
+std::string with_life(std::string draft, std::uint64_t life_s);
+
 struct BundleParams {
   Path file;  // the draft to propose, or the bundle to sign
   std::string profile = {};
@@ -34,6 +36,9 @@ CommandResult<PublishedBundle> propose_bundle(Client& client, const BundleParams
 // Shows the observer a bundle that somebody proposed, then signs and publishes it in the same way.
 CommandResult<PublishedBundle> sign_bundle(Client& client, const BundleParams& params,
                                            bool is_confirmed);
+
+// The same without asking, for a bundle that this client has read, and had signed by its quorum.
+CommandResult<PublishedBundle> publish_signed_bundle(Client& client, const Path& file);
 
 // Signs the next trust bundle without a draft that somebody edits.
 

@@ -192,11 +192,8 @@ class Play final : public Workload {
     const std::string name = "web" + std::to_string(++invitations_);
     const card::PersonCard token = board_.card_of(name, "token-" + name);
     if (draws_.chance(percent(85))) {
-      agree_on({{EntryType::invitation,
-                 name,
-                 {{changes::Field::token_key, changes::key_attribute(token.keys.front()).value},
-                  {changes::Field::token_client, changes::client_attribute(token.identity).value},
-                  {changes::Field::expires, std::to_string(cluster_.now_s() + day_s)}}}});
+      agree_on({changes::invitation_entry(name, token.keys.front(), token.identity,
+                                          cluster_.now_s() + day_s)});
     }
     const std::array bearers = {name, "thief-" + name};
     std::vector<request::Request> requests;

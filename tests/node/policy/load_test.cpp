@@ -218,7 +218,7 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{"template_unknown", "\"{person}\", \"deploy\"", "\"{user}\", \"deploy\"",
                 "\"{user}\"",
                 "`principals`: expected a printable text, with no placeholders other than "
-                "{person}, {oidc.sub}, {oidc.account}, "
+                "{person}, {account}, {oidc.sub}, {oidc.account}, "
                 "{oidc.email} and {oidc.email.local}, not `{user}`"},
         Mistake{
             "template_without_token", "\"{person}\", \"deploy\"", "\"{oidc.sub}\"", "principals",

@@ -92,7 +92,7 @@ TEST_F(Merging, LeavesOutOnlyTheSectionThatItCannotUse) {
   const std::pair<std::string, std::string> cases[] = {
       {files("b") + "of_a_newer_release = 1\n", "of_a_newer_release"},
       {files("b") + "= not toml\n", "shared policy:10"},
-      {files("b") + person("eve", {bob_.line("")}), "person"},
+      {person("eve", {bob_.line("")}), "person"},
       {group("more", {"bob"}), "members"},
       {issuer + "keys_file = \"keys\"\n", "no local file"},
       {issuer + "ca_file = \"ca\"\n", "no local file"}};

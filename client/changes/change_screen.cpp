@@ -1,0 +1,142 @@
+#include "client/changes/change_screen.h"
+
+#include <algorithm>
+
+#include "platform/text/strings.h"
+#include "proto/policy/sections.h"
+#include "proto/statement/evidence.h"
+#include "proto/wire/cards.h"
+
+namespace quorate::changes {
+namespace {
+
+Attributes without(Attributes all, const Attributes& others) {
+  std::erase_if(all, [&](const Attribute& one) { return others.contains(one); });
+  return all;
+}
+
+// The card that has all new keys and clients. None if there are none, or if no single card could.
+std::optional<card::PersonCard> card_behind(const Entry& entry, const Attributes& added) {
+  std::vector<std::string> keys = values_of(added, Field::key);
+  std::vector<std::string> clients = values_of(added, Field::client);
+  if (keys.empty() && clients.empty()) return std::nullopt;
+  if (keys.empty()) keys = values_of(entry.attributes, Field::key);
+  if (clients.empty()) clients = values_of(entry.attributes, Field::client);
+  const auto kind = card::kind_of(joined(values_of(entry.attributes, Field::kind)));
+  if (keys.size() != 1 || clients.size() != 1 || !kind) return std::nullopt;
+  card::PersonCard card{entry.name,
+                        ed25519::Point::parse(bytes_of(clients.front())).value(),
+                        {ssh::PublicKey::parse(bytes_of(keys.front())).value()},
+                        *kind};
+  return card::check(card) ? std::optional(std::move(card)) : std::nullopt;
+}
+
+std::string format_person(const Entry& entry, const Head& head, std::set<std::string>& advice) {
+  if (without(head.agreed, entry.attributes).contains({Field::group, operators_group}))
+    advice.insert(
+        "The timer of a former operator's node can void revocations until it is dismissed too.");
+  if (entry.attributes.empty()) {
+    const std::string groups = joined(values_of(head.agreed, Field::group));
+    return "  " + entry.name + "  DISMISSED" + (groups.empty() ? "" : ", was in " + groups) + "\n";
+  }
+  std::string text = "  " + entry.name +
+                     (head.is_present() ? "  changed"
+                      : head.number > 0 ? "  new, under a name that was used before"
+                                        : "  new");
+  const Attributes added = without(entry.attributes, head.agreed);
+  const std::optional<card::PersonCard> card = card_behind(entry, added);
+  if (card) {
+    text += "  check code " + card::check_code(*card);
+    advice.insert(
+        "Anybody can write a card. Go on only if its bearer has read you its check code.");
+  }
+  text += "\n";
+  for (const Attribute& attribute : without(head.agreed, entry.attributes))
+    text += "    - " + format(attribute) + "\n";
+  for (const Attribute& attribute : added) {
+    const bool is_in_code =
+        card && (attribute.field == Field::key || attribute.field == Field::client ||
+                 attribute.field == Field::kind);
+    if (!is_in_code) text += "    + " + format(attribute) + "\n";
+  }
+  // A new key gets these too.
+  const Attributes kept = without(entry.attributes, added);
+  for (const Attribute& attribute : kept) {
+    if (attribute.field == Field::group || attribute.field == Field::account)
+      text += "      " + format(attribute) + "\n";
+  }
+  std::vector<std::string> accounts = values_of(entry.attributes, Field::account);
+  if (!accounts.empty()) accounts.push_back(entry.name);  // for profiles with {person}
+  for (const std::string& account : accounts) {
+    if (subject::is_system_account(account))
+      advice.insert("WARNING: " + entry.name + " could log in to the system account " + account +
+                    ".");
+  }
+  return text;
+}
+
+std::string format_policy(const std::string& policy, const Head& head,
+                          std::set<std::string>& advice) {
+  for (const setup::SectionText& text : setup::split_sections(policy)) {
+    Result<settings::Section> profile = text.parse();
+    if (!profile || profile->text("statement").value_or("") != "revocation" ||
+        profile->has("approval"))
+      continue;
+    Result<settings::Section> rules = profile->section("revocation");
+    if (!rules || rules->text("adds").value_or("all") == "all")
+      advice.insert("WARNING: under the " + utf8::printable(text.title()) +
+                    " one person alone can revoke, which can't be undone.");
+  }
+  const std::string difference = setup::format_difference(setup::policy_of(head), policy);
+  if (difference.find("[[issuer]]") != std::string::npos)
+    advice.insert(
+        "WARNING: whoever controls the provider of an [[issuer]] can act as anybody who logs in "
+        "there.");
+  return difference.empty() ? "  the policy: its rules stay the same\n"
+                            : "  the policy:\n\n" + difference;
+}
+
+}  // namespace
+
+std::string format_change(const Entries& entries, const Heads& heads) {
+  std::string text;
+  std::set<std::string> advice;
+  std::map<Attributes, std::vector<std::string>> invited;
+  for (const Entry& entry : entries) {
+    const Head& head = heads.of(entry.name);
+    if (head.entries.size() > 1)
+      advice.insert("This ends the conflict between concurrent changes of " +
+                    display_name(entry.name) + ".");
+    switch (entry.type) {
+      case EntryType::policy:
+        text += format_policy(entry.attributes.begin()->value, head, advice);
+        break;
+      case EntryType::invitation: invited[entry.attributes].push_back(entry.name); break;
+      case EntryType::person:
+      case EntryType::claim: text += format_person(entry, head, advice);
+    }
+  }
+  for (const auto& [token, names] : invited) {
+    text += "  invited: " + joined(names) + "\n    Whoever has the proposer's token can become " +
+            (names.size() == 1 ? "this server"
+                               : "each of these " + std::to_string(names.size()) + " servers") +
+            ", " + format(*token.rbegin()) + ".\n";
+  }
+  for (const std::string& line : advice) text += line + "\n";
+  return text;
+}
+
+std::vector<statement::RevocationEntry> added_entries(
+    const statement::RevocationContents& proposed,
+    std::span<const statement::RevocationEntry> current) {
+  std::map<std::pair<statement::RevocationType, std::string>, std::uint64_t> ends;
+  for (const statement::RevocationEntry& entry : current)
+    ends[{entry.type, entry.value}] = entry.until;
+  std::vector<statement::RevocationEntry> added = proposed.entries;
+  std::erase_if(added, [&](const statement::RevocationEntry& entry) {
+    return entry.until > proposed.issued && entry.until <= ends[{entry.type, entry.value}];
+  });
+  return added;
+}
+
+}  // namespace quorate::changes

@@ -1,0 +1,20 @@
+// What an operator reads before they propose or approve a change. It is made only of the change and of
+// signed heads, so neither the proposer nor a node can make it say something else.
+
+#pragma once
+
+#include "proto/changes/heads.h"
+#include "proto/statement/revocation_list.h"
+
+namespace quorate::changes {
+
+// Every difference from `heads`, in whole lines. The entries pass check(), and follow those heads.
+std::string format_change(const Entries& entries, const Heads& heads);
+
+// The entries of a proposed list that its approver must see: all but those that `current` has for
+// as long. One that has ended is among them, since it is in force while the newest list has it.
+std::vector<statement::RevocationEntry> added_entries(
+    const statement::RevocationContents& proposed,
+    std::span<const statement::RevocationEntry> current);
+
+}  // namespace quorate::changes

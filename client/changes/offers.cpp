@@ -1,0 +1,129 @@
+#include "client/changes/offers.h"
+
+#include <algorithm>
+
+#include "client/ceremony/proposal.h"
+#include "crypto/base/base64url.h"
+#include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
+#include "platform/text/strings.h"
+#include "proto/encoding/layout.h"
+#include "proto/policy/usual_policy.h"
+
+namespace quorate::changes {
+namespace {
+
+// A proposal's nonce must be new, and need not be secret.
+class NonceOfOffers final : public Entropy {
+ public:
+  explicit NonceOfOffers(const Hash& hash) : hash_(hash) {}
+  void fill(std::span<std::uint8_t> out) override {
+    std::copy_n(hash_.begin(), std::min(out.size(), hash_.size()), out.begin());
+  }
+
+ private:
+  Hash hash_;
+};
+
+Result<card::PersonCard> read_offered_card(layout::Reader& in, card::Kind kind,
+                                           const std::string& name) {
+  QUORATE_TRY(const ByteView text, in.blob(card::file_limit, "a card"));
+  QUORATE_TRY(card::PersonCard one, card::parse_person_card(text_of(text)));
+  if (one.kind == kind && one.name == name && one.keys.size() == 1) return one;
+  return fail(Code::malformed, "it lacks the card of " + name);
+}
+
+Result<ReadOffer> decode_offer(const std::string& text, const QuorumSettings& settings,
+                               const Host& host) {
+  QUORATE_TRY(const Bytes bytes, from_base64url(text));
+  layout::Reader in(bytes);
+  QUORATE_TRY(const std::string theirs, in.text(UINT16_MAX, "the settings"));
+  if (theirs != settings.text())
+    return fail(Code::malformed,
+                "it has other settings\n  theirs: " + theirs + "\n  yours:  " + settings.text());
+  QUORATE_TRY(const std::uint64_t time_s, in.u64("the time"));
+  QUORATE_TRY(const ByteView node_text, in.blob(card::file_limit, "the node's card"));
+  QUORATE_TRY(card::SignedNodeCard node, card::parse_node_card(text_of(node_text)));
+  if (node.card.quorum != settings.quorum || node.card.name != host.name ||
+      node.card.address != host.address)
+    return fail(Code::malformed, "its node is " + node.card.name + " of " + node.card.quorum +
+                                     " at " + node.card.address.text());
+  QUORATE_TRY(card::PersonCard person,
+              read_offered_card(in, card::Kind::person, node.card.operator_name));
+  QUORATE_TRY(card::PersonCard timer, read_offered_card(in, card::Kind::timer, host.timer_name()));
+  QUORATE_CHECK(in.finish("the offer"));
+  return ReadOffer{{node.card.identity, std::move(person), std::move(timer), time_s, text}, node};
+}
+
+}  // namespace
+
+Result<Host> parse_host(const std::string& typed) {
+  const std::size_t sign = typed.find('=');
+  const std::string place =
+      in_lower_case(sign == std::string::npos ? typed : typed.substr(sign + 1));
+  Result<settings::Address> address = settings::parse_address(place);
+  if (!address) address = settings::parse_address(place + ":7201");
+  const std::string name = sign == std::string::npos ? place.substr(0, place.find_first_of(".:"))
+                                                     : typed.substr(0, sign);
+  if (address && is_made_of(address->host, Letters::lower_case, ".-_:") && layout::is_name(name) &&
+      !whole_number(name) && layout::is_name(Host{name, {}}.timer_name()))
+    return Host{name, *std::move(address)};
+  return fail(Code::usage,
+              "`" + printable(typed) +
+                  "` is no host; write alpha.example, or with a name and port alpha=10.0.0.1:7201");
+}
+
+std::string QuorumSettings::text() const {
+  std::vector<std::string> words;
+  for (const Host& host : hosts) words.push_back(host.name + "=" + host.address.text());
+  const Hash policy =
+      layout::hash("usual-policy", bytes_of(setup::usual_policy("example", 2).value()));
+  return quorum + " --domain " + domain + " --threshold " + std::to_string(threshold) +
+         " --hosts " + joined(words, ",") + " (release " + to_hex(policy).substr(0, 8) + ")";
+}
+
+std::string format_offer(const QuorumSettings& settings, std::uint64_t time_s,
+                         const OfferedCards& cards) {
+  return to_base64url(layout::Writer()
+                          .text(settings.text())
+                          .u64(time_s)
+                          .blob(bytes_of(cards.node))
+                          .blob(bytes_of(cards.operator_card))
+                          .blob(bytes_of(cards.timer))
+                          .bytes());
+}
+
+Result<ReadOffer> parse_offer(const std::string& text, const QuorumSettings& settings,
+                              const Host& host) {
+  Result<ReadOffer> offer = decode_offer(text, settings, host);
+  if (!offer)
+    return fail(Code::usage,
+                "the set-up at " + host.name + " does not fit: " + offer.error().message);
+  return offer;
+}
+
+std::string offer_code(const std::string& text) {
+  return card::check_code(layout::hash("offer", bytes_of(text)));
+}
+
+std::size_t fewest_operators(const std::vector<std::string>& operators, std::size_t threshold) {
+  std::multiset<std::ptrdiff_t, std::greater<>> counts;
+  for (const std::string& name : std::set(operators.begin(), operators.end()))
+    counts.insert(std::ranges::count(operators, name));
+  std::size_t people = 0;
+  std::ptrdiff_t nodes = 0;
+  for (auto count = counts.begin(); count != counts.end() && std::cmp_less(nodes, threshold);
+       ++count, ++people)
+    nodes += *count;
+  return people;
+}
+
+Result<ceremony::Proposal> founding_proposal(std::span<const Offer> offers, std::uint16_t threshold,
+                                             const std::string& root, const std::string& purpose) {
+  ceremony_leader::NewRoot wanted{root, purpose, threshold, {}, statement::longest_life_s};
+  for (const Offer& offer : offers) wanted.members.push_back(offer.node);
+  NonceOfOffers nonce(hash_of(offers));
+  return propose(wanted, founding_time(offers), nonce);
+}
+
+}  // namespace quorate::changes

@@ -1,0 +1,31 @@
+#include "client/operations/audit/pull_changes.h"
+
+#include "client/audit/change_check.h"
+#include "client/operations/changes/change_session.h"
+#include "platform/text/strings.h"
+#include "proto/statement/access_payload.h"
+
+namespace quorate::operations {
+
+CommandResult<Done> pull_changes(Client& client) {
+  if (!client.followed_root()) return Done{};
+  const std::uint64_t began_s = now_s();
+  QUORATE_TRY(const auto session, ChangeSession::open(client));
+  QUORATE_CHECK(session->fetch_all());
+  const changes::ChangeSet& held = session->known();
+  QUORATE_TRY(const audit::SeenChanges before, audit::read_seen_changes(client.home().audit()));
+  audit::SeenChanges seen{held.root(), began_s, {}};
+  if (before.root_id == seen.root_id) seen.by_document = before.by_document;
+  for (const changes::Hash& id : held.ids()) {
+    const Bytes& payload = held.find(id)->payload;
+    QUORATE_TRY(const changes::Entries entries, changes::decode(payload));
+    std::vector<std::string> names;
+    for (const changes::Entry& entry : entries) names.push_back(changes::display_name(entry.name));
+    seen.by_document.try_emplace(layout::document(statement::pae(changes::change_type, payload)),
+                                 audit::SeenChanges::Change{now_s(), joined(names)});
+  }
+  QUORATE_CHECK(audit::write_seen_changes(client.home().audit(), seen));
+  return Done{};
+}
+
+}  // namespace quorate::operations

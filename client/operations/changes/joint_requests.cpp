@@ -1,0 +1,218 @@
+#include "client/operations/changes/joint_requests.h"
+
+#include <algorithm>
+
+#include "client/changes/change_screen.h"
+#include "client/home/request_file.h"
+#include "client/operations/roots/accept.h"
+#include "crypto/base/hex.h"
+#include "platform/text/strings.h"
+#include "proto/changes/governing.h"
+
+namespace quorate::operations {
+namespace {
+
+// By the fingerprints of all keys that they ever had.
+CommandResult<std::map<std::string, std::set<std::string>>> owners_of_keys(Client& client) {
+  QUORATE_TRY(const auto session, ChangeSession::open(client));
+  QUORATE_TRY(const changes::Heads* const heads, session->fetch_all());
+  std::map<std::string, std::set<std::string>> owners;
+  for (const auto& [name, head] : heads->all()) {
+    for (const std::string& key : values_of(head.ever, changes::Field::key))
+      owners[ssh::PublicKey::fingerprint_of_blob(bytes_of(key))].insert(name);
+  }
+  QUORATE_TRY(const auto roots, client.roots());
+  for (const ceremony::EpochRecord& root : roots)
+    owners[root.public_key().fingerprint()].insert("THE ROOT " + root.root);
+  return owners;
+}
+
+// What the list adds. A whole list is too long for anybody to find that in it.
+CommandResult<std::string> format_additions(Client& client, const WaitingRequest& waiting,
+                                            const Bytes& payload) {
+  QUORATE_TRY(statement::RevocationContents list, statement::parse_revocation(payload));
+  QUORATE_TRY(const ListRoot root, fetch_lists(client, waiting.root.root));
+  const auto newest = root.lists->lists().newest(waiting.root.root_id());
+  for (const revocation::SignedList* held : newest)
+    list.entries = changes::added_entries(list, held->contents.entries);
+  const bool is_replaced = !newest.empty() && newest.front()->contents.number >= list.number;
+  if (is_replaced) {
+    const revocation::Entries& listed = root.lists->lists().entries(waiting.root.root_id());
+    // The same revocation ends a little earlier if it was proposed earlier.
+    std::erase_if(list.entries, [&](const statement::RevocationEntry& entry) {
+      const std::uint64_t until = listed.find(entry.type, entry.value).until;
+      return entry.until <= now_s() || (until > now_s() && until + saved_life_s >= entry.until);
+    });
+    if (list.entries.empty()) return std::string();
+  }
+  QUORATE_TRY(auto owners, owners_of_keys(client));
+  std::string text;
+  for (const statement::RevocationEntry& entry : list.entries) {
+    text += format_entry(entry);
+    if (entry.type == statement::RevocationType::key)
+      text += "          the key of " +
+              joined_or(owners[entry.value], "nobody whom `quorate people` has listed") + "\n";
+  }
+  if (is_replaced) {
+    return rejection("list_replaced",
+                     "another list was signed first, so the request " +
+                         inbox::short_id(waiting.summary.id) +
+                         " is void, and this is NOT revoked:\n" + text.substr(0, text.size() - 1),
+                     "run `quorate revoke` for it again");
+  }
+  if (!batches_named(list).empty())
+    text += "WARNING: it has new batches of X.509 certificates, whose content is not shown.\n";
+  return "a revocation list until " + statement::utc(list.next_update) +
+         (text.empty() ? ", which adds nothing.\n"
+                       : ", which adds:\n" + text +
+                             "You can't undo this, and an entry may outlast its end. `quorate "
+                             "certs` says whose a certificate is.\n");
+}
+
+CommandResult<Approval> finish_jointly(Client& client, const WaitingRequest& waiting,
+                                       LoadedRequest loaded) {
+  fetch_approvals(client, waiting.root, loaded.request);
+  const Path file = pending_file(client, loaded.request);
+  QUORATE_CHECK(home::write_request(file, loaded.request, home::Existing::replace));
+  QUORATE_TRY(Completion done,
+              complete_request(client, {.file = file, .is_forced = true}, std::move(loaded)));
+  const auto* const bundle = std::get_if<StoredTrust>(&done);
+  if (bundle == nullptr) return Approval(std::move(done));
+  QUORATE_TRY(PublishedBundle published, publish_signed_bundle(client, bundle->made.target));
+  return Approval(std::move(published));
+}
+
+template <typename T>
+CommandResult<Approval> as_approval(CommandResult<T> result) {
+  if (!result) return Unexpected(std::move(result).error());
+  return Approval(*std::move(result));
+}
+
+// 0 for another kind of request.
+std::uint64_t list_number(const WaitingRequest& waiting) {
+  const auto* const body = std::get_if<statement::RevocationList>(&waiting.loaded.statement.body);
+  const auto list = statement::parse_revocation(body == nullptr ? Bytes() : body->payload);
+  return list ? list->number : 0;
+}
+
+// A request that is ready still needs somebody to finish it.
+bool waits_for(const std::string& person, const inbox::Summary& summary) {
+  if (summary.state == inbox::State::signed_ ||
+      std::ranges::count(summary.declined, person, &inbox::Declined::person) > 0)
+    return false;
+  return summary.state == inbox::State::ready ||
+         (summary.requester != person && std::ranges::count(summary.approved_by, person) == 0);
+}
+
+CommandResult<Done> accept_at_own_nodes(
+    const Client& client, const ApprovalParams& params,
+    const std::function<void(const CommandResult<Approval>&)>& report) {
+  QUORATE_TRY(const ssh::PublicKey key, operator_key(client, params.key));
+  ClientOptions options = client.options();
+  options.nodes.clear();
+  for (const nodes::Node& node : own_nodes(client, key)) options.nodes.push_back(node.name);
+  if (options.nodes.empty())
+    return command_error({Code::too_few_nodes,
+                          "no node that answers has you as its operator, so your approval counts "
+                          "for no change or ceremony"},
+                         "start your node, or leave this to the other operators");
+  QUORATE_TRY(Client of_own, Client::open(options, client.observer()));
+  QUORATE_TRY(const Path file, client.home().approver_key(params.key));
+  QUORATE_TRY(const std::vector<OperatorResult> results,
+              accept_all_ceremonies(of_own, {.ceremony = "",
+                                             .key = file,
+                                             .followed_root = client.followed_root(),
+                                             .on_failure = [&](const CommandError& error) {
+                                               report(Unexpected(error));
+                                             }}));
+  AcceptedCeremonies accepted;
+  for (const OperatorResult& result : results) accepted.ids.push_back(result.id);
+  if (!results.empty()) report(Approval(std::move(accepted)));
+  return Done{};
+}
+
+}  // namespace
+
+CommandResult<Approval> approve_jointly(Client& client, const WaitingRequest& waiting,
+                                        ApprovalParams params) {
+  const std::string id = inbox::short_id(waiting.summary.id);
+  const std::string opening =
+      waiting.summary.requester.value_or("Somebody") + " proposes, in the request " + id + ", ";
+  if (const auto* const list =
+          std::get_if<statement::RevocationList>(&waiting.loaded.statement.body)) {
+    QUORATE_TRY(const std::string additions, format_additions(client, waiting, list->payload));
+    if (additions.empty())
+      return rejection("already_signed",
+                       "all that the request " + id + " names is on the revocation list",
+                       "the same `quorate revoke` checks again that nothing is missing");
+    params.screen = opening + additions;
+  }
+  QUORATE_TRY(const ssh::PublicKey own, operator_key(client, params.key));
+  if (is_requester(waiting.loaded.request, own))
+    return finish_jointly(client, waiting, waiting.loaded);
+  LoadedRequest loaded = waiting.loaded;
+  if (waiting.summary.state == inbox::State::signed_) {
+    QUORATE_CHECK(add_approval(client, params, loaded));
+  } else {
+    QUORATE_TRY(const ApprovedAtNodes made, approve_waiting(client, waiting, params));
+    if (made.delivered.summary.state == inbox::State::waiting)
+      return rejection(
+          "pending",
+          "your approval is with the nodes, and the request " + id + " waits for more operators",
+          "they run `quorate approve " + id + "`");
+  }
+  return finish_jointly(client, waiting, std::move(loaded));
+}
+
+CommandResult<Approval> approve_by_id(Client& client, const std::string& digits,
+                                      const ApprovalParams& params) {
+  if (params.output)
+    return usage("-o is for a request in a file; this approval goes to the nodes", "leave -o out");
+  const CommandResult<WaitingRequest> waiting = find_waiting(client, digits);
+  if (waiting && waiting->loaded.statement.kind != statement::Kind::change) {
+    return client.is_operator() && changes::is_joint(waiting->loaded.statement.kind)
+               ? approve_jointly(client, *waiting, params)
+               : as_approval(approve_waiting(client, *waiting, params));
+  }
+  if (!waiting && (!client.is_operator() || waiting.error().exit == Exit::usage))
+    return Unexpected(waiting.error());
+  // One honest inbox is enough for a change, and the others may first need earlier changes.
+  QUORATE_TRY(const auto session, ChangeSession::open(client));
+  QUORATE_TRY(const auto found, session->proposals(waiting ? to_hex(waiting->summary.id) : digits));
+  // Nobody would read what a single node has made up under those digits.
+  if (found.size() == 1 &&
+      (waiting || !params.is_confirmed || digits.size() == 2 * sizeof(inbox::Id)))
+    return as_approval(session->approve(found.front(), params));
+  return rejection("unknown_request",
+                   "the nodes do not agree on a request " + digits +
+                       "; it may have expired, or another change may have replaced it",
+                   "`quorate approve --all` shows what waits for you");
+}
+
+CommandResult<Done> approve_all(Client& client, const ApprovalParams& params,
+                                const std::function<void(const CommandResult<Approval>&)>& report) {
+  QUORATE_TRY(const auto session, ChangeSession::open(client));
+  const std::string& me = client.defaults().name;
+  QUORATE_TRY(const auto proposals, session->proposals(""));
+  for (const ChangeSession::Proposal& proposal : proposals) {
+    if (waits_for(me, proposal.summary)) report(as_approval(session->approve(proposal, params)));
+  }
+  QUORATE_TRY(std::vector<WaitingRequest> requests,
+              fetch_all_waiting(client, [&](const auto& root, inbox::Summary summary) {
+                // Whoever had a list signed may withhold it.
+                if (root.purpose == "revocation" && summary.state == inbox::State::signed_)
+                  summary.state = inbox::State::ready;
+                return waits_for(me, summary);
+              }));
+  // A newer list may repeat what a void one has, which then needs no report.
+  std::ranges::stable_sort(requests, std::greater(), list_number);
+  for (const WaitingRequest& waiting : requests) {
+    const statement::Kind kind = waiting.loaded.statement.kind;
+    if (!changes::is_joint(kind) || kind == statement::Kind::change) continue;
+    const CommandResult<Approval> result = approve_jointly(client, waiting, params);
+    if (result || result.error().code != "already_signed") report(result);
+  }
+  return accept_at_own_nodes(client, params, report);
+}
+
+}  // namespace quorate::operations

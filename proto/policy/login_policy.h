@@ -1,0 +1,35 @@
+// The sections that turn `quorate login` on. What was typed stays text in them; the node judges it.
+
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "crypto/base/result.h"
+
+namespace quorate::setup {
+
+inline constexpr const char* login_ca_path = "login-ca.pem";
+
+struct LoginSettings {
+  std::string issuer_url;
+  std::string client_id;
+  std::vector<std::string> claims;  // `groups=eng`; any one of them is enough
+  std::vector<std::string> email_domains;
+  std::vector<std::string> scopes;  // beside `email`
+  std::string principal = "{oidc.email.local}";
+  std::string root = "ssh-users";
+  std::string validity = "12h";
+  bool has_ca_file = false;  // at login_ca_path
+  std::string trusted_email_claim = {};
+  std::string account_claim = {};  // its account takes the place of the usual `principal`
+  std::vector<std::string> system_accounts = {};
+};
+
+// An issuer, a group and a profile, each called `login`. The group has no members by name, so people
+// who were admitted by card never have to name a profile because of it. Fails with `usage`.
+Result<std::string> login_text(const LoginSettings& login);
+// Of settings that login_text() and the policy's reader accept: who gets what. Whole lines.
+std::string format_login(const LoginSettings& login);
+
+}  // namespace quorate::setup
