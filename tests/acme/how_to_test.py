@@ -1,4 +1,4 @@
-"""docs/use/acme.md, with what `quorate-acme init` prints copied to the nodes as it is. Takes the folder of the programs.
+"""docs/use/acme.md, on a quorum that has one operator, so that nothing waits for approval. Takes the folder of the programs.
 
 The namespace has the guide's addresses and ports. One user plays all machines, and the test stands in for systemd.
 """
@@ -9,7 +9,6 @@ import pathlib
 import re
 import sys
 import threading
-import tomllib
 
 import namespace
 from acme_site import AcmeQuorum
@@ -20,8 +19,8 @@ REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 PAGE = (REPOSITORY / "docs/use/acme.md").read_text()
 RESOLVER, WEB = "10.0.0.53", "10.0.3.7"
 SHOP = "--server https://acme.corp.example/p/shop/directory"
-PLACES = {"/var/lib/quorate-acme": "front", "/var/lib/quorate/": "q/nodes/", "/etc/letsencrypt": "certbot", "/etc/systemd": "systemd",
-          "/usr/share/doc/quorate/examples": f"{REPOSITORY}/deploy/systemd"}
+PLACES = {"/var/lib/quorate-acme": "front", "/var/lib/quorate/": "q/nodes/", "/etc/letsencrypt": "certbot",
+          "qr1-AbC3...": "$(quorate link)", "setup acme card": "setup acme --yes front/card"}
 
 
 def section(heading):
@@ -33,7 +32,7 @@ def blocks(text, language):
 
 
 def commands(text):
-    return re.findall(r"^\w+# (.*)", "".join(blocks(text, "console")), re.MULTILINE)
+    return re.findall(r"^[\w@]+[#$] (.*)", "".join(blocks(text, "console")), re.MULTILINE)
 
 
 def unit(name):
@@ -77,7 +76,7 @@ class Reader:
                 self.systemctl(line.split()[-1])
             elif line.startswith("certbot "):
                 self.certbot(line.removeprefix("certbot "))
-            elif not line.startswith(("editor ", "systemctl daemon-reload")):
+            elif line != "quorate approve --all":
                 printed += self.q.run(self.here(line)).stdout
         return printed
 
@@ -102,21 +101,20 @@ class Reader:
 
     def has_what_the_guide_needs(self):
         q = self.q
-        q.make(3)
-        q.add_policy('[[profile]]\nname = "tls-crl"\nroot = "tls"\nstatement = "crl"\nrequester = { groups = ["keepers"] }')
+        q.environment["HOME"] = str(q.folder)
+        q.run("quorate setup quorum corp --as olga --domain corp.example --dir q/nodes --custody file --yes --node alpha,bravo,charlie"
+              " --hosts alpha=127.0.0.1:7201,bravo=127.0.0.1:7202,charlie=127.0.0.1:7203; made=$?; kill $(cat q/nodes/*/pid); exit $made")
+        namespace.wait_for("the nodes to stop", lambda: not list(q.folder.glob("q/nodes/*/pid")))
+        q.run("mv q/nodes/t* q/nodes/*.log q && mkdir -m 700 front")
         Quorum.start(q, *q.names())  # without probers
         q.run("quorate root create tls --purpose x509-ca --algorithm ed25519 --threshold 2 --members alpha,bravo,charlie --subject CN=tls"
               " --scope corp.example,shop.example && quorate root show tls --format x509 >tls.pem")
-        q.run("mkdir -m 700 front && cp q/client/roster.toml .")
 
     def sets_it_up(self):
         q = self.q
-        _, for_node, for_policy, *_ = re.split(r"^# \d\. .*$", self.type_in("Make the front end's folder"), flags=re.MULTILINE)
-        shown_node, shown_policy = map(tomllib.loads, blocks(section("Prepare each node"), "toml"))
-        assert shown_node["validation"] == tomllib.loads(for_node)["validation"], for_node
-        assert shown_policy["profile"][0] in tomllib.loads(for_policy)["profile"], for_policy
-        q.edit("node.toml", lambda text: text + for_node)
-        q.add_policy(for_policy)
+        self.type_in("Make the front end's folder")
+        self.type_in("Admit it")
+        q.edit("node.toml", lambda text: text + blocks(section("Prepare each node"), "toml")[0])
         for node in q.names():
             self.type_in("Prepare each node", node)
         checked = self.type_in("Start the front end, and check a name")
@@ -129,10 +127,10 @@ class Reader:
     def pins_an_account(self):
         offer, policy = blocks(section("Choose who may order"), "toml")
         self.edit_settings(lambda text: f"{text}\n{offer}")
-        [line] = re.findall(r'acme = \[".*"\]', self.type_in("Choose who may order"))
-        self.q.add_policy(policy.replace('acme = ["THUMB"]', line))
-        for name in (*(f"quorate-node@{node}" for node in self.q.names()), "quorate-acme"):
-            self.systemctl(name)
+        [thumb] = re.findall(r'acme = \["(.*)"\]', self.type_in("Choose who may order"))
+        self.q.write("added", policy)
+        self.q.run("quorate policy show | cat - added | quorate policy edit --file - --yes")
+        self.q.run(re.search("`(quorate admit shop .*?)`", PAGE)[1].replace("THUMB", thumb) + " --yes")
         self.order("shop.example", SHOP)
         for server, kind in ((SHOP, "unauthorized"), (self.server, "rejectedIdentifier")):
             self.order("shop.example", server, "stranger", exit=1)
@@ -147,13 +145,10 @@ class Reader:
         self.order("team.corp.example", f"{self.server} --eab-kid={key_id} --eab-hmac-key={mac_key}", "team")
 
     def revokes(self):
-        self.type_in("Let subscribers revoke")
-        drop_in = (self.q.folder / "systemd/system/quorate-renew.service.d/acme.conf").read_text()
-        options = re.search('^Environment="QUORATE_RENEW_OPTIONS=(.*)"', drop_in, re.MULTILINE)[1]
         self.certbot(f"revoke {self.server} --cert-name web.corp.example --no-delete-after-revoke")
-        self.q.run(f"quorate revoke --renew --to trust {options} --gap 0s")
+        self.q.run("quorate revoke --renew --to trust --home q/timer-alpha")
         assert self.is_revoked("web.corp.example") and not self.is_revoked("shop.example")
-        assert "`quorate revoke shop`" in section("Revoke as an administrator")
+        assert "`quorate revoke shop`" in section("Revoke as an operator")
         self.q.run("quorate revoke shop --to trust")
         assert self.is_revoked("shop.example")
 

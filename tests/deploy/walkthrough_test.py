@@ -1,4 +1,4 @@
-"""Runs docs/start/deploy.md and docs/run/routine.md as they stand: every line with a prompt, on the machine and as the
+"""Runs the set-up of docs/run/local-files.md as it stands: every line with a prompt, on the machine and as the
 person that the prompt names. Each machine is a real systemd in namespaces of its own (machines.py). tests/guides/pages.py says how
 a page is read.
 
@@ -15,11 +15,12 @@ from pages import REPOSITORY, Command, Typist, commands_in, machine_of, user_of 
 from terminal import Terminal  # noqa: E402
 
 SKIPPED = 77
-PAGES = ("docs/start/deploy.md", "docs/run/routine.md")
+PAGES = [("docs/run/local-files.md", "Set up"), ("docs/run/deliver-alerts.md", "Tell")]
 # tests/guides has promtool judge the files.
 PROMETHEUS = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\nExecReload=/bin/true\n"
 # What no page types on these machines: the units of the KRL and of the gateway, in their sandboxes.
 SERVICES = r"""
+alice@desk$ quorate ssh-cert && quorate audit pull && quorate audit verify && quorate audit trace ~/.ssh/id_ed25519-cert.pub
 desk# runuser -u alice -- quorate root show revocations --format ssh >/etc/quorate/revocations.pub
 desk# echo 'QUORATE_TRUST=file:///var/lib/quorate-trust' >/etc/quorate/krl.conf
 desk# systemctl start quorate-krl
@@ -59,7 +60,7 @@ class People(Typist):
         self.machines = machines
 
     def start(self, command):
-        words = self.machines[machine_of(command.place)].words_for(command.line, user_of(command.place))
+        words = self.machines[machine_of(command.place)].words_for(self.filled_in(command.line), user_of(command.place))
         return Terminal(words, f"{command.place}: {command.line}")
 
     def carry(self, source, name, target):
@@ -84,7 +85,7 @@ def prepare(machine):
 
 def main():
     programs = os.path.abspath(sys.argv[1])
-    pages = [os.path.abspath(page) for page in sys.argv[2:]] or PAGES
+    pages = [(os.path.abspath(page),) for page in sys.argv[2:]] or PAGES
     missing = why_not()
     if missing:
         print(f"SKIPPED: this machine can't lend itself to others: {missing}")
@@ -95,7 +96,7 @@ def main():
         people = People(machines)
         try:
             for page in pages:
-                people.type_page(page)
+                people.type_page(*page)
             if pages == PAGES:
                 for place, line in commands_in(SERVICES):
                     people.type(Command(place, line))
@@ -105,7 +106,7 @@ def main():
                 print(f"--- {machine.name}\n" + machine.run("journalctl --no-pager | tail -n 25", check=False).stdout)
             return 1
     if len(people.typed) < 20:
-        print(f"only {len(people.typed)} commands were found in {', '.join(pages)}")
+        print(f"only {len(people.typed)} commands were found in {pages}")
         return 1
     return 0
 

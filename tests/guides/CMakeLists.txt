@@ -1,7 +1,7 @@
 # docs/start/deploy.md and the how-to guides, typed by three operators with real processes. Each program takes the names of
 # its steps after the folder of the programs, to play only those and what they need.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-foreach(test chores crowd hostile)
+foreach(test chores crowd hostile local_files operators)
   add_test(NAME guides_${test}_test
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}_test.py ${PROJECT_BINARY_DIR}/bin)
   set_tests_properties(guides_${test}_test PROPERTIES TIMEOUT 1800 COST 180 LABELS end_to_end)

@@ -11,8 +11,8 @@ import re
 import subprocess
 import sys
 
-from company import ALICE, Company
-from pages import Command, steps_of
+from company import OLGA, OMAR, Company
+from pages import LINK, Command, steps_of
 from servers import Server, open_chat
 from steps import Steps, awaited, expect, same
 
@@ -20,7 +20,8 @@ BOB, SPARE, CAROL, DAVE, ERIN = "bob@laptop", "bob@spare", "carol@home", "dave@d
 DAY_S = 86400
 GUIDES = [f"docs/{name}.md" for name in (
     "start/deploy", "use/add-a-person", "use/add-a-server", "use/approve", "use/list-certificates", "use/stolen-laptop",
-    "use/somebody-leaves", "run/back-up", "run/upgrade", "run/calendar", "run/replace-a-node", "run/replace-a-root", "run/incidents")]
+    "use/somebody-leaves", "run/back-up", "run/upgrade", "run/calendar", "run/replace-a-node", "run/replace-a-root", "run/incidents",
+    "use/change-the-policy")]
 EDITS = re.compile(r"\b(vi|vim|nano|sed|tee|EDITOR)\b|>.*(node|policy|roster)\.toml")
 # Keeps a small disk under a node's folder until its input ends.
 SMALL_DISK = ('cp -a "$0" "$0.copy" && mount -t tmpfs -o size=32m none "$0" && cp -a "$0.copy/." "$0" && rm -r "$0.copy" '
@@ -52,21 +53,22 @@ def print_table():
     print("\n" + "".join("| " + " | ".join(row) + " |\n" for row in rows))
 
 
-def doctor_says(c, place=ALICE):
+def doctor_says(c, place=OLGA):
     return {problem["code"]: problem["text"] for problem in c.json(place, "quorate doctor", None)["problems"]}
 
 
 def visit_web(c, root="tls"):
-    """curl trusts what Alice hands out, and checks the CRL that the timer publishes."""
+    """curl trusts what Olga hands out, and checks the CRL that the timer publishes."""
+    c.run_service("alpha", "quorate-renew")
     tls = c.path("web", "etc/quorate/tls")
     with Server(tls / "nginx.pem", tls / "nginx.key") as site:
-        c.run(ALICE, f"curl -fsS --cacert acme-public/tls.pem --crlfile /var/lib/quorate-trust/{root}.crl"
-                     f" --resolve web.corp.example:{site.server_port}:127.0.0.1 https://web.corp.example:{site.server_port}/")
+        c.run(OLGA, f"curl -fsS --cacert corp-public/tls.pem --crlfile {c.path('alpha', 'var/lib/quorate-trust')}/{root}.crl"
+                    f" --resolve web.corp.example:{site.server_port}:127.0.0.1 https://web.corp.example:{site.server_port}/")
 
 
 def let_timers_fire(c):
-    c.run_service("desk", "quorate-renew")
-    c.run_service("web", "quorate-krl")
+    c.run_service("alpha", "quorate-renew")
+    c.run_service("web", "quorate-krl-fetch")
 
 
 def signs_without(c, node, place):
@@ -77,23 +79,20 @@ def signs_without(c, node, place):
 
 @step()
 def set_up(c):
-    with chore(c, "set up SSH, host, TLS and release roots", "1 page, 20 steps", ours=20, others=20):
-        typed = c.type_page("docs/start/deploy.md")
-        assert len(typed) <= 20, f"the page has {len(typed)} commands"
+    with chore(c, "three nodes, five roots, timers", "1 per operator", ours=3):
+        typed = c.type_page("docs/start/deploy.md", "Set up")
+    same(len({re.search(r"Fingerprint: .*\n.*qr1-.*", command.output)[0] for command in typed}), 1)
+    with chore(c, "a CA for TLS", "1 per operator", ours=3):
+        for command in c.type_page("docs/start/deploy.md", "Add a CA"):
+            assert "UNKNOWN" not in command.output, command.output
 
 
 @step(set_up)
 def the_new_quorum_is_whole(c):
-    roots = c.json(ALICE, "quorate status")["roots"]
+    roots = c.json(OLGA, "quorate status")["roots"]
     same({root["name"]: root["usable"] for root in roots},
          dict.fromkeys(("ssh-users", "ssh-hosts", "tls", "releases", "revocations", "trust"), 3))
-    same([c.signer_of(ALICE)], c.fingerprints(ALICE, "acme-public/ssh_user_ca.pub"))
-    code = re.search(r"telephone: (\S+)", c.typed[0].output)[1]
-    for command in c.typed:
-        if command.line.startswith("quorate-node init"):
-            expect(code, command.output)
-        if command.line.startswith("quorate-node accept"):
-            assert "UNKNOWN" not in command.output, command.output
+    c.type_page("docs/run/deliver-alerts.md", "Tell")
     for node in c.members:
         expect(c.address(f"{node}.example:9201"), c.path("desk", "etc/prometheus/quorate.targets.yml").read_text())
         awaited('quorate_root_share_usable{root="tls"', lambda: c.page(node, "metrics"))
@@ -102,9 +101,10 @@ def the_new_quorum_is_whole(c):
 
 @step(set_up)
 def an_employee_joins(c):
-    with chore(c, "an employee joins", "1 command, and 1 per operator", ours=1 + 3):
-        for command in c.type_page("docs/use/add-a-person.md", "1.", "2.")[1:]:
-            expect("bob could ask for", command.output)
+    with chore(c, "an employee joins", "3", ours=3):
+        joined, *approvals = c.type_page("docs/use/add-a-person.md", "1.", "2.")
+    for command in approvals:
+        expect(re.search(r"telephone: (\S+)", joined.output)[1], command.output)
 
 
 @step(an_employee_joins)
@@ -121,15 +121,13 @@ def a_daily_login(c):
 @step(set_up)
 def a_server_joins(c):
     c.run("web", "ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key")
-    with chore(c, "a web server joins", "1 command, and 1 per operator", ours=1 + 3):
-        c.type_page("docs/use/add-a-server.md", "", "Join")
+    with chore(c, "40 servers join", "2, and 1 on each", ours=2 + 1):
+        expect("db-39", c.type_page("docs/use/add-a-server.md", "Invite", "Enroll")[1].output)
 
 
 @step(a_server_joins)
 def the_server_gets_certificates(c):
-    c.type_page("docs/use/add-a-server.md", "Serve")
-    with chore(c, "its certificates, sshd and renewals", "1 command for each certificate", ours=2, others=9):
-        c.type_page("docs/use/add-a-server.md", "Get a host certificate", "Set up sshd", "Get a TLS certificate")
+    c.type_page("docs/use/add-a-server.md", "Get a TLS certificate")
     visit_web(c)
     certificate, asked = c.path("web", "etc/ssh/ssh_host_ed25519_key-cert.pub"), c.home("web") / "asked-of-the-system"
     first = certificate.read_text()
@@ -144,17 +142,17 @@ def the_server_gets_certificates(c):
 @step(a_daily_login, the_server_gets_certificates)
 def ssh_lets_bob_in_as_bob_only(c):
     c.ssh(BOB, "bob")
-    c.ssh(BOB, "alice", is_let_in=False)
+    c.ssh(BOB, "olga", is_let_in=False)
 
 
 @step(an_employee_joins)
 def approval_from_afar(c):
-    c.join(CAROL, "carol")
-    c.admit("carol.card --group engineers")
+    c.add_engineer(CAROL, "carol")
+    c.carry(OLGA, "corp-public", BOB)
     chat = open_chat(c)
     c.type_page("docs/use/approve.md", "Name the approvers", "Tell them in a chat")
     c.run(BOB, "echo release >release.tar.gz && echo hotfix >hotfix.tar.gz")
-    verify = "ssh-keygen -Y verify -f acme-public/allowed_signers -I releases -n file -s {0}.sig <{0}"
+    verify = "ssh-keygen -Y verify -f corp-public/allowed_signers -I releases -n file -s {0}.sig <{0}"
 
     def ask():
         [asked] = c.type_page("docs/use/approve.md", "Ask", finishes=False)
@@ -196,57 +194,39 @@ def what_ends_next_month(c):
     expect(serial.lower().lstrip("0"), of_tls.output.lower())
 
 
-@step(set_up)
-def policies_drift(c):
-    c.join(DAVE, "dave")
-    expect("the nodes don't know this computer yet", c.run(DAVE, "quorate ssh-cert", None).stderr)
-    c.admit("dave.card")
-    try:
-        c.admit("dave --group engineers", at=["alpha"])
-        c.run(DAVE, "quorate ssh-cert", 1)  # the audit of back_up must not mind this
-        c.admit("dave --group engineers", at=["bravo"])
-        with chore(c, "policies drift", "named", ours=1):
-            c.type(Command(ALICE, "quorate status"))
-            expect("charlie: group engineers differs: lacks dave", c.typed[-1].output)
-    finally:
-        c.admit("dave --group engineers")
-    policy = c.path("charlie", "var/lib/quorate/charlie/policy.toml")
-    agreed = policy.read_text()
-    try:
-        policy.write_text(agreed.replace('max_validity = "12h"', 'max_validity = "24h"'))
-        c.run("charlie", "quorate-node reload /var/lib/quorate/charlie")
-        expect("charlie: profile engineer-ssh differs", c.run(ALICE, "quorate status").stdout)
-    finally:
-        policy.write_text(agreed)
-        c.run("charlie", "quorate-node reload /var/lib/quorate/charlie")
-    same(c.json(ALICE, "quorate status")["differences"], [])
+@step(an_employee_joins)
+def the_policy_changes(c):
+    c.run(BOB, "quorate ssh-cert -V +13h", 1)
+    c.answers["quorate policy edit"] = "EDITOR='sed -i s/12h/14h/' quorate policy edit"
+    with chore(c, "the policy changes", "2", ours=2):
+        shown = c.type_page("docs/use/change-the-policy.md")[1].output
+    assert re.search(r'- *max_validity = "12h"\s+\+ *max_validity = "14h"', shown), shown
+    c.run(BOB, "quorate ssh-cert -V +13h")
 
 
 @step(ssh_lets_bob_in_as_bob_only)
 def a_laptop_is_stolen(c):
     [command] = c.type_page("docs/use/stolen-laptop.md", "1.")
     c.answers["SHA256:FINGERPRINT"] = re.search(r"key +(SHA256:\S+)", command.output)[1]
-    with chore(c, "a laptop is stolen", "`revoke`, no restart", ours=1):
+    with chore(c, "a laptop is stolen", "2", ours=2):
         c.type_page("docs/use/stolen-laptop.md", "2.")
         expect("revoked", c.run(BOB, "quorate ssh-cert", 1).stderr)
         let_timers_fire(c)
         expect("revoked", c.ssh(BOB, "bob", is_let_in=False))
-    with chore(c, "its owner gets a new one", "1 command, and 1 per operator", ours=1 + 3):
+    with chore(c, "its owner gets a new one", "3", ours=3):
         c.type_page("docs/use/stolen-laptop.md", "3.")
     c.run(SPARE, "quorate ssh-cert")
     c.ssh(SPARE, "bob")
     expect("client_unknown", doctor_says(c, BOB))
+    c.successors[BOB] = SPARE
 
 
-@step(policies_drift, the_server_gets_certificates)
+@step(the_server_gets_certificates)
 def somebody_leaves(c):
-    c.run(DAVE, "quorate ssh-cert")
+    c.add_engineer(DAVE, "dave")
     c.ssh(DAVE, "dave")
-    expect("ssh-users:", c.type_page("docs/use/somebody-leaves.md", "1.")[0].output)
-    with chore(c, "somebody leaves", "`revoke`, no restart; 1 per operator", ours=1 + 3):
-        c.type_page("docs/use/somebody-leaves.md", "2.")
-        expect("revoked", c.run(DAVE, "quorate ssh-cert", 1).stderr)
-        c.type_page("docs/use/somebody-leaves.md", "3.")
+    with chore(c, "somebody leaves", "2", ours=2):
+        c.type_page("docs/use/somebody-leaves.md")
     let_timers_fire(c)
     expect("revoked", c.ssh(DAVE, "dave", is_let_in=False))
     expect("client_unknown", doctor_says(c, DAVE))
@@ -256,9 +236,7 @@ def somebody_leaves(c):
 @step(set_up)
 def erin_only_ever_asks_for_certificates(c):
     """Whatever changes later, she types nothing else, and nobody sends her a file."""
-    c.join(ERIN, "erin")
-    c.admit("erin.card --group engineers")
-    c.run(ERIN, "quorate ssh-cert")
+    c.add_engineer(ERIN, "erin")
 
 
 @step(set_up)
@@ -267,11 +245,11 @@ def upgrade(c):
         c.type_page("docs/run/upgrade.md")
 
 
-@step(set_up)
+@step(an_employee_joins)
 def the_calendar(c):
-    expires = c.json(ALICE, "quorate status")["bundle_expires"]
+    expires = c.json(OLGA, "quorate status")["bundle_expires"]
     c.type_page("docs/run/calendar.md")
-    assert c.json(ALICE, "quorate status")["bundle_expires"] > expires
+    assert c.json(OLGA, "quorate status")["bundle_expires"] > expires
 
 
 @step(erin_only_ever_asks_for_certificates)
@@ -283,61 +261,58 @@ def an_address_changes(c):
 
 @step(set_up)
 def back_up(c):
-    with chore(c, "backup", "a list", ours=3 + 1, others=3 + 2):
+    with chore(c, "backup", "a list", ours=1, others=1):
         c.type_page("docs/run/back-up.md", "Back up every day")
 
 
 @step(back_up)
 def a_home_is_restored(c):
-    c.run(ALICE, "mv .config lost-home && mv .ssh/id_ed25519 lost-key")
-    c.type_page("docs/run/incidents.md", "Restore an administrator", "Restore the timer")
-    c.run(ALICE, "quorate ssh-cert")
+    c.run(OLGA, "mv .config lost-home")
+    c.type_page("docs/run/incidents.md", "Restore an operator")
     c.type_page("docs/run/routine.md", "Audit")
 
 
 @step(set_up)
 def the_desk_is_lost_without_a_backup(c):
-    [c.answers["SHA256:OLD-KEY"]] = c.fingerprints(ALICE, ".ssh/id_ed25519.pub")
-    c.run(ALICE, "rm -r .config/quorate .ssh/id_ed25519*")
-    c.type_page("docs/run/incidents.md", "Replace an administrator")
-    c.run(ALICE, "quorate ssh-cert && quorate root refresh releases && quorate trust renew")
-    c.run("desk", "rm -r /var/lib/quorate-client /var/lib/quorate-trust/*"
-                  " && quorate join timer --timer --home /var/lib/quorate-client >timer.card")
-    for node in c.members:
-        c.carry("desk", "timer.card", node)
-    c.admit("timer.card --replace")
-    c.type(Command("desk", "quorate setup timer --from /home/alice/acme-public"))
-    c.type_page("docs/run/back-up.md", "Back up every day")
+    [c.answers["SHA256:OLD-KEY"]] = c.fingerprints(OLGA, ".config/quorate/operator.pub")
+    c.run(OLGA, "mv .config/quorate stolen")
+    c.answers[LINK] = c.run(OMAR, "quorate link").stdout.strip()
+    c.type_page("docs/run/incidents.md", "Replace an operator")
+    expect("don't know this computer", c.run(OLGA, "quorate people --home stolen", None).stderr)
+    c.agree("quorate admit olga --group engineers")
+    c.run(OLGA, "ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519 && quorate ssh-cert")
+    same([c.signer_of(OLGA)], c.fingerprints(OLGA, "corp-public/ssh_user_ca.pub"))
 
 
 @step(erin_only_ever_asks_for_certificates)
 def a_machine_burns(c):
-    if not (c.home("alpha") / "acme.export").exists():
-        c.run("alpha", "quorate-node export /var/lib/quorate/alpha -o acme.export")
     c.burn("charlie")
-    with chore(c, "a machine burns", "2, and 1 per operator", ours=2 + 3, others=2):
-        for command in c.type_page("docs/run/replace-a-node.md", "1.", "2.", "3."):
+    c.members[c.members.index("charlie")] = "delta"
+    c.answers[LINK] = c.run(OMAR, "quorate link").stdout.strip()
+    with chore(c, "a machine burns", "a page", ours=9):
+        for command in c.type_page("docs/run/replace-a-node.md", "1.", "2."):
             assert "UNKNOWN" not in command.output, command.output
-        c.members[c.members.index("charlie")] = c.successors["charlie"] = "delta"
-    unspared = c.run(ALICE, "quorate root reshare --all --replace charlie=delta.card", None)
+    c.successors["oona@loft"] = "dora@deck"
+    c.agree("quorate dismiss oona timer-charlie", approver="dora@deck")
+    unspared = c.run(OLGA, "quorate root reshare --all --replace charlie=delta.card", None)
     expect("--without-ledger charlie", unspared.stderr)
     same(unspared.returncode, 3)
 
 
 @step(a_machine_burns)
 def rosters_follow_the_new_node(c):
-    for root in c.json(ALICE, "quorate status")["roots"]:
+    for root in c.json(OLGA, "quorate status")["roots"]:
         same((root["name"], sorted(one["name"] for one in root["members"] if one["usable"])), (root["name"], sorted(c.members)))
     c.run(ERIN, "quorate ssh-cert")
     signs_without(c, "alpha", ERIN)
-    same([c.signer_of(ERIN)], c.fingerprints(ALICE, "acme-public/ssh_user_ca.pub"))
-    c.run_service("desk", "quorate-renew")
+    same([c.signer_of(ERIN)], c.fingerprints(OLGA, "corp-public/ssh_user_ca.pub"))
+    c.run_service("alpha", "quorate-renew")
 
 
 @step(erin_only_ever_asks_for_certificates, the_server_gets_certificates)
 def the_ssh_ca_is_replaced(c):
     old = c.signer_of(ERIN)
-    with chore(c, "the SSH CA is replaced", "a page; renewal moves over", ours=2 + 2 * 3, others=1):
+    with chore(c, "the SSH CA is replaced", "a page; renewal moves over", ours=8, others=1):
         c.type_page("docs/run/replace-a-root.md", "Replace an SSH CA")
         c.ssh(ERIN, "erin")
         c.run(ERIN, "quorate ssh-cert")
@@ -351,14 +326,13 @@ def the_old_ssh_ca_is_retired(c):
     c.type_page("docs/run/replace-a-root.md", "Retire")
     expect("root_retired", c.run(ERIN, "quorate ssh-cert --root ssh-users", None).stderr)
     c.run(ERIN, "quorate ssh-cert")
-    c.run(ALICE, "quorate ssh-cert")
 
 
 @step(the_server_gets_certificates)
 def the_tls_root_is_replaced(c):
     issuer = "openssl x509 -noout -issuer -in /etc/quorate/tls/nginx.pem"
     old = c.run("web", issuer).stdout
-    with chore(c, "the TLS root is replaced", "a page; renewal moves over", ours=3 + 3 * 3):
+    with chore(c, "the TLS root is replaced", "a page; renewal moves over", ours=8):
         c.type_page("docs/run/replace-a-root.md", "Replace the TLS root")
         visit_web(c)
         c.run_service("web", "quorate-tls@nginx", "--before 366d")  # as if it were due
@@ -367,17 +341,17 @@ def the_tls_root_is_replaced(c):
     expect("try-reload-or-restart nginx", (c.home("web") / "asked-of-the-system").read_text())
 
 
-@step(set_up)
+@step(erin_only_ever_asks_for_certificates)
 def two_clocks_are_behind(c):
     c.set_clocks(-7200, "alpha", "bravo")
     try:
-        expect("clock_behind", c.run(ALICE, "quorate ssh-cert", 1).stderr)
-        said = c.run(ALICE, "quorate doctor", 1).stdout
+        expect("clock_behind", c.run(ERIN, "quorate ssh-cert", 1).stderr)
+        said = c.run(OLGA, "quorate doctor", 1).stdout
         for words in ("alpha: its clock is", "bravo: its clock is", "behind what it last recorded", "timedatectl set-ntp true"):
             expect(words, said)
     finally:
         c.set_clocks(0, "alpha", "bravo")
-    c.run(ALICE, "quorate ssh-cert --nodes alpha,bravo")
+    c.run(ERIN, "quorate ssh-cert --nodes alpha,bravo")
 
 
 @step(erin_only_ever_asks_for_certificates)
@@ -390,7 +364,7 @@ def a_clock_was_ahead(c):
     expect("clock_behind", doctor_says(c))
 
     def findings():
-        found = c.json(ALICE, "quorate audit verify", 1)["findings"]
+        found = c.json(OLGA, "quorate audit verify", 1)["findings"]
         same([one["kind"] for one in found].count("time_went_back"), 1)
         return " ".join(one["id"] for one in found)
 
@@ -398,7 +372,7 @@ def a_clock_was_ahead(c):
     with chore(c, "a clock was ahead", "settled once", ours=4, others=2, restarts=1):
         c.type_page("docs/run/incidents.md", "A node's clock was ahead")
         c.run(ERIN, "quorate ssh-cert --nodes alpha,bravo")
-        c.run(ALICE, "quorate audit pull && quorate audit verify")
+        c.run(OLGA, "quorate audit pull && quorate audit verify")
 
 
 @step(set_up)
@@ -422,7 +396,7 @@ def a_disk_is_full(c):
     try:
         with chore(c, "a disk is full", "red, with the cause", ours=1):
             c.nodes["bravo"].wait_for("its disk is full")
-            c.type(Command(ALICE, "quorate doctor", exit=1))
+            c.type(Command(OLGA, "quorate doctor", exit=1))
             expect("bravo: its disk is full", c.typed[-1].output)
             awaited("its disk is full", lambda: c.page("bravo"))
     finally:
@@ -435,16 +409,16 @@ def the_timer_is_forgotten(c):
     c.set_clocks(8 * DAY_S, "desk", *c.members)
     # A server's certificate, since OpenSSL 3.5 looks up no CRL for a root's own.
     leaf = c.run("web", "openssl x509 -in /etc/quorate/tls/nginx.pem").stdout
-    verify_crl = (f"cat /var/lib/quorate-trust/*.crl >crls; echo '{leaf}' |"
-                  " openssl verify -crl_check -CAfile acme-public/tls.pem -CRLfile crls")
+    verify_crl = (f"cat {c.path('alpha', 'var/lib/quorate-trust')}/*.crl >crls; echo '{leaf}' |"
+                  " openssl verify -crl_check -CAfile corp-public/tls.pem -CRLfile crls")
     with chore(c, "the CRL timer is forgotten", "red, with the cause", ours=1):
-        expect("CRL has expired", c.run(ALICE, verify_crl, 2).stderr)
-        c.type(Command(ALICE, "quorate doctor", exit=1))
+        expect("CRL has expired", c.run(OLGA, verify_crl, 2).stderr)
+        c.type(Command(OLGA, "quorate doctor", exit=1))
         expect("is overdue", c.typed[-1].output)
         awaited("is overdue", lambda: c.page("alpha"))
     c.type_page("docs/run/incidents.md", "Servers refuse everybody")
     assert "list_overdue" not in doctor_says(c)
-    c.run(ALICE, verify_crl)
+    c.run(OLGA, verify_crl)
 
 
 @step(*(function for function, _ in steps.all.values()))

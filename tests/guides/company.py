@@ -5,15 +5,18 @@ A command is typed as the page has it, but for this:
   - paths lead into the machine's folder, addresses to loopback, and placeholders get the values in `answers`;
   - there is one user, so `runuser` and `install -o` name nobody;
   - `systemctl` runs the commands in the unit's file, a timer fires once, and `apt install` restarts the node as the package does;
+  - `setup quorum` and `setup node` get --dir in place of --ssh, and `enroll` gets --prefix and --name;
   - to save time, RSA keys have 2048 bits, and only the nodes in `with_hsm` use SoftHSM.
 """
 
 import collections
+import contextlib
 import getpass
 import json
 import os
 import pathlib
 import re
+import select
 import shlex
 import shutil
 import signal
@@ -21,10 +24,11 @@ import socket
 import subprocess
 import tempfile
 
-from pages import REPOSITORY, Typist, machine_of, user_of
+from pages import LINK, REPOSITORY, Typist, machine_of, user_of
 from terminal import PATIENCE_S, Terminal
 
-ALICE = "alice@desk"
+OLGA, OMAR, OONA = "olga@desk", "omar@den", "oona@loft"
+ALICE, LOCAL_FILES = "alice@desk", "docs/run/local-files.md"
 OPERATORS = ("alpha", "bravo", "charlie")
 FOLDERS = ("etc/quorate", "etc/prometheus", "etc/nginx/conf.d", "etc/ssh/sshd_config.d", "var/lib/quorate", "tmp")
 ELSEWHERE = re.compile(r"(?<![\w./~-])/(?:usr/bin/(?=quorate)|usr/libexec/quorate/|(?:etc|var/lib|home)/)"
@@ -44,7 +48,7 @@ class Company(Typist):
         self.starts = collections.Counter()
         self.logs = {}  # of each node's last start
         self.ports = {}
-        self.answers = {}  # placeholder: text, or a function that finds it out
+        self.detached = {}  # by the operator's machine: the node that a set-up has started, and that is not in `nodes` yet
         self.has_own_clocks = False
         self.at_the_end = []
         (self.folder / "bin").mkdir()
@@ -54,6 +58,8 @@ class Company(Typist):
 
     def close(self, keeps_files):
         self.abandon()
+        for name in self.detached.values():
+            self.stop_detached(name)
         for node in self.nodes.values():
             node.kill()
         for act in self.at_the_end:
@@ -137,10 +143,10 @@ class Company(Typist):
             shutil.copy(sent, self.home(target) / name)
 
     def join(self, place, name, options="", to=None):
-        """As docs/use/add-a-person.md begins. The card is then with the operators."""
-        self.carry(ALICE, "acme-public", place)
-        self.run(place, f"quorate join {name} {options} --roster acme-public/roster.toml -o {name}.card"
-                        " && cat acme-public/known_hosts >>~/.ssh/known_hosts")
+        """For nodes with local files. The card is then with the operators."""
+        self.carry(ALICE, "corp-public", place)
+        self.run(place, f"quorate join {name} {options} --roster corp-public/roster.toml -o {name}.card"
+                        " && cat corp-public/known_hosts >>~/.ssh/known_hosts")
         for node in to or self.members:
             self.carry(place, f"{name}.card", node)
 
@@ -149,20 +155,47 @@ class Company(Typist):
             done = self.run(node, f"quorate-node admit /var/lib/quorate/{node} {words} --yes")
             assert f"In force at {node}." in done.stdout, done.stdout
 
+    def set_up_with_local_files(self):
+        self.type_page(LOCAL_FILES, "Set up")
+        self.join("bob@laptop", "bob")
+        self.admit("bob.card --group engineers")
+        for place in (ALICE, "bob@laptop"):
+            self.run(place, "quorate ssh-cert")
+
+    def join_by_link(self, place, name, to=OLGA):
+        self.run(place, f"quorate join {name} --to {self.answers[LINK]} -o {name}.card")
+        self.carry(place, f"{name}.card", to)
+
+    def agree(self, line, proposer=OLGA, approver=OMAR):
+        """Returns what the approver has seen."""
+        self.terminal(proposer, line).finish(1)
+        return self.terminal(approver, "quorate approve --all").finish()
+
+    def add_engineer(self, place, name):
+        self.join_by_link(place, name)
+        self.agree(f"quorate admit {name}.card --group engineers")
+        self.run(place, "quorate ssh-cert")
+
     # Commands of the pages.
 
     def start(self, command):
-        place, line = command.place, command.line
-        for placeholder, answer in self.answers.items():
-            if placeholder in line:
-                line = line.replace(placeholder, answer() if callable(answer) else answer)
+        place, line = command.place, self.filled_in(command.line)
+        if line.startswith(("quorate setup quorum", "quorate setup node")):
+            line = self.without_ssh(place, line)
+        if line.startswith("quorate enroll"):
+            line += f" --prefix {self.path(place)} --name {place}"
+        if line.startswith("quorate setup tls"):
+            line += " --algorithm rsa-2048"
         line = line.removeprefix("runuser -u quorate-client -- ").replace("install -o quorate-node ", "install ")
         if place not in self.with_hsm:
             line = line.replace("--custody pkcs11", "--custody file")
         if line.startswith("systemctl "):
-            return self.systemctl(place, *line.replace(" --now", "").split()[1:])
+            _, verb, *names = line.replace(" --now", "").split()
+            for name in names:
+                self.systemctl(place, verb, name)
+            return None
         if line.startswith("apt install "):
-            return self.systemctl(place, "restart", f"quorate-node@{place}") if place in self.nodes else None
+            return self.systemctl(place, "restart", f"quorate-node@{place}") if "quorate-node" in line else None
         if line.startswith("quorate-node run "):  # until it listens, and then Ctrl-C
             terminal = self.terminal(place, f"exec {line}")
             self.at_the_end.append(terminal.kill)
@@ -172,8 +205,6 @@ class Company(Typist):
         if line.startswith("quorate setup timer"):
             self.terminal(place, f"{line} --home /var/lib/quorate-client --to /var/lib/quorate-trust --no-start").finish()
             return self.systemctl(place, "enable", "quorate-renew.timer")
-        if line.startswith("quorate setup alerts"):  # a card leaves a loopback address out
-            line += "".join(f" --target {node}={node}.example:9201" for node in self.members)
         if line.startswith("quorate setup roots"):
             if not self.has_tls:
                 self.terminal(place, f"{line} --without tls").finish()
@@ -182,6 +213,30 @@ class Company(Typist):
         if line.startswith("quorate-node accept ") and not self.has_tls:
             return None
         return self.terminal(place, line)
+
+    def without_ssh(self, place, line):
+        node = self.detached[machine_of(place)] = re.search(r"--ssh root@(\w+)", line)[1]
+        folder = self.path(node, "var/lib/quorate")
+        for usual, own in (("client", "timer"), ("trust", "trust")):
+            with contextlib.suppress(FileExistsError):
+                self.path(node, f"var/lib/quorate-{usual}").symlink_to(folder / f"{own}-{node}")
+        line = re.sub(r" --ssh \S+", "", line)
+        line = re.sub(r"\b(?!corp)(\w+)\.example", r"\1=\1.example:7201", line).replace("0.0.0.0", f"{node}.example")
+        return (f"{line} --dir {folder}" + (f" --node {node}" if "--hosts" in line else "")
+                + ("" if node in self.with_hsm else " --custody file"))
+
+    def stop_detached(self, name):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            process = os.pidfd_open(int(self.path(name, f"var/lib/quorate/{name}/pid").read_text()))
+            signal.pidfd_send_signal(process, signal.SIGTERM)
+            select.select([process], [], [], PATIENCE_S)
+            os.close(process)
+
+    def finish(self, *machines):
+        super().finish(*machines)
+        for name in [self.detached.pop(machine) for machine in machines if machine in self.detached]:
+            self.stop_detached(name)
+            self.start_node(name)
 
     # systemd.
 

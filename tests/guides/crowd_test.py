@@ -75,8 +75,7 @@ def signing_goes_on(c):
 
 @step()
 def set_up(c):
-    c.type_page("docs/start/deploy.md")
-    c.type_page("docs/use/add-a-person.md", "1.", "2.", "Every day")
+    c.set_up_with_local_files()
 
 
 @step(set_up)

@@ -64,8 +64,7 @@ class Page(html.parser.HTMLParser):
 
 @step()
 def set_up(c):
-    c.type_page("docs/start/deploy.md")
-    c.type_page("docs/use/add-a-person.md", "1.", "2.", "Every day")
+    c.set_up_with_local_files()
     c.join(CAROL, "carol")
     c.admit("carol.card --group approvers")
 
@@ -188,7 +187,7 @@ def no_client_takes_a_forged_roster_entry(c):
     before = roster_of(c, BOB)
     forged = []
     for name in ("alpha", "delta"):  # nodes of his own, with cards that are properly signed
-        c.run("charlie", f"quorate-node init fake-{name} --name {name} --quorum acme --operator ops-{name} --custody file"
+        c.run("charlie", f"quorate-node init fake-{name} --name {name} --quorum corp --operator ops-{name} --custody file"
                          f" --listen fake{name}.example:7201 --card fake-{name}.card")
         forged.append(signed_part((c.home("charlie") / f"fake-{name}.card").read_text()))
     real = (c.home("alpha") / "alpha.card").read_text()

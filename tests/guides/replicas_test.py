@@ -5,7 +5,7 @@
 
 import sys
 
-from company import ALICE
+from company import OLGA
 from pages import steps_of
 from replicated_company import ReplicatedCompany
 from steps import Steps, expect, same
@@ -19,12 +19,12 @@ steps = Steps()
 step = steps.step
 
 
-def alpha_signs(c, place=ALICE):
+def alpha_signs(c, place=BOB):
     c.settle()
     c.run(place, "quorate ssh-cert --nodes alpha,bravo --timeout 30")
 
 
-def each_replica_signs(c, place=ALICE):
+def each_replica_signs(c, place=BOB):
     for other in BOTH_SERVE:
         c.settle()
         c.balancer.set_state(other, "drain")
@@ -45,8 +45,9 @@ def the_servers_are_set_up(c):
 
 @step()
 def a_quorum_is_deployed(c):
-    c.type_page("docs/start/deploy.md", "1.", "2.", "3.", "4.")
-    c.run(ALICE, "quorate ssh-cert --nodes alpha,bravo && quorate audit pull")
+    c.type_page("docs/start/deploy.md", "Set up")
+    c.add_engineer(BOB, "bob")
+    c.run(OLGA, "quorate audit pull")
 
 
 @step(the_servers_are_set_up, a_quorum_is_deployed)
@@ -76,8 +77,10 @@ def a_second_replica_joins(c):
 
 @step(a_second_replica_joins)
 def somebody_is_admitted_at_each_replica(c):
-    c.join(BOB, "bob", to=["alpha1", "alpha2", "bravo"])
-    c.admit("bob.card --group engineers", at=["bravo"])
+    c.add_engineer("dave@dell", "dave")
+    each_replica_signs(c, "dave@dell")
+    for replica in ("alpha1", "alpha2"):
+        c.join_by_link("carol@home", "carol", to=replica)
     for command in c.type_page(GUIDE, "Change people"):
         expect("In force at alpha.", command.output)
     each_replica_signs(c, BOB)
@@ -117,7 +120,7 @@ def a_replica_is_removed(c):
 
 @step(*(function for function, _ in steps.all.values()))
 def the_ledger_is_whole_and_every_command_was_typed(c):
-    c.run(ALICE, "quorate audit pull && quorate audit verify")
+    c.run(OLGA, "quorate audit pull && quorate audit verify")
     same({(GUIDE, heading) for heading, kind, _ in steps_of(GUIDE) if kind == "type"} - c.seen, set())
 
 

@@ -10,7 +10,7 @@ import threading
 
 PATIENCE_S = 300
 # What a question ends with, and its answer.
-ANSWERS = ((re.compile(r"Type yes to [^\n]*: $"), "yes\n"), (re.compile(r"Enter (same )?passphrase[^\n]*: $"), "\n"))
+ANSWERS = ((re.compile(r"Type yes to [^\n]*: \Z"), "yes\n"), (re.compile(r"Enter (same )?passphrase[^\n]*: \Z"), "\n"))
 
 
 class Terminal:
@@ -47,6 +47,9 @@ class Terminal:
         with self.changed:
             self.has_ended = True
             self.changed.notify_all()
+
+    def type(self, line):
+        os.write(self.keyboard, f"{line}\n".encode())
 
     def failure(self, why):
         return AssertionError(f"{self.title}\n{why}. It printed:\n{self.text}")

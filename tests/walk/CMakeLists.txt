@@ -24,3 +24,4 @@ quorate_walk_test(logins_Keycloak "end_to_end;heavy" logins_test.py Keycloak)
 foreach(first 1 6 11)
   quorate_walk_test(from_seed_${first} "end_to_end;heavy_in_ci" walk_test.py --first ${first} --seeds 5 --shorten 5)  # PostgreSQL
 endforeach()
+quorate_walk_test(sharing "end_to_end;heavy_in_ci" walk_test.py --sharing --seeds 4 --shorten 5)

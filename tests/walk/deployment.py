@@ -1,4 +1,4 @@
-"""The quorum of docs/start/deploy.md in one folder, with logins and ACME, and the commands of the guides. It judges nothing.
+"""The quorum of docs/run/local-files.md in one folder, with logins and ACME, and the commands of the guides. It judges nothing.
 
 Each node and each person's computer is a folder of that name. alice and adam are administrators, `timer` renews the lists,
 and approver approves files. All that is typed is kept in `typed`.
@@ -53,6 +53,8 @@ def said(done):
 
 
 class Deployment(contextlib.ExitStack):
+    left_out_roots = "tls,ssh-hosts"
+
     def __init__(self, build, programs=None):
         """`build` is the folder bin/ of a build. `programs` has other folders for some places, or under None for all."""
         super().__init__()
@@ -224,10 +226,17 @@ class Deployment(contextlib.ExitStack):
             if self.attempt(node, f"quorate-node accept {node} --all --key {node}.operator --yes").returncode:
                 self.typed.pop()
 
+    def lead(self, admin, line, killed_at=None):
+        """A creation or refresh."""
+        return self.attempt(admin, line, killed_at) if killed_at else self.run(admin, line)
+
     def with_consent(self, admin, line):
+        return self.while_accepting(lambda: self.attempt(admin, f"{line} --wait"))
+
+    def while_accepting(self, act):
         """Runs a command that waits for the operators, who accept meanwhile."""
         with concurrent.futures.ThreadPoolExecutor() as beside:
-            command = beside.submit(self.attempt, admin, f"{line} --wait")
+            command = beside.submit(act)
             while concurrent.futures.wait([command], 0.5).not_done:
                 self.accept_all()
         return command.result()
@@ -283,7 +292,7 @@ class Deployment(contextlib.ExitStack):
 
     def create_successor(self, admin, roots):
         new = f"{roots[0]}-{len(roots) + 1}"
-        self.run(admin, f"quorate root create {new} --like {roots[-1]}")
+        self.lead(admin, f"quorate root create {new} --like {roots[-1]}")
         self.at_nodes(f"quorate-node replace-root DIR {roots[-1]} {new} --renewals-from now --yes")
         roots.append(new)
         return new
@@ -305,11 +314,11 @@ class Deployment(contextlib.ExitStack):
         self.homes.append(home)
         self.at_nodes(f"quorate-node admit DIR {home}.card {rights} --yes")
 
-    def add_staff(self, numbers):
+    def add_staff(self, numbers, folders=None):
         """People who never ask for anything. The nodes have yet to reload."""
         for number in numbers:
             key = Ed25519PrivateKey.generate().public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH).decode()
-            for node in self.nodes:
+            for node in folders or self.nodes:
                 (self.folder / node / f"people.d/staff{number}.toml").write_text(
                     f'version = 1\nname = "staff{number}"\nkeys = ["{key}"]\ngroups = ["engineers"]\n')
         self.typed.append(f"# people.d gets staff{numbers[0]} to staff{numbers[-1]}")
@@ -335,6 +344,9 @@ class Deployment(contextlib.ExitStack):
     def give(self, name, setting):
         self.at_nodes(f"sed -i '1i {setting}' DIR/people.d/{name}.toml")
         self.reload()
+
+    def give_account(self, name, thumb):
+        self.give(name, f'acme = ["{thumb}"]')
 
     def give_subject(self, name, subject):
         self.give(name, f'oidc = [{{ issuer = "login", subject = "{subject}" }}]')
@@ -414,7 +426,7 @@ class Deployment(contextlib.ExitStack):
             self.append(node, f"{node}/policy.toml", POLICY)
             self.append(node, f"{node}/node.toml", made["node_client"])
             self.start(node)
-        self.run("alice", "quorate setup roots --domain corp.example --without tls,ssh-hosts")
+        self.run("alice", f"quorate setup roots --domain corp.example --without {self.left_out_roots}")
         self.run("alice", "quorate root create tls --purpose x509-ca --algorithm ed25519 --threshold 2 --members alpha,bravo,charlie"
                           " --subject CN=tls --scope corp.example")
         self.run("timer", "quorate setup timer --home timer/.config/quorate --to timer/trust --no-start")

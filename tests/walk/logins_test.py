@@ -64,7 +64,7 @@ PRODUCTS = {
 def guide():
     """For each provider, the path of its issuer and the other options."""
     text = (REPOSITORY / "docs/use/log-in.md").read_text().replace("\\\n", "").replace("CLIENT", "quorate")
-    found = re.findall(r"^### ([^\n]*).*?^quorate-node allow-login \S+ --issuer (\S+) ([^\n]*)", text, re.M | re.S)
+    found = re.findall(r"^### ([^\n]*).*?^quorate setup logins --issuer (\S+) ([^\n]*)", text, re.M | re.S)
     return {name: (urllib.parse.urlsplit(issuer).path, options) for name, issuer, options in found}
 
 

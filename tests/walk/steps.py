@@ -209,7 +209,7 @@ class Life:
     @step(2)
     def list_account(self):
         person = self.somebody(lambda one: one.is_admitted and not one.account.is_listed and one.state == one.account.state == State.GOOD)
-        self.d.give(person.name, f'acme = ["{person.account.key.thumb}"]')
+        self.d.give_account(person.name, person.account.key.thumb)
         person.account.is_listed = True
 
     @step(2)
@@ -318,8 +318,8 @@ class Life:
     def refresh(self):
         admin, root = self.for_ceremony(), self.pick([self.d.user_roots[-1], self.d.list_roots[-1], "tls"])
         if self.pick(range(2)):
-            self.d.attempt(admin, f"quorate root refresh {root}", killed_at=self.pick(range(1, 60)))
-        self.d.run(admin, f"quorate root refresh {root}")
+            self.d.lead(admin, f"quorate root refresh {root}", killed_at=self.pick(range(1, 60)))
+        self.d.lead(admin, f"quorate root refresh {root}")
 
     @step(1)
     def replace_ca(self):

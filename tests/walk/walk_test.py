@@ -15,6 +15,7 @@ sys.path += [str(pathlib.Path(__file__).parents[1] / folder) for folder in ("acm
 
 from deployment import Broken, Deployment  # noqa: E402
 from earlier_release import unpack_programs  # noqa: E402
+from sharing import SHARING_KINDS, SharingDeployment, SharingLife  # noqa: E402
 from steps import KINDS, Life, NotNow  # noqa: E402
 from stock_servers import empty_cluster  # noqa: E402
 
@@ -24,8 +25,11 @@ STEPS = 30
 def plan(seed):
     """With a random half of the kinds of step, so that rare ones meet. Some will make no sense when their turn comes."""
     draw = random.Random(seed)
-    kinds = draw.sample(sorted(KINDS), len(KINDS) // 2)
-    return [(kind, f"{seed}/{place}") for place, kind in enumerate(draw.choices(kinds, [KINDS[kind] for kind in kinds], k=4 * STEPS))]
+    weights = {kind: KINDS[kind] for kind in draw.sample(sorted(KINDS), len(KINDS) // 2)} | (SHARING_KINDS if options.sharing else {})
+    kinds = draw.choices(list(weights), weights.values(), k=4 * STEPS)
+    if options.sharing:
+        kinds.insert(draw.randrange(5), "share")
+    return [(kind, f"{seed}/{place}") for place, kind in enumerate(kinds)]
 
 
 def walk(steps, passed=None):
@@ -35,9 +39,9 @@ def walk(steps, passed=None):
             raise broken
         passed.setdefault(broken.title, (broken, list(taken), list(deployment.typed)))
     taken = []
-    with Deployment(options.programs, programs) as deployment:
+    with (SharingDeployment if options.sharing else Deployment)(options.programs, programs) as deployment:
         try:
-            life = Life(deployment.deploy(), found)
+            life = (SharingLife if options.sharing else Life)(deployment.deploy(), found)
             for step in steps:
                 taken.append(step)
                 try:
@@ -86,6 +90,7 @@ parser.add_argument("--jobs", type=int, default=1, help="walks at a time")
 parser.add_argument("--shorten", type=int, default=40, metavar="TRIES", help="walks to spend on shortening one that fails")
 parser.add_argument("--go-on", action="store_true", help="go on after a rule is broken, and shorten nothing")
 parser.add_argument("--release", metavar="COMMIT", help="walk with the programs of this earlier release")
+parser.add_argument("--sharing", action="store_true", help="the operators soon share people and policy")
 options = parser.parse_args()
 with tempfile.TemporaryDirectory() as unpacked:
     programs = {None: unpack_programs(pathlib.Path(unpacked), options.release)} if options.release else {}

@@ -1,0 +1,230 @@
+"""Three operators on one quorum, when things go wrong: an interrupted set-up, a node that is down, misused tokens, and an operator who
+turns hostile. She has the real programs and edits her own node's files; the simulator's workload `operators` also forges messages.
+
+    operators_test.py BIN [STEP...]
+"""
+
+import re
+import sys
+
+from company import OLGA, OMAR, OONA, Company
+from pages import LINK, read_out_codes, steps_of
+from steps import Steps, awaited, expect, same
+
+BOB, DAVE, MALLORY = "bob@laptop", "dave@dell", "mallory@cafe"
+steps = Steps()
+step = steps.step
+
+
+def states(c):
+    return {one["name"]: one["state"] for one in c.json(OLGA, "quorate people --all")["people"]}
+
+
+def enroll(c, machine, name, token, exit=0):
+    c.run(machine, "test -e /etc/ssh/ssh_host_ed25519_key || ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key")
+    return c.run(machine, f"quorate enroll --token-file {token} --name {name} --prefix {c.path(machine)}", exit).stderr
+
+
+def failure_of(c, place, line):
+    done = c.run(place, line, None)
+    assert done.returncode in (1, 2, 3), f"{line} ended with {done.returncode}:\n{done.stdout}{done.stderr}"
+    return done.stdout + done.stderr
+
+
+@step()
+def a_set_up_survives_a_wrong_code_and_a_kill(c):
+    commands = [what for heading, kind, what in steps_of("docs/start/deploy.md") if kind == "type" and heading.startswith("Set up")]
+    for command in commands:
+        c.type(command)
+    olga, omar, oona = (terminal for _, terminal in c.open.values())
+    olga.type("0000-0000-0000-0000-0000")
+    olga.wait_for("That is not the code")
+    assert "omar" not in olga.text, olga.text
+    read_out_codes([olga, omar, oona])
+    awaited("ssh-users", lambda: c.run(OLGA, "ls .config/quorate/roots", None).stdout)
+    olga.kill()
+    c.open["desk"] = commands[0], c.start(commands[0])
+    c.finish("desk", "den", "loft")
+    same(len({re.search("Fingerprint: .*", command.output)[0] for command in commands}), 1)
+    for node in c.members:
+        settings = c.path(node, f"var/lib/quorate/{node}/node.toml").read_text()
+        assert not re.search("^offer|founder", settings, re.MULTILINE), settings
+    c.add_engineer(DAVE, "dave")
+
+
+set_up = a_set_up_survives_a_wrong_code_and_a_kill
+
+
+@step(set_up)
+def all_chores_work_while_a_node_is_down(c):
+    c.stop_node("charlie")
+    c.add_engineer(BOB, "bob")
+    c.agree("quorate invite web db mail -o token")
+    enroll(c, "web", "web", c.home(OLGA) / "token")
+    c.ssh(DAVE, "dave")
+    c.agree("quorate revoke dave")
+    c.run_service("web", "quorate-krl-fetch")
+    expect("revoked", c.ssh(DAVE, "dave", is_let_in=False))
+    c.agree("EDITOR='sed -i s/12h/14h/' quorate policy edit")
+
+    c.start_node("charlie")
+    with_charlie = "quorate ssh-cert -V +13h --nodes bravo,charlie"
+    failure_of(c, BOB, with_charlie)
+    c.run_service("charlie", "quorate-renew")
+    c.run(BOB, with_charlie)
+    same(c.json(OLGA, "quorate doctor")["problems"], [])
+    c.run(OLGA, "quorate audit pull && quorate audit verify")
+
+
+chores = all_chores_work_while_a_node_is_down
+
+
+@step(chores)
+def a_token_gives_only_its_open_names(c):
+    token = c.home(OLGA) / "token"
+    c.agree("quorate dismiss mail")
+    for name in ("web", "mail", "bob", "other"):
+        expect("no open invitation", enroll(c, "thief", name, token, 1))
+    (c.home("db") / "cut").write_text(token.read_text()[:-9])
+    expect("no whole token", enroll(c, "db", "db", "cut", 2))
+    (c.home("db") / "saved").write_text("\ufeff" + token.read_text().replace("\n", "\r\n"))
+    enroll(c, "db", "db", "saved")
+    enroll(c, "db", "db", token)  # now that the token has no name left
+    failure_of(c, "db", "quorate people --home /var/lib/quorate-tls")
+    failure_of(c, OLGA, "quorate invite bob -o second --yes")
+    assert not (c.home(OLGA) / "second").exists()
+    c.agree("quorate dismiss db")
+    c.agree("quorate invite db -o second")
+    enroll(c, "reinstalled", "db", c.home(OLGA) / "second")
+
+
+@step(chores)
+def somebody_returns_to_their_account(c):
+    expect("--account dave", c.run(OLGA, "quorate admit dave.card --group engineers --yes", 2).stderr)
+    c.join_by_link("dave@new", "dave-2")
+    c.agree("quorate admit dave-2.card --group engineers --account dave")
+    c.run("dave@new", "quorate defaults principals=dave && quorate ssh-cert")
+    c.ssh("dave@new", "dave")
+    for verb in ("revoke", "dismiss"):
+        expect("the account of dave-2", c.run(OLGA, f"quorate {verb} dave", 2).stderr)
+
+
+@step(chores)
+def a_certificate_from_between_proposal_and_approval_is_not_overlooked(c):
+    c.add_engineer("erin@attic", "erin")
+    c.run(OLGA, "quorate revoke erin", 1)
+    c.run("erin@attic", "ssh-keygen -q -t ed25519 -N '' -f spare && quorate ssh-cert spare.pub")
+    expect("NOT revoked", c.terminal(OMAR, "quorate approve --all").finish(1))
+    c.agree("quorate revoke erin")
+    c.run_service("web", "quorate-krl-fetch")
+    expect("REVOKED", c.run("web", f"ssh-keygen -Q -f /etc/quorate/ssh/revoked_keys {c.home('erin@attic')}/spare-cert.pub", 1).stdout)
+
+
+@step(chores)
+def a_revocation_is_not_lost_while_it_waits(c):
+    c.run(OLGA, "quorate revoke person:first", 1)
+    expect("no other list", c.run("alpha", "quorate revoke --renew --home /var/lib/quorate-client").stderr)
+    [second] = re.findall(r"the request (\w+)", failure_of(c, OLGA, "quorate revoke person:second"))
+    c.run(OONA, f"quorate approve {second} --yes")
+    assert re.search(r"NOT revoked:\s+person +first", c.terminal(OMAR, "quorate approve --all").finish(1))
+    c.agree("quorate revoke person:first")
+
+
+@step(chores)
+def an_audit_compares_changes_with_ledgers(c):
+    c.run(OMAR, "quorate audit pull && quorate audit verify")
+    file = c.home(OMAR) / ".config/quorate/audit/changes"
+    seen = file.read_bytes()
+    # In place of stolen shares: the file has another change than the nodes signed, seen long ago, and is from the future.
+    file.write_bytes(seen[:32] + b"\x7f" * 8 + bytes(32 + 8) + seen[80:])
+    same({one["kind"] for one in c.json(OMAR, "quorate audit verify", 1)["findings"]}, {"change_unrecorded", "change_withheld"})
+    expect("is in no ledger", c.run(OMAR, "quorate audit verify", 1).stdout)
+    file.write_bytes(seen)
+
+
+@step(chores)
+def logins_are_not_called_off_while_they_wait(c):
+    on = "quorate setup logins --issuer https://id.example:443 --client-id quorate --claim groups=eng --email-domain corp.example --yes"
+    [change] = c.json(OLGA, on, 1)["changes"]
+    c.run(OONA, f"quorate decline {change['request']} --reason 'not yet'")
+    expect("not yet", c.run(OLGA, on, 1).stderr)
+    c.run(OLGA, "quorate setup logins --off --yes", 1)
+    c.run(OMAR, "quorate setup logins --off --yes")
+    failure_of(c, OMAR, f"quorate approve {change['request']} --yes")
+    expect("whoever controls the provider", c.agree(on))
+    expect("only a guest", c.run("dana@inn", f"quorate join dana --to {c.answers[LINK]} && quorate doctor", 1).stdout)
+    c.agree("quorate setup logins --off")
+    expect("quorate admit dana.card", c.run("dana@inn", "quorate doctor", None).stdout)
+
+
+@step(chores)
+def mistakes_are_refused_before_anybody_is_asked(c):
+    for line, words in (("admit bob --group enginers", "there is no group"), ("dismiss bobb", "never listed"),
+                        ("admit bob --role administrator", "role"), ("admit bob --account root", "--system-account"),
+                        ("invite web.corp.example -o t", "leave the domain out"), ("policy edit --file /dev/null", "no section"),
+                        ("policy edit --file <(quorate policy show | sed s/max_validity/max_valid/)", "max_valid")):
+        expect(words, c.run(OLGA, f"quorate {line} --yes", 2).stderr)
+    expect("incomplete or damaged", c.run(MALLORY, f"quorate join mallory --to {c.answers[LINK][:-3]}", 2).stderr)
+    expect("ask an operator", c.run(BOB, "quorate admit bob --group operators --yes", 1).stderr)
+    expect("waits for you", c.terminal(OMAR, "quorate approve --all").finish(1))
+
+
+@step(chores)
+def one_operator_alone_achieves_nothing(c):
+    def everything():
+        return states(c), c.run(OLGA, "quorate policy show && quorate revoke --list && quorate trust update >&2"
+                                      " && quorate trust show | grep sha256").stdout.split("version = 1")[1]
+
+    before = everything()
+    # Her node takes her timer and an accomplice for further operators, and lets each of them revoke alone.
+    c.join_by_link(MALLORY, "mallory", to=OONA)
+    c.path("charlie", "var/lib/quorate/charlie/policy.toml").write_text(
+        re.sub("^approval = .*", "", c.run(OONA, "quorate policy show").stdout, flags=re.MULTILINE))
+    c.admit(f"{c.home(OONA)}/mallory.card /var/lib/quorate-client/card --group operators,engineers --role node-operator", at=["charlie"])
+    timer = c.path("charlie", "var/lib/quorate-client")
+    for line in ("admit mallory.card --group engineers --yes", "invite evil -o token --yes", "dismiss olga omar --yes",
+                 "policy edit --yes --file <(quorate policy show | sed s/14h/99h/)", "revoke bob", "revoke olga", "trust renew"):
+        for request in set(re.findall(r"approve ([0-9a-f]{16})", failure_of(c, OONA, f"quorate {line}"))):
+            for key in (".config/quorate/operator", timer / "requester", c.home(MALLORY) / ".ssh/id_ed25519"):
+                failure_of(c, OONA, f"quorate approve {request} --yes --key {key}")
+    for line in ("revoke bob --no-ledgers", "dismiss bob --yes"):
+        failure_of(c, "charlie", f"quorate {line} --home {timer}")
+    for line in ("refresh trust", "create own --like trust"):
+        leading = c.terminal(OONA, f"quorate root {line}")
+        leading.wait_for("waiting for the operators of alpha and bravo")
+        leading.kill()
+    failure_of(c, OONA, "quorate root retire ssh-users --until 30d")
+    failure_of(c, MALLORY, "quorate ssh-cert")
+    enroll(c, "evil", "evil", c.home(OONA) / "token", 1)
+    same(everything(), before)
+    c.run(BOB, "quorate ssh-cert")
+
+
+@step(one_operator_alone_achieves_nothing)
+def she_cannot_stop_her_removal(c):
+    c.run(OONA, "for i in $(seq 40); do quorate dismiss name-$i --force --yes; done", 1)
+    [change] = c.json(OLGA, "quorate dismiss oona timer-charlie --yes", 1)["changes"]
+    c.run(OONA, f"quorate decline {change['request']} --reason no; quorate revoke request:{change['request']}", None)
+    c.stop_node("charlie")
+    c.run(OMAR, f"quorate approve {change['request']} --yes")
+    same((states(c)["oona"], states(c)["timer-charlie"]), ("dismissed", "dismissed"))
+    [request] = re.findall(r"the request (\w+)", failure_of(c, OLGA, "quorate revoke oona timer-charlie"))
+    c.run(OMAR, f"quorate approve {request} --yes")
+    same((states(c)["olga"], states(c)["bob"]), ("person", "person"))
+    expect("oona", c.run(OLGA, "quorate revoke --list").stdout)
+    failure_of(c, OONA, "quorate people")
+
+
+@step()
+def one_person_tries_it_alone(c):
+    place, names = "solo@solo", ("a", "b", "c")
+    c.at_the_end.append(lambda: c.run(place, "kill -9 $(cat nodes/?/pid)", None))
+    shown = c.terminal(place, "quorate setup quorum corp --as solo --domain corp.example --dir nodes --custody file --node a,b,c --hosts "
+                       + ",".join(f"{name}={name}.example:7201" for name in names)).finish()
+    expect("one person alone", shown)
+    c.run(place, "quorate admit solo --group engineers --yes && quorate revoke person:nobody && quorate root refresh releases")
+    expect("only 1", c.run(place, "quorate doctor").stdout)
+
+
+if __name__ == "__main__":
+    sys.exit(0 if steps.play(Company(sys.argv[1]), sys.argv[2:]) else 1)
