@@ -305,9 +305,12 @@ class Play final : public Workload {
       const statement::Statement first = changes::first_change(offers, roots.front(), "").value();
       Hosts signers = board_.hostile;
       signers.insert(host);
-      for (const Host signer : signers)
-        evidence.push_back(approval_by(cluster_.person(operator_of(signer)), {encode(first), {}},
-                                       cluster_.now_s()));
+      for (const Host signer : signers) {
+        const Person& person = cluster_.person(operator_of(signer));
+        evidence.push_back(signer == 0
+                               ? request::decode(request_of(person, first)).value().evidence.front()
+                               : approval_by(person, {encode(first), {}}, cluster_.now_s()));
+      }
       views.emplace_back(std::move(offers), first);
     }
     std::set<layout::Hash> fingerprints;
