@@ -324,6 +324,7 @@ void Link::on_answer(std::size_t lane, std::uint64_t number,
     return;
   }
   pause_ = backoff_.first_pause;
+  rejection_.reset();
   if (answer->has_description()) {
     const auto& features = answer->description().features();
     is_described_ = true;
@@ -346,6 +347,10 @@ void Link::on_lost(const Error& why) {
   is_described_ = false;
   features_.clear();
   problem_ = why;
+  rejection_.reset();
+  // `not_pinned` also stands for a node with another key than the roster's, so the message decides.
+  if (why.code == Code::not_pinned && reasons::has(why.message, reasons::unknown_client))
+    rejection_ = why;
   if (overheard_) overheard_(Unexpected(why));
   pause_timer_.after(jittered(pause_), [this] { connect(); });
   pause_ = std::min(2 * pause_, backoff_.last_pause);

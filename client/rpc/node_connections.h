@@ -93,6 +93,9 @@ class Link {
   bool is_awaited(std::size_t lane) const { return open_.contains(lane); }
   // Why there is no connection, where there is none.
   const std::optional<Error>& problem() const { return problem_; }
+  // Set from when the node rejects this client's key until it answers, or fails in another way. Unlike
+  // problem(), it outlasts the next handshake, which TLS 1.3 completes before the node judges the key.
+  const std::optional<Error>& rejection() const { return rejection_; }
   layout::Protocol protocol() const { return protocol_; }  // of the last connection, if any
   // Whether the node has named the feature on this connection. An older one would close it.
   bool offers(std::string_view feature) const { return features_.contains(feature); }
@@ -146,6 +149,7 @@ class Link {
   std::map<std::size_t, Question> open_;  // by lane
   std::uint64_t questions_ = 0;
   std::optional<Error> problem_;
+  std::optional<Error> rejection_;
   std::shared_ptr<Link*> alive_;  // gone with the link, while the loop may still hold callbacks
 };
 

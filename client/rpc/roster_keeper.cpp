@@ -15,11 +15,6 @@ namespace {
 
 constexpr int most_roots_overheard = 64;
 
-// `not_pinned` also stands for a node with another key than the roster's, so the words decide.
-bool turns_client_away(const Error& why) {
-  return why.code == Code::not_pinned && reasons::has(why.message, reasons::unknown_client);
-}
-
 bool refuses_guest(const wire::v1::Refused& refused) {
   return refused.code() == number(Code::requester_not_allowed) &&
          refused.reason().starts_with(reasons::unknown_client);
@@ -54,7 +49,7 @@ Status RosterKeeper::read_again(NodeConnections* quorum) {
 void RosterKeeper::overhear(NodeConnections& quorum, const Link& link,
                             const Result<wire::v1::Answer>& answer) {
   if (!answer) {
-    if (turns_client_away(answer.error())) note(link, Known::no);
+    if (link.rejection()) note(link, Known::no);
   } else if (answer->has_description()) {
     on_description(quorum, link, answer->description());
   } else {

@@ -50,7 +50,14 @@ void Signing::listen_to(Link& link) {
   link.listen({[this, &link](const std::string& why) {
                  const ed25519::Point& who = link.node().identity;
                  if (record_.members.find(who) != nullptr) quorum_.ask_for_cards();
-                 if (follower_) tell(epochs::Lost{who, why});
+                 if (!follower_) return;
+                 tell(epochs::Lost{who, why});
+                 // Waiting helps where a node is down, but not where all of them reject this client.
+                 const auto is_futile = [this](const auto& other) {
+                   return !may_ask(*other) || (other->rejection() && other->problem());
+                 };
+                 if (others_.empty() && std::ranges::all_of(quorum_.links(), is_futile))
+                   tell(coordinator::Deadline{});
                },
                [this, &link] {
                  const ed25519::Point& who = link.node().identity;

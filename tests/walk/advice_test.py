@@ -3,11 +3,16 @@
     advice_test.py BIN [what unittest takes]
 """
 
+import concurrent.futures
+import contextlib
 import json
 import pathlib
 import re
+import select
 import shlex
 import shutil
+import signal
+import socket
 import sys
 import tomllib
 import unittest
@@ -66,18 +71,53 @@ class Operators(Case):
         self.assertIn("7 ceremonies make the same change", self.ends(2, "alpha", "quorate-node accept alpha --all --key alpha.operator"))
 
 
+def relay(client, port, max_flights=None):
+    """Until one side closes, or the client has more to send after the node's response to `max_flights` flights."""
+    with socket.create_connection(("127.0.0.1", port)) as node:
+        flights = 0
+        while readable := select.select([client, node], [], [], 60)[0]:
+            source = readable[0]
+            flights += source is client
+            if (max_flights and flights > max_flights) or not (data := source.recv(65536)):
+                return
+            (node if source is client else client).sendall(data)
+
+
 class People(Case):
-    def test_a_request_that_too_few_would_approve_leaves_no_approval(self):
+    def test_a_node_that_rejects_the_client_does_not_count_while_it_reconnects(self):
+        self.admit_bob_unevenly()
+        self.d.attempt("bob", "quorate status")
+        roster = self.d.folder / "bob/.config/quorate/roster.toml"
+        [address] = [node["address"] for node in tomllib.loads(roster.read_text())["node"] if node["name"] == "charlie"]
+        proxy = socket.create_server(("127.0.0.1", 0))
+        proxy.settimeout(60)
+        roster.write_text(roster.read_text().replace(address, f"127.0.0.1:{proxy.getsockname()[1]}"))
+        # bravo answers only when bob has finished his part of a second handshake with charlie.
+        self.d.running["bravo"].send_signal(signal.SIGSTOP)
+        with concurrent.futures.ThreadPoolExecutor() as beside, proxy, contextlib.ExitStack() as connections:
+            command = beside.submit(self.ends, 3, "bob", "quorate ssh-cert --timeout 120")
+            for max_flights in (None, 1):
+                with contextlib.suppress(ConnectionError):
+                    relay(connections.enter_context(proxy.accept()[0]), int(address.split(":")[1]), max_flights)
+            self.d.running["bravo"].send_signal(signal.SIGCONT)
+            concurrent.futures.wait([command], 2)  # it passes however early the connection closes
+        self.assertNotIn("approved", command.result())
+
+    def admit_bob_unevenly(self):
+        """alpha would approve, bravo would refuse, and charlie rejects his client."""
         self.d.run("bob", "mkdir bob; quorate join bob --roster acme-public/roster.toml -o bob.card")
         self.d.run("alpha", "quorate-node admit alpha bob.card --group engineers --yes && quorate-node admit bravo bob.card --yes")
         self.d.run("charlie", "rm charlie/policy.d/login.toml && quorate-node reload charlie")
-        refusal = self.ends(3, "bob", "quorate ssh-cert")
+
+    def test_a_request_that_too_few_would_approve_leaves_no_approval(self):
+        self.admit_bob_unevenly()
+        refusal = self.ends(3, "bob", "quorate ssh-cert --timeout 120")
         self.assertIn("charlie  is up, but lacks your card", refusal)
         self.assertNotIn("do not match", refusal)
         self.hire("carol")
         with self.d.stopped("alpha"):
             self.alice("revoke carol")
-        self.assertIn("revoked", self.ends(1, "carol", "quorate ssh-cert --nodes alpha,bravo"))
+        self.assertIn("revoked", self.ends(1, "carol", "quorate ssh-cert --nodes alpha,bravo --timeout 120"))
         self.d.set_clocks(600)
         self.verify(0)
 

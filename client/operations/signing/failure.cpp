@@ -139,8 +139,7 @@ void advise_upgrade(const coordinator::Report& report, CommandError& error) {
 
 bool is_anybody_not_pinned(const driver::NodeConnections& quorum) {
   return std::ranges::any_of(quorum.links(), [](const auto& link) {
-    return link->problem() && link->problem()->code == Code::not_pinned &&
-           !reasons::has(link->problem()->message, reasons::unknown_client);
+    return link->problem() && link->problem()->code == Code::not_pinned && !link->rejection();
   });
 }
 

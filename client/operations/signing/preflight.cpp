@@ -15,6 +15,11 @@ using coordinator::Conduct;
 
 namespace {
 
+// Short, because a silent member is waited for again when signing. It grows with a long --timeout.
+driver::Milliseconds preflight_timeout(driver::Milliseconds timeout) {
+  return std::clamp(driver::Milliseconds(2000), timeout / 5, timeout);
+}
+
 bool are_alike(const driver::Description& one, const driver::Description& other) {
   if (!one.details || !other.details) return true;  // it is too old for a trial
   const details::Caller& caller = one.details->caller;
@@ -42,7 +47,7 @@ Preflight::Preflight(const Client& client, driver::NodeConnections& quorum,
       quorum_(quorum),
       root_(root),
       is_own_key_(!key),
-      timeout_(std::min(client.options().timeout(), driver::Milliseconds(2000))),
+      timeout_(preflight_timeout(client.options().timeout())),
       trial_{root.root_id(), static_cast<std::uint8_t>(plain_kind(kind)), {}, {}} {
   // A trial knows only the policy, and node.toml also decides these.
   if (is_root_certificate(kind) || kind == statement::Kind::revocation) return;
@@ -94,7 +99,7 @@ coordinator::NodeReport Preflight::report_of(const ceremony::Member& member) con
     const Error& why = tried->second.error();
     return {member.index, name, Conduct::refused, number(why.code), why.message, {}};
   }
-  if (const std::optional<Error>& problem = link->problem())
+  if (const std::optional<Error>& problem = link->rejection() ? link->rejection() : link->problem())
     return {member.index, name, Conduct::unreachable, 0, printable(problem->message), {}};
   return {member.index, name, Conduct::answered, 0, "", {}};
 }
