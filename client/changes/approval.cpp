@@ -137,6 +137,15 @@ std::optional<request::Request> find_proposal(nodes::Nodes& nodes, const ChangeE
   return std::nullopt;
 }
 
+bool is_safe_to_join(const inbox::Summary& proposal, const ChangeExchange& exchange,
+                     const ceremony::EpochRecord& root, std::uint64_t needed_until_s) {
+  const auto holds_it = [&](const nodes::Node& node) {
+    return std::ranges::count(proposal.nodes, node.name) > 0;
+  };
+  return proposal.is_confirmed && proposal.not_after > needed_until_s &&
+         std::ranges::all_of(following_members(exchange, root), holds_it);
+}
+
 bool ApprovalOutcome::is_in_force() const {
   return !holders.empty() && std::ranges::all_of(holders, &revocation::Holders::are_enough);
 }

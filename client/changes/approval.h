@@ -27,6 +27,12 @@ std::vector<inbox::Summary> list_proposals(nodes::Nodes& nodes, const ChangeExch
 std::optional<request::Request> find_proposal(nodes::Nodes& nodes, const ChangeExchange& exchange,
                                               const inbox::Id& id);
 
+// Whether an operator who wants the same change should approve this proposal of another, in place of
+// making their own. A hostile proposer could otherwise block the change with a request that some
+// inboxes refuse, or that expires before `needed_until_s`.
+bool is_safe_to_join(const inbox::Summary& proposal, const ChangeExchange& exchange,
+                     const ceremony::EpochRecord& root, std::uint64_t needed_until_s);
+
 // What approve() needs of the program around it.
 struct ApprovalContext {
   ceremony::EpochRecord root;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <algorithm>
 #include "platform/text/strings.h"
 #include "proto/policy/sections.h"
 #include "proto/statement/evidence.h"
@@ -44,6 +45,10 @@ std::string format_person(const Entry& entry, const Head& head, std::set<std::st
                       : head.number > 0 ? "  new, under a name that was used before"
                                         : "  new");
   const Attributes added = without(entry.attributes, head.agreed);
+  if (added.contains({Field::group, operators_group}))
+    advice.insert(
+        entry.name +
+        " becomes an OPERATOR. Whoever has two operators' keys counts twice in revocations.");
   const std::optional<card::PersonCard> card = card_behind(entry, added);
   if (card) {
     text += "  check code " + card::check_code(*card);
@@ -75,18 +80,29 @@ std::string format_person(const Entry& entry, const Head& head, std::set<std::st
   return text;
 }
 
-std::string format_policy(const std::string& policy, const Head& head,
-                          std::set<std::string>& advice) {
-  for (const setup::SectionText& text : setup::split_sections(policy)) {
-    Result<settings::Section> profile = text.parse();
-    if (!profile || profile->text("statement").value_or("") != "revocation" ||
-        profile->has("approval"))
-      continue;
-    Result<settings::Section> rules = profile->section("revocation");
-    if (!rules || rules->text("adds").value_or("all") == "all")
-      advice.insert("WARNING: under the " + utf8::printable(text.title()) +
-                    " one person alone can revoke, which can't be undone.");
+// Each operator also has the key of a timer, and can become the servers that they invite.
+bool admits_machines(settings::Section& rule) {
+  const std::vector<std::string> groups = rule.texts("groups").value_or(std::vector<std::string>());
+  return std::ranges::count(groups, timers_group) + std::ranges::count(groups, servers_group) > 0;
+}
+
+// A lower bound for the people who can get a signature under a profile.
+std::size_t min_people(settings::Section& profile) {
+  Result<settings::Section> requester = profile.section("requester");
+  std::size_t approvers = 0;
+  for (settings::Section& rule :
+       profile.sections("approval").value_or(std::vector<settings::Section>())) {
+    if (!admits_machines(rule))
+      approvers = std::max(approvers, rule.integer<std::size_t>("count", 0, INT32_MAX).value_or(0));
   }
+  return std::max<std::size_t>(
+      1, requester && admits_machines(*requester) ? approvers : approvers + 1);
+}
+
+std::string format_policy(const std::string& policy, const Head& head, std::size_t threshold,
+                          std::set<std::string>& advice) {
+  for (const std::string& warning : weak_revocation_profiles(policy, threshold))
+    advice.insert("WARNING: " + warning + ".");
   const std::string difference = setup::format_difference(setup::policy_of(head), policy);
   if (difference.find("[[issuer]]") != std::string::npos)
     advice.insert(
@@ -98,7 +114,23 @@ std::string format_policy(const std::string& policy, const Head& head,
 
 }  // namespace
 
-std::string format_change(const Entries& entries, const Heads& heads) {
+std::vector<std::string> weak_revocation_profiles(std::string_view policy, std::size_t threshold) {
+  std::vector<std::string> warnings;
+  for (const setup::SectionText& text : setup::split_sections(policy)) {
+    Result<settings::Section> profile = text.parse();
+    if (!profile || profile->text("statement").value_or("") != "revocation") continue;
+    Result<settings::Section> rules = profile->section("revocation");
+    if (rules && rules->text("adds").value_or("all") != "all") continue;
+    if (const std::size_t people = min_people(*profile); people < threshold)
+      warnings.push_back(
+          "under the " + utf8::printable(text.title()) +
+          (people == 1 ? " one person alone" : " just " + std::to_string(people) + " people") +
+          " can revoke, which can't be undone");
+  }
+  return warnings;
+}
+
+std::string format_change(const Entries& entries, const Heads& heads, std::size_t threshold) {
   std::string text;
   std::set<std::string> advice;
   std::map<Attributes, std::vector<std::string>> invited;
@@ -109,7 +141,7 @@ std::string format_change(const Entries& entries, const Heads& heads) {
                     display_name(entry.name) + ".");
     switch (entry.type) {
       case EntryType::policy:
-        text += format_policy(entry.attributes.begin()->value, head, advice);
+        text += format_policy(entry.attributes.begin()->value, head, threshold, advice);
         break;
       case EntryType::invitation: invited[entry.attributes].push_back(entry.name); break;
       case EntryType::person:

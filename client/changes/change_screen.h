@@ -9,7 +9,11 @@
 namespace quorate::changes {
 
 // Every difference from `heads`, in whole lines. The entries pass check(), and follow those heads.
-std::string format_change(const Entries& entries, const Heads& heads);
+// `threshold` is that of the followed root.
+std::string format_change(const Entries& entries, const Heads& heads, std::size_t threshold);
+
+// A sentence for each profile under which fewer people than `threshold` can revoke anybody.
+std::vector<std::string> weak_revocation_profiles(std::string_view policy, std::size_t threshold);
 
 // The entries of a proposed list that its approver must see: all but those that `current` has for
 // as long. One that has ended is among them, since it is in force while the newest list has it.

@@ -42,9 +42,12 @@ Exit exit_of_pull(const PullReport& report) {
 CommandResult<Exit> pull(const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const PullReport report, pull_ledgers(client));
-  console.result(formatted(report), json_of(report));
+  const CommandResult<bool> changes = pull_changes(client);
+  Json json = json_of(report);
+  json["changes"] = {{"pulled", changes.value_or(false)}};
+  if (!changes) json["changes"]["problem"] = json_of(changes.error());
+  console.result(formatted(report), json);
   const Exit exit = exit_of_pull(report);
-  const CommandResult<Done> changes = common.nodes.empty() ? pull_changes(client) : Done{};
   if (!changes) console.explain(changes.error());
   return changes || exit != Exit::done ? exit : changes.error().exit;
 }

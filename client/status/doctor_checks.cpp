@@ -101,7 +101,12 @@ constexpr const char* set_clock = "sudo timedatectl set-ntp true";
 
 std::string read_log(const std::string& node) { return "journalctl -e -u quorate-node@" + node; }
 
-std::string admit_command(const Facts& facts, const NodeList& nodes) {
+// A problem of a client that `nodes` don't know, with the command that admits it.
+Check not_admitted(const Facts& facts, const NodeList& nodes, const char* code, std::string what) {
+  if (facts.has_link)
+    return {Level::problem, code, std::move(what),
+            "quorate admit " + own_name(facts) + ".card --group GROUP",
+            "an operator, unless you were dismissed"};
   std::set<std::string> groups;  // as the nodes that know him have it
   for (const NodeStatus& node : facts.quorum->nodes) {
     if (!node.caller) continue;
@@ -110,8 +115,10 @@ std::string admit_command(const Facts& facts, const NodeList& nodes) {
     }
   }
   // One node's word is no reason to put somebody into several groups.
-  return "quorate-node admit " + folder_of(nodes) + " " + own_name(facts) + ".card --group " +
-         (groups.size() == 1 ? *groups.begin() : "GROUP");
+  return {Level::problem, code, std::move(what),
+          "quorate-node admit " + folder_of(nodes) + " " + own_name(facts) + ".card --group " +
+              (groups.size() == 1 ? *groups.begin() : "GROUP"),
+          operators_of(nodes)};
 }
 
 std::string send_card(const Facts& facts) {
@@ -341,11 +348,11 @@ void advise_operators(Checks& checks) {
     if (check.next.empty()) continue;
     if (check.who == administrator) check.who = "an operator";
     if (std::ranges::count(of_a_lagging_node, check.code) > 0) {
-      check.what = check.what.substr(0, check.what.find("; if "));
+      check.what = check.what.substr(0, check.what.find("; if ")) +
+                   ". The command below brings each node the changes that it lacks; any difference "
+                   "after that is in a node's own files";
       check.next = "quorate people";
-      check.who =
-          "an operator, which brings each node the changes that it lacks; what differs afterwards "
-          "is in a node's own files";
+      check.who = "an operator";
     } else if (check.code == "ceremony_waits") {
       check.next = "quorate approve --all";
     } else if (check.code == "key_unknown") {
@@ -570,10 +577,10 @@ void check_clocks(const Facts& facts, Checks& out) {
 void check_nodes(const Facts& facts, Checks& out) {
   const status::StatusReport& report = *facts.quorum;
   if (const NodeList nodes = report.turning_away(); !nodes.empty()) {
-    out.push_back({Level::problem, "client_unknown",
-                   enumerated(nodes, " and ") + (nodes.size() == 1 ? " doesn't" : " don't") +
-                       " know this computer yet" + send_card(facts),
-                   admit_command(facts, nodes), operators_of(nodes)});
+    out.push_back(not_admitted(facts, nodes, "client_unknown",
+                               enumerated(nodes, " and ") +
+                                   (nodes.size() == 1 ? " doesn't" : " don't") +
+                                   " know this computer yet" + send_card(facts)));
   }
   if (!report.old_roster.empty()) {
     // One node's word is no problem by itself, but it explains why others are gone.
@@ -613,11 +620,11 @@ void check_rights(const Facts& facts, Checks& out) {
   }
   // Whoever joined under a name wants more than to log in.
   if (!taking_for_guest.empty() && (!roles.empty() || !facts.name.empty())) {
-    out.push_back({Level::problem, "client_is_guest",
-                   "this computer is only a guest at " + joined(taking_for_guest) +
-                       ", and may only log in there: those nodes don't know this computer yet" +
-                       send_card(facts),
-                   admit_command(facts, taking_for_guest), operators_of(taking_for_guest)});
+    out.push_back(
+        not_admitted(facts, taking_for_guest, "client_is_guest",
+                     "this computer is only a guest at " + joined(taking_for_guest) +
+                         ", and may only log in there: those nodes don't know this computer yet" +
+                         send_card(facts)));
   }
   if (!without_key.empty()) {
     out.push_back(
@@ -756,16 +763,14 @@ std::vector<Check> diagnose(const Facts& facts) {
     }
   }
   check_own_certificate(facts, checks);
-  if (facts.quorum && facts.quorum->shares_policy) {
-    advise_operators(checks);
-  } else if (facts.has_link) {
-    for (Check& check : checks) {
-      if (check.code == "client_unknown" || check.code == "client_is_guest")
-        check = {check.level, check.code, check.what,
-                 "quorate admit " + own_name(facts) + ".card --group GROUP",
-                 "an operator, unless you were dismissed"};
-    }
-  }
+  for (const std::string& warning : facts.weak_profiles)
+    checks.push_back(
+        {Level::note, "few_can_revoke", warning, "quorate policy edit", "an operator"});
+  if (!facts.undecided.empty())
+    checks.push_back({Level::note, "proposal_waits",
+                      "these proposals are not in force: " + joined(facts.undecided),
+                      "quorate approve --all", "another operator than the proposer"});
+  if (facts.quorum && facts.quorum->shares_policy) advise_operators(checks);
   put_revocation_first(checks);
   std::ranges::stable_sort(checks, {}, &Check::level);
   return checks;

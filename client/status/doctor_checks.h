@@ -57,6 +57,10 @@ struct Facts {
   // Our units on this machine: those that are enabled and don't run, and timers' whose last run failed.
   std::vector<std::string> stopped_units = {};
   std::vector<std::string> failed_units = {};
+  // Only in an operator's home.
+  std::vector<std::string> undecided = {};  // the ids of unsigned changes, lists and bundles
+  std::vector<std::string> weak_profiles =
+      {};  // a sentence for each under which too few can revoke
 };
 
 // A note is worth knowing, and is no fault: a login that has ended, a root that has no spare node by design.

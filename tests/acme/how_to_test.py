@@ -146,6 +146,9 @@ class Reader:
 
     def revokes(self):
         self.certbot(f"revoke {self.server} --cert-name web.corp.example --no-delete-after-revoke")
+        # One node's word that the timer is an operator must not keep it from asking the front end.
+        self.q.write("q/nodes/charlie/policy.toml", 'version = 1\n[[group]]\nname = "operators"\n[[group]]\nname = "timers"\n')
+        self.q.run("quorate-node admit q/nodes/charlie q/timer-alpha/card --group operators,timers --yes")
         self.q.run("quorate revoke --renew --to trust --home q/timer-alpha")
         assert self.is_revoked("web.corp.example") and not self.is_revoked("shop.example")
         assert "`quorate revoke shop`" in section("Revoke as an operator")

@@ -57,6 +57,7 @@ set_up = a_set_up_survives_a_wrong_code_and_a_kill
 
 @step(set_up)
 def all_chores_work_while_a_node_is_down(c):
+    c.agree("quorate trust renew", approver=OONA)  # bravo still lists this as waiting, and omar must not be asked
     c.stop_node("charlie")
     c.add_engineer(BOB, "bob")
     c.agree("quorate invite web db mail -o token")
@@ -65,6 +66,7 @@ def all_chores_work_while_a_node_is_down(c):
     c.agree("quorate revoke dave")
     c.run_service("web", "quorate-krl-fetch")
     expect("revoked", c.ssh(DAVE, "dave", is_let_in=False))
+    expect("don't know this computer", c.run(DAVE, "quorate ssh-cert --nodes alpha,bravo --timeout 3600", 3).stderr)
     c.agree("EDITOR='sed -i s/12h/14h/' quorate policy edit")
 
     c.start_node("charlie")
@@ -93,7 +95,7 @@ def a_token_gives_only_its_open_names(c):
     failure_of(c, "db", "quorate people --home /var/lib/quorate-tls")
     failure_of(c, OLGA, "quorate invite bob -o second --yes")
     assert not (c.home(OLGA) / "second").exists()
-    c.agree("quorate dismiss db")
+    expect("only dismissed", c.agree("quorate dismiss db"))
     c.agree("quorate invite db -o second")
     enroll(c, "reinstalled", "db", c.home(OLGA) / "second")
 
@@ -123,7 +125,9 @@ def a_certificate_from_between_proposal_and_approval_is_not_overlooked(c):
 @step(chores)
 def a_revocation_is_not_lost_while_it_waits(c):
     c.run(OLGA, "quorate revoke person:first", 1)
-    expect("no other list", c.run("alpha", "quorate revoke --renew --home /var/lib/quorate-client").stderr)
+    renewal = "quorate revoke --renew --home /var/lib/quorate-client"
+    expect("no other list", c.run("alpha", renewal).stderr)
+    expect("may lack what subscribers", c.run("alpha", f"{renewal} --acme http://acme.example:80", 3).stderr)
     [second] = re.findall(r"the request (\w+)", failure_of(c, OLGA, "quorate revoke person:second"))
     c.run(OONA, f"quorate approve {second} --yes")
     assert re.search(r"NOT revoked:\s+person +first", c.terminal(OMAR, "quorate approve --all").finish(1))
@@ -131,7 +135,40 @@ def a_revocation_is_not_lost_while_it_waits(c):
 
 
 @step(chores)
+def an_approver_sees_a_certificate_that_was_slipped_in(c):
+    c.add_engineer("fred@shed", "fred")
+    c.run(BOB, "quorate ssh-cert -o slipped-cert.pub")
+    serial = re.search(r"Serial: (\d+)", c.run(BOB, "ssh-keygen -L -f slipped-cert.pub").stdout)[1]
+    screen = c.agree(f"quorate revoke fred {c.home(BOB)}/slipped-cert.pub")
+    same(len(set(re.findall(r"serial +(\S+)", screen))), 2)
+    [marked] = re.findall(r"serial +\w+:(\w+).*\s+NOT found", screen)
+    same(marked, serial)
+    assert "only dismissed" not in screen, screen
+
+
+@step(chores)
+def a_list_that_is_signed_and_withheld_is_finished_by_another_operator(c):
+    [request] = re.findall(r"the request (\w+)", failure_of(c, OLGA, "quorate revoke person:withheld"))
+    expect(request, c.run(OLGA, "quorate doctor").stdout)
+    killer = f"LD_PRELOAD={c.programs}/../tests/lifecycle/libquorate_crash_points.so QUORATE_TEST_CRASH_WIDELY=1"
+    for point in range(1, 500, 2):
+        c.run(OONA, f"{killer} QUORATE_TEST_CRASH_AT={point} quorate approve {request} --yes", None)
+        if request not in c.run(OLGA, "quorate request list").stdout:
+            break
+    assert "withheld" not in c.run(OLGA, "quorate revoke --list").stdout
+    c.terminal(OMAR, "quorate approve --all").finish()
+    expect("withheld", c.run(OLGA, "quorate revoke --list").stdout)
+
+
+@step(chores)
+def a_renewal_fails_if_it_carries_no_changes(c):
+    expect("NOT carried", c.run(BOB, "quorate revoke --renew", 1).stderr)
+
+
+@step(chores)
 def an_audit_compares_changes_with_ledgers(c):
+    same(c.json(OMAR, "quorate audit pull --nodes alpha,bravo")["changes"], {"pulled": True})
+    expect("were not pulled", c.run(OMAR, "quorate audit pull --nodes alpha").stderr)
     c.run(OMAR, "quorate audit pull && quorate audit verify")
     file = c.home(OMAR) / ".config/quorate/audit/changes"
     seen = file.read_bytes()
@@ -139,6 +176,8 @@ def an_audit_compares_changes_with_ledgers(c):
     file.write_bytes(seen[:32] + b"\x7f" * 8 + bytes(32 + 8) + seen[80:])
     same({one["kind"] for one in c.json(OMAR, "quorate audit verify", 1)["findings"]}, {"change_unrecorded", "change_withheld"})
     expect("is in no ledger", c.run(OMAR, "quorate audit verify", 1).stdout)
+    file.write_bytes(seen[:-1])
+    assert "problem" in c.json(OMAR, "quorate audit pull", None)["changes"]
     file.write_bytes(seen)
 
 
@@ -147,7 +186,9 @@ def logins_are_not_called_off_while_they_wait(c):
     on = "quorate setup logins --issuer https://id.example:443 --client-id quorate --claim groups=eng --email-domain corp.example --yes"
     [change] = c.json(OLGA, on, 1)["changes"]
     c.run(OONA, f"quorate decline {change['request']} --reason 'not yet'")
-    expect("not yet", c.run(OLGA, on, 1).stderr)
+    warnings = c.run(OLGA, on, 1).stderr
+    expect("not yet", warnings)
+    expect("check --issuer", warnings)
     c.run(OLGA, "quorate setup logins --off --yes", 1)
     c.run(OMAR, "quorate setup logins --off --yes")
     failure_of(c, OMAR, f"quorate approve {change['request']} --yes")
@@ -161,11 +202,13 @@ def logins_are_not_called_off_while_they_wait(c):
 def mistakes_are_refused_before_anybody_is_asked(c):
     for line, words in (("admit bob --group enginers", "there is no group"), ("dismiss bobb", "never listed"),
                         ("admit bob --role administrator", "role"), ("admit bob --account root", "--system-account"),
+                        ("admit bob web --group operators", "none is a timer"),
                         ("invite web.corp.example -o t", "leave the domain out"), ("policy edit --file /dev/null", "no section"),
                         ("policy edit --file <(quorate policy show | sed s/max_validity/max_valid/)", "max_valid")):
         expect(words, c.run(OLGA, f"quorate {line} --yes", 2).stderr)
     expect("incomplete or damaged", c.run(MALLORY, f"quorate join mallory --to {c.answers[LINK][:-3]}", 2).stderr)
     expect("ask an operator", c.run(BOB, "quorate admit bob --group operators --yes", 1).stderr)
+    expect("does not let you revoke", c.terminal(BOB, "quorate revoke person:olga").finish(1))
     expect("waits for you", c.terminal(OMAR, "quorate approve --all").finish(1))
 
 
@@ -202,8 +245,11 @@ def one_operator_alone_achieves_nothing(c):
 
 @step(one_operator_alone_achieves_nothing)
 def she_cannot_stop_her_removal(c):
+    # She proposes it herself, where bravo does not hear of it, and then fills her room in each inbox.
+    [planted] = c.json(OONA, "quorate dismiss oona timer-charlie --yes --nodes alpha,charlie", 1)["changes"]
     c.run(OONA, "for i in $(seq 40); do quorate dismiss name-$i --force --yes; done", 1)
     [change] = c.json(OLGA, "quorate dismiss oona timer-charlie --yes", 1)["changes"]
+    assert change["request"] != planted["request"]
     c.run(OONA, f"quorate decline {change['request']} --reason no; quorate revoke request:{change['request']}", None)
     c.stop_node("charlie")
     c.run(OMAR, f"quorate approve {change['request']} --yes")
@@ -215,6 +261,16 @@ def she_cannot_stop_her_removal(c):
     failure_of(c, OONA, "quorate people")
 
 
+@step(chores)
+def a_late_approver_is_not_offered_half_of_a_revocation(c):
+    proposed = re.findall(r"(?:change|request) ([0-9a-f]{16})", failure_of(c, OLGA, "quorate revoke web"))
+    same(len(set(proposed)), 2)
+    for hours in (13, 26):
+        c.set_clocks(hours * 3600, *c.members, "desk", "den")
+        waiting = c.run(OMAR, "quorate request list").stdout
+        same({request in waiting for request in proposed}, {hours < 24})
+
+
 @step()
 def one_person_tries_it_alone(c):
     place, names = "solo@solo", ("a", "b", "c")
@@ -223,7 +279,9 @@ def one_person_tries_it_alone(c):
                        + ",".join(f"{name}={name}.example:7201" for name in names)).finish()
     expect("one person alone", shown)
     c.run(place, "quorate admit solo --group engineers --yes && quorate revoke person:nobody && quorate root refresh releases")
-    expect("only 1", c.run(place, "quorate doctor").stdout)
+    report = c.run(place, "quorate doctor").stdout
+    expect("only 1", report)
+    expect("one person alone can revoke", report)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 #include "client/operations/audit/pull_changes.h"
 
+#include <algorithm>
 #include "client/audit/change_check.h"
 #include "client/operations/changes/change_session.h"
 #include "platform/text/strings.h"
@@ -7,8 +8,16 @@
 
 namespace quorate::operations {
 
-CommandResult<Done> pull_changes(Client& client) {
-  if (!client.followed_root()) return Done{};
+CommandResult<bool> pull_changes(Client& client) {
+  if (!client.followed_root()) {
+    const auto follows = [](const auto& node) { return node.second.follows.has_value(); };
+    if (client.options().nodes.empty() || std::ranges::none_of(client.node_details(), follows))
+      return false;
+    client.observer().warn(
+        "the changes of people and policy were not pulled, since that takes a threshold of nodes; "
+        "leave out --nodes");
+    return false;
+  }
   const std::uint64_t began_s = now_s();
   QUORATE_TRY(const auto session, ChangeSession::open(client));
   QUORATE_CHECK(session->fetch_all());
@@ -25,7 +34,7 @@ CommandResult<Done> pull_changes(Client& client) {
                                  audit::SeenChanges::Change{now_s(), joined(names)});
   }
   QUORATE_CHECK(audit::write_seen_changes(client.home().audit(), seen));
-  return Done{};
+  return true;
 }
 
 }  // namespace quorate::operations

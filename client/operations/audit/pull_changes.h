@@ -6,7 +6,7 @@
 
 namespace quorate::operations {
 
-// Call it after pull_ledgers(). Does nothing where the nodes follow no root.
-CommandResult<Done> pull_changes(Client& client);
+// Call it after pull_ledgers(). Returns false where too few of the chosen nodes follow a root.
+CommandResult<bool> pull_changes(Client& client);
 
 }  // namespace quorate::operations

@@ -312,10 +312,13 @@ std::optional<ceremony::EpochRecord> Client::followed_root() const {
 }
 
 bool Client::is_operator() const {
-  const auto lists_caller = [](const auto& node) {
-    return std::ranges::count(node.second.caller.groups, changes::operators_group) > 0;
+  const std::optional<ceremony::EpochRecord> root = followed_root();
+  const auto lists_caller = [&](const auto& node) {
+    return root->members.find(node.first) != nullptr &&
+           std::ranges::count(node.second.caller.groups, changes::operators_group) > 0;
   };
-  return std::ranges::any_of(details_, lists_caller) && followed_root();
+  // One node's word would make a timer act as an operator, who asks no ACME front end.
+  return root && std::ranges::count_if(details_, lists_caller) >= root->members.threshold;
 }
 
 }  // namespace quorate::operations

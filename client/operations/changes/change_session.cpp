@@ -14,8 +14,6 @@
 namespace quorate::operations {
 namespace {
 
-constexpr std::uint64_t proposal_life_s = 3 * saved_life_s;
-
 const statement::Change& change_in(const LoadedRequest& loaded) {
   return std::get<statement::Change>(loaded.statement.body);
 }
@@ -26,9 +24,9 @@ std::vector<std::string> names_in(const changes::Entries& entries) {
   return names;
 }
 
-CommandError too_few_apply(const std::string& title, const std::vector<revocation::Holders>& all) {
-  CommandError out{Exit::too_few, "too_few_holders", "",
-                   "when those nodes answer, run the same command again"};
+CommandError too_few_apply(const std::string& title, const std::string& retry,
+                           const std::vector<revocation::Holders>& all) {
+  CommandError out{Exit::too_few, "too_few_holders", "", "when those nodes answer, run " + retry};
   std::vector<std::string> roots;
   for (const revocation::Holders& holders : all) {
     if (holders.are_enough()) continue;
@@ -39,7 +37,8 @@ CommandError too_few_apply(const std::string& title, const std::vector<revocatio
       if (why.code == Code::field_not_allowed)
         out.next =
             "if local files hide it, their operators run `quorate-node follow DIR --tidy`; then "
-            "run the same command again";
+            "run " +
+            retry;
     }
   }
   out.what =
@@ -154,7 +153,10 @@ ChangeResult ChangeSession::judged(ChangeResult result) const {
                                "they run `quorate approve " + id + "`")
                          .value();
   } else if (!outcome.is_in_force()) {
-    result.failure = too_few_apply(title, outcome.holders);
+    // `approve --all` offers no change that is signed.
+    result.failure = too_few_apply(
+        title, result.request ? "`quorate approve " + id + "`" : "the same command again",
+        outcome.holders);
   } else {
     std::set<ed25519::Point> counted;
     std::map<std::string, std::string> absent;
@@ -206,19 +208,23 @@ CommandResult<ChangeResult> ChangeSession::propose_one(const changes::Entries& e
                                                        const std::vector<Proposal>& waiting,
                                                        const ProposalParams& params) {
   const Bytes payload = changes::encode(entries);
+  QUORATE_TRY(const ssh::PublicKey own, operator_key(client_, params.key));
+  const std::uint64_t needed_until_s = now_s() + params.life_s / 3;
   for (const Proposal& same : waiting) {
-    // Only one that the nodes keep, and for long enough: a hostile operator may have left it.
-    if (change_in(same.loaded).payload == payload && same.summary.is_confirmed &&
-        same.loaded.statement.not_after > now_s() + saved_life_s)
+    const statement::Change& change = change_in(same.loaded);
+    if (change.payload != payload) continue;
+    if (change.proposer == own.blob()
+            ? same.loaded.statement.not_after > needed_until_s
+            : is_safe_to_join(same.summary, exchange_, root_, needed_until_s))
       return approve(same, {.file = params.is_input_read ? "-" : "",
                             .key = params.key,
                             .is_confirmed = params.is_confirmed});
   }
-  QUORATE_TRY(const ssh::PublicKey own, operator_key(client_, params.key));
-  QUORATE_CHECK(client_.observer().confirm({format_change(entries, exchange_.known().heads()),
-                                            "propose", params.is_confirmed, params.is_input_read}));
+  QUORATE_CHECK(client_.observer().confirm(
+      {format_change(entries, exchange_.known().heads(), root_.members.threshold), "propose",
+       params.is_confirmed, params.is_input_read}));
   QUORATE_TRY(statement::Statement asked,
-              new_statement(root_, {statement::Kind::change, "", proposal_life_s,
+              new_statement(root_, {statement::Kind::change, "", params.life_s,
                                     statement::Change{own.blob(), payload}}));
   QUORATE_TRY(const Path key, client_.home().approver_key(params.key));
   QUORATE_TRY(request::Request request, make_request(client_, asked, {key}));
@@ -315,7 +321,7 @@ CommandResult<ChangeResult> ChangeSession::approve(const Proposal& proposal,
       ", which too few nodes know,");
   ApprovalParams shown = params;
   shown.screen = proposer + " proposes the change " + inbox::short_id(proposal.summary.id) + ":\n" +
-                 format_change(entries, heads);
+                 format_change(entries, heads, root_.members.threshold);
   QUORATE_CHECK(add_approval(client_, shown, loaded));
   return complete(loaded);
 }

@@ -14,7 +14,8 @@ namespace quorate::operations {
 struct ProposalParams {
   std::optional<Path> key = {};  // the operator's; else as for an approval
   bool is_confirmed = false;
-  bool is_input_read = false;  // as in Question
+  bool is_input_read = false;               // as in Question
+  std::uint64_t life_s = 3 * saved_life_s;  // how long the change waits for approvals
 };
 
 struct ChangeResult {
@@ -39,6 +40,8 @@ class ChangeSession {
   const changes::Heads& fetch_heads(const std::vector<std::string>& names);
   CommandResult<const changes::Heads*> fetch_all();
   std::string fetch_policy();
+  // Fails if too few members have answered all fetches so far.
+  CommandResult<Done> check_enough_follow() const;
 
   // Shows the difference, asks, and leaves the change with the nodes. Many drafts make several changes.
   // If the same change waits already, this approves that one. Drafts that change nothing are only
@@ -58,7 +61,7 @@ class ChangeSession {
 
  private:
   ChangeSession(Client& client, driver::NodeConnections& quorum, ceremony::EpochRecord root);
-  CommandResult<Done> check_enough_follow() const;
+
   void reconnect_after_pause();
   nodes::TakeSurvey survey();
   CommandResult<Done> check_own_node_takes(const request::Request& request);

@@ -27,6 +27,48 @@ CommandResult<std::map<std::string, std::set<std::string>>> owners_of_keys(Clien
   return owners;
 }
 
+// The values of the entries that this operator's own `revoke` would make for the people among `added`.
+// Empty if the ledgers can't be read.
+std::set<std::string> entries_of_people(Client& client, const ListRoot& root,
+                                        const std::vector<statement::RevocationEntry>& added) {
+  ToRevoke people{.targets = {}, .asks = false, .searches_first = true};
+  for (const statement::RevocationEntry& entry : added) {
+    if (entry.type == statement::RevocationType::person && !certificate_in(entry) &&
+        !is_clock_mark(entry))
+      people.targets.push_back("person:" + entry.value);
+  }
+  const NamedEntries found =
+      entries_of(client, *root.held, people, root.answers).value_or(NamedEntries());
+  std::set<std::string> values;
+  for (const statement::RevocationEntry& entry : found.entries) values.insert(entry.value);
+  return values;
+}
+
+// Marks what a proposer may have slipped in beside a leaver's keys and certificates.
+CommandResult<std::string> format_with_owners(
+    Client& client, const ListRoot& root, const std::vector<statement::RevocationEntry>& added) {
+  using Type = statement::RevocationType;
+  const auto is_certificate = [](const statement::RevocationEntry& entry) {
+    return entry.type == Type::serial || certificate_in(entry);
+  };
+  std::map<std::string, std::set<std::string>> owners;
+  if (std::ranges::count(added, Type::key, &statement::RevocationEntry::type) > 0) {
+    QUORATE_TRY(owners, owners_of_keys(client));
+  }
+  std::set<std::string> expected;
+  if (std::ranges::any_of(added, is_certificate)) expected = entries_of_people(client, root, added);
+  std::string text;
+  for (const statement::RevocationEntry& entry : added) {
+    text += format_entry(entry);
+    if (entry.type == Type::key)
+      text += "          the key of " +
+              joined_or(owners[entry.value], "nobody whom `quorate people` has listed") + "\n";
+    if (is_certificate(entry) && !expected.contains(entry.value))
+      text += "          NOT found among the valid certificates of anybody named here\n";
+  }
+  return text;
+}
+
 // What the list adds. A whole list is too long for anybody to find that in it.
 CommandResult<std::string> format_additions(Client& client, const WaitingRequest& waiting,
                                             const Bytes& payload) {
@@ -45,14 +87,7 @@ CommandResult<std::string> format_additions(Client& client, const WaitingRequest
     });
     if (list.entries.empty()) return std::string();
   }
-  QUORATE_TRY(auto owners, owners_of_keys(client));
-  std::string text;
-  for (const statement::RevocationEntry& entry : list.entries) {
-    text += format_entry(entry);
-    if (entry.type == statement::RevocationType::key)
-      text += "          the key of " +
-              joined_or(owners[entry.value], "nobody whom `quorate people` has listed") + "\n";
-  }
+  QUORATE_TRY(std::string text, format_with_owners(client, root, list.entries));
   if (is_replaced) {
     return rejection("list_replaced",
                      "another list was signed first, so the request " +
@@ -67,6 +102,25 @@ CommandResult<std::string> format_additions(Client& client, const WaitingRequest
                        : ", which adds:\n" + text +
                              "You can't undo this, and an entry may outlast its end. `quorate "
                              "certs` says whose a certificate is.\n");
+}
+
+// A node that did not help to sign a bundle still lists its request as waiting.
+CommandResult<Done> check_bundle_is_new(Client& client, const std::string& id,
+                                        const Bytes& payload) {
+  QUORATE_TRY(const statement::BundleContents bundle, statement::parse_bundle(payload));
+  QUORATE_CHECK(follow_own_bundles(client));
+  QUORATE_TRY(const home::HeldTrust held, home::HeldTrust::open(client.home()));
+  if (held.newest_bundle() == nullptr || held.newest_bundle()->contents.version < bundle.version)
+    return Done{};
+  for (const auto& link : held.chain()->links()) {
+    if (link.envelope.payload == payload)
+      return rejection("already_signed", "the bundle of the request " + id + " is published",
+                       "`quorate trust show` shows the newest");
+  }
+  return rejection("stale",
+                   "another trust bundle was signed first, so the request " + id + " is void",
+                   "propose it again if `quorate trust show` lacks something; `quorate decline " +
+                       id + "` takes it off your list");
 }
 
 CommandResult<Approval> finish_jointly(Client& client, const WaitingRequest& waiting,
@@ -88,11 +142,22 @@ CommandResult<Approval> as_approval(CommandResult<T> result) {
   return Approval(*std::move(result));
 }
 
-// 0 for another kind of request.
-std::uint64_t list_number(const WaitingRequest& waiting) {
-  const auto* const body = std::get_if<statement::RevocationList>(&waiting.loaded.statement.body);
-  const auto list = statement::parse_revocation(body == nullptr ? Bytes() : body->payload);
-  return list ? list->number : 0;
+// For `approve --all`, which is also how a revocation ends: its list may have expired or failed.
+void warn_of_unrevoked(Client& client, const std::set<std::string>& dismissed) {
+  if (dismissed.empty()) return;
+  const CommandResult<ListRoot> root = fetch_lists(client, "");
+  std::vector<std::string> names;
+  for (const std::string& name : dismissed) {
+    if (!root || root->lists->lists()
+                         .entries(root->record.root_id())
+                         .find(statement::RevocationType::person, name)
+                         .until <= now_s())
+      names.push_back(name);
+  }
+  if (!names.empty())
+    client.observer().warn(
+        "only dismissed, so their certificates stay valid until `quorate revoke`: " +
+        joined(names));
 }
 
 // A request that is ready still needs somebody to finish it.
@@ -147,6 +212,8 @@ CommandResult<Approval> approve_jointly(Client& client, const WaitingRequest& wa
                        "the same `quorate revoke` checks again that nothing is missing");
     params.screen = opening + additions;
   }
+  if (const auto* const bundle = std::get_if<statement::Bundle>(&waiting.loaded.statement.body))
+    QUORATE_CHECK(check_bundle_is_new(client, id, bundle->payload));
   QUORATE_TRY(const ssh::PublicKey own, operator_key(client, params.key));
   if (is_requester(waiting.loaded.request, own))
     return finish_jointly(client, waiting, waiting.loaded);
@@ -194,24 +261,36 @@ CommandResult<Done> approve_all(Client& client, const ApprovalParams& params,
   QUORATE_TRY(const auto session, ChangeSession::open(client));
   const std::string& me = client.defaults().name;
   QUORATE_TRY(const auto proposals, session->proposals(""));
+  std::set<std::string> dismissed;
   for (const ChangeSession::Proposal& proposal : proposals) {
-    if (waits_for(me, proposal.summary)) report(as_approval(session->approve(proposal, params)));
+    if (!waits_for(me, proposal.summary)) continue;
+    const CommandResult<ChangeResult> result = session->approve(proposal, params);
+    report(as_approval(result));
+    if (!result || result->failure) continue;
+    for (const std::string& name : result->names) {
+      if (session->known().heads().of(name).agreed.empty()) dismissed.insert(name);
+    }
   }
-  QUORATE_TRY(std::vector<WaitingRequest> requests,
+  QUORATE_TRY(const std::vector<WaitingRequest> requests,
               fetch_all_waiting(client, [&](const auto& root, inbox::Summary summary) {
                 // Whoever had a list signed may withhold it.
                 if (root.purpose == "revocation" && summary.state == inbox::State::signed_)
                   summary.state = inbox::State::ready;
                 return waits_for(me, summary);
               }));
-  // A newer list may repeat what a void one has, which then needs no report.
-  std::ranges::stable_sort(requests, std::greater(), list_number);
+  // The newest list comes first: it may repeat what a void one has, which then needs no report.
+  std::multimap<std::uint64_t, const WaitingRequest*, std::greater<>> by_list_number;
   for (const WaitingRequest& waiting : requests) {
-    const statement::Kind kind = waiting.loaded.statement.kind;
-    if (!changes::is_joint(kind) || kind == statement::Kind::change) continue;
-    const CommandResult<Approval> result = approve_jointly(client, waiting, params);
+    const statement::Statement& asked = waiting.loaded.statement;
+    if (!changes::is_joint(asked.kind) || asked.kind == statement::Kind::change) continue;
+    const auto list = requested_list(asked);
+    by_list_number.emplace(list ? list->number : 0, &waiting);
+  }
+  for (const auto& [number, waiting] : by_list_number) {
+    const CommandResult<Approval> result = approve_jointly(client, *waiting, params);
     if (result || result.error().code != "already_signed") report(result);
   }
+  warn_of_unrevoked(client, dismissed);
   return accept_at_own_nodes(client, params, report);
 }
 

@@ -74,6 +74,20 @@ CommandResult<ChangeResults> admit_export(ChangeSession& session, const AdmitPar
   return session.propose(*std::move(drafts), params.proposal);
 }
 
+// A new operator writes their timer's card too, and would get a second vote by calling it a person's.
+CommandResult<Done> check_one_new_operator(const changes::Entries& drafts,
+                                           const changes::Heads& heads) {
+  const changes::Attribute membership{changes::Field::group, changes::operators_group};
+  std::vector<std::string> names;
+  for (const changes::Entry& draft : drafts) {
+    if (draft.attributes.contains(membership) && !heads.of(draft.name).agreed.contains(membership))
+      names.push_back(draft.name);
+  }
+  if (names.size() <= 1) return Done{};
+  return usage("each of these would become an operator, and none is a timer: " + joined(names),
+               "if they are different people, admit them one by one");
+}
+
 CommandResult<Done> check_gives_something(const changes::Entry& draft, const changes::Head& head,
                                           const AdmitParams& params) {
   if (!head.is_present() && params.grants == changes::Grants() &&
@@ -127,6 +141,7 @@ CommandResult<ChangeResults> admit(ChangeSession& session, const AdmitParams& pa
     QUORATE_CHECK(check_gives_something(draft, heads.of(name), params));
     drafts.push_back(std::move(draft));
   }
+  QUORATE_CHECK(check_one_new_operator(drafts, heads));
   QUORATE_CHECK(check_none_is_revoked(session.client(), drafts));
   QUORATE_TRY(ChangeResults results, session.propose(std::move(drafts), params.proposal));
   if (!params.account.empty())

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/operations/changes/shared_people.h"
+#include "client/operations/login/provider_login.h"
 #include "client/operations/revocation/revocation_root.h"
 #include "platform/text/strings.h"
 #include "proto/acme/origin.h"
@@ -39,7 +40,14 @@ CommandResult<ChangeResults> propose_logins(ChangeSession& session, const Logins
     return propose_policy(session, rest, params.proposal);
   }
   QUORATE_TRY(const std::string sections, setup::login_text(params));
-  session.client().observer().note(setup::format_login(params));
+  const Observer& observer = session.client().observer();
+  observer.note(setup::format_login(params));
+  details::Login offer;
+  offer.issuer = params.issuer_url;
+  // Only a warning, since the nodes may reach what this computer can't.
+  if (const auto provider = ProviderTrip::open(offer, {}, observer); !provider)
+    observer.warn("WARNING: a login from this computer would fail; check --issuer: " +
+                  provider.error().what);
   return propose_policy(session, setup::with_sections(std::move(policy), sections),
                         params.proposal);
 }

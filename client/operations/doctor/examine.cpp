@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "client/changes/change_screen.h"
 #include "client/home/files.h"
 #include "client/home/home.h"
 #include "client/home/roster_updates.h"
 #include "client/operations/audit/ledgers.h"
+#include "client/operations/changes/change_session.h"
 #include "client/operations/dev/process.h"
 #include "client/operations/join/join.h"
 #include "client/operations/login/login.h"
@@ -17,6 +19,7 @@
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
+#include "proto/changes/governing.h"
 #include "proto/ssh/key_text.h"
 #include "proto/statement/x509.h"
 
@@ -149,6 +152,35 @@ void look_for_leavers(Client& client, doctor::Facts& facts) {
   }
 }
 
+// A node that did not help to sign a list or bundle still shows its request as waiting.
+bool is_superseded(const statement::Statement& request, const health::Health& newest) {
+  if (const auto* const body = std::get_if<statement::Bundle>(&request.body)) {
+    const auto bundle = statement::parse_bundle(body->payload);
+    return bundle && bundle->version <= newest.bundle_version;
+  }
+  const auto list = requested_list(request);
+  return list && std::ranges::any_of(newest.lists, [&](const health::List& held) {
+           return held.root == request.root && held.number >= list->number;
+         });
+}
+
+// Where too few nodes answer for this, other checks say so.
+void look_as_operator(Client& client, doctor::Facts& facts) {
+  const auto is_unsigned = [](const auto& /*root*/, const inbox::Summary& summary) {
+    return summary.state != inbox::State::signed_;
+  };
+  const health::Health newest = facts.quorum->newest_documents();
+  for (const WaitingRequest& waiting :
+       fetch_all_waiting(client, is_unsigned).value_or(std::vector<WaitingRequest>())) {
+    const statement::Statement& request = waiting.loaded.statement;
+    if (changes::is_joint(request.kind) && !is_superseded(request, newest))
+      facts.undecided.push_back(inbox::short_id(waiting.summary.id));
+  }
+  if (const auto session = ChangeSession::open(client))
+    facts.weak_profiles = changes::weak_revocation_profiles((*session)->fetch_policy(),
+                                                            (*session)->root().members.threshold);
+}
+
 CommandResult<Done> ask_nodes(const ClientOptions& options, const Observer& observer,
                               doctor::Facts& facts) {
   QUORATE_TRY(Client client, Client::open(options, observer));
@@ -156,6 +188,7 @@ CommandResult<Done> ask_nodes(const ClientOptions& options, const Observer& obse
     facts.damaged_copies.push_back(utf8::printable(line));
   QUORATE_TRY(facts.quorum, check_status(client));
   look_for_leavers(client, facts);
+  if (client.is_operator()) look_as_operator(client, facts);
   if (std::ranges::any_of(facts.quorum->nodes, &status::NodeStatus::is_reachable))
     facts.expiring_keys = expiring_keys(client);
   return Done{};

@@ -23,9 +23,10 @@ struct ToRevoke {
   bool takes_issued = false;         // also the certificates that were requested with a key
   bool keeps_servers = false;        // leave a person's host and server certificates
   bool asks = true;  // the observer, before anything is signed, and before further names are
-  std::vector<std::string> spared =
-      {};                       // names of other people, whom the ledgers take for a target
-  bool searches_first = false;  // however long it takes, because each list needs approvals
+  // Names of other people, whom the ledgers take for a target.
+  std::vector<std::string> spared = {};
+  // Searches even long ledgers before the first list, for a limited time, because each list needs approvals.
+  bool searches_first = false;
 };
 
 // Pulls the ledgers again, and reads them. Empty if nothing is to be looked up.

@@ -230,8 +230,26 @@ CommandResult<Revocation> renew_with(Client& client, ListRoot& root, const Revok
   return plain;
 }
 
+// While another list waits for approvals: signs none that would void it.
+CommandResult<Revocation> postpone_renewal(Client& client, ListRoot& root,
+                                           const RevokeParams& params, std::size_t requested) {
+  client.observer().note("a revocation waits for approvals, so no other list is signed now");
+  QUORATE_TRY(Revocation out,
+              run_revocation(client, root, {params}, {{}, {}, Goal::Signing::when_needed}, {}));
+  if (requested > 0)
+    add_failure(out,
+                rejection("pending",
+                          std::to_string(requested) +
+                              " certificates that subscribers asked to revoke are NOT revoked, "
+                              "because another revocation waits for approvals",
+                          "an operator runs `quorate approve --all`; the next run then enters them")
+                    .value(),
+                client.observer());
+  return out;
+}
+
 CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
-                                                const RevokeParams& params) {
+                                                const RevokeParams& params, bool is_postponed) {
   const SubscriberRequests asked =
       fetch_subscriber_requests(client, root.held->folder(), params.front_ends);
   const Path last_list = client.home().folder() / "subscribers-list-time";
@@ -239,15 +257,17 @@ CommandResult<Revocation> renew_for_subscribers(Client& client, ListRoot& root,
       whole_number(home::read_file(last_list, 32).value_or("")).value_or(0);
   const trust::Admitted admitted = trust::admit_subscribers(
       root.lists->lists(), asked.entries, {root.record.root_id(), now_s(), params.gap_s, last_s});
-  QUORATE_TRY(Revocation out, renew_with(client, root, params, admitted));
+  const std::size_t held_back = is_postponed ? admitted.entries.size() : 0;
+  QUORATE_TRY(Revocation out, is_postponed ? postpone_renewal(client, root, params, held_back)
+                                           : renew_with(client, root, params, admitted));
   const auto is_entered = [&](const statement::RevocationEntry& one) {
     return root.lists->lists().entries(root.record.root_id()).find(one.type, one.value).until > 0;
   };
   if (std::ranges::any_of(admitted.entries, is_entered))
     QUORATE_CHECK(
         home::write_file(last_list, std::to_string(now_s()), 0600, home::Existing::replace));
-  out.subscribers =
-      LeftRequests{admitted.postponed, admitted.without_room, asked.invalid, asked.failed};
+  out.subscribers = LeftRequests{admitted.postponed + held_back, admitted.without_room,
+                                 asked.invalid, asked.failed};
   if (admitted.without_room > 0) {
     add_failure(out,
                 {Exit::refused, "list_full",
@@ -557,30 +577,65 @@ bool is_list_awaited(Client& client, const ListRoot& root) {
       });
   return waiting && !newest.empty() &&
          std::ranges::any_of(*waiting, [&](const WaitingRequest& one) {
-           const auto* const body =
-               std::get_if<statement::RevocationList>(&one.loaded.statement.body);
-           const auto list = statement::parse_revocation(body == nullptr ? Bytes() : body->payload);
+           const auto list = requested_list(one.loaded.statement);
            return list && revocation::must_leave_waiting(newest.front()->contents, *list, now_s());
          });
 }
 
-// Where the nodes share their policy, this also carries changes between them.
+// Carries changes between the nodes. A timer also learns the ACME front ends from the policy; an
+// operator's list with their entries would need approvals.
+CommandResult<Done> carry_changes(Client& client, RevokeParams& params) {
+  QUORATE_TRY(const auto session, ChangeSession::open(client));
+  if (!params.front_ends.empty() || client.is_operator()) return Done{};
+  params.front_ends = setup::front_ends_in(session->fetch_policy());
+  return session->check_enough_follow();
+}
+
 CommandResult<Revocation> renew(Client& client, ListRoot& root, RevokeParams params) {
-  Goal goal{{}, {}, Goal::Signing::when_due};
-  if (client.followed_root()) {
-    if (const auto session = ChangeSession::open(client); !session) {
-      client.observer().warn("no changes were carried between the nodes: " + session.error().what);
-    } else if (params.front_ends.empty() && !client.is_operator()) {
-      params.front_ends = setup::front_ends_in((*session)->fetch_policy());
-    }
-    if (is_list_awaited(client, root)) {
-      client.observer().note("a revocation waits for approvals, so no other list is signed now");
-      goal.signing = Goal::Signing::when_needed;
-      params.front_ends.clear();
-    }
+  const bool is_shared = client.followed_root().has_value();
+  CommandResult<Done> carried = is_shared ? carry_changes(client, params) : Done{};
+  const bool is_postponed = is_shared && is_list_awaited(client, root);
+  const auto run = [&] {
+    if (!params.front_ends.empty())
+      return renew_for_subscribers(client, root, params, is_postponed);
+    return is_postponed ? postpone_renewal(client, root, params, 0)
+                        : renew_with(client, root, params, {});
+  };
+  QUORATE_TRY(Revocation out, run());
+  if (carried) return out;
+  CommandError error = std::move(carried).error();
+  error.what.insert(0,
+                    "changes were NOT carried between the nodes, and no ACME front end of the "
+                    "policy was asked: ");
+  if (error.exit == Exit::refused)
+    error.next = "an operator admits this client to the group timers";
+  add_failure(out, std::move(error), client.observer());
+  out.is_complete = false;
+  return out;
+}
+
+// Spares somebody the question if the nodes that answer would all refuse their key afterwards.
+CommandResult<Done> check_may_ask_for_lists(const Client& client, const ListRoot& root,
+                                            const ListSigning& signing) {
+  const Result<Path> file = client.home().requester_key(signing.credentials.key);
+  const std::optional<ssh::PublicKey> key = file ? public_half(*file) : std::nullopt;
+  if (!key || signing.admin_key || signing.credentials.token) return Done{};
+  std::vector<nodes::Node> members;
+  for (const auto& [identity, details] : client.node_details()) {
+    if (details.follows && root.record.members.find(identity) != nullptr)
+      members.push_back({node_name(client.roster(), identity), identity});
   }
-  return params.front_ends.empty() ? run_revocation(client, root, {params}, goal, {})
-                                   : renew_for_subscribers(client, root, params);
+  const auto results =
+      root.lists->nodes().try_out(members, {root.record.root_id(),
+                                            static_cast<std::uint8_t>(statement::Kind::revocation),
+                                            key->blob(),
+                                            {}});
+  const auto refuses = [](const Status& result) {
+    return !result && result.error().code == Code::requester_not_allowed;
+  };
+  if (results.size() < root.record.members.threshold || !std::ranges::all_of(results, refuses))
+    return Done{};
+  return rejection("refused", "the policy does not let you revoke", "ask an operator");
 }
 
 // Somebody who returned under a new name may still be called by the old one.
@@ -607,13 +662,17 @@ std::optional<CommandError> dismiss_revoked(ChangeSession& session, const Revoke
       names.insert(entry.value);
   }
   const changes::Heads& heads = session.fetch_heads({names.begin(), names.end()});
+  if (const auto fetched = session.check_enough_follow(); !fetched) return fetched.error();
   changes::Entries drafts;
   for (const std::string& name : names) {
     if (!heads.of(name).agreed.empty()) drafts.push_back({changes::EntryType::person, name});
   }
   if (drafts.empty()) return std::nullopt;
-  // The operator has just agreed to revoke them, which is more.
-  const auto results = session.propose(std::move(drafts), {params.signing.credentials.key, true});
+  // The operator has just agreed to revoke them, which is more. The dismissal expires with the list's
+  // request, or a late approver would take it for the whole revocation.
+  const auto results = session.propose(
+      std::move(drafts),
+      {.key = params.signing.credentials.key, .is_confirmed = true, .life_s = saved_life_s});
   if (!results) return results.error();
   for (const ChangeResult& result : *results) {
     if (result.failure) return result.failure;
@@ -637,6 +696,8 @@ CommandResult<Revocation> revoke(Client& client, const RevokeParams& params) {
     } else {
       not_dismissed = std::move(opened).error();
     }
+  } else if (what.asks && client.followed_root()) {
+    QUORATE_CHECK(check_may_ask_for_lists(client, root, params.signing));
   }
   QUORATE_TRY(NamedEntries named, entries_of(client, *root.held, what, root.answers));
   // With --until they are meant to come back.
@@ -690,6 +751,10 @@ CommandResult<Revocation> finish_revocation(Client& client, const ceremony::Epoc
     client.observer().warn(
         "WARNING: this list was asked for in another home, so certificates may be missing from it: "
         "run the same `quorate revoke` again");
+  if (only_checks && out.failure)
+    out.failure->next +=
+        ". The command to repeat is the proposer's `quorate revoke`: `approve` does not check a "
+        "list twice";
   if (!out.signature) out.signature = signature;
   return out;
 }
@@ -723,6 +788,12 @@ KeptRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
     run.failure = known != problems.end() ? known->second : explained(*failure);
   }
   return run;
+}
+
+Result<statement::RevocationContents> requested_list(const statement::Statement& request) {
+  const auto* const body = std::get_if<statement::RevocationList>(&request.body);
+  if (body == nullptr) return fail(Code::unknown_kind, "the request is not for a revocation list");
+  return statement::parse_revocation(body->payload);
 }
 
 std::optional<CommandError> explain_shortfall(const Outcome& outcome,

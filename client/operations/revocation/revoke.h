@@ -85,4 +85,7 @@ KeptRun run_keeper(Client& client, ListRoot& root, revocation::Goal goal,
 std::optional<CommandError> explain_shortfall(const revocation::Outcome& outcome,
                                               const std::string& list_root);
 
+// Fails for another kind of request.
+Result<statement::RevocationContents> requested_list(const statement::Statement& request);
+
 }  // namespace quorate::operations

@@ -14,7 +14,7 @@ using ::testing::Not;
 std::string screen_of(const changes::Entry& before, const changes::Entry& after) {
   changes::ChangeSet set(changes::RootId{});
   set.add(signed_change(numbered_person(0), set.heads().next({before})));
-  return format_change(set.heads().next({after}), set.heads());
+  return format_change(set.heads().next({after}), set.heads(), 2);
 }
 
 TEST(ChangeScreen, ShowsTheGroupsThatANewKeyInherits) {
@@ -44,6 +44,30 @@ TEST(ChangeScreen, ShowsALineThatMovesToAnotherProfile) {
                     rule = "approval = [{ count = 1 }]\n";
   EXPECT_THAT(screen_of(shared_policy(a + rule + b), shared_policy(a + b + rule)),
               AllOf(HasSubstr("- approval"), HasSubstr("+ approval")));
+}
+
+TEST(ChangeScreen, NamesANewOperator) {
+  EXPECT_THAT(
+      screen_of(dismissal("eve"), admission("timer-delta", numbered_person(1), {"operators"})),
+      HasSubstr("timer-delta becomes an OPERATOR"));
+}
+
+TEST(ChangeScreen, WarnsWhereFewerThanTheThresholdCanRevoke) {
+  const auto policy = [](const std::string& requesters, const std::string& approval) {
+    return "[[profile]]\nname = 'r'\nstatement = 'revocation'\nrequester = { groups = [" +
+           requesters + "] }\napproval = [" + approval + "]\n";
+  };
+  const std::string another = "{ count = 1, groups = ['operators'] }";
+  const std::string usual = policy("'operators'", another);
+  for (const std::string& weak :
+       {policy("'operators'", ""), policy("'operators', 'timers'", another),
+        policy("'operators'", "{ count = 1, groups = ['servers'] }")}) {
+    EXPECT_THAT(screen_of(shared_policy(usual), shared_policy(weak)),
+                HasSubstr("one person alone"));
+    EXPECT_THAT(screen_of(shared_policy(weak), shared_policy(usual)), Not(HasSubstr("WARNING")));
+  }
+  EXPECT_THAT(changes::weak_revocation_profiles(usual, 3),
+              ::testing::ElementsAre(HasSubstr("just 2 people")));
 }
 
 TEST(ListScreen, HidesOnlyWhatIsListedAlreadyAndHasNotEnded) {
