@@ -214,14 +214,18 @@ Result<bool> PolicyInForce::take_changes(ByteView pack, const Now& now) {
   const record::Hash policies_before = policy_.policies();
   const std::size_t persons_before = policy_.contents().persons.size();
   QUORATE_TRY(store::Transaction transaction, store_.begin());
+  // A start compares the clock with the last record. So while the clock is behind, a client's pack must
+  // not put an earlier time there.
+  QUORATE_TRY(const std::uint64_t last_record_ms, ledger_.last_record_ms());
+  const Now recorded_at{std::max(now.wall_ms, last_record_ms), now.clocks};
   is_stale_ = true;  // memory is ahead of the database until the commit
   QUORATE_CHECK(stored_->add(std::move(verified)));
   QUORATE_TRY(const bool has_only_newcomers, merge_new_changes());
-  QUORATE_CHECK(journal_.policy_change({policies_before, policy_.policies()}, now.wall_ms));
+  QUORATE_CHECK(journal_.policy_change({policies_before, policy_.policies()}, recorded_at.wall_ms));
   if (has_only_newcomers) {
-    QUORATE_CHECK(record_newcomers(persons_before, now));
+    QUORATE_CHECK(record_newcomers(persons_before, recorded_at));
   } else {
-    QUORATE_CHECK(record_people(people_of(files_, policy_), now));
+    QUORATE_CHECK(record_people(people_of(files_, policy_), recorded_at));
     QUORATE_TRY(const ledger::Tree recorded, ledger_.tree());
     QUORATE_CHECK(keep_profiles(policy_, recorded.size));
   }

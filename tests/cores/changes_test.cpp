@@ -107,6 +107,17 @@ TEST_F(Following, AChangeNeedsThisNodesOwnOperatorEachTime) {
   EXPECT_EQ(verdict(trust_, change(stranger_, {dismissal("olga")}), stranger_), "key_unknown");
 }
 
+TEST_F(Following, AChangeDoesNotHideAClockThatIsBehind) {
+  const node::Publish pack = sign({dismissal("bob")});
+  node::Now behind = world_.now();
+  behind.wall_ms -= 3'600'000;
+  ASSERT_EQ(outcome(host().handle(olga_.key.public_key(), pack, behind).value()), "ok");
+  host().crash();
+  const Status started = host().start(behind);
+  ASSERT_FALSE(started);
+  EXPECT_EQ(started.error().code, Code::clock_behind);
+}
+
 TEST_F(Following, ADismissalEndsAStoredApprovalAndSurvivesARestart) {
   const Statement asked = world_.file_statement(files_);
   ASSERT_THAT(restart(), IsOk());
