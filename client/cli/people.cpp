@@ -100,7 +100,8 @@ CommandResult<Exit> run_link(const std::string& domain, const Common& common,
   QUORATE_TRY(const home::QuorumLink link, make_link(client, domain));
   console.result(home::format(link) + "\n",
                  {{"link", home::format(link)}, {"check_code", check_code(link)}});
-  console.note("Its check code is " + check_code(link) + ".");
+  console.note("Its check code is " + check_code(link) +
+               ". Only a new operator needs it, for `quorate setup node`.");
   return Exit::done;
 }
 

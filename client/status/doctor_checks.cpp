@@ -359,7 +359,7 @@ void advise_operators(Checks& checks) {
       check = {check.level, check.code, check.what, "quorate admit CARD --add", "an operator"};
     } else if (check.code == "trial_signing" && check.level == Level::note) {
       check = {check.level, check.code, check.what, "quorate admit CARD --group GROUP",
-               "an operator, who also invites servers"};
+               "an operator (for servers: `quorate invite`)"};
     } else if (check.code == "trial_signing" || check.code == "trial_revoking") {
       check = {check.level, check.code, check.what, "quorate policy show", "an operator"};
     }

@@ -72,6 +72,7 @@ FAMILIES = (
     Family("Findings of quorate doctor", "client/status/checks.toml", "`quorate doctor` also reports faults and notices.",
            "From `quorate doctor`",
            (Use("client/status/*.cpp", rf"Level::(?:problem|note), {EITHER},"),
+            Use("client/status/doctor_checks.cpp", rf"not_admitted\( ?facts, \w+, {CODE},"),
             Use("client/status/policy_differences.cpp", rf"Difference::Of::\w+ \? {CODE} : {CODE}", "{}_differs"))),
     Family("Findings of an audit", "client/audit/findings.toml",
            "If a finding proves harmless, run `quorate audit explain ID --reason TEXT`. Later audits still list it, and pass.",

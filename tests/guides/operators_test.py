@@ -143,7 +143,7 @@ def an_approver_sees_a_certificate_that_was_slipped_in(c):
     same(len(set(re.findall(r"serial +(\S+)", screen))), 2)
     [marked] = re.findall(r"serial +\w+:(\w+).*\s+NOT found", screen)
     same(marked, serial)
-    assert "only dismissed" not in screen, screen
+    assert "only dismissed" not in screen and "WARNING" not in screen, screen
 
 
 @step(chores)

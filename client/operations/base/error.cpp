@@ -140,6 +140,7 @@ CommandError for_newcomer(CommandError error, const driver::Unknown& unknown) {
       error.next = "for an SSH certificate, run `quorate login`; for anything else, " + send;
       break;
   }
+  error.next += ". If you had access before, ask whether you were dismissed";
   return error;
 }
 

@@ -29,7 +29,7 @@ CommandResult<std::map<std::string, std::set<std::string>>> owners_of_keys(Clien
 
 // The values of the entries that this operator's own `revoke` would make for the people among `added`.
 // Empty if the ledgers can't be read.
-std::set<std::string> entries_of_people(Client& client, const ListRoot& root,
+std::set<std::string> entries_of_people(const Client& client, const ListRoot& root,
                                         const std::vector<statement::RevocationEntry>& added) {
   ToRevoke people{.targets = {}, .asks = false, .searches_first = true};
   for (const statement::RevocationEntry& entry : added) {
@@ -37,8 +37,12 @@ std::set<std::string> entries_of_people(Client& client, const ListRoot& root,
         !is_clock_mark(entry))
       people.targets.push_back("person:" + entry.value);
   }
+  // The search's warnings are meant for somebody who has typed these names.
+  const QuietObserver quiet;
+  CommandResult<Client> searcher = Client::open(client.options(), quiet);
+  if (!searcher) return {};
   const NamedEntries found =
-      entries_of(client, *root.held, people, root.answers).value_or(NamedEntries());
+      entries_of(*searcher, *root.held, people, root.answers).value_or(NamedEntries());
   std::set<std::string> values;
   for (const statement::RevocationEntry& entry : found.entries) values.insert(entry.value);
   return values;

@@ -668,6 +668,7 @@ std::optional<CommandError> dismiss_revoked(ChangeSession& session, const Revoke
     if (!heads.of(name).agreed.empty()) drafts.push_back({changes::EntryType::person, name});
   }
   if (drafts.empty()) return std::nullopt;
+  session.client().observer().note("This also proposes the change:");
   // The operator has just agreed to revoke them, which is more. The dismissal expires with the list's
   // request, or a late approver would take it for the whole revocation.
   const auto results = session.propose(

@@ -13,7 +13,9 @@ CommandError root_not_found() {
 TEST(ANewcomersError, SaysFirstThatTheNodesDoNotKnowTheComputer) {
   const CommandError shown = for_newcomer(root_not_found(), {{"alpha", "bravo"}});
   EXPECT_EQ(shown.what, "the nodes don't know this computer yet");
-  EXPECT_EQ(shown.next, "send their operators the card that `quorate join NAME` prints");
+  EXPECT_EQ(shown.next,
+            "send their operators the card that `quorate join NAME` prints. If you had access "
+            "before, ask whether you were dismissed");
   EXPECT_EQ(shown.code, "unknown_root");
 }
 
