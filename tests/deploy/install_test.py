@@ -37,7 +37,7 @@ def judge_man_pages(prefix: str) -> None:
 def judge_units(prefix: str) -> None:
     """Each starts a program of this prefix."""
     units = glob.glob(f"{prefix}/lib/systemd/system/*.service")
-    assert len(units) == 10, units
+    assert len(units) == 11, units
     for unit in units:
         with open(unit, encoding="utf-8") as file:
             ours = re.findall(r"^Exec\w+=[-+]?(\S*quorate\S*)", file.read(), re.MULTILINE)
