@@ -101,6 +101,24 @@ def a_token_gives_only_its_open_names(c):
 
 
 @step(chores)
+def a_server_finishes_a_claim_that_too_few_nodes_have(c):
+    token = c.home(OLGA) / "third"
+    c.agree("quorate invite cache -o third")
+    c.stop_node("bravo")
+    enroll(c, "cache", "cache", token)
+    c.stop_node("charlie")
+    expect("has claimed cache", enroll(c, "cache", "cache", token, 3))
+    c.start_node("bravo")  # it knows only the token, and alpha only the server, as after a kill between the two
+    [claim] = c.path("cache", "var/lib/quorate-tls/claims").iterdir()
+    whole = claim.read_bytes()
+    claim.write_bytes(whole[:-1])
+    expect("is damaged", enroll(c, "cache", "cache", token, 2))
+    claim.write_bytes(whole)
+    enroll(c, "cache", "cache", token)
+    c.start_node("charlie")
+
+
+@step(chores)
 def somebody_returns_to_their_account(c):
     expect("--account dave", c.run(OLGA, "quorate admit dave.card --group engineers --yes", 2).stderr)
     c.join_by_link("dave@new", "dave-2")

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 
 #include "client/changes/approval.h"
 #include "client/home/files.h"
@@ -48,6 +49,26 @@ bool is_enrolled(const ClientOptions& options, const Token& token, const std::st
          std::ranges::count_if(client->node_details(), knows_it) >= root->members.threshold;
 }
 
+// The home keeps the signed claim. A node that has applied it no longer accepts the token, so after an
+// interrupted publication too few nodes may be left to sign it again.
+Path claim_file(const home::Home& home, const Token& token, const std::string& name) {
+  return home.folder() / "claims" / (name + "." + to_hex(token.identity().public_key().bytes()));
+}
+
+Status store_claim(const Path& file, const changes::RootId& root,
+                   const changes::SignedChange& claim) {
+  const Bytes pack = changes::encode_packs(root, std::array{&claim}).front();
+  return home::write_file(file, text_of(pack), 0600, home::Existing::replace);
+}
+
+Status publish_claim(changes::ChangeExchange& exchange, const Path& file) {
+  QUORATE_TRY(const std::string stored, home::read_file(file, settings::file_limit));
+  const Result<changes::Pack> pack = changes::decode_pack(bytes_of(stored));
+  if (!pack || pack->changes.size() != 1 || !exchange.publish(pack->changes.front()))
+    return fail(Code::usage, file.string() + " is damaged: delete it, and try again");
+  return Done{};
+}
+
 CommandResult<Done> claim_name(ClientOptions options, const Token& token, const std::string& name) {
   const QuietObserver quiet;  // of an unknown client it would advise `quorate join`
   options.identity = std::make_shared<ed25519::SigningKey>(token.identity());
@@ -56,6 +77,11 @@ CommandResult<Done> claim_name(ClientOptions options, const Token& token, const 
   driver::ConnectedNodes nodes(*quorum, options.timeout());
   QUORATE_CHECK(client.survey(nodes));
   changes::ChangeExchange exchange(nodes, token.link().followed_root);
+  const Path file = claim_file(client.home(), token, name);
+  if (home::is_there(file)) {
+    QUORATE_CHECK(publish_claim(exchange, file));
+    return Done{};
+  }
   exchange.fetch_heads({{changes::EntryType::claim, name}});
   const std::optional<EpochRecord> root = client.followed_root();
   if (!root || root->root_id() != token.link().followed_root ||
@@ -94,7 +120,8 @@ CommandResult<Done> claim_name(ClientOptions options, const Token& token, const 
                                                   {}})));
   QUORATE_TRY(const Signature signature,
               sign_as_it_is(client, *root, asked, request, std::nullopt));
-  QUORATE_CHECK(exchange.publish({payload, signature.ed25519()}));
+  QUORATE_CHECK(store_claim(file, root->root_id(), {payload, signature.ed25519()}));
+  QUORATE_CHECK(publish_claim(exchange, file));
   return Done{};
 }
 
@@ -210,6 +237,12 @@ CommandResult<Enrolled> enroll(ClientOptions options, const Observer& observer,
     if (before.name.empty()) std::filesystem::remove(home::Home(files.home).roster(), ignored);
     QUORATE_CHECK(make_home({options.home, {home::format(token.link())}}));
     QUORATE_CHECK(claim_name(options, token, name));
+    if (!is_enrolled(options, token, name))
+      return command_error(
+          {Code::too_few_nodes,
+           "this server has claimed " + name + ", but too few nodes confirm that"},
+          "run the same command again when more nodes are up. If all are, `quorate people " + name +
+              "` shows an operator whether the server needs a new invitation");
   }
   Enrolled done{name + "." + token.link().domain,
                 files.home,
