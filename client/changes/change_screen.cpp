@@ -86,7 +86,8 @@ bool admits_machines(settings::Section& rule) {
   return std::ranges::count(groups, timers_group) + std::ranges::count(groups, servers_group) > 0;
 }
 
-// A lower bound for the people who can get a signature under a profile.
+// Estimates how few people can get a signature under a profile. It recognises machines only by the
+// groups that admits_machines() knows, so a machine in another group counts as a person.
 std::size_t min_people(settings::Section& profile) {
   Result<settings::Section> requester = profile.section("requester");
   std::size_t approvers = 0;

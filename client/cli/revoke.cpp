@@ -172,7 +172,7 @@ std::string format_revocation(const Revocation& done) {
   }
   words += "\n";
   if (done.subscribers && done.subscribers->postponed > 0) {
-    words += "subscribers' revocations that wait for the next list (--gap): " +
+    words += "subscribers' revocations that wait for the next list: " +
              std::to_string(done.subscribers->postponed) + "\n";
   }
   for (const WrittenCrl& crl : done.crls) {

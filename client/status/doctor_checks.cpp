@@ -769,7 +769,7 @@ std::vector<Check> diagnose(const Facts& facts) {
   if (!facts.undecided.empty())
     checks.push_back({Level::note, "proposal_waits",
                       "these proposals are not in force: " + joined(facts.undecided),
-                      "quorate approve --all", "another operator than the proposer"});
+                      "quorate approve --all", "an operator other than the proposer"});
   if (facts.quorum && facts.quorum->shares_policy) advise_operators(checks);
   put_revocation_first(checks);
   std::ranges::stable_sort(checks, {}, &Check::level);

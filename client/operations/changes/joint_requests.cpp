@@ -28,21 +28,20 @@ CommandResult<std::map<std::string, std::set<std::string>>> owners_of_keys(Clien
 }
 
 // The values of the entries that this operator's own `revoke` would make for the people among `added`.
-// Empty if the ledgers can't be read.
-std::set<std::string> entries_of_people(const Client& client, const ListRoot& root,
-                                        const std::vector<statement::RevocationEntry>& added) {
+CommandResult<std::set<std::string>> entries_of_people(
+    const Client& client, const ListRoot& root,
+    const std::vector<statement::RevocationEntry>& added) {
   ToRevoke people{.targets = {}, .asks = false, .searches_first = true};
   for (const statement::RevocationEntry& entry : added) {
     if (entry.type == statement::RevocationType::person && !certificate_in(entry) &&
         !is_clock_mark(entry))
       people.targets.push_back("person:" + entry.value);
   }
+  if (people.targets.empty()) return std::set<std::string>();
   // The search's warnings are meant for somebody who has typed these names.
   const QuietObserver quiet;
-  CommandResult<Client> searcher = Client::open(client.options(), quiet);
-  if (!searcher) return {};
-  const NamedEntries found =
-      entries_of(*searcher, *root.held, people, root.answers).value_or(NamedEntries());
+  QUORATE_TRY(Client searcher, Client::open(client.options(), quiet));
+  QUORATE_TRY(const NamedEntries found, entries_of(searcher, *root.held, people, root.answers));
   std::set<std::string> values;
   for (const statement::RevocationEntry& entry : found.entries) values.insert(entry.value);
   return values;
@@ -59,7 +58,7 @@ CommandResult<std::string> format_with_owners(
   if (std::ranges::count(added, Type::key, &statement::RevocationEntry::type) > 0) {
     QUORATE_TRY(owners, owners_of_keys(client));
   }
-  std::set<std::string> expected;
+  CommandResult<std::set<std::string>> expected;
   if (std::ranges::any_of(added, is_certificate)) expected = entries_of_people(client, root, added);
   std::string text;
   for (const statement::RevocationEntry& entry : added) {
@@ -67,9 +66,12 @@ CommandResult<std::string> format_with_owners(
     if (entry.type == Type::key)
       text += "          the key of " +
               joined_or(owners[entry.value], "nobody whom `quorate people` has listed") + "\n";
-    if (is_certificate(entry) && !expected.contains(entry.value))
+    if (is_certificate(entry) && expected && !expected->contains(entry.value))
       text += "          NOT found among the valid certificates of anybody named here\n";
   }
+  if (!expected)
+    text += "WARNING: could NOT check whose certificates these are: " +
+            printable(expected.error().what) + "\n";
   return text;
 }
 
@@ -150,12 +152,17 @@ CommandResult<Approval> as_approval(CommandResult<T> result) {
 void warn_of_unrevoked(Client& client, const std::set<std::string>& dismissed) {
   if (dismissed.empty()) return;
   const CommandResult<ListRoot> root = fetch_lists(client, "");
+  if (!root) {
+    client.observer().warn("could not check whether " + joined(dismissed) +
+                           " are also revoked: " + root.error().what);
+    return;
+  }
   std::vector<std::string> names;
   for (const std::string& name : dismissed) {
-    if (!root || root->lists->lists()
-                         .entries(root->record.root_id())
-                         .find(statement::RevocationType::person, name)
-                         .until <= now_s())
+    if (root->lists->lists()
+            .entries(root->record.root_id())
+            .find(statement::RevocationType::person, name)
+            .until <= now_s())
       names.push_back(name);
   }
   if (!names.empty())
