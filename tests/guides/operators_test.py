@@ -141,6 +141,21 @@ def a_certificate_from_between_proposal_and_approval_is_not_overlooked(c):
 
 
 @step(chores)
+def somebody_whom_one_node_never_had_is_revoked_while_another_is_down(c):
+    c.stop_node("charlie")
+    c.add_engineer("gail@porch", "gail")
+    c.agree("quorate dismiss gail")
+    c.start_node("charlie")
+    c.run_service("charlie", "quorate-renew")  # it gets both changes at once, so its ledger never lists her
+    c.stop_node("alpha")
+    c.agree("quorate revoke gail", OMAR, OONA)
+    c.run_service("web", "quorate-krl-fetch")
+    expect("revoked", c.ssh("gail@porch", "gail", is_let_in=False))
+    c.start_node("alpha")
+    c.run_service("alpha", "quorate-renew")
+
+
+@step(chores)
 def a_revocation_is_not_lost_while_it_waits(c):
     c.run(OLGA, "quorate revoke person:first", 1)
     renewal = "quorate revoke --renew --home /var/lib/quorate-client"

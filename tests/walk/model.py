@@ -43,6 +43,7 @@ class Person(Revocable):
     """Everybody is in the provider's group, and has an ACME account."""
     laptop: Revocable = None  # the home and its key, once the person has joined
     is_admitted: bool = False
+    joined_in_outage: bool = False  # a node was down
     has_listed_subject: bool = False
     has_logged_in: bool = False
 

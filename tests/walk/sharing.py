@@ -121,6 +121,15 @@ class SharingLife(Life):
             if differences := json.loads(self.d.attempt("alice", "quorate status --json").stdout)["differences"]:
                 raise Broken(2, "nodes differ after a timer's run", differences)
 
+    def keep_list(self, home, line, what, mistyped=()):
+        """An address leads to a name only if t ledgers list that name. A node that missed both the admission and the dismissal never does."""
+        for one in self.model.people:
+            if line == f"quorate revoke {one.address}" and one.joined_in_outage and not one.is_admitted and not self.are_all_up():
+                done = self.d.attempt(home, line)
+                if done.returncode == 2 and f"Did you mean {one}?" in done.stderr:
+                    line = f"quorate revoke {one}"
+        return super().keep_list(home, line, what, mistyped)
+
     def share(self):
         self.for_ceremony()
         need("delta" in self.new_nodes and len(self.d.list_roots) == 1)

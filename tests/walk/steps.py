@@ -122,6 +122,7 @@ class Life:
         person = self.somebody(lambda person: not person.laptop and person.state == State.GOOD)
         self.d.join(person.name)
         person.laptop, person.is_admitted = Revocable(person.name), True
+        person.joined_in_outage = not self.are_all_up()
 
     @step(5)
     def ssh_certificate(self, person=None, root=None):
