@@ -82,6 +82,15 @@ chores = all_chores_work_while_a_node_is_down
 
 
 @step(chores)
+def a_new_home_is_not_asked_about_a_bundle_from_before_its_time(c):
+    c.agree("quorate trust renew")
+    c.stop_node("charlie")  # now only alpha says that the bundle before this one was signed
+    c.run(OMAR, "rm -r .config/quorate/trust")
+    expect("no change, revocation, bundle or ceremony waits", c.terminal(OMAR, "quorate approve --all").finish(1))
+    c.start_node("charlie")
+
+
+@step(chores)
 def a_token_gives_only_its_open_names(c):
     token = c.home(OLGA) / "token"
     c.agree("quorate dismiss mail")

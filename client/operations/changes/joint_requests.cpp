@@ -118,6 +118,11 @@ CommandResult<Done> check_bundle_is_new(Client& client, const std::string& id,
   QUORATE_TRY(const home::HeldTrust held, home::HeldTrust::open(client.home()));
   if (held.newest_bundle() == nullptr || held.newest_bundle()->contents.version < bundle.version)
     return Done{};
+  // A new home's chain begins with the newest bundle, so it can't tell whether an older one is void.
+  if (bundle.version < held.chain()->links().front().contents.version)
+    return rejection("already_signed",
+                     "a later bundle than that of the request " + id + " is published",
+                     "`quorate trust show` shows the newest");
   for (const auto& link : held.chain()->links()) {
     if (link.envelope.payload == payload)
       return rejection("already_signed", "the bundle of the request " + id + " is published",
