@@ -122,7 +122,7 @@ class SharingLife(Life):
                 raise Broken(2, "nodes differ after a timer's run", differences)
 
     def keep_list(self, home, line, what, mistyped=()):
-        """An address leads to a name only if t ledgers list that name. A node that missed both the admission and the dismissal never does."""
+        """An address leads to a name only if t ledgers list it. A node that missed both the admission and the dismissal never does."""
         for one in self.model.people:
             if line == f"quorate revoke {one.address}" and one.joined_in_outage and not one.is_admitted and not self.are_all_up():
                 done = self.d.attempt(home, line)
