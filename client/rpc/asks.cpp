@@ -154,9 +154,34 @@ std::vector<NodeDescription> ConnectedNodes::describe() {
 
 ConnectedNodes::Answers ConnectedNodes::carry(std::span<const nodes::Node> asked,
                                               const wire::v1::Ask& ask) {
+  constexpr double max_timeouts = 9;
+  constexpr std::uint64_t period_ms = 300'000;
+  const bool is_limited = ask.has_held() || ask.has_publish();
+  const std::uint64_t now_ms = NodeConnections::now_ms();
   std::vector<Question> questions;
-  for (const nodes::Node& node : asked) questions.push_back({quorum_.find(node.identity), ask});
-  return ask_all(quorum_, std::move(questions), timeout_, WaitPolicy::first_failure, enough_);
+  std::vector<std::pair<std::size_t, Link::Waited*>> recipients;  // of each question
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    Link* const link = quorum_.find(asked[i].identity);
+    Link::Waited& waited = link->waited();
+    if (waited.since_ms == 0 || now_ms - waited.since_ms >= period_ms) waited = {now_ms, 0};
+    if (is_limited && waited.timeouts >= max_timeouts) continue;
+    questions.push_back({link, ask});
+    recipients.emplace_back(i, &waited);
+  }
+  std::optional<Answers> responses;
+  const Round round(quorum_, std::move(questions), {timeout_, WaitPolicy::first_failure, enough_},
+                    [&](Answers settled) { responses = std::move(settled); });
+  quorum_.run_until([&] { return responses.has_value(); });
+  Answers all(asked.size(),
+              fail(Code::timed_out, "it answers too slowly; --timeout gives it longer"));
+  for (std::size_t i = 0; i < recipients.size(); ++i) {
+    const auto& [index, waited] = recipients[i];
+    all[index] = std::move((*responses)[i]);
+    if (is_limited)
+      waited->timeouts += static_cast<double>(round.waited_ms(i)) /
+                          std::max(1.0, static_cast<double>(timeout_.count()));
+  }
+  return all;
 }
 
 nodes::Survey survey_of(std::vector<ceremony::EpochRecord> roots,

@@ -104,6 +104,13 @@ class Link {
   // From now on descriptions have only the names of groups, so they don't grow with the people.
   void be_brief() { is_brief_ = true; }
 
+  // How long ConnectedNodes has waited for this node's documents, in timeouts.
+  struct Waited {
+    std::uint64_t since_ms = 0;
+    double timeouts = 0;
+  };
+  Waited& waited() { return waited_; }
+
  private:
   struct Question {
     std::unique_ptr<wire::v1::Ask> ask;  // until it was sent
@@ -150,6 +157,7 @@ class Link {
   std::uint64_t questions_ = 0;
   std::optional<Error> problem_;
   std::optional<Error> rejection_;
+  Waited waited_;
   std::shared_ptr<Link*> alive_;  // gone with the link, while the loop may still hold callbacks
 };
 

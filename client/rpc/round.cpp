@@ -14,6 +14,7 @@ Round::Round(NodeConnections& quorum, std::vector<Question> questions, Terms ter
       deadline_(quorum.loop()) {
   answers_.resize(questions_.size());
   failures_.resize(questions_.size());
+  ended_ms_.resize(questions_.size(), began_ms_);
   deadline_.after(terms.timeout, [this] { settle(); });
   for (std::size_t i = 0; i < questions_.size(); ++i) ask(i);
   look();
@@ -23,9 +24,14 @@ Round::~Round() {
   for (const Question& question : questions_) question.link->forget(user_);
 }
 
+std::uint64_t Round::waited_ms(std::size_t i) const {
+  return (answers_[i] || failures_[i] ? ended_ms_[i] : NodeConnections::now_ms()) - began_ms_;
+}
+
 void Round::ask(std::size_t i) {
   Link& link = *questions_[i].link;
   link.listen({[this, i, &link](const std::string&) {
+                 if (!answers_[i] && !failures_[i]) ended_ms_[i] = NodeConnections::now_ms();
                  failures_[i] = link.problem();
                  look();
                },
@@ -43,6 +49,7 @@ void Round::put_question(std::size_t i) {
       questions_[i].ask,
       [this, i](const wire::v1::Answer& answer) {
         answers_[i] = answer;
+        ended_ms_[i] = NodeConnections::now_ms();
         look();
       },
       user_ * Link::lanes);

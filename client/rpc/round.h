@@ -39,6 +39,9 @@ class Round {
   Round& operator=(const Round&) = delete;
   ~Round();
 
+  // Until the node of that question answered or failed; until now if it has done neither.
+  std::uint64_t waited_ms(std::size_t i) const;
+
  private:
   void ask(std::size_t i);
   void put_question(std::size_t i);
@@ -55,6 +58,8 @@ class Round {
   Timer deadline_;
   std::vector<std::optional<wire::v1::Answer>> answers_;
   std::vector<std::optional<Error>> failures_;  // as long as the node is out of reach
+  std::uint64_t began_ms_ = NodeConnections::now_ms();
+  std::vector<std::uint64_t> ended_ms_;  // when the answer came, or the failure began
 };
 
 // A round on a quorum's own loop, which it runs until everybody answered.

@@ -3,9 +3,11 @@
 #include <gtest/gtest.h>
 
 #include "client/ceremony/proposal.h"
+#include "client/rpc/asks.h"
 #include "client/rpc/description.h"
 #include "client/rpc/leading.h"
 #include "client/rpc/show_request.h"
+#include "proto/statement/access_payload.h"
 #include "proto/statement/request.h"
 #include "proto/statement/statement.h"
 #include "tests/client/rpc/fake_node.h"
@@ -93,6 +95,23 @@ class DriverSigning : public ::testing::Test {
   Wanted wanted_ = wanted(nodes_.record());
   std::unique_ptr<NodeConnections> quorum_;
 };
+
+TEST_F(DriverSigning, ANodeThatHasUsedUpItsTimeIsAskedForNoMoreDocuments) {
+  const auto ask = [&](std::size_t node, Milliseconds timeout) {
+    ConnectedNodes connected(*quorum_, timeout);
+    const WantedHolding wanted{std::string(statement::bundle_type), {}, 0, 0};
+    return connected.held(std::array{connected.all()[node]}, wanted).front().error().code;
+  };
+  constexpr Code answered = Code::ceremony_unknown;  // a fake node holds nothing
+  ASSERT_EQ(ask(0, patience), answered);
+  nodes_.node(0).manner = testing::StatementSettings::silent;
+  for (int i = 0; i < 10; ++i) ASSERT_EQ(ask(0, Milliseconds(20)), Code::timed_out);
+  nodes_.node(0).manner = testing::StatementSettings::honest;
+  EXPECT_EQ(ask(0, patience), Code::timed_out);
+  for (int i = 0; i < 20; ++i) EXPECT_EQ(ask(1, patience), answered);
+  nodes_.stop(2);
+  expect_signature(sign());
+}
 
 TEST_F(DriverSigning, GathersASignatureThatTheOrdinaryAlgorithmAccepts) {
   expect_signature(sign());
