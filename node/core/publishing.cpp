@@ -98,12 +98,18 @@ Status Publishing::check_in_force(const changes::Query& query) const {
 Result<Holding> Publishing::held_changes(const Point& client, const WantedHolding& ask) const {
   QUORATE_TRY(const changes::Query query, changes::decode_query(ask));
   QUORATE_CHECK(in_force_.check_follows(query.root));
-  const policy::TokenClient* const token = clients_.token(client);
-  const auto is_invited = [&](const std::string& name) { return token->ends.contains(name); };
-  if (token == nullptr || query.type != changes::Query::Type::heads) {
-    QUORATE_CHECK(clients_.check_may_read_changes(client));
-  } else if (!std::ranges::all_of(query.names, is_invited)) {
-    return fail(Code::requester_not_allowed, "this token has no open invitation of that name");
+  // Not Clients::token(): a claim can name another token's key as its client, which would hide that token.
+  const auto& tokens = in_force_.merged()->tokens();
+  const auto token = tokens.find(client);
+  const Status may_read = clients_.check_may_read_changes(client);
+  if (!may_read) {
+    if (token == tokens.end() || query.type != changes::Query::Type::heads)
+      return Unexpected(may_read.error());
+    const auto is_invited = [&](const std::string& name) {
+      return token->second.ends.contains(name);
+    };
+    if (!std::ranges::all_of(query.names, is_invited))
+      return fail(Code::requester_not_allowed, "this token has no open invitation of that name");
   }
   const changes::ChangeSet& set = *in_force_.changes();
   std::vector<Bytes> pages;
@@ -115,7 +121,7 @@ Result<Holding> Publishing::held_changes(const Point& client, const WantedHoldin
       std::set<layout::Hash> ids;
       for (const std::string& name : query.names) {
         ids.merge(std::set(set.heads().of(name).change_ids));
-        if (token != nullptr) continue;
+        if (!may_read) continue;
         for (const std::string& owner : set.heads().names_with({changes::Field::account, name}))
           ids.merge(std::set(set.heads().of(owner).change_ids));
       }

@@ -268,6 +268,15 @@ TEST_F(Following, ATokensClientReadsOnlyItsOpenNames) {
   EXPECT_FALSE(host().core().admission().clients.contains(stranger_.key.public_key()));
 }
 
+TEST_F(Following, ANameWithATokensKeyAsItsClientDoesNotDisableThatToken) {
+  apply({invitation("web", stranger_, world_.now_s() + 3600)});
+  apply({admission("squatter", stranger_, {})});
+  const changes::Query query{
+      .type = changes::Query::Type::heads, .root = signed_.root(), .names = {"web"}};
+  EXPECT_EQ(outcome(host().handle(stranger_.key.public_key(), encode(query), world_.now()).value()),
+            "ok");
+}
+
 TEST_F(Following, ARootsCertificateNeedsThisNodesOwnOperator) {
   x509::Terms terms;
   terms.subject = x509::subject_of({}, "Root");
