@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/home/files.h"
+#include "client/home/roster_updates.h"
 #include "client/operations/roots/trust_file.h"
 #include "proto/policy/usual_policy.h"
 
@@ -29,14 +30,17 @@ CommandResult<home::QuorumLink> make_link(Client& client, const std::string& typ
         "for nodes that keep them in local files, hand out `quorate roster show`");
   home::QuorumLink link{{client.roster().quorum, {}}, "", followed->root_id(), {}};
   QUORATE_TRY(link.domain, quorum_domain(client.home(), typed_domain));
-  for (const home::RosterNode& node : client.roster().nodes) {
+  // What one node's card claims must not spoil the link, so it has the nodes of `roster show`.
+  QUORATE_TRY(const home::Roster written, home::load_roster(client.home().roster()));
+  QUORATE_TRY(const std::string text,
+              roster::hand_out(written, home::load_learned(client.home(), written),
+                               roster::Retired::left_out));
+  QUORATE_TRY(const home::Roster handed_out, home::parse_roster(text, "the roster"));
+  for (const home::RosterNode& node : handed_out.nodes) {
     const auto has_it = [&](const EpochRecord& root) {
       return root.members.find(node.identity) != nullptr;
     };
-    if (!node.is_retired && std::ranges::any_of(roots, has_it))
-      link.roster.nodes.push_back({node.name, node.operator_name,
-                                   node.moved_to.value_or(node.address), node.identity,
-                                   node.cosigner});
+    if (std::ranges::any_of(roots, has_it)) link.roster.nodes.push_back(node);
   }
   std::ranges::sort(link.roster.nodes, {}, &home::RosterNode::name);
   const std::string_view purpose = statement::purpose(statement::Kind::ssh_host);
