@@ -65,7 +65,9 @@ Status publish_claim(changes::ChangeExchange& exchange, const Path& file) {
   QUORATE_TRY(const std::string stored, home::read_file(file, settings::file_limit));
   const Result<changes::Pack> pack = changes::decode_pack(bytes_of(stored));
   if (!pack || pack->changes.size() != 1 || !exchange.publish(pack->changes.front()))
-    return fail(Code::usage, file.string() + " is damaged: delete it, and try again");
+    return fail(Code::usage, file.string() +
+                                 " is damaged: delete it, and try again in five minutes, when the "
+                                 "timers have carried the claim to the other nodes");
   return Done{};
 }
 

@@ -71,7 +71,8 @@ CommandResult<std::string> format_with_owners(
   }
   if (!expected)
     text += "WARNING: could NOT check whose certificates these are: " +
-            printable(expected.error().what) + "\n";
+            printable(expected.error().what) +
+            "\nLook them up with `quorate certs` before you approve.\n";
   return text;
 }
 
@@ -154,13 +155,19 @@ CommandResult<Approval> as_approval(CommandResult<T> result) {
 }
 
 // For `approve --all`, which is also how a revocation ends: its list may have expired or failed.
-void warn_of_unrevoked(Client& client, const std::set<std::string>& dismissed) {
-  if (dismissed.empty()) return;
+CommandResult<Done> warn_of_unrevoked(Client& client, const std::set<std::string>& dismissed) {
+  QUORATE_TRY(const auto roots, client.roots());
+  if (dismissed.empty() ||
+      std::ranges::count(roots, statement::purpose(statement::Kind::revocation),
+                         &ceremony::EpochRecord::purpose) == 0)
+    return Done{};
   const CommandResult<ListRoot> root = fetch_lists(client, "");
   if (!root) {
-    client.observer().warn("could not check whether " + joined(dismissed) +
-                           " are also revoked: " + root.error().what);
-    return;
+    CommandError error = root.error();
+    error.what.insert(0, "dismissed " + joined(dismissed) +
+                             ", but could NOT check whether they are also revoked: ");
+    error.next = "`quorate revoke --list` shows who is revoked";
+    return Unexpected(std::move(error));
   }
   std::vector<std::string> names;
   for (const std::string& name : dismissed) {
@@ -174,6 +181,7 @@ void warn_of_unrevoked(Client& client, const std::set<std::string>& dismissed) {
     client.observer().warn(
         "only dismissed, so their certificates stay valid until `quorate revoke`: " +
         joined(names));
+  return Done{};
 }
 
 // A request that is ready still needs somebody to finish it.
@@ -306,7 +314,8 @@ CommandResult<Done> approve_all(Client& client, const ApprovalParams& params,
     const CommandResult<Approval> result = approve_jointly(client, *waiting, params);
     if (result || result.error().code != "already_signed") report(result);
   }
-  warn_of_unrevoked(client, dismissed);
+  if (const auto checked = warn_of_unrevoked(client, dismissed); !checked)
+    report(Unexpected(checked.error()));
   return accept_at_own_nodes(client, params, report);
 }
 
