@@ -52,6 +52,32 @@ std::uint64_t ListExchange::highest_number(const RootId& root_id) const {
                   passed == passed_over_.end() ? 0 : passed->second);
 }
 
+std::set<RootId> ListExchange::roots_in_force(const ceremony::EpochRecord& root) const {
+  std::set<RootId> in_force;
+  for (const auto& other : lists_.roots()) {
+    const auto holds = [&](const Node& node) {
+      return root.members.find(node.identity) != nullptr &&
+             !shown(node, other.first).newest.empty();
+    };
+    if (std::ranges::count_if(nodes_.all(), holds) >= root.members.threshold)
+      in_force.insert(other.first);
+  }
+  return in_force;
+}
+
+std::vector<RevocationEntry> ListExchange::entries_in_force(
+    const ceremony::EpochRecord& root) const {
+  std::set<RootId> roots = roots_in_force(root);
+  roots.insert(root.root_id());
+  const auto is_live = [now_s = home_.now_s()](Ends here, Ends /*there*/) {
+    return here.until > now_s;
+  };
+  std::vector<RevocationEntry> entries;
+  for (const RootId& root_id : roots)
+    std::ranges::move(lists_.entries(root_id).select({}, is_live), std::back_inserter(entries));
+  return entries;
+}
+
 bool ListExchange::find_batch(const Hash& hash, const Node* first) {
   const auto is_it = [&](const Bytes& bytes) {
     return statement::batch_hash(bytes) == hash && lists_.add_batch(bytes);

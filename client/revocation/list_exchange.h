@@ -123,6 +123,12 @@ class ListExchange {
   const Shown& shown(const nodes::Node& node, const RootId& root_id) const;
   // Of all validly signed lists, also those that were passed over for want of a batch.
   std::uint64_t highest_number(const RootId& root_id) const;
+  // The revocation roots whose lists bind a threshold of this root's members. To those a copy adds
+  // nothing, and a root that the operators have forgotten, or never trusted, gets nobody revoked.
+  std::set<RootId> roots_in_force(const ceremony::EpochRecord& root) const;
+  // What has not ended on any list of this root, or of roots_in_force(). The newest list
+  // can lack some of it until the next renewal.
+  std::vector<RevocationEntry> entries_in_force(const ceremony::EpochRecord& root) const;
 
  private:
   using NodeAndRoot = std::pair<ed25519::Point, RootId>;

@@ -167,24 +167,6 @@ class Revoking {
     return home_.now_s() >= list.issued + (list.next_update - list.issued) / 2;
   }
 
-  // The revocation roots whose lists bind a threshold of this root's members. To those a copy adds
-  // nothing, and a root that the operators have forgotten, or never trusted, gets nobody revoked.
-  std::set<RootId> roots_in_force() const {
-    std::set<RootId> in_force;
-    const auto own =
-        std::ranges::find(survey_.roots, goal_.root_id, &ceremony::EpochRecord::root_id);
-    if (own == survey_.roots.end()) return in_force;
-    for (const auto& other : exchange_.lists().roots()) {
-      const auto holds = [&](const nodes::Node& node) {
-        return own->members.find(node.identity) != nullptr &&
-               !exchange_.shown(node, other.first).newest.empty();
-      };
-      if (std::ranges::count_if(nodes_.all(), holds) >= own->members.threshold)
-        in_force.insert(other.first);
-    }
-    return in_force;
-  }
-
   Result<NextList> plan() const {
     ListTerms terms{goal_.root_id, goal_.list_name, home_.now_s(), goal_.valid_s};
     for (const ceremony::EpochRecord& root : out_.x509_roots)
@@ -192,7 +174,9 @@ class Revoking {
     if (members_without_batches().empty()) terms.batching = Batching::for_copies;
     if (goal_.wants_batches) terms.batching = Batching::always;
     terms.limits = goal_.limits;
-    terms.copied_roots = roots_in_force();
+    const auto own =
+        std::ranges::find(survey_.roots, goal_.root_id, &ceremony::EpochRecord::root_id);
+    if (own != survey_.roots.end()) terms.copied_roots = exchange_.roots_in_force(*own);
     return next_list(exchange_.lists(), wanted_, terms);
   }
 

@@ -71,6 +71,10 @@ Result<Bytes> krl_of(const Statement& statement, ByteView list_payload, const Ro
   const Krl& asked = std::get<Krl>(statement.body);
   QUORATE_TRY(const RevocationContents contents,
               parse_named_list(list_payload, asked.number, asked.list_document));
+  return krl_of(contents, roots);
+}
+
+Result<Bytes> krl_of(const RevocationContents& contents, const RootKeys& roots) {
   ssh::Krl krl{contents.number, contents.issued, contents.list, {}, {}};
   QUORATE_TRY(const Serials serials, collect(contents, krl));
   for (const auto& [root_id, of_root] : serials) {

@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "proto/statement/revocation_list.h"
 #include "proto/statement/statement.h"
 
 namespace quorate::statement {
@@ -16,6 +17,7 @@ using RootKeys = std::map<RootId, ssh::PublicKey>;
 //   malformed          the payload is no revocation list
 //   field_not_allowed  it is another list than the statement names (number or document)
 Result<Bytes> krl_of(const Statement& statement, ByteView list_payload, const RootKeys& roots);
+Result<Bytes> krl_of(const RevocationContents& contents, const RootKeys& roots);
 // What is signed over that KRL.
 Bytes krl_to_be_signed(ByteView krl);
 

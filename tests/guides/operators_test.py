@@ -153,11 +153,19 @@ def a_certificate_from_between_proposal_and_approval_is_not_overlooked(c):
 def somebody_whom_one_node_never_had_is_revoked_while_another_is_down(c):
     c.stop_node("charlie")
     c.add_engineer("gail@porch", "gail")
-    c.agree("quorate dismiss gail")
+    c.add_engineer("hugh@porch", "hugh")
+    thumbs = {"gail": "A" * 43, "hugh": "E" * 43}
+    for name, thumb in thumbs.items():
+        c.agree(f"quorate admit {name} --acme-account {thumb}")
+    c.agree("quorate dismiss gail hugh")
     c.start_node("charlie")
-    c.run_service("charlie", "quorate-renew")  # it gets both changes at once, so its ledger never lists her
+    c.run_service("charlie", "quorate-renew")  # it gets all changes at once, so its ledger never lists the two
     c.stop_node("alpha")
-    c.agree("quorate revoke gail", OMAR, OONA)
+    # One ledger can't tie a name to an account, so neither revocation may pass for complete.
+    for typed, in_doubt in (("gail", f"ACME:{thumbs['gail']}"), (f"ACME:{thumbs['hugh']}", "person:hugh")):
+        c.terminal(OMAR, f"quorate revoke {typed}").finish(1)
+        expect(f"{in_doubt} may be the same person, and is NOT revoked", c.terminal(OONA, "quorate approve --all").finish(1))
+        c.agree(f"quorate revoke {in_doubt}", OMAR, OONA)
     c.run_service("web", "quorate-krl-fetch")
     expect("revoked", c.ssh("gail@porch", "gail", is_let_in=False))
     c.start_node("alpha")
@@ -252,6 +260,39 @@ def mistakes_are_refused_before_anybody_is_asked(c):
     expect("ask an operator", c.run(BOB, "quorate admit bob --group operators --yes", 1).stderr)
     expect("does not let you revoke", c.terminal(BOB, "quorate revoke person:olga").finish(1))
     expect("waits for you", c.terminal(OMAR, "quorate approve --all").finish(1))
+
+
+@step(chores)
+def a_card_with_another_nodes_address_spoils_no_link(c):
+    def claim_address(node):
+        c.stop_node("charlie")
+        c.run("charlie", f"quorate-node move /var/lib/quorate/charlie --address {node}.example:7201 --listen charlie.example:7201")
+        c.start_node("charlie")
+        c.run(OLGA, "quorate root list")
+
+    link = c.run(OLGA, "quorate link").stdout
+    claim_address("alpha")
+    expect("Its card names the address", c.run(OLGA, "quorate roster show").stdout)
+    same(c.run(OLGA, "quorate link").stdout, link)
+    claim_address("charlie")
+
+
+@step(chores)
+def a_server_gets_what_the_list_of_a_new_root_still_lacks(c):
+    leading = c.terminal(OLGA, "quorate root create revocations-2 --like revocations --wait")
+    leading.wait_for("waiting for the operators")
+    for operator in (OMAR, OONA):
+        c.terminal(operator, "quorate approve --all").finish()
+    leading.finish()
+    c.agree("quorate policy replace-root revocations revocations-2")
+    c.agree("quorate trust renew --add revocations-2")
+    c.run_service("alpha", "quorate-renew", "--root revocations-2")
+    c.add_engineer("ivy@barn", "ivy")
+    c.agree("quorate revoke ivy")
+    c.agree("""quorate trust draft | sed '/^root = /s/"revocations"/"revocations-2"/' >next.toml && quorate trust propose next.toml""")
+    c.run_service("web", "quorate-krl-fetch")
+    expect("revoked", c.ssh("ivy@barn", "ivy", is_let_in=False))
+    c.run_service("alpha", "quorate-renew")
 
 
 @step(chores)

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include <algorithm>
-#include "client/changes/change_screen.h"
 #include "client/operations/base/validity.h"
 #include "client/operations/dev/process.h"
 #include "client/operations/revocation/revocation_root.h"
@@ -215,23 +213,15 @@ CommandResult<ssh::KrlHeader> fetch_krl(Client& client, const Path& target) {
     return is_newest
                ? usage("there is no revocation list yet", "an operator's timer makes the first one")
                : Unexpected(is_newest.error());
-  const statement::Krl body{root.held->lists()->number(), statement::list_document(list->payload)};
-  QUORATE_TRY(const statement::Statement of_list,
-              new_statement(root.record, {statement::Kind::krl, "", usual_life_s, body}));
-  QUORATE_TRY(const Bytes krl, build_krl(client.home(), of_list));
+  QUORATE_TRY(statement::RevocationContents contents, statement::parse_revocation(list->payload));
+  // One timer can get a list signed that lacks entries: a rival, or the first of a new root.
+  std::ranges::move(root.lists->exchange().entries_in_force(root.record),
+                    std::back_inserter(contents.entries));
+  QUORATE_TRY(const Bytes krl, build_krl(*root.held, contents));
   QUORATE_TRY(ssh::KrlHeader header, ssh::read_krl_header(krl));
   QUORATE_CHECK(put_in_place({std::string(text_of(krl)), header}, root.record.public_key(),
                              KrlFile().max_age, target));
   QUORATE_CHECK(is_newest);
-  QUORATE_TRY(const statement::RevocationContents installed,
-              statement::parse_revocation(list->payload));
-  for (const revocation::SignedList* rival : root.lists->lists().newest(root.record.root_id())) {
-    if (std::ranges::any_of(changes::added_entries(rival->contents, installed.entries),
-                            [](const auto& entry) { return entry.until > now_s(); }))
-      return rejection(
-          "stale", "two revocation lists have one number, and this KRL lacks entries of the other",
-          "the operators' timers merge them within minutes; then run the command again");
-  }
   return header;
 }
 

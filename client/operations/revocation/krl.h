@@ -45,7 +45,7 @@ struct InstallKrlParams {
 CommandResult<ssh::KrlHeader> install_krl(const ClientOptions& options,
                                           const InstallKrlParams& params);
 
-// The same for a KRL that it builds of the newest signed list at the nodes. If too few of them answer,
+// The same for a KRL that it builds of the signed lists at the nodes. If too few of them answer,
 // it installs what it has got, and fails.
 CommandResult<ssh::KrlHeader> fetch_krl(Client& client, const Path& target);
 

@@ -171,4 +171,8 @@ Result<Bytes> build_krl(const home::Home& home, const statement::Statement& stat
   return statement::krl_of(statement, list->payload, root_keys(held));
 }
 
+Result<Bytes> build_krl(const home::HeldTrust& held, const statement::RevocationContents& list) {
+  return statement::krl_of(list, root_keys(held));
+}
+
 }  // namespace quorate::operations

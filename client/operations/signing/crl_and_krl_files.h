@@ -53,5 +53,7 @@ Status copy_crls(const FolderCopy& copy, const std::vector<ceremony::EpochRecord
 // From the newest list of the statement's root in the home's trust folder, which must be the one
 // that the statement names: `field_not_allowed` otherwise, and where a root's key is not known.
 Result<Bytes> build_krl(const home::Home& home, const statement::Statement& statement);
+// A KRL that nobody is to sign, so `list` need not be a list that the nodes hold.
+Result<Bytes> build_krl(const home::HeldTrust& held, const statement::RevocationContents& list);
 
 }  // namespace quorate::operations
