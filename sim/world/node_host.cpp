@@ -363,7 +363,13 @@ void NodeHost::ask_again_after(const node::BackgroundJob& job, const Waiting& as
   world_.queue.in(plan_.compute * batches,
                   [this, generation = generation_, finish = job(), asked, at] {
                     if (generation != generation_) return;
-                    run(at, [&](NodeProcess&, ProcessId, const node::Now&) { finish(); });
+                    bool is_finished = false;
+                    run(at, [&](NodeProcess&, ProcessId, const node::Now&) {
+                      finish();
+                      is_finished = true;
+                    });
+                    // A paused process finds the result when it wakes. Without it, the core would postpone the request for ever.
+                    if (!is_finished) finish();
                     inbox_.push_back(asked);
                     serve();
                   });

@@ -1,5 +1,8 @@
 # The simulator is tested by the bugs that it must find, and a release has none.
 if(NOT QUORATE_PLANT)
+  # In this seed a node is paused while one of its background jobs ends.
+  add_test(NAME sim_paused_job_test COMMAND ${PROJECT_BINARY_DIR}/bin/quorate-sim run --operators --requests 12 --seed 6415038)
+  set_tests_properties(sim_paused_job_test PROPERTIES TIMEOUT 300 LABELS heavy)
   return()
 endif()
 
