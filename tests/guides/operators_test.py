@@ -292,6 +292,8 @@ def a_server_gets_what_the_list_of_a_new_root_still_lacks(c):
     c.agree("""quorate trust draft | sed '/^root = /s/"revocations"/"revocations-2"/' >next.toml && quorate trust propose next.toml""")
     c.run_service("web", "quorate-krl-fetch")
     expect("revoked", c.ssh("ivy@barn", "ivy", is_let_in=False))
+    c.run("web", "quorate krl fetch /etc/quorate/ssh/revoked_keys --home /var/lib/quorate-tls --nodes alpha")
+    expect("revoked", c.ssh("ivy@barn", "ivy", is_let_in=False))
     c.run_service("alpha", "quorate-renew")
 
 

@@ -219,8 +219,14 @@ CommandResult<ssh::KrlHeader> fetch_krl(Client& client, const Path& target) {
                     std::back_inserter(contents.entries));
   QUORATE_TRY(const Bytes krl, build_krl(*root.held, contents));
   QUORATE_TRY(ssh::KrlHeader header, ssh::read_krl_header(krl));
-  QUORATE_CHECK(put_in_place({std::string(text_of(krl)), header}, root.record.public_key(),
-                             KrlFile().max_age, target));
+  ReadKrl next{std::string(text_of(krl)), header};
+  // With fewer nodes, this run may have seen fewer of those entries than an earlier one.
+  if (CommandResult<ReadKrl> installed = read_krl(target);
+      installed && installed->header.version == header.version &&
+      installed->header.generated == header.generated &&
+      installed->text.size() > next.text.size() && judged_by_openssh(target))
+    next = *std::move(installed);
+  QUORATE_CHECK(put_in_place(next, root.record.public_key(), KrlFile().max_age, target));
   QUORATE_CHECK(is_newest);
   return header;
 }
