@@ -351,8 +351,8 @@ void Operators::send(ClientHost& client, const Retirement& word, std::function<v
 }
 
 void Operators::take_back(ClientHost& client, Retirement word) {
-  promises_.taken_back(word);
   word.what = Retirement::What::take_back;
+  promises_.taken_back(word);
   send(client, word);
 }
 

@@ -183,7 +183,11 @@ void EpochPromises::check_signing(NodeHost& node, const node::SignAsk& ask,
   for (const ceremony::Retirement& word : seen.retirements) {
     const bool is_over =
         word.what == ceremony::Retirement::What::drill && now_s + lag_s >= word.until;
-    if (word.root_id != ask.root || now_s < word.from || is_over || taken_back_.contains(id(word)))
+    // Taking back cancels both a drill and a retirement that have the same times.
+    ceremony::Retirement reversal = word;
+    reversal.what = ceremony::Retirement::What::take_back;
+    if (word.root_id != ask.root || now_s < word.from || is_over ||
+        taken_back_.contains(id(reversal)))
       continue;
     const auto asked = statement::parse(request::decode(ask.request).value().statement).value();
     if (std::holds_alternative<statement::Crl>(asked.body)) continue;
