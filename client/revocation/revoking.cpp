@@ -33,6 +33,17 @@ Status check_is_in_epoch(const nodes::Surveyed& said, const ceremony::EpochRecor
   return Done{};
 }
 
+bool is_forgotten(const ListExchange& exchange, const RootId& root_id,
+                  const std::vector<ceremony::EpochRecord>& roots) {
+  const auto root = std::ranges::find(roots, root_id, &ceremony::EpochRecord::root_id);
+  const auto refuses = [&](const ceremony::Member& member) {
+    const std::optional<Error>& why = exchange.shown({"", member.identity}, root_id).problem;
+    return why && why->code == Code::unknown_root;
+  };
+  return root != roots.end() &&
+         std::ranges::count_if(root->members.members, refuses) >= root->members.threshold;
+}
+
 class Revoking {
  public:
   Revoking(nodes::Nodes& nodes, ListHome& home, ListExchange& exchange, const Keeper& keeper,
@@ -54,6 +65,7 @@ class Revoking {
 
   Result<Plan> only_plan() && {
     QUORATE_CHECK(take_survey());
+    QUORATE_CHECK(check_can_copy());
     count();
     QUORATE_TRY(NextList next, plan());
     return Plan{std::move(next), std::move(out_)};
@@ -63,6 +75,7 @@ class Revoking {
   Status all_steps() {
     QUORATE_CHECK(survey_and_hand_over());
     QUORATE_CHECK(check_may_batch());
+    QUORATE_CHECK(check_can_copy());
     QUORATE_IF_PLANTED(ledgers_read_early, QUORATE_CHECK(look_up(all_members())));
     must_sign_ = goal_.signing == Goal::Signing::always || is_due();
     QUORATE_CHECK(enter_and_count());
@@ -157,6 +170,39 @@ class Revoking {
         "before the first batch every member must answer, and run a release that knows batches, "
         "because an older one signs CRLs without them: " +
             lacking.front() + " does not");
+  }
+
+  // A new root must not begin without what another root has revoked. Once it has a list this only
+  // warns, or a root that its members don't trust could stop its renewals.
+  Status check_can_copy() const {
+    const auto own =
+        std::ranges::find(survey_.roots, goal_.root_id, &ceremony::EpochRecord::root_id);
+    if (own == survey_.roots.end()) return Done{};
+    const KnownLists& lists = exchange_.lists();
+    const std::set<RootId> copied = exchange_.roots_in_force(*own);
+    for (const ceremony::EpochRecord& other : survey_.roots) {
+      const RootId id = other.root_id();
+      if (id == goal_.root_id || copied.contains(id) || lists.newest(id).empty() ||
+          is_forgotten(exchange_, id, survey_.roots))
+        continue;
+      Entries listed;
+      listed.add(exchange_.entries_in_force(*own), {}, Entries::Age::newest);
+      const auto is_missing = [now_s = home_.now_s()](Ends theirs, Ends ours) {
+        return theirs.until > std::max(now_s, ours.until);
+      };
+      const auto is_always_copied = [](const RevocationEntry& entry) {
+        return certificate_in(entry) || is_clock_mark(entry);
+      };
+      if (std::ranges::all_of(lists.entries(id).select(listed, is_missing), is_always_copied))
+        continue;
+      const std::string problem = "the root " + own->root + " can't take over what " + other.root +
+                                  " has revoked: too few of its members hold that root's list. "
+                                  "They must answer, and trust it: "
+                                  "see `quorate-node list trust --help`";
+      if (lists.newest(goal_.root_id).empty()) return fail(Code::too_few_nodes, problem);
+      home_.warn("WARNING: " + problem);
+    }
+    return Done{};
   }
 
   bool is_due() const {
@@ -296,17 +342,6 @@ class Revoking {
   nodes::Survey survey_;
   Outcome out_;
 };
-
-bool is_forgotten(const ListExchange& exchange, const RootId& root_id,
-                  const std::vector<ceremony::EpochRecord>& roots) {
-  const auto root = std::ranges::find(roots, root_id, &ceremony::EpochRecord::root_id);
-  const auto refuses = [&](const ceremony::Member& member) {
-    const std::optional<Error>& why = exchange.shown({"", member.identity}, root_id).problem;
-    return why && why->code == Code::unknown_root;
-  };
-  return root != roots.end() &&
-         std::ranges::count_if(root->members.members, refuses) >= root->members.threshold;
-}
 
 }  // namespace
 

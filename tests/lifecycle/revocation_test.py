@@ -320,6 +320,18 @@ class Keepers(Case):
         self.assertFalse(q.is_revoked("server"))
         self.assertFalse(q.json(f"request sign {approved('person:carol')} --home other")["complete"])
 
+    def test_a_new_root_signs_no_list_until_it_can_take_over_what_is_revoked(self):
+        q.run(f"quorate root create second --purpose revocation {NEWCOMERS}")
+        q.run("quorate revoke person:mallory --root revocations", exit=3)
+        self.assertIn("can't take over", q.run("quorate revoke --renew --root second", exit=3).stderr)
+        q.run("quorate root show revocations --format ssh >lists.pub")
+        for name in ("delta", "echo"):
+            q.kill(name)
+            q.run(f"quorate-node list trust {q.node(name)} lists.pub")
+            q.start(name)
+        q.run("quorate revoke --renew --root second", exit=None)  # the members of the X.509 root don't trust it
+        self.assertIn("mallory", q.run("quorate revoke --list --root second").stdout)
+
     def test_a_home_without_its_old_lists_copies_nothing_of_a_forgotten_root(self):
         q.issue("framed", "alice")
         q.run(f"quorate revoke framed.pem && quorate root create second --purpose revocation {THREE}")
