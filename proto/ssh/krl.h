@@ -44,4 +44,8 @@ struct KrlHeader {
 // `malformed`, `too_large`. Whether the rest is one that sshd takes, `ssh-keygen -Q -l` says.
 Result<KrlHeader> read_krl_header(ByteView krl);
 
+// A KRL with the header of `first`, which revokes all that either does. `malformed` if one has a
+// section that Krl::bytes() never writes; `too_large`.
+Result<Bytes> join_krls(ByteView first, ByteView second);
+
 }  // namespace quorate::ssh

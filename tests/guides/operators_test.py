@@ -294,6 +294,14 @@ def a_server_gets_what_the_list_of_a_new_root_still_lacks(c):
     expect("revoked", c.ssh("ivy@barn", "ivy", is_let_in=False))
     c.run("web", "quorate krl fetch /etc/quorate/ssh/revoked_keys --home /var/lib/quorate-tls --nodes alpha")
     expect("revoked", c.ssh("ivy@barn", "ivy", is_let_in=False))
+    # This imitates a longer KRL of the same list, which lacks her: the header, and 99 other keys.
+    installed = c.path("web", "etc/quorate/ssh/revoked_keys")
+    krl = installed.read_bytes()
+    keys = b"".join(b"\0\0\0\x20" + bytes([i]) * 32 for i in range(99))
+    installed.write_bytes(krl[:44 + krl[43]] + b"\x05" + len(keys).to_bytes(4, "big") + keys)
+    c.run_service("web", "quorate-krl-fetch")
+    expect("revoked", c.ssh("ivy@barn", "ivy", is_let_in=False))
+    assert keys[-36:] in installed.read_bytes()
     c.run_service("alpha", "quorate-renew")
 
 

@@ -220,12 +220,13 @@ CommandResult<ssh::KrlHeader> fetch_krl(Client& client, const Path& target) {
   QUORATE_TRY(const Bytes krl, build_krl(*root.held, contents));
   QUORATE_TRY(ssh::KrlHeader header, ssh::read_krl_header(krl));
   ReadKrl next{std::string(text_of(krl)), header};
-  // With fewer nodes, this run may have seen fewer of those entries than an earlier one.
-  if (CommandResult<ReadKrl> installed = read_krl(target);
+  // With fewer nodes, this run may have seen fewer of those entries than an earlier one. Rival lists
+  // differ in their times. An installed KRL that is damaged is replaced.
+  const auto signer = home::read_file(signer_file(target), ssh::key_text_limit);
+  if (const CommandResult<ReadKrl> installed = read_krl(target);
       installed && installed->header.version == header.version &&
-      installed->header.generated == header.generated &&
-      installed->text.size() > next.text.size() && judged_by_openssh(target))
-    next = *std::move(installed);
+      (installed->header == header || signer == root.record.public_key().fingerprint()))
+    next.text = text_of(ssh::join_krls(krl, bytes_of(installed->text)).value_or(krl));
   QUORATE_CHECK(put_in_place(next, root.record.public_key(), KrlFile().max_age, target));
   QUORATE_CHECK(is_newest);
   return header;

@@ -38,6 +38,21 @@ TEST(Krl, IsTheSampleOfTheList) {
   EXPECT_EQ(read_krl_header(bytes).value(), (KrlHeader{krl.version, krl.generated, krl.comment}));
 }
 
+TEST(Krl, AJoinRevokesWhatEitherDoesWhicheverIsLonger) {
+  const PublicKey ca =
+      PublicKey::parse(ed25519_blob(array_of_hex(
+                           "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a")))
+          .value();
+  const Bytes shorter = Krl{2, 20, "revoked", {{ca, {7}, {}}}, {{1}}}.bytes().value();
+  const Bytes longer = Krl{2, 10, "revoked", {{ca, {5, 9}, {"ann"}}}, {{2}, {3}}}.bytes().value();
+  const Bytes both =
+      Krl{2, 20, "revoked", {{ca, {5, 7, 9}, {"ann"}}}, {{1}, {2}, {3}}}.bytes().value();
+  EXPECT_EQ(join_krls(shorter, longer).value(), both);
+  EXPECT_EQ(join_krls(shorter, both).value(), both);
+  EXPECT_THAT(join_krls(shorter, ByteView(longer).first(longer.size() - 1)),
+              FailsWith(Code::malformed));
+}
+
 TEST(Krl, HeadersOfSomethingElseAreRefused) {
   const Bytes krl = Krl{12, 1'700'000'000, "revoked", {}, {}}.bytes().value();
   for (std::size_t size = 0; size < krl.size(); ++size) {
