@@ -156,13 +156,11 @@ CommandResult<Approval> as_approval(CommandResult<T> result) {
 
 // For `approve --all`, which is also how a revocation ends: its list may have expired or failed.
 CommandResult<Done> warn_of_unrevoked(Client& client, const std::set<std::string>& dismissed) {
-  QUORATE_TRY(const auto roots, client.roots());
-  if (dismissed.empty() ||
-      std::ranges::count(roots, statement::purpose(statement::Kind::revocation),
-                         &ceremony::EpochRecord::purpose) == 0)
-    return Done{};
+  if (dismissed.empty()) return Done{};
   const CommandResult<ListRoot> root = fetch_lists(client, "");
-  if (!root) {
+  QUORATE_TRY(const auto roots, client.roots());
+  if (!root && std::ranges::count(roots, statement::purpose(statement::Kind::revocation),
+                                  &ceremony::EpochRecord::purpose) > 0) {
     CommandError error = root.error();
     error.what.insert(0, "dismissed " + joined(dismissed) +
                              ", but could NOT check whether they are also revoked: ");
@@ -171,10 +169,10 @@ CommandResult<Done> warn_of_unrevoked(Client& client, const std::set<std::string
   }
   std::vector<std::string> names;
   for (const std::string& name : dismissed) {
-    if (root->lists->lists()
-            .entries(root->record.root_id())
-            .find(statement::RevocationType::person, name)
-            .until <= now_s())
+    if (!root || root->lists->lists()
+                         .entries(root->record.root_id())
+                         .find(statement::RevocationType::person, name)
+                         .until <= now_s())
       names.push_back(name);
   }
   if (!names.empty())
