@@ -21,11 +21,11 @@ void change(ByteView input) {
 
   const std::string word = to_base64url(input);
   if (const auto link = home::parse_link("qr1-" + word); !link)
-    QUORATE_INVARIANT(link.error().code == Code::usage);
+    QUORATE_INVARIANT(link.error().code == Code::usage && !link.error().message.empty());
   const changes::Host host = changes::parse_host("alpha.example").value();
   if (const auto offer = changes::parse_offer(word, {"corp", "corp.example", 2, {host}}, host);
       !offer)
-    QUORATE_INVARIANT(offer.error().code == Code::usage);
+    QUORATE_INVARIANT(offer.error().code == Code::usage && !offer.error().message.empty());
   QUORATE_INVARIANT(setup::format_difference(text_of(input), text_of(input)).empty());
 
   // An input that is no payload is taken for a policy's text.
