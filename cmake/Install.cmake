@@ -49,7 +49,7 @@ quorate_install(quorate-node
   EXAMPLES compose haproxy kubernetes polkit systemd/drop-in)
 quorate_install(quorate-gateway
   UNITS quorate-gateway.service
-  EXAMPLES caddy envoy ingress-nginx nginx sshd traefik)
+  EXAMPLES caddy envoy haproxy-gateway ingress-nginx nginx sshd traefik)
 quorate_install(quorate-acme
   UNITS quorate-acme.service)
 quorate_install(quorate-prober

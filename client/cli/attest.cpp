@@ -117,8 +117,8 @@ std::string next_step(const attestation::Decision& decision) {
 std::string format_decision(const std::string& file, const attestation::Decision& decision) {
   std::string out = file + ": ";
   if (decision.is_allowed()) {
-    out += "holds: " + decision.access->sub_id + " may " + decision.access->act + " " +
-           decision.access->res + " until " + statement::utc(decision.access->exp) + "\n";
+    out += "holds: " + decision.access->sub_id + " may " + joined(decision.access->act) + " " +
+           joined(decision.access->res) + " until " + statement::utc(decision.access->exp) + "\n";
   } else {
     out +=
         "denied: " + std::string(attestation::name(decision.reason)) + ": " + decision.why + "\n";

@@ -14,6 +14,7 @@ namespace quorate::cli {
 void add_acme(CLI::App& program, Chosen& chosen);
 void add_agent(CLI::App& program, Chosen& chosen);
 void add_approve(CLI::App& program, Chosen& chosen);  // and `decline`; request.cpp
+void add_access(CLI::App& program, Chosen& chosen);
 void add_attest(CLI::App& program, Chosen& chosen);
 void add_audit(CLI::App& program, Chosen& chosen);
 void add_blame(CLI::App& program, Chosen& chosen);  // status.cpp

@@ -7,6 +7,7 @@
 #include "client/cli/commands.h"
 #include "client/home/files.h"
 #include "client/operations/dev/acme.h"
+#include "client/operations/dev/gateway.h"
 #include "client/operations/dev/local_quorum.h"
 #include "client/operations/dev/process.h"
 #include "client/operations/roots/certify.h"
@@ -47,6 +48,8 @@ struct UpArguments {
   bool is_rude = false;
   std::optional<std::uint16_t> seed;
   AcmeArguments acme;
+  bool wants_gateway = false;
+  std::string quorum = "dev";
 };
 
 struct Purpose {
@@ -67,6 +70,7 @@ CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::Quor
                  "leave --nodes out, or choose another --dir");
   }
   dev::Params params;
+  params.quorum = arguments.quorum;
   if (arguments.acme.is_wanted) params.acme = arguments.acme.over({});
   params.nodes = arguments.nodes.value_or(usual_nodes);
   if (arguments.custody == "file") params.custody = dev::Custody::file;
@@ -286,6 +290,35 @@ Json json_of_acme(const dev::QuorumFolder& place, const dev::AcmeSetup& setup,
 }
 
 // The caller holds the folder's lock.
+CommandResult<dev::LocalGateway> bring_gateway_up(const UpArguments& first,
+                                                  const dev::QuorumFolder& place,
+                                                  const Console& console) {
+  const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
+  const dev::QuorumFolder partner = dev::partner_of(place);
+  UpArguments second;
+  second.custody = first.custody;
+  second.quorum = dev::partner_quorum;
+  QUORATE_TRY(const dev::Lock lock, dev::Lock::take(partner));
+  QUORATE_CHECK(make_if_needed(second, partner, progress));
+  QUORATE_CHECK(dev::start(partner, std::nullopt, progress));
+  QUORATE_CHECK(create_roots(second, partner, console));
+  QUORATE_TRY(dev::LocalGateway gateway, dev::start_gateway(place, progress));
+  return gateway;
+}
+
+std::string format_gateway(const dev::QuorumFolder& place, const dev::LocalGateway& gateway) {
+  const std::string own = " --home " + shell_word(place.client());
+  const std::string visit =
+      "  curl -H \"Authorization: Bearer $token\" " + gateway.url + "/quorate/whoami\n";
+  return "\nA gateway at " + gateway.url +
+         " demands this quorum, dev, and a second one, partner.\n"
+         "Somebody whom only dev knows is refused:\n  quorate access " +
+         gateway.url + own + "\nAnn belongs to both, and gets in:\n  token=$(quorate access " +
+         gateway.url + " --home " + shell_word(gateway.visitor) + ")\n" + visit +
+         "A few seconds after dev revokes her, she is out:\n  quorate revoke ann" + own + "\n" +
+         visit;
+}
+
 CommandResult<dev::Running> bring_up(const UpArguments& arguments, const dev::QuorumFolder& place,
                                      const Console& console) {
   const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
@@ -326,8 +359,15 @@ CommandResult<dev::Running> bring_up(const UpArguments& arguments, const dev::Qu
                {"rude", rude.has_value()},
                {"roots", names}};
   if (acme) json.update(json_of_acme(place, *acme, services));
+  std::string next = acme ? format_acme(place, *acme, services) : "";
+  if (arguments.wants_gateway || dev::is_made(dev::partner_of(place))) {
+    QUORATE_TRY(const dev::LocalGateway gateway, bring_gateway_up(arguments, place, console));
+    services.push_back(gateway.service);
+    json["gateway"] = {{"url", gateway.url}, {"visitor", gateway.visitor.string()}};
+    next += format_gateway(place, gateway);
+  }
   console.result(format_up(place, nodes, roots) +
-                     (acme ? format_acme(place, *acme, services) : what_next(arguments, place)) +
+                     (next.empty() ? what_next(arguments, place) : next) +
                      (rude ? format_rude(*rude) : ""),
                  json);
   return dev::Running{std::move(nodes), std::move(services)};
@@ -456,6 +496,8 @@ void add_up(CLI::App& dev, Chosen& chosen) {
   add_number(command,
              {"--seed", "with --rude: chooses which node misbehaves when (default: 1)", "N"},
              arguments.seed, Range{0, 65535});
+  add_flag(command, {"--gateway", "also run a second quorum, and a gateway that demands both"},
+           arguments.wants_gateway);
   add_acme_options(command, arguments.acme);
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "client/cli/commands.h"
+#include "client/operations/access/access.h"
+#include "client/operations/base/roster_changes.h"
 #include "client/operations/changes/link.h"
 #include "client/operations/join/join.h"
 #include "client/operations/login/known_hosts.h"
@@ -24,6 +26,7 @@ struct JoinArguments {
   bool is_administrator = false;
   std::optional<Path> output;
   std::string link;
+  bool is_further_quorum = false;
 };
 
 // A slip such as -o ~/.ssh/id_ed25519 must not cost a key.
@@ -68,6 +71,26 @@ std::string what_follows_joining(const Joined& done, const std::string& file) {
   return out;
 }
 
+// Both quorums sign one statement, so they must know the person by one name and key.
+CommandResult<Done> aim_at_further_home(JoinParams& params) {
+  QUORATE_TRY(const home::Home own,
+              home::Home::locate(params.home.home, home::Environment::of_process()));
+  QUORATE_TRY(const home::Defaults defaults, home::load_defaults(own));
+  if (defaults.name.empty() || params.home.roster.empty() || params.key ||
+      (!params.name.empty() && params.name != defaults.name))
+    return usage(
+        "--also needs --to or --roster, and takes the name and key with which you have joined your "
+        "first quorum");
+  QUORATE_TRY(const home::Roster first, home::load_roster(own.roster()));
+  QUORATE_TRY(const NodeEntries other, read_node_entries(params.home.roster.front()));
+  if (other.quorum.empty() || other.quorum == first.quorum)
+    return usage("--also takes a quorum with another name than " + first.quorum);
+  params.home.home = other_homes(own) / other.quorum;
+  params.name = defaults.name;
+  QUORATE_TRY(params.key, own.requester_key({}));
+  return Done{};
+}
+
 CommandResult<Exit> run_join(const JoinArguments& arguments, const Common& common,
                              const Console& console) {
   if (int{arguments.is_server} + int{arguments.is_timer} + int{arguments.is_administrator} > 1)
@@ -86,9 +109,12 @@ CommandResult<Exit> run_join(const JoinArguments& arguments, const Common& commo
   if (!arguments.link.empty()) {
     QUORATE_TRY(const home::QuorumLink link, home::parse_link(arguments.link));
     params.home.roster.emplace_back(home::format(link));
-    if (!known_hosts && params.kind == card::Kind::person) known_hosts = home::format(link);
+    // A further quorum must not be able to speak for the first one's servers.
+    if (!known_hosts && params.kind == card::Kind::person && !arguments.is_further_quorum)
+      known_hosts = home::format(link);
     domain = link.domain;
   }
+  if (arguments.is_further_quorum) QUORATE_CHECK(aim_at_further_home(params));
   QUORATE_TRY(const auto authorities, read_host_authorities(known_hosts));
   QUORATE_TRY(const Joined done, join(params, console));
   if (!domain.empty()) QUORATE_CHECK(quorum_domain(done.home.home, domain));
@@ -169,6 +195,8 @@ void add_join(CLI::App& program, Chosen& chosen) {
       {"--to", "the quorum, as `quorate link` prints it; adds its host CA to ~/.ssh/known_hosts",
        "LINK"},
       Need::optional, arguments.link);
+  add_flag(command, {"--also", "join a further quorum, for `quorate access`"},
+           arguments.is_further_quorum);
   add_positionals(command, {"--roster", "the nodes: a roster, or their cards", "FILE"},
                   arguments.roster);
   add_path(

@@ -163,6 +163,8 @@ void add_admit(CLI::App& program, Chosen& chosen) {
            Need::optional, arguments.account);
   add_flag(command, {"--system-account", "allow an account like root"},
            arguments.allows_system_account);
+  add_flag(command, {"--new-issuer", "trust the identity provider that a gateway's card names"},
+           arguments.allows_new_issuer);
   add_flag(command, {"--add", "take a second card under a known name, and keep the earlier keys"},
            arguments.adds);
   add_flag(command, {"--replace", "take a second card, and remove the earlier keys and clients"},

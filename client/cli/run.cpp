@@ -60,6 +60,7 @@ constexpr TopCommand top_commands[] = {
     {"audit", add_audit, administering},
     {"krl", add_krl, administering},
     {"dealer", add_dealer, administering},
+    {"access", add_access, gateways},
     {"attest", add_attest, gateways},
     {"verify", add_verification, gateways},
 

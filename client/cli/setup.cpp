@@ -109,7 +109,7 @@ CommandResult<Exit> run_setup_tls(const SetupRootsArguments& typed, const Common
   QUORATE_TRY(arguments.domain, quorum_domain(home, typed.domain));
   QUORATE_TRY(const EpochRecord trust, home::KnownRoots(home).find("trust"));
   arguments.threshold = trust.members.threshold;
-  arguments.without = {"ssh-users", "ssh-hosts", "releases"};
+  arguments.without = {"ssh-users", "ssh-hosts", "releases", "access"};
   return run_setup_roots(arguments, common, console);
 }
 
@@ -154,9 +154,10 @@ void add_setup_roots(CLI::App& setup, Chosen& chosen) {
              arguments.threshold, {2, 64});
   add_list(command, {"--members", "the nodes that get shares (default: the roster's)", "A,B,..."},
            Need::optional, arguments.members);
-  add_list(command,
-           {"--without", "roots to leave out: ssh-users, ssh-hosts, releases or tls", "A,B,..."},
-           Need::optional, arguments.without);
+  add_list(
+      command,
+      {"--without", "roots to leave out: ssh-users, ssh-hosts, releases, access or tls", "A,B,..."},
+      Need::optional, arguments.without);
   add_tls_options(command, arguments);
   add_wait_for_operators(command, arguments.waits);
   add_path(command,

@@ -26,7 +26,7 @@ CommandResult<Exit> run_setup_quorum(const NewQuorumParams& arguments, const Com
   params.ask = ask_for_code;
   QUORATE_TRY(const NewQuorum done, set_up_quorum(common, console, params));
   console.result(done.left_to_do + enumerated(done.operators, " and ") +
-                     " signed the same set-up. Five roots exist" +
+                     " signed the same set-up. Six roots exist" +
                      (done.left_to_do.empty() ? ", and your timer runs" : "") + ".\nWrote " +
                      display(done.folder) + ". Fingerprint: " + done.fingerprint +
                      "\nPeople join with: quorate join NAME --to " + done.link + "\n",

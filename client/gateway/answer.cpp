@@ -2,7 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "client/gateway/login/pages.h"
 #include "crypto/base/printable.h"
+#include "platform/text/strings.h"
 
 namespace quorate::gateway {
 namespace {
@@ -25,23 +27,39 @@ std::string as_header(std::string_view text) {
 
 Answer unavailable() { return {503, text_type, "unavailable\n", {{"Retry-After", "1"}}}; }
 
+Answer admission(const Question& question, const Verdict& verdict) {
+  std::string email;
+  std::vector<std::string> groups;
+  if (verdict.record && verdict.record->decision.access) {
+    const statement::AccessPayload& access = *verdict.record->decision.access;
+    email = as_header(access.sub_email.value_or(""));
+    for (const std::string& group : access.sub_groups)
+      replace_all(groups.emplace_back(as_header(group)), ",", "%2C");
+  }
+  return {200,
+          text_type,
+          question.endpoint == Endpoint::ssh_principals ? verdict.text + "\n" : "",
+          {{"Quorate-Subject", as_header(verdict.subject)},
+           {"Quorate-Email", std::move(email)},
+           {"Quorate-Groups", joined(groups, ",")}}};
+}
+
 // To a person or a proxy.
 Answer formatted(const Question& question, const Verdict& verdict, const std::string& login) {
-  const std::string reason(attestation::name(verdict.reason));
-  switch (verdict.kind) {
-    case Verdict::Kind::allowed: {
-      const std::string body =
-          question.endpoint == Endpoint::ssh_principals ? verdict.text + "\n" : "";
-      return {200, text_type, body, {{"Quorate-Subject", as_header(verdict.subject)}}};
-    }
+  const bool may_log_in = !login.empty() && question.wants_page;
+  switch (verdict.wants_login && may_log_in ? Verdict::Kind::unshown : verdict.kind) {
+    case Verdict::Kind::allowed: return admission(question, verdict);
     case Verdict::Kind::refused:
-      return {403, text_type, reason + "\n", {{"Quorate-Reason", reason}}};
+      return refusal_of(std::string(attestation::name(verdict.reason)), question.wants_page);
     case Verdict::Kind::unshown: {
-      const bool may_log_in = !login.empty() && question.wants_page;
       if (may_log_in && !is_auth_request(question.endpoint)) {
         return {303, "", "", {{"Location", login}, {"Cache-Control", "no-store"}}};
       }
-      Answer answer = {401, text_type, "no attestation\n", {{"WWW-Authenticate", "Quorate"}}};
+      Answer answer = {
+          401,
+          text_type,
+          "no attestation\n",
+          {{"WWW-Authenticate", question.takes_basic ? "Basic realm=\"quorate\"" : "Quorate"}}};
       if (may_log_in) answer.headers.emplace_back("Quorate-Login", login);  // for its error_page
       return answer;
     }
@@ -73,6 +91,12 @@ Answer answer_of(const Question& question, const Verdict& verdict, const std::st
     body = {{"allow", false}, {"reason", reason}};
   }
   return {200, json_type, body.dump() + "\n", {{"Cache-Control", "no-store"}}};
+}
+
+Answer refusal_of(const std::string& code, bool wants_page) {
+  Answer answer = wants_page ? login::Pages::refused(code) : Answer{403, text_type, code + "\n"};
+  answer.headers.emplace_back("Quorate-Reason", code);
+  return answer;
 }
 
 Answer answer_of(const Error& error, Endpoint endpoint) {

@@ -98,9 +98,11 @@ Status read_trust(Section& file, Config& config) {
   QUORATE_TRY(trust.folder, section.text_or("folder", ""));
   QUORATE_TRY(trust.url, section.text_or("url", ""));
   QUORATE_TRY(trust.ca_file, section.text_or("ca_file", ""));
-  if (trust.folder.empty() == trust.url.empty()) {
-    return section.wrong("expected either `folder` or `url`");
+  QUORATE_TRY(trust.quorum, section.text_or("quorum", ""));
+  if (int{!trust.folder.empty()} + int{!trust.url.empty()} + int{!trust.quorum.empty()} != 1) {
+    return section.wrong("expected either `folder` or `url`, or else `quorum`");
   }
+  if (!trust.quorum.empty()) trust.folder = trust.quorum + "/trust";
   if (!trust.url.empty() && !trust.url.starts_with("https://")) {
     return section.expected("url", "the https URL of a folder");
   }
@@ -109,6 +111,9 @@ Status read_trust(Section& file, Config& config) {
   if (trust.refresh_s == 0 || trust.refresh_s > longest_refresh_s) {
     return section.expected("refresh", "a duration from 1s to 1d");
   }
+  if (!trust.quorum.empty() && trust.refresh_s > statement::longest_access_s / 4)
+    return section.expected("refresh",
+                            "at most 15m, since the nodes' confirmation counts for an hour");
   QUORATE_CHECK(section.finish());
   config.trust = std::move(trust);
   return Done{};
@@ -155,6 +160,28 @@ Status read_tls(Section& file, Config& config) {
   return section.finish();
 }
 
+Status read_bearer_sites(Section& file, Config& config) {
+  QUORATE_TRY(std::vector<Section> sections, file.sections("site"));
+  for (Section& section : sections) {
+    QUORATE_TRY(const std::string url, section.text("url"));
+    const auto site = attestation::parse_site(url);
+    if (!site || site->is_ssh())
+      return section.expected("url", "https://HOST or https://HOST:PORT (http only on loopback)");
+    if (site->url == config.name)
+      return section.expected(
+          "url", "another text than the gateway's `name`, which counts at all of its sites");
+    QUORATE_TRY(const bool takes_tokens, section.truth_or("bearer", false));
+    QUORATE_CHECK(section.finish());
+    // Some proxies pass on whatever port a visitor writes into `Host`.
+    if (takes_tokens && std::ranges::count(config.bearer_sites, site->host_name(),
+                                           &attestation::Site::host_name) > 0)
+      return section.expected("url",
+                              "a host that no other [[site]] has: ports can't keep tokens apart");
+    if (takes_tokens) config.bearer_sites.push_back(*site);
+  }
+  return Done{};
+}
+
 Status read_ssh(Section& file, Config& config) {
   if (!file.has("ssh")) return Done{};
   QUORATE_TRY(Section section, file.section("ssh"));
@@ -168,6 +195,12 @@ Status read_ssh(Section& file, Config& config) {
                    settings.resource + "/ACCOUNT, with two of them"));
   }
   QUORATE_TRY(settings.action, some_text(section, "action"));
+  if (section.has("audience")) {
+    QUORATE_TRY(const std::string url, section.text("audience"));
+    const auto site = attestation::parse_site(url);
+    if (!site || !site->is_ssh()) return section.expected("audience", "ssh://HOST");
+    settings.audience = site->url;
+  }
   QUORATE_CHECK(section.finish());
   config.ssh = std::move(settings);
   return Done{};
@@ -220,6 +253,7 @@ Result<Config> parse(std::string_view text, const std::string& file_name) {
   for (std::string& one : notes_on(config.routes, file_name)) {
     config.notes.push_back(std::move(one));
   }
+  QUORATE_CHECK(read_bearer_sites(file, config));
   QUORATE_CHECK(read_ssh(file, config));
   QUORATE_CHECK(read_tls(file, config));
   QUORATE_CHECK(leave(file, "login", config.login));

@@ -14,15 +14,21 @@
 //
 //   [trust]                              docs/protocol/lists-and-bundles.md; unless both are not demanded
 //   first = "64 hex digits"              SHA-256 of the first bundle
-//   folder = "trust"                     or `url`, with `ca_file` for a private web server
+//   folder = "trust"                     or `url`, with `ca_file` for a private web server;
+//                                        or `quorum`, a client home whose nodes are asked
 //   refresh = "1m"
 //
 //   [[route]]                            which request asks for what: routes.h
+//
+//   [[site]]                             where the tokens of `quorate access` count
+//   url = "https://git.example.com"
+//   bearer = true
 //
 //   [ssh]                                for sshd: see judge.cpp
 //   roots = ["ssh-ed25519 AAAA…"]        whose certificates need an attestation beside them
 //   resource = "ssh/bastion"             and after it the account: ssh/bastion/root
 //   action = "login"
+//   audience = "ssh://bastion.example.com"    for `quorate access`; it counts beside `name`
 //
 //   [tls]                                see proofs.h
 //   roots = ["ssh-rsa AAAA…"]            whose client certificates count; left out: anybody's
@@ -41,6 +47,7 @@
 #include "client/gateway/routes.h"
 #include "crypto/base/result.h"
 #include "platform/text/settings.h"
+#include "proto/attestation/site.h"
 #include "proto/encoding/labelled.h"
 #include "proto/ssh/network.h"
 #include "proto/ssh/ssh_key.h"
@@ -49,16 +56,18 @@ namespace quorate::gateway {
 
 struct TrustSettings {
   layout::Hash first;
-  std::string folder;  // one of the two
+  std::string folder;  // this or `url`; with `quorum` it is that home's trust folder
   std::string url;     // ends with a slash
   std::string ca_file;
   std::uint64_t refresh_s = 60;
+  std::string quorum;
 };
 
 struct SshSettings {
   std::vector<ssh::PublicKey> roots;
   std::string resource;
   std::string action;
+  std::string audience;  // may be empty
 };
 
 struct Config {
@@ -75,6 +84,7 @@ struct Config {
   bool needs_revocation = true;
   std::optional<TrustSettings> trust;
   std::vector<Route> routes;
+  std::vector<attestation::Site> bearer_sites;
   std::optional<SshSettings> ssh;
   std::vector<ssh::PublicKey> tls_roots;
   // What may mean something else than it seems to, each with file and line: for whoever starts or

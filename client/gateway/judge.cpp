@@ -1,17 +1,17 @@
 #include "client/gateway/judge.h"
 
-#include <sodium.h>
-
 #include <algorithm>
 #include <array>
 #include <set>
 #include <string_view>
 #include <utility>
 
+#include "client/gateway/login/sessions.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/result.h"
 #include "platform/text/strings.h"
 #include "proto/attestation/verify.h"
+#include "proto/encoding/sha256.h"
 #include "proto/ssh/ssh_certificate.h"
 
 namespace quorate::gateway {
@@ -64,15 +64,26 @@ struct Judge::Case {
   Sight sight = Sight::first;
   Purpose purpose = Purpose::this_request;
   std::set<HeldKey> keys = {};  // that whoever is here holds, besides those that he proves now
+  std::string site = {};        // of a token: the audience, in the place of the gateway's name
+  bool is_own_login = false;
+
+  static Case of_login(std::string envelope, const std::string& thumbprint, Sight sight) {
+    return {std::move(envelope),
+            sight,
+            Purpose::this_request,
+            {{statement::AccessPayload::Confirmation::jkt, thumbprint}},
+            "",
+            true};
+  }
 };
 
 namespace {
 
-layout::Hash hash_of(std::string_view secret) {
-  layout::Hash hash{};
-  const ByteView bytes = bytes_of(secret);
-  crypto_hash_sha256(hash.data(), bytes.data(), bytes.size());
-  return hash;
+constexpr std::size_t session_secret_size = 64;
+
+// A token is stored with its site, so that it is unknown at any other.
+layout::Hash hash_of(std::string_view secret, std::string_view site) {
+  return layout::sha256({bytes_of(secret), bytes_of(site)});
 }
 
 Challenges::Key draw_key(Entropy& entropy) {
@@ -171,7 +182,8 @@ Verdict Judge::judge(const Question& question, const TrustState& trust_state, st
   const std::string& shown = question.shown.challenge;
   const Moment moment{trust_state, now_s, challenges_.is_open(shown, now_s) ? shown : ""};
   switch (question.endpoint) {
-    case Endpoint::attestation: return open_session(question, moment);
+    case Endpoint::attestation:
+    case Endpoint::token: return open_session(question, moment);
     case Endpoint::certificate: return keep_certificate(question, moment);
     case Endpoint::ssh_principals: return log_in(question, moment);
     case Endpoint::challenge:
@@ -192,30 +204,67 @@ Verdict Judge::give_challenge(std::uint64_t now_s) {
   return verdict;
 }
 
+Result<std::optional<Judge::Case>> Judge::find_session(const std::string& secret,
+                                                       const std::string& site) {
+  if (secret.size() != session_secret_size) return std::optional<Case>{};
+  QUORATE_TRY(auto session, memory_.session(hash_of(secret, site)));
+  if (!session) return std::optional<Case>{};
+  Case found{std::move(session->envelope), Case::Sight::again};
+  if (session->proof == KeptSession::Proof::at_the_door) found.keys.insert(session->key);
+  found.site = site;
+  return found;
+}
+
 Result<std::optional<Judge::Case>> Judge::find_case(const Question& question) {
-  if (!question.shown.attestation.empty()) return Case{question.shown.attestation};
-  if (!question.shown.session.empty()) {
-    QUORATE_TRY(auto session, memory_.session(hash_of(question.shown.session)));
-    if (!session) return std::optional<Case>{};
-    Case found{std::move(session->envelope), Case::Sight::again};
-    if (session->proof == KeptSession::Proof::at_the_door) found.keys.insert(session->key);
-    return found;
+  if (question.new_login)
+    return Case::of_login(question.new_login->envelope, question.new_login->thumbprint,
+                          Case::Sight::first);
+  const Shown& shown = question.shown;
+  if (!shown.attestation.empty()) return Case{shown.attestation};
+  QUORATE_TRY(auto session, find_session(shown.session, ""));
+  if (session || question.bearer_site.empty()) return session;
+  return find_session(shown.session.empty() ? shown.token : shown.session, question.bearer_site);
+}
+
+// With the person, so that the operator can ask them about the page.
+Verdict Judge::refuse_path(const Question& question, const Moment& moment) {
+  std::string why = question.why_no_route.message;
+  if (const auto& visitor = question.visitor) {
+    const auto all = login::Sessions(memory_).all_of(visitor->cookie_id, visitor->site);
+    if (all && !all->empty()) why += "; the visitor is " + all->front().person;
   }
-  if (!question.browser) return std::optional<Case>{};
-  const bool is_new = question.browser->sight == BrowserSession::Sight::first;
-  return Case{question.browser->envelope,
-              is_new ? Case::Sight::first : Case::Sight::again,
-              Case::Purpose::this_request,
-              {question.browser->key}};
+  return refused(question, moment.now_s, Reason::malformed, std::move(why));
+}
+
+Verdict Judge::admit_visitor(const Question& question, const Moment& moment) {
+  login::Sessions sessions(memory_);
+  auto found = sessions.find(question.visitor->cookie_id,
+                             {question.visitor->site, question.resource, question.action});
+  if (!found) return {Verdict::Kind::unavailable};
+  if (!*found) return {Verdict::Kind::unshown};
+  login::Session& session = **found;
+  Verdict verdict = decide(
+      question, Case::of_login(std::move(session.envelope), session.thumbprint, Case::Sight::again),
+      moment);
+  if (verdict.kind == Verdict::Kind::refused) {
+    verdict.wants_login = verdict.reason != Reason::revoked;
+  } else if (question.loads_tab && moment.now_s >= session.renews_s) {
+    verdict.wants_login = sessions.postpone_renewal(session).has_value();
+  }
+  return verdict;
 }
 
 Verdict Judge::admit(const Question& question, const Moment& moment) {
+  if (question.is_public) return {Verdict::Kind::allowed};
+  if (question.why_no_route.code == Code::malformed) return refuse_path(question, moment);
   const auto found = find_case(question);
   if (!found) return {Verdict::Kind::unavailable};
+  if (!*found && question.visitor && question.shown.session.empty())
+    return admit_visitor(question, moment);
   if (!*found) return {Verdict::Kind::unshown};
   // Before anything is verified: no attestation could open this.
   if (question.resource.empty()) {
-    return refused(question, moment.now_s, Reason::resource, question.why_no_route);
+    return refused(question, moment.now_s, Reason::resource, question.why_no_route.message);
   }
   Verdict verdict = decide(question, **found, moment);
   // The program has its own idea of who this is, and would act on it.
@@ -230,13 +279,19 @@ Verdict Judge::admit(const Question& question, const Moment& moment) {
 
 Verdict Judge::decide(const Question& question, const Case& shown, const Moment& moment) {
   const TrustState& trust_state = moment.trust_state;
-  Proofs proofs = prove(question, {config_.name, moment.challenge}, certificates_, moment.now_s);
+  const std::string& audience = shown.site.empty() ? config_.name : shown.site;
+  Proofs proofs = prove(question, {audience, moment.challenge}, certificates_, moment.now_s);
   proofs.keys.insert(shown.keys.begin(), shown.keys.end());
 
   attestation::Context context;
   context.now_s = moment.now_s;
   context.skew_s = config_.skew_s;
-  context.audience = config_.name;
+  context.audience = audience;
+  if (question.endpoint == Endpoint::certificate || question.endpoint == Endpoint::ssh_principals)
+    context.other_audience = config_.ssh->audience;
+  context.is_own_login = shown.is_own_login;
+  context.is_open_session = shown.sight == Case::Sight::again;
+  context.list_confirmed_s = trust_state.list_confirmed_s;
   if (shown.purpose == Case::Purpose::any) {
     context.resource = NotDemanded{};
     context.action = NotDemanded{};
@@ -295,8 +350,19 @@ void Judge::use_up(const Proofs& proofs, Decision& decision) {
 }
 
 Verdict Judge::open_session(const Question& question, const Moment& moment) {
+  const bool is_token = question.endpoint == Endpoint::token;
+  const std::string site = is_token ? question.bearer_site : "";
+  if (is_token && site.empty())
+    return refused(question, moment.now_s, Reason::audience,
+                   "no [[site]] with `bearer = true` has this host");
+  if (is_token && question.body.empty()) {  // is this token still good?
+    auto found = find_session(question.shown.session, site);
+    if (!found || !*found) return {found ? Verdict::Kind::unshown : Verdict::Kind::unavailable};
+    (*found)->purpose = Case::Purpose::any;
+    return decide(question, **found, moment);
+  }
   Verdict verdict =
-      decide(question, {question.body, Case::Sight::first, Case::Purpose::any}, moment);
+      decide(question, {question.body, Case::Sight::first, Case::Purpose::any, {}, site}, moment);
   if (verdict.kind != Verdict::Kind::allowed) return verdict;
   const statement::AccessPayload& access = *verdict.record->decision.access;
   ByteArray<32> random;
@@ -304,11 +370,12 @@ Verdict Judge::open_session(const Question& question, const Moment& moment) {
   verdict.text = to_hex(random);
   // An SSH key can't sign every request of a program that knows nothing of it.
   const bool is_ssh = access.cnf_type == statement::AccessPayload::Confirmation::ssh;
-  const Status kept = memory_.keep(hash_of(verdict.text), {question.body,
-                                                           {access.cnf_type, access.cnf},
-                                                           is_ssh ? KeptSession::Proof::at_the_door
-                                                                  : KeptSession::Proof::each_time,
-                                                           access.exp + config_.skew_s});
+  const Status kept =
+      memory_.keep(hash_of(verdict.text, site),
+                   {question.body,
+                    {access.cnf_type, access.cnf},
+                    is_ssh ? KeptSession::Proof::at_the_door : KeptSession::Proof::each_time,
+                    access.exp + config_.skew_s});
   if (!kept) return {Verdict::Kind::unavailable};
   verdict.kind = Verdict::Kind::given;
   return verdict;
@@ -320,13 +387,23 @@ Verdict Judge::keep_certificate(const Question& asked, const Moment& moment) {
   }
   const auto login = read_deposit(asked.body, *config_.ssh);
   if (!login) return refused(asked, moment.now_s, Reason::malformed, login.error().message);
+  if (const Status good = check_not_revoked(*login, moment.revocations(), moment.now_s); !good)
+    return refused(asked, moment.now_s, Reason::revoked, good.error().message);
   // sshd will have the key proved at each login, and say then which account it is for.
   Verdict verdict = decide(
       asked, {login->envelope, Case::Sight::first, Case::Purpose::any, {login->key}}, moment);
   if (verdict.kind != Verdict::Kind::allowed) return verdict;
-  if (!memory_.keep_certificate(login->ca, login->serial, login->envelope,
-                                verdict.expires_s + config_.skew_s)) {
-    return {Verdict::Kind::unavailable};
+  const statement::AccessPayload& access = *verdict.record->decision.access;
+  // It would take the place of one that serves. Certificates are public, and headers can prove other keys.
+  if (HeldKey{access.cnf_type, access.cnf} != login->key)
+    return refused(asked, moment.now_s, Reason::possession, "it is not for the certificate's key");
+  if (std::ranges::count(access.act, config_.ssh->action) == 0)
+    return refused(asked, moment.now_s, Reason::resource,
+                   "it is not for the action " + config_.ssh->action);
+  for (const std::string& resource : access.res) {
+    if (!memory_.keep_deposit(access.cnf, resource, login->envelope,
+                              verdict.expires_s + config_.skew_s))
+      return {Verdict::Kind::unavailable};
   }
   verdict.kind = Verdict::Kind::given;
   verdict.text = "kept";
@@ -342,7 +419,9 @@ Verdict Judge::log_in(const Question& asked, const Moment& moment) {
   if (const Status good = check_not_revoked(*login, moment.revocations(), moment.now_s); !good) {
     return refused(asked, moment.now_s, Reason::revoked, good.error().message);
   }
-  const auto envelope = memory_.of_certificate(login->ca, login->serial);
+  const std::string resource = config_.ssh->resource + "/" + login->user;
+  auto envelope = memory_.deposit(login->key.thumbprint, resource);
+  if (envelope && !*envelope) envelope = memory_.of_certificate(login->ca, login->serial);
   if (!envelope) return {Verdict::Kind::unavailable};
   if (!*envelope) {
     return refused(asked, moment.now_s, Reason::rule_unmet,
@@ -350,7 +429,7 @@ Verdict Judge::log_in(const Question& asked, const Moment& moment) {
   }
   // Only one root says which accounts the certificate is for; so all of them vouch for this one.
   Question question = asked;
-  question.resource = config_.ssh->resource + "/" + login->user;
+  question.resource = resource;
   question.action = config_.ssh->action;
   Verdict verdict =
       decide(question, {**envelope, Case::Sight::again, Case::Purpose::this_request, {login->key}},

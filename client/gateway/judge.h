@@ -54,6 +54,8 @@ struct Verdict {
   std::uint64_t expires_s = 0;        // of the attestation
   std::string text = {};              // given
   std::optional<Record> record = {};  // where something was decided
+  // The browser should log in: that may mend the refusal, or its session is due for renewal.
+  bool wants_login = false;
 };
 
 class Judge {
@@ -74,6 +76,9 @@ class Judge {
   Verdict open_session(const Question& question, const Moment& moment);
   Verdict keep_certificate(const Question& question, const Moment& moment);
   Verdict log_in(const Question& question, const Moment& moment);
+  Verdict refuse_path(const Question& question, const Moment& moment);
+  Verdict admit_visitor(const Question& question, const Moment& moment);
+  Result<std::optional<Case>> find_session(const std::string& secret, const std::string& site);
   Result<std::optional<Case>> find_case(const Question& question);
   Verdict decide(const Question& question, const Case& shown, const Moment& moment);
   void use_up(const Proofs& proofs, attestation::Decision& decision);

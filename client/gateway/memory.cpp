@@ -39,6 +39,22 @@ constexpr const char* tables[] = {
     "CREATE INDEX certificate_until ON certificate (until)",
     "CREATE TABLE trust (id INTEGER PRIMARY KEY, kind INTEGER NOT NULL, envelope TEXT NOT NULL)"
     " STRICT",
+    "PRAGMA user_version = 1",
+};
+
+// Earlier releases pass over these, so the version stays.
+constexpr const char* later_tables[] = {
+    "CREATE TABLE deposit (key TEXT NOT NULL, resource TEXT NOT NULL, envelope TEXT NOT NULL, "
+    "until INTEGER NOT NULL, PRIMARY KEY (key, resource)) STRICT",
+    "CREATE INDEX deposit_until ON deposit (until)",
+    // `expires` is the statement's end, and `until` is earlier once the cookie is replaced.
+    "CREATE TABLE browser (id INTEGER PRIMARY KEY, cookie TEXT NOT NULL, site TEXT NOT NULL, "
+    "identity TEXT NOT NULL, person TEXT NOT NULL, resources TEXT NOT NULL, actions TEXT NOT NULL, "
+    "thumbprint TEXT NOT NULL, expires INTEGER NOT NULL, renews INTEGER NOT NULL, until INTEGER "
+    "NOT NULL, envelope TEXT NOT NULL, profile TEXT NOT NULL) STRICT",
+    "CREATE INDEX browser_cookie ON browser (cookie)",
+    "CREATE INDEX browser_identity ON browser (identity)",
+    "CREATE INDEX browser_until ON browser (until)",
 };
 
 }  // namespace
@@ -50,20 +66,22 @@ Result<std::unique_ptr<Memory>> Memory::open(const std::filesystem::path& file,
   QUORATE_TRY(const std::int64_t found,
               memory->database_->value_or(std::int64_t{0}, "PRAGMA user_version"));
   if (found == 0) {
-    QUORATE_CHECK(memory->create_tables());
+    QUORATE_CHECK(memory->create_tables(tables));
   } else if (found != version) {
     return fail(Code::io, file.string() + " was written by another version of this program");
   }
+  QUORATE_TRY(const bool is_current,
+              memory->database_->has_row("SELECT 1 FROM sqlite_schema WHERE name = 'browser'"));
+  if (!is_current) QUORATE_CHECK(memory->create_tables(later_tables));
   QUORATE_TRY(memory->forgotten_until_s_, memory->fact(forgotten));
   QUORATE_TRY(memory->restored_until_s_, memory->fact(restored));
   QUORATE_TRY(memory->latest_s_, memory->fact(latest));
   return memory;
 }
 
-Status Memory::create_tables() {
+Status Memory::create_tables(std::span<const char* const> statements) {
   QUORATE_CHECK(database_->begin());
-  for (const char* table : tables) QUORATE_CHECK(database_->run(table));
-  QUORATE_CHECK(database_->run("PRAGMA user_version = 1"));
+  for (const char* sql : statements) QUORATE_CHECK(database_->run(sql));
   return database_->commit();
 }
 
@@ -97,7 +115,8 @@ Status Memory::step_back() {
 
 Status Memory::end_sessions(std::uint64_t over_s) {
   for (const char* sql :
-       {"DELETE FROM session WHERE until <= ?1", "DELETE FROM certificate WHERE until <= ?1"}) {
+       {"DELETE FROM session WHERE until <= ?1", "DELETE FROM certificate WHERE until <= ?1",
+        "DELETE FROM deposit WHERE until <= ?1", "DELETE FROM browser WHERE until <= ?1"}) {
     QUORATE_CHECK(database_->run(sql, as_integer(over_s)));
   }
   return Done{};
@@ -191,13 +210,20 @@ Result<std::optional<KeptSession>> Memory::session(const layout::Hash& secret) {
   return std::optional(std::move(session));
 }
 
-Status Memory::keep_certificate(const std::string& ca, std::uint64_t serial,
-                                const std::string& envelope, std::uint64_t expires_s) {
+Status Memory::keep_deposit(const std::string& key, const std::string& resource,
+                            const std::string& envelope, std::uint64_t expires_s) {
   QUORATE_CHECK(write());
   return database_->run(
-      "INSERT INTO certificate VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET envelope = "
-      "excluded.envelope, until = excluded.until",
-      ca, serial, envelope, as_integer(expires_s));
+      "INSERT INTO deposit VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET envelope = "
+      "excluded.envelope, until = excluded.until WHERE excluded.until >= until",
+      key, resource, envelope, as_integer(expires_s));
+}
+
+Result<std::optional<std::string>> Memory::deposit(const std::string& key,
+                                                   const std::string& resource) {
+  return database_->value<std::string>(
+      "SELECT envelope FROM deposit WHERE key = ?1 ORDER BY resource = ?2 DESC LIMIT 1", key,
+      resource);
 }
 
 Result<std::optional<std::string>> Memory::of_certificate(const std::string& ca,
@@ -232,7 +258,9 @@ Result<std::vector<std::string>> Memory::kept(Trust kind) {
 Status Memory::forget_until(std::uint64_t until_s) {
   QUORATE_INVARIANT(!is_in_batch_);
   QUORATE_CHECK(database_->begin());
-  if (Status written = put_fact(restored, until_s); !written) {
+  Status written = put_fact(restored, until_s);
+  if (written) written = database_->run("DELETE FROM browser");
+  if (!written) {
     database_->roll_back();
     return written;
   }

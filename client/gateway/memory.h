@@ -1,5 +1,5 @@
 // What a gateway must not forget: statements that were used, sessions, which attestation belongs to
-// which SSH certificate, and the trust bundles, revocation lists and their batches that it took. Durable as a
+// which SSH key, and the trust bundles, revocation lists and their batches that it took. Durable as a
 // node's ledger is (platform/sql).
 //
 //   memory->begin(now_s)              one batch of requests
@@ -14,6 +14,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,10 @@
 #include "platform/sql/database.h"
 #include "proto/attestation/verify.h"
 #include "proto/encoding/labelled.h"
+
+namespace quorate::login {
+class Sessions;
+}
 
 namespace quorate::gateway {
 
@@ -52,9 +57,12 @@ class Memory final : public attestation::ReplayMemory {
   // By a hash of the session's secret, so that the file opens none.
   Status keep(const layout::Hash& secret, const KeptSession& session);
   Result<std::optional<KeptSession>> session(const layout::Hash& secret);
-  // By the certificate's CA and serial; a newer attestation takes the place of an older.
-  Status keep_certificate(const std::string& ca, std::uint64_t serial, const std::string& envelope,
-                          std::uint64_t expires_s);
+  // For each SSH key and resource, the attestation that ends last.
+  Status keep_deposit(const std::string& key, const std::string& resource,
+                      const std::string& envelope, std::uint64_t expires_s);
+  // That one, or else any of the key's, so that the log can say what it is for.
+  Result<std::optional<std::string>> deposit(const std::string& key, const std::string& resource);
+  // What earlier releases have stored, by a certificate's CA and serial.
   Result<std::optional<std::string>> of_certificate(const std::string& ca, std::uint64_t serial);
 
   // Each a batch of its own. Envelopes as text, in the order in which they were taken; the
@@ -64,17 +72,19 @@ class Memory final : public attestation::ReplayMemory {
   Result<std::vector<std::string>> kept(Trust kind);
   // A database that came from a backup does not know what was used since: everything that expires
   // until then counts as used. Takes the place of what was said so before, which an operator may
-  // have said by a wrong clock.
+  // have said by a wrong clock. Browsers' sessions end, since their people may have logged out.
   Status forget_until(std::uint64_t until_s);
 
   // What the operator must hear of, once.
   std::optional<std::string> take_alarm() { return database_->take_alarm(); }
 
  private:
+  friend class login::Sessions;  // has the table `browser`
+
   static constexpr std::uint64_t forget_every_s = 10;
 
   explicit Memory(std::unique_ptr<store::Database> database) : database_(std::move(database)) {}
-  Status create_tables();
+  Status create_tables(std::span<const char* const> statements);
   Result<std::uint64_t> fact(std::string_view name);
   Status put_fact(std::string_view name, std::uint64_t value);
   Status write();

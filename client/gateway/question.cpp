@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 #include "proto/attestation/dsse_envelope.h"
 #include "proto/oidc/jws.h"
@@ -33,6 +34,7 @@ constexpr std::array places = {
     Position{"/v1/ssh/principals", Endpoint::ssh_principals, "ssh_principals"},
     Position{"/quorate/challenge", Endpoint::challenge, "challenge"},
     Position{"/quorate/attestation", Endpoint::attestation, "attestation"},
+    Position{"/quorate/token", Endpoint::token, "token"},
     Position{"/quorate/certificate", Endpoint::certificate, "certificate"},
     Position{"", Endpoint::page, "page"},
 };
@@ -62,9 +64,22 @@ Result<std::string> host_of(std::string text) {
 }
 
 Status set_target(OriginalRequest& original, std::string_view target) {
-  QUORATE_TRY(http::Target parsed, http::parse_target(target, http::EscapedSlash::kept));
-  original.path = std::move(parsed.path);
-  original.target = target;
+  const auto is_blank = [](unsigned char c) { return c <= 0x20 || c == 0x7f; };
+  if (!target.starts_with('/') || std::ranges::any_of(target, is_blank))
+    return fail(Code::malformed,
+                "the path of a request must begin with a slash, and have no blanks");
+  for (const char& c : target) {
+    if (is_printable(c)) {
+      original.target += c;
+    } else {
+      original.target += http::percent_encode({&c, 1});
+    }
+  }
+  original.path = original.written_path();
+  if (original.path.size() > http::target_limit)
+    return fail(Code::too_large, "the path of a request is longer than 8,192 characters");
+  if (auto parsed = http::parse_target(original.path, http::EscapedSlash::kept))
+    original.path = std::move(parsed->path);
   return Done{};
 }
 
@@ -176,6 +191,28 @@ Status read_headers(const http::Request& request, const Config& config, Shown& s
 bool is_browser(const http::Request& request, const OriginalRequest& original) {
   const bool is_read = original.method == "GET" || original.method == "HEAD";
   return request.is_for_a_person() && (is_read || request.header("sec-fetch-mode").has_value());
+}
+
+// Basic is for git alone, since browsers also send a remembered password when another site asks them to.
+Status read_authorization(const http::Request& request, const Config& config, Question& question) {
+  const auto site = std::ranges::find_if(config.bearer_sites, [&](const attestation::Site& one) {
+    return one.is_at(question.original->host);
+  });
+  if (site == config.bearer_sites.end()) return Done{};
+  question.bearer_site = site->url;
+  question.takes_basic = request.header("user-agent").value_or("").starts_with("git");
+  QUORATE_TRY(const std::string authorization, header_or(request, "authorization", ""));
+  std::string_view value = authorization;
+  const std::string scheme = in_lower_case(take_until(value, ' '));
+  while (value.starts_with(' ')) value.remove_prefix(1);
+  if (scheme == "bearer") question.shown.token = value;
+  if (scheme == "basic" && question.takes_basic) {
+    const Bytes pair = ssh::from_base64(value).value_or(Bytes());
+    std::string_view password = text_of(pair);
+    take_until(password, ':');
+    question.shown.token = password;
+  }
+  return Done{};
 }
 
 constexpr std::array shown_members = {"attestation", "session",     "dpop",   "challenge",
@@ -351,24 +388,29 @@ Result<Question> read_question(const http::Request& request, Endpoint endpoint,
     return question;
   }
   QUORATE_TRY(question.original, read_original(request, endpoint));
+  QUORATE_CHECK(read_authorization(request, config, question));
   if (endpoint == Endpoint::challenge || endpoint == Endpoint::attestation ||
-      endpoint == Endpoint::certificate) {
+      endpoint == Endpoint::token || endpoint == Endpoint::certificate) {
     if (request.method != "POST") return fail(Code::malformed, "only POST is accepted here");
     if (endpoint != Endpoint::challenge) question.body = request.body;
     return question;
   }
-  const auto route =
-      config.route(question.original->method, question.original->host, question.original->path);
+  const auto route = config.route(question.original->method, question.original->host,
+                                  question.original->written_path());
   if (route) {
     question.resource = (*route)->resource;
     question.action = (*route)->action;
-  } else if (route.error().code == Code::malformed) {
-    return Unexpected(route.error());
+    // The gateway's own pages are never public.
+    question.is_public = (*route)->is_public() && endpoint != Endpoint::page;
   } else {
-    question.why_no_route = route.error().message;
+    question.why_no_route = route.error();
   }
   QUORATE_TRY(question.cookies, header_or(request, "cookie", ""));
-  question.wants_page = is_browser(request, *question.original);
+  // A cookie does not count beside a session, so a login would not help.
+  question.wants_page = question.shown.session.empty() && is_browser(request, *question.original);
+  question.loads_tab = question.wants_page && question.original->method == "GET" &&
+                       request.header("sec-fetch-dest") == "document" &&
+                       !request.header("sec-purpose");
   return question;
 }
 

@@ -15,6 +15,7 @@
 // For people, whose requests the proxy passes on as they are, with everything else under /quorate/:
 //   /quorate/challenge        POST: a text to sign with an SSH key, or to put into `nonce`
 //   /quorate/attestation      POST an envelope once, and show the session's secret from then on
+//   /quorate/token            the same for an envelope whose audience is this site; it counts only here
 //   /quorate/certificate      POST an SSH certificate's line and the envelope for it (judge.cpp)
 //
 // What the person shows comes in headers, which a proxy passes on; programs may put it into their
@@ -22,6 +23,7 @@
 //
 //   Quorate-Attestation   [attestation]  the envelope in base64url
 //   Quorate-Session       [session]      or the secret that a session was opened with
+//   Authorization                        or a token, at a site that takes those
 //   DPoP                  [dpop]         proves the key in `cnf.jkt`, for this method and URL
 //   Quorate-Challenge     [challenge]    one that this gateway gave out
 //   Quorate-Signature     [signature]    an SSH key's over it: the armour's base64, in one line
@@ -53,6 +55,7 @@ enum class Endpoint {
   ssh_principals,
   challenge,
   attestation,
+  token,
   certificate,
   page,  // of this gateway itself, behind its own rule
 };
@@ -70,11 +73,14 @@ struct OriginalRequest {
   std::string method;
   std::string scheme;  // http, https
   std::string host;    // lower case
-  std::string path;    // decoded
+  std::string path;    // decoded, if it has one reading
   std::string target;  // path and query as the person's program wrote them
 
   // Of SCHEME://HOST/PATH. `malformed`
   static Result<OriginalRequest> of(std::string method, std::string_view url);
+  std::string_view written_path() const {
+    return std::string_view(target).substr(0, target.find('?'));
+  }
   std::string url() const;  // all of it: what DPoP proofs are made for
 };
 
@@ -86,15 +92,19 @@ struct Shown {
   std::string challenge;
   std::string signature;    // an SSHSIG blob
   std::string certificate;  // as the proxy writes it
+  std::string token;
 };
 
-// An attestation that the login pages hold for a browser, and the key that its cookie is.
-struct BrowserSession {
+// A browser that has a session's cookie.
+struct Visitor {
+  std::string cookie_id;
+  std::string site;  // its URL
+};
+
+// What the gateway's own login has just gathered. It becomes a session if the verdict allows it.
+struct NewLogin {
   std::string envelope;
-  attestation::HeldKey key;
-  // `first`: it was only just gathered, and there is a session if this verdict allows it. So a
-  // statement for single use is used up then, and not with each click.
-  enum class Sight { first, again } sight = Sight::again;
+  std::string thumbprint;  // that the login wrote into `cnf.jkt`
 };
 
 struct Question {
@@ -103,13 +113,18 @@ struct Question {
   std::optional<OriginalRequest> original = {};  // none for programs that name resource and action
   std::string resource = {};                     // empty: there is no route for it, so nobody may
   std::string action = {};
-  std::string why_no_route = {};
-  std::string subject = {};  // AuthZEN: whom the program takes the person for; empty: anybody
+  bool is_public = false;
+  Error why_no_route = {Code::field_not_allowed, "its route names no permission"};
+  std::string bearer_site = {};  // its URL, if the request is for one
+  std::string subject = {};      // AuthZEN: whom the program takes the person for; empty: anybody
   Shown shown = {};
   std::string cookies = {};  // the person's
-  std::optional<BrowserSession> browser = {};
-  std::string body = {};    // ssh_principals, certificate
-  bool wants_page = false;  // a browser, which would rather be sent to a login than refused
+  std::optional<Visitor> visitor = {};
+  std::optional<NewLogin> new_login = {};
+  std::string body = {};     // ssh_principals, certificate
+  bool wants_page = false;   // a browser, which would rather be sent to a login than refused
+  bool loads_tab = false;    // by GET, so a trip to the provider loses nothing
+  bool takes_basic = false;  // git, at a site that takes tokens
 };
 
 // `malformed`: something that the endpoint needs is missing, is there twice, or is no such thing;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "client/gateway/config.h"
+#include "client/gateway/path_readings.h"
 #include "platform/http/message.h"
 #include "platform/text/strings.h"
 
@@ -152,12 +153,6 @@ struct Asked {
   std::string_view path;
 };
 
-// Of "wiki.example:8443" and "[::1]:8443" what stands before the port.
-std::string_view without_port(std::string_view host) {
-  const std::size_t end = host.starts_with('[') ? host.find(']') : 0;
-  return host.substr(0, host.find(':', end));
-}
-
 // But for the case of ASCII letters.
 bool is_same_text(std::string_view one, std::string_view other) {
   return std::ranges::equal(one, other,
@@ -168,7 +163,7 @@ bool has_wildcard(const Route& route) { return route.host && route.host->starts_
 
 bool is_for_host(const Route& route, std::string_view asked) {
   if (!route.host) return true;
-  const std::string_view host = without_port(asked);
+  const std::string_view host = attestation::without_port(asked);
   if (!has_wildcard(route)) return is_same_text(*route.host, host);
   const std::size_t dot = host.find('.');
   return dot != host.npos && dot > 0 &&
@@ -242,6 +237,7 @@ std::string is_alone(const Route& page) {
 std::string doubt(const Route& other, const Route& first, const Asked& asked) {
   if (ask_the_same(other, first)) return {};
   const bool stands_before = &other < &first;
+  if (other.is_public() && stands_before) return {};  // any permission is more than it needs
   if (are_for_one_place(other, first)) {
     // Told apart by their methods, unless the later one names this method too.
     const bool is_second = !stands_before && other.fits(asked.method, asked.host, asked.path) &&
@@ -291,24 +287,6 @@ std::set<std::string> methods_for(const Route& route, const std::vector<Route>& 
   return methods;
 }
 
-// Why people do not get to this route, or not by one of its methods. Empty: they do.
-std::string why_nobody_gets_there(const Route& route, const std::vector<Route>& routes) {
-  std::string some;
-  std::string why;
-  const std::set<std::string> methods = methods_for(route, routes);
-  std::size_t refused = 0;
-  for (const std::string& method : methods) {
-    const Example own(route, method);
-    const auto found = find_route(routes, own.method, own.host, own.path);
-    if (found) continue;
-    ++refused;
-    some += (some.empty() ? "" : ", ") + method;
-    if (why.empty()) why = found.error().message;
-  }
-  if (why.empty()) return {};
-  return "nobody gets there" + (refused == methods.size() ? "" : " by " + some) + ": " + why;
-}
-
 // The route of a path that has one reading.
 Result<const Route*> decide(const std::vector<Route>& routes, const Asked& asked) {
   const auto first = std::ranges::find_if(
@@ -337,12 +315,34 @@ Result<const Route*> decide_by_method(const std::vector<Route>& routes, const As
   return as_get ? as_get : found;
 }
 
-std::string with_slashes(std::string_view path) {
-  std::string out(path);
-  for (std::size_t at = 0; (at = out.find(http::escaped_slash, at)) != out.npos; ++at) {
-    out.replace(at, http::escaped_slash.size(), "/");
+// Why people do not get to this route, or not by one of its methods. Empty: they do.
+std::string why_nobody_gets_there(const Route& route, const std::vector<Route>& routes) {
+  std::string some;
+  std::string why;
+  const std::set<std::string> methods = methods_for(route, routes);
+  std::size_t refused = 0;
+  for (const std::string& method : methods) {
+    const Example own(route, method);
+    const auto found = decide_by_method(routes, {own.method, own.host, own.path});
+    if (found) continue;
+    ++refused;
+    some += (some.empty() ? "" : ", ") + method;
+    if (why.empty()) why = found.error().message;
   }
-  return out;
+  if (why.empty()) return {};
+  return "nobody gets there" + (refused == methods.size() ? "" : " by " + some) + ": " + why;
+}
+
+// The route of a host whose paths all need one permission, or null.
+const Route* route_of_whole_host(const std::vector<Route>& routes, const Asked& asked) {
+  const Route* whole =
+      decide_by_method(routes, {asked.method, asked.host, something_below}).value_or(nullptr);
+  if (whole == nullptr || whole->is_public()) return nullptr;
+  const auto is_covered = [&](const Route& other) {
+    return !is_for_host(other, asked.host) || other.is_public() || ask_the_same(other, *whole) ||
+           are_for_one_place(other, *whole);
+  };
+  return std::ranges::all_of(routes, is_covered) ? whole : nullptr;
 }
 
 }  // namespace
@@ -356,9 +356,14 @@ Result<Route> read_route(Section& section, std::vector<std::string>& notes) {
   QUORATE_CHECK(read_host(section, route, notes));
   QUORATE_CHECK(read_path(section, route, notes));
   QUORATE_CHECK(read_methods(section, route, notes));
-  QUORATE_TRY(route.resource, some_text(section, "resource"));
-  QUORATE_TRY(route.action, some_text(section, "action"));
-  QUORATE_TRY(route.takes_escaped_slashes, section.truth_or("escaped_slashes", false));
+  QUORATE_TRY(const bool is_public, section.truth_or("public", false));
+  if (!is_public) {
+    QUORATE_TRY(route.resource, some_text(section, "resource"));
+    QUORATE_TRY(route.action, some_text(section, "action"));
+  } else if (section.has("resource") || section.has("action")) {
+    return section.expected("public", "no `resource` or `action` beside it: anybody may pass");
+  }
+  QUORATE_TRY(route.takes_escaped_slashes, section.truth_or("escaped_slashes", true));
   QUORATE_CHECK(section.finish());
   return route;
 }
@@ -393,17 +398,41 @@ Result<const Route*> find_route(const std::vector<Route>& routes, std::string_vi
   if (const std::string usual = in_upper_case(method); usual != method && is_known_method(usual)) {
     return fail(Code::field_not_allowed, "the method " + usual + " is written in another case");
   }
-  const Result<const Route*> found = decide_by_method(routes, {method, host, path});
-  if (path.find(http::escaped_slash) == path.npos) return found;
-  const std::string other_path = with_slashes(path);
-  const Result<const Route*> other = decide_by_method(routes, {method, host, other_path});
-  if (found && other && (*found)->takes_escaped_slashes && (*other)->takes_escaped_slashes &&
-      ask_the_same(**found, **other)) {
-    return found;
+  if (path.find('%') == path.npos && http::parse_target(path))
+    return decide_by_method(routes, {method, host, path});
+  const std::set<std::string> readings = readings_of(path).value_or(std::set<std::string>());
+  if (readings.size() == 1) return decide_by_method(routes, {method, host, *readings.begin()});
+
+  const Route* found = route_of_whole_host(routes, {method, host, path});
+  std::vector<const Route*> all;
+  for (const std::string& reading : readings)
+    all.push_back(decide_by_method(routes, {method, host, reading}).value_or(nullptr));
+  const auto is_like_first = [&](const Route* one) {
+    return one != nullptr && ask_the_same(*one, *all.front());
+  };
+  if (!all.empty() && std::ranges::all_of(all, is_like_first)) found = all.front();
+  if (found == nullptr)
+    return fail(
+        Code::malformed,
+        "programs read this path in several ways, which don't all need the same permission");
+  all.push_back(found);
+  const auto refuses_slashes = [](const Route* one) {
+    return one != nullptr && !one->takes_escaped_slashes;
+  };
+  if (in_upper_case(path).find(http::escaped_slash) != std::string::npos &&
+      std::ranges::any_of(all, refuses_slashes))
+    return fail(Code::malformed,
+                "the path has an escaped slash, and its [[route]] says `escaped_slashes = false`");
+  return found;
+}
+
+std::vector<const Route*> protected_routes(const std::vector<Route>& routes,
+                                           std::string_view host) {
+  std::vector<const Route*> found;
+  for (const Route& route : routes) {
+    if (is_for_host(route, host) && !route.is_public()) found.push_back(&route);
   }
-  return fail(Code::malformed,
-              "the path has an escaped slash, which programs read in two ways; where the one behind"
-              " wants it, write `escaped_slashes = true` into the [[route]]");
+  return found;
 }
 
 std::vector<std::string> notes_on(const std::vector<Route>& routes, const std::string& file) {
@@ -424,9 +453,9 @@ std::vector<std::string> notes_on(const std::vector<Route>& routes, const std::s
       continue;
     }
     const Example own(route, route.methods.empty() ? "GET" : route.methods.front());
-    if (!is_one_page(route)) continue;
+    if (!is_one_page(route) || route.is_public()) continue;
     const std::string below = std::string(folder_of(route)) + std::string(something_below);
-    const auto wider = find_route(routes, own.method, own.host, below);
+    const auto wider = decide_by_method(routes, {own.method, own.host, below});
     if (!wider && route.path.ends_with('/')) {
       note(route, is_alone(route));
     } else if (wider && !ask_the_same(**wider, route) &&

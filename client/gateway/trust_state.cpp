@@ -166,7 +166,8 @@ BatchedCertificates TrustKeeper::batched(const std::vector<ssh::PublicKey>& root
 
 Result<std::shared_ptr<const TrustState>> TrustState::of(const Config& config,
                                                          const PolicySource& source,
-                                                         const TrustKeeper* trust) {
+                                                         const TrustKeeper* trust,
+                                                         const Confirmation& confirmation) {
   if (trust != nullptr && trust->chain().split()) {
     return fail(Code::equivocation,
                 "two trust bundles of one version are signed: nobody is let in until an operator"
@@ -178,13 +179,14 @@ Result<std::shared_ptr<const TrustState>> TrustState::of(const Config& config,
   BatchedCertificates batched;
   if (config.needs_revocation && trust != nullptr && trust->lists() != nullptr &&
       trust->lists()->number() > 0) {
-    QUORATE_TRY(revocations,
-                attestation::Revocations::of(trust->lists()->contents(), trust->former_entries()));
+    std::vector<statement::RevocationEntry> others = trust->former_entries();
+    others.insert(others.end(), confirmation.entries.begin(), confirmation.entries.end());
+    QUORATE_TRY(revocations, attestation::Revocations::of(trust->lists()->contents(), others));
     batched = trust->batched(config.tls_roots);
   }
-  return std::make_shared<const TrustState>(
-      TrustState{std::move(policy), std::move(tokens), known_bundles(config, trust),
-                 config.needs_revocation, std::move(revocations), std::move(batched)});
+  return std::make_shared<const TrustState>(TrustState{
+      std::move(policy), std::move(tokens), known_bundles(config, trust), config.needs_revocation,
+      std::move(revocations), std::move(batched), confirmation.time_s});
 }
 
 std::uint64_t TrustState::open_until_s() const {

@@ -99,6 +99,13 @@ struct PolicySource {
   attestation::ReadFile read;
 };
 
+// What the nodes of `[trust] quorum` have said.
+struct Confirmation {
+  std::uint64_t time_s = 0;  // when a threshold of them last held no newer list than the gateway
+  // Of all lists that bind them. One timer can get a newest list signed that lacks some.
+  std::vector<statement::RevocationEntry> entries = {};
+};
+
 struct TrustState {
   attestation::Policy policy;
   attestation::ProviderKeys tokens;
@@ -106,13 +113,15 @@ struct TrustState {
   bool needs_revocation = true;
   std::optional<attestation::Revocations> revocations;
   BatchedCertificates batched = {};
+  std::uint64_t list_confirmed_s = 0;
 
   // What is stale, or not there yet, is no error here: then everybody is denied, with a reason.
   // `configuration`: the policy does not load. `equivocation`: the chain of bundles has split, and
   // nothing that rests on it may be used, nor what was known before.
   static Result<std::shared_ptr<const TrustState>> of(const Config& config,
                                                       const PolicySource& policy,
-                                                      const TrustKeeper* trust);
+                                                      const TrustKeeper* trust,
+                                                      const Confirmation& confirmation = {});
 
   // When the door shuts if nothing new is learned; the largest number if never.
   std::uint64_t open_until_s() const;

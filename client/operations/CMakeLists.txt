@@ -12,7 +12,7 @@ quorate_module(client/operations
        signing/crl_and_krl_files.cpp signing/file_digest.cpp signing/pending_request.cpp
        signing/request_signature.cpp signing/id_token.cpp signing/preflight.cpp trust/follow_trust.cpp
        trust/propose_bundle.cpp
-  COLD attest/verify_attestations.cpp attest/attest.cpp dev/local_quorum.cpp dev/acme.cpp dev/folder.cpp dev/process.cpp
+  COLD attest/verify_attestations.cpp attest/attest.cpp dev/local_quorum.cpp dev/acme.cpp dev/folder.cpp dev/process.cpp dev/service.cpp
        audit/settle.cpp audit/pull_changes.cpp doctor/examine.cpp login/provider_login.cpp login/login.cpp login/known_hosts.cpp
        requests/approve.cpp requests/complete.cpp
        revocation/renew_crls.cpp revocation/krl.cpp revocation/revoke.cpp revocation/revocation_entries.cpp
@@ -22,6 +22,7 @@ quorate_module(client/operations
        roots/succession.cpp roots/trust_file.cpp setup/alerts.cpp setup/renewal.cpp setup/usual_roots.cpp
   COLD changes/change_session.cpp changes/enroll.cpp changes/joint_requests.cpp changes/link.cpp changes/shared_people.cpp
        changes/shared_policy.cpp changes/token.cpp doctor/following.cpp setup/machine.cpp setup/new_quorum.cpp
+  COLD access/access.cpp access/install.cpp access/quorum_access.cpp dev/gateway.cpp
   PUBLIC quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_index quorate::client_keys
          quorate::client_revocation quorate::client_rpc quorate::client_signing quorate::client_status quorate::crypto_base quorate::crypto_ed25519
          quorate::platform_os quorate::platform_text quorate::proto_acme quorate::proto_attestation quorate::proto_ceremony

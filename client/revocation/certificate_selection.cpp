@@ -38,13 +38,15 @@ class Certificates::Selection {
     }
     bound_single_ledgers();
     write_entries();
-    for (const record::Hash& document : read_.accesses_) {
-      const std::uint64_t until = read_.now_s_ + statement::longest_access_s + clock_tolerance_s;
+    for (const auto& [document, end_s] : read_.accesses_) {
+      // Not by the present time, or an approver's search would find that the entry is too short.
+      const std::uint64_t until = std::min(end_s, read_.now_s_ + 2 * statement::longest_life_s) +
+                                  statement::longest_access_s + clock_tolerance_s;
       out_.found.certificates.push_back({RevocationType::request, until, to_hex(document)});
     }
     if (read_.accesses_.size() == max_accesses)
       out_.found.gaps.push_back(
-          {.why = "too many access statements are valid: repeat this in an hour"});
+          {.why = "too many access statements are valid: repeat this when some have ended"});
     describe_named();
     find_gaps();
     out_.remarks.of_unknown_roots = read_.of_unknown_roots_.size();

@@ -254,7 +254,7 @@ void Certificates::see(const record::Record& record, const Witness& by, const Fi
     requesters_[id.request_id] = claim_of(record, by, text).person;
   if (access_end_s(*verdict) > now_s_ && accesses_.size() < max_accesses &&
       claim_of(record, by, text).names == Claim::Names::revoked)
-    accesses_.insert(verdict->document);
+    accesses_[verdict->document] = std::max(accesses_[verdict->document], access_end_s(*verdict));
   if (!is_certificate(record)) return;
   const bool is_over = latest_end_s(record) + clock_tolerance_s <= now_s_;
   if (is_over && serials_.empty()) return;

@@ -173,8 +173,9 @@ class Certificates {
   static bool is_signed_by(const std::set<std::string>& keys, const Claim& claim,
                            ByteView statement);
 
-  std::set<std::string> people_;     // with the keys whose certificates are sought
-  std::set<record::Hash> accesses_;  // their documents: a gateway may not know who asked
+  std::set<std::string> people_;  // with the keys whose certificates are sought
+  std::map<record::Hash, std::uint64_t>
+      accesses_;  // valid statements of the revoked, and their ends
   std::set<std::string> keys_;
   std::set<record::Hash> requests_;
   std::set<std::string> serials_;  // SSH's and X.509's, as a list has them

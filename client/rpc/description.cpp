@@ -53,6 +53,22 @@ Result<AccessProfile> read_profile(const wire::v1::AccessProfile& message) {
   if (!layout::is_name(out.root) || !layout::is_name(out.name)) {
     return Unexpected(malformed("an invalid name"));
   }
+  if (!access.contains("version")) return out;
+  try {
+    access.at("audiences").get_to(out.audiences);
+    access.at("resources").get_to(out.resources);
+    access.at("actions").get_to(out.actions);
+    const json& requester = profile.at("requester");
+    requester.at("groups").get_to(out.groups);
+    if (requester.contains("client")) {
+      requester.at("client").at("url").get_to(out.client_url);
+      requester.at("client").at("id").get_to(out.client_id);
+    }
+  } catch (const json::exception&) {
+    return Unexpected(malformed("a profile of version 2 that is incomplete"));
+  }
+  out.issuer = printable(message.issuer());
+  out.is_foreign = message.foreign() != 0;
   return out;
 }
 
@@ -176,6 +192,9 @@ Result<AccessTerms> decode(const wire::v1::AccessTerms& message) {
   for (const wire::v1::AccessProfile& profile : message.profiles()) {
     QUORATE_TRY(AccessProfile read, read_profile(profile));
     out.profiles.push_back(std::move(read));
+  }
+  for (const wire::v1::AccessProfile& profile : message.profiles_v2()) {
+    QUORATE_TRY(out.profiles_v2.emplace_back(), read_profile(profile));
   }
   return out;
 }

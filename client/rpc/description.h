@@ -30,6 +30,11 @@ struct AccessProfile {
   std::string sha256;   // in hex, over its canonical JSON
   std::string subject;  // the template that `sub.id` is made by: `{person}`
   std::uint64_t max_life_s = 0;
+  // The rest is read only of version 2.
+  std::vector<std::string> audiences = {}, resources = {}, actions = {}, groups = {};
+  std::string client_url = {}, client_id = {};  // `requester.client`; empty: none
+  std::string issuer = {};                      // the node's name for that provider
+  bool is_foreign = false;                      // `bundle` and `rev` are another quorum's
 
   friend bool operator==(const AccessProfile&, const AccessProfile&) = default;
 };
@@ -40,6 +45,7 @@ struct AccessTerms {
   std::uint64_t bundle_version = 0;
   std::string bundle_sha256;  // in hex; empty: it holds none
   std::vector<AccessProfile> profiles;
+  std::vector<AccessProfile> profiles_v2 = {};
 
   friend bool operator==(const AccessTerms&, const AccessTerms&) = default;
 };

@@ -16,6 +16,7 @@
 #include "platform/os/durable.h"
 #include "platform/text/strings.h"
 #include "platform/text/utf8.h"
+#include "proto/policy/sections.h"
 
 namespace quorate::node {
 
@@ -200,6 +201,18 @@ std::string what_start_needs(const folder::Folder& files) {
   return files.config.database ? "its database, its HSM or its clock" : "its HSM or its clock";
 }
 
+std::string policy_sections(const folder::Folder& files, std::string_view except_file) {
+  std::string all;
+  for (const auto& [path, text] : files.texts) {
+    if (!path.starts_with("policy.") || !path.ends_with(".toml") || path == except_file) continue;
+    const std::string plain = setup::with_line_feeds(text);
+    for (const setup::SectionText& section : setup::split_sections(plain)) {
+      if (!section.type.empty()) all.append(section.text).append("\n");
+    }
+  }
+  return all;
+}
+
 std::vector<std::string> all_warnings(const folder::Folder& files) {
   std::vector<std::string> warnings = files.warnings;
   for (std::string& warning : policy::warnings(files.policy.policy))
@@ -221,8 +234,14 @@ bool can_run(const fs::path& program) {
 
 }  // namespace
 
-Result<card::PersonCard> read_person_card(const std::string& file) {
+Result<card::PersonCard> read_person_card(const std::string& file,
+                                          std::optional<setup::GatewayCard>* gateway) {
   QUORATE_TRY(const std::string text, read_card_text(file));
+  if (gateway != nullptr && setup::is_gateway_card(text)) {
+    Result<setup::GatewayCard> whole = setup::parse_gateway_card(text);
+    if (!whole) return fail(Code::usage, utf8::printable(file) + ": " + whole.error().message);
+    *gateway = *std::move(whole);
+  }
   Result<card::PersonCard> read = card::parse_person_card(text);
   if (!read) return fail(Code::usage, utf8::printable(file) + ": " + read.error().message);
   return read;

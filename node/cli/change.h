@@ -12,6 +12,7 @@
 #include "node/cli/commands.h"
 #include "node/setup/folder.h"
 #include "platform/os/open_file.h"
+#include "proto/policy/gateway_policy.h"
 #include "proto/wire/cards.h"
 
 namespace quorate::node {
@@ -51,13 +52,17 @@ Result<Reloaded> reload_files(const std::filesystem::path& directory, const fold
 // `its HSM or its clock`
 std::string what_start_needs(const folder::Folder& files);
 
+// The sections of policy.toml and policy.d, as one text.
+std::string policy_sections(const folder::Folder& files, std::string_view except_file = {});
 // Those of the folder and of its policy.
 std::vector<std::string> all_warnings(const folder::Folder& files);
 
 // What several commands take from the operator: cards, programs and a yes.
 
 // `-` is standard input. Errors name the file.
-Result<card::PersonCard> read_person_card(const std::string& file);
+// Of a gateway's card it also fills `gateway`, if that is given.
+Result<card::PersonCard> read_person_card(const std::string& file,
+                                          std::optional<setup::GatewayCard>* gateway = nullptr);
 Result<card::NodeCard> read_node_card(const std::string& file);
 
 // The absolute path of a program that was typed as in a shell. Fails with `usage`.

@@ -37,6 +37,7 @@ struct Arguments {
   std::vector<std::string> groups, roles;  // admit, dismiss
   bool adds = false, replaces = false;     // admit
   bool allows_system_account = false;      // admit
+  bool allows_new_issuer = false;          // admit
   std::vector<std::string> keys, clients;  // dismiss
   std::string person;                      // people; operator: the card
   std::string offer;                       // operator, with `clients`

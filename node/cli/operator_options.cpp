@@ -49,6 +49,8 @@ void add_admit(CLI::App& app, Commands& all) {
       ->add_flag("--replace", arguments.replaces,
                  "Take a second card under a known name, and remove the earlier keys and clients")
       ->excludes(add);
+  admit->add_flag("--new-issuer", arguments.allows_new_issuer,
+                  "Trust the identity provider that a gateway's card names");
   admit->add_flag("--system-account", arguments.allows_system_account,
                   "Admit a name like root, though it lets them log in to that account");
   add_change_flags(admit, arguments, "Do not ask for confirmation");

@@ -12,10 +12,12 @@
 #include "node/policy/format.h"
 #include "node/policy/profile.h"
 #include "node/server/directory.h"
+#include "node/setup/drop_ins.h"
 #include "node/setup/known_file.h"
 #include "node/setup/people.h"
 #include "platform/os/clock.h"
 #include "platform/text/strings.h"
+#include "proto/policy/sections.h"
 #include "proto/wire/cards.h"
 
 namespace quorate::node {
@@ -83,6 +85,33 @@ Status check_not_the_node(const fs::path& directory, const std::vector<card::Per
 
 // Words of the command line that are no card, and may be somebody's name: with why they are no card.
 using MaybeNames = std::vector<std::pair<std::string, std::string>>;
+
+Result<Plan> plan_gateway(const Arguments& arguments, const setup::Admission& admission,
+                          const setup::GatewayCard& gateway, const folder::Folder& now) {
+  if (arguments.words.size() > 1 || !arguments.groups.empty() || !arguments.roles.empty())
+    return fail(Code::usage, "admit a gateway's card by itself, without groups or roles");
+  QUORATE_TRY(const setup::GatewaySections made,
+              setup::gateway_sections(
+                  gateway, now.config.quorum, policy_sections(now),
+                  arguments.allows_new_issuer ? setup::NewIssuer::add : setup::NewIssuer::refuse));
+  QUORATE_TRY(setup::Admitted admitted, setup::admit(now, admission));
+  const std::string& name = gateway.client.name;
+  const auto text_of_file = [&](const std::string& path) {
+    return now.texts.contains(path) ? now.texts.at(path) : "version = 1\n";
+  };
+  const std::string path = "policy.d/gateway-" + name + ".toml";
+  admitted.changes[path] = setup::with_sections(
+      setup::without_sections(text_of_file(path), made.obsolete), made.sections);
+  if (!made.issuer.empty()) {
+    const bool is_of_logins = setup::split_sections(made.issuer).back().title() == "issuer login";
+    const std::string issuer_path =
+        is_of_logins ? setup::login_path : "policy.d/issuer-" + name + ".toml";
+    admitted.changes[issuer_path] = setup::with_sections(text_of_file(issuer_path), made.issuer);
+  }
+  return Plan{std::move(admitted.changes),
+              [text = made.explanation](const folder::Folder&) { return text; },
+              "admit " + name + " at " + now.config.name};
+}
 
 Result<Plan> plan_admission(const Arguments& arguments, setup::Admission admission,
                             const MaybeNames& maybe_names, const folder::Folder& now) {
@@ -197,8 +226,9 @@ Result<int> admit_people(const Arguments& arguments) {
   if (arguments.replaces) admission.second_card = setup::SecondCard::replace;
   admission.allows_system_account = arguments.allows_system_account;
   MaybeNames maybe_names;
+  std::optional<setup::GatewayCard> gateway;
   for (const std::string& word : arguments.words) {
-    Result<card::PersonCard> read = read_person_card(word);
+    Result<card::PersonCard> read = read_person_card(word, &gateway);
     if (!read && (!card::is_person_name(word) || word.ends_with(".card")))
       return Unexpected(read.error());
     if (read) {
@@ -211,7 +241,8 @@ Result<int> admit_people(const Arguments& arguments) {
   mention_shared(arguments.directory);
   QUORATE_CHECK(check_not_the_node(arguments.directory, admission.cards));
   const auto planner = [&](const folder::Folder& now) {
-    return plan_admission(arguments, admission, maybe_names, now);
+    return gateway ? plan_gateway(arguments, admission, *gateway, now)
+                   : plan_admission(arguments, admission, maybe_names, now);
   };
   QUORATE_TRY(const Reloaded reloaded, change_files(arguments, planner));
   return exit_of(arguments, reloaded);

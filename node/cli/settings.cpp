@@ -92,12 +92,17 @@ Result<int> allow_login(const Arguments& arguments) {
   if (arguments.turns_off) {
     QUORATE_CHECK(become_owner(arguments.directory));
     return carry_out(arguments, [&](const folder::Folder& now) {
-      return unless_by_hand(
+      Plan plan =
           plan_removal(now, setup::login_path,
                        "Nobody can log in by this provider any more. Certificates from earlier "
-                       "logins stay valid until they expire, or an admin revokes them.\n"),
-          arguments, "the login",
-          [](const policy::Policy& policy) { return !policy.logins().empty(); });
+                       "logins stay valid until they expire, or an admin revokes them.\n");
+      if (now.texts.contains(setup::login_path)) {
+        const std::string rest = setup::without_logins(now.texts.at(setup::login_path),
+                                                       policy_sections(now, setup::login_path));
+        if (rest.find("[[issuer]]") != rest.npos) plan.changes[setup::login_path] = rest;
+      }
+      return unless_by_hand(std::move(plan), arguments, "the login",
+                            [](const policy::Policy& policy) { return !policy.logins().empty(); });
     });
   }
   setup::LoginSettings login = arguments.login;

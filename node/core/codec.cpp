@@ -125,6 +125,7 @@ Result<Ask> decode_describe(const v1::Describe& message) {
                       .with_replicas = names(layout::replicas_feature),
                       .with_accounts = names(layout::accounts_feature),
                       .with_changes = names(layout::changes_feature),
+                      .with_access_v2 = names(layout::access_v2_feature),
                       .is_brief = names(layout::brief_feature)});
 }
 
@@ -161,7 +162,10 @@ void put(v1::AccessTerms& message, const AccessTerms& terms) {
   message.set_bundle_version(held.bundle_version);
   if (held.bundle_version > 0) message.set_bundle(wire::field(held.bundle));
   for (const policy::AccessProfile& profile : terms.profiles) {
-    v1::AccessProfile& line = *message.add_profiles();
+    v1::AccessProfile& line =
+        profile.is_version_2 ? *message.add_profiles_v2() : *message.add_profiles();
+    line.set_foreign(profile.is_foreign ? 1 : 0);
+    if (profile.is_version_2) line.set_issuer(profile.issuer);
     line.set_root(profile.root);
     line.set_profile(profile.json);
   }

@@ -171,6 +171,8 @@ Result<Description> Describer::answer(const ed25519::Point& client, const Descri
     QUORATE_TRY(answer.pending_requests, pending_.pending_for(client, {}, now));
   }
   std::vector<policy::AccessProfile> profiles = policy_.access_profiles();
+  if (!ask.with_access_v2)
+    std::erase_if(profiles, [](const policy::AccessProfile& one) { return one.is_version_2; });
   if (profiles.empty()) return answer;
   QUORATE_TRY(trust::References references, held_trust_.references());
   answer.access = AccessTerms{std::move(references), std::move(profiles)};

@@ -302,7 +302,7 @@ Status Judge::judge_into(Judged& judged, const Root& root, const SignAsk& ask, c
   QUORATE_CHECK(find_stored_approval(judged, time.wall_ms));
   if (judged.stored_approval) {
     judged.decision.profile = judged.stored_approval->verdict.profile;
-    QUORATE_CHECK(held_trust_.may_sign(asked));
+    QUORATE_CHECK(held_trust_.may_sign(asked, policy_.is_foreign(asked)));
     QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
     if (QUORATE_PLANTED(extra_byte)) judged.to_be_signed.push_back(0);
     QUORATE_REACHED("core: standing verdict used again");
@@ -314,7 +314,7 @@ Status Judge::judge_into(Judged& judged, const Root& root, const SignAsk& ask, c
   if (asked.kind == Kind::revocation) return judge_list(judged, time.wall_ms);
   QUORATE_CHECK(judge_policy(judged, time.wall_ms, policy::ListAdds::nothing));
   if (judged.decision.status || is_about_approvals(judged.decision.status)) {
-    QUORATE_CHECK(held_trust_.may_sign(asked));
+    QUORATE_CHECK(held_trust_.may_sign(asked, policy_.is_foreign(asked)));
     QUORATE_TRY(judged.to_be_signed, to_be_signed(judged));
   }
   if (is_about_approvals(judged.decision.status)) QUORATE_REACHED("core: approval pending");

@@ -49,7 +49,8 @@ struct Describe {
   bool with_replicas = false;      // the client named the feature `replicas`
   bool with_accounts = false;      // the client named the feature `accounts`
   bool with_changes = false;       // the client named the feature `changes`
-  bool is_brief = false;           // the client named the feature `brief`
+  bool with_access_v2 = false;
+  bool is_brief = false;  // the client named the feature `brief`
 
   // Without the fields that the client can't read.
   details::Details readable(details::Details all) const;

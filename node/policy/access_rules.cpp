@@ -16,7 +16,9 @@ using statement::AccessPayload;
 
 namespace {
 
-constexpr Longest longest_access{statement::longest_access_s, "1h"};
+constexpr Longest longest_access{statement::longest_access_s,
+                                 "1h, or 12h with `requester.client` and `version = 2`"};
+constexpr Longest longest_login{statement::longest_login_s, "12h"};
 constexpr std::size_t subject_limit = 320;
 constexpr std::size_t text_limit = 1024;
 
@@ -26,7 +28,12 @@ struct AccessRules final : Rules {
   std::vector<std::string> actions;
   Template subject;
   std::uint64_t max_life_s = 300;
+  std::uint64_t version = 1;
+  bool names_foreign_list = false;  // not in the hash, which both quorums must share
 
+  bool allows_resource(const Case& asked, const std::string& resource) const;
+  bool is_version_2() const override { return version == 2; }
+  bool is_foreign() const override { return names_foreign_list; }
   json to_json() const override;
   std::string describe(const Profile& profile) const override;
   Status check_templates(const TemplateCheck& check) const override;
@@ -62,17 +69,21 @@ Result<std::vector<std::string>> read_texts(Section& section, std::string_view k
 }
 
 json AccessRules::to_json() const {
-  return {{"actions", actions},
-          {"audiences", audiences},
-          {"max_life", max_life_s},
-          {"resources", resources},
-          {"subject", subject.text()}};
+  json out = {{"actions", actions},
+              {"audiences", audiences},
+              {"max_life", max_life_s},
+              {"resources", resources},
+              {"subject", subject.text()}};
+  if (version != 1) out["version"] = version;
+  return out;
 }
 
 std::string AccessRules::describe(const Profile& /*profile*/) const {
   return entry("audiences", listed(audiences)) + entry("resources", listed(resources)) +
          entry("actions", listed(actions)) + entry("subject", subject.text()) +
-         entry("life", "at most " + format_duration(max_life_s));
+         entry("life", "at most " + format_duration(max_life_s)) +
+         (version == 1 ? "" : entry("version", "2")) +
+         (names_foreign_list ? entry("list", "another quorum's") : "");
 }
 
 Status AccessRules::check_templates(const TemplateCheck& check) const {
@@ -89,17 +100,6 @@ std::optional<AccessPayload> access_of(const Case& asked) {
 
 bool has(const std::vector<std::string>& list, const std::string& text) {
   return std::find(list.begin(), list.end(), text) != list.end();
-}
-
-// One of [A-Za-z0-9._-]+ but not . or ..: what a `*` may stand for.
-bool is_segment(std::string_view text) {
-  return !text.empty() && text != "." && text != ".." && is_made_of(text, Letters::any_case, "._-");
-}
-
-bool covers(const std::string& pattern, const std::string& resource) {
-  if (!pattern.ends_with("/*")) return pattern == resource;
-  const std::string_view parent(pattern.data(), pattern.size() - 1);
-  return resource.starts_with(parent) && is_segment(resource.substr(parent.size()));
 }
 
 // A text of the request's own in a reason: quoted as printable ASCII, or not at all.
@@ -143,6 +143,31 @@ Check check_holder(const Case& asked, const Template& subject, const AccessPaylo
                "request brings");
 }
 
+Check check_token_claims(const Case& asked, const AccessPayload& payload) {
+  if (payload.sub_email &&
+      *payload.sub_email != identity_of(asked.facts.judgement, asked.contents).email.text)
+    return field(asked, "access.subject", "sub.email is not the verified address of the token");
+  for (const std::string& group : payload.sub_groups) {
+    const auto claims_it = [&](const request::Requester& one) {
+      return one.token && one.token->claims.contains("groups") &&
+             has(one.token->claims.at("groups"), group);
+    };
+    if (std::ranges::none_of(asked.facts.judgement.requesters, claims_it))
+      return field(asked, "access.subject",
+                   "sub.groups: the token's claim `groups` lacks " + shown(group));
+  }
+  return std::nullopt;
+}
+
+bool AccessRules::allows_resource(const Case& asked, const std::string& resource) const {
+  return std::ranges::any_of(resources, [&](const std::string& pattern) {
+    if (version == 1 || !pattern.ends_with(statement::own_account_segment))
+      return statement::covers_resource(pattern, resource);
+    const std::string account = identity_of(asked.facts.judgement, asked.contents).own_account.text;
+    return !account.empty() && resource == pattern.substr(0, pattern.rfind('/') + 1) + account;
+  });
+}
+
 // What a node would have written itself.
 Check check_derived(const Case& asked, const AccessPayload& payload) {
   const std::string hash = to_hex(asked.profile.hash);
@@ -170,38 +195,51 @@ Check AccessRules::check_before_limits(const Case& asked) const {
 Check AccessRules::check_after_limits(const Case& asked) const {
   const auto payload = access_of(asked);
   if (!payload) return std::nullopt;
+  if (payload->version != version)
+    return field(asked, "access.version",
+                 "profile " + asked.profile.name + " takes only statements of version " +
+                     std::to_string(version));
   for (const std::string& audience : payload->aud) {
     if (has(audiences, audience)) continue;
     return field(asked, "access.audiences",
                  "audience " + shown(audience) + " is not in profile " + asked.profile.name +
                      "; allowed: " + listed(audiences));
   }
-  if (std::none_of(resources.begin(), resources.end(),
-                   [&](const std::string& one) { return covers(one, payload->res); })) {
+  for (const std::string& resource : payload->res) {
+    if (allows_resource(asked, resource)) continue;
     return field(asked, "access.resources",
-                 "resource " + shown(payload->res) + " is not in profile " + asked.profile.name +
+                 "resource " + shown(resource) + " is not in profile " + asked.profile.name +
                      "; allowed: " + listed(resources));
   }
-  if (!has(actions, payload->act)) {
+  for (const std::string& action : payload->act) {
+    if (has(actions, action)) continue;
     return field(asked, "access.actions",
-                 "action " + shown(payload->act) + " is not in profile " + asked.profile.name +
+                 "action " + shown(action) + " is not in profile " + asked.profile.name +
                      "; allowed: " + listed(actions));
   }
+  if (Check wrong = check_token_claims(asked, *payload)) return wrong;
   if (Check wrong = check_holder(asked, subject, *payload)) return wrong;
   return check_derived(asked, *payload);
 }
 
 }  // namespace
 
-Result<RulesPointer> read_access(Section& section, const Profile& /*profile*/) {
+Result<RulesPointer> read_access(Section& section, const Profile& profile) {
   AccessRules rules;
+  QUORATE_TRY(rules.version, section.integer_or<std::uint64_t>("version", 1, 2, 1));
+  QUORATE_TRY(rules.names_foreign_list, section.truth_or("foreign", false));
+  if (rules.names_foreign_list && rules.version == 1)
+    return section.expected("foreign", "`version = 2` beside it");
   QUORATE_TRY(rules.audiences, read_texts(section, "audiences", "one audience"));
   QUORATE_TRY(rules.resources, read_texts(section, "resources", "one resource"));
   QUORATE_TRY(rules.actions, read_texts(section, "actions", "one action"));
   QUORATE_TRY(const std::optional<Template> subject, read_template(section, "subject"));
   rules.subject = subject ? *subject : *Template::parse("{person}");
   if (section.has("max_life")) {
-    QUORATE_TRY(rules.max_life_s, read_duration(section, "max_life", longest_access));
+    QUORATE_TRY(
+        rules.max_life_s,
+        read_duration(section, "max_life",
+                      profile.client && rules.version == 2 ? longest_login : longest_access));
   }
   QUORATE_CHECK(section.finish());
   return std::make_shared<AccessRules>(std::move(rules));

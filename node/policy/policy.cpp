@@ -256,18 +256,32 @@ Decision Policy::judge(const Facts& facts, const Limits& limits) const {
   return decision;
 }
 
+bool Policy::is_foreign(const statement::Statement& statement) const {
+  const Profile* named = contents_->profile(statement.root, statement.profile);
+  return named != nullptr && named->rules && named->rules->is_foreign();
+}
+
 std::vector<AccessProfile> Policy::access_profiles() const {
   std::vector<AccessProfile> out;
+  std::size_t of_version_1 = 0;
   std::size_t size = 0;
   for (const Profile& profile : contents_->profiles) {
     if (profile.kind != statement::Kind::access) continue;
     const std::string json = canonical_json(profile);
     std::vector<std::string> roots = {profile.root};
     roots.insert(roots.end(), profile.later_roots.begin(), profile.later_roots.end());
+    std::string issuer;
+    for (const oidc::Issuer& one : contents_->issuers) {
+      if (profile.client && one.identifier == profile.client->url &&
+          contents_->names_people(one.name))
+        issuer = one.name;
+    }
     for (std::string& root : roots) {
+      if (!profile.rules->is_version_2() && ++of_version_1 > access_profiles_limit) continue;
       size += json.size();
-      if (out.size() == access_profiles_limit || size > access_profiles_size_limit) return out;
-      out.push_back({std::move(root), json});
+      if (size > access_profiles_size_limit) return out;
+      out.push_back({std::move(root), json, profile.rules->is_version_2(),
+                     profile.rules->is_foreign(), issuer});
     }
   }
   return out;

@@ -89,9 +89,12 @@ struct Decision {
 struct AccessProfile {
   std::string root;
   std::string json;  // canonical: the profile's hash is its SHA-256
+  bool is_version_2 = false;
+  bool is_foreign = false;
+  std::string issuer = {};  // of its `requester.client`
 };
 // Both together keep a node's description far below the size of a frame.
-inline constexpr std::size_t access_profiles_limit = 64;
+inline constexpr std::size_t access_profiles_limit = 64;  // of version 1
 inline constexpr std::size_t access_profiles_size_limit = std::size_t{256} * 1024;
 
 struct Source {
@@ -176,6 +179,8 @@ class Policy final : public request::People {
   record::Hash policies() const;
   // Those for access statements, in the file's order; of very many the first.
   std::vector<AccessProfile> access_profiles() const;
+  // Whether the statement names a profile under which `rev` is another quorum's list.
+  bool is_foreign(const statement::Statement& statement) const;
   // Those for certificates: whoever has a verdict alone learns from them how long its certificate can
   // last. Canonical JSON.
   std::vector<std::string> certificate_profiles() const;

@@ -44,6 +44,9 @@ class Rules {
   virtual std::optional<std::string> warning(const Profile& /*profile*/) const { return {}; }
   // `per_requester`, where the profile leaves that out.
   virtual std::optional<Rate> usual_rate() const { return {}; }
+  // Of [profile.access]. A profile of version 2 takes only requests that name it.
+  virtual bool is_version_2() const { return false; }
+  virtual bool is_foreign() const { return false; }
   // Passes each of its templates to `check`.
   virtual Status check_templates(const TemplateCheck& /*check*/) const { return Done{}; }
 
@@ -148,7 +151,7 @@ inline const std::vector<RuleSection>& rule_sections() {
       {"access",
        {Kind::access},
        read_access,
-       {"audiences", "resources", "actions", "subject", "max_life"}},
+       {"audiences", "resources", "actions", "subject", "max_life", "version", "foreign"}},
       {"revocation", {Kind::revocation}, read_revocation, {"adds"}, true},
       {"apt", {Kind::apt}, read_release, {"suites", "origins", "max_age", "max_validity"}},
       {"git", {Kind::git}, read_release, {"tags", "final_after"}},

@@ -112,6 +112,7 @@ Selection select(const Contents& contents, const Facts& facts) {
   for (const Profile& profile : contents.profiles) {
     if (!profile.judges_for(asked.root) || profile.kind != plain_kind(asked.kind) || profile.acme)
       continue;
+    if (profile.rules && profile.rules->is_version_2() && &profile != named) continue;
     profiles.push_back(&profile);
     const bool fits = is_in(profile.groups, facts.judgement, contents);
     if (fits || could_take(profile, person, contents)) candidates.push_back(&profile);

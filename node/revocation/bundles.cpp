@@ -239,7 +239,7 @@ class BundleTaker {
 
 }  // namespace
 
-Status HeldTrust::may_sign(const Statement& statement) {
+Status HeldTrust::may_sign(const Statement& statement, bool is_foreign) {
   Rows rows(*database_);
   switch (statement.kind) {
     case Kind::ssh_user:
@@ -266,7 +266,8 @@ Status HeldTrust::may_sign(const Statement& statement) {
     case Kind::x509_long:
     case Kind::issuing_ca_wide:
     case Kind::openpgp_certificate: return Done{};
-    case Kind::access: return check_access(*this, rows, statement);
+    case Kind::access:
+      return is_foreign ? check_no_split(rows) : check_access(*this, rows, statement);
     case Kind::bundle: return check_bundle(rows, roots_, statement);
     case Kind::revocation: QUORATE_CHECK(check_list(statement)); return Done{};
     case Kind::krl: break;

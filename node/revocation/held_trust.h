@@ -176,7 +176,8 @@ class HeldTrust {
   //   field_not_allowed  the reason names the rule, and an entry that is missing
   //   list_full, batch_missing, io
   // `sub`, `pol` and `ev` of kind 4 are the policy's to judge: they follow from the evidence.
-  Status may_sign(const Statement& statement);
+  // `is_foreign`: an access statement names another quorum's list, so `rev` is not compared.
+  Status may_sign(const Statement& statement, bool is_foreign = false);
 
   // Kind 6, as may_sign(). Returns the entries that are new: not in force, or not for as long.
   // Whether the requester may add them is the caller's to judge.

@@ -19,8 +19,11 @@ bool Request::is_repeated(std::string_view lower_case_name) const {
 }
 
 bool Request::is_for_a_person() const {
-  return header("accept").value_or("").find("text/html") != std::string_view::npos &&
-         header("sec-fetch-mode").value_or("navigate") == "navigate";
+  const std::string_view accept = header("accept").value_or("");
+  const std::string_view mode = header("sec-fetch-mode").value_or("navigate");
+  // A service worker that copies a navigation changes its mode, and keeps its `Accept`.
+  if (mode == "same-origin") return accept.starts_with("text/html,application/xhtml+xml");
+  return mode == "navigate" && accept.find("text/html") != std::string_view::npos;
 }
 
 namespace {
@@ -83,6 +86,8 @@ std::size_t find_escaped_slash(std::string_view raw) {
   return std::min(raw.find("%2F"), raw.find("%2f"));
 }
 
+}  // namespace
+
 Result<std::string> decode_but_slashes(std::string_view raw) {
   std::string out;
   for (std::size_t at = find_escaped_slash(raw); at != raw.npos; at = find_escaped_slash(raw)) {
@@ -93,8 +98,6 @@ Result<std::string> decode_but_slashes(std::string_view raw) {
   QUORATE_TRY(const std::string rest, percent_decode(raw));
   return out + rest;
 }
-
-}  // namespace
 
 Result<std::string> percent_decode(std::string_view text) {
   std::string out;

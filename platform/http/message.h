@@ -70,6 +70,8 @@ inline constexpr std::size_t target_limit = 8192;
 // How it stands in a path that is decoded but for that. No other path has it.
 inline constexpr std::string_view escaped_slash = "%2F";
 enum class EscapedSlash { refused, kept };
+// As percent_decode(), but escaped slashes stay.
+Result<std::string> decode_but_slashes(std::string_view raw);
 
 struct Target {
   std::string path;   // percent-decoded UTF-8, begins with a slash

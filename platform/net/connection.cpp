@@ -313,8 +313,9 @@ void Connection::on_header(ErrorCode failed) {
   take_authority(request_);
   if (!is_made_of(request_.header("host").value_or(""), Letters::any_case, "-._~%:[]!$&'()*+,;="))
     return refuse(400, "the Host is no name or address");
-  // Envoy asks a gateway about a request by its path. No page of ours has an escape in its own.
-  const auto target = http::parse_target(request_.target, http::EscapedSlash::kept);
+  auto target = http::parse_target(request_.target, http::EscapedSlash::kept);
+  if (!target && service_.takes_any_path(request_.target))
+    target = http::Target{request_.target, ""};
   if (!target) {
     return refuse(target.error().code == Code::too_large ? 414 : 400,
                   "the path is too long, or has more than one reading");

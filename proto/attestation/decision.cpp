@@ -5,6 +5,7 @@
 
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "platform/text/strings.h"
 
 namespace quorate::attestation {
 
@@ -108,8 +109,8 @@ LogLine::LogLine(const Decision& decision) {
   if (const auto& access = decision.access) {
     add("sub", access->sub_id);
     add("aud", access->aud, list_by(write_text));
-    add("res", access->res);
-    add("act", access->act);
+    add("res", joined(access->res));
+    add("act", joined(access->act));
     add("jti", access->jti);
     add("exp", access->exp);
     add("req", decision.req);

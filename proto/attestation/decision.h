@@ -45,7 +45,7 @@ enum class Reason : std::uint8_t {
   // Remedy: Run `quorate trust update` for both client and gateway, and attest again.
   bundle_old,
   // The gateway's revocation list is missing or overdue, lacks a batch, or is not the one that the
-  // attestation names.
+  // attestation names. Or a session is over an hour old, and the gateway can't reach the nodes.
   // Remedy: Attest again. If everybody is refused, run `quorate revoke --renew`, and then `quorate
   // trust update --to DIR` for the gateway.
   revocation_stale,

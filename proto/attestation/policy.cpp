@@ -57,6 +57,12 @@ std::string Root::keyid() const {
   return to_hex(layout::sha256({what}));
 }
 
+std::string root_section(const std::string& name, const std::string& key_in_hex) {
+  return "\n[[root]]\nname = " + settings::in_quotes(name) +
+         "\noperator = " + settings::in_quotes(name) +
+         "\ntype = \"ed25519\"\nkey = " + settings::in_quotes(key_in_hex) + "\n";
+}
+
 const Root* Policy::find(std::string_view name) const {
   const auto found = std::lower_bound(
       roots_.begin(), roots_.end(), name,
@@ -221,6 +227,9 @@ Status PolicyReader::read_require() {
   if (out_.max_life_s_ > statement::longest_access_s) {
     return require_.expected("max_life", "at most 1h");
   }
+  QUORATE_TRY(out_.login_life_s_, require_.duration_s_or("login_life", out_.max_life_s_));
+  if (out_.login_life_s_ > statement::longest_login_s)
+    return require_.expected("login_life", "at most 12h");
   QUORATE_TRY(const auto single_use, require_.truth_if_present("single_use"));
   out_.use_ = single_use.value_or(false) ? Use::single : Use::repeated;
   return require_.finish();

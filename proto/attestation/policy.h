@@ -17,6 +17,7 @@
 //   rule = "2 of (eu, us, corp-idp) and 1 of (oncall-1, oncall-2)"
 //   distinct_operators = 2      1 if left out
 //   max_life = "5m"             of a statement, at most 1 h, which it is if left out
+//   login_life = "12h"          of one that the gateway's own login obtained; else `max_life`
 //   single_use = true           false if left out
 //
 //   [person]                    with roots from a trust bundle, which has no `person`:
@@ -60,6 +61,9 @@ struct Root {
   std::string keyid() const;
 };
 
+// The section [[root]] of a quorum's Ed25519 root, whose operator has the same name.
+std::string root_section(const std::string& name, const std::string& key_in_hex);
+
 // The text of a file that the policy names, relative to the policy.
 using ReadFile = std::function<Result<std::string>(const std::string& path)>;
 
@@ -86,6 +90,7 @@ class Policy {
   const statement::Rule& rule() const { return rule_; }
   std::uint64_t distinct_operators() const { return distinct_operators_; }
   std::uint64_t max_life_s() const { return max_life_s_; }
+  std::uint64_t login_life_s() const { return login_life_s_; }
   Use use() const { return use_; }
 
   // Whether the rule is met by these, and they have enough operators.
@@ -100,6 +105,7 @@ class Policy {
   statement::Rule rule_;
   std::uint64_t distinct_operators_ = 1;
   std::uint64_t max_life_s_ = statement::longest_access_s;
+  std::uint64_t login_life_s_ = statement::longest_access_s;
   Use use_ = Use::repeated;
 };
 

@@ -159,8 +159,11 @@ Verdict Steps::check_witnesses() {
 Verdict Steps::check_audience() {
   if (!is_demanded(context_.audience, "audience")) return std::nullopt;
   const auto* ours = std::get_if<std::string>(&context_.audience);
-  const bool is_for_us = ours != nullptr && std::find(access().aud.begin(), access().aud.end(),
-                                                      *ours) != access().aud.end();
+  const auto is_named = [&](const std::string& name) {
+    return std::ranges::count(access().aud, name) > 0;
+  };
+  const bool is_for_us = (ours != nullptr && is_named(*ours)) ||
+                         (!context_.other_audience.empty() && is_named(context_.other_audience));
   if (!is_for_us) return Denial{Reason::audience, "it is meant for other gateways"};
   // Two gateways with two memories would each let it in once.
   if (policy_.use() == Use::single && access().aud.size() != 1) {
@@ -179,9 +182,18 @@ Verdict Steps::check_times() {
   if (access().exp <= access().iat || access().exp <= access().nbf) {
     return Denial{Reason::life, "it ends before it begins"};
   }
-  if (access().exp - access().iat > policy_.max_life_s()) {
+  const std::uint64_t max_life_s =
+      context_.is_own_login ? policy_.login_life_s() : policy_.max_life_s();
+  if (access().exp - access().iat > max_life_s) {
     return Denial{Reason::life, "it lives for " + to_string(access().exp - access().iat) +
-                                    " s, and may for " + to_string(policy_.max_life_s())};
+                                    " s, and may for " + to_string(max_life_s)};
+  }
+  // Otherwise whoever withholds a list would keep the revoked in until the statement ends.
+  if (now_ >= access().iat + statement::longest_access_s + skew_ &&
+      !is_confirmation_fresh(context_.list_confirmed_s, now_)) {
+    return Denial{Reason::revocation_stale,
+                  "the session is over an hour old, and for an hour too few nodes have confirmed "
+                  "the revocation list"};
   }
   return std::nullopt;
 }
@@ -194,6 +206,7 @@ Verdict Steps::check_bundle() {
                   "it names trust bundle " + to_string(access().bundle_version) + ", " + why};
   };
   if (known == nullptr) return wrong("and this gateway knows none");
+  if (context_.is_open_session) return std::nullopt;
   if (access().bundle_version < known->minimum) {
     return wrong("and at least " + to_string(known->minimum) + " is demanded");
   }
@@ -256,15 +269,15 @@ Verdict Steps::check_possession() {
 }
 
 Verdict Steps::check_resource() {
-  const auto differs = [](const Fact<std::string>& fact, const std::string& value) {
+  const auto differs = [](const Fact<std::string>& fact, const std::vector<std::string>& granted) {
     const auto* wanted = std::get_if<std::string>(&fact);
-    return wanted == nullptr || *wanted != value;
+    return wanted == nullptr || std::ranges::count(granted, *wanted) == 0;
   };
   if (is_demanded(context_.resource, "resource") && differs(context_.resource, access().res)) {
-    return Denial{Reason::resource, "it is for the resource " + access().res};
+    return Denial{Reason::resource, "it is for the resource " + joined(access().res)};
   }
   if (is_demanded(context_.action, "action") && differs(context_.action, access().act)) {
-    return Denial{Reason::resource, "it is for the action " + access().act};
+    return Denial{Reason::resource, "it is for the action " + joined(access().act)};
   }
   return std::nullopt;
 }
@@ -464,6 +477,10 @@ class Judge {
 };
 
 }  // namespace
+
+bool is_confirmation_fresh(std::uint64_t confirmed_s, std::uint64_t now_s) {
+  return confirmed_s <= now_s + largest_skew_s && now_s < confirmed_s + statement::longest_access_s;
+}
 
 Decision verify(ByteView envelope, const Policy& policy, const Context& context) {
   return Steps(policy, context).run(envelope);

@@ -150,7 +150,17 @@ struct Context {
   MissingLists* missing_lists = nullptr;
   // What the nodes call identity providers, by URL: a list names their users as PROVIDER:SUBJECT.
   const std::map<std::string, std::string>* provider_names = nullptr;
+  std::string other_audience;  // counts as well; empty: none
+  // Only what the gateway's own login has obtained may last for the policy's `login_life`.
+  bool is_own_login = false;
+  // The statement's `bundle` was compared when its session opened, and is not compared again.
+  bool is_open_session = false;
+  // When a threshold of nodes last said that they hold no newer list.
+  std::uint64_t list_confirmed_s = 0;
 };
+
+// Whether a confirmation of that time lets sessions go on beyond their first hour.
+bool is_confirmation_fresh(std::uint64_t confirmed_s, std::uint64_t now_s);
 
 // Never fails: what is not right is denied. The cost has bounds: 16 signatures, each tried with
 // the root that its keyid names; and `most_guesses` for those that name none.

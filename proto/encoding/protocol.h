@@ -42,6 +42,8 @@ inline constexpr std::string_view accounts_feature = "accounts";
 inline constexpr std::string_view trials_feature = "trials";
 // Only clients name this. They then get the fields of `details` that are about changes.
 inline constexpr std::string_view changes_feature = "changes";
+// Only clients name this. They then get the access profiles of version 2.
+inline constexpr std::string_view access_v2_feature = "access-v2";
 // The node's token is SoftHSM's.
 inline constexpr std::string_view softhsm_feature = "softhsm";
 

@@ -177,6 +177,10 @@ Result<Page> Connection::get(const std::string& url, std::size_t most) {
   return page;
 }
 
+void Connection::add_header(const std::string& line) {
+  QUORATE_INVARIANT(curl_slist_append(handle_->headers.get(), line.c_str()) != nullptr);
+}
+
 Result<Reply> Connection::post(const std::string& url, const std::string& form,
                                const Credentials& credentials) {
   CURL* curl = handle_->curl.get();

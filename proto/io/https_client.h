@@ -45,7 +45,9 @@ class Connection {
 
   // For a connection without a `ca_file`: these certificates, in PEM, count beside the system's.
   void trust_also(const std::string& certificates);
-  // For pages whose content is verified by other means.
+  // `Name: value`, for all later requests.
+  void add_header(const std::string& line);
+  // For loopback, and for pages whose content is verified by other means.
   void allow_http();
   // Goes by https_proxy, all_proxy and no_proxy, as curl does.
   void use_proxy_variables();

@@ -14,7 +14,15 @@ using settings::in_quotes;
 
 namespace {
 
-Result<std::string> claim_entries(const std::vector<std::string>& claims) {
+std::string principal_of(const LoginSettings& login) {
+  const bool is_usual = login.principal == "{oidc.email.local}";
+  return is_usual && !login.account_claim.empty() ? "{oidc.account}" : login.principal;
+}
+
+}  // namespace
+
+Result<std::string> claim_entries(const std::string& issuer,
+                                  const std::vector<std::string>& claims) {
   std::vector<std::string> entries;
   for (const std::string& claim : claims) {
     const std::size_t equals = claim.find('=');
@@ -22,18 +30,47 @@ Result<std::string> claim_entries(const std::vector<std::string>& claims) {
       return fail(Code::usage,
                   "--claim takes NAME=VALUE, as in groups=eng, not `" + printable(claim) + "`");
     }
-    entries.push_back("{ issuer = \"login\", claim = " + in_quotes(claim.substr(0, equals)) +
+    entries.push_back("{ issuer = " + in_quotes(issuer) +
+                      ", claim = " + in_quotes(claim.substr(0, equals)) +
                       ", value = " + in_quotes(claim.substr(equals + 1)) + " }");
   }
   return "[" + joined(entries, ",\n        ") + "]";
 }
 
-std::string principal_of(const LoginSettings& login) {
-  const bool is_usual = login.principal == "{oidc.email.local}";
-  return is_usual && !login.account_claim.empty() ? "{oidc.account}" : login.principal;
+Result<std::string> issuer_section(const std::string& name, const LoginSettings& login) {
+  std::vector<std::string> domains;
+  for (const std::string& typed : login.email_domains) {
+    QUORATE_TRY(domains.emplace_back(), domain_as_typed(typed));
+  }
+  std::string text = "[[issuer]]\nname = " + in_quotes(name) +
+                     "\nurl = " + in_quotes(login.issuer_url) +
+                     "\naudience = " + in_quotes(login.client_id) + "\n";
+  if (login.has_ca_file) text += "ca_file = " + in_quotes(login_ca_path) + "\n";
+  text += usual_algorithms;
+  if (!domains.empty()) text += "email_domains = " + toml_list(domains) + "\n";
+  if (!login.trusted_email_claim.empty())
+    text += "trusted_email_claim = " + in_quotes(login.trusted_email_claim) + "\n";
+  if (!login.account_claim.empty())
+    text += "account_claim = " + in_quotes(login.account_claim) + "\n";
+  if (!login.system_accounts.empty())
+    text += "system_accounts = " + toml_list(login.system_accounts) + "\n";
+  return text;
 }
 
-}  // namespace
+std::string without_logins(std::string_view policy, std::string_view other_files) {
+  std::string rest = without_sections(policy, {"issuer login", "group login", "profile login"});
+  constexpr std::string_view mention = "{ issuer = \"login\", claim";
+  if (rest.find(mention) == rest.npos && other_files.find(mention) == other_files.npos) return rest;
+  std::string issuer;
+  for (const SectionText& section : split_sections(policy)) {
+    if (section.title() != "issuer login") continue;
+    for (const std::string_view line : split(section.text, '\n')) {
+      if (!line.empty() && !line.starts_with("login =") && !line.starts_with("guests ="))
+        issuer.append(line).append("\n");
+    }
+  }
+  return with_sections(without_sections(policy, {"group login", "profile login"}), issuer);
+}
 
 Result<std::string> login_text(const LoginSettings& login) {
   if (login.issuer_url.empty() || login.client_id.empty() || login.claims.empty())
@@ -49,32 +86,18 @@ Result<std::string> login_text(const LoginSettings& login) {
                 "give --email-domain: people log in under the part of their address before the @, "
                 "and that must count for your own domains only");
   }
-  QUORATE_TRY(const std::string claims, claim_entries(login.claims));
-  std::vector<std::string> domains;
-  for (const std::string& typed : login.email_domains) {
-    QUORATE_TRY(domains.emplace_back(), domain_as_typed(typed));
-  }
+  QUORATE_TRY(const std::string claims, claim_entries("login", login.claims));
+  QUORATE_TRY(const std::string issuer, issuer_section("login", login));
   std::vector<std::string> scopes = {"email"};
   for (const std::string& scope : login.scopes) {
     if (scope != "openid" && std::ranges::count(scopes, scope) == 0) scopes.push_back(scope);
   }
-  std::string text =
+  const std::string text =
       "# `quorate login`: people get SSH certificates by the word of an identity provider.\n"
       "# `quorate-node allow-login` writes this file anew each time, and `--off` removes it.\n"
       "# If you edit it, run `quorate-node reload DIR`.\n"
-      "version = 1\n\n[[issuer]]\nname = \"login\"\nurl = " +
-      in_quotes(login.issuer_url) + "\naudience = " + in_quotes(login.client_id) + "\n";
-  if (login.has_ca_file) text += "ca_file = " + in_quotes(login_ca_path) + "\n";
-  text +=
-      R"(algorithms = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"]
-)";
-  if (!domains.empty()) text += "email_domains = " + toml_list(domains) + "\n";
-  if (!login.trusted_email_claim.empty())
-    text += "trusted_email_claim = " + in_quotes(login.trusted_email_claim) + "\n";
-  if (!login.account_claim.empty())
-    text += "account_claim = " + in_quotes(login.account_claim) + "\n";
-  if (!login.system_accounts.empty())
-    text += "system_accounts = " + toml_list(login.system_accounts) + "\n";
+      "version = 1\n\n" +
+      issuer;
   return text + "login = { profile = \"login\", scopes = " + toml_list(scopes) + R"( }
 guests = true                  # clients that nobody admitted may connect, to log in
 

@@ -99,6 +99,14 @@ namespaces = ["file", "git"]
 count = 1
 groups = ["approvers"]
 
+# This opens nothing: it lets `quorate status` try the root. Admitting a gateway adds profiles with the same root.
+[[profile]]
+name = "access-trial"
+root = "access"
+statement = "access"
+requester = { groups = ["@ADMINS@"] }
+access = { audiences = ["trial.invalid"], resources = ["nothing"], actions = ["try"], max_life = "5m" }
+
 # The @ADMINS@ revoke people, keys and certificates.
 [[profile]]
 name = "revoke"

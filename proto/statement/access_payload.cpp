@@ -5,6 +5,7 @@
 #include "crypto/base/base64url.h"
 #include "crypto/base/hex.h"
 #include "crypto/base/invariant.h"
+#include "platform/text/strings.h"
 #include "proto/statement/canonical_json.h"
 #include "proto/statement/json_reader.h"
 #include "proto/statement/kinds.h"
@@ -39,18 +40,25 @@ Status read_confirmation(JsonFields& fields, AccessPayload& out) {
   return Done{};
 }
 
-Status read_audience(JsonFields& fields, AccessPayload& out) {
-  QUORATE_TRY(const simdjson::dom::array audience, fields.array("aud"));
-  if (audience.size() == 0) return fail(Code::malformed, "aud is empty");
-  if (audience.size() > audience_limit) {
-    return fail(Code::too_large,
-                "aud has more than " + std::to_string(audience_limit) + " entries");
+Result<std::vector<std::string>> read_text_list(JsonFields& fields, const std::string& name,
+                                                std::size_t max_size) {
+  QUORATE_TRY(const simdjson::dom::array list, fields.array(name.c_str()));
+  if (list.size() == 0) return fail(Code::malformed, name + " is empty");
+  if (list.size() > max_size)
+    return fail(Code::too_large, name + " has more than " + std::to_string(max_size) + " entries");
+  std::vector<std::string> texts;
+  for (const element entry : list) {
+    if (!entry.is_string()) return fail(Code::malformed, name + " must be a list of texts");
+    texts.emplace_back(entry.get_string().value());
   }
-  for (const element entry : audience) {
-    if (!entry.is_string()) return fail(Code::malformed, "aud must be a list of texts");
-    out.aud.emplace_back(entry.get_string().value());
-  }
-  return Done{};
+  return texts;
+}
+
+Result<std::vector<std::string>> read_permissions(JsonFields& fields, const char* name,
+                                                  std::uint64_t version) {
+  if (version == 2) return read_text_list(fields, name, max_permissions);
+  QUORATE_TRY(std::string one, fields.text(name));
+  return std::vector{std::move(one)};
 }
 
 Status read_seen(JsonFields& fields, AccessPayload& out) {
@@ -82,6 +90,12 @@ Status read_references(JsonFields& fields, AccessPayload& out) {
   QUORATE_TRY(out.sub_id, subject.text("id"));
   QUORATE_TRY(out.sub_idp, subject.text_if_present("idp"));
   QUORATE_TRY(out.sub_idp_sub, subject.text_if_present("idp_sub"));
+  if (out.version == 2) {
+    QUORATE_TRY(out.sub_email, subject.text_if_present("email"));
+    if (subject.has("groups")) {
+      QUORATE_TRY(out.sub_groups, read_text_list(subject, "groups", max_groups));
+    }
+  }
   return subject.finish();
 }
 
@@ -99,10 +113,14 @@ struct AccessFormat final : PayloadFormat<Access, payload_limit> {
     if (payload.nbf > payload.iat || is_backdated_too_far(payload.nbf, payload.iat)) {
       return fail(Code::validity_not_allowed, "nbf must be iat, or at most 300 s before it");
     }
-    if (payload.exp <= payload.iat || payload.exp - payload.iat > longest_access_s) {
+    const std::uint64_t max_life_s = payload.version == 1 ? longest_access_s : longest_login_s;
+    if (payload.exp <= payload.iat || payload.exp - payload.iat > max_life_s) {
       return fail(Code::validity_not_allowed,
-                  "exp must be after iat, and at most an hour after it");
+                  "exp must be after iat, and at most an hour after it, or twelve in version 2");
     }
+    // `revoke` knows only the request's end.
+    if (payload.version == 2 && payload.exp > statement.not_after)
+      return fail(Code::validity_not_allowed, "exp must not be after the statement's not_after");
     // Whoever may choose his name at a provider would have somebody's certificate revoked with him.
     if (payload.sub_id.starts_with(revoked_certificate_prefix)) {
       return fail(Code::field_not_allowed,
@@ -129,9 +147,11 @@ Result<AccessPayload> parse_access(ByteView payload) {
   QUORATE_TRY(const element value, parse_canonical(parser, payload));
   QUORATE_TRY(JsonFields fields, JsonFields::of(value, "payload"));
   AccessPayload out;
-  QUORATE_CHECK(fields.version());
-  QUORATE_TRY(out.act, fields.text("act"));
-  QUORATE_CHECK(read_audience(fields, out));
+  QUORATE_TRY(out.version, fields.number("v"));
+  if (out.version != 1 && out.version != 2)
+    return fail(Code::malformed, "payload.v must be 1 or 2");
+  QUORATE_TRY(out.act, read_permissions(fields, "act", out.version));
+  QUORATE_TRY(out.aud, read_text_list(fields, "aud", audience_limit));
   QUORATE_CHECK(read_confirmation(fields, out));
   QUORATE_CHECK(read_seen(fields, out));
   QUORATE_TRY(out.exp, fields.number("exp"));
@@ -139,10 +159,19 @@ Result<AccessPayload> parse_access(ByteView payload) {
   QUORATE_TRY(out.jti, fields.lower_hex(32, "jti"));
   QUORATE_TRY(out.nbf, fields.number("nbf"));
   QUORATE_TRY(out.nonce, fields.text_if_present("nonce"));
-  QUORATE_TRY(out.res, fields.text("res"));
+  QUORATE_TRY(out.res, read_permissions(fields, "res", out.version));
   QUORATE_CHECK(read_references(fields, out));
   QUORATE_CHECK(fields.finish());
   return out;
+}
+
+bool covers_resource(std::string_view pattern, std::string_view resource) {
+  if (!pattern.ends_with("/*")) return pattern == resource;
+  pattern.remove_suffix(1);
+  if (!resource.starts_with(pattern)) return false;
+  const std::string_view segment = resource.substr(pattern.size());
+  return !segment.empty() && segment != "." && segment != ".." &&
+         is_made_of(segment, Letters::any_case, "._-");
 }
 
 Bytes with_req(ByteView payload) {

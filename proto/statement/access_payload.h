@@ -19,6 +19,10 @@ using layout::Hash;
 
 inline constexpr std::size_t audience_limit = 16;
 inline constexpr std::uint64_t longest_access_s = std::uint64_t{60} * 60;  // exp - iat
+// Of version 2. Only a gateway's own login may use more than longest_access_s.
+inline constexpr std::uint64_t longest_login_s = 12 * longest_access_s;
+inline constexpr std::size_t max_permissions = 16;  // resources, and also actions
+inline constexpr std::size_t max_groups = 256;
 
 // Texts are UTF-8, and may hold anything that JSON can: whoever shows them escapes them.
 struct AccessPayload {
@@ -28,7 +32,8 @@ struct AccessPayload {
     std::string sha256;
   };
 
-  std::string act;
+  std::uint64_t version = 1;
+  std::vector<std::string> act;  // each is granted on each of `res`; version 1 has one of either
   std::vector<std::string> aud;
   std::uint64_t bundle_version;
   std::string bundle_sha256;
@@ -42,13 +47,21 @@ struct AccessPayload {
   std::optional<std::string> nonce;
   std::string pol_name;
   std::string pol_sha256;
-  std::string res;
+  std::vector<std::string> res;
   std::string rev_list;
   std::uint64_t rev_number;
   std::string sub_id;
   std::optional<std::string> sub_idp;
   std::optional<std::string> sub_idp_sub;
+  // Version 2: what the person's ID token says, as each node has checked it.
+  std::optional<std::string> sub_email;
+  std::vector<std::string> sub_groups;
 };
+
+// Whether one of a profile's `resources` allows this one. A final `*` stands for one whole segment.
+bool covers_resource(std::string_view pattern, std::string_view resource);
+// At the end of a resource in a profile of version 2, it stands for the requester's own account.
+inline constexpr std::string_view own_account_segment = "/{account}";
 
 // Without `req`: `malformed` where it is there, or a field is unknown, missing or of another form.
 // Whether its times fit the statement, check_fields() says.

@@ -6,10 +6,10 @@ quorate_program(quorate-bench
        sodium benchmark::benchmark)
 target_include_directories(quorate-bench PRIVATE ${PROJECT_SOURCE_DIR})
 
-# A gateway's files and an attestation, for `script/bench gateway`.
+# A gateway's files and sessions, for `script/bench gateway`.
 quorate_program(quorate-gateway-site
   SOURCES gateway_site.cpp
-  LINK quorate::crypto_base quorate::proto_attestation quorate_test_gateway_fixture sodium)
+  LINK quorate::client_gateway quorate::crypto_base quorate::proto_attestation quorate_test_gateway_fixture sodium)
 target_include_directories(quorate-gateway-site PRIVATE ${PROJECT_SOURCE_DIR})
 # bin/single-key/: node and load once more, with single_key.cpp in the place of FROST.
 file(STRINGS single_key.cpp replaced REGEX "__wrap_")

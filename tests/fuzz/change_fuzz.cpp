@@ -4,7 +4,9 @@
 #include "client/home/quorum_link.h"
 #include "crypto/base/base64url.h"
 #include "node/policy/merged_policy.h"
+#include "proto/policy/gateway_policy.h"
 #include "proto/policy/sections.h"
+#include "proto/ssh/armour.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {
@@ -27,6 +29,18 @@ void change(ByteView input) {
       !offer)
     QUORATE_INVARIANT(offer.error().code == Code::usage && !offer.error().message.empty());
   QUORATE_INVARIANT(setup::format_difference(text_of(input), text_of(input)).empty());
+
+  // No text of a gateway's card becomes a section of its own.
+  const ed25519::Point identity = ed25519::SigningKey(SecretBytes<32>()).public_key();
+  const std::string server = card::format(
+      card::PersonCard{"gw", identity, {ssh::PublicKey::of(identity)}, card::Kind::server});
+  if (const auto gateway =
+          setup::parse_gateway_card(server + ssh::armour("QUORATE GATEWAY", input))) {
+    QUORATE_INVARIANT(setup::parse_gateway_card(format_gateway_card(*gateway)).has_value());
+    if (const auto made = gateway_sections(*gateway, "corp", "", setup::NewIssuer::add))
+      QUORATE_INVARIANT(setup::split_sections(made->sections).size() <=
+                        2 + gateway->request.sites.size());
+  }
 
   // An input that is no payload is taken for a policy's text.
   changes::Entries entries = {{changes::EntryType::policy,

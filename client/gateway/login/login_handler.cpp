@@ -1,44 +1,51 @@
 #include "client/gateway/login/login_handler.h"
 
-#include <charconv>
+#include <sodium/utils.h>
 
-#include "client/gateway/login/sessions.h"
+#include "crypto/base/printable.h"
+#include "platform/text/strings.h"
 
 namespace quorate::login {
 namespace {
 
-constexpr std::size_t longest_target = 2048;
+constexpr std::size_t longest_target = 8'100;  // with our path before it, what proxies take
 constexpr std::size_t longest_method = 32;
 
-constexpr std::string_view for_method = "for=";
-
-// `for=POST&`, if it stands there, and all that follows.
-std::string take_method(std::string_view& query) {
-  const std::size_t end = query.find('&');
-  if (!query.starts_with(for_method) || end == query.npos) return "GET";
-  const std::string_view method = query.substr(for_method.size(), end - for_method.size());
-  query.remove_prefix(end + 1);
-  const bool is_method = !method.empty() && method.size() <= longest_method &&
-                         method.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") == method.npos;
-  return is_method ? std::string(method) : "GET";
+// What stands between `name` and the next `&`, if the query begins with it.
+std::optional<std::string_view> take_parameter(std::string_view& query, std::string_view name) {
+  if (!query.starts_with(name)) return std::nullopt;
+  return take_until(query, '&').substr(name.size());
 }
 
-// What stands after `to=`, if it has one reading; else the site's first page. The site's URL comes
-// before it in every redirect, so that it never names a host.
+bool fits_a_header(std::string_view text) {
+  return is_printable(text) && text.find(' ') == text.npos;
+}
+
+// What stands after `to=`; else the site's first page. The site's URL comes before it in every
+// redirect, so that it never names a host.
 Destination destination_in(std::string_view query) {
-  constexpr std::string_view name = "to=";
-  std::string method = take_method(query);
-  if (!query.starts_with(name)) return {};
-  query.remove_prefix(name.size());
-  const auto target = http::parse_target(query, http::EscapedSlash::kept);
-  // Not to a page of ours: that would log people out, or lead in circles.
-  if (query.size() > longest_target || !target || target->path.starts_with("/quorate/")) return {};
-  return {std::string(query), target->path, std::move(method)};
+  Destination wanted;
+  const std::string fragment =
+      http::percent_decode(take_parameter(query, "at=").value_or("")).value_or("");
+  if (fragment.starts_with('#') && fits_a_header(fragment)) wanted.fragment = fragment;
+  wanted.is_renewal = take_parameter(query, "renew").has_value();
+  const std::string_view method = take_parameter(query, "for=").value_or("");
+  if (!method.empty() && method.size() <= longest_method &&
+      method.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") == method.npos)
+    wanted.method = method;
+  if (take_until(query, '=') != "to" || !query.starts_with('/') || query.size() > longest_target ||
+      !fits_a_header(query))
+    return {};
+  wanted.target = query;
+  wanted.path = take_until(query, '?');
+  // Not to a page of the login: that would lead in circles.
+  const bool is_ours = wanted.path.starts_with("/quorate/") && wanted.path != whoami_path;
+  return is_ours || wanted.path.find('\\') != std::string::npos ? Destination{} : wanted;
 }
 
-std::string browser_of(const Site& site, const http::Request& request) {
-  const auto cookie = read_cookie(request, Cookie::browser, site.transport());
-  return cookie ? thumbprint_of(*cookie) : "";
+bool has_ticket(const Login& login, const std::string& ticket) {
+  return ticket.size() == login.ticket.size() &&
+         sodium_memcmp(ticket.data(), login.ticket.data(), ticket.size()) == 0;
 }
 
 // A form on one of our own pages was sent, and not one of somebody else's.
@@ -55,50 +62,66 @@ Failure failure_of(const Error& error) { return {std::string(name(error.code)), 
 
 }  // namespace
 
+std::string Destination::query() const {
+  const bool is_read = method == "GET" || method == "HEAD";
+  return std::string(is_renewal ? "renew&" : "") +
+         (is_read ? "" : "for=" + http::percent_encode(method) + "&") + "to=" + target;
+}
+
 // With the site before it: Traefik would put the gateway's own address there.
 std::string LoginHandler::login_url(std::string_view host, const std::string& target,
-                                    std::string_view method) const {
+                                    std::string_view method, bool is_renewal) const {
   const Site* site = settings_.site_at(host);
   if (site == nullptr) return "";
   std::string url = site->url + std::string(login_path);
-  if (target.size() > longest_target) return url;
-  url += '?';
-  if (method != "GET" && method != "HEAD") {
-    url += std::string(for_method) + http::percent_encode(method) + "&";
-  }
-  return url + "to=" + target;
+  if (target.size() > longest_target) return is_renewal ? "" : url;
+  return url + "?" + Destination{target, "", std::string(method), "", is_renewal}.query();
+}
+
+std::uint64_t LoginHandler::cookie_life_s() const {
+  return std::max(settings_.life_s + settings_.remember_s, statement::longest_access_s);
 }
 
 std::variant<Answer, Waiter> LoginHandler::visit(const Request& request, Moment now) {
   const Site* site = settings_.site_at(request.header("host").value_or(""));
   if (site == nullptr) return Answer{421, "", ""};  // RFC 9110: not a host of ours
-  if (request.path == logout_path) {
-    return request.method == "POST" ? log_out(*site, request, now) : nothing_but("POST");
-  }
+  if (request.path == logout_path && request.method == "POST") return log_out(*site, request, now);
   // Those who ask for a page's headers alone begin and end no login by that.
   const bool does_something = request.path == start_path || request.path == callback_path;
   const bool is_head = request.method == "HEAD" && !does_something;
   if (request.method != "GET" && !is_head) return nothing_but(does_something ? "GET" : "GET, HEAD");
-  if (request.path == login_path) {
-    // Sent here by a proxy that does so with everybody. 200 would look like the page that it asked
-    // for.
-    if (!request.query.empty() && !request.is_for_a_person()) {
-      return Answer{401,
-                    "text/plain; charset=utf-8",
-                    "log in with a browser, or show an attestation\n",
-                    {{"WWW-Authenticate", "Quorate"}}};
-    }
-    if (!is_head && logins_.knows(browser_of(*site, request), now)) {
-      return start(*site, request, now);
-    }
-    const Destination wanted = destination_in(request.query);
-    return pages_.welcome(*site, wanted.target, wanted.method);
-  }
+  if (request.path == login_path) return greet(*site, request, now);
   if (request.path == start_path) return start(*site, request, now);
   if (request.path == callback_path) return come_back(*site, request, now);
   if (request.path == wait_path) return wait(*site, request, now);
   if (request.path == session_path) return show_sessions(*site, request, now);
+  if (request.path == logout_path) return pages_.confirm_logout(*site);
   return Answer{404, "", ""};
+}
+
+Result<std::string> LoginHandler::identity_at(const Site& site, const Request& request,
+                                              Moment now) const {
+  const std::string cookie = cookie_id(request, Cookie::session, site);
+  if (std::string known = logins_.known_identity(cookie, now); !known.empty()) return known;
+  QUORATE_TRY(const std::vector<Session> all, sessions_.all_of(cookie, site.url, now.unix_s));
+  return all.empty() ? std::string() : all.front().identity;
+}
+
+std::variant<Answer, Waiter> LoginHandler::greet(const Site& site, const Request& request,
+                                                 Moment now) {
+  // Sent here by a proxy that does so with everybody. 200 would look like the page that it asked for.
+  if (!request.query.empty() && !request.is_for_a_person()) {
+    return Answer{401,
+                  "text/plain; charset=utf-8",
+                  "log in with a browser, or show an attestation\n",
+                  {{"WWW-Authenticate", "Quorate"}}};
+  }
+  const std::string query = destination_in(request.query).query();
+  if (request.method == "HEAD" || identity_at(site, request, now).value_or("").empty())
+    return pages_.welcome(site, query);
+  // Only a page can see the fragment, which a page of the provider's would lose.
+  if (request.header("sec-fetch-dest") == "document") return pages_.passing_through(query);
+  return start(site, request, now);
 }
 
 std::variant<Answer, Waiter> LoginHandler::start(const Site& site, const Request& request,
@@ -110,122 +133,110 @@ std::variant<Answer, Waiter> LoginHandler::start(const Site& site, const Request
   }
   // The way back is by GET, and there may be nothing to see where a form was sent to.
   if (page.method != "GET" && !find_aim_(site, {page.target, page.path, "GET"})) page = {};
-  Waiter waiter{0, &site, browser_of(site, request), page.target, {}};
-  if (waiter.browser.empty()) {
-    const CookieSecret secret = draw_cookie(entropy_);
-    waiter.browser = thumbprint_of(secret);
-    waiter.new_cookie = set_cookie(Cookie::browser, site.transport(), secret);
-  }
-  const auto id = logins_.begin({waiter.browser, &site, *std::move(login_target), page.target,
-                                 secret_for(site, request, waiter.browser, now)},
+  std::optional<CookieSecret> cookie = read_cookie(request, Cookie::browser, site);
+  if (!cookie) cookie = draw_cookie(entropy_);
+  const std::string browser = cookie_id(*cookie);
+  const std::string to = page.target + page.fragment;
+  const auto id = logins_.begin({browser, &site, *std::move(login_target), to,
+                                 cookie_id(request, Cookie::session, site), page.is_renewal},
                                 now);
-  if (!id) return pages_.failed(site, page.target, failure_of(id.error()), {});
-  waiter.login = *id;
-  return waiter;
-}
-
-// A browser with a session for one resource of the site gets one for the next under the same
-// cookie, if it is for the same person.
-SessionSecret LoginHandler::secret_for(const Site& site, const Request& request,
-                                       const std::string& browser, Moment now) {
-  if (auto cookie = read_cookie(request, Cookie::session, site.transport())) {
-    const auto all = sessions_.all_of(thumbprint_of(*cookie), site.url, now.unix_s);
-    if (!all.empty() && all.front().second.browser == browser) {
-      return {*std::move(cookie), all.front().second.person};
-    }
-  }
-  return {draw_cookie(entropy_), {}};
+  if (!id)
+    return page.is_renewal ? Pages::redirect(site.url + to)
+                           : pages_.failed(site, to, failure_of(id.error()), {});
+  // It outlives the session's cookie, or tabs that load together would each get their own.
+  return Waiter{*id,     &site,
+                browser, logins_.find(*id, browser, now)->ticket,
+                to,      set_cookie(Cookie::browser, site, *cookie, 2 * cookie_life_s())};
 }
 
 std::variant<Answer, Waiter> LoginHandler::come_back(const Site& site, const Request& request,
                                                      Moment now) {
-  const std::string browser = browser_of(site, request);
-  if (browser.empty()) {
-    return pages_.failed(
-        site, "/", {"expired", "This browser did not begin it, or does not keep cookies"}, {});
+  const std::string browser = cookie_id(request, Cookie::browser, site);
+  const std::string cookie = cookie_id(request, Cookie::session, site);
+  const auto id = logins_.returned(browser, cookie, site, request.query, now);
+  if (id) return Waiter{*id, &site, browser, logins_.find(*id, browser, now)->ticket, "/", {}};
+  // The Back button leads to the provider, which repeats its answer.
+  if (const auto all = sessions_.all_of(cookie, site.url, now.unix_s); all && !all->empty()) {
+    const std::string to = logins_.destination_of(request.query, all->front());
+    return Pages::redirect(site.url + (to.empty() ? std::string(session_path) : to));
   }
-  const auto id = logins_.returned(browser, site, request.query, now);
-  if (!id) return pages_.failed(site, "/", failure_of(id.error()), {});
-  // Whoever knew the cookie before, or planted it, must not fetch what this answer leads to.
-  const CookieSecret secret = draw_cookie(entropy_);
-  std::string renewed = thumbprint_of(secret);
-  logins_.renew(*id, browser, renewed);
-  return Waiter{*id, &site, std::move(renewed), "/",
-                set_cookie(Cookie::browser, site.transport(), secret)};
+  return pages_.failed(
+      site, "/",
+      browser.empty()
+          ? Failure{"expired", "This browser did not begin it, or does not keep cookies"}
+          : failure_of(id.error()),
+      {});
 }
 
 std::optional<Answer> LoginHandler::answer(const Waiter& waiter, WaitState state, Moment now) {
   const Login* login = logins_.find(waiter.login, waiter.browser, now);
-  if (login == nullptr) {
+  if (login == nullptr || login->site != waiter.site || !has_ticket(*login, waiter.ticket)) {
     return pages_.failed(*waiter.site, waiter.to,
                          {"expired", "Nothing is known of this login any more"}, {});
   }
+  const Site& site = *login->site;
   std::optional<Answer> out;
   if (login->step == Step::away) {
     out = Pages::redirect(login->url);
   } else if (login->step == Step::done) {
-    out = Pages::redirect(login->site->url + login->to);
-    out->headers.emplace_back(
-        "Set-Cookie", set_cookie(Cookie::session, login->site->transport(), login->secret.cookie));
+    out = Pages::redirect(site.url + login->to);
+    if (now.steady_ms < login->cookie_until_ms)
+      out->headers.emplace_back("Set-Cookie",
+                                set_cookie(Cookie::session, site, login->secret, cookie_life_s()));
   } else if (login->step == Step::failed) {
-    out = pages_.failed(*login->site, login->to, *login->failure, login->roots);
+    out = login->is_renewal && !login->is_refused()
+              ? Pages::redirect(site.url + login->to)
+              : pages_.failed(site, login->to, *login->failure, login->roots);
   } else if (state == WaitState::ended) {
-    out = Pages::redirect(std::string(wait_path) + "?login=" + std::to_string(waiter.login));
+    out = Pages::redirect(std::string(wait_path) + "?login=" + std::to_string(waiter.login) + "." +
+                          waiter.ticket);
   }
-  if (out && !waiter.new_cookie.empty()) out->headers.emplace_back("Set-Cookie", waiter.new_cookie);
+  if (out && !waiter.browser_cookie.empty())
+    out->headers.emplace_back("Set-Cookie", waiter.browser_cookie);
   return out;
 }
 
 // The page that loads itself again until there is something better.
 Answer LoginHandler::wait(const Site& site, const Request& request, Moment now) {
-  constexpr std::string_view name = "login=";
-  std::uint64_t id = 0;
-  if (request.query.starts_with(name)) {
-    const char* end = request.query.data() + request.query.size();
-    if (std::from_chars(request.query.data() + name.size(), end, id).ptr != end) id = 0;
-  }
-  const Waiter waiter{id, &site, browser_of(site, request), "/", {}};
+  std::string_view query = request.query;
+  std::string_view ticket = take_parameter(query, "login=").value_or("");
+  const std::uint64_t id = whole_number(take_until(ticket, '.')).value_or(0);
+  const Waiter waiter{id,  &site, cookie_id(request, Cookie::browser, site), std::string(ticket),
+                      "/", {}};
   if (auto better = answer(waiter, WaitState::lasts, now)) return *std::move(better);
   return pages_.waiting(*logins_.find(id, waiter.browser, now));
 }
 
-std::optional<LoginHandler::Shown> LoginHandler::session_of(std::string_view host,
-                                                            const std::string& cookies,
-                                                            const std::string& resource,
-                                                            const std::string& action,
-                                                            std::uint64_t now_s) {
+std::optional<gateway::Visitor> LoginHandler::visitor(std::string_view host,
+                                                      const std::string& cookies) const {
   const Site* site = settings_.site_at(host);
   if (site == nullptr) return std::nullopt;
   Request request;
   request.headers.emplace("cookie", cookies);
-  const auto secret = read_cookie(request, Cookie::session, site->transport());
-  if (!secret) return std::nullopt;
-  std::string thumbprint = thumbprint_of(*secret);
-  const Session* session = sessions_.find({thumbprint, {site->url, resource, action}}, now_s);
-  if (session == nullptr) return std::nullopt;
-  return Shown{session, std::move(thumbprint)};
+  std::string cookie = cookie_id(request, Cookie::session, *site);
+  if (cookie.empty()) return std::nullopt;
+  return gateway::Visitor{std::move(cookie), site->url};
 }
 
 Answer LoginHandler::show_sessions(const Site& site, const Request& request, Moment now) {
-  const auto cookie = read_cookie(request, Cookie::session, site.transport());
-  if (!cookie) return pages_.welcome(site, "/");
-  const auto all = sessions_.all_of(thumbprint_of(*cookie), site.url, now.unix_s);
-  return all.empty() ? pages_.welcome(site, "/") : pages_.sessions(all, now.unix_s);
+  const auto all =
+      sessions_.all_of(cookie_id(request, Cookie::session, site), site.url, now.unix_s);
+  if (!all) return pages_.failed(site, "/", {"busy", "This gateway can't read its sessions"}, {});
+  return all->empty() ? pages_.welcome(site, "to=/") : pages_.sessions(*all, now.unix_s);
 }
 
 Answer LoginHandler::log_out(const Site& site, const Request& request, Moment now) {
   if (!is_from_here(site, request)) return {403, "", ""};
-  std::string browser = browser_of(site, request);
-  if (const auto cookie = read_cookie(request, Cookie::session, site.transport())) {
-    const auto all = sessions_.all_of(thumbprint_of(*cookie), site.url, now.unix_s);
-    if (!all.empty()) browser = all.front().second.browser;
-  }
-  const std::string provider_logout = logins_.provider_logout(browser, now);
-  sessions_.close_all_of(browser);
-  logins_.forget(browser);
-  Answer out = pages_.goodbye(site, provider_logout);
+  const Result<std::string> identity = identity_at(site, request, now);
+  const auto close = [&](Sessions& sessions) { return sessions.close_all_of(*identity); };
+  if (!identity || (!identity->empty() && !sessions_.change(now.unix_s, close)))
+    return pages_.logout_failed();
+  Answer out =
+      pages_.goodbye(site, logins_.provider_logout(cookie_id(request, Cookie::session, site), now),
+                     !identity->empty());
+  logins_.forget(cookie_id(request, Cookie::browser, site), *identity);
   for (const Cookie cookie : {Cookie::session, Cookie::browser}) {
-    out.headers.emplace_back("Set-Cookie", clear_cookie(cookie, site.transport()));
+    out.headers.emplace_back("Set-Cookie", clear_cookie(cookie, site));
   }
   return out;
 }

@@ -3,11 +3,12 @@
 //   /quorate/login?to=/page   where a proxy sends whoever has no session: a page with one button,
 //                             or straight on, for a browser that was here before.
 //                             `for=POST&` before `to`: for a form, which may have its own route
-//   /quorate/start?to=/page   the button; on to the provider
+//                             `renew&` in its place: the browser has a session that still holds
+//   /quorate/start?to=/page   the button; on to the provider. `at=%23part&` first: the fragment
 //   /quorate/callback         back from the provider: the redirect URI
-//   /quorate/wait?login=17    while the roots are asked
+//   /quorate/wait?login=17.T  while the roots are asked
 //   /quorate/session          who one is here, and the way out
-//   /quorate/logout           POST
+//   /quorate/logout           a button; POST logs out
 //
 // `to` is the rest of the query, as it stands: nginx can't encode `$request_uri`. Whatever it says
 // is a page of the site that the browser is at.
@@ -17,7 +18,7 @@
 //   …  after each event, and at last with WaitState::ended:
 //   std::optional<Answer> answer = handler.answer(waiter, state, now);
 //
-// And for the gateway's decisions, which treat a session as any attestation: session_of().
+// And for the gateway's decisions, which treat a session as any attestation: visitor().
 
 #pragma once
 
@@ -29,6 +30,7 @@
 
 #include "client/gateway/login/logins.h"
 #include "client/gateway/login/pages.h"
+#include "client/gateway/question.h"
 #include "platform/http/message.h"
 
 namespace quorate::login {
@@ -36,8 +38,12 @@ namespace quorate::login {
 // What a browser wanted when it was sent here.
 struct Destination {
   std::string target = "/";  // a page of the site, as the browser writes it
-  std::string path = "/";
+  std::string path = "/";    // without the query
   std::string method = "GET";
+  std::string fragment = {};  // with its `#`
+  bool is_renewal = false;
+
+  std::string query() const;  // that says all but the fragment
 };
 
 // What that takes, by the gateway's routes. None: nobody gets there.
@@ -49,8 +55,9 @@ struct Waiter {
   std::uint64_t login;
   const Site* site;
   std::string browser;
+  std::string ticket;
   std::string to;
-  std::string new_cookie;  // `Set-Cookie`, for a browser that had none, or whose was renewed
+  std::string browser_cookie;  // `Set-Cookie`; may be empty
 };
 
 enum class WaitState { lasts, ended };
@@ -58,12 +65,14 @@ enum class WaitState { lasts, ended };
 class LoginHandler {
  public:
   // The settings and the entropy outlive it.
-  LoginHandler(const Settings& settings, FindTarget find_aim, Entropy& entropy)
+  LoginHandler(const Settings& settings, FindTarget find_aim, SessionStore sessions,
+               Entropy& entropy)
       : settings_(settings),
         find_aim_(std::move(find_aim)),
         entropy_(entropy),
+        sessions_(std::move(sessions)),
         logins_(settings, sessions_, entropy),
-        pages_(settings.provider.name) {}
+        pages_(settings.label) {}
 
   // The header `Host` says at which site the browser is.
   std::variant<Answer, Waiter> visit(const http::Request& request, Moment now);
@@ -74,27 +83,23 @@ class LoginHandler {
   // For tasks, and what came of them.
   Logins& logins() { return logins_; }
 
-  struct Shown {
-    const Session* session;  // valid until the next call
-    std::string thumbprint;  // of the key that the cookie is: the attestation's `cnf.jkt`
-  };
-  // By the header `Cookie`. None: no cookie of ours, or no session for that, or it is over.
-  std::optional<Shown> session_of(std::string_view host, const std::string& cookies,
-                                  const std::string& resource, const std::string& action,
-                                  std::uint64_t now_s);
+  // By the header `Cookie`. None: no site or no cookie of ours.
+  std::optional<gateway::Visitor> visitor(std::string_view host, const std::string& cookies) const;
 
   // Where to send a browser that has no session for `target`, a path with its query as the browser
   // wrote it, by this method: a whole URL. Empty: it is at no site of ours.
-  std::string login_url(std::string_view host, const std::string& target,
-                        std::string_view method) const;
+  std::string login_url(std::string_view host, const std::string& target, std::string_view method,
+                        bool is_renewal = false) const;
 
  private:
   using Request = http::Request;
 
   std::variant<Answer, Waiter> start(const Site& site, const Request& request, Moment now);
   std::variant<Answer, Waiter> come_back(const Site& site, const Request& request, Moment now);
-  SessionSecret secret_for(const Site& site, const Request& request, const std::string& browser,
-                           Moment now);
+  std::variant<Answer, Waiter> greet(const Site& site, const Request& request, Moment now);
+  // Session::identity of whoever is here, or was. Empty: unknown.
+  Result<std::string> identity_at(const Site& site, const Request& request, Moment now) const;
+  std::uint64_t cookie_life_s() const;
   Answer wait(const Site& site, const Request& request, Moment now);
   Answer show_sessions(const Site& site, const Request& request, Moment now);
   Answer log_out(const Site& site, const Request& request, Moment now);
@@ -102,7 +107,7 @@ class LoginHandler {
   const Settings& settings_;
   const FindTarget find_aim_;
   Entropy& entropy_;
-  Sessions sessions_;
+  const SessionStore sessions_;
   Logins logins_;
   Pages pages_;
 };

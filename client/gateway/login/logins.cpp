@@ -31,10 +31,41 @@ bool is_same(const std::string& a, const std::string& b) {
 }
 
 constexpr std::uint64_t sweep_every_ms = 1000;
-constexpr std::uint64_t shown_ms = 300'000;  // why a login failed can be read so long
-constexpr std::size_t longest_hint = 8'000;  // no URL has room for more
+constexpr std::uint64_t shown_ms = 300'000;     // why a login failed can be read so long
+constexpr std::size_t longest_hint = 8'000;     // no URL has room for more
+constexpr std::size_t max_groups_size = 4'000;  // as the header for the application has them
+
+// 256 random bits. As `cnf.jkt` they name a key that nobody has, so nobody can show the statement.
+std::string draw_token(Entropy& entropy) {
+  ByteArray<32> random;
+  entropy.fill(random);
+  return to_base64url(random);
+}
+
+// All or none: an application must not take a part for the whole.
+std::vector<std::string> groups_of(const request::TokenFacts& who) {
+  const auto claim = who.claims.find("groups");
+  if (claim == who.claims.end() || claim->second.size() > statement::max_groups) return {};
+  std::vector<std::string> groups = claim->second;
+  std::ranges::sort(groups);
+  std::size_t size = 0;
+  for (const std::string& group : groups) size += http::percent_encode(group).size() + 1;
+  return size <= max_groups_size ? groups : std::vector<std::string>();
+}
+
+bool has_refusal(const Login& login, Code code) {
+  return std::ranges::any_of(login.roots,
+                             [&](const Root& root) { return root.code == name(code); });
+}
 
 }  // namespace
+
+bool Login::is_refused() const {
+  if (!failure) return false;
+  if (failure->code != "rule_unmet")
+    return failure->code == "access_denied" || failure->code == "revoked";
+  return has_refusal(*this, Code::requester_not_allowed) || has_refusal(*this, Code::revoked);
+}
 
 Result<std::uint64_t> Logins::begin(Beginning beginning, Moment now) {
   drop_what_is_over(now);
@@ -42,12 +73,10 @@ Result<std::uint64_t> Logins::begin(Beginning beginning, Moment now) {
     return fail(Code::busy, "too many people are logging in at this moment");
   }
   const std::uint64_t id = ++last_id_;
-  Login& login = logins_
-                     .emplace(id, Login{std::move(beginning.browser), beginning.site,
-                                        std::move(beginning.login_target), std::move(beginning.to),
-                                        std::move(beginning.secret)})
-                     .first->second;
-  const auto known = known_.find(login.browser);
+  Login& login =
+      logins_.emplace(id, Login{std::move(beginning), draw_token(entropy_)}).first->second;
+  if (login.is_renewal) login.prompt = Prompt::silent;
+  const auto known = known_.find(login.old_cookie);
   if (known != known_.end() && now.steady_ms < known->second.until_ms) {
     login.who = known->second.who;
     login.hint = known->second.token;
@@ -58,19 +87,20 @@ Result<std::uint64_t> Logins::begin(Beginning beginning, Moment now) {
   return id;
 }
 
-Result<std::uint64_t> Logins::returned(const std::string& browser, const Site& site,
-                                       std::string_view query, Moment now) {
+Result<std::uint64_t> Logins::returned(const std::string& browser, const std::string& old_cookie,
+                                       const Site& site, std::string_view query, Moment now) {
   QUORATE_TRY(const Returned returned, parse_return(query));
   const std::optional<std::uint64_t> id = id_in(returned.state);
   Login* login = id ? at(*id, Step::away) : nullptr;
-  if (login == nullptr || now.steady_ms >= login->until_ms ||
-      (login->browser != browser && login->browser_before != browser) || login->site != &site ||
-      !is_same(login->flow.state, returned.state)) {
+  if (login == nullptr || now.steady_ms >= login->until_ms || login->browser != browser ||
+      login->site != &site || !is_same(login->flow.state, returned.state)) {
     return fail(Code::expired, "no login of this browser waits for this answer");
   }
   QUORATE_TRY(const oidc::Endpoints endpoints, provider_.endpoints(now));
   // Whatever comes next, this state has served.
   login->flow.state.clear();
+  login->ticket = draw_token(entropy_);
+  login->old_cookie = old_cookie;
   const bool is_named = returned.issuer.has_value();
   if (is_named ? *returned.issuer != settings_.provider.identifier : endpoints.names_itself) {
     fail_with(*login, {"token_issuer", "the answer is another provider's"}, now);
@@ -95,7 +125,7 @@ void Logins::on_error(std::uint64_t id, Login& login, const std::string& error, 
     send_away(id, login, now);
     return;
   }
-  const std::string& name = settings_.provider.name;
+  const std::string& name = settings_.label;
   fail_with(login,
             error == "access_denied"
                 ? Failure{"access_denied", name + " did not let you in, or you told it not to"}
@@ -120,48 +150,47 @@ void Logins::judge(std::uint64_t id, Login& login, Moment now) {
   if (!who) return fail_with(login, who.error(), now);
   login.who = *std::move(who);
   if (settings_.shows_tokens) login.hint = login.token;
-  remember(login, now);
   go_on_with(id, login, now);
 }
 
 // It is known who it is, by a token of today or one of before. A token serves the roots only where
 // it was asked for with what they are to sign; any other says no more than who it is.
 void Logins::go_on_with(std::uint64_t id, Login& login, Moment now) {
+  limit_logins_of(login);
   const subject::Identity identity =
       subject::identity_of(login.who->person, &*login.who, settings_.provider.naming());
   const bool is_bound = !login.token.empty() && login.statement &&
                         login.flow.nonce == nonce_of(*login.statement) &&
                         login.statement->identity == identity &&
+                        (login.statement->access.version == 1 ||
+                         login.statement->access.sub_groups == groups_of(*login.who)) &&
                         now.steady_ms < login.statement->made_ms + limits_.statement_ms;
-  const std::string thumbprint = thumbprint_of(login.secret.cookie);
   if (is_bound) {
     go_to(login, Step::gathers, limits_.work_ms, now);
-    tasks_.emplace_back(
-        Gather{id, login.login_target, login.statement->payload, login.token, thumbprint});
+    tasks_.emplace_back(Gather{id, login.login_target, login.statement->payload, login.token,
+                               login.statement->access.cnf});
     return;
   }
   go_to(login, Step::composes, limits_.work_ms, now);
   login.token.clear();
   login.statement.reset();
-  tasks_.emplace_back(Compose{
-      id,
-      {login.login_target, identity, settings_.provider.identifier, thumbprint, settings_.life_s}});
+  tasks_.emplace_back(
+      Compose{id,
+              {login.login_target, identity, settings_.provider.identifier, draw_token(entropy_),
+               settings_.life_s, groups_of(*login.who), login.refused_profiles}});
 }
 
 void Logins::composed(std::uint64_t id, const Result<Bytes>& payload, Moment now) {
   Login* login = at(id, Step::composes);
   if (login == nullptr) return;
+  if (!payload && login->failure && payload.error().code == Code::profile_unknown)
+    return fail_with(*login, *login->failure, now);  // of the last profile that there was
   if (!payload) return fail_with(*login, payload.error(), now);
   const auto access = statement::parse_access(*payload);
   if (!access) return fail_with(*login, access.error(), now);
-  if (!login->secret.person.empty() && login->secret.person != access->sub_id) {
-    // Whose cookie that was may have kept a copy: two people never share one.
-    login->secret = {draw_cookie(entropy_), {}};
-    return go_on_with(id, *login, now);
-  }
   login->statement = Statement{
       *payload, subject::identity_of(login->who->person, &*login->who, settings_.provider.naming()),
-      access->sub_id, now.steady_ms, access->exp};
+      *access, now.steady_ms};
   login->prompt = Prompt::silent;
   send_away(id, *login, now);
 }
@@ -173,10 +202,10 @@ void Logins::send_away(std::uint64_t id, Login& login, Moment now) {
   }
   if (!endpoints) return fail_with(login, endpoints.error(), now);
   if (++login.flows > limits_.flows) {
-    return fail_with(login,
-                     {"provider_unavailable",
-                      settings_.provider.name + " names somebody else each time it is asked"},
-                     now);
+    return fail_with(
+        login,
+        {"provider_unavailable", settings_.label + " names somebody else each time it is asked"},
+        now);
   }
   login.flow = login.statement ? AuthorizationFlow::draw(entropy_, nonce_of(*login.statement))
                                : AuthorizationFlow::draw(entropy_);
@@ -215,14 +244,29 @@ void Logins::gathered(std::uint64_t id, const std::variant<std::string, Failure>
                       Moment now) {
   Login* login = at(id, Step::gathers);
   if (login == nullptr) return;
-  if (const auto* failure = std::get_if<Failure>(&outcome)) return fail_with(*login, *failure, now);
-  const Status opened = sessions_.open({thumbprint_of(login->secret.cookie), login->login_target},
-                                       {std::get<std::string>(outcome), login->browser,
-                                        login->statement->person, login->statement->expires_s},
-                                       now.unix_s);
-  if (!opened) return fail_with(*login, opened.error(), now);
+  const statement::AccessPayload& access = login->statement->access;
+  if (const auto* failure = std::get_if<Failure>(&outcome)) {
+    if (access.version == 1 || !has_refusal(*login, Code::requester_not_allowed))
+      return fail_with(*login, *failure, now);
+    // Only the nodes know the person's groups. Another profile may allow this page, too.
+    login->refused_profiles.insert(access.pol_name);
+    login->failure = *failure;
+    login->token.clear();
+    login->flows = 0;
+    return go_on_with(id, *login, now);
+  }
+  login->secret = draw_cookie(entropy_);
+  const Status opened = sessions_.change(now.unix_s, [&](Sessions& sessions) -> Status {
+    for (const std::string& profile : login->refused_profiles)
+      QUORATE_CHECK(sessions.close_profile(identity_of(*login->who), profile));
+    return sessions.open(cookie_id(login->secret), login->old_cookie,
+                         Session::of(login->site->url, access, std::get<std::string>(outcome)));
+  });
+  if (!opened) return fail_with(*login, {"busy", "This gateway can't store your session"}, now);
+  remember(*login, now);
   // For as long as the browser may need to fetch its cookie, and once more if the answer was lost.
-  go_to(*login, Step::done, limits_.work_ms, now);
+  login->cookie_until_ms = now.steady_ms + limits_.work_ms;
+  go_to(*login, Step::done, limits_.away_ms, now);
 }
 
 // Which logins there are: bounds, time limits, and whom a browser belonged to before.
@@ -246,49 +290,54 @@ std::vector<Task> Logins::take_tasks() {
   return tasks;
 }
 
-std::string Logins::provider_logout(const std::string& browser, Moment now) {
+std::string Logins::provider_logout(const std::string& cookie, Moment now) {
   const auto endpoints = provider_.endpoints(now);
   if (!endpoints) return {};
-  const auto known = known_.find(browser);
+  const auto known = known_.find(cookie);
   return logout_url(endpoints->end_session, settings_.provider.audience,
                     known == known_.end() ? "" : known->second.token);
 }
 
-bool Logins::knows(const std::string& browser, Moment now) const {
-  const auto known = known_.find(browser);
-  return known != known_.end() && now.steady_ms < known->second.until_ms;
+std::string Logins::identity_of(const request::TokenFacts& who) const {
+  return settings_.provider.identifier + "\n" + who.subject;
+}
+
+std::string Logins::known_identity(const std::string& cookie, Moment now) const {
+  const auto known = known_.find(cookie);
+  return known != known_.end() && now.steady_ms < known->second.until_ms
+             ? identity_of(known->second.who)
+             : "";
 }
 
 void Logins::remember(const Login& login, Moment now) {
+  if (const auto old = known_.find(login.old_cookie); old != known_.end())
+    old->second.until_ms =
+        std::min(old->second.until_ms, now.steady_ms + Sessions::old_cookie_s * 1000);
   // A browser that does not fit is asked again next time, and that is all.
-  if (known_.size() >= limits_.known && !known_.contains(login.browser)) return;
-  known_.insert_or_assign(login.browser,
-                          Known{*login.who, login.hint.size() > longest_hint ? "" : login.hint,
-                                now.steady_ms + settings_.remember_s * 1000});
+  if (known_.size() >= limits_.known) return;
+  known_.emplace(cookie_id(login.secret),
+                 Known{*login.who, login.hint.size() > longest_hint ? "" : login.hint,
+                       now.steady_ms + (settings_.life_s + settings_.remember_s) * 1000});
 }
 
-void Logins::renew(std::uint64_t id, const std::string& browser, const std::string& renewed) {
-  const auto own = logins_.find(id);
-  if (own == logins_.end()) return;
-  // With a cookie that was renewed meanwhile it brings this login, and nothing else.
-  if (own->second.browser == browser) {
-    for (auto& [other, login] : logins_) {
-      if (login.browser != browser) continue;
-      login.browser_before = std::exchange(login.browser, renewed);
-    }
-    if (auto known = known_.extract(browser)) {
-      known.key() = renewed;
-      known_.insert(std::move(known));
-    }
-    sessions_.rename(browser, renewed);
-  }
-  own->second.browser = renewed;
-  own->second.browser_before.clear();
+std::string Logins::destination_of(std::string_view query, const Session& session) const {
+  const Result<Returned> returned = parse_return(query);
+  const auto found = logins_.find(returned ? id_in(returned->state).value_or(0) : 0);
+  if (found == logins_.end()) return "";
+  const Login& login = found->second;
+  return login.step == Step::done && login.site->url == session.site &&
+                 identity_of(*login.who) == session.identity
+             ? login.to
+             : "";
 }
 
-void Logins::forget(const std::string& browser) {
-  known_.erase(browser);
-  std::erase_if(logins_, [&](const auto& entry) { return entry.second.browser == browser; });
+void Logins::forget(const std::string& browser, const std::string& identity) {
+  std::erase_if(known_,
+                [&](const auto& entry) { return identity_of(entry.second.who) == identity; });
+  std::erase_if(logins_, [&](const auto& entry) {
+    return entry.second.browser == browser ||
+           (entry.second.who && identity_of(*entry.second.who) == identity);
+  });
 }
 
 // A login that waits for what this answer is about.
@@ -304,6 +353,16 @@ void Logins::drop_what_is_over(Moment now) {
   std::erase_if(known_, [&](const auto& entry) { return now.steady_ms >= entry.second.until_ms; });
 }
 
+// Strangers can't push these out, and one person can have any number of browsers' cookies.
+void Logins::limit_logins_of(const Login& login) {
+  const auto is_another = [&](const auto& entry) {
+    return &entry.second != &login && entry.second.who &&
+           entry.second.who->subject == login.who->subject;
+  };
+  if (std::cmp_greater_equal(std::ranges::count_if(logins_, is_another), limits_.of_a_browser))
+    logins_.erase(std::ranges::find_if(logins_, is_another));
+}
+
 bool Logins::make_room(const std::string& browser) {
   const auto is_theirs = [&](const auto& entry) { return entry.second.browser == browser; };
   if (static_cast<std::size_t>(std::ranges::count_if(logins_, is_theirs)) >= limits_.of_a_browser) {
@@ -311,8 +370,9 @@ bool Logins::make_room(const std::string& browser) {
   }
   if (logins_.size() < limits_.all) return true;
   // Whoever has not logged in at the provider yet can begin again, and strangers are all of those.
-  const auto stranger = std::find_if(logins_.begin(), logins_.end(),
-                                     [](const auto& entry) { return !entry.second.who; });
+  const auto stranger = std::find_if(logins_.begin(), logins_.end(), [](const auto& entry) {
+    return !entry.second.who || entry.second.step == Step::done;
+  });
   if (stranger == logins_.end()) return false;
   logins_.erase(stranger);
   return true;
@@ -325,6 +385,12 @@ void Logins::go_to(Login& login, Step step, std::uint64_t most_ms, Moment now) {
 
 void Logins::fail_with(Login& login, Failure failure, Moment now) {
   login.failure = std::move(failure);
+  if (login.is_refused() && !login.old_cookie.empty()) {
+    // If the disk fails, the next renewal tries again.
+    (void)sessions_.change(now.unix_s, [&](Sessions& sessions) {
+      return sessions.close(login.old_cookie, login.login_target);
+    });
+  }
   go_to(login, Step::failed, shown_ms, now);
 }
 

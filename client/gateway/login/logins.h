@@ -2,7 +2,7 @@
 // names what the roots sign; so there are two trips to the provider:
 //
 //   1. who is it?          any nonce; the person logs in there
-//      the statement is composed for that person and for the key in the cookie to come
+//      the statement is composed for that person
 //   2. a token for it      its nonce is the statement's hash; `prompt=none`, so nobody sees it
 //      the roots are asked, each of which judges that token itself
 //
@@ -21,6 +21,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -63,25 +64,27 @@ struct Failure {
 struct Statement {
   Bytes payload;
   subject::Identity identity;
-  std::string person;  // `sub.id`: what the nodes make of that
+  statement::AccessPayload access;
   std::uint64_t made_ms;
-  std::uint64_t expires_s;
 };
 
-// The cookie of a session to come: a new one, or one that opens sessions of this person already.
-struct SessionSecret {
-  CookieSecret cookie;
-  std::string person;  // `sub.id`; empty: nobody has it yet
-};
-
-struct Login {
-  std::string browser;  // thumbprint_of() its cookie
+// Who begins a login, and what for.
+struct Beginning {
+  std::string browser;  // cookie_id() of its cookie
   const Site* site;
   LoginTarget login_target;
-  std::string to;  // where the person wanted to go: a path of that site
-  SessionSecret secret;
-  // The browser's cookie until another login of it renewed that: an answer under way may bring it.
-  std::string browser_before = {};
+  std::string to;               // where the person wanted to go: a path of that site
+  std::string old_cookie = {};  // cookie_id() of the session's cookie that the browser showed last
+  bool is_renewal = false;      // of a session that still holds
+};
+
+struct Login : Beginning {
+  // Only whoever brought the provider's last answer has it. So it is of no use to have planted the
+  // browser's cookie, and that can stay the same for all tabs.
+  std::string ticket = {};
+  CookieSecret secret = {};           // the cookie of the session to come
+  std::uint64_t cookie_until_ms = 0;  // how long it is handed out
+  std::set<std::string> refused_profiles = {};
   Step step = Step::waits_for_provider;
   std::uint64_t until_ms = 0;  // when this step has taken too long
   std::uint64_t flows = 0;     // to the provider, so far
@@ -96,6 +99,9 @@ struct Login {
   std::optional<Statement> statement = {};
   std::vector<Root> roots = {};
   std::optional<Failure> failure = {};
+
+  // Whether it failed because of who the person is, and not because somebody could not be asked.
+  bool is_refused() const;
 };
 
 // What a statement is composed of; the rest is the gateway's knowledge.
@@ -105,6 +111,8 @@ struct Params {
   std::string issuer;          // `sub.idp`, whose subject is `sub.idp_sub`
   std::string thumbprint;      // `cnf.jkt`
   std::uint64_t life_s;
+  std::vector<std::string> groups = {};         // of the token
+  std::set<std::string> refused_profiles = {};  // under which the nodes don't take this person
 };
 
 // Tasks. Each is answered just once, or never; a login does not wait for ever.
@@ -129,8 +137,8 @@ using Task = std::variant<oidc::Fetch, AskToken, Compose, Gather>;  // Fetch: th
 class Logins {
  public:
   struct Limits {
-    std::size_t all = 10'000;      // strangers make room for newer ones
-    std::size_t of_a_browser = 8;  // the oldest makes room
+    std::size_t all = 10'000;        // strangers make room for newer ones
+    std::size_t of_a_browser = 100;  // and of a person; the oldest makes room
     std::size_t known = 20'000;
     std::uint64_t away_ms = 600'000;  // a person looks for the token that he left at home
     std::uint64_t work_ms = 60'000;
@@ -139,7 +147,7 @@ class Logins {
   };
 
   // The settings outlive it.
-  Logins(const Settings& settings, Sessions& sessions, Entropy& entropy,
+  Logins(const Settings& settings, const SessionStore& sessions, Entropy& entropy,
          Limits limits = default_limits())
       : settings_(settings),
         sessions_(sessions),
@@ -148,14 +156,6 @@ class Logins {
         provider_(settings) {}
   static Limits default_limits() { return {}; }
 
-  // Who begins one, and what for.
-  struct Beginning {
-    std::string browser;
-    const Site* site;
-    LoginTarget login_target;
-    std::string to;
-    SessionSecret secret;
-  };
   // `busy` where everybody under way is known to the provider already, and there is no room.
   Result<std::uint64_t> begin(Beginning beginning, Moment now);
 
@@ -164,20 +164,19 @@ class Logins {
   //   malformed   it is no answer of a provider
   //   expired     no such login of this browser is waiting for one: it took too long, or the link
   //               was used before, or somebody else began it
-  Result<std::uint64_t> returned(const std::string& browser, const Site& site,
-                                 std::string_view query, Moment now);
+  Result<std::uint64_t> returned(const std::string& browser, const std::string& old_cookie,
+                                 const Site& site, std::string_view query, Moment now);
 
-  // The browser that came back with that login has a new cookie from now on, and all that was its
-  // own goes along: logins, sessions, and who it is known to be. The old one opens nothing.
-  void renew(std::uint64_t id, const std::string& browser, const std::string& renewed);
+  // For a provider's answer that was used before: where that login of this person led. Empty: unknown.
+  std::string destination_of(std::string_view query, const Session& session) const;
 
   // None where it is not this browser's, or over.
   const Login* find(std::uint64_t id, const std::string& browser, Moment now);
 
-  // Whether this browser's next login will need no page of ours.
-  bool knows(const std::string& browser, Moment now) const;
-  // Logging out: what it began ends, and it is not known any more.
-  void forget(const std::string& browser);
+  // Session::identity of whom this session's cookie was for, also after its end. Empty: unknown.
+  std::string known_identity(const std::string& cookie, Moment now) const;
+  // Logging out: the logins of this browser or person end, and the person is not known any more.
+  void forget(const std::string& browser, const std::string& identity);
 
   std::vector<Task> take_tasks();
 
@@ -192,7 +191,7 @@ class Logins {
   std::size_t size() const { return logins_.size(); }
   // Where whoever is at this browser logs out of the provider, if it has such a page and has said
   // so. To be asked before forget().
-  std::string provider_logout(const std::string& browser, Moment now);
+  std::string provider_logout(const std::string& cookie, Moment now);
 
  private:
   struct Known {
@@ -203,8 +202,10 @@ class Logins {
 
   Login* at(std::uint64_t id, Step step);
   void drop_what_is_over(Moment now);
+  void limit_logins_of(const Login& login);
   bool make_room(const std::string& browser);
   void remember(const Login& login, Moment now);
+  std::string identity_of(const request::TokenFacts& who) const;
 
   void go_to(Login& login, Step step, std::uint64_t most_ms, Moment now);
   void fail_with(Login& login, Failure failure, Moment now);
@@ -215,12 +216,12 @@ class Logins {
   void on_error(std::uint64_t id, Login& login, const std::string& error, Moment now);
 
   const Settings& settings_;
-  Sessions& sessions_;
+  const SessionStore& sessions_;
   Entropy& entropy_;
   Limits limits_;
   Provider provider_;
   std::map<std::uint64_t, Login> logins_;  // the oldest first
-  std::map<std::string, Known> known_;     // by browser
+  std::map<std::string, Known> known_;     // by the session's cookie
   std::vector<Task> tasks_;
   std::uint64_t last_id_ = 0;
   std::uint64_t next_sweep_ms_ = 0;

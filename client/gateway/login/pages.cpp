@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "platform/text/strings.h"
 #include "proto/encoding/sha256.h"
 #include "proto/ssh/armour.h"
 
@@ -32,10 +33,22 @@ std::string escape(std::string_view text) {
 
 std::string strong(std::string_view text) { return "<strong>" + escape(text) + "</strong>"; }
 
-std::string policy_for(std::string_view style_text) {
-  return "default-src 'none'; style-src 'sha256-" +
-         ssh::to_base64(layout::sha256({bytes_of(style_text)})) +
-         "'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
+// Adds the address's fragment, which no server sees, to the button's link. The login's pages leave
+// the history, so that Back leads to where the person came from.
+constexpr std::string_view start_script = R"js(
+const button = document.getElementById("start");
+const whole = button.href.replace("?", () => "?at=" + encodeURIComponent(location.hash) + "&");
+if (location.hash && whole.length < 8100) button.href = whole;
+button.onclick = (event) => { event.preventDefault(); location.replace(button.href); };
+if (button.hasAttribute("data-go")) location.replace(button.href);
+)js";
+
+std::string content_policy() {
+  const auto source = [](std::string_view text) {
+    return "'sha256-" + ssh::to_base64(layout::sha256({bytes_of(text)})) + "'";
+  };
+  return "default-src 'none'; style-src " + source(style) + "; script-src " + source(start_script) +
+         "; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
 }
 
 struct Words {
@@ -67,11 +80,22 @@ std::string list_of(const std::vector<Root>& roots) {
   return out + "</ul>";
 }
 
-std::string button_to(std::string_view path, const std::string& to, std::string_view text,
-                      const std::string& method = "GET") {
-  const std::string by = method == "GET" ? "" : "for=" + method + "&";
-  return "<a class=\"button\" href=\"" + escape(std::string(path) + "?" + by + "to=" + to) + "\">" +
+std::string button_to(std::string_view path, const std::string& to, std::string_view text) {
+  return "<a class=\"button\" href=\"" + escape(std::string(path) + "?to=" + to) + "\">" +
          escape(text) + "</a>";
+}
+
+std::string start_button(const std::string& query, const std::string& provider,
+                         const char* attribute) {
+  return "<a class=\"button\" id=\"start\" href=\"" +
+         escape(std::string(start_path) + "?" + query) + "\"" + attribute + ">Continue with " +
+         escape(provider) + "</a>\n<script>" + std::string(start_script) + "</script>";
+}
+
+std::string logout_form() {
+  return "<form method=\"post\" action=\"" + std::string(logout_path) +
+         "\"><button class=\"button\">Log out</button></form>\n<p><a href=\"/\">Back to the "
+         "site</a></p>";
 }
 
 struct Advice {
@@ -118,15 +142,17 @@ Advice advice_for(std::string_view code) {
 
 std::string format_minutes(std::uint64_t seconds) {
   const std::uint64_t minutes = (seconds + 59) / 60;
+  if (minutes >= 120) return "about " + std::to_string((minutes + 30) / 60) + " hours";
   return minutes == 1 ? "a minute" : std::to_string(minutes) + " minutes";
 }
 
 }  // namespace
 
-Pages::Pages(std::string provider) : provider_(std::move(provider)), policy_(policy_for(style)) {}
+Pages::Pages(std::string provider) : provider_(std::move(provider)) {}
 
 Answer Pages::page(unsigned status, const std::string& title, const std::string& body,
-                   const std::string& head) const {
+                   const std::string& head) {
+  static const std::string policy = content_policy();
   Answer out{status, "text/html; charset=utf-8"};
   out.body =
       "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n"
@@ -134,7 +160,7 @@ Answer Pages::page(unsigned status, const std::string& title, const std::string&
       head + "<title>" + escape(title) + "</title>\n<style>" + std::string(style) +
       "</style>\n<main>\n<h1>" + escape(title) + "</h1>\n" + body + "\n</main>\n</html>\n";
   out.headers = {{"Cache-Control", "no-store"},
-                 {"Content-Security-Policy", policy_},
+                 {"Content-Security-Policy", policy},
                  {"Cross-Origin-Opener-Policy", "same-origin"},
                  {"Referrer-Policy", "same-origin"},
                  {"X-Content-Type-Options", "nosniff"}};
@@ -148,19 +174,23 @@ Answer Pages::redirect(const std::string& url) {
           {{"Location", url}, {"Cache-Control", "no-store"}, {"Referrer-Policy", "no-referrer"}}};
 }
 
-Answer Pages::welcome(const Site& site, const std::string& to, const std::string& method) const {
+Answer Pages::welcome(const Site& site, const std::string& query) const {
   return page(200, "Log in to " + site.host,
               "<p>You log in with " + strong(provider_) +
                   ". Others then check for themselves what it says about you, and whether you may "
                   "come in.</p>\n" +
-                  button_to(start_path, to, "Continue with " + provider_, method) +
+                  start_button(query, provider_, "") +
                   "\n<p class=\"soft\">Your password goes to " + escape(provider_) + " alone.</p>");
+}
+
+Answer Pages::passing_through(const std::string& query) const {
+  return page(200, "One moment", start_button(query, provider_, " data-go"));
 }
 
 Answer Pages::waiting(const Login& login) const {
   const bool is_gathering = login.step == Step::gathers;
   const std::string who = login.statement ? "<p>" + escape(provider_) + " says that you are " +
-                                                strong(login.statement->person) + ". "
+                                                strong(login.statement->access.sub_id) + ". "
                                           : "<p>";
   return page(200, is_gathering ? "Who vouches for you?" : "One moment",
               who +
@@ -181,30 +211,53 @@ Answer Pages::failed(const Site& site, const std::string& to, const Failure& fai
                   escape(failure.code) + "</code></p>");
 }
 
-Answer Pages::sessions(const std::vector<std::pair<SessionKey, Session>>& all,
-                       std::uint64_t now_s) const {
-  std::string list = "<ul>";
-  for (const auto& [key, session] : all) {
-    list += "<li class=\"vouched\">" + strong(key.login_target.resource) + " <span>" +
-            escape(key.login_target.action) + ", for " + format_minutes(session.expires_s - now_s) +
-            " more</span></li>";
-  }
-  return page(200, "You are logged in",
-              "<p>You are " + strong(all.front().second.person) +
-                  " here. Each of these permissions is renewed when it expires, usually without "
-                  "your noticing.</p>\n" +
-                  list + "</ul>\n<form method=\"post\" action=\"" + std::string(logout_path) +
-                  "\"><button class=\"button\">Log out</button></form>\n"
-                  "<p><a href=\"/\">Back</a></p>");
+Answer Pages::refused(const std::string& code) {
+  const Advice advice = code == "malformed" || code == "expired" ? otherwise : advice_for(code);
+  return page(
+      403, std::string(advice.headline),
+      "<p>" + escape(advice.text) + "</p>\n<p class=\"soft\">Code: <code>" + escape(code) +
+          "</code></p>" +
+          (code == "revoked" ? "\n<p><a href=\"" + std::string(logout_path) + "\">Log out</a></p>"
+                             : ""));
 }
 
-Answer Pages::goodbye(const Site& site, const std::string& provider_logout) const {
+Answer Pages::sessions(const std::vector<Session>& all, std::uint64_t now_s) const {
+  std::string list = "<ul>";
+  for (const Session& session : all) {
+    list += "<li class=\"vouched\">" + strong(joined(split(session.resources, '\n'))) + " <span>" +
+            escape(joined(split(session.actions, '\n'))) + ", for " +
+            format_minutes(session.expires_s - now_s) + " more</span></li>";
+  }
+  return page(
+      200, "You are logged in",
+      "<p>You are " + strong(all.front().person) +
+          " here. Loading a page renews these permissions, usually without your noticing.</p>\n" +
+          list + "</ul>\n" + logout_form());
+}
+
+Answer Pages::confirm_logout(const Site& site) const {
+  return page(200, "Log out?",
+              "<p>This ends your sessions at " + escape(site.host) +
+                  " and at the other sites behind its gateway, in all of your browsers.</p>\n" +
+                  logout_form());
+}
+
+Answer Pages::logout_failed() const {
+  return page(503, "You are still logged in",
+              "<p>This gateway can\u2019t write to its disk. Try again, or tell the people who run "
+              "it.</p>\n" +
+                  logout_form());
+}
+
+Answer Pages::goodbye(const Site& site, const std::string& provider_logout, bool was_known) const {
   const std::string there = provider_logout.empty() ? "log out there, too"
                                                     : "<a href=\"" + escape(provider_logout) +
                                                           "\">log out there</a>, too";
-  return page(200, "You are logged out",
-              "<p>" + escape(provider_) + " may still know this browser. If others use it, " +
-                  there + ".</p>\n" + button_to(login_path, "/", "Log in to " + site.host));
+  return page(
+      200, "You are logged out",
+      (was_known ? "<p>" : "<p>This browser had no session here, so none has ended elsewhere. ") +
+          escape(provider_) + " may still know this browser. If others use it, " + there +
+          ".</p>\n" + button_to(login_path, "/", "Log in to " + site.host));
 }
 
 const std::string_view style = R"css(

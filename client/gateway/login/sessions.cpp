@@ -1,130 +1,138 @@
 #include "client/gateway/login/sessions.h"
 
-#include "crypto/base/base64url.h"
-#include "crypto/ed25519/signing_key.h"
-#include "proto/oidc/jwk.h"
-#include "proto/oidc/jws.h"
+#include <algorithm>
+
+#include "platform/text/strings.h"
 
 namespace quorate::login {
-
-template <typename Condition>
-void Sessions::close_where(const Condition& condition) {
-  std::erase_if(sessions_, [&](const auto& entry) {
-    if (!condition(entry.first, entry.second)) return false;
-    bytes_ -= entry.second.envelope.size();
-    return true;
-  });
-}
-
-// One look when time goes back, and not the latest time for ever: a clock that was far ahead for a
-// moment would let nobody in until the next restart.
-void Sessions::see(std::uint64_t now_s) {
-  if (now_s < latest_s_) {
-    close_where(
-        [&](const SessionKey& /*key*/, const Session& one) { return latest_s_ >= one.expires_s; });
-  }
-  latest_s_ = now_s;
-}
-
-Status Sessions::open(const SessionKey& key, Session session, std::uint64_t now_s) {
-  see(now_s);
-  close_where([&](const SessionKey& one, const Session& other) {
-    return now_s >= other.expires_s || one == key ||
-           (other.browser == session.browser && other.person != session.person);
-  });
-  if (bytes_ + session.envelope.size() > limits_.bytes) {
-    return fail(Code::busy, "too many people are logged in for this gateway's memory");
-  }
-  make_room_for(session.person);
-  bytes_ += session.envelope.size();
-  sessions_.emplace(key, std::move(session));
-  return Done{};
-}
-
-const Session* Sessions::find(const SessionKey& key, std::uint64_t now_s) {
-  see(now_s);
-  const auto found = sessions_.find(key);
-  return found == sessions_.end() || now_s >= found->second.expires_s ? nullptr : &found->second;
-}
-
-std::vector<std::pair<SessionKey, Session>> Sessions::all_of(const std::string& thumbprint,
-                                                             const std::string& site,
-                                                             std::uint64_t now_s) {
-  see(now_s);
-  std::vector<std::pair<SessionKey, Session>> out;
-  for (auto one = sessions_.lower_bound({thumbprint, {site, "", ""}}); one != sessions_.end();
-       ++one) {
-    if (one->first.thumbprint != thumbprint || one->first.login_target.site != site) break;
-    if (now_s < one->second.expires_s) out.emplace_back(*one);
-  }
-  return out;
-}
-
-void Sessions::close_all_of(const std::string& browser) {
-  close_where(
-      [&](const SessionKey& /*key*/, const Session& one) { return one.browser == browser; });
-}
-
-void Sessions::rename(const std::string& browser, const std::string& renewed) {
-  for (auto& [key, session] : sessions_) {
-    if (session.browser == browser) session.browser = renewed;
-  }
-}
-
-void Sessions::make_room_for(const std::string& person) {
-  auto first = sessions_.end();
-  std::size_t theirs = 0;
-  for (auto one = sessions_.begin(); one != sessions_.end(); ++one) {
-    if (one->second.person != person) continue;
-    ++theirs;
-    if (first == sessions_.end() || one->second.expires_s < first->second.expires_s) first = one;
-  }
-  if (theirs < limits_.of_a_person) return;
-  bytes_ -= first->second.envelope.size();
-  sessions_.erase(first);
-}
-
-std::string thumbprint_of(const CookieSecret& secret) {
-  const ed25519::SigningKey key(secret);
-  return jose::thumbprint_of(jose::jwk_of(ssh::PublicKey::of(key.public_key())));
-}
-
 namespace {
 
-std::string attributes(Transport transport) {
-  return std::string("; Path=/; HttpOnly; SameSite=Lax") +
-         (transport == Transport::tls ? "; Secure" : "");
+bool grants(const Session& session, const LoginTarget& target) {
+  return std::ranges::count(split(session.resources, '\n'), target.resource) > 0 &&
+         std::ranges::count(split(session.actions, '\n'), target.action) > 0;
 }
 
-std::string cookie_name(Cookie cookie, Transport transport) {
-  return std::string(transport == Transport::tls ? "__Host-" : "") +
-         (cookie == Cookie::browser ? "quorate-browser" : "quorate-session");
+Result<Session> read_session(const store::Query& row) {
+  Session one;
+  QUORATE_CHECK(row.read(one.site, one.identity, one.person, one.resources, one.actions,
+                         one.thumbprint, one.expires_s, one.renews_s, one.envelope, one.profile,
+                         one.id));
+  return one;
 }
 
 }  // namespace
 
-CookieSecret draw_cookie(Entropy& entropy) {
-  CookieSecret secret;
-  entropy.fill(secret.writable());
-  return secret;
+Session Session::of(std::string site, const statement::AccessPayload& access,
+                    std::string envelope) {
+  const std::uint64_t life_s = access.exp - access.iat;
+  // A short session would send nearly every click to the provider.
+  const bool is_renewed = life_s / 3 >= Sessions::renewal_pause_s;
+  return {std::move(site),
+          access.sub_idp.value_or("") + "\n" + access.sub_idp_sub.value_or(""),
+          access.sub_id,
+          joined(access.res, "\n"),
+          joined(access.act, "\n"),
+          access.cnf,
+          access.exp,
+          is_renewed ? access.iat + life_s / 3 : access.exp,
+          std::move(envelope),
+          access.pol_name};
 }
 
-std::optional<CookieSecret> read_cookie(const http::Request& request, Cookie cookie,
-                                        Transport transport) {
-  const auto text = http::cookie(request, cookie_name(cookie, transport));
-  if (!text) return std::nullopt;
-  Result<Bytes> bytes = jose::from_base64url(*text, "the cookie");
-  if (!bytes || bytes->size() != 32) return std::nullopt;
-  return CookieSecret(std::span<std::uint8_t, 32>(*bytes));
+Status Sessions::open(const std::string& cookie, const std::string& old_cookie,
+                      const Session& session) {
+  QUORATE_CHECK(memory_.write());
+  store::Database& database = *memory_.database_;
+  QUORATE_CHECK(
+      database.run("DELETE FROM browser WHERE cookie = ?1 AND (identity != ?2 OR until <= ?3)",
+                   old_cookie, session.identity, memory_.now_s_));
+  // Also those of other sites: ports of one host share their cookies.
+  QUORATE_CHECK(
+      database.run("INSERT INTO browser SELECT NULL, ?1, site, identity, person, resources, "
+                   "actions, thumbprint, expires, renews, expires, envelope, profile FROM browser "
+                   "WHERE cookie = ?2 AND (site, resources, actions) != (?3, ?4, ?5) ORDER BY id",
+                   cookie, old_cookie, session.site, session.resources, session.actions));
+  QUORATE_CHECK(database.run("UPDATE browser SET until = min(until, ?2) WHERE cookie = ?1",
+                             old_cookie, memory_.now_s_ + old_cookie_s));
+  QUORATE_CHECK(
+      database.run("DELETE FROM browser WHERE id IN (SELECT id FROM browser WHERE identity = ?1 "
+                   "ORDER BY until DESC LIMIT -1 OFFSET ?2)",
+                   session.identity, max_of_a_person - 1));
+  return database.run(
+      "INSERT INTO browser VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?8, ?10, ?11)", cookie,
+      session.site, session.identity, session.person, session.resources, session.actions,
+      session.thumbprint, session.expires_s, session.renews_s, session.envelope, session.profile);
 }
 
-std::string set_cookie(Cookie cookie, Transport transport, const CookieSecret& secret) {
-  return cookie_name(cookie, transport) + "=" + to_base64url(secret.expose()) +
-         attributes(transport);
+Result<std::vector<Session>> Sessions::all_of(const std::string& cookie, const std::string& site) {
+  return memory_.database_->all(
+      read_session,
+      "SELECT site, identity, person, resources, actions, thumbprint, expires, renews, envelope, "
+      "profile, id FROM browser WHERE cookie = ?1 AND site = ?2 AND until > ?3 ORDER BY id DESC",
+      cookie, site, memory_.now_s_);
 }
 
-std::string clear_cookie(Cookie cookie, Transport transport) {
-  return cookie_name(cookie, transport) + "=" + attributes(transport) + "; Max-Age=0";
+Result<std::optional<Session>> Sessions::find(const std::string& cookie,
+                                              const LoginTarget& target) {
+  QUORATE_TRY(std::vector<Session> all, all_of(cookie, target.site));
+  for (Session& one : all) {
+    if (grants(one, target)) return std::optional(std::move(one));
+  }
+  return std::optional<Session>();
+}
+
+Status Sessions::postpone_renewal(const Session& session) {
+  QUORATE_CHECK(memory_.write());
+  return memory_.database_->run("UPDATE browser SET renews = ?2 WHERE id = ?1", session.id,
+                                memory_.now_s_ + renewal_pause_s);
+}
+
+Status Sessions::close(const std::string& cookie, const LoginTarget& target) {
+  QUORATE_TRY(const std::vector<Session> all, all_of(cookie, target.site));
+  for (const Session& one : all) {
+    if (!grants(one, target)) continue;
+    QUORATE_CHECK(memory_.write());
+    // With its copies under other cookies.
+    QUORATE_CHECK(
+        memory_.database_->run("DELETE FROM browser WHERE identity = ?1 AND thumbprint = ?2",
+                               one.identity, one.thumbprint));
+  }
+  return Done{};
+}
+
+Status Sessions::close_profile(const std::string& identity, const std::string& profile) {
+  QUORATE_CHECK(memory_.write());
+  return memory_.database_->run("DELETE FROM browser WHERE identity = ?1 AND profile = ?2",
+                                identity, profile);
+}
+
+Status Sessions::close_all_of(const std::string& identity) {
+  QUORATE_CHECK(memory_.write());
+  return memory_.database_->run("DELETE FROM browser WHERE identity = ?1", identity);
+}
+
+Status SessionStore::change(std::uint64_t now_s,
+                            const std::function<Status(Sessions&)>& task) const {
+  return with_memory_([&](gateway::Memory& memory) -> Status {
+    QUORATE_CHECK(memory.begin(now_s));
+    Sessions sessions(memory);
+    Status done = task(sessions);
+    if (done) return memory.commit();
+    memory.roll_back();
+    return done;
+  });
+}
+
+Result<std::vector<Session>> SessionStore::all_of(const std::string& cookie,
+                                                  const std::string& site,
+                                                  std::uint64_t now_s) const {
+  std::vector<Session> all;
+  if (cookie.empty()) return all;
+  QUORATE_CHECK(change(now_s, [&](Sessions& sessions) -> Status {
+    QUORATE_TRY(all, sessions.all_of(cookie, site));
+    return Done{};
+  }));
+  return all;
 }
 
 }  // namespace quorate::login

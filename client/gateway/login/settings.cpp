@@ -17,39 +17,19 @@ constexpr std::uint64_t usual_life_s = 300;
 constexpr std::uint64_t usual_memory_s = 43'200;
 constexpr std::uint64_t longest_age_s = 86'400;  // as in the nodes' policies
 
-bool is_loopback(std::string_view host) {
-  const std::string_view name =
-      host.substr(0, host.find(':', host.starts_with('[') ? host.find(']') : 0));
-  return name == "127.0.0.1" || name == "localhost" || name == "[::1]";
-}
-
-std::optional<Site> site_of(const std::string& url) {
-  const std::size_t slashes = url.find("//");
-  if (slashes == std::string::npos) return std::nullopt;
-  const std::string scheme = url.substr(0, slashes + 2);
-  Site site{url, url.substr(slashes + 2)};
-  const bool has_form =
-      oidc::check_https_url("https://" + site.host, oidc::Query::forbidden) &&
-      site.host.find('/') == std::string::npos &&
-      std::none_of(site.host.begin(), site.host.end(), [](char c) { return c >= 'A' && c <= 'Z'; });
-  const bool is_private = scheme == "https://" || (scheme == "http://" && is_loopback(site.host));
-  return has_form && is_private ? std::optional(std::move(site)) : std::nullopt;
-}
-
 Result<std::vector<Site>> read_sites(Section& section) {
   QUORATE_TRY(const std::vector<Item> urls, section.items("sites"));
   if (urls.empty()) return section.expected("sites", "at least one: [\"https://HOST\"]");
   std::vector<Site> sites;
-  std::set<std::string> hosts;
   for (const Item& url : urls) {
-    std::optional<Site> site = site_of(url.text);
-    if (!site || !hosts.insert(site->host).second) {
-      return section.expected(
-          "sites", url,
-          "https://HOST or https://HOST:PORT, each host once, in lower case and "
-          "without a path (http only on loopback)");
+    const Result<Site> site = attestation::parse_site(url.text);
+    if (site && std::ranges::count(sites, *site) > 0) continue;  // in another spelling
+    if (!site || site->is_ssh() || std::ranges::count(sites, site->host, &Site::host) > 0) {
+      return section.expected("sites", url,
+                              "https://HOST or https://HOST:PORT, each host once, without a path "
+                              "(http only on loopback)");
     }
-    sites.push_back(*std::move(site));
+    sites.push_back(*site);
   }
   return sites;
 }
@@ -161,8 +141,9 @@ Result<std::string> read_secret_file(Section& section) {
 }  // namespace
 
 const Site* Settings::site_at(std::string_view host) const {
-  const auto found =
-      std::find_if(sites.begin(), sites.end(), [&](const Site& site) { return site.host == host; });
+  auto found = std::ranges::find(sites, host, &Site::host);
+  if (found == sites.end())
+    found = std::ranges::find_if(sites, [&](const Site& site) { return site.is_at(host); });
   return found == sites.end() ? nullptr : &*found;
 }
 
@@ -179,10 +160,11 @@ Result<Settings> read_settings(Section section) {
   if (quorums.empty()) return section.expected("quorums", "at least one client home");
   QUORATE_TRY(std::string profile, section.text_or("profile", ""));
   QUORATE_TRY(const std::uint64_t life_s, section.duration_s_or("life", usual_life_s));
-  if (life_s < 60 || life_s > statement::longest_access_s) {
-    return section.expected("life", "from \"1m\" to \"1h\"");
+  if (life_s < 60 || life_s > statement::longest_login_s) {
+    return section.expected("life", "from \"1m\" to \"12h\"");
   }
   QUORATE_TRY(const std::uint64_t remember_s, section.duration_s_or("remember", usual_memory_s));
+  QUORATE_TRY(std::string label, section.text_or("label", provider.name));
   QUORATE_CHECK(section.finish());
   return Settings{std::move(provider),
                   std::move(scope),
@@ -195,7 +177,8 @@ Result<Settings> read_settings(Section section) {
                   std::move(profile),
                   life_s,
                   remember_s,
-                  std::move(notes)};
+                  std::move(notes),
+                  std::move(label)};
 }
 
 Provider::Provider(const Settings& settings) : settings_(settings) {
@@ -205,7 +188,7 @@ Provider::Provider(const Settings& settings) : settings_(settings) {
 
 Result<oidc::Endpoints> Provider::endpoints(Moment now) {
   if (endpoints_) return *endpoints_;
-  const std::string& name = settings_.provider.name;
+  const std::string& name = settings_.label;
   const oidc::Algorithm any = *settings_.provider.algorithms.begin();
   if (providers_.look_up(settings_.provider, std::nullopt, any, now.steady_ms) ==
       oidc::KeyLookup::pending) {

@@ -1,7 +1,8 @@
 // The section [login] of a gateway's configuration: whom its browser users log in with, and where.
 //
 //   [login]
-//   provider = "corp"                    what people and policies call it
+//   provider = "corp"                    what the nodes' policies call it
+//   label = "Example Login"              what pages call it; else the same
 //   url = "https://id.example.com"       exactly the claim `iss`
 //   client_id = "quorate"                also the audience of its tokens, which the nodes compare
 //   secret_file = "corp.secret"          or public_client = true: then any page of the sites that
@@ -17,8 +18,8 @@
 //                                        their profiles say so; the rest are PROVIDER:SUBJECT
 //   email_domains = ["example.com"]      as there, for {oidc.email.local}
 //   trusted_email_claim, account_claim   as there
-//   life = "5m"                          of a session, 1 m to 1 h; nodes' profiles may say less
-//   remember = "12h"                     how long a browser may be idle, and is still sent on
+//   life = "5m"                          of a session, 1 m to 12 h; nodes' profiles may say less
+//   remember = "12h"                     how long after that a browser skips the button
 //   sites = ["https://wiki.example.com"] where, as browsers see it, without a path
 //   quorums = ["quorums/eu"]             homes of a client (QUORATE_HOME), one for each quorum that
 //                                        has roots of the gateway's policy
@@ -35,24 +36,13 @@
 #include <string_view>
 #include <vector>
 
-#include "client/gateway/login/sessions.h"
+#include "client/gateway/login/cookies.h"
 #include "platform/text/settings.h"
 #include "proto/oidc/discovery.h"
 #include "proto/oidc/id_token_verifier.h"
 #include "proto/oidc/provider_keys.h"
 
 namespace quorate::login {
-
-struct Site {
-  std::string url;   // https://HOST[:PORT], or http on loopback
-  std::string host;  // HOST[:PORT], as browsers send it
-
-  Transport transport() const {
-    return url.starts_with("https:") ? Transport::tls : Transport::plain;
-  }
-  // To be registered at the provider, letter by letter.
-  std::string redirect_uri() const { return url + "/quorate/callback"; }
-};
 
 struct Settings {
   oidc::Issuer provider;
@@ -67,8 +57,9 @@ struct Settings {
   std::uint64_t life_s;
   std::uint64_t remember_s;
   std::vector<std::string> notes = {};  // what is odd and no mistake, with file and line
+  std::string label = {};
 
-  // The site whose host a browser named, letter by letter.
+  // The site whose host a browser named.
   const Site* site_at(std::string_view host) const;
 };
 

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "client/gateway/answer.h"
+#include "client/gateway/login/pages.h"
+#include "platform/text/strings.h"
 
 namespace quorate::gateway {
 namespace {
@@ -13,14 +15,24 @@ namespace {
 struct Asked {
   Endpoint endpoint;
   bool wants_page;
-  std::string login;
+  bool takes_basic;
+  std::string login = {};
+  std::string renewal = {};
 
   web::Answer answer(const Verdict& verdict) const {
     Question question{endpoint};
     question.wants_page = wants_page;
-    return answer_of(question, verdict, login);
+    question.takes_basic = takes_basic;
+    return answer_of(question, verdict, verdict.kind == Verdict::Kind::allowed ? renewal : login);
   }
 };
+
+web::Answer plain_answer(unsigned status, const std::string& line) {
+  return {status,
+          "text/plain; charset=utf-8",
+          line + "\n",
+          {{"Cache-Control", "no-store"}, {"X-Content-Type-Options", "nosniff"}}};
+}
 
 }  // namespace
 
@@ -68,6 +80,12 @@ std::shared_ptr<const TrustState> Gateway::trust_state() const {
   return trust_state_;
 }
 
+// Without dot segments, by which a visitor could get here through a proxy's `/quorate/`.
+bool Gateway::takes_any_path(std::string_view target) const {
+  const Result<std::string> path = http::percent_decode(target.substr(0, target.find('?')));
+  return endpoint_at(target) == Endpoint::envoy && path && path->find("/..") == std::string::npos;
+}
+
 void Gateway::answer(web::Request request, Reply reply) {
   if (auto id = request_id(request)) {
     reply = [id = *std::move(id), reply = std::move(reply)](web::Answer answer) {
@@ -79,17 +97,42 @@ void Gateway::answer(web::Request request, Reply reply) {
   if (request.path == metadata_path) return reply(metadata(request, config_));
   if (const auto endpoint = endpoint_at(request.path))
     return ask(request, *endpoint, std::move(reply));
+  if (request.path == "/ready" || request.path == "/quorate/ready") return reply(readiness());
+  if (request.path == "/quorate/refused") {  // for nginx, which drops the body of a refusal
+    const bool is_code = !request.query.empty() && request.query.size() <= 32 &&
+                         is_made_of(request.query, Letters::lower_case, "_");
+    return reply(refusal_of(is_code ? request.query : "forbidden", request.is_for_a_person()));
+  }
+  if (request.path == login::whoami_path) {
+    return ask(request, Endpoint::page, reply, [reply](const Verdict& verdict) {
+      reply(plain_answer(200, "You are " + utf8::printable(verdict.subject) + ", vouched for by " +
+                                  joined(verdict.record->decision.vouched(), " and ") + "."));
+    });
+  }
   const Pages* pages = pages_at(request.path);
   if (pages == nullptr) return reply({404, "text/plain; charset=utf-8", "no such page\n", {}});
   if (pages->guard == Guard::none) {
     return pages->service->answer(std::move(request), std::move(reply));
   }
-  guard(*pages, std::move(request), std::move(reply));
+  ask(request, Endpoint::page, reply,
+      [this, service = pages->service, request, reply](const Verdict&) {
+        boost::asio::post(io_, [service, request, reply] { service->answer(request, reply); });
+      });
 }
 
-void Gateway::look_at_cookies(Question& question) {
-  if (browsers_ == nullptr || !question.original || question.cookies.empty()) return;
-  question.browser = browsers_->session(question, clock_());
+// Whether it would let somebody in now who has a good session.
+web::Answer Gateway::readiness() const {
+  constexpr std::uint64_t failure_counts_s = 60;
+  const std::uint64_t now_s = clock_();
+  const auto state = trust_state();
+  if (!state || state->open_until_s() <= now_s)
+    return plain_answer(503, "no current trust bundle, revocation list or policy");
+  if (config_.trust && !config_.trust->quorum.empty() &&
+      !attestation::is_confirmation_fresh(state->list_confirmed_s, now_s))
+    return plain_answer(503, "too few nodes confirm the revocation list");
+  if (now_s - write_failed_s_ < failure_counts_s)
+    return plain_answer(503, "the database or the log can't be written");
+  return plain_answer(200, "ready");
 }
 
 // A proxy that is set up wrongly is found in the log.
@@ -130,30 +173,22 @@ void Gateway::go_on(const std::shared_ptr<Evaluations>& evaluations, const std::
   reply(evaluations->answer());
 }
 
-void Gateway::ask(const web::Request& request, Endpoint endpoint, Reply reply) {
+void Gateway::ask(const web::Request& request, Endpoint endpoint, Reply reply, Judged admitted) {
   Result<Question> question = read_question(request, endpoint, config_);
   if (!question) return reply(unreadable(request, endpoint, question.error()));
-  look_at_cookies(*question);
-  const bool may_log_in = browsers_ != nullptr && question->original && question->wants_page;
-  Asked asked{question->endpoint, question->wants_page,
-              may_log_in ? browsers_->login_url(*question->original) : ""};
-  judge(*std::move(question), [asked = std::move(asked), reply = std::move(reply)](
-                                  const Verdict& verdict) { reply(asked.answer(verdict)); });
-}
-
-void Gateway::guard(const Pages& pages, web::Request request, Reply reply) {
-  Result<Question> question = read_question(request, Endpoint::page, config_);
-  if (!question) return reply(unreadable(request, Endpoint::page, question.error()));
-  look_at_cookies(*question);
-  const bool may_log_in = browsers_ != nullptr && question->wants_page;
-  Asked asked{question->endpoint, question->wants_page,
-              may_log_in ? browsers_->login_url(*question->original) : ""};
-  judge(*std::move(question),
-        [this, service = pages.service, asked = std::move(asked), request = std::move(request),
-         reply = std::move(reply)](const Verdict& verdict) {
-          if (verdict.kind != Verdict::Kind::allowed) return reply(asked.answer(verdict));
-          boost::asio::post(io_, [service, request, reply] { service->answer(request, reply); });
-        });
+  Asked asked{endpoint, question->wants_page, question->takes_basic};
+  if (browsers_ != nullptr && question->original) {
+    if (!question->cookies.empty()) question->visitor = browsers_->visitor(*question);
+    if (question->wants_page) asked.login = browsers_->login_url(*question->original, false);
+    if (question->loads_tab) asked.renewal = browsers_->login_url(*question->original, true);
+  }
+  judge(*std::move(question), [asked = std::move(asked), reply = std::move(reply),
+                               admitted = std::move(admitted)](const Verdict& verdict) {
+    web::Answer answer = asked.answer(verdict);
+    if (admitted && verdict.kind == Verdict::Kind::allowed && answer.status == 200)
+      return admitted(verdict);
+    reply(std::move(answer));
+  });
 }
 
 void Gateway::turn_away(const Judged& judged) {
@@ -179,7 +214,11 @@ Status Gateway::with_memory(const std::function<Status(Memory&)>& task) {
   {
     const std::lock_guard lock(mutex_);
     if (is_stopping_) return fail(Code::stopping, "the gateway is stopping");
-    tasks_.emplace_back([&] { done.set_value(task(memory_)); });
+    tasks_.emplace_back([&] {
+      Status status = task(memory_);
+      if (!status) write_failed_s_ = clock_();
+      done.set_value(std::move(status));
+    });
     changed_.notify_one();
   }
   return result.get();
@@ -214,6 +253,7 @@ void Gateway::serve(const std::vector<Waiting>& batch, const TrustState* trust_s
     raise_alarm(told.error().message);
     verdicts.clear();
   }
+  if (trust_state != nullptr && verdicts.empty()) write_failed_s_ = clock_();
   for (std::size_t i = 0; i < batch.size(); ++i) {
     if (verdicts.empty() || verdicts[i].kind == Verdict::Kind::unavailable) {
       turn_away(batch[i].judged);

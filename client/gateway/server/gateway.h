@@ -11,6 +11,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <condition_variable>
 #include <cstdint>
@@ -34,11 +35,10 @@ namespace quorate::gateway {
 class Browsers {
  public:
   virtual ~Browsers() = default;
-  // By the question's host, cookies, resource and action, since a browser has an attestation for
-  // each. None: no cookie of ours, no session for that, or it is over.
-  virtual std::optional<BrowserSession> session(const Question& question, std::uint64_t now_s) = 0;
-  // Where to send a browser that has none and wants this; empty: nowhere.
-  virtual std::string login_url(const OriginalRequest& original) = 0;
+  // By the question's host and cookies. None: no cookie of ours.
+  virtual std::optional<Visitor> visitor(const Question& question) = 0;
+  // Where to send a browser that wants this, and has no session or should renew it; empty: nowhere.
+  virtual std::string login_url(const OriginalRequest& original, bool is_renewal) = 0;
 };
 
 // Hears of what the gateway does, on the judging thread and on the server's, and must keep neither.
@@ -91,6 +91,7 @@ class Gateway final : public web::Service {
   std::shared_ptr<const TrustState> trust_state() const;
 
   void answer(web::Request request, Reply reply) override;
+  bool takes_any_path(std::string_view target) const override;
 
   // Has the judging thread, whose the memory is, do this between two batches, and waits for it.
   // From any other thread. `stopping`.
@@ -115,12 +116,12 @@ class Gateway final : public web::Service {
   };
 
   const Pages* pages_at(std::string_view path) const;
-  void ask(const web::Request& request, Endpoint endpoint, Reply reply);
+  // `admitted`, if given, answers in the place of `reply` where the verdict lets the request pass.
+  void ask(const web::Request& request, Endpoint endpoint, Reply reply, Judged admitted = {});
   void ask_many(const web::Request& request, const Reply& reply);
   void go_on(const std::shared_ptr<Evaluations>& evaluations, const std::string& peer,
              const Reply& reply);
-  void guard(const Pages& pages, web::Request request, Reply reply);
-  void look_at_cookies(Question& question);
+  web::Answer readiness() const;
   void note(const std::string& peer, Endpoint endpoint, const Error& error);
   web::Answer unreadable(const web::Request& request, Endpoint endpoint, const Error& error);
   void run();
@@ -139,6 +140,7 @@ class Gateway final : public web::Service {
   std::vector<Pages> pages_;
   Browsers* browsers_ = nullptr;
   std::vector<Witness*> witnesses_;
+  std::atomic<std::uint64_t> write_failed_s_{0};  // when the memory or the log last did
 
   mutable std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;

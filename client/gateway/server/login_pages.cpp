@@ -17,13 +17,21 @@ Moment now() { return {unix_s(), steady_ms()}; }
 
 FindTarget aims_of(const gateway::Config& config) {
   return [&config](const Site& site, const Destination& wanted) -> std::optional<LoginTarget> {
-    const auto route = config.route(wanted.method, site.host, wanted.path);
+    auto route = config.route(wanted.method, site.host, wanted.path);
+    if (route && (*route)->is_public()) {  // a public page may have a link to the login
+      const std::vector<const gateway::Route*> all =
+          gateway::protected_routes(config.routes, site.host);
+      if (all.empty()) return std::nullopt;
+      route = all.back();
+    }
     if (!route) return std::nullopt;
     return LoginTarget{site.url, (*route)->resource, (*route)->action};
   };
 }
 
-Result<std::string> read_secret(const std::filesystem::path& file) {
+}  // namespace
+
+Result<std::string> read_client_secret(const std::filesystem::path& file) {
   QUORATE_TRY(const std::string text, home::read_file(file, longest_secret));
   if (const Status encoding = saved::check_encoding(text); !encoding) {
     return fail(Code::configuration, file.string() + ": " + encoding.error().message);
@@ -34,14 +42,12 @@ Result<std::string> read_secret(const std::filesystem::path& file) {
   return fail(Code::configuration, file.string() + " is empty; it holds the client's secret");
 }
 
-}  // namespace
-
 Result<std::unique_ptr<LoginPages>> LoginPages::open(
     boost::asio::io_context& io, const gateway::Config& config, Settings settings,
     const std::filesystem::path& folder, gateway::Gateway& gateway, Entropy& entropy, Log log) {
   std::string secret;
   if (!settings.secret_file.empty()) {
-    QUORATE_TRY(secret, read_secret(folder / settings.secret_file));
+    QUORATE_TRY(secret, read_client_secret(folder / settings.secret_file));
   }
   if (!settings.provider.ca_file.empty()) {
     settings.provider.ca_file = (folder / settings.provider.ca_file).string();
@@ -53,7 +59,7 @@ Result<std::unique_ptr<LoginPages>> LoginPages::open(
     homes.push_back(std::move(home));
   }
   for (const Site& site : settings.sites) {
-    if (site.transport() == Transport::tls) continue;
+    if (site.has_tls()) continue;
     log("login at " + site.url +
         " is without TLS: whoever serves another port of this machine can read and plant its "
         "cookies");
@@ -70,10 +76,12 @@ LoginPages::LoginPages(boost::asio::io_context& io, const gateway::Config& confi
       settings_(std::move(settings)),
       gateway_(gateway),
       log_(std::move(log)),
-      handler_(settings_, aims_of(config), entropy),
+      handler_(settings_, aims_of(config),
+               SessionStore([&gateway](const auto& task) { return gateway.with_memory(task); }),
+               entropy),
       roots_(
-          io, std::move(homes), {config.name, settings_.profile},
-          [&gateway] { return gateway.trust_state(); }, now, entropy),
+          io, std::move(homes), {config, settings_}, [&gateway] { return gateway.trust_state(); },
+          now, entropy),
       fetcher_(
           [this](std::uint64_t ticket, const Result<oidc::Documents>& answer) {
             boost::asio::post(io_, [this, ticket, answer] {
@@ -168,10 +176,7 @@ void LoginPages::admit(const Gather& task, const std::string& envelope) {
   question.endpoint = gateway::Endpoint::page;
   question.resource = task.login_target.resource;
   question.action = task.login_target.action;
-  question.browser =
-      gateway::BrowserSession{envelope,
-                              {statement::AccessPayload::Confirmation::jkt, task.thumbprint},
-                              gateway::BrowserSession::Sight::first};
+  question.new_login = gateway::NewLogin{envelope, task.thumbprint};
   gateway_.judge(std::move(question),
                  [this, id = task.login, envelope](const gateway::Verdict& verdict) {
                    std::variant<std::string, Failure> outcome = envelope;
@@ -188,19 +193,12 @@ void LoginPages::admit(const Gather& task, const std::string& envelope) {
                  });
 }
 
-std::optional<gateway::BrowserSession> LoginPages::session(const gateway::Question& question,
-                                                           std::uint64_t now_s) {
-  if (!question.original) return std::nullopt;
-  const auto shown = handler_.session_of(question.original->host, question.cookies,
-                                         question.resource, question.action, now_s);
-  if (!shown) return std::nullopt;
-  return gateway::BrowserSession{shown->session->envelope,
-                                 {statement::AccessPayload::Confirmation::jkt, shown->thumbprint},
-                                 gateway::BrowserSession::Sight::again};
+std::optional<gateway::Visitor> LoginPages::visitor(const gateway::Question& question) {
+  return handler_.visitor(question.original->host, question.cookies);
 }
 
-std::string LoginPages::login_url(const gateway::OriginalRequest& original) {
-  return handler_.login_url(original.host, original.target, original.method);
+std::string LoginPages::login_url(const gateway::OriginalRequest& original, bool is_renewal) {
+  return handler_.login_url(original.host, original.target, original.method, is_renewal);
 }
 
 }  // namespace quorate::login

@@ -27,6 +27,9 @@
 
 namespace quorate::login {
 
+// However an editor has saved it. `configuration`, `io`.
+Result<std::string> read_client_secret(const std::filesystem::path& file);
+
 class LoginPages final : public web::Service, public gateway::Browsers {
  public:
   using Log = std::function<void(const std::string& line)>;
@@ -44,9 +47,8 @@ class LoginPages final : public web::Service, public gateway::Browsers {
 
   void answer(web::Request request, Reply reply) override;
 
-  std::optional<gateway::BrowserSession> session(const gateway::Question& question,
-                                                 std::uint64_t now_s) override;
-  std::string login_url(const gateway::OriginalRequest& original) override;
+  std::optional<gateway::Visitor> visitor(const gateway::Question& question) override;
+  std::string login_url(const gateway::OriginalRequest& original, bool is_renewal) override;
 
  private:
   struct Held {

@@ -9,9 +9,11 @@
 
 #include <CLI/CLI.hpp>
 
+#include "client/gateway/server/init/init.h"
 #include "client/gateway/server/run.h"
 #include "client/gateway/server/sshd.h"
 #include "platform/cli/parse.h"
+#include "platform/text/strings.h"
 #include "version.h"
 
 namespace {
@@ -103,6 +105,61 @@ int answer_check(CheckOptions options) {
   return quorate::command_line::exit_after_output("quorate-gateway", is_closed ? 0 : exit_refused);
 }
 
+void add_init(CLI::App& app, quorate::gateway::InitOptions& options) {
+  CLI::App* command =
+      app.add_subcommand("init", "Set the gateway up for a site, or add a site or a quorum");
+  const auto add = [&](const char* flag, auto& value, const char* type, const char* help) {
+    return command->add_option(flag, value, help)->type_name(type);
+  };
+  quorate::gateway::Setup& typed = options.typed;
+  add("--from", options.from, "QUORUM", "The quorum: its link, its roster, or its public folder");
+  add("--proxy", typed.proxy, "NAME", "The proxy to write a file for")
+      ->check(CLI::IsMember(quorate::gateway::proxy_names()));
+  CLI::Option* site = add("--site", options.site, "URL",
+                          "What to protect: https://HOST, or ssh://HOST for this machine's sshd");
+  add("--app", options.site_setup.app, "HOST:PORT", "Where that site's application listens")
+      ->needs(site);
+  CLI::Option* certificate =
+      add("--tls-cert", options.site_setup.tls_certificate, "PEM",
+          "The site's certificate (default: /etc/ssl/certs/HOST.pem; Caddy gets its own)");
+  certificate->needs(site)->needs(add("--tls-key", options.site_setup.tls_key, "PEM",
+                                      "Its key (default: /etc/ssl/private/HOST.key)")
+                                      ->needs(certificate));
+  add("--group", typed.group, "NAME", "The quorum's group whose members may use `quorate access`");
+  add("--issuer", typed.issuer_url, "URL", "The identity provider at which browsers log in");
+  add("--client-id", typed.client_id, "ID", "A client there that only this gateway uses");
+  add("--secret-file", options.secret_file, "FILE", "That client's secret; - is standard input");
+  add("--claim", typed.claims, "NAME=VALUE", "Who may log in; any one of several is enough");
+  add("--email-domain", typed.email_domains, "DOMAIN",
+      "Your own, so that revoking ann also revokes ann@DOMAIN");
+  add("--scope", typed.scopes, "NAME", "A further scope; Dex and Okta need groups");
+  add("--name", typed.name, "NAME", "The gateway's name (default: wiki-gw for wiki.example.com)");
+  add("--add-quorum", options.added_quorum, "QUORUM", "Another quorum that must vouch as well");
+  add("--remove-site", options.removed_site, "URL", "Stop serving this site");
+  add("--prefix", options.prefix, "DIR",
+      "Write below this folder, and leave users and services alone");
+  command->add_flag("--no-wait", options.skips_waiting,
+                    "Exit with 1 if the card is not admitted yet");
+  command->footer(
+      "Writes a card, and waits until the operators have admitted it. Later runs need only what is "
+      "new;\n"
+      "the group and the login are for all sites. A gateway that runs is restarted.\n"
+      "Examples:\n"
+      "  quorate-gateway init --from corp-public --proxy nginx --group engineers \\\n"
+      "    --site https://git.example.com --app 127.0.0.1:3000\n"
+      "  quorate-gateway init --add-quorum us-public");
+}
+
+int answer_init(const quorate::gateway::InitOptions& options) {
+  const auto done = quorate::gateway::init(options, [](const std::string& line) {
+    static_cast<void>(std::puts(quorate::printable_lines(line).c_str()));
+    static_cast<void>(std::fflush(stdout));
+  });
+  if (done) return quorate::command_line::exit_after_output("quorate-gateway", 0);
+  complain(done.error().what + (done.error().next.empty() ? "" : "; " + done.error().next));
+  return static_cast<int>(done.error().exit);
+}
+
 void add_sshd(CLI::App& app, SshdQuestion& question) {
   CLI::App* command = app.add_subcommand(
       "sshd-principals", "For sshd: ask the gateway whether a certificate may log in");
@@ -126,11 +183,13 @@ int quorate_gateway(int argc, char** argv) {
   quorate::gateway::RunOptions options;
   bool is_restored = false;
   SshdQuestion question;
+  quorate::gateway::InitOptions setup;
+  add_init(app, setup);
   CLI::App* run = app.add_subcommand("run", "Serve in the foreground; log to standard error");
   run->add_option("CONFIG", options.config, "gateway.toml")->required();
   run->add_flag("--restored", is_restored,
                 "The gateway's database came from a backup: refuse attestations that may have been "
-                "used since");
+                "used since, and end browsers' sessions");
   run->footer(
       "Stops cleanly on SIGTERM. SIGHUP reads the policy, bundles and revocation lists at once.\n"
       "Example:\n  quorate-gateway run /etc/quorate/gateway.toml");
@@ -139,6 +198,7 @@ int quorate_gateway(int argc, char** argv) {
   add_sshd(app, question);
   if (const auto exit = quorate::command_line::parse_or_explain(app, argc, argv)) return *exit;
   if (app.got_subcommand("sshd-principals")) return answer_sshd(question);
+  if (app.got_subcommand("init")) return answer_init(setup);
   if (app.got_subcommand("check")) return answer_check(std::move(checked));
   if (is_restored) options.restored = quorate::gateway::Restored::yes;
   const auto done = quorate::gateway::run(options);

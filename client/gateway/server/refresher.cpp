@@ -6,7 +6,9 @@
 #include <set>
 #include <utility>
 
+#include "client/operations/access/quorum_access.h"
 #include "crypto/base/hex.h"
+#include "platform/os/clock.h"
 #include "platform/os/open_file.h"
 #include "proto/attestation/dsse_envelope.h"
 #include "proto/attestation/policy_lint.h"
@@ -92,7 +94,7 @@ Result<std::string> Refresher::read_beside_policy(const std::string& path) {
 Result<std::shared_ptr<const TrustState>> Refresher::know() {
   const PolicySource source{policy_.text, (folder_ / config_.policy_file).string(),
                             [this](const std::string& path) { return read_beside_policy(path); }};
-  return TrustState::of(config_, source, trust_ ? &*trust_ : nullptr);
+  return TrustState::of(config_, source, trust_ ? &*trust_ : nullptr, confirmation_);
 }
 
 void Refresher::News::add(News later) {
@@ -128,7 +130,7 @@ bool Refresher::is_first(const std::string& text) const {
 // bundle.json alone, where it is the next one; else every version between.
 void Refresher::look_for_bundles(News& news) {
   const auto newest = read_trust("bundle.json");
-  has_fetch_failed_ = !newest && !config_.trust->url.empty();
+  has_fetch_failed_ = !newest && (!config_.trust->url.empty() || !config_.trust->quorum.empty());
   if (!newest) return complain(newest.error().message);
   const auto envelope = attestation::parse_envelope(bytes_of(*newest), attestation::bundle_form);
   const auto bundle = envelope ? statement::parse_bundle(envelope->payload)
@@ -188,6 +190,35 @@ Refresher::News Refresher::look() {
   return news;
 }
 
+Refresher::News Refresher::ask_nodes_and_look() {
+  if (!trust_ || config_.trust->quorum.empty()) return look();
+  const std::uint64_t asked_s = unix_s();
+  const auto fetched =
+      operations::fetch_for_gateway(folder_ / config_.trust->quorum, config_.trust->first);
+  News news = look();
+  if (!fetched) {
+    complain("the nodes don't confirm the revocation list: " + fetched.error().what);
+    return news;
+  }
+  // Nodes that are absent now may have shown more before.
+  revocation::Entries all;
+  all.add(fetched->entries, {}, revocation::Entries::Age::newest);
+  if (news.lists.empty() || !fetched->is_confirmed)
+    all.add(confirmation_.entries, {}, revocation::Entries::Age::newest);
+  confirmation_.entries =
+      all.select({}, [&](revocation::Ends ends, revocation::Ends) { return ends.until > asked_s; });
+  if (fetched->is_confirmed && trust_->lists() != nullptr &&
+      trust_->lists()->number() >= fetched->list_number &&
+      trust_->chain().links().back().hash == fetched->bundle) {
+    confirmation_.time_s = asked_s;
+  } else {
+    complain(
+        "too few nodes confirm the revocation list; sessions stop an hour after the last "
+        "confirmation");
+  }
+  return news;
+}
+
 // What can't be kept stays in `unkept_`, for the next time.
 Status Refresher::keep(Memory& memory) {
   QUORATE_CHECK(memory.keep(Memory::Trust::bundle, unkept_.bundles));
@@ -218,7 +249,7 @@ Result<std::shared_ptr<const TrustState>> Refresher::begin(Memory& memory) {
     for (const std::string& text : batches)
       (void)trust_->take_batch(from_hex(text).value_or(Bytes()));
   }
-  unkept_ = look();
+  unkept_ = ask_nodes_and_look();
   QUORATE_CHECK(keep(memory));
   auto trust_state = know();
   if (trust_state) warn_of((*trust_state)->policy);
@@ -280,8 +311,8 @@ void Refresher::refresh(Gateway& gateway, bool is_hurried) {
     if (!read) log_("reload: the policy before stays in force: " + read.error().message);
     is_read = read.has_value();
   }
-  News news = look();
-  const bool is_news = !news.is_empty();
+  News news = ask_nodes_and_look();
+  const bool is_news = !news.is_empty() || (trust_ && !config_.trust->quorum.empty());
   unkept_.add(std::move(news));
   if (!unkept_.is_empty()) {
     // Durable first, else a restart would go back behind what was decided on. But whoever was
@@ -300,17 +331,17 @@ void Refresher::warn_of(const attestation::Policy& policy) {
 void Refresher::learn(Gateway& gateway, const PolicyText* before) {
   auto trust_state = know();
   const bool is_split = trust_ && trust_->chain().split();
+  const bool is_reloaded = trust_state && before != nullptr;
+  if (is_reloaded) warn_of((*trust_state)->policy);
   if (!trust_state && before != nullptr && !is_split) {
     log_("reload: the policy before stays in force: " + trust_state.error().message);
     policy_ = *before;
     trust_state = know();  // with the lists and bundles of today
-  } else if (trust_state && before != nullptr) {
-    log_("reloaded");
-    warn_of((*trust_state)->policy);
   }
   // What was known before would let in those whom today's trust does not.
-  if (!trust_state) log_("nobody is let in: " + trust_state.error().message);
+  if (!trust_state) complain("nobody is let in: " + trust_state.error().message);
   gateway.learn(trust_state ? *std::move(trust_state) : nullptr);
+  if (is_reloaded) log_("reloaded");
 }
 
 }  // namespace quorate::gateway

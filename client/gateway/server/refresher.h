@@ -1,5 +1,6 @@
 // Keeps a gateway's TrustState fresh without a restart: reads the policy, and follows the trust folder
-// on disk or on a web server (docs/protocol/lists-and-bundles.md).
+// on disk or on a web server (docs/protocol/lists-and-bundles.md). With `[trust] quorum` it first has
+// the nodes bring that home's folder up to date.
 //
 //   Refresher refresher(config, folder, log);
 //   QUORATE_TRY(auto state, refresher.begin(memory));         before the gateway listens
@@ -82,6 +83,7 @@ class Refresher final : public Witness {
   Result<std::shared_ptr<const TrustState>> know();
   Status read_policy();
   News look();
+  News ask_nodes_and_look();
   void look_for_bundles(News& news);
   void look_for_batches(News& news);
   Status fetch_batch(const statement::Hash& hash, News& news);
@@ -101,6 +103,7 @@ class Refresher final : public Witness {
   const Log log_;
   PolicyText policy_;
   std::optional<TrustKeeper> trust_;
+  Confirmation confirmation_;
   News unkept_;                               // taken, and not yet durable
   std::set<std::string> complaints_;          // of this refresh
   std::set<std::string> earlier_complaints_;  // of the one before

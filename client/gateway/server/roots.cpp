@@ -28,8 +28,62 @@ Root root_of(const RootOutcome& outcome) {
   return {outcome.root, state_of(outcome.kind), outcome.code, outcome.reason};
 }
 
-Result<Bytes> write(const Params& params, const std::string& audience, const attest::Terms& terms,
+// A profile, and what to ask for under it.
+struct Choice {
+  attest::Terms terms;
+  std::set<std::string> resources;
+  std::set<std::string> actions;
+};
+
+// Roots that are no quorums need no profile, and of one that is away nothing is known.
+bool could_meet(const attestation::Policy& policy, const attest::Offer& offer,
+                const attest::Found& found) {
+  std::set<std::string> roots = policy.rule().names();
+  for (const attest::RootSource& source : found.sources) {
+    if (!offer.roots.contains(source.root)) roots.erase(source.root);
+  }
+  return offer.terms && policy.is_met(roots);
+}
+
+// Of the profiles that allow the page, the one that opens most of its site.
+Result<Choice> choose_profile(const Params& params, const attest::Found& found,
+                              const attestation::Policy& policy,
+                              const Roots::StatementSettings& settings) {
+  const LoginTarget& target = params.login_target;
+  QUORATE_TRY(const Site site, attestation::parse_site(target.site));
+  std::optional<Choice> best;
+  for (const attest::Offer& offer : login_offers(found, settings.config, settings.login)) {
+    if (!offer.allows(target.resource, target.action) ||
+        params.refused_profiles.contains(offer.profile.name))
+      continue;
+    if (!could_meet(policy, offer, found)) continue;
+    Choice choice{*offer.terms, {target.resource}, {target.action}};
+    for (const gateway::Route* route :
+         gateway::protected_routes(settings.config.routes, site.host)) {
+      if (!offer.allows(route->resource, route->action)) continue;
+      if (choice.resources.size() < statement::max_permissions)
+        choice.resources.insert(route->resource);
+      if (choice.actions.size() < statement::max_permissions) choice.actions.insert(route->action);
+    }
+    if (!best || choice.resources.size() * choice.actions.size() >
+                     best->resources.size() * best->actions.size())
+      best = std::move(choice);
+  }
+  if (best) return *std::move(best);
+  if (!params.refused_profiles.empty())
+    return fail(Code::profile_unknown, "no other profile allows " + target.resource);
+  const Result<attest::Terms> terms = attest::terms_of(found, settings.login.profile);
+  if (!terms && !found.missing.empty()) return Unexpected(found.missing.begin()->second);
+  if (!terms && !login_offers(found, settings.config, settings.login).empty())
+    return fail(Code::profile_unknown, "no profile that enough roots have alike allows " +
+                                           target.action + " on " + target.resource);
+  QUORATE_CHECK(terms);
+  return Choice{*terms, {target.resource}, {target.action}};
+}
+
+Result<Bytes> write(const Params& params, const std::string& audience, const Choice& choice,
                     std::uint64_t now_s, Entropy& entropy) {
+  const attest::Terms& terms = choice.terms;
   const auto subject = subject::Template::parse(terms.subject);
   if (!subject) {
     return fail(Code::malformed, "the nodes write people as " + terms.subject +
@@ -38,8 +92,10 @@ Result<Bytes> write(const Params& params, const std::string& audience, const att
   attest::Params out;
   QUORATE_TRY(out.person, subject->fill(params.identity));
   out.audience = {audience};
-  out.resource = params.login_target.resource;
-  out.action = params.login_target.action;
+  out.resources.assign(choice.resources.begin(), choice.resources.end());
+  out.actions.assign(choice.actions.begin(), choice.actions.end());
+  out.email = params.identity.email.text;
+  out.groups = params.groups;
   out.issuer = params.issuer;
   out.subject = params.identity.subject.text;
   out.key_kind = attest::Params::Confirmation::jkt;
@@ -49,6 +105,17 @@ Result<Bytes> write(const Params& params, const std::string& audience, const att
 }
 
 }  // namespace
+
+std::vector<attest::Offer> login_offers(const attest::Found& found, const gateway::Config& config,
+                                        const Settings& login) {
+  std::vector<attest::Offer> offers = attest::offers_for(found.said, config.name);
+  std::erase_if(offers, [&](const attest::Offer& offer) {
+    return offer.profile.client_url != login.provider.identifier ||
+           offer.profile.client_id != login.provider.audience ||
+           (!login.profile.empty() && offer.profile.name != login.profile);
+  });
+  return offers;
+}
 
 struct Roots::Gathering {
   Gather order;
@@ -62,7 +129,7 @@ Roots::Roots(boost::asio::io_context& io, attest::QuorumHomes homes, StatementSe
              CurrentTrustState trust_state, Clock clock, Entropy& entropy, Limits limits)
     : io_(io),
       homes_(std::move(homes)),
-      manner_(std::move(manner)),
+      manner_(manner),
       trust_state_(std::move(trust_state)),
       clock_(std::move(clock)),
       entropy_(entropy),
@@ -95,9 +162,12 @@ void Roots::inquire(Known known) {
 void Roots::compose(const Params& params, std::function<void(Result<Bytes>)> done) {
   inquire([this, params, done = std::move(done)](const Facts* facts) {
     if (facts == nullptr) return done(fail(Code::busy, "this gateway has only just started"));
-    const auto terms = attest::terms_of(facts->found, manner_.profile);
-    if (!terms) return done(Unexpected(terms.error()));
-    done(write(params, manner_.audience, *terms, clock_().unix_s, entropy_));
+    Result<Choice> choice =
+        choose_profile(params, facts->found, facts->trust_state->policy, manner_);
+    if (!choice) return done(Unexpected(choice.error()));
+    choice->terms.max_life_s =
+        std::min(choice->terms.max_life_s, facts->trust_state->policy.login_life_s());
+    done(write(params, manner_.config.name, *choice, clock_().unix_s, entropy_));
   });
 }
 

@@ -24,6 +24,10 @@
 
 namespace quorate::login {
 
+// The profiles of version 2 that name this gateway and its OAuth client.
+std::vector<attest::Offer> login_offers(const attest::Found& found, const gateway::Config& config,
+                                        const Settings& login);
+
 class Roots {
  public:
   struct Limits {
@@ -36,8 +40,8 @@ class Roots {
 
   // What statements are written with.
   struct StatementSettings {
-    std::string audience;
-    std::string profile;  // of the nodes; may be empty
+    const gateway::Config& config;
+    const Settings& login;
   };
 
   // All of them outlive it.

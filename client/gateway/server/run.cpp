@@ -21,6 +21,7 @@
 #include "client/gateway/config.h"
 #include "client/gateway/judge.h"
 #include "client/gateway/server/gateway.h"
+#include "client/gateway/server/grants.h"
 #include "client/gateway/server/login_pages.h"
 #include "client/gateway/server/refresher.h"
 #include "client/gateway/server/status_page.h"
@@ -62,6 +63,11 @@ void write_to_log(const std::string& line) { spdlog::info("{}", line); }
 Result<std::optional<login::Settings>> read_login(Config& config) {
   if (!config.login) return std::optional<login::Settings>{};
   QUORATE_TRY(login::Settings settings, login::read_settings(*std::move(config.login)));
+  if (settings.life_s > statement::longest_access_s &&
+      (!config.trust || config.trust->quorum.empty() || !config.needs_revocation))
+    return fail(Code::configuration,
+                "[login]: a `life` of more than 1h needs `quorum` in [trust], whose nodes confirm "
+                "the revocation list");
   config.provider_names[settings.provider.identifier] = settings.provider.name;
   return std::optional(std::move(settings));
 }
@@ -249,8 +255,10 @@ Status Process::run(const RunOptions& options) {
 
 std::string line_of(const Route& route) {
   const std::string methods = joined(route.methods, ",");
-  return "  " + (methods.empty() ? "any method" : methods) + " " + route.pattern() + "   takes " +
-         route.action + " on " + route.resource + "\n";
+  return "  " + (methods.empty() ? "any method" : methods) + " " + route.pattern() +
+         (route.is_public() ? "   is PUBLIC"
+                            : "   takes " + route.action + " on " + route.resource) +
+         "\n";
 }
 
 std::string places(const Config& config, const std::filesystem::path& folder) {
@@ -303,7 +311,8 @@ Result<std::string> check(const fs::path& file) {
     notes +=
         attestation::format_browsers({provider.name, provider.identifier}, trust_state->policy);
   }
-  return formatted(config, *trust_state, file.parent_path(), unix_s()) + notes;
+  return formatted(config, *trust_state, file.parent_path(), unix_s()) + notes +
+         format_grants(config, login, trust_state->policy, file.parent_path());
 }
 
 Result<fs::path> socket_of(const fs::path& file) {

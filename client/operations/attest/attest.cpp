@@ -123,8 +123,8 @@ CommandResult<attest::Params> params_of(const home::Home& home, const AttestPara
   }
   attest::Params asked;
   asked.audience = params.audience;
-  asked.resource = params.resource;
-  asked.action = params.action;
+  asked.resources = {params.resource};
+  asked.actions = {params.action};
   QUORATE_TRY(asked.person, person_of(home, params, terms));
   asked.issuer = optional(params.provider);
   asked.subject = optional(params.provider_subject);
@@ -406,6 +406,37 @@ CommandResult<Gathered> gather_attestation(const ClientOptions& options, const O
   if (gathered.is_enough) return gathered;
   QUORATE_TRY(CommandError why, shortfall_of(home, gathered, params.policy.file));
   return Unexpected(std::move(why));
+}
+
+CommandResult<Gathered> attest_by_offer(const Client& client, const Found& found,
+                                        const attest::Offer& offer, attest::Params params) {
+  std::string rules = "[require]\nrule = \"" + joined(offer.roots, " and ") + "\"\n";
+  for (const attest::RootSource& source : found.sources) {
+    if (offer.roots.contains(source.root))
+      rules += attestation::root_section(source.root, to_hex(source.record.root_id()));
+  }
+  QUORATE_TRY(attestation::Policy policy,
+              attestation::Policy::load(rules, "your quorums", attestation::ReadFile()));
+  AttestParams own;
+  own.person = client.defaults().name;
+  QUORATE_TRY(params.person, person_of(client.home(), own, offer.terms.value()));
+  QUORATE_TRY(const attestation::HeldKey key, key_of(client.home(), own));
+  params.key = key.thumbprint;
+  SystemEntropy entropy;
+  QUORATE_TRY(const Bytes payload, attest::compose(params, *offer.terms, now_s(), entropy));
+  const attestation::Envelope begun = attest::begun_with(payload);
+  QUORATE_TRY(attest::EvidenceSources means,
+              means_of(client.home(), client.observer(), own, begun));
+  QUORATE_TRY(Gathered gathered, gather({std::move(policy),
+                                         found.sources,
+                                         {},
+                                         begun,
+                                         std::move(means),
+                                         client.options().timeout(),
+                                         now_s()},
+                                        client.observer()));
+  if (!gathered.is_enough) return Unexpected(rule_unmet(gathered));
+  return gathered;
 }
 
 std::string format_outcome(const attest::RootOutcome& root) {

@@ -43,6 +43,10 @@ CommandResult<attest::Gathered> gather_attestation(const ClientOptions& options,
                                                    const attestation::Policy& policy,
                                                    const AttestParams& params);
 
+// Has all roots that make the offer vouch for the home's person and key, which it adds to `params`.
+CommandResult<attest::Gathered> attest_by_offer(const Client& client, const attest::Found& found,
+                                                const attest::Offer& offer, attest::Params params);
+
 // What became of each root in an attestation, and how to go on if too few vouched.
 //
 // A quorum's profile may demand an approval. What each root is asked follows from the statement

@@ -6,6 +6,7 @@
 #include "client/home/request_file.h"
 #include "client/operations/roots/accept.h"
 #include "crypto/base/hex.h"
+#include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 #include "proto/changes/governing.h"
 

@@ -10,6 +10,8 @@
 #include "crypto/base/printable.h"
 #include "platform/text/display.h"
 #include "platform/text/strings.h"
+#include "proto/policy/gateway_policy.h"
+#include "proto/policy/sections.h"
 #include "proto/ssh/armour.h"
 #include "proto/statement/evidence.h"
 
@@ -103,10 +105,36 @@ CommandResult<Done> check_gives_something(const changes::Entry& draft, const cha
   return Done{};
 }
 
-}  // namespace
+CommandResult<ChangeResults> admit_gateway(ChangeSession& session, const std::string& text,
+                                           const AdmitParams& params) {
+  if (params.words.size() > 1 || params.grants != changes::Grants() || !params.account.empty())
+    return usage("admit a gateway's card by itself, without groups or roles");
+  const Result<setup::GatewayCard> gateway = setup::parse_gateway_card(text);
+  if (!gateway) return usage(display(params.words.front()) + ": " + gateway.error().message);
+  Client& client = session.client();
+  const CommandResult<EpochRecord> root = client.root(setup::access_root);
+  if (!root || root->purpose != statement::purpose(statement::Kind::access))
+    return usage("this quorum has no root `access` for gateways",
+                 "create it once: see " + manual_page("docs/run/upgrade.md"));
+  const std::string policy = session.fetch_policy();
+  QUORATE_TRY(const setup::GatewaySections made,
+              setup::gateway_sections(
+                  *gateway, client.roster().quorum, policy,
+                  params.allows_new_issuer ? setup::NewIssuer::add : setup::NewIssuer::refuse));
+  const std::string& name = gateway->client.name;
+  QUORATE_TRY(changes::Entry admitted,
+              changes::admit(name, session.fetch_heads({name}).of(name), &gateway->client, params));
+  QUORATE_CHECK(check_none_is_revoked(client, {admitted}));
+  client.observer().note(made.explanation + "Its `init` must then show the key " +
+                         root->public_key().fingerprint() + ".");
+  return session.propose(
+      {changes::policy_entry(setup::with_sections(setup::without_sections(policy, made.obsolete),
+                                                  made.issuer + made.sections)),
+       std::move(admitted)},
+      params.proposal);
+}
 
-CommandResult<card::PersonCard> read_card(const Path& file) {
-  QUORATE_TRY(const std::string text, home::read_file(file, card::file_limit));
+CommandResult<card::PersonCard> parse_card(const Path& file, const std::string& text) {
   Result<card::PersonCard> read = card::parse_person_card(text);
   if (!read) return usage(display(file) + ": " + read.error().message);
   // No entry has that wish, so approvers could not compute the check code.
@@ -118,6 +146,13 @@ CommandResult<card::PersonCard> read_card(const Path& file) {
   return *std::move(read);
 }
 
+}  // namespace
+
+CommandResult<card::PersonCard> read_card(const Path& file) {
+  QUORATE_TRY(const std::string text, home::read_file(file, card::file_limit));
+  return parse_card(file, text);
+}
+
 CommandResult<ChangeResults> admit(ChangeSession& session, const AdmitParams& params) {
   if (params.exported) return admit_export(session, params);
   if (params.words.empty()) return usage("name a card's file, or somebody who is admitted");
@@ -126,7 +161,9 @@ CommandResult<ChangeResults> admit(ChangeSession& session, const AdmitParams& pa
   for (const std::string& word : params.words) {
     names.push_back(word);
     if (card::is_person_name(word) && !home::is_there(word)) continue;
-    QUORATE_TRY(const card::PersonCard one, read_card(word));
+    QUORATE_TRY(const std::string text, home::read_file(word, card::file_limit));
+    if (setup::is_gateway_card(text)) return admit_gateway(session, text, params);
+    QUORATE_TRY(const card::PersonCard one, parse_card(word, text));
     names.back() = one.name;
     cards.emplace(one.name, one);
   }

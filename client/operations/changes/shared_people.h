@@ -14,6 +14,7 @@ struct AdmitParams : changes::Admission {
   std::vector<std::string> words = {};  // cards' files, and names of people who are admitted
   std::optional<Path> exported = {};    // in their place: what `quorate-node export --shared` wrote
   bool allows_system_account = false;
+  bool allows_new_issuer = false;  // that a gateway's card names
   ProposalParams proposal = {};
 };
 CommandResult<ChangeResults> admit(ChangeSession& session, const AdmitParams& params);

@@ -31,8 +31,7 @@ CommandResult<ChangeResults> propose_policy(ChangeSession& session, std::string_
 CommandResult<ChangeResults> propose_logins(ChangeSession& session, const LoginsParams& params) {
   std::string policy = session.fetch_policy();
   if (params.turns_off) {
-    const std::string rest =
-        setup::without_sections(policy, {"issuer login", "group login", "profile login"});
+    const std::string rest = setup::without_logins(policy);
     const auto offers_logins = [](const auto& node) { return !node.second.logins.empty(); };
     if (rest == policy && std::ranges::any_of(session.client().node_details(), offers_logins))
       return usage("a node offers logins that this command did not turn on",

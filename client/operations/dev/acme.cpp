@@ -3,11 +3,11 @@
 #include <sys/un.h>
 
 #include <nlohmann/json.hpp>
-#include <thread>
 
 #include "client/home/files.h"
 #include "client/home/home.h"
-#include "client/operations/dev/process.h"
+#include "client/operations/dev/gateway.h"
+#include "client/operations/dev/service.h"
 #include "crypto/base/hex.h"
 #include "platform/text/json_depth.h"
 #include "platform/text/strings.h"
@@ -130,64 +130,12 @@ bool is_resolver(const std::string& text) {
   return port > 0 && port <= UINT16_MAX;
 }
 
-constexpr std::chrono::seconds service_starts_within(60);
-constexpr std::chrono::seconds service_stops_within(10);
 constexpr std::chrono::seconds directory_answers_within(5);
-constexpr std::chrono::milliseconds between_tries(20);
 constexpr std::size_t roster_copy_limit = std::size_t{1024} * 1024;
-
-struct Service {
-  Path dir;  // has its `pid` and `log`, and its name
-  std::string program;
-
-  std::string name() const { return dir.filename().string(); }
-  std::optional<pid_t> running() const { return running_service(dir, program); }
-};
 
 Service prober_of(const QuorumFolder& place) { return {place.prober(), "quorate-prober"}; }
 Service front_end_of(const QuorumFolder& place) { return {place.front_end(), "quorate-acme"}; }
 Service renewer_of(const QuorumFolder& place) { return {place.renewer(), "quorate"}; }
-
-Result<LocalService> launch(const Service& service, const std::vector<std::string>& arguments,
-                            const Progress& progress) {
-  if (const std::optional<pid_t> process = service.running())
-    return LocalService{service.name(), *process, true};
-  progress("starting " + service.name());
-  QUORATE_TRY(const pid_t process, start_in_background(program_beside_us(service.program),
-                                                       arguments, service.dir / "log"));
-  QUORATE_CHECK(home::write_file(service.dir / "pid", std::to_string(process) + "\n", 0600,
-                                 home::Existing::replace));
-  return LocalService{service.name(), process, false};
-}
-
-Status await(const Service& service, const LocalService& started,
-             const std::function<Status()>& is_ready) {
-  const auto until = std::chrono::steady_clock::now() + service_starts_within;
-  const Path log = service.dir / "log";
-  for (;; std::this_thread::sleep_for(between_tries)) {
-    const Status ready = is_ready();
-    if (ready) return ready;
-    const bool is_gone = !started.was_running && has_ended(started.process);
-    if (!is_gone && std::chrono::steady_clock::now() < until) continue;
-    const std::string why =
-        is_gone ? " exited before it answered" : " is not ready: " + ready.error().message;
-    return fail(is_gone ? Code::tool_failed : Code::timed_out,
-                service.program + why + "; the end of " + log.string() + ":\n" + tail(log, 10));
-  }
-}
-
-Result<StoppedNode> halt(const Service& service) {
-  using How = StoppedNode::How;
-  const std::optional<pid_t> process = service.running();
-  if (!process) return StoppedNode{service.name(), How::was_not_running};
-  Result<Stopping> stopping = Stopping::of(*process);
-  if (!stopping || service.running() != process)
-    return StoppedNode{service.name(), How::was_not_running};
-  QUORATE_CHECK(stopping->ask());
-  QUORATE_TRY(const Stopped stopped, stopping->wait(service_stops_within));
-  return StoppedNode{service.name(),
-                     stopped == Stopped::by_force ? How::by_force : How::on_request};
-}
 
 // A node may have moved to another port. The service is stopped then, so that it starts anew.
 Status follow_roster(const QuorumFolder& place, const Service& service, const home::Home& own) {
@@ -307,7 +255,7 @@ Result<std::vector<LocalService>> start_front_end(const QuorumFolder& place, con
 }
 
 Result<std::vector<StoppedNode>> stop_services(const QuorumFolder& place) {
-  std::vector<StoppedNode> out;
+  QUORATE_TRY(std::vector<StoppedNode> out, stop_gateway(place));
   for (const Service& service : {renewer_of(place), front_end_of(place), prober_of(place)}) {
     if (!home::is_there(service.dir / "pid")) continue;  // it never ran here
     QUORATE_TRY(StoppedNode stopped, halt(service));

@@ -41,6 +41,7 @@ Result<LocalService> start_prober(const QuorumFolder& place, const Progress& pro
 Result<std::vector<LocalService>> start_front_end(const QuorumFolder& place, const AcmeSetup& setup,
                                                   const Progress& progress);
 
+// Also those of gateway.h.
 Result<std::vector<StoppedNode>> stop_services(const QuorumFolder& place);
 
 }  // namespace quorate::dev

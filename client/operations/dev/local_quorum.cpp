@@ -48,14 +48,15 @@ Result<ed25519::Point> point_of(const nlohmann::json& answer, const char* field)
 }
 
 Result<home::RosterNode> make_node(const QuorumFolder& place, const std::string& name,
-                                   std::uint16_t port, Custody custody, const People& people) {
+                                   std::uint16_t port, const Params& params, const People& people) {
   const Path dir = place.node(name);
   const home::Address address{"127.0.0.1", port};
   const std::string operator_name = "ops-" + name;
-  QUORATE_TRY(const std::string said, run(program_beside_us("quorate-node"),
-                                          {"init", dir.string(), "--name", name, "--quorum", "dev",
-                                           "--operator", operator_name, "--listen", address.text(),
-                                           "--custody", word(custody), "--json"}));
+  QUORATE_TRY(const std::string said,
+              run(program_beside_us("quorate-node"),
+                  {"init", dir.string(), "--name", name, "--quorum", params.quorum, "--operator",
+                   operator_name, "--listen", address.text(), "--custody", word(params.custody),
+                   "--json"}));
   const nlohmann::json answer = nlohmann::json::parse(unless_too_deep(said), nullptr, false);
   if (!answer.is_object()) {
     return fail(Code::tool_failed, "quorate-node init did not answer with a JSON object");
@@ -291,11 +292,11 @@ Status make_folders(const QuorumFolder& place, const Params& params, Entropy& en
 
   // The last one is for an ACME front end.
   QUORATE_TRY(const std::vector<std::uint16_t> ports, free_ports(params.nodes + 1));
-  home::Roster roster{"dev", {}};
+  home::Roster roster{params.quorum, {}};
   for (std::size_t i = 0; i < params.nodes; ++i) {
     const std::string name = node_name(i);
     progress("making node " + name + ": its token, its PIN, its keys");
-    QUORATE_TRY(home::RosterNode node, make_node(place, name, ports[i], params.custody, people));
+    QUORATE_TRY(home::RosterNode node, make_node(place, name, ports[i], params, people));
     roster.nodes.push_back(std::move(node));
   }
   if (params.acme) {

@@ -45,6 +45,7 @@ struct Params {
   std::size_t nodes = 3;
   Custody custody = Custody::pkcs11;
   std::optional<AcmeParams> acme = {};
+  std::string quorum = "dev";
 };
 
 // Nodes that are late, refuse, and stay away for a while, within the rules (docs/contributing/rude-quorum.md):

@@ -203,8 +203,11 @@ std::optional<pid_t> running_service(const Path& dir, const std::string& program
   if (line.empty() || Path(line[0]).filename() != program) return std::nullopt;
   const bool names_dir = std::ranges::any_of(line, [&](const Path& word) {
     std::error_code ignored;
-    return word.is_absolute() && (std::filesystem::equivalent(word, dir, ignored) ||
-                                  std::filesystem::equivalent(word.parent_path(), dir, ignored));
+    for (Path place = word; place.is_absolute() && place.has_relative_path();
+         place = place.parent_path()) {
+      if (std::filesystem::equivalent(place, dir, ignored)) return true;
+    }
+    return false;
   });
   return names_dir ? std::optional(process) : std::nullopt;
 }

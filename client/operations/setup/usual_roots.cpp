@@ -26,7 +26,7 @@ struct UsualRoot {
 };
 
 // The names are those of `quorate-node init --usual-profiles`. `tls` must be the last.
-constexpr std::array<UsualRoot, 6> usual_table = {{
+constexpr std::array<UsualRoot, 7> usual_table = {{
     {"revocations", "revocation", true, "revocations.pub",
      "for `quorate krl install --signer` on SSH servers"},
     {"trust", "bundle", true, "", ""},
@@ -34,6 +34,7 @@ constexpr std::array<UsualRoot, 6> usual_table = {{
     {"ssh-hosts", "ssh-host-ca", false, "known_hosts",
      "for --known-hosts of `quorate join` and `login`"},
     {"releases", "file", false, "allowed_signers", "for `ssh-keygen -Y verify -I releases`"},
+    {"access", "access", false, "", ""},
     {"tls", "x509-ca", false, "tls.pem", "for the trust stores of browsers and curl"},
 }};
 
@@ -53,6 +54,15 @@ void warn_of_missing_profiles(const Client& client, const Survey& survey,
                              " has no profile for " + enumerated(lacking, " or ") +
                              "; `quorate-node init --usual-profiles` writes them");
   }
+}
+
+bool has_profile_for(const Client& client, const Survey& survey, const std::string& root) {
+  return std::ranges::all_of(client.roster().nodes, [&](const home::RosterNode& node) {
+    const driver::Description* description = survey.of(node.identity);
+    return description == nullptr ||
+           (description->details && std::ranges::count(description->details->profiles, root,
+                                                       &details::ProfileDigest::root) > 0);
+  });
 }
 
 void warn_of_different_policies(const Client& client, const Survey& survey,
@@ -195,7 +205,7 @@ CommandResult<std::vector<RootParams>> usual_roots(const UsualRootsParams& param
   for (const std::string& name : params.without) {
     const auto found = std::ranges::find(usual_table, name, &UsualRoot::name);
     if (found == usual_table.end() || found->is_needed)
-      return usage("--without takes ssh-users, ssh-hosts, releases and tls, not \"" +
+      return usage("--without takes ssh-users, ssh-hosts, releases, access and tls, not \"" +
                    printable(name) + "\"");
   }
   RootParams shared{"", "", params.threshold, params.members, params.signers};
@@ -241,6 +251,8 @@ CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) 
   QUORATE_CHECK(usual_roots(params, client.roster()));
   QUORATE_TRY(Survey survey, take_survey(client));
   QUORATE_CHECK(client.learn_roots(survey.answers));
+  // Nodes that were set up by an earlier release have no profile for it, and would report a fault.
+  if (!has_profile_for(client, survey, "access")) params.without.emplace_back("access");
   // Learning may have changed the roster, and brought certificates to nodes that were behind.
   QUORATE_TRY(const std::vector<RootParams> wanted, usual_roots(params, client.roster()));
   QUORATE_TRY(survey, take_survey(client));

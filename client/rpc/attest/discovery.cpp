@@ -134,15 +134,6 @@ Status check_reach(const RootSource& source, const std::vector<NodeDescription>&
                                        away + ")");
 }
 
-void listen(const RootSource& source, const std::vector<NodeDescription>& answers, Found& found) {
-  for (const NodeDescription& answer : answers) {
-    if (!answer.description || !answer.description->access) continue;
-    if (source.record.members.find(answer.node.identity) == nullptr) continue;
-    if (source.node && *source.node != answer.node.identity) continue;
-    found.said.push_back({source.root, source.record.root, *answer.description->access});
-  }
-}
-
 // Where the proven members are gone, those of an epoch that only a signature can prove may be there.
 RootSource within_reach(const RootSource& source, const driver::UpdatedRoots& updated) {
   const auto root = updated.roots.find(source.record.root);
@@ -284,7 +275,7 @@ void Discovery::conclude() {
       }
       if (!*source) continue;
       const RootSource asked = within_reach(**source, *one->updated);
-      listen(asked, one->updated->answers, found);
+      add_terms(asked, one->updated->answers, found);
       const Status reach = check_reach(asked, one->updated->answers);
       if (!reach) {
         why = reach.error();
@@ -298,6 +289,67 @@ void Discovery::conclude() {
   }
   const auto tell = std::exchange(found_, {});
   tell(std::move(found));
+}
+
+void add_terms(const RootSource& source, const std::vector<NodeDescription>& answers,
+               Found& found) {
+  for (const NodeDescription& answer : answers) {
+    if (!answer.description || !answer.description->access) continue;
+    if (source.record.members.find(answer.node.identity) == nullptr) continue;
+    if (source.node && *source.node != answer.node.identity) continue;
+    found.said.push_back({source.root, source.record.root, *answer.description->access,
+                          source.node ? std::size_t{1} : source.record.members.threshold});
+  }
+}
+
+bool Offer::allows(const std::string& resource, const std::string& action) const {
+  return std::ranges::count(profile.actions, action) > 0 &&
+         std::ranges::any_of(profile.resources, [&](const std::string& pattern) {
+           return statement::covers_resource(pattern, resource);
+         });
+}
+
+std::vector<Offer> offers_for(const std::vector<NodeTerms>& said, const std::string& audience) {
+  // By profile, then by root and whether the profile is foreign there. Each node counts once.
+  std::map<ProfileKey, std::map<std::pair<std::string, bool>, std::vector<NodeTerms>>> votes;
+  for (const NodeTerms& node : said) {
+    const driver::AccessTerms& all = node.terms;
+    std::set<std::string> seen;
+    for (const driver::AccessProfile& profile : all.profiles_v2) {
+      if (profile.root != node.signer || std::ranges::count(profile.audiences, audience) == 0 ||
+          !seen.insert(profile.name).second)
+        continue;
+      votes[{profile.name, profile.sha256}][{node.root, profile.is_foreign}].push_back(
+          {node.root,
+           node.signer,
+           {all.list, all.list_number, all.bundle_version, all.bundle_sha256, {profile}},
+           node.threshold});
+    }
+  }
+  std::vector<Offer> offers;
+  for (const auto& [key, by_root] : votes) {
+    Offer offer{{},
+                {},
+                fail(Code::too_few_nodes,
+                     "too few nodes of the gateway's first quorum offer the profile " + key.first)};
+    std::vector<NodeTerms> of_first;
+    for (const auto& [root, nodes] : by_root) {
+      if (nodes.size() < nodes.front().threshold) continue;
+      offer.profile = nodes.front().terms.profiles.front();
+      offer.roots.insert(root.first);
+      if (!root.second) of_first.insert(of_first.end(), nodes.begin(), nodes.end());
+    }
+    if (!of_first.empty()) {
+      Ballot<std::string> issuers;
+      for (const NodeTerms& node : of_first)
+        vote(issuers, node.terms.profiles.front().issuer, node);
+      offer.profile.issuer = *winner(issuers);
+      offer.terms = agree(of_first, key.first);
+      if (offer.terms) offer.terms->version = 2;
+    }
+    if (!offer.roots.empty()) offers.push_back(std::move(offer));
+  }
+  return offers;
 }
 
 Result<Terms> terms_of(const Found& found, const std::string& profile) {
@@ -326,16 +378,23 @@ Result<Terms> agree(const std::vector<NodeTerms>& said, const std::string& profi
   Ballot<std::pair<std::uint64_t, std::string>> lists;
   Ballot<std::pair<std::uint64_t, std::string>> bundles;
   std::map<ProfileKey, const driver::AccessProfile*> known;
+  std::set<ProfileKey> confirmed;
   for (const NodeTerms& one : said) {
+    std::set<std::string> seen;
     for (const driver::AccessProfile& offered : one.terms.profiles) {
       if (offered.root != one.signer || (!profile.empty() && offered.name != profile)) continue;
       const ProfileKey key{offered.name, offered.sha256};
+      if (!seen.insert(offered.name).second) continue;
       vote(profiles, key, one);
+      if (profiles.at(key).nodes >= one.threshold) confirmed.insert(key);
       known.emplace(key, &offered);
     }
     vote(lists, std::pair(one.terms.list_number, one.terms.list), one);
     vote(bundles, std::pair(one.terms.bundle_version, one.terms.bundle_sha256), one);
   }
+  // One node must not make the choice ambiguous by inventing a profile.
+  if (!confirmed.empty())
+    std::erase_if(profiles, [&](const auto& one) { return !confirmed.contains(one.first); });
   QUORATE_TRY(const ProfileKey chosen, choose(profiles, profile));
   const driver::AccessProfile& its = *known.at(chosen);
   const auto& [list_number, list] = *winner(lists);

@@ -18,6 +18,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -64,6 +65,7 @@ struct NodeTerms {
   std::string root;    // the policy's name
   std::string signer;  // the name of the root that the node signs with: whose profiles count
   driver::AccessTerms terms;
+  std::size_t threshold = 1;  // how many nodes speak for that root
 };
 
 struct Terms {
@@ -75,6 +77,7 @@ struct Terms {
   std::uint64_t list_number = 0;
   std::uint64_t bundle_version = 0;
   std::string bundle_sha256;
+  std::uint64_t version = 1;  // of the statement
 
   friend bool operator==(const Terms&, const Terms&) = default;
 };
@@ -83,6 +86,19 @@ struct Terms {
 // empty: then there must be one that more roots have than any other. Fails with
 //   profile_unknown  nobody has that profile, or several fit: the message names them
 Result<Terms> agree(const std::vector<NodeTerms>& said, const std::string& profile);
+
+// A profile of version 2 that a threshold of some root's nodes describe alike.
+struct Offer {
+  driver::AccessProfile profile;
+  std::set<std::string> roots;  // by the policy's names
+  // With the list and bundle of the first quorum, where the profile is not foreign. `too_few_nodes`
+  // if that quorum does not offer it.
+  Result<Terms> terms;
+
+  bool allows(const std::string& resource, const std::string& action) const;
+};
+// Those for this audience, in the order of their names.
+std::vector<Offer> offers_for(const std::vector<NodeTerms>& said, const std::string& audience);
 
 // Where a root of the policy is asked.
 struct RootSource {
@@ -97,6 +113,10 @@ struct Found {
   std::vector<NodeTerms> said;           // by the nodes of those
   std::map<std::string, Error> missing;  // threshold roots and nodes without a source, and why
 };
+
+// Adds to `found.said` what the source's nodes have answered.
+void add_terms(const RootSource& source, const std::vector<driver::NodeDescription>& answers,
+               Found& found);
 
 // agree() on what the nodes said. If none said anything, the error is why the first root is missing.
 Result<Terms> terms_of(const Found& found, const std::string& profile);

@@ -51,7 +51,12 @@ Result<Bytes> compose(const Params& params, const Terms& terms, std::uint64_t no
   json subject = {{"id", params.person}};
   if (params.issuer) subject["idp"] = *params.issuer;
   if (params.subject) subject["idp_sub"] = *params.subject;
-  json payload = {{"act", params.action},
+  if (terms.version == 2 && !params.email.empty()) subject["email"] = params.email;
+  if (terms.version == 2 && !params.groups.empty()) subject["groups"] = params.groups;
+  const auto permissions = [&](const std::vector<std::string>& all) {
+    return terms.version == 1 && all.size() == 1 ? json(all.front()) : json(all);
+  };
+  json payload = {{"act", permissions(params.actions)},
                   {"aud", params.audience},
                   {"bundle", {{"sha256", terms.bundle_sha256}, {"version", terms.bundle_version}}},
                   {"cnf", {{field_of(params.key_kind), params.key}}},
@@ -61,10 +66,10 @@ Result<Bytes> compose(const Params& params, const Terms& terms, std::uint64_t no
                   {"jti", to_hex(id)},
                   {"nbf", now_s},
                   {"pol", {{"name", terms.profile}, {"sha256", terms.profile_sha256}}},
-                  {"res", params.resource},
+                  {"res", permissions(params.resources)},
                   {"rev", {{"list", terms.list}, {"number", terms.list_number}}},
                   {"sub", subject},
-                  {"v", 1}};
+                  {"v", terms.version}};
   if (params.nonce) payload["nonce"] = *params.nonce;
   QUORATE_TRY(Bytes bytes, canonical_of(payload));
   if (bytes.size() > statement::payload_limit) {

@@ -23,9 +23,9 @@ inline constexpr std::uint64_t usual_life_s = 300;
 struct Params {
   using Confirmation = statement::AccessPayload::Confirmation;
 
-  std::vector<std::string> audience;  // gateways, 1 to 16
-  std::string resource;
-  std::string action;
+  std::vector<std::string> audience;   // gateways, 1 to 16
+  std::vector<std::string> resources;  // in version 1, one of either
+  std::vector<std::string> actions;
   std::string person;                  // `sub.id`: what the nodes' profile makes of the evidence
   std::optional<std::string> issuer;   // `sub.idp`, with `sub.idp_sub`
   std::optional<std::string> subject;  // both, or neither
@@ -33,6 +33,8 @@ struct Params {
   std::string key;                      // of whoever may use it: fingerprint or thumbprint
   std::optional<std::string> nonce;     // the gateway's challenge, where it gave one
   std::optional<std::uint64_t> life_s;  // else five minutes, or the most that the profile allows
+  std::string email;  // these two only in version 2, and only as an ID token has them
+  std::vector<std::string> groups;
 };
 
 // The payload without `req`. Valid from now on; its id is drawn. Fails with

@@ -131,6 +131,8 @@ Doorstep::Doorstep(World& world, Promises& promises)
       callers_(world.seed, gateway_.described()) {}
 
 void Doorstep::plan(Time base, Time length) {
+  if (const auto wrong = play_working_day(world_.seed, begin_of_time_s))
+    promises_.violate("P12", world_.queue.now(), "gateway " + *wrong);
   Stream times(world_.seed, "gateway/times");
   for (int moment = 0; moment < busy_moments; ++moment) {
     world_.queue.at(base + times.below(1U << 20) * (length >> 20), [this] {

@@ -8,6 +8,7 @@
 #include "proto/attestation/dsse_envelope.h"
 #include "proto/statement/access_payload.h"
 #include "sim/scenarios/gateway/tricks.h"
+#include "sim/scenarios/oracle/decision.h"
 
 namespace quorate::sim {
 namespace {
@@ -83,18 +84,17 @@ attestation::Policy policy_of(const SlowGateway& described) {
   return *std::move(policy);
 }
 
-attestation::Revocations revocations_of(const SlowGateway& described, std::uint64_t begin_s) {
+std::vector<statement::RevocationContents> lists_of(const SlowGateway& described,
+                                                    std::uint64_t begin_s) {
   std::vector<statement::RevocationEntry> entries;
   for (const std::string& person : described.revoked) {
     entries.push_back({statement::RevocationType::person, begin_s + long_enough_s, person});
   }
-  auto lists = attestation::Revocations::of({
+  return {
       {{}, begin_s - 9 * day_s, described.list, begin_s - 2 * day_s, described.list_number - 1},
       {entries, described.list_issued_s, described.list, described.list_ends_s,
        described.list_number},
-  });
-  QUORATE_INVARIANT(lists.has_value());
-  return *std::move(lists);
+  };
 }
 
 json sound_statement(const SlowGateway& gateway, Stream& stream, std::uint64_t now_s) {
@@ -131,7 +131,8 @@ ed25519::SigningKey Gateway::key_of(Seed seed, const std::string& name) {
 Gateway::Gateway(Seed seed, std::uint64_t begin_s)
     : described_(describe(seed, begin_s)),
       policy_(policy_of(described_)),
-      revocations_(revocations_of(described_, begin_s)) {
+      lists_(lists_of(described_, begin_s)),
+      revocations_(attestation::Revocations::of(lists_).value()) {
   context_.skew_s = described_.skew_s;
   context_.audience = described_.audience;
   context_.resource = described_.resource;
@@ -149,9 +150,37 @@ Gateway::Gateway(Seed seed, std::uint64_t begin_s)
   context_.replay = &memory_;
 }
 
-attestation::Decision Gateway::decide(const std::string& envelope, std::uint64_t now_s) {
-  context_.now_s = now_s;
-  return attestation::verify(bytes_of(envelope), policy_, context_);
+attestation::Decision Gateway::decide(const std::string& envelope, std::uint64_t now_s,
+                                      const Arrival& arrival) {
+  attestation::Context context = context_;
+  context.now_s = now_s;
+  context.is_own_login = arrival.is_own_login;
+  context.is_open_session = arrival.is_session;
+  context.list_confirmed_s = arrival.list_confirmed_s;
+  if (arrival.is_session) {
+    context.challenges = attestation::NotDemanded{};
+    context.replay = attestation::NotDemanded{};
+  }
+  return attestation::verify(bytes_of(envelope), policy_, context);
+}
+
+void Gateway::take_list(std::uint64_t now_s, const std::string& revoked) {
+  statement::RevocationContents list = lists_.back();
+  described_.earlier_lists_s[list.number] = list.issued;
+  described_.list_number = ++list.number;
+  described_.list_issued_s = list.issued = now_s;
+  described_.revoked.insert(revoked);
+  list.entries.push_back({statement::RevocationType::person, now_s + day_s, revoked});
+  lists_.push_back(std::move(list));
+  revocations_ = attestation::Revocations::of(lists_).value();
+}
+
+void Gateway::take_bundle() {
+  auto& known = std::get<attestation::KnownBundles>(context_.bundles);
+  const std::uint64_t version = described_.bundles.rbegin()->first + 1;
+  described_.bundles.erase(described_.bundles.begin());
+  described_.bundles[version] = to_hex(known.hashes[version]);
+  ++known.minimum;
 }
 
 Callers::Callers(Seed seed, const SlowGateway& gateway)
@@ -181,6 +210,47 @@ Call Callers::next(std::uint64_t now_s) {
     last_.insert(1, R"("key":")" + key + R"(",)");
   }
   return {trick.name, last_};
+}
+
+Call Callers::log_in(std::uint64_t now_s) {
+  json asked = sound_statement(gateway_, stream_, now_s);
+  asked["v"] = 2;
+  asked["res"] =
+      json::array({"wiki/other", stream_.chance(one_in(8)) ? "shop" : gateway_.resource});
+  asked["act"] = json::array({gateway_.action, "write"});
+  asked["exp"] = asked["iat"].get<std::uint64_t>() + stream_.between(1, 12) * 3600;
+  attestation::Envelope envelope{std::string(statement::access_type), payload_of(asked), {}};
+  for (const auto& [name, root] : gateway_.roots) {
+    const auto signature =
+        keys_.at(name).sign(statement::pae(statement::access_type, envelope.payload));
+    envelope.signatures.push_back({name, Bytes(signature.begin(), signature.end())});
+  }
+  return {"a browser's session", attestation::write(envelope)};
+}
+
+std::optional<std::string> play_working_day(Seed seed, std::uint64_t begin_s) {
+  Stream stream(seed, "gateway/day");
+  Gateway gateway(seed, begin_s);
+  const Call call = Callers(seed, gateway.described()).log_in(begin_s);
+  std::set<std::string> used;
+  Arrival arrival{true};
+  for (std::uint64_t now_s = begin_s; now_s < begin_s + day_s / 2;
+       now_s += stream.between(1, 7200)) {
+    if (stream.chance(one_in(2))) arrival.list_confirmed_s = now_s - stream.below(600);
+    if (arrival.is_session && stream.chance(one_in(3))) gateway.take_bundle();
+    if (arrival.is_session && stream.chance(one_in(3)))
+      gateway.take_list(now_s, stream.chance(one_in(8)) ? "alice" : "bob");
+    SlowGateway second = gateway.described();
+    second.now_s = now_s;
+    second.used = used;
+    second.arrival = stream.chance(one_in(5)) ? Arrival{false, false, now_s} : arrival;
+    const attestation::Decision decision = gateway.decide(call.envelope, now_s, second.arrival);
+    if (auto wrong = find_wrong_decision(second, call, decision)) return wrong;
+    used = second.used;
+    arrival.is_session =
+        arrival.is_session || (decision.is_allowed() && second.arrival.is_own_login);
+  }
+  return std::nullopt;
 }
 
 }  // namespace quorate::sim

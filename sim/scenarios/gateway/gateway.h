@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -31,7 +32,11 @@ class Gateway {
   Gateway& operator=(const Gateway&) = delete;
   ~Gateway() = default;
 
-  attestation::Decision decide(const std::string& envelope, std::uint64_t now_s);
+  attestation::Decision decide(const std::string& envelope, std::uint64_t now_s,
+                               const Arrival& arrival = {});
+  // A new list, which may name a further person, and a new bundle.
+  void take_list(std::uint64_t now_s, const std::string& revoked);
+  void take_bundle();
 
   // The same gateway, as whoever set it up describes it: for the second evaluator, and for those
   // who come.
@@ -52,6 +57,7 @@ class Gateway {
 
   SlowGateway described_;
   attestation::Policy policy_;
+  std::vector<statement::RevocationContents> lists_;
   attestation::Revocations revocations_;
   Memory memory_;
   attestation::Context context_;
@@ -74,6 +80,8 @@ class Callers {
   Callers(Seed seed, const SlowGateway& gateway);
 
   Call next(std::uint64_t now_s);
+  // What all roots give a login: version 2, for up to twelve hours.
+  Call log_in(std::uint64_t now_s);
 
  private:
   const SlowGateway& gateway_;
@@ -81,5 +89,10 @@ class Callers {
   std::map<std::string, ed25519::SigningKey> keys_;  // of the roots and of a stranger
   std::string last_;                                 // the envelope before
 };
+
+// One browser's session through a working day, while lists and bundles change, the nodes are kept
+// from the gateway, its person is revoked, and a thief shows its statement. Returns the first decision
+// on which the second evaluator differs.
+std::optional<std::string> play_working_day(Seed seed, std::uint64_t begin_s);
 
 }  // namespace quorate::sim

@@ -110,13 +110,16 @@ std::string objection_to_roots(const SlowGateway& gateway, const std::set<std::s
   return operators.size() < gateway.distinct_operators ? "too few operators" : "";
 }
 
-// It names the list before ours, and is from before ours; or from the minute after, and then as good
-// as if it were from before.
+// It is from before the list that followed the one which it names; or from the minute after, and then
+// as good as if it were from before.
 bool could_not_know(const SlowGateway& gateway, const json& payload) {
-  if (payload.at("rev").at("number") != gateway.list_number - 1) return false;
+  std::map<std::uint64_t, std::uint64_t> lists = gateway.earlier_lists_s;
+  lists[gateway.list_number] = gateway.list_issued_s;
+  const auto next = lists.find(payload.at("rev").at("number").get<std::uint64_t>() + 1);
+  if (next == lists.end()) return false;
   const std::uint64_t issued = payload.at("iat");
-  if (issued < gateway.list_issued_s) return true;
-  const std::uint64_t moved = issued - gateway.list_issued_s + 1;
+  if (issued < next->second) return true;
+  const std::uint64_t moved = issued - next->second + 1;
   const std::uint64_t end = payload.at("exp");
   return moved <= 61 && gateway.now_s + moved < end + gateway.skew_s;
 }
@@ -130,7 +133,12 @@ std::string objection_to_payload(const SlowGateway& gateway, const json& payload
   for (const json& name : payload.at("aud")) is_for_us |= name == gateway.audience;
   if (!is_for_us) return "another audience";
   if (gateway.is_single_use && payload.at("aud").size() != 1) return "others would let it in, too";
-  if (payload.at("res") != gateway.resource || payload.at("act") != gateway.action) {
+  const auto grants = [&](const char* field, const std::string& wanted) {
+    const json& value = payload.at(field);
+    if (payload.at("v") == 1) return value == wanted;
+    return value.is_array() && std::find(value.begin(), value.end(), wanted) != value.end();
+  };
+  if (!grants("res", gateway.resource) || !grants("act", gateway.action)) {
     return "another thing";
   }
   if (gateway.now_s + gateway.skew_s < begin || gateway.now_s + gateway.skew_s < issued) {
@@ -138,11 +146,18 @@ std::string objection_to_payload(const SlowGateway& gateway, const json& payload
   }
   if (gateway.now_s >= end + gateway.skew_s) return "too late";
   if (end <= begin) return "it ends before it begins";
-  if (end <= issued || end - issued > gateway.max_life_s) return "too long a life";
+  const Arrival& arrival = gateway.arrival;
+  if (end <= issued ||
+      end - issued > (arrival.is_own_login ? gateway.login_life_s : gateway.max_life_s))
+    return "too long a life";
+  if (gateway.now_s - 3600 >= std::max(issued + gateway.skew_s, arrival.list_confirmed_s))
+    return "a list may be withheld";
   if (payload.at("cnf") != json{{"ssh", gateway.held_ssh_key}}) return "another holder";
-  if (!gateway.challenges.contains(payload.value("nonce", ""))) return "no open challenge";
+  if (!arrival.is_session && !gateway.challenges.contains(payload.value("nonce", "")))
+    return "no open challenge";
   const auto bundle = gateway.bundles.find(payload.at("bundle").at("version").get<std::uint64_t>());
-  if (bundle == gateway.bundles.end() || payload.at("bundle").at("sha256") != bundle->second) {
+  if (!arrival.is_session &&
+      (bundle == gateway.bundles.end() || payload.at("bundle").at("sha256") != bundle->second)) {
     return "another bundle";
   }
   if (gateway.now_s >= gateway.list_ends_s) return "nobody knows who is revoked today";
@@ -152,7 +167,8 @@ std::string objection_to_payload(const SlowGateway& gateway, const json& payload
       gateway.revoked.contains(gateway.held_ssh_key)) {
     return "revoked";
   }
-  if (gateway.is_single_use && gateway.used.contains(payload.at("jti").get<std::string>())) {
+  if (gateway.is_single_use && !arrival.is_session &&
+      gateway.used.contains(payload.at("jti").get<std::string>())) {
     return "used before";
   }
   return "";
@@ -199,8 +215,9 @@ std::string SlowGateway::policy() const {
            "\"\noperator = \"" + root.operator_name + "\"\n";
   }
   return out + "[require]\nrule = \"" + rule.text() +
-         "\"\ndistinct_operators = " + std::to_string(distinct_operators) +
-         "\nsingle_use = " + (is_single_use ? "true" : "false") + "\n";
+         "\"\ndistinct_operators = " + std::to_string(distinct_operators) + "\nlogin_life = \"" +
+         std::to_string(login_life_s) + "s\"\nsingle_use = " + (is_single_use ? "true" : "false") +
+         "\n";
 }
 
 std::string SlowGateway::admit(const std::string& envelope) {

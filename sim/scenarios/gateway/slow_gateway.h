@@ -35,13 +35,22 @@ struct SlowRoot {
 bool verifies_by_openssl(const std::string& key, const std::string& message,
                          const std::string& signature);
 
+// How an envelope has come before the gateway.
+struct Arrival {
+  bool is_own_login = false;  // and not shown by a caller
+  bool is_session = false;    // it was admitted before, and stored
+  std::uint64_t list_confirmed_s = 0;
+};
+
 struct SlowGateway {
   std::map<std::string, SlowRoot> roots;
   SlowRule rule;
   std::size_t distinct_operators = 1;
   std::uint64_t max_life_s = 3600;
+  std::uint64_t login_life_s = 36'000;
   bool is_single_use = false;
 
+  Arrival arrival;
   std::uint64_t now_s = 0;
   std::uint64_t skew_s = 60;
   std::string audience;
@@ -53,6 +62,7 @@ struct SlowGateway {
   std::string list;
   std::uint64_t list_number = 0;    // the newest
   std::uint64_t list_issued_s = 0;  // and when; those before it were issued long before
+  std::map<std::uint64_t, std::uint64_t> earlier_lists_s;  // but for these, by their numbers
   std::uint64_t list_ends_s = std::numeric_limits<std::uint64_t>::max();
   std::set<std::string> revoked;  // people and keys
   std::set<std::string> used;     // the `jti` of whoever was admitted

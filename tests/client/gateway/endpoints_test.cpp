@@ -157,8 +157,7 @@ TEST_F(Endpoints, StayShutForWhatNoRouteNames) {
   EXPECT_EQ(reason(ask(request)), "allowed");
 }
 
-// Programs read it in two ways, so it is for those routes to take.
-TEST_F(Endpoints, StayShutForAnEscapedSlashThatNoRouteTakes) {
+TEST_F(Endpoints, TakeAnEscapedSlashUnlessTheRouteRefusesIt) {
   const std::string reports =
       "[[route]]\nhost = \"wiki.example\"\npath = \"/reports/*\"\n"
       "resource = \"https://wiki.example/reports\"\naction = \"read\"\n";
@@ -169,10 +168,11 @@ TEST_F(Endpoints, StayShutForAnEscapedSlashThatNoRouteTakes) {
     request.headers["x-original-uri"] = "/reports/2026%2F12";
     return reason(ask(request));
   };
-  EXPECT_EQ(asked(), "malformed");
-  toml_ += "escaped_slashes = true\n";
-  open();
   EXPECT_EQ(asked(), "allowed");
+  toml_ += "escaped_slashes = false\n";
+  open();
+  EXPECT_EQ(asked(), "malformed");
+  EXPECT_EQ(last_.record->path, "/reports/2026%2F12");
 }
 
 // Mallory may read everything but the reports, and the program behind does not tell case apart.
@@ -298,21 +298,15 @@ TEST_F(Endpoints, SendBrowsersToTheLoginWhereTheProxyHandsThatOn) {
   EXPECT_EQ(answer_of(*question, verdict, "").status, 401U);
 }
 
-TEST_F(Endpoints, TakeABrowsersSessionForTheKeyThatItsCookieIs) {
-  auto question = read_question(nginx(), Endpoint::nginx, *config_);
-  ASSERT_TRUE(question);
-  question->shown = {};
-  person_.statement["cnf"] = {{"jkt", std::string(43, 'A')}};
-  question->browser = {envelope(),
-                       {statement::AccessPayload::Confirmation::jkt, std::string(43, 'A')}};
-  ASSERT_TRUE(memory_->begin(now));
-  EXPECT_EQ(judge_->judge(*question, *trust_state_, now).kind, Verdict::Kind::allowed);
-  EXPECT_EQ(judge_->judge(*question, *trust_state_, now).kind, Verdict::Kind::allowed);
-  const std::uint64_t over = person_.statement["exp"].get<std::uint64_t>() + config_->skew_s;
-  EXPECT_EQ(judge_->judge(*question, *trust_state_, over).reason, attestation::Reason::expired);
-  question->browser->key.thumbprint = std::string(43, 'B');
-  EXPECT_EQ(judge_->judge(*question, *trust_state_, now).reason, attestation::Reason::possession);
-  ASSERT_TRUE(memory_->commit());
+TEST_F(Endpoints, TakeNoStatementOfMoreThanAnHourFromACaller) {
+  last_all_day();
+  EXPECT_EQ(reason(ask(nginx_with_attestation())), "life");
+  EXPECT_EQ(reason(ask(post("/quorate/attestation", envelope()))), "life");
+  const nlohmann::json asked = {{"resource", "https://wiki.example/reports"},
+                                {"action", "read"},
+                                {"attestation", base64url(envelope())},
+                                {"certificate", certificate}};
+  EXPECT_THAT(ask(post("/v1/decision", asked.dump())).body, HasSubstr(R"("reason":"life")"));
 }
 
 }  // namespace

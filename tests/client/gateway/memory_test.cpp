@@ -121,11 +121,10 @@ TEST_F(MemoryTest, KeepsSessionsAndCertificatesUntilTheyExpire) {
                             {statement::AccessPayload::Confirmation::ssh, "SHA256:x"},
                             KeptSession::Proof::at_the_door,
                             now + 60};
-  constexpr std::uint64_t serial = 0xffff'ffff'ffff'fff1;
   ASSERT_TRUE(memory_->begin(now));
   ASSERT_TRUE(memory_->keep(secret, session));
-  ASSERT_TRUE(memory_->keep_certificate("SHA256:ca", serial, "{1}", now + 60));
-  ASSERT_TRUE(memory_->keep_certificate("SHA256:ca", serial, "{2}", now + 60));
+  ASSERT_TRUE(memory_->keep_deposit("SHA256:key", "ssh/a", "{2}", now + 60));
+  ASSERT_TRUE(memory_->keep_deposit("SHA256:key", "ssh/a", "{1}", now + 59));
   ASSERT_TRUE(memory_->commit());
   reopen();
   const auto found = memory_->session(secret);
@@ -134,11 +133,11 @@ TEST_F(MemoryTest, KeepsSessionsAndCertificatesUntilTheyExpire) {
   EXPECT_EQ((*found)->key, session.key);
   EXPECT_EQ((*found)->proof, KeptSession::Proof::at_the_door);
   EXPECT_EQ(memory_->session({2}).value(), std::nullopt);
-  EXPECT_EQ(memory_->of_certificate("SHA256:ca", serial).value(), "{2}");
-  EXPECT_EQ(memory_->of_certificate("SHA256:other", serial).value(), std::nullopt);
+  EXPECT_EQ(memory_->deposit("SHA256:key", "ssh/a").value(), "{2}");
+  EXPECT_EQ(memory_->deposit("SHA256:other", "ssh/a").value(), std::nullopt);
   use("later", now + 999, now + 100);
   EXPECT_EQ(memory_->session(secret).value(), std::nullopt);
-  EXPECT_EQ(memory_->of_certificate("SHA256:ca", serial).value(), std::nullopt);
+  EXPECT_EQ(memory_->deposit("SHA256:key", "ssh/a").value(), std::nullopt);
 }
 
 TEST_F(MemoryTest, KeepsBundlesAndListsInTheirOrder) {

@@ -72,6 +72,42 @@ TEST_F(ProofsOfPossession, AreDemanded) {
   EXPECT_EQ(reason(ask(nginx_with_attestation())), "possession");
 }
 
+TEST_F(ProofsOfPossession, GiveATokenThatCountsOnlyAtItsSite) {
+  toml_ +=
+      "[[route]]\nhost = 'shop.example'\npath = '/*'\nresource = "
+      "'https://wiki.example/reports'\naction = 'read'\n"
+      "[[site]]\nurl = 'https://Wiki.example:443/'\nbearer = true\n[[site]]\nurl = "
+      "'https://shop.example'\nbearer = true\n";
+  open();
+  name_ssh_key();
+  person_.statement["aud"] = nlohmann::json::array({"https://wiki.example"});
+  const auto ask_for_token = [&](const char* host, const char* signed_site) {
+    http::Request request = post("/quorate/token", envelope());
+    request.headers["host"] = host;
+    sign(request, challenge(), signed_site);
+    return ask(request);
+  };
+  EXPECT_EQ(reason(ask_for_token("shop.example", "https://shop.example")), "audience");
+  EXPECT_EQ(reason(ask_for_token("wiki.example", "https://shop.example")), "possession");
+  const std::string token =
+      ask_for_token("wiki.example:443", "https://wiki.example").body.substr(0, 64);
+  const auto show = [&](const char* host, const char* header, const std::string& value) {
+    http::Request request = nginx();
+    request.headers["x-forwarded-host"] = host;
+    request.headers[header] = value;
+    return reason(ask(request));
+  };
+  EXPECT_EQ(show("wiki.example", "authorization", "bearer " + token), "allowed");
+  EXPECT_EQ(show("wiki.example", "quorate-session", token), "allowed");
+  for (const char* host : {"shop.example", "wiki.example:8443"}) {
+    EXPECT_EQ(show(host, "authorization", "Bearer " + token), "401");
+    EXPECT_EQ(show(host, "quorate-session", token), "401");
+    EXPECT_EQ(show(host, "quorate-session", token + "https://wiki.example"), "401");
+  }
+  last_all_day();
+  EXPECT_EQ(reason(ask_for_token("wiki.example", "https://wiki.example")), "life");
+}
+
 TEST(ForwardedCertificates, AreTheSameKeyWhenTheyComeAgain) {
   const std::string forwarded = testing::alices_certificate;
   Certificates certificates;

@@ -143,11 +143,42 @@ TEST(Routes, AnEscapedSlashPassesWhereItCanMeanOneThingOnly) {
                                    {"/*", "home"}});
   EXPECT_EQ(resource_of(config, "/projects/group%2Fname"), "projects");
   EXPECT_EQ(resource_of(config, "/projects/secret/a%2Fb"), "secret");
-  for (const char* path : {"/projects/secret%2Fname", "/projects%2Fgroup", "/other%2Fpage"}) {
+  for (const char* path : {"/projects/secret%2Fname", "/projects%2Fgroup"}) {
     const auto route = config.route("GET", "wiki.example", path);
     ASSERT_FALSE(route) << path;
     EXPECT_EQ(route.error().code, Code::malformed) << path;
   }
+}
+
+TEST(Routes, AnUnusualPathPassesIfEveryReadingNeedsOnePermission) {
+  const Config mixed = config_of({{"/admin/*", "admin"}, {"/*", "home"}});
+  const Config uniform = config_of({{"/api/*", "home"}, {"/*", "home"}});
+  for (const char* path : {"/job/release%252F1.2/", "/login.jsp;jsessionid=1A2B", "/api//v1/x",
+                           "/a%5Cb", "/100%", "/why%3F", "/caf%C3%A9"})
+    EXPECT_EQ(resource_of(mixed, path), "home") << path;
+  EXPECT_EQ(resource_of(mixed, "/admin/users;a=1//x"), "admin");
+  for (const char* path :
+       {"//admin/x", "//host/admin/x", "/admin;a/x", "/;a/admin/x", "/admin%3Fx", "/admin%23",
+        "/admin%252Fx", "/%2561dmin/x", "/admin%5Cx", "/;x%2Fy/admin/x", "/a/..;/admin/x",
+        "/a/%252e%252e/admin/x", "/a/..%20/admin/x", "/a/%25u002e%25u002e/admin/x", "/admin%00",
+        "/%C0%AFadmin"}) {
+    EXPECT_EQ(resource_of(mixed, path), "none") << path;
+    EXPECT_EQ(resource_of(uniform, path), "home") << path;
+  }
+}
+
+TEST(Routes, APathIsPublicOnlyIfEveryReadingIs) {
+  const Config config =
+      parse(file_of({}) +
+                "[[route]]\npath = '/static/*'\nmethods = ['GET']\npublic = true\n[[route]]\npath "
+                "= '/*'\nresource = 'home'\naction = 'use'\n",
+            "gateway.toml")
+          .value();
+  EXPECT_TRUE(config.route("GET", "wiki.example", "/static/a%20b.css").value()->is_public());
+  EXPECT_EQ(resource_of(config, "/static/a", "POST"), "home");
+  for (const char* path : {"/static/../a", "/static/..%2Fa", "/static/..%20/a", "/static%2Fa",
+                           "/STATIC/a", "/static.json"})
+    EXPECT_EQ(resource_of(config, path), "home") << path;
 }
 
 // nginx' `location /admin/` covers what is below it; Caddy's and Traefik's `/admin/` do not.

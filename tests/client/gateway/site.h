@@ -51,7 +51,7 @@ class Site : public ::testing::Test {
                               [](const std::string&) -> Result<std::string> {
                                 return testing::Roots::instance().jwks();
                               }};
-    auto trust_state = TrustState::of(*config_, policy, trust_ ? &*trust_ : nullptr);
+    auto trust_state = TrustState::of(*config_, policy, trust_ ? &*trust_ : nullptr, confirmation_);
     ASSERT_TRUE(trust_state) << trust_state.error().message;
     trust_state_ = *std::move(trust_state);
   }
@@ -59,13 +59,25 @@ class Site : public ::testing::Test {
   http::Answer ask(const http::Request& request, std::uint64_t now_s = now) {
     const auto endpoint = endpoint_at(request.path);
     if (!endpoint) return {404};
-    const auto question = read_question(request, *endpoint, *config_);
+    auto question = read_question(request, *endpoint, *config_);
     if (!question) return answer_of(question.error(), *endpoint);
+    question->visitor = visitor_;
     EXPECT_TRUE(memory_->begin(now_s));
     const Verdict verdict = judge_->judge(*question, *trust_state_, now_s);
     EXPECT_TRUE(memory_->commit());
     last_ = verdict;
     return answer_of(*question, verdict, "");
+  }
+
+  // The person's statement becomes one of twelve hours, which the policy allows its own login.
+  void last_all_day() {
+    person_.require += "login_life = \"12h\"\n";
+    learn();
+    nlohmann::json& asked = person_.statement;
+    asked["v"] = 2;
+    asked["res"] = nlohmann::json::array({asked["res"]});
+    asked["act"] = nlohmann::json::array({asked["act"], "write"});
+    asked["exp"] = asked["iat"].get<std::uint64_t>() + statement::longest_login_s;
   }
 
   // A sound attestation, another one each time.
@@ -127,6 +139,8 @@ class Site : public ::testing::Test {
   std::optional<TrustKeeper> trust_;
   std::shared_ptr<const TrustState> trust_state_;
   Verdict last_;
+  Confirmation confirmation_;
+  std::optional<Visitor> visitor_;  // of all requests
 
  private:
   std::size_t count_ = 0;

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "platform/sql/sqlite.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "tests/client/gateway/site.h"
 
@@ -48,7 +49,7 @@ class SshLogins : public Site {
   }
 };
 
-TEST_F(SshLogins, CountWithAnAttestationForTheirCertificate) {
+TEST_F(SshLogins, CountWithAnAttestationForTheirKey) {
   const std::string line = certificate_by("asia", "alice", 17);
   EXPECT_EQ(log_in(line), "rule_unmet");
   EXPECT_EQ(deposit(line), "allowed") << last_.record->decision.why;
@@ -56,7 +57,8 @@ TEST_F(SshLogins, CountWithAnAttestationForTheirCertificate) {
   EXPECT_EQ(log_in(line), "alice\n");  // sshd asks more than once
   open();
   EXPECT_EQ(log_in(line), "alice\n");
-  EXPECT_EQ(log_in(certificate_by("asia", "alice", 18)), "rule_unmet");
+  EXPECT_EQ(log_in(certificate_by("asia", "alice", 18)), "alice\n");
+  EXPECT_EQ(log_in(certificate_by("asia", "eve", 17)), "rule_unmet");
 }
 
 TEST_F(SshLogins, NeedAnAttestationForTheSameKeyAndTheRule) {
@@ -74,7 +76,28 @@ TEST_F(SshLogins, OpenOnlyTheAccountThatAllRootsVouchFor) {
   EXPECT_EQ(log_in(line, "alice"), "alice\n");
   person_.statement["res"] = "ssh/bastion";
   ASSERT_EQ(deposit(line), "allowed");
-  EXPECT_EQ(log_in(line, "alice"), "resource");
+  EXPECT_EQ(log_in(line, "root"), "resource");
+  EXPECT_EQ(log_in(line, "alice"), "alice\n") << "a deposit for something else takes nothing away";
+}
+
+TEST_F(SshLogins, TakeNoStatementOfMoreThanAnHour) {
+  last_all_day();
+  EXPECT_EQ(deposit(certificate_by("asia", "alice", 17)), "life");
+}
+
+TEST_F(SshLogins, GoOnWithWhatAnEarlierReleaseHasStored) {
+  judge_.reset();
+  memory_.reset();
+  {
+    const auto database = store::Sqlite::open(folder_ / "gateway.db", store::real_files()).value();
+    ASSERT_TRUE(database->begin() && database->run("DROP TABLE deposit") &&
+                database->run("DROP TABLE browser") &&
+                database->run("INSERT INTO certificate VALUES (?1, 17, ?2, ?3)",
+                              keys().fingerprint("asia"), envelope(), now + 60) &&
+                database->commit());
+  }
+  open();
+  EXPECT_EQ(log_in(certificate_by("asia", "alice", 17)), "alice\n");
 }
 
 TEST_F(SshLogins, EndWithTheRuleThatLetThemIn) {

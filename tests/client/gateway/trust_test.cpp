@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "client/gateway/login/sessions.h"
 #include "tests/client/gateway/site.h"
 #include "tests/proto/attestation/documents.h"
 
@@ -61,6 +62,79 @@ class Trust : public Site {
 
   Bundle first_;
 };
+
+class WorkingDay : public Trust {
+ protected:
+  static constexpr std::uint64_t hour = 3600;
+  static constexpr std::uint64_t tomorrow = now + 24 * hour;
+
+  void SetUp() override {
+    first_.expires = tomorrow;
+    Trust::SetUp();
+    take_list(1, tomorrow);
+    last_all_day();
+    person_.statement["cnf"] = {{"jkt", std::string(43, 'A')}};
+    const auto access = statement::parse_access(bytes_of(person_.statement.dump())).value();
+    visitor_ = Visitor{"cookie", "https://wiki.example"};
+    ASSERT_TRUE(memory_->begin(now) &&
+                login::Sessions(*memory_).open(
+                    "cookie", "", login::Session::of(visitor_->site, access, envelope())) &&
+                memory_->commit());
+  }
+  void confirm(std::uint64_t now_s) {
+    confirmation_.time_s = now_s;
+    learn();
+  }
+  std::string poll(std::uint64_t now_s, const char* method = "GET") {
+    http::Request request = nginx();
+    request.headers["x-original-method"] = method;
+    return reason(ask(request, now_s));
+  }
+};
+
+TEST_F(WorkingDay, ASessionLastsThrough100ListsThreeBundlesAndRestarts) {
+  Bundle bundle = first_;
+  for (std::uint64_t i = 1; i <= 100; ++i) {
+    const std::uint64_t now_s = now + i * 8 * hour / 100;
+    take_list(i + 1, tomorrow);
+    if (i % 30 == 0) {
+      take(bundle = bundle.next());
+      open();
+    }
+    confirm(now_s);
+    ASSERT_EQ(poll(now_s) + " " + poll(now_s, "POST"), "allowed allowed") << i;
+  }
+  EXPECT_EQ(poll(now + 12 * hour), "401");
+}
+
+TEST_F(WorkingDay, AWithheldListKeepsNobodyInForMoreThanAnHour) {
+  EXPECT_EQ(poll(now + hour - 60), "allowed");
+  EXPECT_EQ(poll(now + hour + 60), "revocation_stale");
+  confirm(now + 2 * hour);
+  EXPECT_EQ(poll(now + 3 * hour - 1), "allowed");
+  EXPECT_EQ(poll(now + 3 * hour), "revocation_stale");
+  confirm(tomorrow);  // by a clock that was ahead
+  EXPECT_EQ(poll(now + 3 * hour), "revocation_stale");
+  confirmation_.entries = {
+      {statement::RevocationType::person, tomorrow, "alice"}};  // of a rival list
+  confirm(now + 3 * hour);
+  EXPECT_EQ(poll(now + 3 * hour), "revoked");
+}
+
+TEST_F(WorkingDay, OnlyATabRenewsAndNotAgainForTenMinutes) {
+  const auto renews = [&](std::uint64_t now_s, const char* destination) {
+    confirm(now_s);
+    http::Request request = nginx();
+    request.headers.insert({{"accept", "text/html"}, {"sec-fetch-dest", destination}});
+    EXPECT_EQ(reason(ask(request, now_s)), "allowed");
+    return last_.wants_login;
+  };
+  EXPECT_FALSE(renews(now + 4 * hour - 60, "document"));
+  EXPECT_FALSE(renews(now + 4 * hour, "iframe"));
+  EXPECT_TRUE(renews(now + 4 * hour, "document"));
+  EXPECT_FALSE(renews(now + 4 * hour + 599, "document"));
+  EXPECT_TRUE(renews(now + 4 * hour + 600, "document"));
+}
 
 TEST_F(Trust, IsMissingWithoutARevocationList) {
   EXPECT_EQ(outcome(), "revocation_stale");

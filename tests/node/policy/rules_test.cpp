@@ -413,7 +413,7 @@ class AccessRules : public ::testing::Test {
         {statement::Kind::access,
          {},
          "access-eu",
-         "",
+         named_,
          {},
          noon - 60,
          noon + 240,
@@ -424,7 +424,38 @@ class AccessRules : public ::testing::Test {
   }
 
   Policy policy_ = load(example());
+  std::string named_;
 };
+
+TEST_F(AccessRules, Version2GrantsOnlyWhatTheProfileAndTheTokenAllow) {
+  const auto judge_with = [&](const std::string& field, const std::string& value) {
+    std::map<std::string, std::string> fields = {
+        {"v", "2"}, {"res", R"(["prod/a","prod/b"])"}, {"act", R"(["login","read"])"}};
+    fields[field] = value;
+    return judge_access(fields);
+  };
+  EXPECT_EQ(code(judge_with("v", "2")), Code::field_not_allowed);
+  policy_ = load(example() + "version = 2\n");
+  EXPECT_EQ(code(judge_with("v", "2")), Code::requester_not_allowed) << "it must be named";
+  named_ = "prod-access";
+  EXPECT_TRUE(
+      judge_with("sub", R"({"email":"zoe@example.com","groups":["eng"],"id":"zoe@example.com"})")
+          .status);
+  EXPECT_EQ(code(judge_access()), Code::field_not_allowed);
+  EXPECT_EQ(code(judge_with("res", R"(["prod/a","test/a"])")), Code::field_not_allowed);
+  EXPECT_EQ(code(judge_with("act", R"(["login","write"])")), Code::field_not_allowed);
+  EXPECT_EQ(code(judge_with("sub", R"({"email":"boss@example.com","id":"zoe@example.com"})")),
+            Code::field_not_allowed);
+  EXPECT_EQ(code(judge_with("sub", R"({"groups":["eng","admins"],"id":"zoe@example.com"})")),
+            Code::field_not_allowed);
+}
+
+TEST_F(AccessRules, OnlyAProfileOfAGatewaysClientMayExceedAnHour) {
+  const Result<Policy> policy = Policy::load(
+      replaced(example(), "max_life = \"5m\"", "version = 2\nmax_life = \"61m\""), "policy.toml");
+  ASSERT_FALSE(policy);
+  EXPECT_THAT(policy.error().message, ::testing::HasSubstr("requester.client"));
+}
 
 TEST_F(AccessRules, WhatTheProfileAllowsIsAllowed) {
   const Decision decision = judge_access();

@@ -62,7 +62,7 @@ const std::string root_id(64, 'a');
 
 TEST(AccessPayload, IsReadFieldByField) {
   const auto payload = parse_access(std::get<Access>(statement_of("access").body).payload).value();
-  EXPECT_EQ(payload.act, "login");
+  EXPECT_EQ(payload.act, std::vector<std::string>{"login"});
   EXPECT_EQ(payload.aud, std::vector<std::string>{"gw.example"});
   EXPECT_EQ(payload.bundle_version, 7u);
   EXPECT_EQ(payload.bundle_sha256, std::string(64, '1'));
@@ -71,7 +71,7 @@ TEST(AccessPayload, IsReadFieldByField) {
   EXPECT_EQ(payload.exp, 1'767'225'900u);
   EXPECT_EQ(payload.jti, "000102030405060708090a0b0c0d0e0f");
   EXPECT_EQ(payload.pol_name, "engineer");
-  EXPECT_EQ(payload.res, "ssh://db1");
+  EXPECT_EQ(payload.res, std::vector<std::string>{"ssh://db1"});
   EXPECT_EQ(payload.rev_list, "people");
   EXPECT_EQ(payload.rev_number, 3u);
   EXPECT_EQ(payload.sub_id, "alice");

@@ -112,7 +112,7 @@ TEST_F(LoginAttacks, NobodyIsLedToAnotherSite) {
         std::string("/../..//evil.example"), std::string("@evil.example"),
         std::string(".evil.example"), std::string("/a\r\nSet-Cookie:x=y"), std::string("/a b"),
         std::string("javascript:alert(1)"), std::string("/quorate/logout"),
-        "/" + std::string(2048, 'a'), std::string()}) {
+        "/" + std::string(8200, 'a'), std::string()}) {
     Browser browser;
     const std::string where = header(log_in(browser, to), "Location");
     EXPECT_TRUE(where.starts_with("https://wiki.example.com/")) << to << " led to " << where;
@@ -143,7 +143,7 @@ TEST_F(LoginAttacks, ASessionOpensNothingElse) {
   log_in(victim);
   const std::string cookies(*victim.get("/").header("cookie"));
   const auto opens = [&](const char* host, const char* resource, const char* action) {
-    return handler.session_of(host, cookies, resource, action, now.unix_s).has_value();
+    return session_at(host, cookies, resource, action).has_value();
   };
   EXPECT_TRUE(opens("wiki.example.com", "wiki", "use"));
   EXPECT_FALSE(opens("wiki.example.com", "wiki/admin", "use"));
@@ -165,9 +165,8 @@ TEST_F(LoginAttacks, ALoginBegunAtOneSiteDoesNotEndAtAnother) {
 TEST_F(LoginAttacks, TwoCookiesOfOneNameAreNone) {
   log_in(victim);
   const std::string cookies(*victim.get("/").header("cookie"));
-  EXPECT_TRUE(handler.session_of("wiki.example.com", cookies, "wiki", "use", now.unix_s));
-  EXPECT_FALSE(
-      handler.session_of("wiki.example.com", cookies + "; " + cookies, "wiki", "use", now.unix_s));
+  EXPECT_TRUE(session_at("wiki.example.com", cookies, "wiki", "use"));
+  EXPECT_FALSE(session_at("wiki.example.com", cookies + "; " + cookies, "wiki", "use"));
 }
 
 TEST_F(LoginAttacks, AKnownCookieIsNotMadeASession) {
@@ -185,13 +184,14 @@ TEST_F(LoginAttacks, WhoeverPlantedTheBrowsersCookieIsNotHandedTheSession) {
   does_gather = false;
   Answer answer = get(victim, log_in_at_provider(first, "00u1x7"));
   answer = get(victim, log_in_at_provider(header(answer, "Location"), "00u1x7"));
-  EXPECT_EQ(header(answer, "Location"), "/quorate/wait?login=1");
+  const std::string waiting = header(answer, "Location");
+  EXPECT_TRUE(waiting.starts_with("/quorate/wait?login=1."));
   handler.logins().gathered(1, std::string("the envelope"), now);
   EXPECT_EQ(get(attacker, "/quorate/wait?login=1").status, 400U);
   EXPECT_FALSE(session_of(attacker));
   // Nor is the gateway's knowledge of the victim there for him: he gets the page with the button.
   EXPECT_EQ(get(attacker, "/quorate/login?to=/").status, 200U);
-  get(victim, "/quorate/wait?login=1");
+  get(victim, waiting);
   EXPECT_TRUE(session_of(victim));
 }
 
@@ -200,7 +200,7 @@ TEST_F(LoginAttacks, TwoPeopleAtOneBrowserNeverShareACookie) {
   victim.cookies = attacker.cookies;  // he leaves the browser to the victim, and keeps a copy
   log_in(victim);
   ASSERT_TRUE(session_of(victim));
-  EXPECT_EQ(session_of(victim)->session->person, "alice");
+  EXPECT_EQ(session_of(victim)->person, "alice");
   EXPECT_FALSE(session_of(attacker));
 }
 
@@ -209,14 +209,13 @@ TEST_F(LoginAttacks, OtherSitesLogNobodyOut) {
   EXPECT_EQ(ask(victim, victim.post("/quorate/logout", "cross-site")).status, 403U);
   EXPECT_EQ(ask(victim, victim.post("/quorate/logout", "same-site")).status, 403U);
   EXPECT_EQ(ask(victim, victim.post("/quorate/logout", "")).status, 403U);
-  EXPECT_EQ(get(victim, "/quorate/logout").status, 405U);
+  EXPECT_EQ(get(victim, "/quorate/logout").status, 200U);
   EXPECT_TRUE(session_of(victim));
 }
 
 TEST_F(LoginAttacks, SomebodyElsesLoginIsNotShown) {
   does_gather = false;
-  log_in(victim);
-  const Answer answer = get(attacker, "/quorate/wait?login=1");
+  const Answer answer = get(attacker, header(log_in(victim), "Location"));
   EXPECT_EQ(answer.body.find("alice"), std::string::npos);
   EXPECT_EQ(answer.status, 400U);
 }

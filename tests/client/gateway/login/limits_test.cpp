@@ -28,11 +28,10 @@ class LoginLimits : public LoginFixture {
     const nlohmann::json keys = {{"keys", nlohmann::json::array()}};
     ASSERT_TRUE(logins.fetched(std::get<oidc::Fetch>(task).ticket,
                                oidc::Documents{keys.dump(), {}, discovery.dump()}, now));
-    logins.forget("first");
+    logins.forget("first", "");
   }
 
-  Sessions sessions;
-  Logins logins{settings, sessions, entropy, few()};
+  Logins logins{settings, store, entropy, few()};
 };
 
 TEST_F(LoginLimits, ABrowserThatBeginsOverAndOverHasTheNewestOnly) {
@@ -65,15 +64,24 @@ TEST_F(LoginLimits, AnswersThatNobodyWaitsForArePassedOver) {
   logins.gathered(id, std::string("an envelope"), now);
   logins.gathered(99, std::string("an envelope"), now);
   EXPECT_EQ(logins.find(id, "a", now)->step, Step::away);
-  EXPECT_EQ(sessions.size(), 0U);
+}
+
+TEST_F(LoginLimits, OnePersonWithManyBrowsersTakesNobodysRoom) {
+  Browser browser;
+  log_in(browser);
+  for (int i = 0; i < 120; ++i) {
+    browser.cookies.erase("__Host-quorate-browser");
+    get(browser, "/quorate/start?to=/");
+  }
+  EXPECT_EQ(handler.logins().size(), Logins::Limits().of_a_browser);
 }
 
 TEST_F(LoginLimits, WorkThatNeverEndsEndsTheLogin) {
   LoginFixture::does_gather = false;
   Browser browser;
-  log_in(browser);
+  const std::string waiting = header(log_in(browser), "Location");
   now.steady_ms += 60'000;
-  const Answer answer = get(browser, "/quorate/wait?login=1");
+  const Answer answer = get(browser, waiting);
   EXPECT_EQ(answer.status, 504U);
   EXPECT_NE(answer.body.find("timed_out"), std::string::npos);
 }

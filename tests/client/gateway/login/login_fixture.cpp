@@ -108,7 +108,7 @@ LoginFixture::LoginFixture()
                  {"end_session_endpoint", "https://id.example.com/bye"},
                  {"authorization_response_iss_parameter_supported", true}}),
       settings(settings_of(usual_settings())),
-      handler(settings, aim_at, entropy) {}
+      handler(settings, aim_at, store, entropy) {}
 
 Answer LoginFixture::ask(Browser& browser, const http::Request& request) {
   const auto reply = handler.visit(request, now);
@@ -147,12 +147,23 @@ Answer LoginFixture::log_in(Browser& browser, const std::string& to, const std::
   return answer;
 }
 
-std::optional<LoginHandler::Shown> LoginFixture::session_of(const Browser& browser,
-                                                            const std::string& resource) {
+std::optional<Session> LoginFixture::session_at(std::string_view host, const std::string& cookies,
+                                                const std::string& resource,
+                                                const std::string& action) {
+  const auto visitor = handler.visitor(host, cookies);
+  if (!visitor) return std::nullopt;
+  EXPECT_TRUE(memory->begin(now.unix_s));
+  auto found =
+      Sessions(*memory).find(visitor->cookie_id, {visitor->site, resource, action}).value();
+  EXPECT_TRUE(memory->commit());
+  return found;
+}
+
+std::optional<Session> LoginFixture::session_of(const Browser& browser,
+                                                const std::string& resource) {
   const http::Request request = browser.get("/");
-  return handler.session_of(*request.header("host"),
-                            std::string(request.header("cookie").value_or("")), resource, "use",
-                            now.unix_s);
+  return session_at(*request.header("host"), std::string(request.header("cookie").value_or("")),
+                    resource, "use");
 }
 
 void LoginFixture::perform(const Task& task) {

@@ -16,6 +16,7 @@
 #include "client/gateway/login/login_handler.h"
 #include "tests/support/provider_key.h"
 #include "tests/support/seeded_entropy.h"
+#include "tests/support/temporary_folder.h"
 
 namespace quorate::login {
 
@@ -57,8 +58,9 @@ class LoginFixture : public ::testing::Test {
   // All of it, from the button to the last redirect.
   Answer log_in(Browser& browser, const std::string& to = "/page",
                 const std::string& subject = "00u1x7");
-  std::optional<LoginHandler::Shown> session_of(const Browser& browser,
-                                                const std::string& resource = "wiki");
+  std::optional<Session> session_at(std::string_view host, const std::string& cookies,
+                                    const std::string& resource, const std::string& action);
+  std::optional<Session> session_of(const Browser& browser, const std::string& resource = "wiki");
 
   void perform(const Task& task);
   void perform(const oidc::Fetch& task);
@@ -81,6 +83,12 @@ class LoginFixture : public ::testing::Test {
 
   Settings settings;
   testing::SeededEntropy entropy{1};
+  testing::TemporaryFolder folder;
+  std::unique_ptr<gateway::Memory> memory = gateway::Memory::open(folder / "memory.db").value();
+  bool is_disk_full = false;
+  SessionStore store{[this](const auto& task) -> Status {
+    return is_disk_full ? Status(fail(Code::io, "full")) : task(*memory);
+  }};
   LoginHandler handler;
   Moment now{1'800'000'000, 5'000'000};
 

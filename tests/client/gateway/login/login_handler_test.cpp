@@ -28,16 +28,16 @@ TEST_F(DeskTest, APersonLogsInOnceAndIsWhereHeWantedToGo) {
   EXPECT_EQ(header(end, "Location"), "https://wiki.example.com/page?a=1&b=2");
   const auto shown = session_of(browser);
   ASSERT_TRUE(shown);
-  EXPECT_EQ(shown->session->person, "alice");
-  EXPECT_EQ(shown->session->envelope, "the envelope");
-  EXPECT_EQ(shown->session->expires_s, now.unix_s + 300);
+  EXPECT_EQ(shown->person, "alice");
+  EXPECT_EQ(shown->envelope, "the envelope");
+  EXPECT_EQ(shown->expires_s, now.unix_s + 300);
 }
 
 // Traefik puts the gateway's own address before a path.
 TEST_F(DeskTest, TheWayToTheLoginIsAWholeUrl) {
   EXPECT_EQ(handler.login_url("wiki.example.com", "/page?a=1", "GET"),
             "https://wiki.example.com/quorate/login?to=/page?a=1");
-  EXPECT_EQ(handler.login_url("wiki.example.com", "/" + std::string(3000, 'a'), "GET"),
+  EXPECT_EQ(handler.login_url("wiki.example.com", "/" + std::string(9000, 'a'), "GET"),
             "https://wiki.example.com/quorate/login");
   EXPECT_EQ(handler.login_url("other.example.com", "/page", "GET"), "");
 }
@@ -76,16 +76,15 @@ TEST_F(DeskTest, AProgramIsToldThatItIsNotLetIn) {
   EXPECT_EQ(ask(browser, request).status, 200U);
 }
 
-TEST_F(DeskTest, TheStatementNamesThePersonAndTheKeyInTheCookie) {
+TEST_F(DeskTest, TheStatementNamesThePersonAndAKeyForThisLoginAlone) {
   log_in(browser);
   ASSERT_EQ(all_params.size(), 1U);
   EXPECT_EQ(all_params[0].identity.person, "alice");
   EXPECT_EQ(all_params[0].identity.subject.text, "00u1x7");
   EXPECT_EQ(all_params[0].issuer, "https://id.example.com");
   EXPECT_EQ(all_params[0].login_target.resource, "wiki");
-  const auto cookie = read_cookie(browser.get("/"), Cookie::session, Transport::tls);
-  ASSERT_TRUE(cookie);
-  EXPECT_EQ(all_params[0].thumbprint, thumbprint_of(*cookie));
+  log_in(browser);
+  EXPECT_NE(all_params[0].thumbprint, all_params.at(1).thumbprint);
 }
 
 TEST_F(DeskTest, TheRootsGetATokenMadeForTheirStatement) {
@@ -134,7 +133,7 @@ TEST_F(DeskTest, AProviderThatFailsSilentlyIsAskedAgainWithAPage) {
   EXPECT_EQ(parameter(header(third, "Location"), "prompt"), "");
   const Answer fourth = refused_with("immediate_failed", header(third, "Location"));
   EXPECT_EQ(fourth.status, 503U);  // that was no matter of the page
-  const Answer again = get(browser, "/quorate/login?to=/");
+  const Answer again = get(browser, "/quorate/start?to=/");
   EXPECT_EQ(refused_with("access_denied", header(again, "Location")).status, 403U);
 }
 
@@ -178,6 +177,7 @@ TEST_F(HintlessTest, NoTokenIsShownInAUrl) {
   const Answer second = get(browser, log_in_at_provider(header(first, "Location"), "00u1x7"));
   EXPECT_EQ(parameter(header(second, "Location"), "prompt"), "none");
   EXPECT_EQ(parameter(header(second, "Location"), "id_token_hint"), "");
+  get(browser, log_in_at_provider(header(second, "Location"), "00u1x7"));
   const Answer bye = ask(browser, browser.post("/quorate/logout"));
   EXPECT_TRUE(has(bye, "https://id.example.com/bye?client_id=quorate")) << bye.body;
   EXPECT_FALSE(has(bye, "id_token_hint"));
@@ -218,7 +218,7 @@ TEST_F(DeskTest, WhoeverTheProviderNamesInTheEndIsWhoTheStatementIsAbout) {
   answer = get(browser, log_in_at_provider(header(answer, "Location"), "00u2bob"));
   ASSERT_EQ(gathered.size(), 2U);
   EXPECT_EQ(all_params.back().identity.person, "corp:00u2bob");
-  EXPECT_EQ(session_of(browser)->session->person, "corp:00u2bob");
+  EXPECT_EQ(session_of(browser)->person, "corp:00u2bob");
 }
 
 TEST_F(DeskTest, WaitingShowsWhoHasVouched) {
@@ -227,15 +227,15 @@ TEST_F(DeskTest, WaitingShowsWhoHasVouched) {
            {"us", Root::State::awaited},
            {"asia", Root::State::refused, "outside_hours", "opens at 8 <b>"}};
   Answer answer = log_in(browser);
-  EXPECT_EQ(header(answer, "Location"), "/quorate/wait?login=1");
-  answer = get(browser, header(answer, "Location"));
+  const std::string waiting = header(answer, "Location");
+  answer = get(browser, waiting);
   EXPECT_EQ(answer.status, 200U);
   for (const char* text : {"http-equiv=\"refresh\"", "<strong>eu</strong> <span>vouches",
                            "outside_hours", "opens at 8 &lt;b&gt;"}) {
     EXPECT_TRUE(has(answer, text)) << text << "\n" << answer.body;
   }
   handler.logins().gathered(1, std::string("late"), now);
-  answer = get(browser, "/quorate/wait?login=1");
+  answer = get(browser, waiting);
   EXPECT_EQ(header(answer, "Location"), "https://wiki.example.com/page");
   EXPECT_TRUE(session_of(browser));
 }
@@ -289,6 +289,13 @@ TEST_F(DeskTest, LoggingOutEndsTheSessionAndWhatIsKnownOfTheBrowser) {
   EXPECT_EQ(get(browser, "/quorate/login?to=/").status, 200U);  // the page with the button
 }
 
+TEST_F(DeskTest, ALogoutThatIsNotDurableSaysSo) {
+  log_in(browser);
+  is_disk_full = true;
+  EXPECT_EQ(ask(browser, browser.post("/quorate/logout")).status, 503U);
+  EXPECT_TRUE(session_of(browser));
+}
+
 TEST_F(DeskTest, PagesMayLoadNothingAndStandInNoFrame) {
   const Answer page = get(browser, "/quorate/login?to=/");
   const std::string policy = header(page, "Content-Security-Policy");
@@ -306,7 +313,7 @@ TEST_F(DeskTest, OneCookieServesAllResourcesOfASite) {
   Answer answer = get(browser, "/quorate/login?to=/admin/users");
   answer = get(browser, log_in_at_provider(header(answer, "Location"), "00u1x7"));
   EXPECT_EQ(header(answer, "Location"), "https://wiki.example.com/admin/users");
-  EXPECT_EQ(browser.cookies["__Host-quorate-session"], cookie);
+  EXPECT_NE(browser.cookies["__Host-quorate-session"], cookie);
   EXPECT_TRUE(session_of(browser, "wiki"));
   EXPECT_TRUE(session_of(browser, "wiki/admin"));
   const Answer page = get(browser, "/quorate/session");

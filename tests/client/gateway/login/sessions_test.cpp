@@ -1,81 +1,76 @@
 #include "client/gateway/login/sessions.h"
 
-#include <gtest/gtest.h>
+#include "tests/client/gateway/login/login_fixture.h"
 
 namespace quorate::login {
 namespace {
 
-const LoginTarget wiki{"https://wiki.example.com", "wiki", "use"};
-const LoginTarget shop{"https://shop.example.com", "shop", "buy"};
+class StoredSessions : public LoginFixture {
+ protected:
+  void open(const std::string& cookie, const std::string& old_cookie, const std::string& person,
+            const std::string& site = "wiki", std::uint64_t expires_s = 2'000) {
+    ASSERT_TRUE(store.change(1'000, [&](Sessions& sessions) {
+      return sessions.open(
+          cookie, old_cookie,
+          {site, person, person, site, "use", cookie, expires_s, expires_s, "{}", "web"});
+    }));
+  }
+  std::string person_at(const std::string& cookie, std::uint64_t now_s = 1'000,
+                        const std::string& site = "wiki") {
+    const std::vector<Session> all = store.all_of(cookie, site, now_s).value();
+    return all.empty() ? "nobody" : all.front().person;
+  }
+  void restart() {
+    memory.reset();
+    memory = gateway::Memory::open(folder / "memory.db").value();
+  }
+};
 
-Session session_of(const std::string& person, const std::string& browser, std::uint64_t expires_s) {
-  return {std::string(100, 'e'), browser, person, expires_s};
+TEST_F(StoredSessions, EndWithTheirAttestationThoughTheClockGoesBack) {
+  open("1", "", "alice");
+  restart();
+  EXPECT_EQ(person_at("1", 1'999), "alice");
+  EXPECT_EQ(person_at("1", 1'999, "shop"), "nobody");
+  EXPECT_EQ(person_at("1", 2'000), "nobody");
+  EXPECT_EQ(person_at("1", 1'500), "nobody");
 }
 
-TEST(Sessions, ASessionDiesWithItsAttestation) {
-  Sessions sessions;
-  ASSERT_TRUE(sessions.open({"key", wiki}, session_of("alice", "b", 1'300), 1'000));
-  EXPECT_NE(sessions.find({"key", wiki}, 1'299), nullptr);
-  EXPECT_EQ(sessions.find({"key", wiki}, 1'300), nullptr);
-  EXPECT_EQ(sessions.find({"key", shop}, 1'299), nullptr);
-  EXPECT_EQ(sessions.find({"other", wiki}, 1'299), nullptr);
+TEST_F(StoredSessions, MoveToTheNewCookieAndTheOldOneGainsNothing) {
+  open("old", "", "alice");
+  open("new", "old", "alice", "wiki:9443");
+  restart();
+  EXPECT_EQ(person_at("old", 1'059), "alice");
+  EXPECT_EQ(person_at("old", 1'059, "wiki:9443"), "nobody");
+  EXPECT_EQ(person_at("old", 1'060), "nobody");
+  EXPECT_EQ(person_at("new", 1'999), "alice");
+  EXPECT_EQ(person_at("new", 1'999, "wiki:9443"), "alice");
 }
 
-TEST(Sessions, NoneBeginsAgainWhenTheClockGoesBack) {
-  Sessions sessions;
-  ASSERT_TRUE(sessions.open({"short", wiki}, session_of("alice", "a", 1'300), 1'000));
-  ASSERT_TRUE(sessions.open({"long", wiki}, session_of("bob", "b", 1'500), 1'000));
-  EXPECT_EQ(sessions.find({"none", wiki}, 1'300), nullptr);
-  EXPECT_EQ(sessions.find({"short", wiki}, 1'200), nullptr);
-  EXPECT_NE(sessions.find({"long", wiki}, 1'200), nullptr);
-  // One that was far ahead keeps nobody out.
-  EXPECT_EQ(sessions.find({"long", wiki}, 9'000), nullptr);
-  ASSERT_TRUE(sessions.open({"new", wiki}, session_of("carol", "c", 1'600), 1'200));
-  EXPECT_NE(sessions.find({"new", wiki}, 1'200), nullptr);
+TEST_F(StoredSessions, NeverPassFromOnePersonToAnother) {
+  open("planted", "", "mallory", "shop");
+  open("new", "planted", "alice");
+  restart();
+  EXPECT_EQ(person_at("new", 1'000, "shop"), "nobody");
+  EXPECT_EQ(person_at("planted"), "nobody");
+  EXPECT_EQ(person_at("planted", 1'000, "shop"), "nobody");
 }
 
-TEST(Sessions, ABrowserIsOnePersonsAtATime) {
-  Sessions sessions;
-  ASSERT_TRUE(sessions.open({"key", wiki}, session_of("alice", "a", 1'500), 1'000));
-  ASSERT_TRUE(sessions.open({"key", shop}, session_of("alice", "a", 1'500), 1'000));
-  ASSERT_TRUE(sessions.open({"other", wiki}, session_of("alice", "b", 1'500), 1'000));
-  EXPECT_EQ(sessions.all_of("key", wiki.site, 1'000).size(), 1U);
-  ASSERT_TRUE(sessions.open({"key", wiki}, session_of("bob", "a", 1'500), 1'000));
-  EXPECT_EQ(sessions.find({"key", shop}, 1'000), nullptr);
-  EXPECT_EQ(sessions.find({"key", wiki}, 1'000)->person, "bob");
-  EXPECT_NE(sessions.find({"other", wiki}, 1'000), nullptr);
+TEST_F(StoredSessions, OfOnePersonTakeNobodysRoom) {
+  open("bob", "", "bob", "wiki", 1'100);
+  for (std::size_t i = 0; i <= Sessions::max_of_a_person; ++i)
+    open(std::to_string(i), "", "alice", "wiki", 2'000 + i);
+  EXPECT_EQ(person_at("0") + " " + person_at("1") + " " + person_at("bob"), "nobody alice bob");
 }
 
-TEST(Sessions, OnePersonTakesNobodysRoom) {
-  Sessions sessions({2, 10'000});
-  ASSERT_TRUE(sessions.open({"1", wiki}, session_of("alice", "a", 1'500), 1'000));
-  ASSERT_TRUE(sessions.open({"2", wiki}, session_of("alice", "b", 1'400), 1'000));
-  ASSERT_TRUE(sessions.open({"3", wiki}, session_of("bob", "c", 1'300), 1'000));
-  ASSERT_TRUE(sessions.open({"4", wiki}, session_of("alice", "d", 1'600), 1'000));
-  EXPECT_EQ(sessions.find({"2", wiki}, 1'000), nullptr);  // would have ended first
-  EXPECT_EQ(sessions.size(), 3U);
-}
-
-TEST(Sessions, WithoutRoomNobodyIsLetInAndNobodyPutOut) {
-  Sessions sessions({16, 250});
-  ASSERT_TRUE(sessions.open({"1", wiki}, session_of("alice", "a", 1'300), 1'000));
-  ASSERT_TRUE(sessions.open({"2", wiki}, session_of("bob", "b", 1'400), 1'000));
-  const Status third = sessions.open({"3", wiki}, session_of("carol", "c", 1'500), 1'000);
-  ASSERT_FALSE(third);
-  EXPECT_EQ(third.error().code, Code::busy);
-  EXPECT_NE(sessions.find({"1", wiki}, 1'000), nullptr);
-  // One has ended since.
-  EXPECT_TRUE(sessions.open({"3", wiki}, session_of("carol", "c", 1'500), 1'300));
-}
-
-TEST(Sessions, LoggingOutClosesAllOfTheBrowser) {
-  Sessions sessions;
-  ASSERT_TRUE(sessions.open({"1", wiki}, session_of("alice", "a", 1'300), 1'000));
-  ASSERT_TRUE(sessions.open({"2", shop}, session_of("alice", "a", 1'300), 1'000));
-  ASSERT_TRUE(sessions.open({"3", wiki}, session_of("alice", "b", 1'300), 1'000));
-  sessions.close_all_of("a");
-  EXPECT_EQ(sessions.size(), 1U);
-  EXPECT_NE(sessions.find({"3", wiki}, 1'000), nullptr);
+TEST_F(StoredSessions, OfAPersonEndAtAllSitesWithALogout) {
+  open("1", "", "alice");
+  open("2", "", "alice", "shop");
+  open("3", "", "bob");
+  ASSERT_TRUE(
+      store.change(1'000, [](Sessions& sessions) { return sessions.close_all_of("alice"); }));
+  restart();
+  EXPECT_EQ(person_at("1") + " " + person_at("2", 1'000, "shop") + " " + person_at("3"),
+            "nobody nobody bob");
 }
 
 }  // namespace

@@ -24,7 +24,10 @@ TEST(LoginSettings, SayWhatIsLeftOut) {
   EXPECT_TRUE(settings.shows_tokens);
   ASSERT_EQ(settings.sites.size(), 3U);
   EXPECT_EQ(settings.sites[0].redirect_uri(), "https://wiki.example.com/quorate/callback");
-  EXPECT_EQ(settings.site_at("127.0.0.1:8080")->transport(), Transport::plain);
+  EXPECT_FALSE(settings.site_at("127.0.0.1:8080")->has_tls());
+  EXPECT_EQ(settings.site_at("Wiki.example.com:443"), settings.sites.data());
+  EXPECT_EQ(read_with("https://wiki.example.com", "https://Wiki.example.com:443/").value().sites,
+            settings.sites);
   EXPECT_EQ(settings.site_at("WIKI.example.com"), nullptr);
 }
 
@@ -65,7 +68,7 @@ TEST(LoginSettings, AMistakeIsNamedWithItsLine) {
       {"algorithms = [\"ES256\"]", "algorithms = [\"HS256\"]"},
       {"algorithms = [\"ES256\"]", "algorithms = []"},
       {"client_id = \"quorate\"", ""},
-      {"client_id = \"quorate\"", "client_id = \"quorate\"\nlife = \"2h\""},
+      {"client_id = \"quorate\"", "client_id = \"quorate\"\nlife = \"13h\""},
       {"client_id = \"quorate\"", "client_id = \"quorate\"\nlife = \"5s\""},
       {"client_id = \"quorate\"", "client_id = \"quorate\"\nscopes = [\"email groups\"]"},
       {"client_id = \"quorate\"", "client_id = \"quorate\"\nprompt = \"none\""},
@@ -76,13 +79,13 @@ TEST(LoginSettings, AMistakeIsNamedWithItsLine) {
       {"secret_file = \"corp.secret\"", "secret_file = \"corp.secret\"\npublic_client = true"},
       {"subject = \"00u1x7\"", "subjects = 7"},
       {"client_id = \"quorate\"", "client_id = \"quorate\"\nclient_secret = \"x\""},
-      {"https://wiki.example.com", "https://wiki.example.com/"},
-      {"https://wiki.example.com", "https://Wiki.example.com"},
+      {"https://wiki.example.com", "https://wiki.example.com/a"},
+      {"https://wiki.example.com", "https://wiki.example.com:0"},
       {"https://wiki.example.com", "https://a@wiki.example.com"},
       {"https://wiki.example.com", "http://wiki.example.com"},
       {"https://wiki.example.com", "http://127.0.0.1.example.com"},
       {"https://wiki.example.com", "wiki.example.com"},
-      {"https://wiki.example.com", "https://shop.example.com"},
+      {"https://wiki.example.com", "ssh://wiki.example.com"},
       {"sites = ", "pages = "},
       {"quorums = [\"quorums/eu\"]", "quorums = []"},
   };

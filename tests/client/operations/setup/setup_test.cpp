@@ -16,7 +16,7 @@ TEST_F(UsualRoots, AreHeldByAMajorityOfTheNodesThatHaveNotLeft) {
   EXPECT_EQ(usual_roots(params_, roster_).value().front().threshold, 3);
   roster_.nodes[2].is_retired = true;
   const std::vector<RootParams> roots = usual_roots(params_, roster_).value();
-  ASSERT_EQ(roots.size(), 6U);
+  ASSERT_EQ(roots.size(), 7U);
   EXPECT_EQ(roots.front().threshold, 2);
   EXPECT_EQ(joined(roots.front().members), "alpha, bravo, delta");
   EXPECT_EQ(roots.back().name, "tls");
@@ -31,7 +31,7 @@ TEST_F(UsualRoots, AreNotHeldByALearnedNodeWithoutAVote) {
 
 TEST_F(UsualRoots, CanBeLeftOutUnlessRevocationNeedsThem) {
   params_.without = {"tls", "releases"};
-  EXPECT_EQ(usual_roots(params_, roster_).value().size(), 4U);
+  EXPECT_EQ(usual_roots(params_, roster_).value().size(), 5U);
   params_.without = {"revocations"};
   EXPECT_FALSE(usual_roots(params_, roster_));
 }

@@ -18,8 +18,8 @@ Terms terms() {
 Params params() {
   Params out;
   out.audience = {"https://gw.example"};
-  out.resource = "wiki/home";
-  out.action = "read";
+  out.resources = {"wiki/home"};
+  out.actions = {"read"};
   out.person = "alice";
   out.key = "SHA256:" + std::string(42, 'A') + "A";
   return out;
@@ -56,7 +56,7 @@ TEST(Payload, LivesNoLongerThanTheProfileAllows) {
 
 TEST(Payload, OfTextThatIsNoTextIsRefused) {
   Params broken = params();
-  broken.resource = "wiki/\xff";
+  broken.resources = {"wiki/\xff"};
   const auto refused = composed(broken);
   ASSERT_FALSE(refused.has_value());
   EXPECT_EQ(refused.error().code, Code::malformed);

@@ -38,6 +38,21 @@ TEST(Terms, CountRootsBeforeNodes) {
   EXPECT_EQ(terms->profile_sha256, std::string(64, 'b'));
 }
 
+TEST(Terms, PassOverAProfileThatOneNodeInvents) {
+  NodeTerms honest = said("eu", {profile("staff", 'a')});
+  NodeTerms liar = said("eu", {profile("staff", 'a'), profile("zoo", 'b'), profile("zoo", 'b')});
+  for (NodeTerms* node : {&honest, &liar}) {
+    node->threshold = 2;
+    node->terms.profiles_v2 = node->terms.profiles;
+    for (driver::AccessProfile& one : node->terms.profiles_v2) one.audiences = {"gw"};
+  }
+  EXPECT_EQ(agree({honest, liar}, "").value().profile, "staff");
+  const std::vector<Offer> offers = offers_for({honest, liar}, "gw");
+  ASSERT_EQ(offers.size(), 1U);
+  EXPECT_EQ(offers[0].terms.value().profile, "staff");
+  EXPECT_TRUE(offers_for({honest, liar}, "another").empty());
+}
+
 TEST(Terms, TakeNoProfileOfAnotherRoot) {
   const auto terms = agree({said("eu", {profile("others", 'a', "elsewhere")})}, "");
   ASSERT_FALSE(terms.has_value());

@@ -16,6 +16,11 @@ namespace {
 
 constexpr std::uint64_t begin_s = 1'800'000'000;
 
+TEST(SimulatedSessions, AreDecidedAsTheSecondEvaluatorDoes) {
+  for (Seed seed = 1; seed <= 100; ++seed)
+    EXPECT_EQ(play_working_day(seed, begin_s), std::nullopt) << seed;
+}
+
 struct Count {
   int let_in = 0;
   int turned_away = 0;
