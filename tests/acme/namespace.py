@@ -23,11 +23,11 @@ def skip(reason):
     sys.exit(SKIPPED)
 
 
-def enter(hosts=HOSTS):
+def enter(hosts=HOSTS, ways=WAYS):
     """Starts this program anew, with the same arguments. Call it before anything else."""
     os.environ["PATH"] += ":/usr/sbin:/sbin"
     if not os.environ.pop(MARK, None):
-        for way in WAYS:
+        for way in ways:
             if subprocess.run(["env", *way, "ip", "link", "set", "lo", "up"], capture_output=True, check=False).returncode == 0:
                 os.execvpe("unshare", [*way, sys.executable, "-B", *sys.argv], os.environ | {MARK: "1"})
         skip("this user can't make a network namespace (`unshare --map-root-user --mount --net` fails)")

@@ -45,6 +45,7 @@ require = { rule = "alice" }
 END
 systemctl enable --now quorate-gateway"""
 SSH = "ssh -o BatchMode=yes web.corp.example true"
+VISIT = 'curl -sS -H "Authorization: Bearer $(cat token)" https://web.corp.example/'
 numbers = itertools.count()
 
 
@@ -58,7 +59,7 @@ def make_base(root):
     debian.run(f"""printf 'APT::Get::Assume-Yes true;\\nDPkg::Options {{ "--force-unsafe-io"; }};\\n' >/etc/apt/apt.conf.d/test
         {apt} --no-install-recommends systemd systemd-sysv dbus procps ca-certificates >/dev/null 2>&1
         for folder in /srv/*; do {apt} -d $folder/*.deb; done
-        {apt} -d nginx prometheus-alertmanager
+        {apt} -d curl nginx prometheus-alertmanager
         {apt} -d --no-install-recommends {" ".join(OTHERS.values())}
         for timer in renew krl krl-fetch; do
           mkdir /etc/systemd/system/quorate-$timer.timer.d; echo '{SOON}' >/etc/systemd/system/quorate-$timer.timer.d/soon.conf
@@ -135,13 +136,33 @@ class Operators(OnHosts):
             self.assertLess(time.monotonic() - began, 300)
         print(f"charlie caught up after {time.monotonic() - began:.0f} s")
 
-    def test_4_a_leaver_after_a_power_cut_and_with_the_stricter_sshd(self):
+    def test_4_a_gateway_in_front_of_nginx(self):
+        roster = self.hosts["desk"].run("cat corp-public/roster.toml", user="olga").stdout
+        self.hosts["web"].run("cat >roster.toml && apt-get install /srv/new/quorate-gateway_*.deb nginx", stdin=roster)
+        self.at("web", "openssl req -x509 -newkey ed25519 -nodes -subj /CN=web.corp.example -addext subjectAltName=DNS:web.corp.example"
+                       " -keyout /etc/ssl/private/web.corp.example.key -out /etc/ssl/certs/web.corp.example.pem")
+        self.hosts["laptop"].run("cat >/usr/local/share/ca-certificates/web.crt && update-ca-certificates && apt-get install curl",
+                                 stdin=self.at("web", "cat /etc/ssl/certs/web.corp.example.pem"))
+        init = "quorate-gateway init --from roster.toml --proxy nginx --site https://web.corp.example --app 127.0.0.1:80 --group engineers"
+        self.at("web", f"{init} --no-wait", fails=True)
+        proposed = self.hosts["desk"].run("cat >gw.card && quorate admit gw.card --yes 2>&1", check=False, user="olga",
+                                          stdin=self.at("web", "cat /etc/quorate/web-gw.card")).stdout
+        self.at("omar@den", f"quorate approve {re.search('change ([0-9a-f]{16})', proposed)[1]} --yes")
+        self.at("web", f"{init} && systemctl enable --now quorate-gateway && systemctl reload nginx")
+        self.eventually("bob@laptop", f"quorate access https://web.corp.example >token && {VISIT} | grep 'Welcome to nginx'")
+        self.at("web", "quorate-gateway init && quorate-gateway check /etc/quorate/gateway.toml")
+        self.assertEqual(self.at("web", "find /var/lib/quorate-gateway ! -user quorate-gateway"), "")
+
+    def test_5_a_leaver_after_a_power_cut_and_with_the_stricter_sshd(self):
         self.at("web", re.search("^sed .*", (REPOSITORY / "docs/use/add-a-server.md").read_text(), re.MULTILINE)[0])
         self.hosts.restart(cuts_power=True)
         self.at("charlie", "systemctl stop quorate-node@charlie")
         self.at("bob@laptop", SSH)
+        self.eventually("bob@laptop", f"{VISIT} | grep 'Welcome to nginx'")
         self.people.answers["dave"] = "bob"
         self.takes("olga@desk omar@den", "use/somebody-leaves")
+        self.at("web", "systemctl reload quorate-gateway")
+        self.eventually("bob@laptop", f"{VISIT} -i | grep -i 'Quorate-Reason: revoked'")
         self.eventually("bob@laptop", f"{SSH} 2>&1 | grep 'Permission denied'")
 
 

@@ -14,3 +14,12 @@ set_tests_properties(guides_replicas_test PROPERTIES TIMEOUT 1200 LABELS "end_to
 add_test(NAME guides_gateway_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/gateway_test.py ${PROJECT_BINARY_DIR}/bin)
 set_tests_properties(guides_gateway_test PROPERTIES TIMEOUT 600 LABELS end_to_end
   ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/lifecycle)
+foreach(run "terminals nginx" "browsers nginx" "browsers caddy")
+  separate_arguments(run)
+  list(GET run 0 test)
+  list(GET run 1 proxy)
+  add_test(NAME guides_gateway_${test}_${proxy}_test
+    COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/gateway_${test}_test.py ${PROJECT_BINARY_DIR}/bin ${proxy})
+  set_tests_properties(guides_gateway_${test}_${proxy}_test PROPERTIES TIMEOUT 1800 SKIP_RETURN_CODE 77 LABELS "end_to_end;heavy"
+    ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/acme:${PROJECT_SOURCE_DIR}/tests/walk:${PROJECT_SOURCE_DIR}/tests/lifecycle)
+endforeach()

@@ -79,7 +79,7 @@ def signs_without(c, node, place):
 
 @step()
 def set_up(c):
-    with chore(c, "three nodes, five roots, timers", "1 per operator", ours=3):
+    with chore(c, "three nodes, six roots, timers", "1 per operator", ours=3):
         typed = c.type_page("docs/start/deploy.md", "Set up")
     same(len({re.search(r"Fingerprint: .*\n.*qr1-.*", command.output)[0] for command in typed}), 1)
     with chore(c, "a CA for TLS", "1 per operator", ours=3):
@@ -91,7 +91,7 @@ def set_up(c):
 def the_new_quorum_is_whole(c):
     roots = c.json(OLGA, "quorate status")["roots"]
     same({root["name"]: root["usable"] for root in roots},
-         dict.fromkeys(("ssh-users", "ssh-hosts", "tls", "releases", "revocations", "trust"), 3))
+         dict.fromkeys(("ssh-users", "ssh-hosts", "tls", "releases", "revocations", "trust", "access"), 3))
     c.type_page("docs/run/deliver-alerts.md", "Tell")
     for node in c.members:
         expect(c.address(f"{node}.example:9201"), c.path("desk", "etc/prometheus/quorate.targets.yml").read_text())

@@ -1,4 +1,4 @@
-"""docs/use/gateway.md, from the access root to a session, with two quorums and a gateway. Takes the folder of the programs."""
+"""docs/use/gateway-by-hand.md, from the access root to a session, with two quorums and a gateway. Takes the folder of the programs."""
 
 import http.client
 import http.server
@@ -13,7 +13,7 @@ from local_quorum import Quorum
 from pages import REPOSITORY
 from terminal import Terminal
 
-PAGE = (REPOSITORY / "docs/use/gateway.md").read_text()
+PAGE = (REPOSITORY / "docs/use/gateway-by-hand.md").read_text()
 
 
 def blocks(heading, language, placeholders=None):

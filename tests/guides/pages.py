@@ -22,8 +22,8 @@ REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 PROMPT = re.compile(r"((?:\w+@)?\w+)[#$] (.*)")
 HERE_DOCUMENT = re.compile(r"(?<!<)<<'?(\w+)'?")
 PARTS = re.compile(r"<!-- (\w+): (.*?) -->|^```console\n(.*?)^```|^## ([^\n]*)", re.DOTALL | re.MULTILINE)
-STAYS_OPEN = re.compile(r"^quorate (.* --wait|setup (quorum|node|tls))\b")
-IS_WAITING = r"waiting for the operator|waits for approvals|Type the code"
+STAYS_OPEN = re.compile(r"^quorate (.* --wait|setup (quorum|node|tls))\b|^quorate-gateway init")
+IS_WAITING = r"waiting for the operator|waits for approvals|Type the code|Waiting for"
 LINK = "qr1-AbC3..."
 # Placeholders of the pages, and where an earlier command prints their values.
 PRINTED = {LINK: r"\b(qr1-[\w-]{20,})", "5b1e77c019aa02d4": r"change ([0-9a-f]+) waits"}

@@ -41,6 +41,7 @@ CA = f"{IMPORT} --purpose x509-ca --from ca/ca.key"
 ALPHA = "q/nodes/alpha"
 NEW_NODE = "new --name new --quorum dev --operator ops --listen 127.0.0.1:7201 --custody file"
 NEW_QUORUM = "corp --as olga --domain corp.example --dir sharing --custody file --yes --node a,b --hosts"
+NEW_GATEWAY = "--prefix gw --name gw --proxy none --site http://127.0.0.1:8180 --group requesters --no-wait"
 FRONT = "--url https://127.0.0.1 --root web"
 # `init` only writes the names of these files down.
 TLS_FILES = f"rm -rf fresh; quorate-acme init fresh {FRONT} --roster q/client/roster.toml >/dev/null"
@@ -145,6 +146,9 @@ REFUSED = [
     Row("quorate-gateway check CONFIG", "quorate-gateway check bad", TOML),
     Row("quorate-gateway run CONFIG", "quorate-gateway run bad", TOML),
     option("quorate-gateway check -f", "--sshd"),
+    option("quorate-gateway init --from", NEW_GATEWAY, TOML),
+    option("quorate-gateway init --add-quorum", f"{NEW_GATEWAY} --from q/client", TOML),
+    option("quorate-gateway init --secret-file", f"{NEW_GATEWAY} --from q/client"),
     option("quorate-acme init --roster", f"never {FRONT}", TOML),
     Row("quorate-acme init --certificate", f"{TLS_FILES} --certificate bad --key ca/ca.key && quorate-acme run fresh", DER),
     Row("quorate-acme init --key", f"{TLS_FILES} --certificate ca/ca.pem --key bad && quorate-acme run fresh", DER),
@@ -202,7 +206,8 @@ HASHED = [
 # Their help speaks of a file, which is only written, or of something else.
 NOT_READ = {"--beside", "--comment", "--custody", "--dir", "--follow", "--inline", "--metrics", "--namespace", "--output",
             "--page", "--purpose", "--record", "--save", "--seeds", "--sign", "--subkey", "--tls", "--years", "quorate-node init --card",
-            "quorate-sim describe FILE", "quorate setup quorum --pin-file", "quorate setup node --pin-file"}
+            "quorate-sim describe FILE", "quorate setup quorum --pin-file", "quorate setup node --pin-file",
+            "quorate-gateway init --proxy"}
 
 Ended = collections.namedtuple("Ended", "exit said kib seconds line")
 runs = []

@@ -66,6 +66,7 @@ class Deployment(contextlib.ExitStack):
         self.nodes, self.members, self.homes = [], [], []
         self.list_roots, self.user_roots, self.tls_roots = ["revocations"], ["ssh-users"], ["tls"]
         self.postgres, self.archiving = None, set()
+        self.site = None  # of the gateway
         self.bad_disks = set()  # the places that have tests/lifecycle/bad_disk.cpp
 
     def now(self):
@@ -374,6 +375,23 @@ class Deployment(contextlib.ExitStack):
         return certificate
 
     # Verifiers.
+
+    def set_up_gateway(self):
+        """Without a proxy, so that its only page is /quorate/whoami."""
+        self.site = f"http://127.0.0.1:{reserve_port()}"
+        init = f"quorate-gateway init --prefix gw --name gw --from acme-public --proxy none --site {self.site} --group engineers --no-wait"
+        self.attempt("gw", init)
+        self.at_nodes("quorate-node admit DIR gw/etc/quorate/gw.card --yes")
+        self.run("gw", init)
+
+    @contextlib.contextmanager
+    def gateway(self):
+        """It asks the nodes for the newest list when it starts."""
+        self.serve("gw", "quorate-gateway run gw/etc/quorate/gateway.toml", lambda: "listens on" in self.log("gw"))
+        try:
+            yield
+        finally:
+            self.kill("gw")
 
     def renewal(self, home):
         """As deploy/systemd/quorate-renew.service, or by hand."""

@@ -481,5 +481,16 @@ class Dev(unittest.TestCase):
         d.run("dev", f"quorate-node move q/nodes/bravo --address {address} --listen {address}")
         d.run("dev", "quorate dev up --dir q && quorate sign --home q/client --root files --nodes alpha,bravo q/client/roster.toml")
 
+    def test_dev_up_brings_a_gateway_of_two_quorums_back(self):
+        d = self.enterContext(Deployment(BIN))
+        self.addCleanup(d.attempt, "dev", "quorate dev down --dir q")
+        for _ in range(2):
+            site = re.search(r"A gateway at (\S+)", d.run("dev", "quorate dev up --gateway --dir q"))[1]
+            visit = f'curl -sS -H "Authorization: Bearer $(quorate access {site} --home q/ann)" {site}/quorate/whoami'
+            self.assertIn("by dev and partner", d.run("dev", visit))
+            self.assertIn("rule_unmet", d.attempt("dev", f"quorate access {site} --home q/client").stderr)
+            d.run("dev", "quorate dev down --dir q")
+            self.assertEqual(d.attempt("dev", visit).returncode, 7)  # nothing listens
+
 
 unittest.main(verbosity=2)

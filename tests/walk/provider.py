@@ -78,7 +78,8 @@ class Pages(http.server.BaseHTTPRequestHandler):
         claims |= {name: asked[name].split(",") if "," in asked[name] else asked[name] for name in ("aud", "azp") if name in asked}
         header = {name: asked[name] for name in ("typ", "jku") if name in asked}
         signed = provider.key.jws(claims | habits.claims(asked["email"], asked["scope"].split()), kid="one", **header)
-        self.answer({"id_token": ".".join(signed.values())})
+        self.answer({"id_token": ".".join(signed.values()), "access_token": "opaque", "token_type": "Bearer"},
+                    **{"Content-Type": "application/json"})
 
 
 class Provider(http.server.ThreadingHTTPServer):

@@ -26,6 +26,17 @@ class SharingDeployment(Deployment):
     def operators(self):
         return [f"op-{node}" for node in self.members if node in self.running]
 
+    def attempt(self, place, line, killed_at=None):
+        """An administrator can revoke somebody's access statements only with the operators."""
+        done = super().attempt(place, line, killed_at)
+        waiting = re.search(r"(?s)own operator for revoking [0-9a-f]{64}.*`quorate approve (\w+)`", done.stderr)
+        if place not in ADMINS or not waiting:
+            return done
+        for operator in self.operators()[:2]:
+            super().attempt(operator, f"quorate approve {waiting[1]} --yes")
+        super().attempt(place, f"quorate request sign {waiting[1]}")
+        return super().attempt(place, line)
+
     def propose(self, words):
         """Returns the ids of what waits."""
         done = self.attempt(self.operators()[0], f"quorate {words}")

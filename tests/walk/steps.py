@@ -173,6 +173,20 @@ class Life:
             refusal = str(problem)
         self.judge_request(person, person.account, "ACME", refusal, file)
 
+    @step(4)
+    def visit_gateway(self, person=None):
+        """Somebody who was there before shows the same token again."""
+        need(not self.d.programs and not self.restored and self.are_enough_up())
+        person = person or self.employee()
+        if len(self.d.list_roots) > 1:  # a gateway takes no list of a former root
+            self.keep_list("alice", "quorate revoke --renew", "a renewal")
+        if not self.d.site:
+            self.for_ceremony()
+            self.d.set_up_gateway()
+        with self.d.gateway():
+            self.ask(person, "the gateway", f"token=$(quorate access {self.d.site}) && curl -sS --fail-with-body"
+                                            f' -H "Authorization: Bearer $token" {self.d.site}/quorate/whoami')
+
     @step(1)
     def ask_for_approval(self):
         person, file = self.employee(), f"release{len(self.d.typed)}"
@@ -386,6 +400,9 @@ class Life:
         for home in self.d.homes:
             self.d.attempt(home, "quorate root list")
         self.order_by_acme()
+        if self.d.site:
+            with self.d.gateway():
+                pass
         self.d.switch_off(old)
 
     @step(0.5)
@@ -561,6 +578,8 @@ class Life:
         for person in self.model.people:
             if person.state == State.REVOKED and person.is_admitted:
                 self.tls_certificate(person)
+                if self.d.site and not self.restored:
+                    self.visit_gateway(person)
                 for root in [self.d.user_roots[-1]] + ["jump"] * self.has_jump:
                     self.ssh_certificate(person, root)
             if person.state == State.REVOKED:
