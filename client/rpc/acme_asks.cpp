@@ -132,7 +132,10 @@ class AcmeAsks::OfNode {
   }
 
   void on_back() {
-    if (open_.empty()) return;
+    if (open_.empty()) {
+      losses_ = 0;  // or the next ask would take a later restart for the same outage
+      return;
+    }
     for (auto& [user, open] : open_) give_up_at(user, open, open.until_ms);
     describe();
   }
@@ -140,7 +143,7 @@ class AcmeAsks::OfNode {
   NodeConnections& quorum_;
   Link& link_;
   const std::size_t user_;  // of the link, for `describe`; each ask has a number of its own
-  std::uint64_t losses_;    // of connections and attempts, since it last described itself
+  std::uint64_t losses_;    // of connections and attempts, in the present outage
   bool has_feature_ = false;
   std::uint64_t tried_ms_ = 0;
   std::map<std::size_t, Open> open_;
