@@ -18,6 +18,10 @@
 namespace quorate::gateway {
 namespace {
 
+std::string bundle_file(std::uint64_t version) {
+  return "bundle-" + std::to_string(version) + ".json";
+}
+
 constexpr auto fetch_within = std::chrono::seconds(10);
 constexpr auto pause_without_list = std::chrono::seconds(15);  // that we know to exist
 constexpr std::size_t largest_file = std::size_t{2} << 20;     // of an envelope, or a policy
@@ -136,9 +140,14 @@ void Refresher::look_for_bundles(News& news) {
   const auto bundle = envelope ? statement::parse_bundle(envelope->payload)
                                : Result<statement::BundleContents>(Unexpected(envelope.error()));
   if (!bundle) return complain("bundle.json: " + bundle.error().message);
-  const std::uint64_t begin = newest_version(*trust_) + 1;
+  std::uint64_t begin = newest_version(*trust_) + 1;
+  // A home that joined late lacks the earliest bundles.
+  if (begin == 1 && !config_.trust->quorum.empty()) {
+    begin = bundle->version;
+    while (begin > 1 && read_trust(bundle_file(begin - 1))) --begin;
+  }
   for (std::uint64_t next = begin; next < bundle->version && next - begin < most_steps; ++next) {
-    const std::string name = "bundle-" + std::to_string(next) + ".json";
+    const std::string name = bundle_file(next);
     const auto text = read_trust(name);
     if (!text) return complain(text.error().message);
     if (newest_version(*trust_) == 0 && !is_first(*text)) continue;
