@@ -42,6 +42,8 @@ def shows_what_it_showed(quorum):
     for command, expected, exit_code in (("root list", roots, 0), ("revoke --list", revoked, stale), ("trust show", trust, stale)):
         shown = quorum.json(command, exit_code)
         for root in shown["roots"] if command == "root list" else ():
+            if root["purpose"] == "access" and "keyid" not in stored_root(quorum, root["name"]):
+                assert root.pop("keyid")  # a field that 611317e7 did not have
             if root["algorithm"] != "ed25519" and "reshares_left" not in stored_root(quorum, root["name"]):
                 assert root.pop("reshares_left") > 0  # a field that 607dda6 did not have
         assert shown == expected, f"`quorate {command}` shows\n{shown}\nand not\n{expected}"

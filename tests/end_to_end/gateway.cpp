@@ -57,7 +57,7 @@ std::string GatewayTest::attest(const std::string& resource,
 }
 
 std::string GatewayTest::open_session(const std::string& site, const std::string& attestation) {
-  // As docs/use/gateway.md has it.
+  // As docs/use/gateway-by-hand.md has it.
   return shell_(
              "set -e\n"
              "challenge=$(curl -sS -X POST " +

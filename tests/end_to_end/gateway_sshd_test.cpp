@@ -80,15 +80,15 @@ TEST_F(GatewaySshd, ACertificateCountsWithAnAttestationBesideIt) {
   const Ended in = shell_(login);
   EXPECT_EQ(in.out, "in\n") << shown(in) << sshd.log() << gateway_log();
 
-  certify("id", "ca-eu", 18);  // another certificate for the same key
-  EXPECT_NE(shell_(login).exit, 0);
-  certify("id", "ca-eu", 17);
+  certify("other", "ca-eu", 17);  // the attestation is for the key, not the serial
+  EXPECT_NE(shell_(sshd.login("other", "echo in")).exit, 0);
+  certify("id", "ca-eu", 18);
   EXPECT_EQ(shell_(login).out, "in\n") << gateway_log();
   stop_gateway(SIGTERM);
   EXPECT_NE(shell_(login).exit, 0);
 }
 
-// The ways without a helper, as docs/use/gateway.md has them.
+// The ways without a helper, as docs/use/gateway-by-hand.md has them.
 class StockSshd : public GatewaySshd {
  protected:
   // How a person reaches the hosts of the test: with these keys, and their certificates beside
@@ -100,7 +100,7 @@ class StockSshd : public GatewaySshd {
   }
   // What the page has its readers copy, from the line that begins so.
   static std::string lines_of_page(const std::string& first) {
-    std::ifstream in(places::tree() + "/docs/use/gateway.md");
+    std::ifstream in(places::tree() + "/docs/use/gateway-by-hand.md");
     const std::string page(std::istreambuf_iterator<char>(in), {});
     const std::size_t begin = page.find("\n" + first) + 1;
     return page.substr(begin, page.find("```", begin) - begin);
@@ -177,7 +177,7 @@ TEST_F(StockSshd, AskedForTwoKeysCountsKeysAndNotRoots) {
   EXPECT_EQ(shell_(login).out, "in\n") << sshd.log();
   certify("second", "ca-eu", 2);
   EXPECT_EQ(shell_(login).out, "in\n")
-      << "sshd has learned to count roots: tell docs/use/gateway.md";
+      << "sshd has learned to count roots: tell docs/use/gateway-by-hand.md";
 }
 
 }  // namespace

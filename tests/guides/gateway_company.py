@@ -19,6 +19,7 @@ import namespace
 import provider
 from aiohttp import web
 from company import Company
+from pages import REPOSITORY
 
 GUIDE, SITE, BOB = "docs/use/gateway.md", "https://wiki.example.com", "bob@laptop"
 NAMES = [f"{name}.example.com" for name in ("wiki", "shop", "bastion")]
@@ -38,7 +39,8 @@ WORKER = "onfetch = (event) => event.respondWith(fetch(event.request, {signal: n
 
 def enter_namespaces():
     # sshd needs the real root, so that is tried first.
-    namespace.enter(f"127.0.0.1 localhost {' '.join(NAMES)}\n", namespace.WAYS[::-1])
+    namespace.enter(f"127.0.0.1 localhost {' '.join(NAMES)}\n127.0.1.1 gw1.example.com\n127.0.1.2 gw2.example.com\n",
+                    namespace.WAYS[::-1])
 
 
 class ProviderPages(provider.Pages):
@@ -143,17 +145,27 @@ class GatewayCompany(Company):
             return super().systemctl(place, verb, name)
         if name == "quorate-gateway":
             return self.start_gateway()
-        top, main = self.path("gw"), self.home("gw") / "proxy.conf"
+        return self.start_service("proxy", self.proxy_command(self.path("gw")), ("127.0.0.1", 443))
+
+    def proxy_command(self, top):
+        main, written = top / "proxy.conf", top / f"etc/quorate/{self.proxy}-wiki.example.com"
+        if self.proxy == "envoy":
+            return f"{shutil.which('envoy')} --disable-hot-restart --concurrency 1 -l warn -c {written}.yaml"
+        if self.proxy == "haproxy":
+            shutil.copy(self.key, f"{self.certificate}.key")
+            main.write_text(pathlib.Path(f"{written}.cfg").read_text().replace("/etc/haproxy", f"{REPOSITORY}/deploy/haproxy-gateway"))
+            return f"/usr/sbin/haproxy -n 100 -f {main}"
         if self.proxy == "caddy":
             main.write_text(f"{{\nadmin off\nauto_https off\n}}\nimport {top}/etc/caddy/quorate.caddy\n")
-            return self.start_service("proxy", f"caddy run --adapter caddyfile --config {main}", ("127.0.0.1", 443))
+            return f"caddy run --adapter caddyfile --config {main}"
         temporary = "".join(f"{kind}_temp_path {top}/tmp;" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
         main.write_text(f"daemon off; master_process off; user root; pid {top}/pid; error_log stderr; events {{}}\n"
                         f"http {{ access_log off; {temporary} include {top}/etc/nginx/conf.d/*.conf; }}")
-        return self.start_service("proxy", f"nginx -e stderr -p {top} -c {main}", ("127.0.0.1", 443))
+        return f"nginx -e stderr -p {top} -c {main}"
 
     def protect_the_wiki(self):
         self.type_page("docs/start/deploy.md", "Set up")
+        self.agree("quorate trust renew")  # so that the gateway's first bundle is not the quorum's first
         return self.type_page(GUIDE, "Protect an application")
 
     def refresh_gateway(self):

@@ -7,11 +7,13 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import sys
 
 from company import OLGA
 from earlier_release import unpack_programs
 from gateway_company import BOB, GUIDE, SITE, GatewayCompany, enter_namespaces
+from namespace import wait_for
 from pages import REPOSITORY
 from steps import Steps, expect, same
 
@@ -71,6 +73,30 @@ def curl_and_git_get_in(c):
 def unusual_addresses_pass(c):
     for path in ("/job/app/job/release%252F1.2/", "/login.jsp;jsessionid=1A2B", "/api//v1/x", "/p/group%2Fname?q=a;b//../c"):
         same((c.status(bearer(c), SITE + path), c.requests[-1][0]), ("200", path))
+
+
+@step(curl_and_git_get_in)
+def a_spare_gateway_takes_over(c):
+    for name in ("proxy", "gateway"):
+        c.services[name].kill()
+    for name in ("gw1", "gw2"):
+        top = c.folder / name
+        shutil.copytree(c.path("gw"), top, ignore=shutil.ignore_patterns("memory.db*", "socket"))
+        for file in (top / "etc/quorate/gateway.toml", top / "etc/nginx/conf.d/quorate.conf"):
+            file.write_text(file.read_text().replace(f"{c.path('gw')}/", f"{top}/").replace("listen 443", f"listen {name}.example.com:443"))
+        c.start_service(name, f"env -C {top} quorate-gateway run etc/quorate/gateway.toml", top / "run/quorate-gateway/socket")
+        c.start_service(f"{name}-proxy", c.proxy_command(top), (f"{name}.example.com", 443))
+    section = re.search(r"(?s)listen wiki.*?(?=```)", (REPOSITORY / GUIDE).read_text())[0]
+    (c.home("gw") / "balancer.cfg").write_text(section.replace("bind :", "bind 127.0.0.1:"))
+    c.start_service("proxy", "/usr/sbin/haproxy -n 100 -f balancer.cfg", ("127.0.0.1", 443))
+    same(c.status(bearer(c)), "200")
+    c.services["gw1"].kill()
+    wait_for("the spare", lambda: "wiki/one is DOWN" in c.services["proxy"].text)
+    same(c.status(bearer(c)), "200")
+    for name in ("gw2", "gw1-proxy", "gw2-proxy"):
+        c.services[name].kill()
+    c.start_gateway()
+    c.systemctl("gw", "reload", "nginx")
 
 
 @step(curl_and_git_get_in)

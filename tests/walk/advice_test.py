@@ -68,7 +68,7 @@ class Operators(Case):
         self.assertEqual(dealt.returncode, 0, dealt.stderr)
         self.d.add_node("delta")
         self.alice("root reshare --all --replace bravo=delta.card", 1)
-        self.assertIn("7 ceremonies make the same change", self.ends(2, "alpha", "quorate-node accept alpha --all --key alpha.operator"))
+        self.assertIn("8 ceremonies make the same change", self.ends(2, "alpha", "quorate-node accept alpha --all --key alpha.operator"))
 
 
 def relay(client, port, max_flights=None):
