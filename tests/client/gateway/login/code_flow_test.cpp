@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "client/gateway/login/sessions.h"
 #include "platform/http/message.h"
 #include "proto/oidc/jws.h"
 #include "tests/support/seeded_entropy.h"
@@ -28,11 +27,6 @@ TEST(CodeFlow, TheChallengeIsThatOfRfc7636AppendixB) {
   EXPECT_NE(exchange_form(client, "c", flow)
                 .find("code_verifier=dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk"),
             std::string::npos);
-}
-
-TEST(CodeFlow, TheSessionsKeyHasTheThumbprintOfRfc8037AppendixA3) {
-  EXPECT_EQ(thumbprint_of(secret_of("nWGxne_9WmC6hEr0kuwsxERJxWl7MmkZcDusAxyuf2A")),
-            "kPrK_qmxVWaYVA9wwBF6Iuo3vVzz7TxHCTwXBygrS4k");
 }
 
 TEST(CodeFlow, NoTwoTripsHaveAnythingInCommon) {

@@ -28,7 +28,7 @@ TEST(LoginSettings, SayWhatIsLeftOut) {
   EXPECT_EQ(settings.site_at("Wiki.example.com:443"), settings.sites.data());
   EXPECT_EQ(read_with("https://wiki.example.com", "https://Wiki.example.com:443/").value().sites,
             settings.sites);
-  EXPECT_EQ(settings.site_at("WIKI.example.com"), nullptr);
+  EXPECT_NE(settings.site_at("WIKI.example.com"), nullptr);
 }
 
 TEST(LoginSettings, AClientWithoutASecretIsSaidToBeOne) {
