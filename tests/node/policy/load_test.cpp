@@ -283,8 +283,9 @@ INSTANTIATE_TEST_SUITE_P(
                 "`*`"},
         Mistake{"star_elsewhere", "\"login\", \"read\"", "\"*\"", "actions",
                 "`actions`: expected exact texts; only `resources` may contain `*`"},
-        Mistake{"access_too_long", "max_life = \"5m\"", "max_life = \"2h\"", "max_life",
-                "`max_life`: expected at most 1h"},
+        Mistake{
+            "access_too_long", "max_life = \"5m\"", "max_life = \"2h\"", "max_life",
+            "`max_life`: expected at most 1h, or 12h with `requester.client` and `version = 2`"},
         Mistake{"approval_by_token", "evidence = \"key-touch\"", "evidence = \"oidc\"",
                 "evidence = \"oidc\"\n\n[[profile]]\nname = \"prod",
                 "`evidence`: expected key, key-touch or key-verified: an approval is signed by a "
