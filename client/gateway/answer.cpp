@@ -20,7 +20,11 @@ std::string as_header(std::string_view text) {
   std::string out;
   for (const char c : text) {
     const bool is_plain = is_printable(c) && c != ' ' && c != '%';
-    out += is_plain ? std::string(1, c) : http::percent_encode({&c, 1});
+    if (is_plain) {
+      out += c;
+    } else {
+      out += http::percent_encode({&c, 1});
+    }
   }
   return out;
 }

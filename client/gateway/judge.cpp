@@ -309,6 +309,7 @@ Verdict Judge::decide(const Question& question, const Case& shown, const Moment&
   context.tokens = &trust_state.tokens;
   context.provider_names = &config_.provider_names;
   context.missing_lists = &missing_lists_;
+  context.signature_cache = &signature_cache_;
   if (shown.sight == Case::Sight::again) {
     context.challenges = NotDemanded{};
     context.replay = NotDemanded{};

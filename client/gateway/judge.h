@@ -90,6 +90,7 @@ class Judge {
   Challenges challenges_;
   TlsClients tls_clients_;
   attestation::MissingLists missing_lists_;
+  attestation::SignatureCache signature_cache_;
 };
 
 }  // namespace quorate::gateway

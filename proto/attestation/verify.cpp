@@ -132,7 +132,7 @@ std::string Steps::unmet() const {
 }
 
 Verdict Steps::check_rule() {
-  vouching_ = who_vouches(envelope_, policy_, context_.tokens, now_);
+  vouching_ = who_vouches(envelope_, policy_, context_.tokens, now_, context_.signature_cache);
   out_.document = vouching_.document;
   if (policy_.is_met(vouching_.names)) return std::nullopt;
   return Denial{Reason::rule_unmet, unmet()};
@@ -355,23 +355,11 @@ Verdict Steps::check_revoked() {
 
 using Type = TrustRoot::Type;
 
-// What was signed, in the forms in which the types of roots want it.
-struct Signed {
-  Bytes pae;
-  statement::Hash document;
-};
-
-Signed signed_form(const Envelope& envelope) {
-  Signed out{statement::pae(envelope.payload_type, envelope.payload), {}};
-  out.document = layout::document(out.pae);
-  return out;
-}
-
-Status check_person(const Root& root, const Signed& what, ByteView signature) {
+Status check_person(const Root& root, const SignedMessage& message, ByteView signature) {
   QUORATE_TRY(const ssh::Sshsig sshsig, ssh::Sshsig::parse_blob(signature));
   if (sshsig.key != *root.trust.key) return fail(Code::key_unknown, "it is by another key");
   QUORATE_TRY(const ssh::Verification how,
-              ssh::verify(sshsig, statement::attest_namespace, what.pae));
+              ssh::verify(sshsig, statement::attest_namespace, message.pae()));
   if (root.presence == Presence::verified && !(how.fido && how.fido->person_verified())) {
     return fail(Code::touch_required, "the policy demands a FIDO key's PIN or biometrics");
   }
@@ -380,7 +368,7 @@ Status check_person(const Root& root, const Signed& what, ByteView signature) {
 
 // A node signed its verdict, and shows it in its ledger. Of the ledger only the name is not known
 // here, and that stands in the node's own note.
-Status check_node(const Root& root, const Signed& what, ByteView signature) {
+Status check_node(const Root& root, const SignedMessage& message, ByteView signature) {
   QUORATE_TRY(const record::SignedVerdict verdict, record::decode_signed_verdict(signature));
   QUORATE_TRY(const record::Record decoded, record::decode(verdict.record));
   const auto* decided = std::get_if<record::Verdict>(&decoded.body);
@@ -399,7 +387,7 @@ Status check_node(const Root& root, const Signed& what, ByteView signature) {
     return fail(Code::signature_invalid, "the node's verdict is not an approval");
   }
   const auto access = static_cast<std::uint8_t>(statement::Kind::access);
-  if (decided->kind != access || decided->document != what.document) {
+  if (decided->kind != access || decided->document != message.document()) {
     return fail(Code::message_differs, "the node's verdict is about another statement");
   }
   return Done{};
@@ -408,9 +396,9 @@ Status check_node(const Root& root, const Signed& what, ByteView signature) {
 class Judge {
  public:
   Judge(const Envelope& envelope, const Policy& policy, const TokenJudge* tokens,
-        std::uint64_t now_s)
-      : policy_(policy), tokens_(tokens), now_s_(now_s), signed_(signed_form(envelope)) {
-    out_.document = signed_.document;
+        std::uint64_t now_s, SignatureCache* cache)
+      : policy_(policy), tokens_(tokens), now_s_(now_s), cache_(cache), signed_(envelope) {
+    out_.document = signed_.document();
     out_.roots.reserve(policy.roots().size());
     for (const Root& root : policy.roots()) {
       out_.roots.push_back({root.trust.name, false, "no signature"});
@@ -450,7 +438,9 @@ class Judge {
     switch (root.trust.type) {
       case Type::ed25519:
       case Type::rsa:
-      case Type::ecdsa: return root.trust.check_signature(signed_.pae, signature);
+      case Type::ecdsa:
+        return cache_ != nullptr ? cache_->check(root.trust, signed_, signature)
+                                 : root.trust.check_signature(signed_.pae(), signature);
       case Type::ssh: return check_person(root, signed_, signature);
       case Type::node: return check_node(root, signed_, signature);
       case Type::oidc: return check_provider(root, signature);
@@ -463,7 +453,7 @@ class Judge {
       return fail(Code::provider_unavailable, "nobody here judges the tokens of providers");
     }
     QUORATE_TRY(std::string subject, tokens_->judge({root.trust, text_of(signature),
-                                                     to_base64url(signed_.document), now_s_}));
+                                                     to_base64url(signed_.document()), now_s_}));
     out_.subjects[root.trust.name] = std::move(subject);
     return Done{};
   }
@@ -471,7 +461,8 @@ class Judge {
   const Policy& policy_;
   const TokenJudge* tokens_;
   std::uint64_t now_s_;
-  Signed signed_;
+  SignatureCache* cache_;
+  SignedMessage signed_;
   std::size_t guesses_ = 0;
   Vouching out_;
 };
@@ -494,8 +485,8 @@ void Vouching::discount(const std::string& name, std::string why) {
 }
 
 Vouching who_vouches(const Envelope& envelope, const Policy& policy, const TokenJudge* tokens,
-                     std::uint64_t now_s) {
-  Judge judge(envelope, policy, tokens, now_s);
+                     std::uint64_t now_s, SignatureCache* cache) {
+  Judge judge(envelope, policy, tokens, now_s, cache);
   for (const EnvelopeSignature& signature : envelope.signatures) judge.take(signature);
   Vouching out = std::move(judge).finish();
   QUORATE_IF_PLANTED(trusted_keyid, planted::trust_keyids(out, envelope, policy, tokens, now_s));

@@ -39,6 +39,7 @@
 #include "proto/attestation/dsse_envelope.h"
 #include "proto/attestation/policy.h"
 #include "proto/attestation/revocations.h"
+#include "proto/attestation/signature_cache.h"
 #include "proto/attestation/trust_chain.h"
 #include "proto/oidc/provider_keys.h"
 
@@ -85,7 +86,8 @@ struct Vouching {
 
 // Without `tokens` no provider vouches.
 [[nodiscard]] Vouching who_vouches(const Envelope& envelope, const Policy& policy,
-                                   const TokenJudge* tokens, std::uint64_t now_s);
+                                   const TokenJudge* tokens, std::uint64_t now_s,
+                                   SignatureCache* cache = nullptr);
 
 // Who is let in can't be among those who let him in, by name or by key; and a provider vouches for
 // whom it knows, and not for whoever the statement is about. Their word counts for nothing.
@@ -157,6 +159,7 @@ struct Context {
   bool is_open_session = false;
   // When a threshold of nodes last said that they hold no newer list.
   std::uint64_t list_confirmed_s = 0;
+  SignatureCache* signature_cache = nullptr;  // saves time, and changes no decision
 };
 
 // Whether a confirmation of that time lets sessions go on beyond their first hour.

@@ -35,6 +35,12 @@ function init(arguments)
 end
 function request() return requests[math.random(#requests)] end
 """
+# Each cookie in turn, until all have been answered.
+FIRST_VISITS = """
+local sent, answered = 0, 0
+function request() sent = sent + 1; return requests[sent % #requests + 1] end
+function response() answered = answered + 1; if answered > #requests then os.exit(0) end end
+"""
 
 
 class Server(NamedTuple):
@@ -47,6 +53,7 @@ class Round(NamedTuple):
     rate: float
     p99_ms: float
     peak_mb: float
+    first_visits_s: float
 
 
 @contextlib.contextmanager
@@ -64,15 +71,21 @@ def serving(words: list[str], port: int, log: pathlib.Path) -> Iterator[int]:
 
 
 def measure(server: Server, port: int, folder: pathlib.Path) -> Round:
-    with serving(server.words, port, folder / "log") as pid:
+    def wrk(script: str, seconds: int) -> str:
         # Of answers that take longer than its patience, 2 s unless told, wrk would count none.
-        report = subprocess.check_output(
-            ["wrk", f"--connections={OPTIONS.connections}", "--threads=1", f"--duration={OPTIONS.seconds}", "--timeout=60", "--latency",
-             f"--script={folder}/wrk.lua", f"http://127.0.0.1:{port}{server.path}", "--", str(server.cookies)], text=True)
+        return subprocess.check_output(
+            ["wrk", f"--connections={OPTIONS.connections}", "--threads=1", f"--duration={seconds}", "--timeout=60", "--latency",
+             f"--script={folder}/{script}", f"http://127.0.0.1:{port}{server.path}", "--", str(server.cookies)], text=True)
+
+    with serving(server.words, port, folder / "log") as pid:
+        start = time.monotonic()
+        wrk("first.lua", 600)
+        first_visits_s = time.monotonic() - start
+        report = wrk("wrk.lua", OPTIONS.seconds)
         peak_kb = int(pathlib.Path(f"/proc/{pid}/status").read_text().split("VmHWM:")[1].split()[0])
     assert "Non-2xx" not in report and "Socket errors" not in report, report
     [p99] = (float(number) * MS_OF_UNIT[unit] for number, unit in re.findall(r"(?m)^ +99% +([\d.]+)(\w+)", report))
-    return Round(float(report.split("Requests/sec:")[1].split()[0]), p99, peak_kb / 1024)
+    return Round(float(report.split("Requests/sec:")[1].split()[0]), p99, peak_kb / 1024, first_visits_s)
 
 
 def gateway(sessions: int, port: int, folder: pathlib.Path) -> Server:
@@ -110,16 +123,23 @@ def main(folder: pathlib.Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
     (folder / "wrk.lua").write_text(WRK_SCRIPT)
+    (folder / "first.lua").write_text(WRK_SCRIPT + FIRST_VISITS)
     for words in (["up", "--custody", "file"], ["down"]):  # only for the home that [login] needs
         subprocess.check_output([str(OPTIONS.programs / "quorate"), "dev", *words, "--dir", str(folder / "q")])
     servers = {"oauth2-proxy": oauth2_proxy(port, folder)} | {f"{n:,} sessions": gateway(n, port, folder) for n in (FEW, MANY)}
+    crowded = servers[f"{MANY:,} sessions"]
+    (folder / "active").write_text("\n".join(crowded.cookies.read_text().split()[::MANY // FEW]))
+    servers[f"{MANY:,} sessions, {FEW} in use"] = crowded._replace(cookies=folder / "active")
     rounds = [[measure(server, port, folder) for server in servers.values()] for _ in range(OPTIONS.rounds)]
     for name, own in zip(servers, zip(*rounds)):
-        rate, p99, peak = map(statistics.median, zip(*own))
+        rate, p99, peak, _ = map(statistics.median, zip(*own))
         print(f"{name}: {rate:.0f} a second, p99 {p99:.1f} ms, {peak:.0f} MB")
-    for what, ratios in (("rate, to oauth2-proxy's", [few.rate / theirs.rate for theirs, few, _ in rounds]),
-                         ("p99, to oauth2-proxy's", [few.p99_ms / theirs.p99_ms for theirs, few, _ in rounds]),
-                         (f"rate with {MANY:,} sessions, to that with {FEW}", [many.rate / few.rate for _, few, many in rounds])):
+    for what, ratios in (("rate, to oauth2-proxy's", [few.rate / theirs.rate for theirs, few, _, _ in rounds]),
+                         ("rate of first requests after a restart, to oauth2-proxy's",
+                          [MANY / many.first_visits_s / theirs.rate for theirs, _, many, _ in rounds]),
+                         ("p99, to oauth2-proxy's", [few.p99_ms / theirs.p99_ms for theirs, few, _, _ in rounds]),
+                         (f"rate with {MANY:,} sessions, to that with {FEW}", [many.rate / few.rate for _, few, many, _ in rounds]),
+                         (f"the same, with {FEW} of them in use", [idle.rate / few.rate for _, few, _, idle in rounds])):
         print(f"{what}: {statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})")
 
 

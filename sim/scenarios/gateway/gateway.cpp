@@ -148,6 +148,7 @@ Gateway::Gateway(Seed seed, std::uint64_t begin_s)
   context_.challenges = Challenges{Challenges::Need::always,
                                    {described_.challenges.begin(), described_.challenges.end()}};
   context_.replay = &memory_;
+  context_.signature_cache = &signature_cache_;
 }
 
 attestation::Decision Gateway::decide(const std::string& envelope, std::uint64_t now_s,

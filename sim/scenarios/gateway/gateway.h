@@ -60,6 +60,7 @@ class Gateway {
   std::vector<statement::RevocationContents> lists_;
   attestation::Revocations revocations_;
   Memory memory_;
+  attestation::SignatureCache signature_cache_{64};  // small, so that it overflows
   attestation::Context context_;
 };
 

@@ -11,16 +11,64 @@ namespace {
 
 using testing::GatewayFixture;
 
-void run(const std::vector<Attack>& attacks) {
+void run(const std::vector<Attack>& attacks, SignatureCache* cache) {
   std::set<std::string> seen;
   for (const Attack& attack : attacks) {
     SCOPED_TRACE(attack.what);
     EXPECT_TRUE(seen.insert(attack.what).second) << "twice in the table";
     GatewayFixture fixture;
+    fixture.context.signature_cache = cache;
     const Decision decision = attack.at(fixture);
     EXPECT_FALSE(decision.is_allowed());
     EXPECT_EQ(name(decision.reason), name(attack.reason)) << decision.why;
     EXPECT_FALSE(decision.why.empty());
+  }
+}
+
+void run(const std::vector<Attack>& attacks) {
+  run(attacks, nullptr);
+  SCOPED_TRACE("with the honest signatures in a cache");
+  SignatureCache cache;
+  GatewayFixture honest;
+  honest.signers = {"eu", "us", "hsm", "old-ca"};
+  honest.context.signature_cache = &cache;
+  ASSERT_TRUE(honest.decide().is_allowed());
+  run(attacks, &cache);
+}
+
+TEST(CachedSignatures, CountOnlyForTheirKeyAndMessage) {
+  for (const char* signer : {"eu", "hsm", "old-ca"}) {
+    SCOPED_TRACE(signer);
+    GatewayFixture fixture;
+    const Policy policy = fixture.policy();
+    const TrustRoot& root = policy.find(signer)->trust;
+    const SignedMessage message(fixture.envelope());
+    const Bytes signature = fixture.vouch(signer, fixture.payload());
+    Bytes damaged = signature;
+    damaged.back() ^= 1;
+    TrustRoot replaced = policy.find("us")->trust;
+    replaced.name = signer;
+    fixture.statement["act"] = "delete";
+    SignatureCache cache;
+    for (int round = 0; round < 2; ++round) {
+      EXPECT_TRUE(cache.check(root, message, signature));
+      EXPECT_FALSE(cache.check(replaced, message, signature));
+      EXPECT_FALSE(cache.check(root, SignedMessage(fixture.envelope()), signature));
+      EXPECT_FALSE(cache.check(root, message, damaged));
+      EXPECT_EQ(cache.size(), 1U);
+    }
+  }
+}
+
+TEST(CachedSignatures, StayWithinTheLimit) {
+  SignatureCache cache(3);
+  GatewayFixture fixture;
+  fixture.context.signature_cache = &cache;
+  for (const char digit : {'1', '2', '3', '4'}) {
+    fixture.statement["jti"] = std::string(32, digit);
+    EXPECT_TRUE(fixture.decide().is_allowed());
+    EXPECT_GT(cache.size(), 0U);
+    EXPECT_LE(cache.size(), 3U);
   }
 }
 
