@@ -161,7 +161,7 @@ TEST_F(Login, WhomNoRootKnowsIsToldWhoRefusedAndWhy) {
 TEST_F(Login, AQuorumThatIsDownIsNamed) {
   ASSERT_EQ(run("quorate dev down --dir e").exit, 0);
   const Ended seen =
-      browse(log_in_as("alice") + "wait Too few vouch for you\nshot down.png\ntext\n");
+      browse(log_in_as("alice") + "wait Too few can be reached\nshot down.png\ntext\n");
   EXPECT_EQ(seen.exit, 0) << shown(seen) << logs();
   EXPECT_THAT(seen.out, HasSubstr("eu vouches for you"));
   EXPECT_THAT(seen.out, HasSubstr("us can\u2019t be reached"));

@@ -167,7 +167,7 @@ def a_session_outlasts_the_nodes_by_an_hour(c):
     c.move_clocks(HOUR // 2)
     same((c.status(cookie(c.browser)), c.status("", f"{SITE}/quorate/ready")), ("403 revocation_stale", "503"))
     c.browser.open(SITE)
-    see(c.browser, "too_few_nodes")  # the login may notice that before or after the provider
+    see(c.browser, "Too few can be reached")
     c.start_stopped_nodes()
     c.refresh_gateway()
     same(c.status(cookie(c.browser)), "200")

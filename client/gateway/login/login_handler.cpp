@@ -1,7 +1,5 @@
 #include "client/gateway/login/login_handler.h"
 
-#include <sodium/utils.h>
-
 #include "crypto/base/printable.h"
 #include "platform/text/strings.h"
 
@@ -41,11 +39,6 @@ Destination destination_in(std::string_view query) {
   // Not to a page of the login: that would lead in circles.
   const bool is_ours = wanted.path.starts_with("/quorate/") && wanted.path != whoami_path;
   return is_ours || wanted.path.find('\\') != std::string::npos ? Destination{} : wanted;
-}
-
-bool has_ticket(const Login& login, const std::string& ticket) {
-  return ticket.size() == login.ticket.size() &&
-         sodium_memcmp(ticket.data(), login.ticket.data(), ticket.size()) == 0;
 }
 
 // A form on one of our own pages was sent, and not one of somebody else's.
@@ -170,7 +163,7 @@ std::variant<Answer, Waiter> LoginHandler::come_back(const Site& site, const Req
 
 std::optional<Answer> LoginHandler::answer(const Waiter& waiter, WaitState state, Moment now) {
   const Login* login = logins_.find(waiter.login, waiter.browser, now);
-  if (login == nullptr || login->site != waiter.site || !has_ticket(*login, waiter.ticket)) {
+  if (login == nullptr || login->site != waiter.site || !login->has_ticket(waiter.ticket)) {
     return pages_.failed(*waiter.site, waiter.to,
                          {"expired", "Nothing is known of this login any more"}, {});
   }

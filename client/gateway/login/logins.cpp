@@ -60,6 +60,8 @@ bool has_refusal(const Login& login, Code code) {
 
 }  // namespace
 
+bool Login::has_ticket(const std::string& presented) const { return is_same(ticket, presented); }
+
 bool Login::is_refused() const {
   if (!failure) return false;
   if (failure->code != "rule_unmet")
@@ -250,6 +252,10 @@ void Logins::gathered(std::uint64_t id, const std::variant<std::string, Failure>
       return fail_with(*login, *failure, now);
     // Only the nodes know the person's groups. Another profile may allow this page, too.
     login->refused_profiles.insert(access.pol_name);
+    // The person may never finish this login. If the disk fails now, a successful end tries again.
+    (void)sessions_.change(now.unix_s, [&](Sessions& sessions) {
+      return sessions.close_profile(identity_of(*login->who), access.pol_name);
+    });
     login->failure = *failure;
     login->token.clear();
     login->flows = 0;
@@ -299,7 +305,7 @@ std::string Logins::provider_logout(const std::string& cookie, Moment now) {
 }
 
 std::string Logins::identity_of(const request::TokenFacts& who) const {
-  return settings_.provider.identifier + "\n" + who.subject;
+  return Session::identity_of(settings_.provider.identifier, who.subject);
 }
 
 std::string Logins::known_identity(const std::string& cookie, Moment now) const {

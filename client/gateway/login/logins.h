@@ -102,6 +102,8 @@ struct Login : Beginning {
 
   // Whether it failed because of who the person is, and not because somebody could not be asked.
   bool is_refused() const;
+  // Compares in constant time.
+  bool has_ticket(const std::string& presented) const;
 };
 
 // What a statement is composed of; the rest is the gateway's knowledge.

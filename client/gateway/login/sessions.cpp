@@ -28,7 +28,7 @@ Session Session::of(std::string site, const statement::AccessPayload& access,
   // A short session would send nearly every click to the provider.
   const bool is_renewed = life_s / 3 >= Sessions::renewal_pause_s;
   return {std::move(site),
-          access.sub_idp.value_or("") + "\n" + access.sub_idp_sub.value_or(""),
+          identity_of(access.sub_idp.value_or(""), access.sub_idp_sub.value_or("")),
           access.sub_id,
           joined(access.res, "\n"),
           joined(access.act, "\n"),

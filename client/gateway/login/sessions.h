@@ -25,7 +25,7 @@ struct LoginTarget {
 
 struct Session {
   std::string site;
-  std::string identity;   // the provider's URL, a line feed, and its subject
+  std::string identity;   // from identity_of()
   std::string person;     // `sub.id`, for pages
   std::string resources;  // with line feeds between them
   std::string actions;
@@ -36,6 +36,9 @@ struct Session {
   std::string profile;
   std::int64_t id = 0;  // of its row
 
+  static std::string identity_of(const std::string& provider_url, const std::string& subject) {
+    return provider_url + "\n" + subject;
+  }
   static Session of(std::string site, const statement::AccessPayload& access, std::string envelope);
 };
 

@@ -225,8 +225,12 @@ void Roots::start(Gathering& gathering, const Facts& facts) {
          }
          gathering.listener.heard(gathering.roots);
          if (gathered.is_enough) return finish(gathering, attestation::write(gathered.envelope));
-         finish(gathering,
-                Failure{"rule_unmet", "This service wants more of them to vouch for you"});
+         // A refusal counts even during an outage, because it ends the person's session.
+         const bool is_outage =
+             gathered.lacks_only_reach &&
+             std::ranges::count(gathering.roots, Root::State::refused, &Root::state) == 0;
+         finish(gathering, Failure{is_outage ? "too_few_nodes" : "rule_unmet",
+                                   "This service wants more of them to vouch for you"});
        }});
   if (!work) return finish(gathering, failure_of(work.error()));
   gathering.work = *std::move(work);

@@ -210,23 +210,26 @@ void LoginFixture::perform(const AskToken& task) {
 
 void LoginFixture::perform(const Compose& task) {
   all_params.push_back(task.params);
-  const json payload = {{"act", task.params.login_target.action},
-                        {"aud", {"gw.example"}},
-                        {"bundle", {{"sha256", std::string(64, '1')}, {"version", 7}}},
-                        {"cnf", {{"jkt", task.params.thumbprint}}},
-                        {"ev", json::array()},
-                        {"exp", now.unix_s + task.params.life_s},
-                        {"iat", now.unix_s},
-                        {"jti", std::string(32, 'a')},
-                        {"nbf", now.unix_s},
-                        {"pol", {{"name", "browser"}, {"sha256", std::string(64, '2')}}},
-                        {"res", task.params.login_target.resource},
-                        {"rev", {{"list", "people"}, {"number", 3}}},
-                        {"sub",
-                         {{"id", task.params.identity.person},
-                          {"idp", task.params.issuer},
-                          {"idp_sub", task.params.identity.subject.text}}},
-                        {"v", 1}};
+  json payload = {{"act", task.params.login_target.action},
+                  {"aud", {"gw.example"}},
+                  {"bundle", {{"sha256", std::string(64, '1')}, {"version", 7}}},
+                  {"cnf", {{"jkt", task.params.thumbprint}}},
+                  {"ev", json::array()},
+                  {"exp", now.unix_s + task.params.life_s},
+                  {"iat", now.unix_s},
+                  {"jti", std::string(32, 'a')},
+                  {"nbf", now.unix_s},
+                  {"pol", {{"name", "browser"}, {"sha256", std::string(64, '2')}}},
+                  {"res", task.params.login_target.resource},
+                  {"rev", {{"list", "people"}, {"number", 3}}},
+                  {"sub",
+                   {{"id", task.params.identity.person},
+                    {"idp", task.params.issuer},
+                    {"idp_sub", task.params.identity.subject.text}}},
+                  {"v", statement_version}};
+  if (statement_version == 2) {
+    for (const char* list : {"act", "res"}) payload[list] = json::array({payload[list]});
+  }
   const std::string text = statement::canonical(payload);
   handler.logins().composed(task.login, Bytes(text.begin(), text.end()), now);
 }

@@ -76,6 +76,7 @@ class LoginFixture : public ::testing::Test {
   std::variant<std::string, Failure> outcome = std::string("the envelope");
   std::vector<Root> roots;
   bool does_gather = true;
+  int statement_version = 1;
 
   std::vector<Gather> gathered;  // what the roots were asked
   std::vector<Params> all_params;

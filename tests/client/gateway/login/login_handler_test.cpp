@@ -252,6 +252,19 @@ TEST_F(DeskTest, ARefusalNamesTheRootAndTheCode) {
   EXPECT_FALSE(session_of(browser));
 }
 
+TEST_F(DeskTest, ARefusedProfileEndsItsSessionBeforeTheNextIsTried) {
+  statement_version = 2;
+  log_in(browser);
+  ASSERT_TRUE(session_of(browser));
+  does_gather = false;
+  roots = {{"eu", Root::State::refused, "requester_not_allowed"}};
+  Browser phone;
+  log_in(phone);
+  ASSERT_EQ(gathered.size(), 2U);
+  handler.logins().gathered(gathered.back().login, Failure{"rule_unmet", ""}, now);
+  EXPECT_FALSE(session_of(browser));
+}
+
 TEST_F(DeskTest, RootsThatCannotBeReachedAreNoRefusal) {
   for (const char* code : {"too_few_nodes", "unreachable"}) {
     outcome = Failure{code, "2 nodes of eu are needed"};
