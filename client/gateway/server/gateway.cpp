@@ -129,7 +129,8 @@ web::Answer Gateway::readiness() const {
     return plain_answer(503, "no current trust bundle, revocation list or policy");
   if (config_.trust && !config_.trust->quorum.empty() &&
       !attestation::is_confirmation_fresh(state->list_confirmed_s, now_s))
-    return plain_answer(503, "too few nodes confirm the revocation list");
+    return plain_answer(
+        503, "too few nodes confirm the revocation list; check that the gateway reaches them");
   if (now_s - write_failed_s_ < failure_counts_s)
     return plain_answer(503, "the database or the log can't be written");
   return plain_answer(200, "ready");

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "client/home/trust_folder.h"
 #include "client/operations/access/quorum_access.h"
 #include "crypto/base/hex.h"
 #include "platform/os/clock.h"
@@ -18,9 +19,7 @@
 namespace quorate::gateway {
 namespace {
 
-std::string bundle_file(std::uint64_t version) {
-  return "bundle-" + std::to_string(version) + ".json";
-}
+std::string bundle_file(std::uint64_t version) { return home::TrustFolder("").bundle(version); }
 
 constexpr auto fetch_within = std::chrono::seconds(10);
 constexpr auto pause_without_list = std::chrono::seconds(15);  // that we know to exist
@@ -141,10 +140,17 @@ void Refresher::look_for_bundles(News& news) {
                                : Result<statement::BundleContents>(Unexpected(envelope.error()));
   if (!bundle) return complain("bundle.json: " + bundle.error().message);
   std::uint64_t begin = newest_version(*trust_) + 1;
-  // A home that joined late lacks the earliest bundles.
-  if (begin == 1 && !config_.trust->quorum.empty()) {
+  // A home that joined late lacks the earliest bundles, and so does a folder that it publishes.
+  if (begin == 1 && bundle->version > 1 && !read_trust(bundle_file(1))) {
     begin = bundle->version;
-    while (begin > 1 && read_trust(bundle_file(begin - 1))) --begin;
+    for (auto text = newest; begin > 1 && !is_first(*text);) {
+      // These are not verified yet, so a server could invent any number of them.
+      if (!config_.trust->url.empty() && bundle->version - begin == most_steps)
+        return complain(
+            "[trust] `first` is not among the recent bundles; give the hash of a newer one");
+      text = read_trust(bundle_file(--begin));
+      if (!text) return complain(text.error().message);
+    }
   }
   for (std::uint64_t next = begin; next < bundle->version && next - begin < most_steps; ++next) {
     const std::string name = bundle_file(next);
@@ -223,7 +229,8 @@ Refresher::News Refresher::ask_nodes_and_look() {
   } else {
     complain(
         "too few nodes confirm the revocation list; sessions stop an hour after the last "
-        "confirmation");
+        "confirmation. Check that this machine reaches them; `quorate doctor` shows an operator "
+        "which are down");
   }
   return news;
 }

@@ -97,6 +97,19 @@ TEST_F(TrustFolder, IsFollowedThroughEveryVersion) {
   EXPECT_EQ((*known)->open_until_s(), now + 501);
 }
 
+TEST_F(TrustFolder, NeedsNoBundlesBeforeThePinnedOne) {
+  const Bundle second = first_.next();
+  toml_.replace(toml_.find(first_.hash()), first_.hash().size(), second.hash());
+  config_ = std::make_unique<Config>(parse(toml_, "gateway.toml").value());
+  publish(second.next(), "bundle.json");
+  EXPECT_FALSE(begin());
+  EXPECT_NE(log_.find("bundle-2.json"), std::string::npos) << log_;
+  publish(second, "bundle-2.json");
+  const auto known = begin();
+  ASSERT_TRUE(known) << log_;
+  EXPECT_EQ(version(**known), 3U);
+}
+
 // Whoever can withhold files, or bring old ones, gets no further than that.
 TEST_F(TrustFolder, IsNotBelievedWhenItGoesBack) {
   publish(first_.next(), "bundle.json");
