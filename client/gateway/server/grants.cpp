@@ -30,15 +30,17 @@ std::string warn_of_first_quorum(const attest::Found& first, const attestation::
                                : "";
 }
 
+using OffersByAudience = std::map<std::string, std::vector<attest::Offer>>;
+
 std::string format_route_grants(const Route& route, const Config& config,
-                                const attest::Found& found) {
+                                const OffersByAudience& offers) {
   std::vector<std::string> audiences = {config.name};
   for (const attestation::Site& site : config.bearer_sites) {
     if (route.nearly_fits(site.host, route.path)) audiences.push_back(site.url);
   }
   std::string lines;
   for (const std::string& audience : audiences) {
-    for (const attest::Offer& offer : attest::offers_for(found.said, audience)) {
+    for (const attest::Offer& offer : offers.at(audience)) {
       if (offer.allows(route.resource, route.action))
         lines += "  profile " + offer.profile.name + " of " + joined(offer.roots) + ": " +
                  joined(offer.profile.groups) + "\n";
@@ -84,8 +86,11 @@ std::string format_grants(const Config& config, const std::optional<login::Setti
     }
   }
   if (found.sources.empty()) return printable_lines(text);
+  OffersByAudience offers = {{config.name, attest::offers_for(found.said, config.name)}};
+  for (const attestation::Site& site : config.bearer_sites)
+    offers[site.url] = attest::offers_for(found.said, site.url);
   for (const Route& route : config.routes) {
-    if (!route.is_public()) text += format_route_grants(route, config, found);
+    if (!route.is_public()) text += format_route_grants(route, config, offers);
   }
   std::set<std::string> older;
   for (const attest::NodeTerms& node : found.said) {

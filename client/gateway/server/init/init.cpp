@@ -112,6 +112,7 @@ class Init {
       QUORATE_CHECK(home::write_file(paths_.secret, secret_, 0600, home::Existing::replace));
       QUORATE_CHECK(give_to_service(paths_.secret));
     }
+    QUORATE_CHECK(open_socket_to_proxy());  // before the set-up is saved, so that a rerun retries
     QUORATE_CHECK(home::write_file(paths_.setup, nlohmann::json(setup_).dump(1), 0644,
                                    home::Existing::replace));
     QUORATE_CHECK(check(files.front().path));
@@ -231,6 +232,7 @@ class Init {
 
   // Fails until the quorum offers every profile that the card asks for.
   CommandResult<Done> check_admitted(QuorumSetup& quorum) {
+    if (admitting_quorums_.contains(quorum.name)) return Done{};
     QUORATE_TRY(const auto user, ActingUser::owner_of(paths_.state));
     QUORATE_TRY(auto client, operations::open_gateway_home(paths_.state / quorum.name));
     attest::Found found;
@@ -269,6 +271,7 @@ class Init {
       if (!setup_.group.empty()) QUORATE_CHECK(find(site, false));
       if (!setup_.issuer_url.empty() && !site.is_ssh()) QUORATE_CHECK(find(site, true));
     }
+    admitting_quorums_.insert(quorum.name);
     return Done{};
   }
 
@@ -352,15 +355,26 @@ class Init {
     return Done{};
   }
 
+  CommandResult<Done> open_socket_to_proxy() const {
+    const std::string& proxy = setup_.proxy;
+    if (!options_.prefix.empty() || proxy == before_.proxy || proxy == "none") return Done{};
+    const auto exists = [](const std::string& user) {
+      return ::getpwnam(user.c_str()) != nullptr;  // NOLINT(concurrency-mt-unsafe): one thread
+    };
+    const std::string user = proxy == "nginx" && !exists(proxy) ? "www-data" : proxy;
+    if (exists(user)) {
+      QUORATE_CHECK(dev::run("/usr/sbin/usermod", {"--append", "--groups", "quorate-ask", user}));
+    } else {
+      print_("There is no user " + user +
+             ", so the proxy can NOT use the gateway's socket yet. Run: usermod --append --groups "
+             "quorate-ask ITS_USER");
+    }
+    return Done{};
+  }
+
   CommandResult<Done> finish(const Path& proxy_file) const {
     const std::string& proxy = setup_.proxy;
     if (options_.prefix.empty()) {
-      const auto allow = [](const std::string& user) {
-        return dev::run("/usr/sbin/usermod", {"--append", "--groups", "quorate-ask", user})
-            .has_value();
-      };
-      if (proxy != before_.proxy && !allow(proxy) && !(proxy == "nginx" && allow("www-data")))
-        print_("Add the proxy's user to the group quorate-ask, if it asks on the socket.");
       if (!before_.name.empty())
         QUORATE_CHECK(dev::run("systemctl", {"try-restart", "quorate-gateway.service"}));
     } else if (proxy != "none") {
@@ -390,6 +404,7 @@ class Init {
   setup::GatewayRequest request_;
   std::string secret_;                    // empty: as before
   std::set<std::string> first_profiles_;  // hashes
+  std::set<std::string> admitting_quorums_;
 };
 
 }  // namespace
