@@ -14,6 +14,21 @@ using settings::in_quotes;
 
 namespace {
 
+// Skips malformed sections, which the policy's reader reports.
+bool uses_login_issuer(std::string_view policy) {
+  for (const SectionText& text : split_sections(policy)) {
+    if (text.type != "group" && text.type != "person") continue;
+    Result<settings::Section> section = text.parse();
+    if (!section) continue;
+    auto entries = section->sections("oidc");
+    if (!entries) continue;
+    for (settings::Section& entry : *entries) {
+      if (entry.text("issuer").value_or("") == "login") return true;
+    }
+  }
+  return false;
+}
+
 std::string principal_of(const LoginSettings& login) {
   const bool is_usual = login.principal == "{oidc.email.local}";
   return is_usual && !login.account_claim.empty() ? "{oidc.account}" : login.principal;
@@ -59,8 +74,7 @@ Result<std::string> issuer_section(const std::string& name, const LoginSettings&
 
 std::string without_logins(std::string_view policy, std::string_view other_files) {
   std::string rest = without_sections(policy, {"issuer login", "group login", "profile login"});
-  constexpr std::string_view mention = "{ issuer = \"login\", claim";
-  if (rest.find(mention) == rest.npos && other_files.find(mention) == other_files.npos) return rest;
+  if (!uses_login_issuer(rest) && !uses_login_issuer(other_files)) return rest;
   std::string issuer;
   for (const SectionText& section : split_sections(policy)) {
     if (section.title() != "issuer login") continue;

@@ -209,6 +209,17 @@ class OneNode(Nodes):
         self.at("alpha", "allow-login", "--off")
         self.assertFalse(file.exists())
 
+    def test_allow_login_off_keeps_an_issuer_that_a_handwritten_group_needs(self):
+        self.at("alpha", "allow-login", f"--issuer https://{free_address()} {LOGIN} --yes")
+        own, file = (self.alpha / "policy.d" / name for name in ("own.toml", "login.toml"))
+        own.write_text("version = 1\n[[group]]\nname = 'own'\n[[group.oidc]]\nclaim = 'groups'\nvalue = 'ops'\nissuer='login'\n")
+        self.at("alpha", "allow-login", "--off")
+        [issuer] = tomllib.loads(file.read_text())["issuer"]
+        self.assertNotIn("login", issuer)
+        own.unlink()
+        self.at("alpha", "allow-login", "--off")
+        self.assertFalse(file.exists())
+
     def test_replace_root_keeps_the_date_of_renewals_when_it_is_run_again(self):
         self.at("alpha", "replace-root", "tsl tls-2", 2)
         self.at("alpha", "replace-root", "tls tls-2 --renewals-from 2040-01-31")
