@@ -38,16 +38,20 @@ constexpr std::array<UsualRoot, 7> usual_table = {{
     {"tls", "x509-ca", false, "tls.pem", "for the trust stores of browsers and curl"},
 }};
 
+bool has_profile_for(const driver::Description& node, const std::string& root) {
+  return node.details &&
+         std::ranges::count(node.details->profiles, root, &details::ProfileDigest::root) > 0;
+}
+
 // A root without a profile can be made, and then signs nothing. Older nodes don't name their profiles.
 void warn_of_missing_profiles(const Client& client, const Survey& survey,
                               const std::vector<RootParams>& roots, const Identities& members) {
   for (const ed25519::Point& node : members) {
-    const auto& said = survey.of(node)->details;
-    if (!said) continue;
+    const driver::Description& description = *survey.of(node);
+    if (!description.details) continue;
     std::vector<std::string> lacking;
     for (const RootParams& root : roots) {
-      if (std::ranges::count(said->profiles, root.name, &details::ProfileDigest::root) == 0)
-        lacking.push_back(root.name);
+      if (!has_profile_for(description, root.name)) lacking.push_back(root.name);
     }
     if (!lacking.empty())
       client.observer().warn("warning: " + node_name(client.roster(), node) +
@@ -56,13 +60,18 @@ void warn_of_missing_profiles(const Client& client, const Survey& survey,
   }
 }
 
-bool has_profile_for(const Client& client, const Survey& survey, const std::string& root) {
-  return std::ranges::all_of(client.roster().nodes, [&](const home::RosterNode& node) {
+// Nodes that were set up by an earlier release have no profile for `access`, and would report a fault.
+void omit_unsupported_access(const Client& client, const Survey& survey, UsualRootsParams& params) {
+  if (std::ranges::count(params.without, "access") > 0) return;
+  for (const home::RosterNode& node : client.roster().nodes) {
     const driver::Description* description = survey.of(node.identity);
-    return description == nullptr ||
-           (description->details && std::ranges::count(description->details->profiles, root,
-                                                       &details::ProfileDigest::root) > 0);
-  });
+    if (description == nullptr || has_profile_for(*description, "access")) continue;
+    client.observer().note("leaving out the root access, for which " + node.name +
+                           " lists no profile; only gateways need it: see " +
+                           manual_page("docs/run/upgrade.md"));
+    params.without.emplace_back("access");
+    return;
+  }
 }
 
 void warn_of_different_policies(const Client& client, const Survey& survey,
@@ -251,8 +260,7 @@ CommandResult<SetUpRoots> set_up_roots(Client& client, UsualRootsParams params) 
   QUORATE_CHECK(usual_roots(params, client.roster()));
   QUORATE_TRY(Survey survey, take_survey(client));
   QUORATE_CHECK(client.learn_roots(survey.answers));
-  // Nodes that were set up by an earlier release have no profile for it, and would report a fault.
-  if (!has_profile_for(client, survey, "access")) params.without.emplace_back("access");
+  omit_unsupported_access(client, survey, params);
   // Learning may have changed the roster, and brought certificates to nodes that were behind.
   QUORATE_TRY(const std::vector<RootParams> wanted, usual_roots(params, client.roster()));
   QUORATE_TRY(survey, take_survey(client));
