@@ -46,7 +46,7 @@ CommandResult<Done> offer_known_hosts(const Path& source, const Path& key, const
           shell_word(source) + " is from your administrator.\n",
       "add", false};
   if (has_terminal() && console.style() == Style::text && console.confirm(question))
-    return change_known_hosts(*change, console);
+    return append_to_ssh_file(*change, console);
   console.note("ssh does not know the CA of your servers; to add it, log in with --known-hosts " +
                shell_word(source));
   return Done{};

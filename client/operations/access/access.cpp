@@ -58,7 +58,7 @@ class AccessRun {
  private:
   // The gateway's answer, which is one word.
   CommandResult<std::string> post(const std::string& page, const std::string& body,
-                                  const std::vector<std::string>& headers = {}) const {
+                                  const std::vector<std::string>& headers = {}) {
     const std::atomic<bool> is_stopping{false};
     oidc::Connection connection("", oidc::Connection::Clock::now() + client_.options().timeout(),
                                 is_stopping);
@@ -70,6 +70,7 @@ class AccessRun {
     for (const std::string& header : headers) connection.add_header(header);
     const std::string url = target_.site.web_url() + "/quorate/" + page;
     const Result<oidc::Reply> reply = connection.post(url, body, {});
+    is_site_down_ = !reply || reply->status >= 500;
     if (!reply)
       return command_error({Code::unreachable, reply.error().message},
                            "check the address, and that this computer trusts the site's CA");
@@ -86,10 +87,11 @@ class AccessRun {
                          "; vouched for by " + vouchers_ + absent_,
                      word == "rule_unmet"
                          ? "it demands a further quorum: join that one with `quorate join --also`"
-                         : "its log says more");
+                         : "see " + manual_page("docs/reference/codes.md") +
+                               "; whoever runs the site finds the details in the gateway's log");
   }
 
-  CommandResult<std::string> open_session(const std::string& envelope) const {
+  CommandResult<std::string> open_session(const std::string& envelope) {
     QUORATE_TRY(const std::string challenge, post("challenge", ""));
     const std::string message = attestation::SshChallenge{target_.site.url, challenge}.message();
     QUORATE_TRY(const ssh::Sshsig proof,
@@ -117,7 +119,7 @@ class AccessRun {
     return fits ? line : "";
   }
 
-  CommandResult<std::string> deposit(const std::string& envelope) const {
+  CommandResult<std::string> deposit(const std::string& envelope) {
     if (fitting_certificate().empty()) {
       std::vector<std::string> principals = client_.defaults().principals;
       if (std::ranges::count(principals, target_.account) == 0)
@@ -211,11 +213,12 @@ class AccessRun {
 
   // A wider profile may be for another group, or of a quorum that the gateway does not ask.
   CommandResult<Credential> renew() {
+    is_site_down_ = false;
     QUORATE_TRY(const attest::Found found, ask_quorums());
     QUORATE_TRY(const std::vector<attest::Offer> offers, offers_in(found));
     for (std::size_t i = 0;; ++i) {
       CommandResult<Credential> credential = enter_by(offers[i], found);
-      if (credential || i + 1 == offers.size()) return credential;
+      if (credential || is_site_down_ || i + 1 == offers.size()) return credential;
     }
   }
 
@@ -225,6 +228,7 @@ class AccessRun {
   std::string vouchers_;
   std::string absent_;  // for messages: the quorums that could not be asked
   bool lacks_nodes_ = false;
+  bool is_site_down_ = false;  // at the last request; then another profile would not help
 };
 
 }  // namespace

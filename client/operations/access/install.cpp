@@ -33,7 +33,7 @@ CommandResult<Done> install_for_ssh(const AccessTarget& target, const std::strin
   if (key != usual_key) block += "  IdentityFile \"" + key.string() + "\"\n";
   if (home::read_file(file, settings::file_limit).value_or("").find(block) != std::string::npos)
     return Done{};
-  return change_known_hosts({file, block + "Match all\n"}, observer);
+  return append_to_ssh_file({file, block + "Match all\n"}, observer);
 }
 
 }  // namespace

@@ -65,9 +65,9 @@ CommandResult<std::vector<std::string>> read_host_authorities(const std::optiona
   return authorities;
 }
 
-CommandResult<KnownHostsChange> plan_known_hosts(const std::vector<std::string>& authorities,
-                                                 const Path& key) {
-  KnownHostsChange change{key, ""};
+CommandResult<SshFileAddition> plan_known_hosts(const std::vector<std::string>& authorities,
+                                                const Path& key) {
+  SshFileAddition change{key, ""};
   if (!desktop::is_wsl() || key.parent_path().filename() != ".ssh") {
     QUORATE_TRY(change.file, usual_ssh_key());
   }
@@ -88,7 +88,7 @@ CommandResult<KnownHostsChange> plan_known_hosts(const std::vector<std::string>&
   return change;
 }
 
-CommandResult<Done> change_known_hosts(const KnownHostsChange& change, const Observer& observer) {
+CommandResult<Done> append_to_ssh_file(const SshFileAddition& change, const Observer& observer) {
   if (change.text.empty()) return Done{};
   QUORATE_CHECK(home::make_folder(change.file.parent_path()));
   const OpenFile file(::open(change.file.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600));
@@ -104,8 +104,8 @@ CommandResult<Done> change_known_hosts(const KnownHostsChange& change, const Obs
 CommandResult<Done> add_known_hosts(const std::vector<std::string>& authorities, const Path& key,
                                     const Observer& observer) {
   if (authorities.empty()) return Done{};
-  QUORATE_TRY(const KnownHostsChange change, plan_known_hosts(authorities, key));
-  return change_known_hosts(change, observer);
+  QUORATE_TRY(const SshFileAddition change, plan_known_hosts(authorities, key));
+  return append_to_ssh_file(change, observer);
 }
 
 }  // namespace quorate::operations

@@ -16,18 +16,18 @@ namespace quorate::operations {
 // may stand in the place of its name.
 CommandResult<std::vector<std::string>> read_host_authorities(const std::optional<Path>& file);
 
-struct KnownHostsChange {
+struct SshFileAddition {
   Path file;
   std::string text;  // to append; empty if the file has all lines already
 };
 
 // The file is ~/.ssh/known_hosts. Under WSL, it is the one beside the person's `key` if that lies in a
 // folder named .ssh, which may be Windows' own.
-CommandResult<KnownHostsChange> plan_known_hosts(const std::vector<std::string>& authorities,
-                                                 const Path& key);
+CommandResult<SshFileAddition> plan_known_hosts(const std::vector<std::string>& authorities,
+                                                const Path& key);
 
 // Appends, as ssh itself does, so the file keeps its owner, mode and links. Reports what it did.
-CommandResult<Done> change_known_hosts(const KnownHostsChange& change, const Observer& observer);
+CommandResult<Done> append_to_ssh_file(const SshFileAddition& change, const Observer& observer);
 
 // Both steps, for a person who has consented already. Does nothing without `authorities`.
 CommandResult<Done> add_known_hosts(const std::vector<std::string>& authorities, const Path& key,
