@@ -159,7 +159,8 @@ Json terms_json(const x509::Terms& terms) {
           {"scope", scope},
           {"valid_after", terms.validity.valid_after},
           {"valid_before", terms.validity.valid_before},
-          {"issuing", terms.issuing},
+          {"issuing", terms.issuing != x509::Issuing::none},
+          {"mutual_tls", terms.issuing == x509::Issuing::mutual_tls},
           {"crl", terms.crl}};
 }
 

@@ -143,6 +143,9 @@ void add_terms(CLI::App& command, TermsParams& terms) {
   add_flag(command,
            {"--issuing", "x509-ca: let it sign issuing CAs; it then signs no client certificates"},
            terms.is_issuing);
+  add_text(command,
+           {"--usage", "with --issuing: `both` allows CAs for mutual TLS (default: server)", "U"},
+           Need::optional, terms.usage, {"server", "both"});
 }
 
 void add_dealing(CLI::App& command, DealingParams& params, const std::string& purposes) {

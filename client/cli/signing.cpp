@@ -44,7 +44,9 @@ void add_x509(Json& json, const statement::Statement& statement,
     json["usage"] = text(leaf->usages);
     list("names", leaf->names);
   } else {
-    list("scope", std::get<x509::IssuingCa>(statement.body).scope);
+    const auto& ca = std::get<x509::IssuingCa>(statement.body);
+    json["usage"] = text(ca.usages);
+    list("scope", ca.scope);
   }
 }
 

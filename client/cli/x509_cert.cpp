@@ -66,9 +66,9 @@ CommandResult<x509::CertificateOptions> options_of(const X509Subject& subject) {
   for (const std::string& one : subject.upns) out.more_names.push_back("UPN:" + one);
   if (subject.is_issuing == subject.scope.empty())
     return usage("an issuing CA takes both --issuing and --scope");
-  if (subject.is_issuing && !(out.names.empty() && out.more_names.empty() && subject.usage.empty()))
-    return usage("an issuing CA is for the servers of its --scope",
-                 "leave --name, --uri, --upn and --usage out");
+  if (subject.is_issuing && !(out.names.empty() && out.more_names.empty()))
+    return usage("an issuing CA has a --scope in the place of names",
+                 "leave --name, --uri and --upn out");
   out.parts = parts_of(subject);
   out.common_name = subject.common_name;
   out.keeps_subject = subject.is_kept;
@@ -267,10 +267,11 @@ void add_x509_subject(CLI::App& command, X509Subject& subject) {
             "address)",
             "U"},
            Need::optional, subject.usage, {"server", "client", "both"});
-  add_flag(command,
-           {"--issuing",
-            "certify a CA that issues server certificates, such as cert-manager or step-ca"},
-           subject.is_issuing);
+  add_flag(
+      command,
+      {"--issuing",
+       "certify a CA, such as step-ca or Vault: for servers, or with --usage both for mutual TLS"},
+      subject.is_issuing);
   add_list(command,
            {"--scope", "with --issuing: the domains and networks that it may issue for", "A,B,..."},
            Need::optional, subject.scope);

@@ -28,8 +28,9 @@ Path certificate_path(const Path& folder, const std::string& root) {
   return folder / (root + ".certificate");
 }
 
-// Older releases pass over names with a dot, and can't read records of later versions.
-constexpr std::array<std::string_view, 3> version_endings = {"", ".v2", ".v3"};
+// Older releases pass over names with a dot, and can't read records of later versions. The last
+// ending is for the roots of ceremony::needs_integrations().
+constexpr std::array<std::string_view, 4> version_endings = {"", ".v2", ".v3", ".v4"};
 
 Path pin_path(const Path& folder, std::string_view root) {
   Path path = folder / root;
@@ -123,7 +124,8 @@ Status KnownRoots::write(const ceremony::EpochRecord& record) const {
   if (const auto before = find(record.root); before && before->members.epoch == 1) {
     QUORATE_CHECK(keep_history({{*before}, true}));
   }
-  const std::string ending(version_endings.at(record.version() - 1U));
+  const std::string ending(needs_integrations(record) ? version_endings.back()
+                                                      : version_endings.at(record.version() - 1U));
   return write_file(folder_ / (record.root + ending), to_hex(ceremony::encode(record)) + '\n', 0600,
                     Existing::replace);
 }

@@ -24,7 +24,7 @@ namespace {
 
 using trust::Field;
 
-constexpr std::string_view index_version = "quorate audit index 4";
+constexpr std::string_view index_version = "quorate audit index 5";
 constexpr std::uint32_t sort_bits = 15;
 constexpr std::uint32_t leaf_sort = 14;
 constexpr std::uint32_t texts_sort = 15;

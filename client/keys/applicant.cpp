@@ -93,7 +93,8 @@ Status take_csr(const Csr& csr, const CertificateOptions& options, Applicant& ou
   const bool has_own_names = options.names.empty() && options.scope.empty();
   if (has_own_names) std::ranges::transform(said.names, std::back_inserter(out.names), as_typed);
   if (!has_own_names && !said.names.empty()) out.left_out.emplace_back("its own subjectAltName");
-  if (!options.usages) out.usages = said.usages;
+  // A CA gets the usage `client` only by an explicit option, never because its CSR asks for it.
+  if (!options.usages && options.scope.empty()) out.usages = said.usages;
   if (options.usages && said.usages && options.usages != said.usages &&
       options.usages != Usages::both)
     out.left_out.emplace_back("its own extendedKeyUsage");
@@ -277,18 +278,21 @@ Result<Leaf> succeeding_leaf(Holder holder, const SaidFields& said, const Validi
 // Adds to `said.lost` what an issuing CA of ours can't do.
 Result<IssuingCa> succeeding_ca(Holder holder, X509* old, SaidFields& said,
                                 const Validity& validity, const Changes& changes) {
-  if (changes.usages.value_or(Usages::server) != Usages::server)
-    return fail(Code::usage, "an issuing CA is for servers alone");
   QUORATE_TRY(Constraints constraints, constraints_of(old));
   if (constraints.scope.empty())
     return fail(Code::usage,
                 "it is a CA without name constraints: ask anew, with --issuing and --scope");
   std::erase(said.other_extensions, "nameConstraints");
   for (const Name& name : said.names) said.lost.push_back(text(name));
-  if (!changes.usages && said.usages != Usages::server)
-    said.lost.emplace_back("the usage clientAuth");
-  if (X509_get_pathlen(old) != 0) said.lost.emplace_back("CAs below it");
-  return IssuingCa{std::move(holder), std::move(constraints.scope), validity};
+  const std::string client_usage = "the usage clientAuth";
+  const long path_length = X509_get_pathlen(old);  // negative if there is no limit
+  const bool stays_mutual = said.usages == Usages::both && path_length == 1 &&
+                            std::ranges::count(changes.dropped, client_usage) == 0;
+  const Usages usages = changes.usages.value_or(stays_mutual ? Usages::both : Usages::server);
+  if (!changes.usages && said.usages != usages) said.lost.push_back(client_usage);
+  if (path_length < 0 || path_length > (has_client(usages) ? 1 : 0))
+    said.lost.emplace_back("CAs below it");
+  return IssuingCa{std::move(holder), std::move(constraints.scope), validity, usages};
 }
 
 // Each once, in the order in which they first stand.

@@ -134,7 +134,7 @@ Result<ExistingCa> read_existing_ca(ByteView file, std::uint64_t now_s) {
   const ASN1_OCTET_STRING* const key_id = X509_get0_subject_key_id(certificate);
   ExistingCa ca{{*read->key,
                  {read->subject, key_id == nullptr ? Bytes() : content_of(key_id), read->validity,
-                  false, std::move(constraints.scope), ""}},
+                  Issuing::none, std::move(constraints.scope), ""}},
                 X509_get_pathlen(certificate) != 0,
                 std::move(constraints.notes),
                 chain};

@@ -120,7 +120,8 @@ void Connection::ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answ
     ask.mutable_describe()->set_time_s(unix_s());
     for (const std::string_view feature :
          {layout::access_v2_feature, layout::accounts_feature, layout::cards_feature,
-          layout::changes_feature, layout::details_feature, layout::replicas_feature}) {
+          layout::changes_feature, layout::details_feature, layout::integrations_feature,
+          layout::replicas_feature}) {
       ask.mutable_describe()->add_features(std::string(feature));
     }
   }

@@ -126,7 +126,8 @@ Result<Ask> decode_describe(const v1::Describe& message) {
                       .with_accounts = names(layout::accounts_feature),
                       .with_changes = names(layout::changes_feature),
                       .with_access_v2 = names(layout::access_v2_feature),
-                      .is_brief = names(layout::brief_feature)});
+                      .is_brief = names(layout::brief_feature),
+                      .with_all_roots = names(layout::integrations_feature)});
 }
 
 Result<Ask> decode_inbox(const v1::Inbox& message) {
@@ -201,8 +202,9 @@ void put(v1::Answer& answer, const Description& description) {
        {layout::accounts_feature, layout::acme_feature, layout::addresses_feature,
         layout::batches_feature, layout::brief_feature, layout::cards_feature,
         layout::details_feature, layout::guests_feature, layout::inbox_feature,
-        layout::openpgp_rsa_feature, layout::packed_feature, layout::replicas_feature,
-        layout::revocation_feature, layout::softhsm_feature, layout::trials_feature}) {
+        layout::integrations_feature, layout::openpgp_rsa_feature, layout::packed_feature,
+        layout::replicas_feature, layout::revocation_feature, layout::softhsm_feature,
+        layout::trials_feature}) {
     if (feature == layout::softhsm_feature && !description.uses_softhsm) continue;
     message.add_features(std::string(feature));
   }

@@ -12,6 +12,10 @@ namespace {
 
 constexpr std::size_t ceremonies_described = 16;
 
+bool is_described(const Root& root, const Describe& ask) {
+  return ask.with_all_roots || !needs_integrations(root.record);
+}
+
 }  // namespace
 
 details::Details Describe::readable(details::Details all) const {
@@ -89,8 +93,10 @@ Description Describer::describe_from_memory(const ed25519::Point& client, const 
                      in_force_.trouble(),
                      {},
                      {}};
-  for (const auto& [id, root] : roots_.all())
-    answer.roots.push_back(roots_.line_of(root, time_s(journal_, now)));
+  for (const auto& [id, root] : roots_.all()) {
+    if (is_described(root, ask))
+      answer.roots.push_back(roots_.line_of(root, time_s(journal_, now)));
+  }
   answer.refresh_every_s = parts_.config.refresh_every_s;
   if (ask.with_details) answer.details = ask.readable(details_for(client, ask));
   return answer;
@@ -107,7 +113,7 @@ Description Describer::describe_to_guest(const Describe& ask, const Now& now) co
   out.health.time_s = now.wall_ms / 1000;
   std::set<ed25519::Point> members;
   for (const auto& [id, root] : roots_.all()) {
-    if (!is_for_logins(policy_, root.record.root)) continue;
+    if (!is_for_logins(policy_, root.record.root) || !is_described(root, ask)) continue;
     for (const ceremony::Member& member : root.record.members.members)
       members.insert(member.identity);
     RootLine line = roots_.line_of(root, time_s(journal_, now));
@@ -150,6 +156,7 @@ Result<Description> Describer::answer(const ed25519::Point& client, const Descri
   Description answer = describe_from_memory(client, ask, now);
   auto line = answer.roots.begin();
   for (const auto& [id, root] : roots_.all()) {
+    if (!is_described(root, ask)) continue;
     RootLine& own = *line++;
     if (ask.with_certificates && !root.record.terms.empty())
       QUORATE_CHECK(add_certificates(own, root, time_s(journal_, now)));

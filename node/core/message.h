@@ -50,7 +50,8 @@ struct Describe {
   bool with_accounts = false;      // the client named the feature `accounts`
   bool with_changes = false;       // the client named the feature `changes`
   bool with_access_v2 = false;
-  bool is_brief = false;  // the client named the feature `brief`
+  bool is_brief = false;       // the client named the feature `brief`
+  bool with_all_roots = true;  // false unless the client named the feature `integrations`
 
   // Without the fields that the client can't read.
   details::Details readable(details::Details all) const;

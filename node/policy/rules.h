@@ -47,6 +47,9 @@ class Rules {
   // Of [profile.access]. A profile of version 2 takes only requests that name it.
   virtual bool is_version_2() const { return false; }
   virtual bool is_foreign() const { return false; }
+  // If a request names no profile and several could take its requester, those are preferred that are
+  // meant for its statement. This must not depend on evidence, so that all nodes choose alike.
+  virtual bool is_meant_for(const statement::Statement& /*statement*/) const { return true; }
   // Passes each of its templates to `check`.
   virtual Status check_templates(const TemplateCheck& /*check*/) const { return Done{}; }
 
@@ -56,9 +59,6 @@ class Rules {
   virtual Check check_after_limits(const Case& /*asked*/) const { return {}; }   // 309, 310
   virtual Check check_last(const Case& /*asked*/) const { return {}; }           // 311
 };
-
-// False only of an X.509 profile for other usages. Profile selection asks this.
-bool allows_usages(const Profile& profile, x509::Usages usages);
 
 Breach breach(const Case& asked, const std::string& key, Code code, std::string reason);
 // "alice, deploy"; "none" where there is nothing.

@@ -71,8 +71,10 @@ Selection select_for_acme(const Facts& facts, const Profile* named, const std::s
                  {named->file, named->line_of("requester")});
 }
 
-Profiles with_usages(Profiles profiles, x509::Usages asked) {
-  std::erase_if(profiles, [&](const Profile* profile) { return !allows_usages(*profile, asked); });
+Profiles meant_for(Profiles profiles, const statement::Statement& statement) {
+  std::erase_if(profiles, [&](const Profile* profile) {
+    return profile->rules && !profile->rules->is_meant_for(statement);
+  });
   return profiles;
 }
 
@@ -120,11 +122,9 @@ Selection select(const Contents& contents, const Facts& facts) {
   }
   if (fitting.empty()) return nobody_lets(facts, what, candidates, contents);
   if (!asked.profile.empty()) return select_named(facts, what, profiles, fitting, contents);
-  // The statement says this, and no evidence: all nodes narrow alike.
-  const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
-  if (leaf != nullptr && !with_usages(fitting, leaf->usages).empty()) {
-    candidates = with_usages(candidates, leaf->usages);
-    fitting = with_usages(fitting, leaf->usages);
+  if (candidates.size() > 1 && !meant_for(fitting, asked).empty()) {
+    candidates = meant_for(candidates, asked);
+    fitting = meant_for(fitting, asked);
   }
   if (candidates.size() == 1) return {fitting.front()};
   Profiles others = candidates;

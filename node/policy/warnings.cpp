@@ -18,6 +18,12 @@
 namespace quorate::policy {
 namespace {
 
+// False only of an X.509 profile for other usages.
+bool allows_usages(const Profile& profile, x509::Usages usages) {
+  const auto* rules = dynamic_cast<const X509Rules*>(profile.rules.get());
+  return rules == nullptr || rules->allows(usages);
+}
+
 constexpr std::uint32_t least_threshold = 2;
 
 const X509Rules& x509_rules_of(const Profile& profile) {

@@ -193,11 +193,16 @@ Status read_leaf_rules(Section& section, const Profile& profile, X509Rules& rule
 
 Status read_issuing_rules(Section& section, X509Rules& rules) {
   for (const std::string_view key :
-       {"usages", "wildcards", "underscores", "email", "uri", "upn", "common_names"}) {
+       {"wildcards", "underscores", "email", "uri", "upn", "common_names"}) {
     if (section.has(key))
       return section.expected(key,
                               "no such key: an issuing CA may certify any server within its scope");
   }
+  if (section.has("usages")) {
+    QUORATE_TRY(rules.usages, read_usages(section));
+  }
+  if (!has_server(rules.usages))
+    return section.expected("usages", R"(["server"], or ["server", "client"] for mutual TLS)");
   QUORATE_TRY(rules.dns, read_name_rules(section, "dns", domain_form));
   QUORATE_CHECK(section.finish());
   if (rules.common_name && !rules.dns.empty()) return Done{};
@@ -314,12 +319,17 @@ Check check_host(const Case& asked, const X509Rules& rules, const std::string& h
                     "` by name, and no wildcard: that takes `wildcards = true`");
 }
 
-Check check_usages(const Case& asked, const X509Rules& rules, const x509::Leaf& leaf) {
-  if (rules.allows(leaf.usages)) return std::nullopt;
-  return breach(asked, "x509.usages", Code::option_not_allowed,
+x509::Usages usages_of(const statement::Statement& statement) {
+  const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
+  return leaf != nullptr ? leaf->usages : std::get<x509::IssuingCa>(statement.body).usages;
+}
+
+Check check_usages(const Case& asked, const X509Rules& rules, Code code) {
+  if (rules.is_meant_for(asked.facts.statement)) return std::nullopt;
+  return breach(asked, "x509.usages", code,
                 "profile " + asked.profile.name + " allows the usage " +
                     std::string(x509::text(rules.usages)) + "; this asks for " +
-                    std::string(x509::text(leaf.usages)));
+                    std::string(x509::text(usages_of(asked.facts.statement))));
 }
 
 Check check_listed(const Case& asked, const Filled& allowed, const std::string& value) {
@@ -452,8 +462,11 @@ json X509Rules::to_json() const {
 std::string X509Rules::describe(const Profile& profile) const {
   std::string out = entry("usages", std::string(x509::text(usages)));
   std::string hosts = allows_wildcards ? "; also as wildcards" : "; no wildcards";
-  if (profile.kind == statement::Kind::issuing_ca)
+  if (profile.kind == statement::Kind::issuing_ca) {
     hosts = " and all below, for which the CA issues alone";
+    if (has_client(usages))
+      out += entry("mutual TLS", std::string("this CA ") + x509::mutual_tls_warning);
+  }
   if (allows_underscores) hosts += "; with underscores";
   if (!dns.empty()) out += entry("hosts", listed(texts_of(dns)) + hosts);
   if (!ip.empty()) out += entry("addresses", x509::text(ip));
@@ -512,9 +525,8 @@ Status X509Rules::check_templates(const TemplateCheck& check) const {
   return Done{};
 }
 
-bool allows_usages(const Profile& profile, x509::Usages usages) {
-  const auto* rules = dynamic_cast<const X509Rules*>(profile.rules.get());
-  return rules == nullptr || rules->allows(usages);
+bool X509Rules::is_meant_for(const statement::Statement& statement) const {
+  return allows(usages_of(statement));
 }
 
 Result<RulesPointer> read_x509(Section& section, const Profile& profile) {
@@ -566,8 +578,13 @@ Check X509Rules::check_before_limits(const Case& asked) const {
     if (Check wrong = check_subject_key(asked, holder_of(statement)->key, subject_keys))
       return wrong;
   }
-  const auto* leaf = std::get_if<x509::Leaf>(&statement.body);
-  return leaf != nullptr ? check_usages(asked, *this, *leaf) : std::nullopt;
+  if (!std::holds_alternative<x509::Leaf>(statement.body)) return std::nullopt;
+  return check_usages(asked, *this, Code::option_not_allowed);
+}
+
+Check X509Rules::check_after_limits(const Case& asked) const {
+  if (!std::holds_alternative<x509::IssuingCa>(asked.facts.statement.body)) return std::nullopt;
+  return check_usages(asked, *this, Code::field_not_allowed);
 }
 
 Check X509Rules::check_last(const Case& asked) const {

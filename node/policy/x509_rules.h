@@ -1,5 +1,4 @@
-// [profile.x509]: the rules for X.509 certificates and issuing CAs. x509_rules.cpp reads and describes
-// them, x509_rules.cpp judges by them. Inside node/policy only.
+// [profile.x509]: the rules for X.509 certificates and issuing CAs. Inside node/policy only.
 
 #pragma once
 
@@ -32,8 +31,10 @@ struct X509Rules final : Rules {
   nlohmann::json to_json() const override;
   std::string describe(const Profile& profile) const override;
   std::optional<std::string> warning(const Profile& profile) const override;
+  bool is_meant_for(const statement::Statement& statement) const override;
   Status check_templates(const TemplateCheck& check) const override;
   Check check_before_limits(const Case& asked) const override;
+  Check check_after_limits(const Case& asked) const override;
   Check check_last(const Case& asked) const override;
 };
 

@@ -265,6 +265,7 @@ Status HeldTrust::may_sign(const Statement& statement, bool is_foreign) {
     case Kind::x509_wide:
     case Kind::x509_long:
     case Kind::issuing_ca_wide:
+    case Kind::issuing_ca_mutual_tls:
     case Kind::openpgp_certificate: return Done{};
     case Kind::access:
       return is_foreign ? check_no_split(rows) : check_access(*this, rows, statement);

@@ -215,6 +215,12 @@ std::uint8_t record_version(ByteView record) {
   return is_marked ? record[1] : std::uint8_t{1};
 }
 
+bool needs_integrations(const EpochRecord& record) {
+  if (record.terms.empty()) return false;
+  const Result<x509::Terms> terms = x509::decode_terms(record.terms);
+  return terms && terms->issuing == x509::Issuing::mutual_tls;
+}
+
 std::string root_name(ByteView record) {
   return layout::Reader(record.subspan(record_version(record) > 1 ? 2 : 0))
       .name("root")

@@ -44,6 +44,9 @@ inline constexpr std::string_view trials_feature = "trials";
 inline constexpr std::string_view changes_feature = "changes";
 // Only clients name this. They then get the access profiles of version 2.
 inline constexpr std::string_view access_v2_feature = "access-v2";
+// A node with this can be a member of a root for mutual TLS or cosign. It describes the roots of
+// ceremony::needs_integrations() only to a client that names this too.
+inline constexpr std::string_view integrations_feature = "integrations";
 // The node's token is SoftHSM's.
 inline constexpr std::string_view softhsm_feature = "softhsm";
 

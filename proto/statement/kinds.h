@@ -78,6 +78,7 @@ inline constexpr auto kinds = [] {
     {x509_wide,           "",           x509_ca,       "X.509 certificate",       small, leaf_format, certificate},
     {x509_long,           "",           x509_ca,       "X.509 certificate",       small, leaf_format, certificate},
     {issuing_ca_wide,     "",           x509_ca,       "X.509 issuing CA",        small, issuing_ca_format, certificate},
+    {issuing_ca_mutual_tls, "",         x509_ca,       "X.509 issuing CA",        small, issuing_ca_format, certificate},
     {x509_request,        "",           x509_ca,       "CSR of an X.509 root",    small, parent_request_format},
     {x509_chain,          "",           x509_ca,       "chain of an X.509 root",  small, chain_format},
     {change,              "",           "bundle",      "change",                  large, change_format},

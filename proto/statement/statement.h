@@ -73,6 +73,7 @@ enum class Kind : std::uint8_t {
   x509_wide = 30,
   issuing_ca_wide = 31,
   x509_long = 32,  // as 30, for more than 366 days: ledgers say so even when their texts are erased
+  issuing_ca_mutual_tls = 33,  // as 31, for servers and clients
   // A root under a parent: its CSR, and its word on the chain
   x509_request = 34,
   x509_chain = 35,
@@ -82,12 +83,12 @@ enum class Kind : std::uint8_t {
   change = 50,  // of the shared people or policy: change.h
 };
 
-// The kind whose profiles judge it: 1 for 18, 2 for 19, 9 for 22, 8 for 30 and 32, 21 for 31, else itself.
+// The kind whose profiles judge it: 1 for 18, 2 for 19, 9 for 22, 8 for 30 and 32, 21 for 31 and 33, else itself.
 constexpr Kind plain_kind(Kind kind) {
   if (kind == Kind::ssh_user_chosen) return Kind::ssh_user;
   if (kind == Kind::crl_with_batches) return Kind::crl;
   if (kind == Kind::x509_wide || kind == Kind::x509_long) return Kind::x509;
-  if (kind == Kind::issuing_ca_wide) return Kind::issuing_ca;
+  if (kind == Kind::issuing_ca_wide || kind == Kind::issuing_ca_mutual_tls) return Kind::issuing_ca;
   return kind == Kind::ssh_host_chosen ? Kind::ssh_host : kind;
 }
 constexpr bool has_chosen_serial(Kind kind) {
@@ -260,7 +261,7 @@ using calendar::utc;
 //   3                    SSHSIG over the file's hash
 //   4 to 6, 50           DSSE PAE of the payload
 //   7                    SSHSIG, namespace `krl`, over the KRL
-//   8, 20, 21, 30 to 32  TBSCertificate
+//   8, 20, 21, 30 to 33  TBSCertificate
 //   9, 22                TBSCertList
 //   11 to 15, 44         OpenPGP's message: openpgp::Draft::message
 //   16                   BLAKE2b of the file, for the first signature of minisign

@@ -96,7 +96,9 @@ struct LeafFormat final : CertificateFormat<x509::Leaf> {
 
 struct IssuingCaFormat final : CertificateFormat<x509::IssuingCa> {
   Result<Body> read(Reader& in, Kind kind) const override {
-    return x509::read_issuing_ca(in, form_in(kind));
+    QUORATE_TRY(x509::IssuingCa ca, x509::read_issuing_ca(in, form_in(kind)));
+    if (kind == Kind::issuing_ca_mutual_tls) ca.usages = x509::Usages::both;
+    return ca;
   }
 
   Status check_form(const Statement& statement) const override {
@@ -106,6 +108,8 @@ struct IssuingCaFormat final : CertificateFormat<x509::IssuingCa> {
   void describe(Lines& out, const Statement& statement) const override {
     describe_holder(out, body(statement).holder);
     out.emplace_back("issues ALONE for", x509::text(body(statement).scope));
+    if (has_client(body(statement).usages))
+      out.emplace_back("mutual TLS", std::string("this CA ") + x509::mutual_tls_warning);
     CertificateFormat::describe(out, statement);
   }
 };
@@ -209,6 +213,7 @@ Kind kind_for(const x509::Leaf& leaf) {
 }
 
 Kind kind_for(const x509::IssuingCa& ca) {
+  if (has_client(ca.usages)) return Kind::issuing_ca_mutual_tls;
   return form_of(ca) == x509::Form::plain ? Kind::issuing_ca : Kind::issuing_ca_wide;
 }
 

@@ -1,4 +1,4 @@
-// Kinds 8, 9, 20 to 22 and 30 to 32, which a root of purpose `x509-ca` signs: docs/protocol/x509.md. What takes a Statement here takes
+// Kinds 8, 9, 20 to 22 and 30 to 33, which a root of purpose `x509-ca` signs: docs/protocol/x509.md. What takes a Statement here takes
 // one that parse() made.
 
 #pragma once

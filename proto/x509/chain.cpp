@@ -293,7 +293,8 @@ Status check_chain(const Chain& chain, const Issuer& issuer) {
     if (is_self_signed(all[i - 1]) || !is_issued_by(all[i - 1], all[i]))
       return unfit(link_name(links[i]) + " is not the issuer of " + link_name(links[i - 1]));
   }
-  QUORATE_CHECK(check_path_lengths(links, 0));
+  // Other roots are of use without a CA below them, so check_under() judges their CAs one by one.
+  QUORATE_CHECK(check_path_lengths(links, issuer.terms.issuing == Issuing::mutual_tls ? 2 : 0));
   if (all.size() == 1) return Done{};
   return verify_links(links);
 }

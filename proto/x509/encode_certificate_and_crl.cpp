@@ -105,7 +105,7 @@ Bytes name_constraints(const Scope& scope) {
 
 Bytes root_extensions(const Issuer& issuer) {
   Bytes out = subject_key_id(issuer.key_id());
-  append(out, ca_extensions(issuer.terms.issuing ? 1 : 0));
+  append(out, ca_extensions(static_cast<std::uint8_t>(issuer.terms.issuing)));
   append(out, name_constraints(issuer.terms.scope));
   return out;
 }
@@ -198,7 +198,7 @@ Serial derived_serial(const ByteArray<32>& root_id, const ByteArray<32>& request
 
 Result<Bytes> to_be_signed(const Leaf& leaf, const Issuer& issuer, ByteView serial) {
   QUORATE_TRY(const Certified whom, certified(leaf.holder, issuer.terms));
-  if (issuer.terms.issuing && has_client(leaf.usages)) {
+  if (issuer.terms.issuing != Issuing::none && has_client(leaf.usages)) {
     return fail(Code::field_not_allowed,
                 "a root with issuing CAs signs no client's certificate, since each of those CAs "
                 "could be anybody: clients need a root of their own");
@@ -218,15 +218,20 @@ Result<Bytes> to_be_signed(const Leaf& leaf, const Issuer& issuer, ByteView seri
 
 Result<Bytes> to_be_signed(const IssuingCa& ca, const Issuer& issuer, ByteView serial) {
   QUORATE_TRY(const Certified whom, certified(ca.holder, issuer.terms));
-  if (!issuer.terms.issuing)
+  if (issuer.terms.issuing == Issuing::none)
     return fail(Code::field_not_allowed,
                 "this root was made without --issuing, and signs no issuing CA");
+  if (has_client(ca.usages) && issuer.terms.issuing != Issuing::mutual_tls)
+    return fail(Code::field_not_allowed,
+                "this root's issuing CAs are for servers only: mutual TLS needs a root that was "
+                "made with --issuing --usage both");
   QUORATE_CHECK(check_within(issuer.terms.scope, ca.scope));
   QUORATE_CHECK(check_subject_within(issuer.terms.scope, ca.holder));
   return tbs_certificate(
       issuer, serial, ca.validity, whom,
-      {authority_key_id(issuer), subject_key_id(key_id_of(whom.key)), ca_extensions(0),
-       extended_key_usage(Usages::server), name_constraints(ca.scope), crl_points(issuer.terms)});
+      {authority_key_id(issuer), subject_key_id(key_id_of(whom.key)),
+       ca_extensions(has_client(ca.usages) ? 1 : 0), extended_key_usage(ca.usages),
+       name_constraints(ca.scope), crl_points(issuer.terms)});
 }
 
 Bytes to_be_signed(const RootCertificate& root, const Issuer& issuer, ByteView serial) {

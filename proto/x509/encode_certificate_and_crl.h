@@ -20,7 +20,7 @@ Serial derived_serial(const ByteArray<32>& root_id, const ByteArray<32>& request
 
 // For fields that check_form() passed. They fail where the terms forbid it:
 //   key_not_allowed    as certifiable_key()
-//   field_not_allowed  the root's own subject; a client under a root with `issuing`, a CA under one without
+//   field_not_allowed  the root's own subject; a client under a root with `issuing`, a CA that `issuing` forbids
 //   name_not_allowed   outside the root's scope: a name, the subject's mail address, or a common name
 //                      that verifiers take for a host. So under a scope, a client called `alice.smith`
 //                      needs a host among its names

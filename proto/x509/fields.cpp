@@ -173,6 +173,8 @@ Status check_form(const IssuingCa& ca) {
                 "Issuing 1`");
   }
   if (ca.scope.empty()) return fail(Code::malformed, "an issuing CA has a scope");
+  if (!has_server(ca.usages))
+    return fail(Code::malformed, "an issuing CA has the usage `server` or `both`");
   return check_form(ca.scope);
 }
 
@@ -273,7 +275,7 @@ Bytes encode(const Terms& terms) {
   layout::Writer out;
   out.blob(terms.subject).blob(terms.key_id);
   write(out, terms.validity);
-  out.u8(terms.issuing ? 1 : 0);
+  out.u8(static_cast<std::uint8_t>(terms.issuing));
   write(out, terms.scope);
   out.text(terms.crl);
   return std::move(out).bytes();
@@ -288,8 +290,8 @@ Result<Terms> decode_terms(ByteView bytes) {
   append(out.key_id, key_id);
   QUORATE_TRY(out.validity, read_validity(in));
   QUORATE_TRY(const std::uint8_t issuing, in.u8("issuing"));
-  if (issuing > 1) return fail(Code::malformed, "issuing is 0 or 1");
-  out.issuing = issuing == 1;
+  out.issuing = Issuing{issuing};
+  if (out.issuing > Issuing::mutual_tls) return fail(Code::malformed, "issuing is 0, 1 or 2");
   QUORATE_TRY(out.scope, read_scope(in));
   QUORATE_TRY(out.crl, in.text(crl_address_limit, "the CRL's address"));
   QUORATE_CHECK(in.finish("the terms"));
@@ -303,8 +305,11 @@ std::vector<std::pair<std::string, std::string>> describe(const Terms& terms) {
       {"scope", text(terms.scope)},
       {"valid after", calendar::utc(terms.validity.valid_after)},
       {"valid before", calendar::utc(terms.validity.valid_before)},
-      {"certifies", terms.issuing ? "servers and issuing CAs" : "servers and clients"},
+      {"certifies",
+       terms.issuing == Issuing::none ? "servers and clients" : "servers and issuing CAs"},
       {"CRL address", terms.crl.empty() ? "none" : terms.crl}};
+  if (terms.issuing == Issuing::mutual_tls)
+    out.emplace_back("mutual TLS", std::string("an issuing CA ") + mutual_tls_warning);
   if (!terms.key_id.empty()) out.emplace_back("key id", to_hex(terms.key_id));
   return out;
 }

@@ -1,4 +1,4 @@
-// What a requester chooses of a certificate: the bodies of statements of kinds 8, 20, 21 and 30 to 32.
+// What a requester chooses of a certificate: the bodies of statements of kinds 8, 20, 21 and 30 to 33.
 //
 // To ask for a leaf, fill in all that it is to say, and let statement::kind_for() pick the kind. That
 // is the one which older nodes know, whenever it can say the same:
@@ -86,14 +86,21 @@ struct Leaf {
   friend bool operator==(const Leaf&, const Leaf&) = default;
 };
 
-// For servers only, and with no CA below it.
 struct IssuingCa {
   Holder holder;
   Scope scope;  // never empty
   Validity validity;
+  // `server` allows no CA below it. `both` is for mutual TLS, and allows one level of CAs below it.
+  // The statement's kind carries this field, so write() and read_issuing_ca() leave it out.
+  Usages usages = Usages::server;
 
   friend bool operator==(const IssuingCa&, const IssuingCa&) = default;
 };
+
+// Name constraints bind neither URIs nor a client's common name, so the scope does not limit which
+// clients a CA for mutual TLS certifies. Everybody who allows such a CA is shown this.
+inline constexpr const char* mutual_tls_warning =
+    "can name any client to every server that trusts this root";
 
 struct RootCertificate {
   Validity validity;
@@ -138,11 +145,15 @@ Result<IssuingCa> read_issuing_ca(layout::Reader& in, Form form);
 
 inline constexpr std::string_view root_purpose = "x509-ca";
 
+// Which issuing CAs a root may certify. The value is also the path length of the root's certificate.
+// A root with issuing CAs signs no client certificates itself.
+enum class Issuing : std::uint8_t { none = 0, servers = 1, mutual_tls = 2 };
+
 struct Terms {
   Bytes subject;  // subject.h
   Bytes key_id;   // empty: derived from the key. An imported root keeps its own, of up to 32 bytes
-  Validity validity;     // of the root's first certificate
-  bool issuing = false;  // it may sign issuing CAs, and then signs for no clients
+  Validity validity;  // of the root's first certificate
+  Issuing issuing = Issuing::none;
   Scope scope;
   std::string crl;  // empty, or the http:// address where the CRL will lie
 

@@ -58,7 +58,10 @@ CommandResult<statement::Statement> x509_statement(Client& client,
   QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   const std::uint64_t now = now_s();
   QUORATE_TRY(const x509::Validity validity, x509_validity(params.validity, now));
-  const x509::IssuingCa ca{applicant.holder, applicant.scope, validity};
+  const x509::IssuingCa ca{applicant.holder, applicant.scope, validity,
+                           applicant.usages.value_or(x509::Usages::server)};
+  if (!ca.scope.empty() && !applicant.usages && issuer.terms.issuing == x509::Issuing::mutual_tls)
+    client.observer().warn("this CA will certify only servers; --usage both allows mutual TLS");
   statement::Kind kind = statement::kind_for(ca);
   statement::Body body = ca;
   if (applicant.scope.empty()) {

@@ -108,6 +108,13 @@ CommandResult<Done> check_chain_is_valid(const x509::Chain& chain) {
   return Done{};
 }
 
+void warn_of_parent_trust(const Client& client, const x509::Issuer& issuer) {
+  if (issuer.terms.issuing != x509::Issuing::mutual_tls) return;
+  client.observer().warn(
+      "warning: under a parent, this root's issuing CAs can name any client to every server that "
+      "trusts the parent");
+}
+
 void warn_of_chain(Client& client, const ceremony::EpochRecord& record, const x509::Chain& chain) {
   if (x509::intermediates(chain).empty()) return;
   const auto top = x509::read_certificate(chain.certificates.back());
@@ -242,8 +249,9 @@ CommandResult<Signed> write_with_chain(Client& client, Signed made, Overwrite ov
 
 CommandResult<Signed> request_parent(Client& client, const ceremony::EpochRecord& record,
                                      const ParentRequestParams& params) {
-  QUORATE_CHECK(x509_issuer(record));
+  QUORATE_TRY(const x509::Issuer issuer, x509_issuer(record));
   QUORATE_CHECK(check_target(params.output, params.overwrite));
+  warn_of_parent_trust(client, issuer);
   QUORATE_TRY(const statement::Statement asked,
               new_statement(record, {statement::Kind::x509_request, "", saved_life_s,
                                      x509::ParentRequest{}}));
@@ -286,6 +294,7 @@ CommandResult<PublishedChain> set_x509_chain(Client& client, const ceremony::Epo
   QUORATE_TRY(const HeldChain held, fetch_x509_chain(client, record, client.options().timeout()));
   chain = with_held_parents(std::move(chain), held, issuer);
   QUORATE_CHECK(check_chain_is_valid(chain));
+  if (!x509::intermediates(chain).empty()) warn_of_parent_trust(client, issuer);
   // Nobody has to approve again what too few members took the first time.
   if (held && held->chain == chain) {
     QUORATE_CHECK(publish_certificate(client, record, x509::chain_type, encode(*held)));

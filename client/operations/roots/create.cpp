@@ -65,8 +65,17 @@ CommandResult<EpochRecord> lead_creation(Client& client, const RootParams& param
 
 namespace {
 
+x509::Issuing issuing_of(const TermsParams& params) {
+  if (!params.is_issuing) return x509::Issuing::none;
+  return params.usage == "both" ? x509::Issuing::mutual_tls : x509::Issuing::servers;
+}
+
 CommandResult<Bytes> finished_terms(x509::Terms terms, const TermsParams& params) {
-  terms.issuing = params.is_issuing;
+  if (!params.usage.empty() && !params.is_issuing)
+    return usage(
+        "--usage says what the root's issuing CAs may certify",
+        "add --issuing, or leave --usage out: other roots certify both servers and clients");
+  terms.issuing = issuing_of(params);
   terms.crl = params.crl;
   if (const Status form = x509::check_form(terms); !form) return usage(form.error().message);
   return x509::encode(terms);
@@ -77,7 +86,7 @@ CommandResult<Bytes> finished_terms(x509::Terms terms, const TermsParams& params
 CommandResult<Bytes> terms_of(const TermsParams& params, std::string_view purpose) {
   if (purpose != x509::root_purpose) {
     if (params == TermsParams()) return Bytes();
-    return usage("--subject, --scope, -V, --crl and --issuing are for --purpose x509-ca");
+    return usage("--subject, --scope, -V, --crl, --issuing and --usage are for --purpose x509-ca");
   }
   if (params.subject.empty())
     return usage("an X.509 root needs a name",
@@ -104,6 +113,11 @@ CommandResult<Bytes> terms_of(const TermsParams& params, const x509::ExistingCa&
     return usage("the certificate has path length 0, so no client would accept a CA below it",
                  "leave --issuing out");
   x509::Terms terms = ca.issuer.terms;
+  terms.issuing = issuing_of(params);
+  if (terms.issuing == x509::Issuing::mutual_tls) {
+    if (const Status fits = check_chain(ca.chain, {ca.issuer.key, terms}); !fits)
+      return usage(fits.error().message, "leave --usage out, or make a new root for mutual TLS");
+  }
   if (params.scope.empty()) {
     terms.scope = ca.inherited;
     return finished_terms(std::move(terms), params);

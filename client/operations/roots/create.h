@@ -17,6 +17,7 @@ struct TermsParams {
   std::string validity;
   std::string crl;
   bool is_issuing = false;
+  std::string usage = {};  // of its issuing CAs: empty, `server` or `both`
 
   friend bool operator==(const TermsParams&, const TermsParams&) = default;
 };

@@ -64,7 +64,8 @@ CommandResult<Done> fill_in_terms(RootParams& params, const x509::Terms& old,
     terms.validity = "+" + std::to_string(std::clamp<std::uint64_t>(days, 1, 36'500)) + "d";
   }
   if (terms.crl.empty()) terms.crl = next_crl_address(old.crl, params.name);
-  terms.is_issuing = terms.is_issuing || old.issuing;
+  terms.is_issuing = terms.is_issuing || old.issuing != x509::Issuing::none;
+  if (terms.usage.empty() && old.issuing == x509::Issuing::mutual_tls) terms.usage = "both";
   QUORATE_TRY(const Bytes encoded, terms_of(terms, x509::root_purpose));
   QUORATE_TRY(const x509::Terms made, x509::decode_terms(encoded));
   if (x509::is_same_subject(made.subject, old.subject))

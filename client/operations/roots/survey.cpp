@@ -162,12 +162,15 @@ CommandResult<Done> check_present(const home::Roster& roster, const Survey& surv
 
 CommandResult<Done> check_releases(const home::Roster& roster, const Survey& survey,
                                    const ceremony::Proposal& proposal) {
-  if (proposal.version() < 3) return Done{};
+  const bool is_integration = needs_integrations(base_of(proposal));
+  if (!is_integration && proposal.version() < 3) return Done{};
+  const std::string_view feature =
+      is_integration ? layout::integrations_feature : layout::openpgp_rsa_feature;
   Identities old;
   std::vector<NodeOutcome> reasons;
   for (const Point& node : identities_of(proposal.target)) {
     const driver::Description* said = survey.of(node);
-    if (said == nullptr || said->features.contains(layout::openpgp_rsa_feature)) continue;
+    if (said == nullptr || said->features.contains(feature)) continue;
     old.push_back(node);
     reasons.push_back({node_name(roster, node), std::string(name(Code::unknown_kind)),
                        "it is of an older release: upgrade it first"});
@@ -175,7 +178,8 @@ CommandResult<Done> check_releases(const home::Roster& roster, const Survey& sur
   if (old.empty()) return Done{};
   return Unexpected(CommandError{
       Exit::too_few, std::string(name(Code::too_few_nodes)),
-      "nodes of an older release can't be members of an RSA root for OpenPGP",
+      std::string("nodes of an older release can't be members of ") +
+          (is_integration ? "a root for mutual TLS or cosign" : "an RSA root for OpenPGP"),
       "upgrade " + names_of(roster, old) + ", or choose other members", std::move(reasons)});
 }
 

@@ -45,7 +45,7 @@ void RsaRoots::deal() {
   root.terms = encode(x509::Terms{x509::subject_of({}, root.name),
                                   {},
                                   {now_s() - 300, now_s() + (plan_.is_mixed() ? 10 : 1) * year_s},
-                                  false,
+                                  x509::Issuing::none,
                                   {x509::parse_base("corp.example").value()},
                                   ""});
 

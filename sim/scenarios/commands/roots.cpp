@@ -202,7 +202,7 @@ bool create_root(Cluster& cluster, Home& home, const std::string& root, std::str
         x509::subject_of({}, root),
         {},
         {now_s - 300, now_s + 3650 * day_s},
-        false,
+        x509::Issuing::none,
         {x509::parse_base("corp.example").value(), x509::parse_base("10.0.0.0/8").value()},
         ""});
   }

@@ -73,7 +73,7 @@ class AcmeAccounts : public ::testing::Test, protected Quorum {
       {x509::der_of(x509::Attributes{{x509::AttributeType::common_name, "Root"}}),
        {},
        {today - one_day, today + 365 * one_day},
-       false,
+       x509::Issuing::none,
        {},
        ""}};
 };

@@ -237,7 +237,7 @@ TEST(X509Rules, WhatCouldNotMeanWhatItSaysDoesNotLoad) {
       {"x509", "organizations = [\"a\\u202eb\"]", "visible characters"},
       {"issuing-ca", "uri = ['spiffe://a/b']", "no such key"},
       {"x509", "subject_keys = ['sk-ed25519']", "FIDO"},
-      {"issuing-ca", "usages = ['server']", "no such key"},
+      {"issuing-ca", "usages = ['client']", "for mutual TLS"},
       {"issuing-ca", "dns = ['*.corp.example']", "without `*.`"},
       {"issuing-ca", "dns = ['corp.example']", "needs `common_name`"},
       {"issuing-ca", "dns = ['corp.example']\ncommon_name = 'CA'", "[[profile.approval]]"},

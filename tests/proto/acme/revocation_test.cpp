@@ -59,7 +59,7 @@ TEST_F(AcmeRevocation, AForgedCertificateWithSomebodysSerialRevokesNothing) {
 }
 
 TEST_F(AcmeRevocation, IsNotForAnIssuingCa) {
-  it_.issuer.terms.issuing = true;
+  it_.issuer.terms.issuing = x509::Issuing::servers;
   const x509::IssuingCa ca{{ssh::PublicKey::of(it_.server.key.public_key()).blob(),
                             x509::attributes_of({}, "Issuing 2")},
                            {x509::parse_base("corp.example").value()},

@@ -62,6 +62,7 @@ Body body_of(const json& fields) {
     case Kind::x509_wide:
     case Kind::x509_long:
     case Kind::issuing_ca_wide:
+    case Kind::issuing_ca_mutual_tls:
     case Kind::apt:
     case Kind::git:
     case Kind::sums:
