@@ -33,8 +33,9 @@ quorate_install(quorate
   UNITS quorate-krl.service quorate-krl.timer quorate-refresh.service quorate-refresh.timer quorate-renew.service quorate-renew.timer
         quorate-certs.service quorate-certs.timer quorate-tls@.service quorate-tls@.timer
         quorate-krl-fetch.service quorate-krl-fetch.timer quorate-ssh-host.service quorate-ssh-host.timer user/quorate-agent.service
-  EXAMPLES prometheus settings sshd systemd/quorate-renew.service.d)
+  EXAMPLES cosign prometheus settings sshd systemd/quorate-renew.service.d)
 install(DIRECTORY ${PROJECT_BINARY_DIR}/lib/quorate DESTINATION lib COMPONENT quorate)
+install(PROGRAMS ${PROJECT_BINARY_DIR}/bin/sigstore-kms-quorate DESTINATION bin COMPONENT quorate)
 install(FILES README.md SECURITY.md CONTRIBUTING.md LICENSE proto/wire/quorate.proto DESTINATION share/doc/quorate COMPONENT quorate)
 install(DIRECTORY docs DESTINATION share/doc/quorate COMPONENT quorate)
 if(QUORATE_KEY_IMPORT)

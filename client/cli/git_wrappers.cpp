@@ -86,10 +86,7 @@ cli::CommandResult<bool> sign_if_for_root(const std::string& name,
       console.warn("no root is asked: " + client.error().what);
     return false;
   }
-  // The calling programs pass none of our options, so these come from the environment.
-  cli::RequestParams request{.profile = variable("QUORATE_PROFILE")};
-  if (const std::string key = variable("QUORATE_KEY"); !key.empty()) request.credentials.key = key;
-  request.credentials.token.command = variable("QUORATE_TOKEN_COMMAND");
+  const cli::RequestParams request = request_from_environment();
   return name == "gpg" ? sign_as_gpg(*client, words, request)
                        : sign_as_ssh_keygen(*client, words, request);
 }
@@ -273,6 +270,13 @@ GpgCall parse_gpg_call(const std::vector<std::string>& words) {
 }
 
 }  // namespace
+
+cli::RequestParams request_from_environment() {
+  cli::RequestParams request{.profile = variable("QUORATE_PROFILE")};
+  if (const std::string key = variable("QUORATE_KEY"); !key.empty()) request.credentials.key = key;
+  request.credentials.token.command = variable("QUORATE_TOKEN_COMMAND");
+  return request;
+}
 
 bool is_wrapped(std::string_view called_as) {
   const cli::Path name = cli::Path(called_as).filename();

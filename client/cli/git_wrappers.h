@@ -5,7 +5,12 @@
 
 #include <string_view>
 
+#include "client/operations/signing/job.h"
+
 namespace quorate::wrapper {
+
+// git and cosign pass none of our options, so the profile and the credentials come from variables.
+operations::RequestParams request_from_environment();
 
 bool is_wrapped(std::string_view called_as);
 // The exit code, unless it has become the other program.

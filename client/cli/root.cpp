@@ -55,7 +55,7 @@ CommandResult<Exit> show_root(const ShowArguments& arguments, const Common& comm
   std::string text;
   if (format == "words") text = format_root(client, record);
   if (format == "ssh") text = ssh_line(record) + "\n";
-  if (format == "pem") text = pem(record);
+  if (format == "pem") text = public_key_pem(record);
   if (format == "jwk") text = jwk(record).dump(2) + "\n";
   Json json = json_of(client, record);
   if (shows_epoch && !record.terms.empty()) {
@@ -224,10 +224,6 @@ Json chain_json(const x509::Chain& chain) {
 }
 
 std::string ssh_line(const EpochRecord& record) { return record.public_key().line(record.root); }
-
-std::string pem(const EpochRecord& record) {
-  return x509::pem("PUBLIC KEY", x509::spki_of(record.public_key()));
-}
 
 Json jwk(const EpochRecord& record) {
   if (record.algorithm() == ceremony::Algorithm::rsa)

@@ -39,8 +39,6 @@ Json chain_json(const x509::Chain& chain);
 
 // `ssh-ed25519 AAAA... NAME`: a line for authorized_keys or TrustedUserCAKeys.
 std::string ssh_line(const ceremony::EpochRecord& record);
-// SubjectPublicKeyInfo.
-std::string pem(const ceremony::EpochRecord& record);
 // RFC 8037 for Ed25519, RFC 7518 for RSA.
 Json jwk(const ceremony::EpochRecord& record);
 

@@ -298,7 +298,7 @@ void add_root_create(CLI::App& root, Chosen& chosen) {
   auto& arguments = bind_command(command, chosen, run_create, Nodes::asked, usual_timeout_s);
   add_new_root(command, arguments,
                "ssh-user-ca, ssh-host-ca, file, access, bundle, revocation, apt, git, sums, rpm, "
-               "minisign, nix or x509-ca");
+               "minisign, nix, cosign or x509-ca");
   add_text(command,
            {"--like", "take all that is not given from this root, which the new one is to replace",
             "ROOT"},
@@ -313,11 +313,11 @@ void add_root_create(CLI::App& root, Chosen& chosen) {
 
 void add_root_deal(CLI::App& root, Chosen& chosen) {
   CLI::App& command = add_command(
-      root, "deal", "Make an RSA root for TLS certificates or OpenPGP, and deal its shares",
+      root, "deal", "Make an RSA root for TLS certificates, OpenPGP or cosign, and deal its shares",
       "  quorate root deal tls --purpose x509-ca --threshold 2 --members alpha,bravo,charlie \\\n"
       "      --subject \"O=Corp Example, CN=Corp Example TLS Root 1\" --scope corp.example");
   auto& arguments = bind_command(command, chosen, run_deal, Nodes::asked, usual_timeout_s);
-  add_dealing(command, arguments, "x509-ca, apt, git, sums or rpm");
+  add_dealing(command, arguments, "x509-ca, apt, git, sums, rpm or cosign");
   add_text(command, {"--algorithm", "the size of the key", "A"}, Need::optional,
            arguments.algorithm, {"rsa-2048", "rsa-3072", "rsa-4096"});
 }
@@ -333,9 +333,9 @@ void add_root_import(CLI::App& root, Chosen& chosen) {
       "Whoever kept a copy of the key can still sign alone. With --wait, the key stays in this "
       "command's memory while it waits.");
   auto& params = bind_command(command, chosen, run_import, Nodes::asked, usual_timeout_s);
-  add_dealing(
-      command, params,
-      "ssh-user-ca, ssh-host-ca, file, access, apt, git, sums, rpm, minisign, nix or x509-ca");
+  add_dealing(command, params,
+              "ssh-user-ca, ssh-host-ca, file, access, apt, git, sums, rpm, minisign, nix, cosign "
+              "or x509-ca");
   add_old_ca(command, params.old_ca);
   add_path(command,
            {"--from", "the private key: OpenSSH, PKCS#1, PKCS#8, OpenPGP, minisign or Nix", "FILE"},

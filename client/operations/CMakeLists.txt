@@ -22,7 +22,7 @@ quorate_module(client/operations
        roots/succession.cpp roots/trust_file.cpp setup/alerts.cpp setup/renewal.cpp setup/usual_roots.cpp
   COLD changes/change_session.cpp changes/enroll.cpp changes/joint_requests.cpp changes/link.cpp changes/shared_people.cpp
        changes/shared_policy.cpp changes/token.cpp doctor/following.cpp setup/machine.cpp setup/new_quorum.cpp
-  COLD access/access.cpp access/install.cpp access/quorum_access.cpp dev/gateway.cpp
+  COLD access/access.cpp access/install.cpp access/quorum_access.cpp dev/gateway.cpp releases/sign_for_cosign.cpp
   PUBLIC quorate::client_audit quorate::client_ceremony quorate::client_home quorate::client_index quorate::client_keys
          quorate::client_revocation quorate::client_rpc quorate::client_signing quorate::client_status quorate::crypto_base quorate::crypto_ed25519
          quorate::platform_os quorate::platform_text quorate::proto_acme quorate::proto_attestation quorate::proto_ceremony

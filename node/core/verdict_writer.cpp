@@ -216,13 +216,14 @@ Status VerdictWriter::apply_approval(const Judged& judged, std::uint64_t time_ms
 
 Status VerdictWriter::remember_release(const Judged& judged, std::uint64_t time_ms) {
   const statement::Statement& asked = *judged.statement;
-  if (!is_release(asked.kind) || judged.stored_approval) return Done{};
+  const bool is_cosign = asked.kind == statement::Kind::cosign;
+  if (!(is_release(asked.kind) || is_cosign) || judged.stored_approval) return Done{};
   store::Releases releases = store_.releases();
-  // Packages and store paths come by the thousand, and have what was signed with them.
-  constexpr std::size_t largest_kept_path = std::size_t{8} * 1024;
+  // Packages, store paths and images come by the thousand, and have what was signed with them.
+  constexpr std::size_t max_kept_size = std::size_t{8} * 1024;
   const bool is_bulky =
-      asked.kind == statement::Kind::rpm ||
-      (asked.kind == statement::Kind::nix && judged.request.statement.size() > largest_kept_path);
+      asked.kind == statement::Kind::rpm || ((asked.kind == statement::Kind::nix || is_cosign) &&
+                                             judged.request.statement.size() > max_kept_size);
   if (!is_bulky) {
     QUORATE_CHECK(
         releases.put_statement(judged.request_id, {judged.request.statement, judged.first}));

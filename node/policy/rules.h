@@ -123,6 +123,7 @@ Result<RulesPointer> read_x509(Section& section, const Profile& profile);
 Result<RulesPointer> read_file(Section& section, const Profile& profile);
 Result<RulesPointer> read_access(Section& section, const Profile& profile);
 Result<RulesPointer> read_release(Section& section, const Profile& profile);
+Result<RulesPointer> read_cosign(Section& section, const Profile& profile);
 Result<RulesPointer> read_revocation(Section& section, const Profile& profile);
 
 struct RuleSection {
@@ -158,7 +159,8 @@ inline const std::vector<RuleSection>& rule_sections() {
       {"sums", {Kind::sums}, read_release, {"files", "final_after"}},
       {"rpm", {Kind::rpm}, read_release, {"packages", "architectures", "final_after"}},
       {"minisign", {Kind::minisign}, read_release, {"comments", "max_size"}},
-      {"nix", {Kind::nix}, read_release, {"paths", "final_after"}}};
+      {"nix", {Kind::nix}, read_release, {"paths", "final_after"}},
+      {"cosign", {Kind::cosign}, read_cosign, {"types", "repositories"}}};
   return sections;
 }
 

@@ -306,6 +306,29 @@ Status check_total(const Section& section, const Profile& profile) {
                               " approvals in total: a request can't hold more");
 }
 
+// `cosign verify` takes any attestation by a key for a signature, so the weakest profile decides.
+std::vector<std::string> cosign_warnings(const Contents& contents) {
+  const auto approvals_of = [](const Profile& profile) {
+    std::multiset<std::tuple<std::uint64_t, std::set<std::string>, Evidence>> rules;
+    for (const ApprovalRule& rule : profile.approvals)
+      rules.emplace(rule.count, std::set(rule.groups.begin(), rule.groups.end()), rule.evidence);
+    return rules;
+  };
+  std::vector<std::string> out;
+  for (const Profile& profile : contents.profiles) {
+    if (profile.kind != statement::Kind::cosign) continue;
+    const auto first = std::ranges::find_if(contents.profiles, [&](const Profile& other) {
+      return other.kind == profile.kind &&
+             (other.judges_for(profile.root) || profile.judges_for(other.root));
+    });
+    if (approvals_of(*first) == approvals_of(profile)) continue;
+    out.push_back("profiles " + first->name + " and " + profile.name +
+                  " need different approvals, but `cosign verify` accepts whatever their root "
+                  "signs under either: give each a root of its own");
+  }
+  return out;
+}
+
 }  // namespace
 
 std::vector<std::string> erasure_warnings(const Policy& policy, std::uint64_t keep_texts_s) {
@@ -327,6 +350,7 @@ std::vector<std::string> erasure_warnings(const Policy& policy, std::uint64_t ke
 std::vector<std::string> warnings(const Policy& policy) {
   std::vector<std::string> out = policy.contents().warnings;
   std::ranges::move(login_warnings(policy.contents()), std::back_inserter(out));
+  std::ranges::move(cosign_warnings(policy.contents()), std::back_inserter(out));
   std::ranges::move(must_be_named(policy.contents()), std::back_inserter(out));
   for (const Profile& profile : policy.contents().profiles) {
     if (profile.acme)

@@ -254,6 +254,7 @@ Status HeldTrust::may_sign(const Statement& statement, bool is_foreign) {
     case Kind::repomd:
     case Kind::change:
     case Kind::minisign:
+    case Kind::cosign:
     case Kind::nix:
     case Kind::x509:
     case Kind::crl:

@@ -196,9 +196,8 @@ Result<EpochRecord> decode_epoch_record(ByteView bytes) {
   }
 
   // Callers rely on it: a root of any other purpose than these and x509-ca has an Ed25519 key.
-  if (version == 3 &&
-      (!is_rsa || !fits_purpose(statement::Kind::openpgp_certificate, record.purpose)))
-    return fail(Code::malformed, "a record of version 3 is of an RSA root for OpenPGP");
+  if (version == 3 && (!is_rsa || !statement::allows_rsa_without_terms(record.purpose)))
+    return fail(Code::malformed, "a record of version 3 is of an RSA root for OpenPGP or cosign");
   if (version == 2) {
     QUORATE_TRY(const ByteView terms, reader.blob(largest_terms, "terms"));
     if (record.purpose != x509::root_purpose || !x509::decode_terms(terms))
@@ -216,7 +215,9 @@ std::uint8_t record_version(ByteView record) {
 }
 
 bool needs_integrations(const EpochRecord& record) {
-  if (record.terms.empty()) return false;
+  if (record.terms.empty())
+    return record.algorithm() == Algorithm::rsa &&
+           fits_purpose(statement::Kind::cosign, record.purpose);
   const Result<x509::Terms> terms = x509::decode_terms(record.terms);
   return terms && terms->issuing == x509::Issuing::mutual_tls;
 }

@@ -182,11 +182,12 @@ Status check_base(const Proposal& proposal) {
 }
 
 Status check_terms(const Proposal& proposal) {
-  const bool is_openpgp = fits_purpose(statement::Kind::openpgp_certificate, proposal.purpose);
-  if (proposal.terms.empty() && (is_openpgp || !proposal.is_rsa())) return Done{};
+  const bool allows_rsa = statement::allows_rsa_without_terms(proposal.purpose);
+  if (proposal.terms.empty() && (allows_rsa || !proposal.is_rsa())) return Done{};
   if (proposal.purpose != x509::root_purpose)
     return fail(Code::limits,
-                "only a root of purpose x509-ca has terms, and only it or one for OpenPGP is RSA");
+                "only a root of purpose x509-ca has terms, and only it or one for OpenPGP or "
+                "cosign is RSA");
   const Result<x509::Terms> terms = x509::decode_terms(proposal.terms);
   if (!terms) return fail(Code::limits, terms.error().message);
   return Done{};

@@ -17,18 +17,18 @@ using simdjson::dom::element;
 Unexpected<Error> too_deep() { return fail(Code::too_large, "the JSON is nested too deeply"); }
 
 // What the library does not mind: a member twice, and something empty on one level too many.
-Status check(const element& value, std::size_t depth) {
+Status check(const element& value, std::size_t levels_left) {
   if (simdjson::dom::array list; !value.get(list)) {
-    if (depth == json_depth_limit) return too_deep();
-    for (const element one : list) QUORATE_CHECK(check(one, depth + 1));
+    if (levels_left == 0) return too_deep();
+    for (const element one : list) QUORATE_CHECK(check(one, levels_left - 1));
   }
   if (simdjson::dom::object object; !value.get(object)) {
-    if (depth == json_depth_limit) return too_deep();
+    if (levels_left == 0) return too_deep();
     std::vector<std::string_view> names;
     names.reserve(object.size());
     for (const auto& [name, member] : object) {
       names.push_back(name);
-      QUORATE_CHECK(check(member, depth + 1));
+      QUORATE_CHECK(check(member, levels_left - 1));
     }
     std::ranges::sort(names);
     if (std::ranges::adjacent_find(names) != names.end()) {
@@ -40,18 +40,19 @@ Status check(const element& value, std::size_t depth) {
 
 }  // namespace
 
-Result<element> parse_json(simdjson::dom::parser& parser, std::string_view text) {
+Result<element> parse_json(simdjson::dom::parser& parser, std::string_view text,
+                           std::size_t max_depth) {
   if (text.empty()) return fail(Code::malformed, "there is no JSON");  // perhaps a null pointer
   // Only newer versions of simdjson skip the mark, and all nodes must judge a text alike.
   if (saved::without_mark(text).size() != text.size())
     return fail(Code::malformed, "the JSON begins with a byte-order mark");
   element value;
   // The library's own limit is there so that its work ends early; check() has the exact one.
-  simdjson::error_code error = parser.allocate(text.size(), json_depth_limit + 1);
+  simdjson::error_code error = parser.allocate(text.size(), max_depth + 1);
   if (!error) error = parser.parse(text.data(), text.size()).get(value);
   if (error == simdjson::DEPTH_ERROR) return too_deep();
   if (error) return fail(Code::malformed, std::string("JSON: ") + simdjson::error_message(error));
-  QUORATE_CHECK(check(value, 0));
+  QUORATE_CHECK(check(value, max_depth));
   return value;
 }
 

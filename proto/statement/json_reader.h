@@ -26,7 +26,8 @@ inline constexpr std::size_t json_depth_limit = 16;
 
 // The value lives in the parser, until that dies or reads another. `malformed`, also for numbers
 // that 64 bits can't hold; `too_large` for what is nested too deeply.
-Result<simdjson::dom::element> parse_json(simdjson::dom::parser& parser, std::string_view text);
+Result<simdjson::dom::element> parse_json(simdjson::dom::parser& parser, std::string_view text,
+                                          std::size_t max_depth = json_depth_limit);
 
 // Takes the fields of a JSON object one by one, each of its type, and then demands that there were
 // no others. Errors are `malformed` and name the field.
@@ -36,7 +37,7 @@ Result<simdjson::dom::element> parse_canonical(simdjson::dom::parser& parser, By
 
 class JsonFields {
  public:
-  // `value` is from parse_canonical(), whose parser outlives this. `what` is what messages call it: "sub".
+  // `value` is from parse_json(), whose parser outlives this. `what` is what messages call it: "sub".
   static Result<JsonFields> of(simdjson::dom::element value, std::string_view what);
 
   Result<std::string> text(const char* field);
@@ -47,6 +48,8 @@ class JsonFields {
   Result<std::string> name(const char* field);
   Result<JsonFields> object(const char* field);
   Result<simdjson::dom::array> array(const char* field);
+  // A value of any type.
+  Result<simdjson::dom::element> take(const char* field);
   // `v`, which is 1.
   Status version();
   [[nodiscard]] bool has(const char* field) const {
@@ -56,7 +59,7 @@ class JsonFields {
 
  private:
   JsonFields(simdjson::dom::object object, std::string_view what) : object_(object), what_(what) {}
-  Result<simdjson::dom::element> take(const char* field);
+
   Unexpected<Error> wrong(std::string_view field, std::string_view why) const;
 
   simdjson::dom::object object_;

@@ -33,6 +33,7 @@ const BodyFormat& issuing_ca_format();
 const BodyFormat& parent_request_format();  // x509.cpp, as the next
 const BodyFormat& chain_format();
 const BodyFormat& change_format();  // change.cpp
+const BodyFormat& cosign_format();  // cosign.cpp
 
 struct KindInfo {
   Kind kind;
@@ -70,6 +71,7 @@ inline constexpr auto kinds = [] {
     {openpgp_certificate, "", "apt, git, sums or rpm", "OpenPGP certificate",     small, self_signature_format},
     {minisign,            "minisign",   "minisign",    "minisign signature",      small, minisign_format},
     {nix,                 "nix",        "nix",         "Nix store path",          large, nix_format},
+    {cosign,              "cosign",     "cosign",      "cosign signature",        large, cosign_format},
     {x509,                "x509",       x509_ca,       "X.509 certificate",       small, leaf_format, certificate},
     {crl,                 "crl",        x509_ca,       "X.509 CRL",               small, crl_format},
     {crl_with_batches,    "",           x509_ca,       "X.509 CRL",               small, crl_format},

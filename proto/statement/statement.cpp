@@ -94,6 +94,11 @@ bool fits_purpose(Kind kind, std::string_view root_purpose) {
   return signed_kind && is_openpgp(*signed_kind);
 }
 
+bool allows_rsa_without_terms(std::string_view root_purpose) {
+  return fits_purpose(Kind::openpgp_certificate, root_purpose) ||
+         fits_purpose(Kind::cosign, root_purpose);
+}
+
 std::string_view title(Kind kind) {
   const KindInfo* info = find_kind(kind);
   return info != nullptr ? info->title : "statement of a newer kind";
@@ -165,9 +170,9 @@ Result<Statement> decode(ByteView statement) {
     QUORATE_CHECK(check_x509_fields(out));
     return out;
   }
-  // The id of an RSA root is no key, and no field of OpenPGP's kinds is judged by the key.
+  // The id of an RSA root is no key, and no field of these kinds is judged by the key.
   QUORATE_TRY(const ssh::PublicKey root,
-              is_openpgp(out.kind)
+              is_openpgp(out.kind) || out.kind == Kind::cosign
                   ? Result<ssh::PublicKey>(ssh::PublicKey::of_rsa_root(out.root_id))
                   : ed25519_root(out.root_id));
   QUORATE_CHECK(check_life(out));

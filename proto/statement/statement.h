@@ -81,6 +81,7 @@ enum class Kind : std::uint8_t {
   repomd = 44,
   // 48 stands only in the bytes, for a body of 15 that is not plain: release.h
   change = 50,  // of the shared people or policy: change.h
+  cosign = 51,  // a container image or an attestation: cosign.h
 };
 
 // The kind whose profiles judge it: 1 for 18, 2 for 19, 9 for 22, 8 for 30 and 32, 21 for 31 and 33, else itself.
@@ -172,10 +173,20 @@ struct ReleaseText {
   friend bool operator==(const ReleaseText&, const ReleaseText&) = default;
 };
 
-using Body =
-    std::variant<SshCertificate, File, Access, Bundle, RevocationList, Krl, ReleaseText,
-                 openpgp::SelfSignature, minisign::File, nix::PathInfo, x509::Leaf, Crl,
-                 x509::RootCertificate, x509::IssuingCa, x509::ParentRequest, x509::Chain, Change>;
+struct Cosign {
+  // `simple_signing` is the older format of image signatures, which podman and skopeo read.
+  enum class Form : std::uint8_t { in_toto = 1, simple_signing = 2 };
+
+  Form form;
+  Bytes payload;  // JSON, exactly as cosign wrote it
+
+  friend bool operator==(const Cosign&, const Cosign&) = default;
+};
+
+using Body = std::variant<SshCertificate, File, Access, Bundle, RevocationList, Krl, ReleaseText,
+                          openpgp::SelfSignature, minisign::File, nix::PathInfo, x509::Leaf, Crl,
+                          x509::RootCertificate, x509::IssuingCa, x509::ParentRequest, x509::Chain,
+                          Change, Cosign>;
 
 // The kind goes with the body.
 struct Statement {
@@ -222,7 +233,7 @@ Status check_life(const Statement& statement);
 Status check_fields(const Statement& statement, const ssh::PublicKey& root);
 
 // parse(), check_life(), check_fields() with the Ed25519 key that the root id is; `unknown_root`
-// where it is not one. The kinds of X.509 and OpenPGP, whose root may be RSA, need no key.
+// where it is not one. The kinds of X.509, OpenPGP and cosign, whose root may be RSA, need no key.
 Result<Statement> decode(ByteView statement);
 
 // For statements that parse() or compose() accepted, or that obey the same rules: a text that is
@@ -241,6 +252,8 @@ std::uint64_t serial_of(const Statement& statement, const RequestId& id);
 // `access`, `bundle`, `revocation`, `apt`, ... Of an OpenPGP certificate there are several: their list, in words.
 std::string_view purpose(Kind kind);
 bool fits_purpose(Kind kind, std::string_view root_purpose);
+// Whether a root of this purpose may have an RSA key and no X.509 terms: OpenPGP and cosign.
+bool allows_rsa_without_terms(std::string_view root_purpose);
 
 // `SSH user certificate`, `file signature`, ...; also for a number that only a newer release knows.
 std::string_view title(Kind kind);
@@ -268,6 +281,7 @@ using calendar::utc;
 //   17                   Nix's fingerprint of the store path
 //   34                   CertificationRequestInfo
 //   35                   the chain, behind a label
+//   51                   cosign_message()
 
 // Every kind but 7 and 9, for a statement that parse() accepted and the key that its root id names. Fails
 // as check_fields() does, so that no bytes exist for what must not be signed. `terms`: of the root's epoch record, for kinds 8, 20 and 21.

@@ -149,7 +149,7 @@ class Archive(unittest.TestCase):
                               (pathlib.Path("/usr/lib/x86_64-linux-gnu"), "libssl.so.3 libcrypto.so.3 libz.so.1")):
             for name in names.split():
                 shutil.copyfile(folder / name, self.root / "lib/quorate/bundled" / name)
-        script = """for program in bin/*; do $program --version; done
+        script = """for program in bin/quorate*; do $program --version; done
             trap 'quorate dev down --dir q' EXIT
             quorate dev up --dir q --custody file --acme
             if grep ' /usr/lib/.*\\.so' /proc/$(cat q/nodes/alpha/pid)/maps; then exit 1; fi

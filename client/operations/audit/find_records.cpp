@@ -188,9 +188,10 @@ CommandResult<Done> find_records(const Client& client, const RecordFilter& filte
 CommandResult<KeptStatement> fetch_statement(Client& client, const std::string& id) {
   QUORATE_TRY(const record::Hash whole, whole_request_id(client, id));
   QUORATE_TRY(driver::NodeConnections* const quorum, client.quorum());
-  auto none = rejection("not_kept", "no node gives the statement of this request",
-                        "nodes keep the statements of approved certificates and releases, except "
-                        "rpm packages, until an operator erases them");
+  auto none = rejection(
+      "not_kept", "no node gives the statement of this request",
+      "nodes keep the statements of approved certificates and releases, except "
+      "rpm packages and those of Nix and cosign above 8 KiB, until an operator erases them");
   const driver::WantedHolding wanted{std::string(statement::kept_statement_type),
                                      Bytes(whole.begin(), whole.end())};
   for (const auto& [node, holding] :

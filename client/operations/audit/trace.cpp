@@ -10,10 +10,12 @@
 #include "crypto/base/printable.h"
 #include "platform/text/display.h"
 #include "proto/acme/finalize.h"
+#include "proto/attestation/cosign_signature.h"
 #include "proto/encoding/file_type.h"
 #include "proto/ssh/key_text.h"
 #include "proto/ssh/ssh_certificate.h"
 #include "proto/ssh/sshsig.h"
+#include "proto/statement/cosign.h"
 #include "proto/statement/release.h"
 #include "proto/statement/root_id.h"
 #include "proto/statement/x509.h"
@@ -231,6 +233,10 @@ CommandResult<Traced> trace_request(const Path& file) {
     traced.names = certified_names(asked);
     return traced;
   }
+  if (const auto* cosign = std::get_if<statement::Cosign>(&asked.body)) {
+    traced.document = layout::document(cosign_message(*cosign));
+    return traced;
+  }
   if (is_openpgp(asked.kind)) {
     traced.openpgp_statement = asked;
     return traced;
@@ -239,6 +245,16 @@ CommandResult<Traced> trace_request(const Path& file) {
   if (!root) return usage("the request's root id is not a valid key");
   if (const auto bytes = statement::to_be_signed(asked, *root))
     traced.document = layout::document(*bytes);
+  return traced;
+}
+
+// A forger may have signed a payload that no node would read. It is traced all the same.
+Traced trace_cosign(const attestation::CosignSignature& cosign) {
+  Traced traced{};
+  traced.unattributed.emplace().push_back({cosign_message(cosign.body), cosign.signature});
+  const auto contents = parse_cosign(cosign.body).value_or(statement::CosignContents());
+  for (const statement::CosignSubject& subject : contents.subjects)
+    traced.names += (traced.names.empty() ? "sha256:" : ", sha256:") + subject.sha256;
   return traced;
 }
 
@@ -291,12 +307,14 @@ CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::Epoch
   if (!traced.unattributed) return traced;
   for (const ceremony::EpochRecord& root : roots) {
     auto kind = statement::release_kind(root.purpose);
+    if (fits_purpose(statement::Kind::cosign, root.purpose)) kind = statement::Kind::cosign;
     if (!kind) continue;
     if (kind == statement::Kind::rpm && !traced.is_package) kind = statement::Kind::repomd;
     for (const auto& [message, signature, file_hash] : *traced.unattributed) {
       if (!openpgp::is_signed_by(root.public_key(), message, signature)) continue;
       Traced found{std::string(title(*kind)), root.root_id(), layout::document(message),
                    std::nullopt, ""};
+      found.names = traced.names;
       if (file_hash.empty()) return found;
       found.first_document = layout::document(file_hash);
       if (openpgp::is_signed_by(root.public_key(), file_hash,
@@ -348,6 +366,11 @@ CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& o
   const Result<std::optional<Traced>> of_x509 = trace_x509(text);
   if (!of_x509) return usage(display(file) + ": " + of_x509.error().message);
   if (*of_x509) return **of_x509;
+  const auto cosign = attestation::read_cosign_signature(text);
+  if (!cosign)
+    return usage(display(file) + " is not one signature of cosign: " + cosign.error().message,
+                 "`cosign download signature` prints one on each line: trace each line by itself");
+  if (*cosign) return trace_cosign(**cosign);
   if (const auto other = file_type::wrong_file(text, file_type::Wanted::traceable))
     return usage(display(file) + ": " + *other);
   return trace_certificate(text, file);

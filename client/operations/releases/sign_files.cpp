@@ -16,6 +16,7 @@
 #include "platform/text/utf8.h"
 #include "proto/release/apt.h"
 #include "proto/release/rpm.h"
+#include "proto/statement/cosign.h"
 #include "proto/statement/kinds.h"
 #include "proto/statement/release.h"
 
@@ -56,6 +57,10 @@ CommandResult<ceremony::EpochRecord> root_to_sign_with(Client& client, const Sig
 
 CommandResult<Done> check_sign_params(const SignParams& params, const ceremony::EpochRecord& record,
                                       statement::Kind kind) {
+  if (fits_purpose(statement::Kind::cosign, record.purpose))
+    return usage(
+        "the root " + record.root + " signs only through cosign",
+        "give `cosign sign` or `cosign attest-blob` the option --key quorate://" + record.root);
   const ReleaseOptions& written = params.written;
   QUORATE_CHECK(check_release_options(written, kind));
   if (!params.comment.empty() && kind != statement::Kind::minisign)
@@ -495,6 +500,15 @@ CommandResult<Done> check_same_content(const statement::Statement& statement, co
   if (const auto* named = std::get_if<statement::File>(&statement.body)) {
     QUORATE_TRY(const FileDigest own, digest_file(file, {}));
     return own.hash == named->sha512 && own.size == named->size ? Done{} : other_content(file);
+  }
+  if (const auto* cosign = std::get_if<statement::Cosign>(&statement.body)) {
+    QUORATE_TRY(const statement::CosignContents contents, parse_cosign(*cosign));
+    if (contents.subjects.size() > 1)
+      return usage("this request has " + std::to_string(contents.subjects.size()) +
+                       " subjects, and --file can check only one",
+                   "compare every digest yourself, and approve without --file");
+    QUORATE_TRY(const std::string hash, hash_in_hex(file, HashFunction::sha256));
+    return hash == contents.subjects.front().sha256 ? Done{} : other_content(file);
   }
   if (!is_release(statement.kind) || statement.kind == Kind::openpgp_certificate) {
     return usage("--file is for requests that name a file, and this one is for: " +

@@ -115,6 +115,9 @@ CommandResult<Completion> complete_request(Client& client, const CompletionParam
   QUORATE_CHECK(check_waiting(client, {.waits = params.waits}));
   if (kind == Kind::access)
     return usage("this request is for an attestation: use `quorate attest`");
+  if (kind == Kind::cosign)
+    return usage("only the cosign command that made this request can use its signature",
+                 "run cosign again, and have the new request approved while it waits");
   if (kind == Kind::change)
     return usage("this request is for a change, which has no file to write",
                  "`quorate approve ID` finishes it");

@@ -57,9 +57,8 @@ CommandResult<DealingOutcome> deal_new_key(Client& client, const DealingParams& 
 CommandResult<ceremony::Proposal> propose_dealing(const Client& client, const DealingParams& params,
                                                   std::uint16_t modulus_bits) {
   QUORATE_TRY(ceremony_leader::NewRoot root, root_to_deal(client.roster(), params));
-  if (root.purpose != x509::root_purpose &&
-      !fits_purpose(statement::Kind::openpgp_certificate, root.purpose))
-    return usage("only a root of purpose x509-ca, apt, git, sums or rpm is dealt",
+  if (root.purpose != x509::root_purpose && !statement::allows_rsa_without_terms(root.purpose))
+    return usage("only a root of purpose x509-ca, apt, git, sums, rpm or cosign is dealt",
                  "make other roots with `quorate root create`: then nobody ever holds their key");
   if (client.known_roots().find(root.name))
     return usage(

@@ -162,7 +162,8 @@ CommandResult<Done> check_present(const home::Roster& roster, const Survey& surv
 
 CommandResult<Done> check_releases(const home::Roster& roster, const Survey& survey,
                                    const ceremony::Proposal& proposal) {
-  const bool is_integration = needs_integrations(base_of(proposal));
+  const bool is_integration = fits_purpose(statement::Kind::cosign, proposal.purpose) ||
+                              needs_integrations(base_of(proposal));
   if (!is_integration && proposal.version() < 3) return Done{};
   const std::string_view feature =
       is_integration ? layout::integrations_feature : layout::openpgp_rsa_feature;

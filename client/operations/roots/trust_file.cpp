@@ -9,8 +9,13 @@
 #include "crypto/base/printable.h"
 #include "proto/statement/release.h"
 #include "proto/x509/encode_certificate_and_crl.h"
+#include "proto/x509/key.h"
 
 namespace quorate::operations {
+
+std::string public_key_pem(const EpochRecord& record) {
+  return x509::pem("PUBLIC KEY", x509::spki_of(record.public_key()));
+}
 
 CommandResult<std::string> certificates_of(Client& client, const EpochRecord& record,
                                            const std::string& format) {
@@ -44,7 +49,9 @@ CommandResult<std::string> trust_lines(const std::vector<EpochRecord>& roots,
     if (record.purpose == "ssh-host-ca")
       text += "@cert-authority " + (hosts.empty() ? "*" : hosts) + " ";
     if (record.purpose == "file") text += signer + " ";
-    text += record.public_key().line(record.root) + "\n";
+    text += fits_purpose(statement::Kind::cosign, record.purpose)
+                ? public_key_pem(record)
+                : record.public_key().line(record.root) + "\n";
   }
   return text;
 }

@@ -6,6 +6,9 @@
 
 namespace quorate::operations {
 
+// The root's SubjectPublicKeyInfo.
+std::string public_key_pem(const ceremony::EpochRecord& record);
+
 // The certificate of an X.509 root in PEM. `format` is x509, x509-chain or x509-self-signed. The first
 // is never a parent's certificate: people make their trust anchor of it.
 CommandResult<std::string> certificates_of(Client& client, const EpochRecord& record,

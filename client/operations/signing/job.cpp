@@ -158,6 +158,7 @@ CommandResult<SigningResult> sign_or_save(Client& client, const ceremony::EpochR
   SigningJob timed = job;
   for (;;) {
     life.set(timed);
+    timed.statement.not_after = std::min(timed.statement.not_after, params.deadline_s);
     if (params.credentials.visits) QUORATE_CHECK(bind_to_client(client, timed.statement));
     CommandResult<Signature> outcome = sign_job(client, record, params, timed);
     if (life.shorten(timed, outcome)) continue;

@@ -60,6 +60,8 @@ struct RequestParams {
   // Without `life`, it lives long enough for approvals: request_signature.h. Else an hour.
   bool may_need_approvals = false;
   bool looks_for_successor = false;  // for with_root() of job.h
+  // The request expires then at the latest, so that nobody approves it after its caller has given up.
+  std::uint64_t deadline_s = UINT64_MAX;
 
   Overwrite overwrite() const { return is_forced ? Overwrite::yes : Overwrite::no; }
 };

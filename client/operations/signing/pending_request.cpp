@@ -106,8 +106,10 @@ class Wait {
       }
       if (summary.is_hopeless) return declined(summary);
       remind(root, answers);
-      quorum_.run_for(
-          driver::Milliseconds(inbox::poll_pause_ms(driver::NodeConnections::now_ms() - begin_ms)));
+      const std::uint64_t pause_ms =
+          inbox::poll_pause_ms(driver::NodeConnections::now_ms() - begin_ms);
+      const std::uint64_t left_ms = (end_s_ - std::min(end_s_, now_s())) * 1000;
+      quorum_.run_for(driver::Milliseconds(std::min(pause_ms, left_ms)));
     }
     return command_error(
         {Code::expired,
@@ -154,6 +156,7 @@ class Wait {
           "approvers, and put the approved one in its place");
     if (certificate_end(statement_))
       observer.note("  the certificate's end is fixed already, so the wait shortens its use");
+    if (statement_.kind == statement::Kind::cosign) return;  // only cosign can finish it
     observer.note("  Ctrl-C ends the wait; `quorate request sign " +
                   (file_ == pending_file(client_, request_) ? id : file) + "` finishes it later");
   }

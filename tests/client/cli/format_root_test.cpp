@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "client/operations/roots/trust_file.h"
 #include "crypto/base/hex.h"
 
 namespace quorate::cli {
@@ -21,10 +22,11 @@ ceremony::EpochRecord record_of(const char* key) {
 
 // RFC 8410 section 10.1.
 TEST(RootWords, WriteAKeyAsPem) {
-  EXPECT_EQ(pem(record_of("19bf44096984cdfe8541bac167dc3b96c85086aa30b6b6cb0c5c38ad703166e1")),
-            "-----BEGIN PUBLIC KEY-----\n"
-            "MCowBQYDK2VwAyEAGb9ECWmEzf6FQbrBZ9w7lshQhqowtrbLDFw4rXAxZuE=\n"
-            "-----END PUBLIC KEY-----\n");
+  EXPECT_EQ(
+      public_key_pem(record_of("19bf44096984cdfe8541bac167dc3b96c85086aa30b6b6cb0c5c38ad703166e1")),
+      "-----BEGIN PUBLIC KEY-----\n"
+      "MCowBQYDK2VwAyEAGb9ECWmEzf6FQbrBZ9w7lshQhqowtrbLDFw4rXAxZuE=\n"
+      "-----END PUBLIC KEY-----\n");
 }
 
 // RFC 8037 appendix A.2.

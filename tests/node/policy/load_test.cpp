@@ -190,13 +190,15 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{"statement", "statement = \"file\"", "statement = \"files\"",
                 "statement = \"files\"",
                 "`statement`: expected ssh-user, ssh-host, file, access, bundle, revocation, krl, "
-                "apt, git, sums, rpm, repomd, minisign, nix, x509, crl or issuing-ca, not `files`; "
+                "apt, git, sums, rpm, repomd, minisign, nix, cosign, x509, crl or issuing-ca, not "
+                "`files`; "
                 "did you "
                 "mean `file`?"},
         Mistake{"kind_kept_free", "statement = \"file\"", "statement = \"jws\"",
                 "statement = \"jws\"",
                 "`statement`: expected ssh-user, ssh-host, file, access, bundle, revocation, krl, "
-                "apt, git, sums, rpm, repomd, minisign, nix, x509, crl or issuing-ca, not `jws`"},
+                "apt, git, sums, rpm, repomd, minisign, nix, cosign, x509, crl or issuing-ca, not "
+                "`jws`"},
         Mistake{"root_of_another_purpose", "root = \"files\"", "root = \"ssh-users\"",
                 "root = \"ssh-users\"\nstatement = \"file\"",
                 "`root`: expected another root: `ssh-users` has the purpose ssh-user-ca because of "

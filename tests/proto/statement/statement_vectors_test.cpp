@@ -71,6 +71,7 @@ Body body_of(const json& fields) {
     case Kind::change:
     case Kind::openpgp_certificate:
     case Kind::minisign:
+    case Kind::cosign:
     case Kind::nix: break;  // x509_test.cpp, release_test.cpp
   }
   throw std::logic_error("unknown kind in the vectors");

@@ -1,0 +1,85 @@
+#include "client/cli/cosign_plugin.h"
+
+#include <sodium/core.h>
+
+#include <algorithm>
+#include <csignal>
+
+#include "client/cli/git_wrappers.h"
+#include "client/cli/signing.h"
+#include "client/operations/releases/sign_for_cosign.h"
+#include "client/operations/roots/trust_file.h"
+#include "crypto/base/printable.h"
+#include "platform/text/calendar.h"
+#include "platform/text/json_depth.h"
+#include "proto/ssh/armour.h"
+
+namespace quorate::cli {
+namespace {
+
+// cosign kills the plugin at its deadline. Giving up earlier lets the user see the reason.
+constexpr std::uint64_t deadline_margin_s = 3;
+
+// Empty if the call has no such string.
+std::string call_field(const Json& call, const char* pointer) {
+  const Json::json_pointer path(pointer);
+  return call.contains(path) && call.at(path).is_string() ? call.at(path).get<std::string>() : "";
+}
+
+std::uint64_t call_deadline_s(const Json& call) {
+  std::uint64_t deadline_s = UINT64_MAX;
+  for (const char* pointer :
+       {"/initOptions/ctxDeadline", "/signMessage/signOptions/rpcOptions/ctxDeadline"})
+    deadline_s = std::min(deadline_s,
+                          calendar::from_rfc3339(call_field(call, pointer)).value_or(UINT64_MAX));
+  return deadline_s - std::min(deadline_s, deadline_margin_s);
+}
+
+CommandResult<Json> answer_cosign(const std::vector<std::string>& arguments,
+                                  const Console& console) {
+  const bool is_v1 = arguments.size() == 2 && arguments[0] == "v1";
+  const Json call = is_v1 ? Json::parse(unless_too_deep(arguments[1]), nullptr, false) : Json();
+  if (!call.is_object())
+    return usage("this is a plugin for cosign, and speaks version v1 of its protocol",
+                 "see " + manual_page("docs/use/container-images.md"));
+  const std::string method = call_field(call, "/methodName");
+  if (method != "publicKey" && method != "signMessage")
+    return usage("the plugin does not support the method `" + printable(method) + "`",
+                 "verify with the key from `quorate root show ROOT --format pem`, and make a key "
+                 "with `quorate root create`");
+
+  if (sodium_init() < 0)
+    return fail(Code::internal, "can't get random numbers from the operating system");
+  QUORATE_TRY(Client client, Client::open({}, console));
+  RequestParams request = wrapper::request_from_environment();
+  request.root = call_field(call, "/initOptions/keyResourceID");
+  if (method == "publicKey") {
+    QUORATE_TRY(const ceremony::EpochRecord record, cosign_root(client, request.root));
+    return Json{{method, {{"publicKeyPEM", ssh::to_base64(bytes_of(public_key_pem(record)))}}}};
+  }
+  // The call often has a digest too. It is ignored, since nodes sign only what they have read.
+  request.deadline_s = call_deadline_s(call);
+  QUORATE_TRY(const Bytes signature, sign_for_cosign(client, request, "-"));
+  return Json{{method, {{"signature", ssh::to_base64(signature)}}}};
+}
+
+}  // namespace
+
+bool is_cosign_plugin(std::string_view called_as) {
+  return Path(called_as).filename() == "sigstore-kms-quorate";
+}
+
+int run_cosign_plugin(const std::vector<std::string>& arguments) {
+  (void)std::signal(SIGPIPE, SIG_IGN);
+  const Console console(Style::text, ShowProgress::automatic);
+  CommandResult<Json> response = answer_cosign(arguments, console);
+  if (response)
+    return static_cast<int>(
+        write_output(response->dump() + "\n", "-", Overwrite::no) ? Exit::done : Exit::internal);
+  console.failed(response.error());
+  const CommandError error = with_reason_first(std::move(response).error());
+  console.line({{"errorMessage", error.code + ": " + error.what}});
+  return static_cast<int>(error.exit);
+}
+
+}  // namespace quorate::cli
