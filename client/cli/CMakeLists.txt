@@ -8,7 +8,7 @@ quorate_module(client/cli
        git_wrappers.cpp join.cpp krl.cpp login.cpp request.cpp revoke.cpp root.cpp root_accept.cpp root_certify.cpp
        root_create.cpp root_refresh_and_reshare.cpp root_retire.cpp roster.cpp setup.cpp sign.cpp signing.cpp ssh_cert.cpp
        status.cpp trust.cpp x509_cert.cpp
-  COLD access.cpp changes.cpp cosign_plugin.cpp people.cpp policy.cpp setup_quorum.cpp
+  COLD access.cpp changes.cpp cosign_plugin.cpp kube_credential.cpp people.cpp policy.cpp setup_quorum.cpp
   PUBLIC quorate::client_agent quorate::client_home quorate::client_operations quorate::client_revocation quorate::client_rpc
          quorate::client_signing quorate::client_status quorate::crypto_base quorate::platform_os quorate::proto_attestation
          quorate::proto_x509 nlohmann_json::nlohmann_json

@@ -38,6 +38,7 @@ void add_ssh_cert(CLI::App& program, Chosen& chosen);
 void add_status(CLI::App& program, Chosen& chosen);
 void add_trust(CLI::App& program, Chosen& chosen);
 void add_verification(CLI::App& program, Chosen& chosen);  // attest.cpp
+void add_kube_credential(CLI::App& program, Chosen& chosen);
 void add_x509_cert(CLI::App& program, Chosen& chosen);
 
 // people.cpp

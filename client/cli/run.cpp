@@ -39,6 +39,7 @@ constexpr TopCommand top_commands[] = {
     {"request", add_request, everyday},
     {"approve", add_approve, everyday},
     {"agent", add_agent, everyday},
+    {"kube-credential", add_kube_credential, everyday},
     {"status", add_status, everyday},
     {"doctor", add_doctor, everyday},
     {"dev", add_dev, setting_up},

@@ -268,7 +268,7 @@ CommandResult<SigningResult> issue_x509(Client& client, const X509Params& params
   if (waits_for_approval(result)) result.error().next += " with -o " + shell_word(target.string());
   if (!key) return result;
   if (result || waits_for_approval(result)) {
-    client.observer().warn("its new key is " + display(key_path));
+    if (!new_key.is_quiet) client.observer().warn("its new key is " + display(key_path));
   } else {
     std::error_code ignored;  // if the key stays, the next try says that it exists
     std::filesystem::remove(key_path, ignored);

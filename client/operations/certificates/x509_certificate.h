@@ -24,6 +24,7 @@ struct NewKeyParams {
   std::string type = {};  // as x509::make_key() reads it
   // Called once, for PKCS#12 alone, before anything is signed.
   std::function<CommandResult<key_file::Wiped>()> passphrase = {};
+  bool is_quiet = false;  // do not tell the observer where the key is
 };
 
 // Writes the certificate to `target`, in the format of its ending; with `request.save` that is the
