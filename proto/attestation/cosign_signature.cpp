@@ -7,33 +7,74 @@
 #include "proto/statement/json_reader.h"
 
 namespace quorate::attestation {
+namespace {
 
-Result<std::optional<CosignSignature>> read_cosign_signature(std::string_view text) {
-  using Form = statement::Cosign::Form;
-  text = saved::without_mark(text);
-  const std::size_t start = text.find_first_not_of(" \t\r\n");
-  if (start == std::string_view::npos || text[start] != '{') return std::nullopt;
-  simdjson::dom::parser parser;
-  QUORATE_TRY(simdjson::dom::element value, statement::parse_json(parser, text));
-  QUORATE_TRY(statement::JsonFields fields, statement::JsonFields::of(value, "signature"));
-  if (fields.has("dsseEnvelope")) {
-    QUORATE_TRY(value, fields.take("dsseEnvelope"));
-  } else if (fields.has("Base64Signature")) {
-    CosignSignature out{{Form::simple_signing, {}}, {}};
-    QUORATE_TRY(const std::string payload, fields.text("Payload"));
-    QUORATE_TRY(const std::string signature, fields.text("Base64Signature"));
-    QUORATE_TRY(out.body.payload, ssh::from_base64(payload));
-    QUORATE_TRY(out.signature, ssh::from_base64(signature));
-    return out;
+using statement::Cosign;
+using statement::JsonFields;
+
+constexpr std::string_view skopeo_prefix("\0sigstore-json\n", 15);
+
+// cosign tries several formats in turn, and ignores the letter case of names. With a further member,
+// it could verify another signature than the one that is traced.
+Status finish_except(JsonFields& fields, std::initializer_list<const char*> ignored) {
+  for (const char* name : ignored) {
+    if (fields.has(name)) QUORATE_CHECK(fields.take(name));
   }
+  return fields.finish();
+}
+
+Result<Bytes> base64_field(JsonFields& fields, const char* name) {
+  QUORATE_TRY(const std::string text, fields.text(name));
+  return ssh::from_base64(text);
+}
+
+Result<CosignSignature> read_cosign_envelope(simdjson::dom::element value) {
+  QUORATE_TRY(JsonFields fields, JsonFields::of(value, "the envelope"));
+  QUORATE_CHECK(finish_except(fields, {"payload", "payloadType", "signatures"}));
   QUORATE_TRY(Envelope envelope,
               parse_envelope(bytes_of(simdjson::minify(value)),
                              {statement::in_toto_type, statement::largest_statement}));
-  // Go would read a further member `Payload` in the place of `payload`.
-  if (value.get_object().size() != 3 || envelope.signatures.size() != 1)
-    return fail(Code::malformed, "the envelope must have one signature, and no unknown members");
-  return CosignSignature{{Form::in_toto, std::move(envelope.payload)},
+  if (envelope.signatures.size() != 1)
+    return fail(Code::malformed, "the envelope must have one signature");
+  return CosignSignature{{Cosign::Form::in_toto, std::move(envelope.payload)},
                          std::move(envelope.signatures.front().sig)};
+}
+
+}  // namespace
+
+bool looks_like_cosign_signature(std::string_view text) {
+  text = saved::without_mark(text);
+  const std::size_t start = text.find_first_not_of(" \t\r\n");
+  return text.starts_with(skopeo_prefix) || (start != std::string_view::npos && text[start] == '{');
+}
+
+Result<CosignSignature> read_cosign_signature(std::string_view text) {
+  // Other tools find their armour anywhere in a file, and would verify that instead.
+  if (text.find("-----BEGIN") != std::string_view::npos)
+    return fail(Code::malformed, "it has PEM or other armour inside");
+  const bool is_from_skopeo = text.starts_with(skopeo_prefix);
+  text = is_from_skopeo ? text.substr(skopeo_prefix.size()) : saved::without_mark(text);
+  simdjson::dom::parser parser;
+  QUORATE_TRY(const simdjson::dom::element value, statement::parse_json(parser, text));
+  QUORATE_TRY(JsonFields fields, JsonFields::of(value, "signature"));
+  CosignSignature simple{{Cosign::Form::simple_signing, {}}, {}};
+  if (is_from_skopeo) {
+    QUORATE_TRY(simple.body.payload, base64_field(fields, "payload"));
+    QUORATE_TRY(JsonFields annotations, fields.object("annotations"));
+    QUORATE_TRY(simple.signature, base64_field(annotations, "dev.cosignproject.cosign/signature"));
+    QUORATE_CHECK(finish_except(fields, {"mimeType"}));
+    return simple;
+  }
+  if (fields.has("Base64Signature")) {
+    QUORATE_TRY(simple.body.payload, base64_field(fields, "Payload"));
+    QUORATE_TRY(simple.signature, base64_field(fields, "Base64Signature"));
+    QUORATE_CHECK(finish_except(fields, {"Cert", "Chain", "Bundle", "RFC3161Timestamp"}));
+    return simple;
+  }
+  if (!fields.has("dsseEnvelope")) return read_cosign_envelope(value);
+  QUORATE_TRY(const simdjson::dom::element envelope, fields.take("dsseEnvelope"));
+  QUORATE_CHECK(finish_except(fields, {"mediaType", "verificationMaterial"}));
+  return read_cosign_envelope(envelope);
 }
 
 }  // namespace quorate::attestation

@@ -3,10 +3,10 @@
 //   a Sigstore bundle with a DSSE envelope   `--bundle`, and `cosign download signature`
 //   a bare DSSE envelope                     `cosign download attestation`, in the older format
 //   {"Base64Signature": …, "Payload": …}     `cosign download signature`, in the older format
+//   signature-N                              `skopeo copy … dir:FOLDER`, in the older format
 
 #pragma once
 
-#include <optional>
 #include <string_view>
 
 #include "proto/statement/statement.h"
@@ -18,8 +18,11 @@ struct CosignSignature {
   Bytes signature;         // not verified
 };
 
-// None if the text is not a JSON object. Fails with `malformed` or `too_large` if it is another one,
-// or has several signatures: a genuine one must not hide a forged one.
-Result<std::optional<CosignSignature>> read_cosign_signature(std::string_view text);
+// True of every JSON object, so that no other reader takes a file that cosign would verify.
+bool looks_like_cosign_signature(std::string_view text);
+
+// Fails with `malformed` or `too_large`, also if the text could hold a second signature: a genuine
+// one must not hide a forged one.
+Result<CosignSignature> read_cosign_signature(std::string_view text);
 
 }  // namespace quorate::attestation

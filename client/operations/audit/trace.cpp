@@ -7,6 +7,7 @@
 #include "client/operations/audit/verify_ledgers.h"
 #include "client/operations/signing/file_digest.h"
 #include "client/operations/signing/pending_request.h"
+#include "crypto/base/hex.h"
 #include "crypto/base/printable.h"
 #include "platform/text/display.h"
 #include "proto/acme/finalize.h"
@@ -248,13 +249,23 @@ CommandResult<Traced> trace_request(const Path& file) {
   return traced;
 }
 
-// A forger may have signed a payload that no node would read. It is traced all the same.
-Traced trace_cosign(const attestation::CosignSignature& cosign) {
+CommandResult<Traced> trace_cosign(std::string_view text, const Path& file,
+                                   const std::optional<Path>& of) {
+  const Result<attestation::CosignSignature> cosign = attestation::read_cosign_signature(text);
+  if (!cosign)
+    return usage(display(file) + " is not one signature of cosign: " + cosign.error().message,
+                 "`cosign download signature` prints one on each line: trace each line by itself");
   Traced traced{};
-  traced.unattributed.emplace().push_back({cosign_message(cosign.body), cosign.signature});
-  const auto contents = parse_cosign(cosign.body).value_or(statement::CosignContents());
+  traced.unattributed.emplace().push_back({cosign_message(cosign->body), cosign->signature});
+  // A forger may have signed a payload that no node would read. It is traced all the same.
+  const auto contents = parse_cosign(cosign->body).value_or(statement::CosignContents());
   for (const statement::CosignSubject& subject : contents.subjects)
     traced.names += (traced.names.empty() ? "sha256:" : ", sha256:") + subject.sha256;
+  if (!of) return traced;
+  QUORATE_TRY(const FileDigest digest, digest_file(*of, {}, Hashed::sha256));
+  const std::string hash = to_hex(ByteView(digest.hash).first(32));
+  if (std::ranges::count(contents.subjects, hash, &statement::CosignSubject::sha256) == 0)
+    traced.problem = "it is NOT a signature of " + display(*of);
   return traced;
 }
 
@@ -315,6 +326,7 @@ CommandResult<Traced> attribute(Traced traced, const std::vector<ceremony::Epoch
       Traced found{std::string(title(*kind)), root.root_id(), layout::document(message),
                    std::nullopt, ""};
       found.names = traced.names;
+      found.problem = traced.problem;
       if (file_hash.empty()) return found;
       found.first_document = layout::document(file_hash);
       if (openpgp::is_signed_by(root.public_key(), file_hash,
@@ -358,7 +370,8 @@ CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& o
   released.is_package = released.unattributed.has_value();
   if (released.unattributed) return released;
   QUORATE_TRY(const std::string text, home::read_file(file, traced_file_limit));
-  // First: a tag's message may hold anybody's armour.
+  if (attestation::looks_like_cosign_signature(text)) return trace_cosign(text, file, of);
+  // Before other armour: a tag's message may hold anybody's armour.
   QUORATE_TRY(released.unattributed, release_signatures(text, file, of));
   if (released.unattributed) return released;
   if (request::is_armour(text)) return trace_request(file);
@@ -366,11 +379,6 @@ CommandResult<Traced> read_traced(const Path& file, const std::optional<Path>& o
   const Result<std::optional<Traced>> of_x509 = trace_x509(text);
   if (!of_x509) return usage(display(file) + ": " + of_x509.error().message);
   if (*of_x509) return **of_x509;
-  const auto cosign = attestation::read_cosign_signature(text);
-  if (!cosign)
-    return usage(display(file) + " is not one signature of cosign: " + cosign.error().message,
-                 "`cosign download signature` prints one on each line: trace each line by itself");
-  if (*cosign) return trace_cosign(**cosign);
   if (const auto other = file_type::wrong_file(text, file_type::Wanted::traceable))
     return usage(display(file) + ": " + *other);
   return trace_certificate(text, file);
