@@ -187,6 +187,8 @@ CommandResult<Exit> show_statement(const std::string& id, const Common& common,
   Json json = {{"request", to_hex(kept.request_id)}, {"node", kept.node}};
   for (const auto& [field, value] : fields)
     json["fields"].push_back({{"name", field}, {"value", value}});
+  if (const auto* cosign = std::get_if<statement::Cosign>(&kept.statement.body))
+    json["payload"] = text_of(cosign->payload);
   const bool is_text = has_lines(kept.statement.kind);
   if (is_text) json["text"] = release_text(kept.statement);
   console.result(
@@ -299,10 +301,11 @@ void add_trace(CLI::App& audit, Chosen& chosen) {
       arguments.of);
   add_flag(command, {"--offline", "read the ledgers that were pulled before, and ask no node"},
            arguments.is_offline);
-  add_path(
-      command,
-      {"FILE", "a certificate, a signature, a request, InRelease, a tag, a package or a .narinfo"},
-      Need::required, arguments.file);
+  add_path(command,
+           {"FILE",
+            "a certificate, a signature, a request, InRelease, a tag, a package, a .narinfo or a "
+            "bundle of cosign"},
+           Need::required, arguments.file);
 }
 
 void add_statement(CLI::App& audit, Chosen& chosen) {

@@ -76,6 +76,9 @@ int run_cosign_plugin(const std::vector<std::string>& arguments) {
   if (response)
     return static_cast<int>(
         write_output(response->dump() + "\n", "-", Overwrite::no) ? Exit::done : Exit::internal);
+  if (std::ranges::count(response.error().nodes, name(Code::profile_unknown), &NodeOutcome::code) >
+      0)
+    response.error().next = "name the profile in the variable QUORATE_PROFILE";
   console.failed(response.error());
   const CommandError error = with_reason_first(std::move(response).error());
   console.line({{"errorMessage", error.code + ": " + error.what}});

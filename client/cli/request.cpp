@@ -32,6 +32,8 @@ void print_fields(const Console& console, const LoadedRequest& loaded,
   json.update({{"request", id_of(loaded)},
                {"nonce", statement::token_nonce(loaded.statement)},
                {"fields", list}});
+  if (const auto* cosign = std::get_if<statement::Cosign>(&loaded.statement.body))
+    json["payload"] = text_of(cosign->payload);
   console.result(names + operations::formatted(fields), json);
 }
 

@@ -6,6 +6,7 @@
 
 #include "node/store/pending_requests.h"
 #include "proto/encoding/layout.h"
+#include "proto/statement/cosign.h"
 
 namespace quorate::node {
 
@@ -178,6 +179,11 @@ Result<StoredRequest> decode_notes(ByteView notes) {
 
 std::string in_one_line(const statement::Statement& asked) {
   std::string line(statement::title(asked.kind));
+  if (const auto* cosign = std::get_if<statement::Cosign>(&asked.body)) {
+    const statement::CosignContents contents = *parse_cosign(*cosign);
+    const char* const more = contents.subjects.size() > 1 ? " and others: " : ": ";
+    line += " for " + contents.subjects.front().sha256 + more + contents.type;
+  }
   for (const auto& [field, value] : statement::describe(asked)) {
     if (value.empty() || std::ranges::count(telling_fields, field) == 0) continue;
     line += " for " + value;

@@ -133,6 +133,13 @@ std::vector<std::string> must_be_named(const Contents& contents) {
       if (for_servers > 1 || for_clients > 1) who[candidates].push_back(called);
     }
     for (const auto& [names, people] : who) {
+      if (place.second == statement::Kind::cosign) {
+        out.push_back(either(people) +
+                      " must set QUORATE_PROFILE for a type or repository that several of these "
+                      "profiles allow: " +
+                      listed(names));
+        continue;
+      }
       out.push_back(either(people) + " must always name the profile for " +
                     std::string(word(place.second)) + " under the root " + place.first +
                     ": --profile " + either(names));

@@ -14,6 +14,8 @@ namespace {
 
 constexpr std::size_t max_cosign_subjects = 64;
 constexpr std::size_t max_cosign_name_size = 1024;
+// Of all subjects together. Approvers must be able to read them, since verifiers may rely on them.
+constexpr std::size_t max_annotations_size = std::size_t{16} * 1024;
 // SBOMs and build provenance nest more deeply than our own documents.
 constexpr std::size_t max_cosign_depth = 64;
 
@@ -35,8 +37,10 @@ Result<CosignSubject> read_in_toto_subject(simdjson::dom::element value) {
   if (!digest.finish()) return fail(Code::malformed, "subject.digest may only have `sha256`");
   QUORATE_TRY(const std::optional<std::string> name, fields.text_if_present("name"));
   subject.name = name.value_or("");
-  if (subject.name.size() > max_cosign_name_size || !utf8::is_printable(subject.name))
-    return fail(Code::malformed, "subject.name must be printable, and at most 1,024 bytes");
+  if (subject.name.size() > max_cosign_name_size)
+    return fail(Code::too_large, "subject.name has at most 1,024 bytes");
+  if (!utf8::is_printable(subject.name))
+    return fail(Code::malformed, "subject.name must be printable");
   QUORATE_TRY(subject.annotations, read_annotations(fields, "annotations"));
   if (!fields.finish())
     return fail(Code::malformed, "a subject may only have `digest`, `name` and `annotations`");
@@ -59,7 +63,7 @@ Result<CosignContents> read_in_toto(JsonFields& fields) {
     QUORATE_TRY(contents.subjects.emplace_back(), read_in_toto_subject(subject));
   }
   if (fields.has("predicate")) {
-    // Any value is allowed: `cosign attest --type spdx` writes a string.
+    // Any value is allowed: `cosign attest --type spdx` writes a string in the older format.
     QUORATE_TRY(const simdjson::dom::element predicate, fields.take("predicate"));
     contents.predicate_size = simdjson::minify(predicate).size();
   }
@@ -95,6 +99,17 @@ Result<CosignContents> read_simple_signing(JsonFields& fields) {
   return contents;
 }
 
+// With runs of spaces, a text could wrap on the screen into what looks like further fields.
+std::string without_padding(std::string_view text) {
+  std::string out;
+  char previous = 0;
+  for (const char c : printable(text)) {
+    out += c == ' ' && previous == ' ' ? "\\x20" : std::string(1, c);
+    previous = c;
+  }
+  return out;
+}
+
 struct CosignFormat final : FormatOf<Cosign> {
   Result<Body> read(Reader& in, Kind /*kind*/) const override {
     QUORATE_TRY(const std::uint8_t form, in.u8("the form"));
@@ -116,7 +131,7 @@ struct CosignFormat final : FormatOf<Cosign> {
     return cosign_message(body(statement));
   }
 
-  // The digests come last, so that long names and annotations can't push them off the screen.
+  // The digests and the root come last, so that long texts can't push them off the screen.
   void describe(Lines& out, const Statement& statement) const override {
     const CosignContents contents = *parse_cosign(body(statement));
     const std::size_t count = contents.subjects.size();
@@ -124,15 +139,17 @@ struct CosignFormat final : FormatOf<Cosign> {
       for (std::size_t i = 0; i < count; ++i) {
         const std::string& value = contents.subjects[i].*field;
         const std::string place = " " + std::to_string(i + 1) + " of " + std::to_string(count);
-        if (!value.empty()) out.emplace_back(count > 1 ? label + place : label, printable(value));
+        if (!value.empty())
+          out.emplace_back(count > 1 ? label + place : label, without_padding(value));
       }
     };
     add("annotations", &CosignSubject::annotations);
     add("name", &CosignSubject::name);
-    out.emplace_back("type", contents.type);
+    out.emplace_back("type", without_padding(contents.type));
     if (contents.predicate_size > 0)
       out.emplace_back("predicate", std::to_string(contents.predicate_size) + " bytes");
     add("SHA-256", &CosignSubject::sha256);
+    out.emplace_back("signed with", "the root " + statement.root);
   }
 };
 
@@ -149,6 +166,11 @@ Result<CosignContents> parse_cosign(const Cosign& body) {
                                            ? read_in_toto(fields)
                                            : read_simple_signing(fields));
   QUORATE_CHECK(fields.finish());
+  std::size_t annotations_size = 0;
+  for (const CosignSubject& subject : contents.subjects)
+    annotations_size += subject.annotations.size();
+  if (annotations_size > max_annotations_size)
+    return fail(Code::too_large, "the annotations may have at most 16 KiB");
   return contents;
 }
 
