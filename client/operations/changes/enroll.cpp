@@ -7,6 +7,7 @@
 
 #include "client/changes/approval.h"
 #include "client/home/files.h"
+#include "client/operations/base/successor.h"
 #include "client/operations/certificates/ssh_certificate.h"
 #include "client/operations/certificates/x509_certificate.h"
 #include "client/operations/changes/token.h"
@@ -143,6 +144,16 @@ CommandResult<Done> fetch_ssh_files(Client& client, const ServerFiles& files) {
   return Done{};
 }
 
+// Empty for the home's default. With further X.509 roots, such as one for a mesh, there is no default
+// and `enroll` has no --root. The server then takes the root of `quorate setup tls`, or its successor.
+CommandResult<std::string> root_for_servers(Client& client) {
+  if (client.default_root(x509::root_purpose)) return "";
+  const Result<ceremony::EpochRecord> usual = client.known_roots().find("tls");
+  if (!usual) return "";
+  QUORATE_TRY(const auto successor, agreed_successor(client, *usual));
+  return successor.value_or(*usual).root;
+}
+
 // One that exists is the timer's to renew.
 CommandResult<Done> fetch_tls_certificate(Client& client, const std::string& host,
                                           const Path& file) {
@@ -155,7 +166,8 @@ CommandResult<Done> fetch_tls_certificate(Client& client, const std::string& hos
     QUORATE_CHECK(issue_x509(client, {request, "+30d"}, applicant, file));
     return Exit::done;
   };
-  QUORATE_CHECK(with_root(client, statement::Kind::x509, {}, Repeat::yes, certify));
+  QUORATE_TRY(const std::string root, root_for_servers(client));
+  QUORATE_CHECK(with_root(client, statement::Kind::x509, {root}, Repeat::yes, certify));
   return Done{};
 }
 
