@@ -37,6 +37,13 @@ Error error_of(const coordinator::Report& report) {
   return {are_too_few ? Code::too_few_nodes : Code::internal, words};
 }
 
+// A real client's connection adds these.
+v1::Ask with_features(v1::Ask ask) {
+  if (ask.has_describe())
+    ask.mutable_describe()->add_features(std::string(layout::integrations_feature));
+  return ask;
+}
+
 }  // namespace
 
 Command::Command(Cluster& its_cluster, Home& its_home, Fate its_fate, const std::string& words)
@@ -121,7 +128,7 @@ std::vector<driver::NodeDescription> Command::describe() {
   std::vector<driver::NodeDescription> described;
   for (Host host = 0; host < cluster.size(); ++host) {
     const quorate::home::RosterNode listed = roster_node(host);
-    const Result<v1::Answer> answer = send(host, message);
+    const Result<v1::Answer> answer = send(host, with_features(message));
     if (answer) {
       described.push_back({listed, driver::decode(answer->description(), listed)});
     } else {
@@ -149,7 +156,7 @@ bool Command::follow(EpochRecord& pin, const std::vector<driver::NodeDescription
     for (const epochs::Question& question : core.handle(time_ms, news.front())) {
       has_asked = true;
       const Host host = cluster.host_of(question.node);
-      const Result<v1::Answer> answer = send(host, driver::epochs_ask(question));
+      const Result<v1::Answer> answer = send(host, with_features(driver::epochs_ask(question)));
       if (answer) {
         news.emplace_back(
             driver::epochs_reply(pin, roster_node(host), layout::Protocol::v3, *answer));

@@ -188,7 +188,7 @@ bool run_change(Cluster& cluster, Home& home, const std::string& root, const Mem
 }  // namespace
 
 bool create_root(Cluster& cluster, Home& home, const std::string& root, std::string_view purpose,
-                 const std::optional<Members>& members, Fate fate) {
+                 const std::optional<Members>& members, Fate fate, x509::Issuing issuing) {
   const Members chosen =
       members.value_or(Members{cluster.first_members(), cluster.shape.threshold});
   cluster.observer.leave_unrepaired(root);
@@ -202,7 +202,7 @@ bool create_root(Cluster& cluster, Home& home, const std::string& root, std::str
         x509::subject_of({}, root),
         {},
         {now_s - 300, now_s + 3650 * day_s},
-        x509::Issuing::none,
+        issuing,
         {x509::parse_base("corp.example").value(), x509::parse_base("10.0.0.0/8").value()},
         ""});
   }

@@ -17,7 +17,8 @@ struct Members {
 
 // An X.509 root is for corp.example and 10.0.0.0/8. Without `members`, the cluster's first ones.
 bool create_root(Cluster& cluster, Home& home, const std::string& root, std::string_view purpose,
-                 const std::optional<Members>& members = {}, Fate fate = {.is_at_once = true});
+                 const std::optional<Members>& members = {}, Fate fate = {.is_at_once = true},
+                 x509::Issuing issuing = x509::Issuing::none);
 
 // These finish an unfinished ceremony in the place of a new one. Beside a leader that is at work, they
 // compete with it. To the same members a reshare is a repair.

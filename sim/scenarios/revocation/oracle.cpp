@@ -217,7 +217,7 @@ bool do_thresholds_overlap(const EpochRecord& epoch, std::int64_t corrupt) {
 
 void Oracle::probe_request(const EpochRecord& root, const std::string& who,
                            const statement::Statement& asked, const std::string& what) {
-  const Bytes request = request_of(cluster_.person(who), asked);
+  const Bytes request = request::encode(complete_request(cluster_, who, asked));
   const std::int64_t corrupt = corrupt_members(root);
   std::size_t willing = 0;
   std::string names;
@@ -318,7 +318,7 @@ void Oracle::probe() {
   if (cluster_.is_over()) return;
   Home home{"intruder"};
   const Command command(cluster_, home, {.is_at_once = true}, "try all that must be refused");
-  for (const char* root : {first_lists, second_lists, sums_root, tls_root}) {
+  for (const char* root : {first_lists, second_lists, sums_root, tls_root, images_root}) {
     if (!cluster_.roots.contains(root)) continue;
     for (const EpochRecord& epoch : std::vector(cluster_.roots.at(root).epochs)) {
       const bool is_for_lists = epoch.purpose == statement::purpose(statement::Kind::revocation);

@@ -87,10 +87,13 @@ class Play final : public Workload {
         draws_(cluster.seed, "revocation/opening"),
         opening_(draw_opening()),
         is_calm_(draws_.chance(percent(65))),
-        stage_(cluster) {}
+        stage_(cluster, Stream(cluster.seed, "revocation/integrations").chance(one_in(4))
+                            ? Integrations::yes
+                            : Integrations::no) {}
 
   void prepare() override {
     std::vector<std::string> names = {first_lists, tls_root, sums_root};
+    if (stage_.integrations == Integrations::yes) names.emplace_back(images_root);
     if (opening_.further_root != nullptr) names.emplace_back(opening_.further_root);
     const char* const further = draws_.chance(one_in(2)) ? second_lists : trust_root;
     if (opening_.further_root == nullptr && opening_.act != &Play::successor &&

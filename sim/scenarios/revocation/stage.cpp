@@ -39,30 +39,49 @@ std::string policy_of(Cluster& cluster, bool is_false) {
   return toml;
 }
 
+constexpr const char* ca_approver = "vera";
+
+std::string integrations_policy(Cluster& cluster) {
+  return cluster.person_tables({ca_approver}) + group_table("ca-approvers", {ca_approver}) +
+         profile_table("clusters", tls_root, "issuing-ca", R"("holders")",
+                       "x509 = { usages = ['server', 'client'], dns = ['corp.example'], "
+                       "common_name = 'Cluster CA', max_validity = '90d' }\n"
+                       "approval = [{ count = 1, groups = ['ca-approvers'] }]") +
+         profile_table("images", images_root, "cosign", R"("holders")",
+                       "cosign = { types = ['urn:release'] }");
+}
+
 Result<Bytes> have_signed(Command& command, const EpochRecord& root, const std::string& who,
                           const statement::Statement& asked) {
-  return command.sign(root, who, asked,
-                      statement::to_be_signed(asked, root.public_key(), root.terms).value());
+  Bytes message = statement::to_be_signed(asked, root.public_key(), root.terms).value();
+  if (asked.kind == statement::Kind::bundle)
+    return command.sign(root, who, asked, std::move(message));
+  return command.sign(root, complete_request(command.cluster, who, asked), std::move(message));
 }
 
 }  // namespace
 
-Stage::Stage(Cluster& its_cluster) : cluster(its_cluster) {
+Stage::Stage(Cluster& its_cluster, Integrations its_integrations)
+    : cluster(its_cluster), integrations(its_integrations) {
+  const std::string more = integrations == Integrations::yes ? integrations_policy(cluster) : "";
   const std::string clients =
       cluster.client_tables({"desk", "laptop", "office", "timer", "guest", "intruder"});
   for (Host host = 0; host < cluster.size(); ++host)
     cluster.write(host, "revocation",
-                  {"", clients, policy_of(cluster, host < cluster.shape.liars)});
+                  {"", clients, policy_of(cluster, host < cluster.shape.liars) + more});
 }
 
 bool Stage::create(const std::string& root, const Members& members, Fate fate) {
   using statement::Kind;
-  const Kind kind = root == tls_root     ? Kind::x509
-                    : root == sums_root  ? Kind::sums
-                    : root == trust_root ? Kind::bundle
-                                         : Kind::revocation;
+  const Kind kind = root == tls_root      ? Kind::x509
+                    : root == sums_root   ? Kind::sums
+                    : root == images_root ? Kind::cosign
+                    : root == trust_root  ? Kind::bundle
+                                          : Kind::revocation;
   Home home{"desk"};
-  return create_root(cluster, home, root, statement::purpose(kind), members, std::move(fate));
+  return create_root(
+      cluster, home, root, statement::purpose(kind), members, std::move(fate),
+      integrations == Integrations::yes ? x509::Issuing::mutual_tls : x509::Issuing::none);
 }
 
 std::vector<std::string> Stage::list_roots() const {
@@ -109,6 +128,7 @@ bool Stage::fetch_certificate(Home& home, const std::string& who, Fate fate) {
   const statement::Statement asked = certificate_statement(command, root);
   if (!have_signed(command, root, who, asked)) return false;
   oracle.certificate_signed(who, asked);
+  if (integrations == Integrations::yes) cluster.count("issuing CAs");
   return true;
 }
 
@@ -120,6 +140,12 @@ bool Stage::release(Home& home, const std::string& file, Fate fate) {
                    release_statement(command, root, file, Oracle::released_digit)))
     return false;
   oracle.release_signed(root, file);
+  if (integrations == Integrations::no) return true;
+  const EpochRecord images = home.pins.at(images_root);
+  if (!have_signed(command, images, bystander,
+                   release_statement(command, images, file, Oracle::released_digit)))
+    return false;
+  cluster.count("container images");
   return true;
 }
 
@@ -145,16 +171,41 @@ void Stage::retire(Home& home, const std::string& root, Fate fate) {
   oracle.retirement_taken(home, root, sim::retire(cluster, home, root, std::move(fate)));
 }
 
+request::Request complete_request(Cluster& cluster, const std::string& who,
+                                  const statement::Statement& asked) {
+  request::Request request = request::decode(request_of(cluster.person(who), asked)).value();
+  if (plain_kind(asked.kind) == statement::Kind::issuing_ca)
+    request::add(request, approval_by(cluster.person(ca_approver), request, asked.not_before))
+        .value();
+  return request;
+}
+
 statement::Statement certificate_statement(const Command& command, const EpochRecord& root) {
   const ed25519::SigningKey key = ed25519::SigningKey::draw(command.cluster.entropy);
-  return command.new_statement(root, statement::Kind::x509,
-                               x509::Leaf{{ssh::PublicKey::of(key.public_key()).blob(), {}, ""},
-                                          {x509::parse_name("db.corp.example").value()},
-                                          {command.now_s(), command.now_s() + 20 * day_s}});
+  const Bytes blob = ssh::PublicKey::of(key.public_key()).blob();
+  const x509::Validity validity{command.now_s(), command.now_s() + 20 * day_s};
+  if (needs_integrations(root)) {
+    const x509::IssuingCa ca{{blob, {}, "Cluster CA"},
+                             {x509::parse_base("corp.example").value()},
+                             validity,
+                             x509::Usages::both};
+    return command.new_statement(root, statement::Kind::issuing_ca_mutual_tls, ca);
+  }
+  const x509::Leaf leaf{{blob, {}, ""}, {x509::parse_name("db.corp.example").value()}, validity};
+  return command.new_statement(root, statement::Kind::x509, leaf);
 }
 
 statement::Statement release_statement(const Command& command, const EpochRecord& root,
                                        const std::string& file, char digit) {
+  if (root.root == images_root) {
+    const std::string json =
+        R"({"_type":"https://in-toto.io/Statement/v1","predicateType":"urn:release",)"
+        R"("subject":[{"digest":{"sha256":")" +
+        std::string(64, digit) + R"("}}]})";
+    return command.new_statement(
+        root, statement::Kind::cosign,
+        statement::Cosign{statement::Cosign::Form::in_toto, Bytes(json.begin(), json.end())});
+  }
   const std::string line = std::string(64, digit) + "  " + file + "\n";
   return command.new_statement(root, statement::Kind::sums,
                                statement::ReleaseText{Bytes(line.begin(), line.end())});

@@ -16,6 +16,7 @@ inline constexpr const char* first_lists = "lists";
 inline constexpr const char* second_lists = "more-lists";
 inline constexpr const char* tls_root = "tls";
 inline constexpr const char* sums_root = "sums";
+inline constexpr const char* images_root = "images";
 inline constexpr const char* trust_root = "trust";
 
 // These may have certificates and releases signed. So may `bystander`, who is never revoked, and
@@ -27,9 +28,12 @@ inline constexpr const char* last_leaver = "zoe";
 // What the adversary's node, the first, makes of its notes for a hand-over.
 enum class Notes { true_ones, empty, with_own_list_root };
 
+// With `yes`, every certificate is an issuing CA for mutual TLS, and every release has an image too.
+enum class Integrations { no, yes };
+
 struct Stage {
   // Writes the policy. That of the adversary's node gives ben's key to ann, and so does its ledger.
-  explicit Stage(Cluster& its_cluster);
+  explicit Stage(Cluster& its_cluster, Integrations its_integrations = Integrations::no);
 
   bool create(const std::string& root, const Members& members, Fate fate = {.is_at_once = true});
   // `quorate-node list trust` of every revocation root, at every node that has not had it yet.
@@ -45,6 +49,7 @@ struct Stage {
   void retire(Home& home, const std::string& root, Fate fate = {});
 
   Cluster& cluster;
+  Integrations integrations;
   Oracle oracle{*this};
   Notes notes = Notes::true_ones;
   std::vector<attestation::Envelope> signed_lists;  // the adversary has them all, published or not
@@ -52,9 +57,13 @@ struct Stage {
   std::map<Host, std::size_t> trusted;  // how many revocation roots
 };
 
+// With the approval that an issuing CA needs.
+request::Request complete_request(Cluster& cluster, const std::string& who,
+                                  const statement::Statement& asked);
+
 // These begin now, and last an hour.
 statement::Statement certificate_statement(const Command& command, const EpochRecord& root);
-// A list of one file, whose hash is 64 times `digit`.
+// A list of one file, or an image under `images_root`, whose hash is 64 times `digit`.
 statement::Statement release_statement(const Command& command, const EpochRecord& root,
                                        const std::string& file, char digit);
 // Under the profile that `who` has for this root.

@@ -70,8 +70,9 @@ INSTANTIATE_TEST_SUITE_P(
     Workloads, Alone,
     ::testing::Values(
         Counted{"revocation",
-                {"KRLs", "keys found in KRLs", "trust bundles", "ceremonies that compete",
-                 "successors of a revocation root", "thresholds that are a minority"}},
+                {"KRLs", "keys found in KRLs", "trust bundles", "issuing CAs", "container images",
+                 "ceremonies that compete", "successors of a revocation root",
+                 "thresholds that are a minority"}},
         Counted{"acme",
                 {"certificates by ACME", "revocations by ACME", "attacks refused", "traps refused",
                  "the thief's own orders", "power cuts of front end"}},
