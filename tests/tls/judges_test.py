@@ -22,7 +22,7 @@ OK, REVOKED, NAME, USAGE = "^ok$", "revoked", "match|not valid for|valid for .*,
 
 
 def make_issuing_ca(folder: str, name: str) -> None:
-    typed = guide("Certify an issuing CA").replace("infra", name)
+    typed = guide("Allow only servers", page="issuing-cas.md").replace("infra", name)
     if name != "infra":
         typed = typed.replace("root deal", "root create").replace("rsa-2048", "ed25519")
     quorum().run(f"""set -e; cd {folder}\n{typed}

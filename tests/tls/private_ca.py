@@ -29,9 +29,9 @@ WIDE = ('usages = ["server", "client"], dns = ["*.corp.example"], common_names =
         'max_validity = "7d"')
 
 
-def guide(heading: str, language: str = "sh") -> str:
+def guide(heading: str, language: str = "sh", page: str = "private-ca.md") -> str:
     """With smaller primes, which are found sooner."""
-    text = (REPOSITORY / "docs/use/private-ca.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    text = (REPOSITORY / "docs/use" / page).read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
     found = re.findall(rf"^```{language}\n(.*?)^```", text, re.DOTALL | re.MULTILINE)
     assert found
     return "".join(found).replace("rsa-3072", "rsa-2048")
@@ -54,7 +54,7 @@ def profile(name: str, root: str, statement: str, rules: str = "") -> str:
 def quorum() -> Quorum:
     q = machine()
     q.make(3)
-    policy = guide("Certify an issuing CA", "toml")
+    policy = guide("Allow only servers", "toml", "issuing-cas.md")
     policy += policy.replace("infra", "ed-infra").replace("clusters", "ed-clusters")
     for name in ("ed", "rsa", "short", "infra", "ed-infra"):
         policy += profile("servers", name, "x509", SERVERS) + profile("people", name, "x509", PEOPLE) + profile("crl", name, "crl")
