@@ -120,7 +120,7 @@ function(quorate_test name)
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${suites}.if_built)
 endfunction()
 
-foreach(part support tool crypto platform proto node client cores sim hostile end_to_end lifecycle replicas guides reference acme walk releases tls devices compatibility deploy bench valgrind fuzz lint)
+foreach(part support tool crypto platform proto node client cores sim hostile end_to_end lifecycle replicas guides reference acme walk releases tls integrations devices compatibility deploy bench valgrind fuzz lint)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})
   endif()

@@ -1,4 +1,4 @@
-"""The programs in Go that benchmarks run. They are built in build/peers."""
+"""The programs in Go that benchmarks and tests run. They are built in build/peers."""
 
 import os
 import pathlib
@@ -23,6 +23,12 @@ def step_ca() -> pathlib.Path:
     if not (STEP_CA_FOLDER / "step-ca").exists():
         go("install", f"{STEP_CA_MODULE}/cmd/step-ca@{STEP_CA_VERSION}", folder=STEP_CA_FOLDER)
     return STEP_CA_FOLDER / "step-ca"
+
+
+def step() -> pathlib.Path:
+    if not (STEP_CA_FOLDER / "step").exists():
+        go("install", f"github.com/smallstep/cli/cmd/step@{STEP_CA_VERSION}", folder=STEP_CA_FOLDER)
+    return STEP_CA_FOLDER / "step"
 
 
 def build(name: str, *shared: str) -> pathlib.Path:

@@ -6,6 +6,7 @@ quorate_test(cores_test
           releases_test.cpp restarts_test.cpp revocation_test.cpp standing_commits_test.cpp x509_test.cpp certificates_test.cpp
           consent_test.cpp epochs_fixture.cpp handover_test.cpp resharing_test.cpp retirement_test.cpp rsa_dealing_test.cpp
           rsa_signing_test.cpp guests_test.cpp inbox_test.cpp migration_test.cpp reloading_test.cpp changes_test.cpp
+          integrations_test.cpp
   LINK quorate::node_core quorate::node_custody quorate::client_signing quorate::client_ceremony quorate::sim_world
        quorate::proto_ssh quorate::proto_statement quorate::proto_ceremony quorate::proto_acme quorate::client_rpc
        quorate::node_ledger quorate_test_provider_key)

@@ -1,11 +1,13 @@
 // Released files and public keys, as victims and nodes bring them: what is read means the same when it is written again.
 
+#include "proto/attestation/cosign_signature.h"
 #include "proto/release/minisign.h"
 #include "proto/release/nix.h"
 #include "proto/release/openpgp.h"
 #include "proto/release/openpgp_certificate.h"
 #include "proto/release/rpm.h"
 #include "proto/release/sums.h"
+#include "proto/statement/cosign.h"
 #include "tests/fuzz/promise.h"
 
 namespace quorate::fuzz {
@@ -37,6 +39,9 @@ void release_file(ByteView input) {
     QUORATE_INVARIANT(sums_text(release::parse_sums(again)->files) == again);
     QUORATE_INVARIANT(!sums->is_narrow || again == text);
   }
+  if (const auto body = statement::cosign_body(input)) same(cosign_message(*body), input);
+  if (const auto cosign = quorate::attestation::read_cosign_signature(text); !cosign)
+    refused(cosign.error(), {Code::malformed, Code::too_large});
   if (const auto narinfo = nix::parse_narinfo(text)) printable(fingerprint(narinfo->info));
   if (const auto key = minisign::parse_key(text))
     same(minisign::parse_key(file_text(*key))->key, key->key);

@@ -5,7 +5,7 @@ function(quorate_walk_test name labels file)
   set_tests_properties(walk_${name}_test PROPERTIES TIMEOUT 1800 COST 90 LABELS "${labels}" SKIP_REGULAR_EXPRESSION "OK \\(skipped")
 endfunction()
 
-foreach(cases OnePerson Lists Green Ledgers Dev Misleading)
+foreach(cases OnePerson Lists Green Ledgers Dev Misleading Integrations)
   quorate_walk_test(${cases} end_to_end promises_test.py ${cases})
 endforeach()
 quorate_walk_test(bad_luck end_to_end bad_luck_test.py Names Disks)

@@ -38,6 +38,11 @@ POLICY = (profile("engineer-tls", "tls", "x509", PEOPLE, groups=["engineers"])
                     'acme = { accounts = "any", methods = ["dns-01"], per_name = "1000/1d" }', groups=())
           + profile("jump", "jump", "ssh-user", 'ssh = { principals = ["{person}", "deploy"], max_validity = "12h" }',
                     groups=["engineers"]))
+INTEGRATIONS = (profile("images", "images", "cosign", 'cosign.repositories = ["corp.example/*"]', groups=["engineers"])
+                + profile("mesh", "mesh", "issuing-ca", 'approval = [{ count = 1, groups = ["approvers"] }]',
+                          'x509 = { usages = ["server", "client"], dns = ["svc"], common_name = "CA", max_validity = "90d" }',
+                          groups=["engineers"])
+                + profile("mesh-crl", "mesh", "crl", groups=["admins", "timers"]))
 
 
 class Broken(AssertionError):
@@ -290,6 +295,17 @@ class Deployment(contextlib.ExitStack):
                            f" --password-file {self.folder}/{node}/password")
 
     # Roots.
+
+    def add_policy(self, text):
+        for node in self.nodes:
+            self.append(node, f"{node}/policy.toml", text)
+        self.reload()
+
+    def set_up_integrations(self, admin):
+        self.add_policy(INTEGRATIONS)
+        for root in ("images --purpose cosign", "mesh --purpose x509-ca --subject CN=mesh --scope svc --issuing --usage both"):
+            self.lead(admin, f"quorate root create {root} --threshold 2 --members {','.join(self.members)}")
+        self.run(admin, "quorate root show images --format pem >cosign.pub")
 
     def create_successor(self, admin, roots):
         new = f"{roots[0]}-{len(roots) + 1}"

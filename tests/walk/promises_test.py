@@ -18,6 +18,7 @@ from case import BIN, DANA, Case  # noqa: E402
 from deployment import DAY_S, Deployment, said  # noqa: E402
 from earlier_release import unpack_programs  # noqa: E402
 from ports import reserve_port  # noqa: E402
+from sharing import SharingDeployment, SharingLife  # noqa: E402
 from terminal import Terminal  # noqa: E402
 
 JUMP = "quorate root create jump --purpose ssh-user-ca --algorithm ed25519 --threshold 2 --members charlie,delta,echo"
@@ -470,6 +471,18 @@ class Misleading(Case):
             self.d.run("alpha", f"cmp alpha/policy.toml node{number}/policy.toml")
         (self.d.folder / "roster").write_text(forms[0](roster + "retired true\n"))
         self.assertIn("not TOML", self.ends(2, "new", "quorate roster add --whole roster"))
+
+
+class Integrations(unittest.TestCase):
+    def test_a_shared_policy_allows_them_and_servers_still_enroll(self):
+        life = SharingLife(self.enterContext(SharingDeployment(BIN)).deploy(), self.fail)
+        for kind in ("share", "certify_issuing_ca", "sign_image", "enroll_server"):
+            life.take(kind, kind)
+        life.d.create_successor("alice", life.d.tls_roots)
+        for kind in ("enroll_server", "operators_revoke", "look_back"):
+            life.take(kind, kind)
+        life.deliver_lists("timer")
+        self.assertEqual([life.d.is_listed(one.name, "timer") for one in life.model.certificates], [True])
 
 
 class Dev(unittest.TestCase):

@@ -89,6 +89,12 @@ class SharingDeployment(Deployment):
             return self.agree(line.removeprefix("quorate-node ").replace(" DIR", "").replace("replace-root", "policy replace-root"))
         super().at_nodes(line)
 
+    def add_policy(self, text):
+        if not self.is_shared:
+            return super().add_policy(text)
+        (self.folder / "more-policy").write_text(text.replace('"timers"', '"timers", "operators"'))
+        self.agree_on_policy("cat - more-policy")
+
     def give_subject(self, name, subject):
         if self.is_shared:
             return self.agree(f"admit {name} --subject login:{subject} --yes")
@@ -173,7 +179,7 @@ class SharingLife(Life):
         self.d.run(name, "mkdir -p ~/etc/ssh && ssh-keygen -q -t ed25519 -N '' -f ~/etc/ssh/ssh_host_ed25519_key")
         line = f"quorate enroll --token-file {name}.token --name {name} --prefix {name}"
         self.d.attempt(name, line, killed_at=self.pick(range(1, 200)))
-        self.d.run(name, line)
+        self.d.run(name, f"{line} --tls nginx")
         for one in self.model.valid_certificates(self.d.now()):
             if one.name.endswith(".pub") and one.state != State.UNSURE:
                 is_listed = "REVOKED" in self.d.attempt(name, f"ssh-keygen -Q -f ~/etc/quorate/ssh/revoked_keys {one}").stdout

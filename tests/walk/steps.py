@@ -1,5 +1,6 @@
 """The steps of a company's life. Each types what a guide says, tells the model, and holds the outcome against it."""
 
+import base64
 import difflib
 import hashlib
 import json
@@ -199,6 +200,42 @@ class Life:
             self.revoke_person(person)
         self.ask(person, "approval", f"quorate request sign {found[1]}")
 
+    def has_integrations(self):
+        return (self.d.folder / "cosign.pub").exists()
+
+    def need_integrations(self):
+        need(not self.d.programs)
+        if not self.has_integrations():
+            self.d.set_up_integrations(self.for_ceremony())
+
+    @step(3)
+    def certify_issuing_ca(self):
+        person = self.employee()
+        self.need_integrations()
+        file = self.new_file(person, ".crt")
+        (self.d.folder / file).with_suffix(".key").unlink(missing_ok=True)
+        waiting = self.d.attempt(person.laptop.name,
+                                 f"quorate x509-cert --root mesh --issuing --usage both --scope svc --common-name CA -V +89d -o {file}")
+        if not (found := re.search(r"quorate approve (\w+)", waiting.stderr)):
+            return self.judge_request(person, person.laptop, "an issuing CA", said(waiting))
+        self.d.attempt("approver", f"quorate approve {found[1]} --yes")
+        self.ask(person, "an issuing CA", f"quorate request sign {found[1]}", file)
+
+    @step(3)
+    def sign_image(self, person=None):
+        """Calls the plugin as cosign does."""
+        person = person or self.employee()
+        self.need_integrations()
+        critical = {"identity": {"docker-reference": "corp.example/app"}, "type": "cosign container image signature",
+                    "image": {"docker-manifest-digest": f"sha256:{len(self.d.typed):064}"}}
+        (self.d.folder / "image").write_text(json.dumps({"critical": critical, "optional": None}))
+        call = json.dumps({"methodName": "signMessage", "initOptions": {"keyResourceID": "images"}})
+        done = self.d.attempt(person.laptop.name, f"sigstore-kms-quorate v1 '{call}' <image")
+        self.judge_request(person, person.laptop, "cosign", said(done) if done.returncode else "")
+        if done.returncode == 0:
+            (self.d.folder / "image.sig").write_bytes(base64.b64decode(json.loads(done.stdout)["signMessage"]["signature"]))
+            self.d.run("web", "openssl pkeyutl -verify -pubin -inkey cosign.pub -rawin -in image -sigfile image.sig")
+
     # Operators change who is who.
 
     @step(3)
@@ -331,7 +368,8 @@ class Life:
 
     @step(1)
     def refresh(self):
-        admin, root = self.for_ceremony(), self.pick([self.d.user_roots[-1], self.d.list_roots[-1], "tls"])
+        admin = self.for_ceremony()
+        root = self.pick([self.d.user_roots[-1], self.d.list_roots[-1], "tls"] + ["mesh", "images"] * self.has_integrations())
         if self.pick(range(2)):
             self.d.lead(admin, f"quorate root refresh {root}", killed_at=self.pick(range(1, 60)))
         self.d.lead(admin, f"quorate root refresh {root}")
@@ -578,6 +616,8 @@ class Life:
         for person in self.model.people:
             if person.state == State.REVOKED and person.is_admitted:
                 self.tls_certificate(person)
+                if self.has_integrations():
+                    self.sign_image(person)
                 if self.d.site and not self.restored:
                     self.visit_gateway(person)
                 for root in [self.d.user_roots[-1]] + ["jump"] * self.has_jump:
