@@ -17,6 +17,10 @@ using settings::Section;
 
 namespace {
 
+bool fits_bundle(const ceremony::EpochRecord& record) {
+  return record.purpose != x509::root_purpose && record.algorithm() == ceremony::Algorithm::ed25519;
+}
+
 constexpr std::uint64_t usual_life_s = std::uint64_t{90} * 24 * 60 * 60;
 
 void fill_in(json& root, const ceremony::EpochRecord& record) {
@@ -57,7 +61,8 @@ Result<json> read_root(Section& section, const BundleInputs& surroundings) {
                            ": give its `type` and `key`");
     }
     if (!record->terms.empty() || record->algorithm() != ceremony::Algorithm::ed25519)
-      return section.wrong(name + " signs X.509, which no bundle vouches for: leave it out");
+      return section.wrong(
+          name + " signs X.509 or has an RSA key, which no bundle vouches for: leave it out");
     fill_in(root, *record);
     QUORATE_CHECK(section.finish());
     return root;
@@ -124,7 +129,7 @@ std::string first_draft(const std::vector<ceremony::EpochRecord>& known,
   std::string out =
       head_of("1 of (" + root_for(known, "bundle") + ")", root_for(known, "revocation"), "revoked");
   for (const ceremony::EpochRecord& record : known) {
-    if (record.purpose != x509::root_purpose)
+    if (fits_bundle(record))
       out += "\n[[root]]\n" + line("name", record.root) + line("operator", operator_name);
   }
   return out;
@@ -194,8 +199,7 @@ std::string draft(const attestation::TrustChain::Link* before,
     }
   }
   for (const ceremony::EpochRecord& record : known) {
-    if (record.purpose == x509::root_purpose || before->contents.find(record.root) != nullptr)
-      continue;
+    if (!fits_bundle(record) || before->contents.find(record.root) != nullptr) continue;
     out += "\n# [[root]]\n# " + line("name", record.root) + "# " + line("operator", operator_name);
   }
   return out;
