@@ -43,10 +43,9 @@ CommandResult<Json> answer_cosign(const std::vector<std::string>& arguments,
     return usage("this is a plugin for cosign, and speaks version v1 of its protocol",
                  "see " + manual_page("docs/use/container-images.md"));
   const std::string method = call_field(call, "/methodName");
-  if (method != "publicKey" && method != "signMessage")
+  if (method != "publicKey" && method != "signMessage" && method != "verifySignature")
     return usage("the plugin does not support the method `" + printable(method) + "`",
-                 "verify with the key from `quorate root show ROOT --format pem`, and make a key "
-                 "with `quorate root create`");
+                 "`quorate root create --purpose cosign` makes a key");
 
   if (sodium_init() < 0)
     return fail(Code::internal, "can't get random numbers from the operating system");
@@ -56,6 +55,14 @@ CommandResult<Json> answer_cosign(const std::vector<std::string>& arguments,
   if (method == "publicKey") {
     QUORATE_TRY(const ceremony::EpochRecord record, cosign_root(client, request.root));
     return Json{{method, {{"publicKeyPEM", ssh::to_base64(bytes_of(public_key_pem(record)))}}}};
+  }
+  // cosign verifies through the plugin to find out whether an image is signed already.
+  if (method == "verifySignature") {
+    QUORATE_TRY(const Bytes signature,
+                ssh::from_base64(call_field(call, "/verifySignature/signature")));
+    QUORATE_TRY(const bool is_valid, verify_for_cosign(client, request.root, signature, "-"));
+    if (is_valid) return Json{{method, Json::object()}};
+    return Json{{"errorMessage", "the signature is not by the root " + request.root}};
   }
   // The call often has a digest too. It is ignored, since nodes sign only what they have read.
   request.deadline_s = call_deadline_s(call);
@@ -73,15 +80,19 @@ int run_cosign_plugin(const std::vector<std::string>& arguments) {
   (void)std::signal(SIGPIPE, SIG_IGN);
   const Console console(Style::text, ShowProgress::automatic);
   CommandResult<Json> response = answer_cosign(arguments, console);
-  if (response)
-    return static_cast<int>(
-        write_output(response->dump() + "\n", "-", Overwrite::no) ? Exit::done : Exit::internal);
+  if (response) {
+    if (!write_output(response->dump() + "\n", "-", Overwrite::no))
+      return static_cast<int>(Exit::internal);
+    return static_cast<int>(response->contains("errorMessage") ? Exit::refused : Exit::done);
+  }
   if (std::ranges::count(response.error().nodes, name(Code::profile_unknown), &NodeOutcome::code) >
       0)
     response.error().next = "name the profile in the variable QUORATE_PROFILE";
   console.failed(response.error());
   const CommandError error = with_reason_first(std::move(response).error());
-  console.line({{"errorMessage", error.code + ": " + error.what}});
+  console.line(
+      {{"errorMessage",
+        error.what.starts_with(error.code) ? error.what : error.code + ": " + error.what}});
   return static_cast<int>(error.exit);
 }
 

@@ -46,12 +46,14 @@ class Images(GuideCase):
 
     def follow_guide(self, command):
         self.deploy(create=CREATE.replace("create", command))
-        self.sh(f"quorate root {command} other --purpose cosign {THREE}")
+        self.sh(f"quorate root {command} other --purpose cosign {THREE}; quorate trust draft >draft; quorate trust propose draft")
         self.q.kill("alpha")
         self.fails(VERIFY, "no signatures found")
         self.sh(guide("Sign an image")[0] + guide("Attest an image or a file")[0])
         self.fails(PULL, "signature")
         self.sh(f"{SIGN_OLD}; {PULL}; {VERIFY} --new-bundle-format=false")
+        self.assertNotIn("quorate:", self.sh(f"{SIGN_OLD}; {VERIFY.replace('cosign.pub', 'quorate://images')}"))
+        self.fails(VERIFY.replace("cosign.pub", "quorate://other"), "accepted signatures")
         traced = self.sh("".join(guide("Find out who signed")).replace("skopeo", SKOPEO))
         self.assertEqual(traced.count("approved: 2 ledgers"), 3, traced)
         self.assertIn(self.read("digest"), traced)

@@ -2,6 +2,7 @@
 
 #include "client/home/files.h"
 #include "proto/statement/cosign.h"
+#include "proto/x509/read_certificate_and_crl.h"
 
 namespace quorate::operations {
 namespace {
@@ -57,6 +58,13 @@ CommandResult<Bytes> sign_for_cosign(Client& client, RequestParams request, cons
   };
   QUORATE_TRY(const SigningResult result, sign_or_save(client, record, request, job));
   return std::get<Signed>(result).signature.bytes;
+}
+
+CommandResult<bool> verify_for_cosign(Client& client, const std::string& root, ByteView signature,
+                                      const Path& file) {
+  QUORATE_TRY(const ceremony::EpochRecord record, cosign_root(client, root));
+  QUORATE_TRY(const std::string message, home::read_file(file, statement::largest_statement));
+  return x509::verify_signature(record.public_key(), bytes_of(message), signature).has_value();
 }
 
 }  // namespace quorate::operations

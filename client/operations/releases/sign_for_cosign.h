@@ -13,4 +13,8 @@ CommandResult<ceremony::EpochRecord> cosign_root(Client& client, const std::stri
 // for approvals until `request.deadline_s`. Asks no node if it is not one of cosign's payloads.
 CommandResult<Bytes> sign_for_cosign(Client& client, RequestParams request, const Path& file);
 
+// Whether `signature` is the root's over the contents of `file`.
+CommandResult<bool> verify_for_cosign(Client& client, const std::string& root, ByteView signature,
+                                      const Path& file);
+
 }  // namespace quorate::operations
