@@ -1,5 +1,4 @@
 // `quorate kube-credential`: a credential plugin that gives kubectl a client certificate.
-//
 // kubectl runs its plugin for every command, so the certificate and its key are cached in the home.
 
 #include <fcntl.h>
@@ -8,6 +7,7 @@
 #include "client/cli/commands.h"
 #include "client/cli/signing.h"
 #include "client/keys/exchange.h"
+#include "client/operations/base/validity.h"
 #include "client/operations/certificates/x509_certificate.h"
 #include "crypto/base/hex.h"
 #include "platform/text/strings.h"
@@ -53,10 +53,11 @@ CommandResult<Exit> run_kube(const KubeArguments& given, const Common& common,
   QUORATE_TRY(Client client, Client::open(common, console));
   const std::string user = given.user.empty() ? client.defaults().name : given.user;
   if (user.empty()) return usage("this home has no name", "give your name with --user");
-  const std::string cache_key =
-      joined(std::vector{given.request.root, given.request.profile, given.validity, user,
-                         joined(given.groups, "\n")},
-             "\n");
+  QUORATE_TRY(const x509::Validity validity, x509_validity(given.validity, now_s()));
+  if (validity.valid_after > now_s() || validity.valid_before < now_s() + 240)
+    return usage("the certificate must begin now, and last five minutes or more", "try -V +1h");
+  const std::vector options{given.request.root, given.request.profile, given.validity, user};
+  const std::string cache_key = joined(options, "\n") + "\n" + joined(given.groups, "\n");
   const Path folder =
       client.home().folder() / "kube" / to_hex(layout::sha256({bytes_of(cache_key)}));
   QUORATE_TRY(const OpenFile lock, home::lock_folder(folder));

@@ -53,7 +53,11 @@ class Logins(GuideCase):
             before = credential()
             self.sh(damage)
             self.assertNotEqual(credential(), before)
-        self.assertNotEqual(credential("-V +1m"), credential("-V +1m"))
+        for validity in ("+1m", "+10m:+20m"):
+            self.fails(f"{PLUGIN} -V {validity}", "must begin now")
+        self.sh("""quorate x509-cert --root people --common-name requester -V +1m -o client.pem
+            cp client.pem client.key $QUORATE_HOME/kube/*/""")
+        self.assertNotEqual(credential()["clientCertificateData"], self.read("client.pem"))
         before = credential()
         self.q.kill(*self.q.names())
         self.assertEqual(credential(), before)
