@@ -190,16 +190,23 @@ Result<std::string> metrics(const Listing& listing, std::uint64_t now_s) {
                       one.issued_s, one.issued_ms, one.ends_s);
   };
   std::map<std::pair<Kind, std::string>, Certificate> newest;
+  std::map<std::pair<std::string, std::string>, Certificate> cas;  // the newest by name and key
   QUORATE_CHECK(listing.certificates.each([&](const Certificate& one) {
     if (!is_server(one.kind) && one.kind != Kind::x509_ca) return;
     if (one.state == State::revoked || one.state == State::ended) return;
     for (const std::string& name : one.names) {
-      const auto [best, is_first] = newest.try_emplace({one.kind, name});
-      if (!is_first && rank(best->second) >= rank(one)) continue;
-      best->second = one;
-      best->second.names = std::vector<std::string>();  // there may be a hundred
+      Certificate& best =
+          one.kind == Kind::x509_ca ? cas[{name, one.key}] : newest[{one.kind, name}];
+      if (best.ends_s != 0 && rank(best) >= rank(one)) continue;
+      best = one;
+      best.names = std::vector<std::string>();  // there may be a hundred
     }
   }));
+  for (const auto& [name_and_key, ca] : cas) {
+    Certificate& first = newest.try_emplace({ca.kind, name_and_key.first}, ca).first->second;
+    if (std::pair(!ca.is_confirmed, ca.ends_s) < std::pair(!first.is_confirmed, first.ends_s))
+      first = ca;
+  }
   const auto series = [&](const std::string& metric, std::uint64_t Certificate::* time) {
     std::string out = "# TYPE " + metric + " gauge\n";
     for (const auto& [use, one] : newest) {

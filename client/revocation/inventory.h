@@ -96,7 +96,8 @@ class Inventory {
 
 // When the servers' certificates end, in the text format of Prometheus: docs/reference/metrics.md.
 // Each name of a server or issuing CA has its newest certificate that has not ended and is not revoked.
-// One that is not confirmed, or has not begun, counts only where there is no other.
+// One that is not confirmed, or has not begun, counts only where there is no other. Of several CAs
+// with one name, the one that ends first counts.
 // Fails with `io`.
 Result<std::string> metrics(const Listing& listing, std::uint64_t now_s);
 

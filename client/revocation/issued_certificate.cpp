@@ -38,20 +38,21 @@ class Renewals {
   explicit Renewals(std::uint64_t now_s) : now_s_(now_s) {}
 
   void mark(Certificate& one) {
-    const std::string who = is_personal(one.kind) && !one.who.empty() ? one.who.front() : "";
+    std::string holder = is_personal(one.kind) && !one.who.empty() ? one.who.front() : "";
+    if (one.kind == Kind::x509_ca) holder = one.key;
     const bool is_covered = std::ranges::all_of(one.names, [&](const std::string& name) {
-      const auto renewal = longest_.find({one.kind, who, name});
+      const auto renewal = longest_.find({one.kind, holder, name});
       return renewal != longest_.end() && renewal->second.ends_s >= one.ends_s;
     });
     if (is_covered) {
-      one.replaced_by = longest_.at({one.kind, who, one.names.front()}).id;
+      one.replaced_by = longest_.at({one.kind, holder, one.names.front()}).id;
       if (one.state == State::valid) one.state = State::replaced;
     }
     // One node could make up a renewal, so that nobody renews the real certificate.
     const bool has_begun = one.begins_s <= now_s_ + statement::clock_skew_s;
     if (!one.is_confirmed || one.state == State::revoked || !has_begun) return;
     for (const std::string& name : one.names) {
-      const auto [best, is_first] = longest_.try_emplace({one.kind, who, name});
+      const auto [best, is_first] = longest_.try_emplace({one.kind, holder, name});
       if (is_first || best->second.ends_s < one.ends_s) best->second = {one.ends_s, one.id()};
     }
   }
@@ -61,7 +62,7 @@ class Renewals {
     std::uint64_t ends_s;
     std::string id;
   };
-  using Use = std::tuple<Kind, std::string, std::string>;  // with the requester, and the name
+  using Use = std::tuple<Kind, std::string, std::string>;  // with the holder, and the name
 
   std::uint64_t now_s_;
   std::map<Use, Renewal> longest_;  // of those that were passed
@@ -123,8 +124,9 @@ Result<Selected> select(const Issued& all, const Filter& filter, std::uint64_t n
     };
     if (!filter.who.empty() && std::ranges::none_of(one.who, is_meant)) return;
     if (!filter.name.empty() && !has_name(one, filter.name)) return;
-    const bool has_lapsed = is_server(one.kind) && one.is_confirmed && !one.is_erased &&
-                            one.state == State::ended && one.replaced_by.empty();
+    const bool has_lapsed = (is_server(one.kind) || one.kind == Kind::x509_ca) &&
+                            one.is_confirmed && !one.is_erased && one.state == State::ended &&
+                            one.replaced_by.empty();
     if (has_lapsed && filter.ending_s && is_in_time(one, with_ended, now_s)) ++selected.lapsed;
     if (!is_in_time(one, filter, now_s)) return;
     selected.shown.add(one, one.ends_s, one.issued_ms, one.request_id);

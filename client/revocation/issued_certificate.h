@@ -70,7 +70,8 @@ inline auto spilled_fields(Certificate& one) {
 //
 // Reading sets `replaced_by`, and the state `replaced`. A certificate is replaced if each of its names is in a
 // newer one of the same kind that has begun, lasts at least as long, is confirmed and is not revoked.
-// The root does not matter. For people's certificates the requester must be the same too.
+// The root does not matter. For people's certificates the requester must be the same too, and for
+// issuing CAs the key, since a profile gives all of its CAs one name.
 class Issued {
  public:
   Issued(const spill::Capacity& room, std::uint64_t now_s)

@@ -92,7 +92,7 @@ class GuideCase(unittest.TestCase):
         with self.background(f"exec {line} >{port}.log 2>&1") as process:
             namespace.wait_for(line, lambda: process.poll() is not None or namespace.is_listening(("127.0.0.1", port)))
             self.assertIsNone(process.poll(), self.read(f"{port}.log"))
-            yield
+            yield process.pid
 
     def approved(self, script, approver="quorate approve $ID --yes", exit=0):
         """Runs `approver` while the script waits. Returns what both printed."""

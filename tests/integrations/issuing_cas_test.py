@@ -7,6 +7,7 @@ import unittest
 
 import go_programs
 from guide_case import NEW_CERTIFICATE, THREE, GuideCase, blocks, conda, main
+from namespace import wait_for
 
 guide = functools.partial(blocks, "issuing-cas.md")
 WARNING = "can name any client to every server that trusts"
@@ -30,12 +31,14 @@ class IssuingCas(GuideCase):
         with self.server(serve, 9000):
             self.fails(use, "error renewing")
         self.approved("rm step.* web.*\n" + certify)
-        with self.server(serve, 9000):
+        with self.server(serve, 9000) as pid:
             issue, renew = use.splitlines()
             self.sh(f"{issue}; cp web.pem first.pem; {renew}")
             self.sh("openssl verify -purpose sslclient -CAfile mesh.pem -untrusted web.pem web.pem")
             self.assertNotEqual(self.read("first.pem"), self.read("web.pem"))
             self.fails(issue.replace("web.cluster.local", "bank.example") + " --force", "not permitted|forbidden")
+            self.approved(guide("Renew and revoke")[1].replace("30d", "91d").replace("systemctl reload step-ca", f"kill -HUP {pid}"))
+            wait_for("the renewed CA", lambda: self.read("step.pem") in self.sh(f"{renew}; cat web.pem", None))
 
     def openssl(self, name):
         return (f"openssl s_server -www -accept 127.0.0.1:8443 -cert {name}.pem -cert_chain {name}.pem -key {name}.key"
@@ -63,10 +66,12 @@ class IssuingCas(GuideCase):
         self.sh(CREATE)
         self.start_vault()
         self.approved(guide("Certify Vault")[0] + CERTIFY + CERTIFY.replace("--usage both", "").replace("cluster.pem", "narrow.pem"))
+        self.approved(guide("Renew and revoke")[2].replace("30d", "91d"))
         for name in ("web", "api"):
             issued = json.loads(self.q.run(f"vault write -format=json pki/issue/services common_name={name}.cluster.local").stdout)["data"]
             self.write(f"{name}.pem", f"{issued['certificate']}\n{issued['issuing_ca']}\n")
             self.write(f"{name}.key", issued["private_key"])
+            self.assertEqual(issued["issuing_ca"], self.read("vault.pem").strip())
         authority = "basicConstraints=critical,CA:true -addext keyUsage=keyCertSign"
         spiffe = "subjectAltName=URI:spiffe://cluster.local/api"
         for name, issuer, extension in (("spire", "cluster", authority), ("third", "spire", authority), ("workload", "spire", spiffe),
@@ -105,6 +110,14 @@ class IssuingCas(GuideCase):
         self.sh("quorate revoke requester --key $QUORATE_HOME/admin --to trust; cat trust/*.pem trust/*.crl >trusted; quorate audit verify")
         for file in ("first.pem", "cluster.pem"):
             self.fails(f"openssl verify -crl_check -CAfile trusted {file}", "certificate revoked")
+
+    def test_a_ca_of_the_same_name_does_not_hide_one_that_expires(self):
+        self.approved(CREATE_ED25519 + CERTIFY.replace("90d", "10d") + CERTIFY.replace("cluster.pem", "other.pem"))
+        self.assertEqual(len(self.q.json("certs --ending 30d")["certificates"]), 1)
+        end = self.q.json("x509-cert --renew-in cluster.pem")["valid_before"]
+        self.assertRegex(self.sh("quorate certs --metrics metrics; cat metrics"), rf"end_seconds.*Cluster CA.* {end}\n")
+        self.approved("quorate x509-cert --renew-in cluster.pem --before 11d -V +90d --wait")
+        self.assertEqual(self.q.json("certs --ending 30d")["certificates"], [])
 
     def test_a_parent_and_an_import_must_leave_room_for_two_cas(self):
         self.assertIn(f"{WARNING} the parent", self.sh(CREATE_ED25519 + "quorate root csr mesh -o mesh.csr"))
