@@ -150,6 +150,7 @@ class Archive(unittest.TestCase):
             for name in names.split():
                 shutil.copyfile(folder / name, self.root / "lib/quorate/bundled" / name)
         script = """for program in bin/quorate*; do $program --version; done
+            bin/sigstore-kms-quorate | grep errorMessage >/dev/null
             trap 'quorate dev down --dir q' EXIT
             quorate dev up --dir q --custody file --acme
             if grep ' /usr/lib/.*\\.so' /proc/$(cat q/nodes/alpha/pid)/maps; then exit 1; fi

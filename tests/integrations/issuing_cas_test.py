@@ -2,12 +2,14 @@
 
 import functools
 import json
+import re
 import shutil
+import subprocess
 import unittest
 
 import go_programs
 from guide_case import NEW_CERTIFICATE, THREE, GuideCase, blocks, conda, main
-from namespace import wait_for
+from namespace import skip, wait_for
 
 guide = functools.partial(blocks, "issuing-cas.md")
 WARNING = "can name any client to every server that trusts"
@@ -138,4 +140,6 @@ class IssuingCas(GuideCase):
         self.fails(CERTIFY.replace("both", "client"), "`server` or `both`")
 
 
+if tuple(map(int, re.findall(r"\d+", subprocess.getoutput("go env GOVERSION 2>/dev/null")))) < (1, 21):
+    skip("building step-ca needs Go 1.21 or later, which fetches a newer toolchain if necessary")
 main(conda("vault", "vault=2.0.1") / "vault", go_programs.step_ca(), go_programs.step())
