@@ -46,6 +46,8 @@ def shows_what_it_showed(quorum):
                 assert root.pop("keyid")  # a field that 611317e7 did not have
             if root["algorithm"] != "ed25519" and "reshares_left" not in stored_root(quorum, root["name"]):
                 assert root.pop("reshares_left") > 0  # a field that 607dda6 did not have
+            if "terms" in root and "mutual_tls" not in stored_root(quorum, root["name"])["terms"]:
+                assert root["terms"].pop("mutual_tls") is False  # a field that 611317e7 did not have
         assert shown == expected, f"`quorate {command}` shows\n{shown}\nand not\n{expected}"
 
 

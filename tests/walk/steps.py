@@ -145,7 +145,8 @@ class Life:
         person = person or self.employee()
         file = self.new_file(person, ".pem")
         (self.d.folder / file).with_suffix(".key").unlink(missing_ok=True)
-        self.ask(person, "x509-cert", f"quorate x509-cert --usage client --common-name {person} -V +89d -o {file}", file)
+        root = f"--root {self.d.tls_roots[-1]} " if self.has_integrations() else ""  # as docs/use/issuing-cas.md says
+        self.ask(person, "x509-cert", f"quorate x509-cert {root}--usage client --common-name {person} -V +89d -o {file}", file)
 
     @step(1)
     def renew_certificate(self):
