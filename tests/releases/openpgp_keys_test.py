@@ -70,7 +70,7 @@ class RsaRoots(Case):
         self.assertRegex(self.sh("quorate status"), "key of rsa-git expires on .* with gpg")
 
     def test_a_dealt_root_signs_lists_under_a_user_id_in_any_language(self):
-        self.refused(f"quorate root deal no --purpose minisign {THREE}", "apt, git, sums or rpm", 2)
+        self.refused(f"quorate root deal no --purpose minisign {THREE}", "apt, git, sums, rpm or cosign", 2)
         self.sh(f"quorate root deal rsa-sums --purpose sums --algorithm rsa-2048 {THREE}")
         self.refused("quorate root certify rsa-sums 'A \u202eB'", "control or invisible", 2)
         name = 'Jürgen Müller, Inc. (署名) <apt@example.org>'
