@@ -31,11 +31,14 @@ std::uint64_t refresh_time_s(const std::string& pem) {
   return leaf ? leaf->validity.valid_before - statement::clock_skew_s : 0;
 }
 
+Result<key_file::Wiped> read_cached_key(const Path& path) {
+  const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.number() < 0) return cannot("read", path);
+  return key_file::read_up_to(file.number(), max_kube_file_size);
+}
+
 // The key goes out line by line from wiped memory, so that no JSON library keeps a copy.
-Status print_credential(const std::string& pem, const Path& key_path) {
-  const OpenFile file(::open(key_path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.number() < 0) return cannot("read", key_path);
-  QUORATE_TRY(const key_file::Wiped key, key_file::read_up_to(file.number(), max_kube_file_size));
+Status print_credential(const std::string& pem, const key_file::Wiped& key) {
   const std::string head =
       R"({"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":{)"
       R"("expirationTimestamp":")" +
@@ -53,8 +56,9 @@ CommandResult<Exit> run_kube(const KubeArguments& given, const Common& common,
   QUORATE_TRY(Client client, Client::open(common, console));
   const std::string user = given.user.empty() ? client.defaults().name : given.user;
   if (user.empty()) return usage("this home has no name", "give your name with --user");
-  QUORATE_TRY(const x509::Validity validity, x509_validity(given.validity, now_s()));
-  if (validity.valid_after > now_s() || validity.valid_before < now_s() + 240)
+  const std::uint64_t now = now_s();
+  QUORATE_TRY(const x509::Validity validity, x509_validity(given.validity, now));
+  if (validity.valid_after > now || validity.valid_before < now + 300)
     return usage("the certificate must begin now, and last five minutes or more", "try -V +1h");
   const std::vector options{given.request.root, given.request.profile, given.validity, user};
   const std::string cache_key = joined(options, "\n") + "\n" + joined(given.groups, "\n");
@@ -64,7 +68,8 @@ CommandResult<Exit> run_kube(const KubeArguments& given, const Common& common,
   const Path file = folder / "client.pem";
   const Path key = folder / "client.key";
   std::string pem = home::read_file(file, max_kube_file_size).value_or("");
-  if (now_s() >= refresh_time_s(pem) || !home::is_there(key)) {
+  const auto cached = read_cached_key(key);
+  if (now_s() >= refresh_time_s(pem) || !cached || !x509::is_key_of_certificate(*cached, pem)) {
     // The certificate is removed first and written last, so it never stands beside another key.
     for (const Path& old : {file, key}) ::unlink(old.c_str());
     x509::Applicant applicant;
@@ -73,7 +78,8 @@ CommandResult<Exit> run_kube(const KubeArguments& given, const Common& common,
     QUORATE_CHECK(issue_x509(client, given, applicant, file, {.is_quiet = true}));
     QUORATE_TRY(pem, home::read_file(file, max_kube_file_size));
   }
-  QUORATE_CHECK(print_credential(pem, key));
+  QUORATE_TRY(const key_file::Wiped key_pem, read_cached_key(key));
+  QUORATE_CHECK(print_credential(pem, key_pem));
   return Exit::done;
 }
 

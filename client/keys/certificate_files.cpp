@@ -55,6 +55,15 @@ OwnedCertificates stack_of(const std::vector<Bytes>& certificates) {
   return all;
 }
 
+// Null if the key is damaged or encrypted. The callback keeps OpenSSL from prompting.
+Owned<EVP_PKEY, EVP_PKEY_free> parse_private_key(const key_file::Wiped& pem) {
+  const Owned<BIO, BIO_free> text(
+      BIO_new_mem_buf(pem.expose().data(), static_cast<int>(pem.size())));
+  pem_password_cb* const no_passphrase = [](char*, int, int, void*) { return -1; };
+  return Owned<EVP_PKEY, EVP_PKEY_free>(
+      text ? PEM_read_bio_PrivateKey(text.get(), nullptr, no_passphrase, nullptr) : nullptr);
+}
+
 // A root of version 1 can't say that it is a CA.
 bool is_of_a_ca(const Bytes& der) {
   const Result<SaidFields> said = read_fields(der);
@@ -224,6 +233,18 @@ Result<Bytes> pkcs7_of(const std::vector<Bytes>& certificates) {
   return encoded<i2d_PKCS7>(file.get());
 }
 
+bool is_key_of_certificate(const key_file::Wiped& key_pem, std::string_view chain_pem) {
+  const ErrorQueueEmptied emptied;
+  const auto chain = documents_in(certificate_label, bytes_of(chain_pem));
+  const auto key = parse_private_key(key_pem);
+  if (!key || !chain || chain->empty()) return false;
+  const auto leaf = decoded<X509, d2i_X509, X509_free>(chain->front());
+  const Owned<EVP_PKEY_CTX, EVP_PKEY_CTX_free> context(EVP_PKEY_CTX_new(key.get(), nullptr));
+  // X509_check_private_key() compares only the public halves.
+  return leaf && context && X509_check_private_key(leaf.get(), key.get()) == 1 &&
+         EVP_PKEY_pairwise_check(context.get()) == 1;
+}
+
 Result<Bytes> pkcs12_of(const std::vector<Bytes>& certificates, const NewKey& key,
                         const key_file::Wiped& passphrase, const std::string& alias) {
   constexpr int iterations = 100'000;  // three times over, and Windows refuses more than 600,000
@@ -231,10 +252,7 @@ Result<Bytes> pkcs12_of(const std::vector<Bytes>& certificates, const NewKey& ke
   const ErrorQueueEmptied emptied;
   const OwnedCertificates chain = stack_of(certificates);
   const Owned<X509, X509_free> own(chain ? sk_X509_shift(chain.get()) : nullptr);
-  const Owned<BIO, BIO_free> text(
-      BIO_new_mem_buf(key.pem.expose().data(), static_cast<int>(key.pem.size())));
-  const Owned<EVP_PKEY, EVP_PKEY_free> secret(
-      text ? PEM_read_bio_PrivateKey(text.get(), nullptr, nullptr, nullptr) : nullptr);
+  const auto secret = parse_private_key(key.pem);
   const char* const words = passphrase.expose_text().data();
   const Owned<PKCS12, PKCS12_free> file(
       own && secret ? PKCS12_create(words, alias.c_str(), secret.get(), own.get(), chain.get(),

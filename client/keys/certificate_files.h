@@ -25,6 +25,9 @@ struct NewKey {
 // generator: no protocol rests on it, and nothing replays it. `usage`, `tool_failed`.
 Result<NewKey> make_key(std::string_view type);
 
+// Whether `key_pem` is the intact, unencrypted private key of the first certificate in `chain_pem`.
+bool is_key_of_certificate(const key_file::Wiped& key_pem, std::string_view chain_pem);
+
 // Chains in files: as a parent hands them out, and as they stand behind a server's certificate.
 
 // Puts certificates in order, however they came and how often. The first is the one for `key`, or

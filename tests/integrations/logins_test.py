@@ -49,15 +49,18 @@ class Logins(GuideCase):
             return status
         self.sh(f"for n in 1 2 3; do {PLUGIN} >$n & done; wait; cmp 1 2; cmp 1 3")
         self.assertEqual(self.sh("stat -c %a $QUORATE_HOME/kube/*/client.key"), "600\n")
-        for damage in ("rm $QUORATE_HOME/kube/*/client.key", "truncate -s 99 $QUORATE_HOME/kube/*/client.pem"):
+        for damage in ("rm client.key", "truncate -s 99 client.pem", "truncate -s 99 client.key", "truncate -s 0 client.key",
+                       "openssl genpkey -algorithm ec -pkeyopt group:P-256 -out client.key",
+                       "sed -i '3s/^......../AAAAAAAA/' client.key"):  # inside the private scalar
             before = credential()
-            self.sh(damage)
+            self.sh(f"cd $QUORATE_HOME/kube/*/; {damage}")
             self.assertNotEqual(credential(), before)
-        for validity in ("+1m", "+10m:+20m"):
+        for validity in ("+299s", "+10m:+20m"):
             self.fails(f"{PLUGIN} -V {validity}", "must begin now")
         self.sh("""quorate x509-cert --root people --common-name requester -V +1m -o client.pem
             cp client.pem client.key $QUORATE_HOME/kube/*/""")
         self.assertNotEqual(credential()["clientCertificateData"], self.read("client.pem"))
+        credential("-V +5m")
         before = credential()
         self.q.kill(*self.q.names())
         self.assertEqual(credential(), before)
