@@ -146,6 +146,8 @@ class Images(GuideCase):
         attest = SIGN_OLD.replace("cosign sign", "cosign attest --type slsaprovenance1 --predicate provenance.json")
         self.sh(f"IMAGE={self.push('shop/older')}; {SIGN_OLD}; {attest}; cosign download attestation $IMAGE | quorate audit trace -\n"
                 + guide("Find out who signed")[0])
+        self.write("signature.0", genuine | {"payload": payload})  # sorts before the genuine ones
+        self.fails(guide("Find out who signed")[0], "NOT ACCOUNTED FOR")
         self.sh("quorate sign --root files --save request app; skopeo inspect --raw docker://$IMAGE >manifest")
         for content, cause in ((genuine | {"payload": payload}, "NOT ACCOUNTED FOR"), (genuine | {"Payload": payload}, "unknown"),
                                ({"dsseEnvelope": genuine, "base64Signature": payload}, "unknown"),
