@@ -32,7 +32,7 @@ class SharingDeployment(Deployment):
         waiting = re.search(r"(?s)own operator for revoking [0-9a-f]{64}.*`quorate approve (\w+)`", done.stderr)
         if place not in ADMINS or not waiting:
             return done
-        for operator in self.operators()[:2]:
+        for operator in self.operators():  # all, since a running node's disk may be full or damaged
             super().attempt(operator, f"quorate approve {waiting[1]} --yes")
         super().attempt(place, f"quorate request sign {waiting[1]}")
         return super().attempt(place, line)
