@@ -284,6 +284,28 @@ def the_desk_is_lost_without_a_backup(c):
     same([c.signer_of(OLGA)], c.fingerprints(OLGA, "corp-public/ssh_user_ca.pub"))
 
 
+# This needs a clean audit. Once a ledger has burnt, its last requests turn into findings as time passes.
+@step(erin_only_ever_asks_for_certificates)
+def a_clock_was_ahead(c):
+    c.set_clocks(7200, "alpha", "attic")
+    try:
+        c.run(ERIN, "quorate ssh-cert --nodes alpha,bravo", None)  # alpha writes down the wrong time
+    finally:
+        c.set_clocks(0, "alpha", "attic")
+    expect("clock_behind", doctor_says(c))
+
+    def findings():
+        found = c.json(OLGA, "quorate audit verify", 1)["findings"]
+        same([one["kind"] for one in found].count("time_went_back"), 1)
+        return " ".join(one["id"] for one in found)
+
+    c.answers["FINDING"] = findings
+    with chore(c, "a clock was ahead", "settled once", ours=4, others=2, restarts=1):
+        c.type_page("docs/run/incidents.md", "A node's clock was ahead")
+        c.run(ERIN, "quorate ssh-cert --nodes alpha,bravo")
+        c.run(OLGA, "quorate audit pull && quorate audit verify")
+
+
 @step(erin_only_ever_asks_for_certificates)
 def a_machine_burns(c):
     c.burn("charlie")
@@ -352,27 +374,6 @@ def two_clocks_are_behind(c):
     finally:
         c.set_clocks(0, "alpha", "bravo")
     c.run(ERIN, "quorate ssh-cert --nodes alpha,bravo")
-
-
-@step(erin_only_ever_asks_for_certificates)
-def a_clock_was_ahead(c):
-    c.set_clocks(7200, "alpha", "attic")
-    try:
-        c.run(ERIN, "quorate ssh-cert --nodes alpha,bravo", None)  # alpha writes down the wrong time
-    finally:
-        c.set_clocks(0, "alpha", "attic")
-    expect("clock_behind", doctor_says(c))
-
-    def findings():
-        found = c.json(OLGA, "quorate audit verify", 1)["findings"]
-        same([one["kind"] for one in found].count("time_went_back"), 1)
-        return " ".join(one["id"] for one in found)
-
-    c.answers["FINDING"] = findings
-    with chore(c, "a clock was ahead", "settled once", ours=4, others=2, restarts=1):
-        c.type_page("docs/run/incidents.md", "A node's clock was ahead")
-        c.run(ERIN, "quorate ssh-cert --nodes alpha,bravo")
-        c.run(OLGA, "quorate audit pull && quorate audit verify")
 
 
 @step(set_up)
