@@ -552,7 +552,8 @@ void check_own_certificate(const Facts& facts, Checks& out) {
          "ssh -i " + shell_word(own.key.substr(0, own.key.rfind(".pub"))) + " SERVER", you});
   } else {
     out.push_back({Level::ok, "certificate",
-                   what + (is_guest(facts) ? "; a guest can't check whether it is revoked" : "")});
+                   what + (is_guest(facts) ? "; a guest can't check whether it is revoked"
+                                           : "; this does not check whether it is revoked")});
   }
 }
 

@@ -67,6 +67,7 @@ def all_chores_work_while_a_node_is_down(c):
     c.run_service("web", "quorate-krl-fetch")
     expect("revoked", c.ssh(DAVE, "dave", is_let_in=False))
     expect("don't know this computer", c.run(DAVE, "quorate ssh-cert --nodes alpha,bravo --timeout 3600", 3).stderr)
+    expect("does not check whether it is revoked", c.run(DAVE, "quorate doctor", None).stdout)
     c.agree("EDITOR='sed -i s/12h/14h/' quorate policy edit")
 
     c.start_node("charlie")
