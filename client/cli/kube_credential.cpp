@@ -1,7 +1,6 @@
 // `quorate kube-credential`: a credential plugin that gives kubectl a client certificate.
 // kubectl runs its plugin for every command, so the certificate and its key are cached in the home.
 
-#include <fcntl.h>
 #include <unistd.h>
 
 #include "client/cli/commands.h"
@@ -31,14 +30,8 @@ std::uint64_t refresh_time_s(const std::string& pem) {
   return leaf ? leaf->validity.valid_before - statement::clock_skew_s : 0;
 }
 
-Result<key_file::Wiped> read_cached_key(const Path& path) {
-  const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (file.number() < 0) return cannot("read", path);
-  return key_file::read_up_to(file.number(), max_kube_file_size);
-}
-
 // The key goes out line by line from wiped memory, so that no JSON library keeps a copy.
-Status print_credential(const std::string& pem, const key_file::Wiped& key) {
+CommandResult<Exit> print_credential(const std::string& pem, const key_file::Wiped& key) {
   const std::string head =
       R"({"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":{)"
       R"("expirationTimestamp":")" +
@@ -48,7 +41,7 @@ Status print_credential(const std::string& pem, const key_file::Wiped& key) {
   for (const auto line : split(key.expose_text(), '\n')) parts.insert(parts.end(), {line, "\\n"});
   parts.emplace_back("\"}}\n");
   for (const auto part : parts) QUORATE_CHECK(key_file::write_whole(STDOUT_FILENO, bytes_of(part)));
-  return Done{};
+  return Exit::done;
 }
 
 CommandResult<Exit> run_kube(const KubeArguments& given, const Common& common,
@@ -68,19 +61,19 @@ CommandResult<Exit> run_kube(const KubeArguments& given, const Common& common,
   const Path file = folder / "client.pem";
   const Path key = folder / "client.key";
   std::string pem = home::read_file(file, max_kube_file_size).value_or("");
-  const auto cached = read_cached_key(key);
-  if (now_s() >= refresh_time_s(pem) || !cached || !x509::is_key_of_certificate(*cached, pem)) {
-    // The certificate is removed first and written last, so it never stands beside another key.
-    for (const Path& old : {file, key}) ::unlink(old.c_str());
-    x509::Applicant applicant;
-    applicant.holder = {{}, given.groups, user};
-    applicant.usages = x509::Usages::client;
-    QUORATE_CHECK(issue_x509(client, given, applicant, file, {.is_quiet = true}));
-    QUORATE_TRY(pem, home::read_file(file, max_kube_file_size));
-  }
-  QUORATE_TRY(const key_file::Wiped key_pem, read_cached_key(key));
-  QUORATE_CHECK(print_credential(pem, key_pem));
-  return Exit::done;
+  const auto cached = key_file::read_up_to(key, max_kube_file_size);
+  if (now_s() < refresh_time_s(pem) && cached && x509::is_key_of_certificate(*cached, pem))
+    return print_credential(pem, *cached);
+
+  // The certificate is removed first and written last, so it never stands beside another key.
+  for (const Path& old : {file, key}) ::unlink(old.c_str());
+  x509::Applicant applicant;
+  applicant.holder = {{}, given.groups, user};
+  applicant.usages = x509::Usages::client;
+  QUORATE_CHECK(issue_x509(client, given, applicant, file, {.is_quiet = true}));
+  QUORATE_TRY(pem, home::read_file(file, max_kube_file_size));
+  QUORATE_TRY(const key_file::Wiped key_pem, key_file::read_up_to(key, max_kube_file_size));
+  return print_credential(pem, key_pem);
 }
 
 }  // namespace

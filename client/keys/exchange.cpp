@@ -1,5 +1,6 @@
 #include "client/keys/exchange.h"
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -52,6 +53,12 @@ Result<Wiped> read_up_to(int file, std::size_t limit) {
   }
   bytes.shorten(size);
   return bytes;
+}
+
+Result<Wiped> read_up_to(const std::filesystem::path& path, std::size_t limit) {
+  const OpenFile file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (file.number() < 0) return cannot("read", path);
+  return read_up_to(file.number(), limit);
 }
 
 Status write_whole(int file, ByteView bytes) {

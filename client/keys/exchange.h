@@ -13,8 +13,9 @@ namespace quorate::key_file {
 // With its line feed it fits into any pipe, so writing it never waits.
 inline constexpr std::size_t passphrase_limit = 2048;
 
-// Without buffers in between, which nobody would wipe. `io`, with the system's words alone.
+// Without buffers in between, which nobody would wipe. `io`; only the form with a path names the file.
 Result<Wiped> read_up_to(int file, std::size_t limit);
+Result<Wiped> read_up_to(const std::filesystem::path& path, std::size_t limit);
 Status write_whole(int file, ByteView bytes);
 
 Status send_answer(int pipe, const Result<Key>& answer);
