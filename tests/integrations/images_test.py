@@ -144,10 +144,11 @@ class Images(GuideCase):
         genuine = json.loads(self.read("bundle"))["dsseEnvelope"]
         payload = base64.b64encode(base64.b64decode(genuine["payload"]) + b" ").decode()
         attest = SIGN_OLD.replace("cosign sign", "cosign attest --type slsaprovenance1 --predicate provenance.json")
-        self.sh(f"IMAGE={self.push('shop/older')}; {SIGN_OLD}; {attest}; cosign download attestation $IMAGE | quorate audit trace -\n"
-                + guide("Find out who signed")[0])
+        older, trace = self.push("shop/older"), guide("Find out who signed")[0]
+        self.sh(f"IMAGE={older}; {SIGN_OLD}; {attest}; cosign download attestation $IMAGE | quorate audit trace -\n{trace}")
+        self.fails(f"IMAGE={self.push('shop/unsigned')}\n{trace}", "no signatures associated")  # although the other's files remain
         self.write("signature.0", genuine | {"payload": payload})  # sorts before the genuine ones
-        self.fails(guide("Find out who signed")[0], "NOT ACCOUNTED FOR")
+        self.fails(f"IMAGE={older}\n{trace}", "NOT ACCOUNTED FOR")
         self.sh("quorate sign --root files --save request app; skopeo inspect --raw docker://$IMAGE >manifest")
         for content, cause in ((genuine | {"payload": payload}, "NOT ACCOUNTED FOR"), (genuine | {"Payload": payload}, "unknown"),
                                ({"dsseEnvelope": genuine, "base64Signature": payload}, "unknown"),
