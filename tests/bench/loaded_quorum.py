@@ -8,7 +8,7 @@ It signs each request with its person's key, and verifies each certificate. The 
 is measured at a lower rate, from when each request was due, whether or not the earlier ones have been answered.
 
 Batches are small at half of the rate, and each costs a sync, an unsealing and two signatures. So two cores stay nearly busy, and one
-slow second of the machine makes a queue that decides p99. Emptying SQLite's log and pruning also hold requests for some milliseconds.
+slow second of the machine makes a queue that decides p99.
 """
 
 import concurrent.futures
@@ -29,12 +29,13 @@ from local_quorum import Quorum
 WARM_UP_S = 2
 PEOPLE = 1000
 CLIENTS = 4
+UNDER_WAY = 60 * CLIENTS
 BYTES_A_VERDICT = 1000
 
 
 def processor_s(pid: int) -> float:
-    fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+    """From the clock that clock_getcpuclockid() names. /proc counts in hundredths of a second, which is too coarse for short rounds."""
+    return time.clock_gettime(~pid << 3 | 2)
 
 
 def peak_mb(pid: int) -> int:
@@ -70,22 +71,26 @@ class Figures:
         return ", ".join(f"{name} {us:.0f}" for name, us in self.cost_us.items()) + f"; {busy:.0%} busy"
 
 
-def measure_load(words: Sequence[object], servers: dict[str, int], seconds: float) -> Figures:
-    """Runs quorate-load or step_load against these processes."""
+def measure_load(words: Sequence[object], servers: dict[str, int], seconds: float, warm_up_s: float = WARM_UP_S,
+                 under_way: int = 0) -> Figures:
+    """Runs quorate-load or step_load against these processes. `under_way` requests end after the time, and don't count for the rate."""
     with subprocess.Popen([str(word) for word in words], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as load:
         assert load.stdin and load.stdout and load.stdout.readline() == "ready\n"
         pids = servers | {"client": load.pid}
-        time.sleep(WARM_UP_S)
+        time.sleep(warm_up_s)
         print(file=load.stdin, flush=True)
+        began = time.monotonic()
         before = {name: processor_s(pid) for name, pid in pids.items()}
         time.sleep(seconds)
         used = {name: processor_s(pid) - before[name] for name, pid in pids.items()}
         load.stdin.close()
+        seconds = time.monotonic() - began
         said = json.loads(load.stdout.readline())
     assert said["failed"] == 0, f"{said['failed']} requests failed"
     count = len(said["waits_ms"])
-    return Figures(1000 * count / said["ms"], 1000 * said.get("syncs", 0) / said["ms"], sorted(said["waits_ms"]),
-                   {name: 1e6 * spent / count for name, spent in used.items()},
+    rate = (count - under_way) / seconds if under_way else 1000 * count / said["ms"]
+    return Figures(rate, 1000 * said.get("syncs", 0) / said["ms"], sorted(said["waits_ms"]),
+                   {name: 1e6 * spent / (rate * seconds) for name, spent in used.items()},
                    {name: peak_mb(pid) for name, pid in servers.items()}, said.get("brief", 0) / count)
 
 

@@ -5,10 +5,14 @@ A node checks its share only once for each batch: `partial_share_open` is the ti
 
 loaded_quorum.py says how the quorum is loaded. step-ca has one Ed25519 key in a file, its usual log, and its usual database, which it
 syncs. Its own package fills that with certificates and spent tokens. Its load signs a token for each request, and verifies nothing.
-It is measured once it has compacted its database, with 32, 120 and 240 connections, and the best rate counts.
+Once it has compacted its database, it is tried with 32, 120 and 240 connections, and the rounds use the best of these.
 
-For latency, all are then offered 10 % and 50 % of that rate, in turn. A request is timed from when it was due, whether or not the
-earlier ones have been answered. step-ca has 32 connections for that.
+In each round every server is loaded for a short time: as fast as it goes, and then at 10 % and 50 % of step-ca's best rate, for which
+step-ca has 32 connections. A request is timed from when it was due, whether or not the earlier ones have been answered. Ratios are
+taken within a round, because the machine's speed drifts, and every other round has the reverse order.
+
+Only one server runs at a time. step-ca is left to finish its background work, and is then suspended. Nodes are stopped, since they
+would go on pruning. They are put back to their first state before they run out of verdicts to prune.
 """
 
 import collections
@@ -17,24 +21,31 @@ import json
 import os
 import pathlib
 import shutil
+import signal
 import socket
 import statistics
 import subprocess
 import tempfile
 import time
+from collections.abc import Callable, Iterator
 
 from go_programs import BUILT, SOURCES, build, step_ca, step_ca_database
-from loaded_quorum import Figures, LoadedQuorum, measure_load, processor_s
+from loaded_quorum import CLIENTS, UNDER_WAY, Figures, LoadedQuorum, measure_load, need_room, processor_s
 from options import folder, parser_of
+from ratios import format_ratio
 
 parser = parser_of("peers", 1_000_000)
-parser.add_argument("--rounds", type=int, default=3)
+parser.add_argument("--rounds", type=int, default=15)
+parser.set_defaults(seconds=2)
 parser.add_argument("--no-frost", action="store_true")
 parser.add_argument("--beside", type=folder)
 OPTIONS = parser.parse_args()
 PROGRAMS = OPTIONS.programs
 # The last is as many as quorate-load has under way. The best of them is what ours is compared with.
-STEP_CA_CONNECTIONS = (32, 120, 240)
+STEP_CA_CONNECTIONS = (32, 120, UNDER_WAY)
+CONNECTING_S = 0.4  # the warm-up of a load whose servers are warm
+ANSWERS = ("brief", "full")
+Rounds = dict[tuple[str, int], list[Figures]]  # by server and offered rate; 0 is as fast as it goes
 
 
 def output(*words: object) -> str:
@@ -77,7 +88,8 @@ class StepCa(tempfile.TemporaryDirectory):
         os.sync()
         return self
 
-    def measure(self, connections: int, rate: int = 0) -> Figures:
+    @contextlib.contextmanager
+    def running(self) -> Iterator[None]:
         with socket.create_server(("127.0.0.1", 0)) as free:
             address = f"127.0.0.1:{free.getsockname()[1]}"
         key = {"kty": "OKP", "crv": "Ed25519", "kid": "load", "x": output(self.load).strip()}
@@ -92,69 +104,99 @@ class StepCa(tempfile.TemporaryDirectory):
                     assert ca.poll() is None, said
                     time.sleep(0.1)
                 await_idle(ca.pid)  # at each start it compacts its database
-                words = [self.load, f"https://{address}", self.folder / "root.pem", connections, rate]
-                return measure_load(words, {"step-ca": ca.pid}, OPTIONS.seconds)
+                self.process, self.address = ca, address
+                yield
             finally:
-                ca.terminate()  # it closes its database, which the next round goes on with
+                ca.kill()
+
+    def measure(self, connections: int, rate: int = 0) -> Figures:
+        self.process.send_signal(signal.SIGCONT)
+        words = [self.load, f"https://{self.address}", self.folder / "root.pem", connections, rate]
+        figures = measure_load(words, {"step-ca": self.process.pid}, OPTIONS.seconds, CONNECTING_S)
+        await_idle(self.process.pid)
+        self.process.send_signal(signal.SIGSTOP)
+        return figures
+
+    def find_best(self) -> tuple[float, int]:
+        """Its best rate, and the connections that give it."""
+        rates = [[self.measure(connections).rate for connections in STEP_CA_CONNECTIONS] for _ in range(5)]
+        return max(zip(map(statistics.median, zip(*rates)), STEP_CA_CONNECTIONS))
 
 
-def median_round(rounds: list[Figures]) -> Figures:
-    return sorted(rounds, key=lambda one: one.rate)[len(rounds) // 2]
+class PruningQuorum(LoadedQuorum):
+    def fill(self) -> None:
+        self.prepare(2, 3, OPTIONS.verdicts)
+        need_room(self.folder, 3 * (self.node("alpha") / "node.db").stat().st_size)
+        self.run("cp -a q/nodes filled && sync")
+        self.pruned_a_second: list[float] = []
+
+    def run_round(self, title: str, rates: list[int], rounds: Rounds) -> None:
+        if self.oldest_answer("alpha") > 0.4 * OPTIONS.verdicts:
+            self.run("rm -r q/nodes && cp -a filled q/nodes && sync")
+        oldest, began = self.oldest_answer("alpha"), time.monotonic()
+        self.start(*self.names())
+        self.measure_running(0, "brief")  # the warm-up
+        for rate in rates:
+            for answers in ANSWERS:
+                rounds[f"{title}, {answers} answers", rate].append(self.measure_running(rate, answers))
+        self.kill(*self.names())
+        self.pruned_a_second.append((self.oldest_answer("alpha") - oldest) / (time.monotonic() - began))
+
+    def measure_running(self, rate: int, answers: str) -> Figures:
+        pids = {name: process.pid for name, process in self.running.items()}
+        words = [*self.load("ssh-users", rate, answers), "--clients", CLIENTS]
+        return measure_load(words, pids, OPTIONS.seconds, CONNECTING_S, 0 if rate else UNDER_WAY)
 
 
-def report_rates(theirs: dict[str, list[Figures]], ours: dict[str, list[Figures]]) -> float:
-    """Returns step-ca's best."""
-    best = max(median_round(rounds).rate for rounds in theirs.values())
-    print(f"SSH certificates with {OPTIONS.verdicts} behind them, the median of {OPTIONS.rounds} rounds:")
-    for title, rounds in (theirs | ours).items():
-        most = median_round(rounds)
-        print(f"{title}: {most.rate:.0f} a second, {most.rate / best:.2f} times step-ca's best")
-        print(f"  processor us a certificate: {most.costs()}; {max(most.peak_mb.values())} MB")
-        if title in ours:
-            print(f"  the busiest node {most.busiest_us():.0f} us; {most.brief:.0%} brief, {most.syncs:.0f} commits a second", flush=True)
-    return best
+def print_ratio(title: str, ours: list[Figures], theirs: list[Figures], figure: Callable[[Figures], float]) -> None:
+    if ours is not theirs:
+        print(f"  {title}: {format_ratio(map(figure, ours), map(figure, theirs))}")
 
 
-def compare_latency(peer: StepCa, rows: dict[str, tuple[LoadedQuorum, str]], rate: int) -> None:
-    found = collections.defaultdict(list)
-    for _ in range(OPTIONS.rounds):
-        found["step-ca"].append(peer.measure(STEP_CA_CONNECTIONS[0], rate))
-        for title, (quorum, answers) in rows.items():
-            found[title].append(quorum.measure("ssh-users", OPTIONS.seconds, rate, answers=answers))
-    print(f"Latency at {rate} a second, the median of {OPTIONS.rounds} rounds:")
-    theirs = statistics.median(one.wait_ms(0.99) for one in found["step-ca"])
-    for title, rounds in found.items():
-        p50, p99 = (statistics.median(one.wait_ms(share) for one in rounds) for share in (0.5, 0.99))
-        each = ", ".join(f"{one.wait_ms(0.99):.1f}" for one in rounds)
-        print(f"{title}: p50 {p50:.1f} ms, p99 {p99:.1f} ms ({each}), {p99 / theirs:.2f} times step-ca's", flush=True)
+def report(rounds: Rounds) -> None:
+    print(f"SSH certificates with {OPTIONS.verdicts} behind them, the medians of {OPTIONS.rounds} rounds:")
+    for (title, rate), ours in sorted(rounds.items(), key=lambda item: item[0][1]):
+        theirs = rounds["step-ca", rate]
+        if rate:
+            p50, p99 = (statistics.median(one.wait_ms(share) for one in ours) for share in (0.5, 0.99))
+            print(f"{title}, at {rate} a second: p50 {p50:.1f} ms, p99 {p99:.1f} ms")
+            print_ratio("p99 over step-ca's", ours, theirs, lambda one: one.wait_ms(0.99))
+            continue
+        middle = sorted(ours, key=lambda one: one.rate)[len(ours) // 2]
+        print(f"{title}: {middle.rate:.0f} a second, at most {max(max(one.peak_mb.values()) for one in ours)} MB")
+        print(f"  processor us a certificate: {middle.costs()}")
+        if ours is not theirs:
+            print(f"  {middle.brief:.0%} brief, {middle.syncs:.0f} commits a second")
+        print_ratio("rate over step-ca's", ours, theirs, lambda one: one.rate)
+        print_ratio("rate over that beside it", ours, rounds.get((title.replace("2 of 3", "beside"), 0), ours), lambda one: one.rate)
+        print_ratio("the busiest node's processor time over step-ca's", ours, theirs, Figures.busiest_us)
 
 
 def compare_step_ca() -> None:
-    theirs, peaks = (collections.defaultdict(list) for _ in range(2))
+    rounds: Rounds = collections.defaultdict(list)
     with contextlib.ExitStack() as stack:
+        builds = {"2 of 3": PROGRAMS} | ({"beside": OPTIONS.beside} if OPTIONS.beside else {})
+        quorums = {title: stack.enter_context(PruningQuorum(programs)) for title, programs in builds.items()}
+        for quorum in quorums.values():
+            quorum.fill()
         peer = stack.enter_context(StepCa())
-
-        def full_quorum(programs: pathlib.Path) -> LoadedQuorum:
-            quorum = stack.enter_context(LoadedQuorum(programs))
-            quorum.prepare(2, 3, OPTIONS.verdicts)
-            return quorum
-
-        ours = full_quorum(PROGRAMS)
-        rows = {f"2 of 3, {answers} answers": (ours, answers) for answers in ("brief", "full")}
-        if OPTIONS.beside:
-            rows[f"2 of 3, full answers, {OPTIONS.beside}"] = (full_quorum(OPTIONS.beside), "full")
-        oldest = ours.oldest_answer("alpha")
-        for number in range(1, OPTIONS.rounds + 1):
-            for connections in STEP_CA_CONNECTIONS:
-                theirs[title := f"step-ca, {connections} connections"].append(most := peer.measure(connections))
-                print(f"round {number}, {title}: {most.rate:.0f} a second", flush=True)
-            for title, (quorum, answers) in rows.items():
-                peaks[title].append(most := quorum.measure("ssh-users", OPTIONS.seconds, answers=answers))
-                print(f"round {number}, {title}: {most.rate:.0f} a second", flush=True)
-        best = report_rates(theirs, peaks)
-        for share in (0.1, 0.5):
-            compare_latency(peer, rows, round(share * best))
-        print(f"alpha pruned {ours.oldest_answer('alpha') - oldest} verdicts meanwhile")
+        stack.enter_context(peer.running())
+        best, connections = peer.find_best()
+        print(f"step-ca does best with {connections} connections: {best:.0f} a second", flush=True)
+        for rates in ([0], [round(0.1 * best), round(0.5 * best)]):
+            order = ["step-ca", *quorums] if rates == [0] else ["step-ca", "2 of 3"]
+            for number in range(1, OPTIONS.rounds + 1):
+                print(f"round {number} of the {'rates' if rates == [0] else 'latencies'}", flush=True)
+                for title in order:
+                    if title in quorums:
+                        quorums[title].run_round(title, rates, rounds)
+                        continue
+                    for rate in rates:
+                        rounds[title, rate].append(peer.measure(STEP_CA_CONNECTIONS[0] if rate else connections, rate))
+                order.reverse()
+        report(rounds)
+        for title, quorum in quorums.items():
+            print(f"{title}: alpha pruned {min(quorum.pruned_a_second):.0f} to {max(quorum.pruned_a_second):.0f} verdicts a second")
 
 
 for tool, name, compare in (("cargo", "frost-ed25519", compare_frost), ("go", "step-ca", compare_step_ca)):
