@@ -5,6 +5,7 @@
 #include "crypto/base/printable.h"
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/spare_messages.h"
 
 namespace quorate::driver {
 namespace {
@@ -176,12 +177,12 @@ wire::v1::Ask commit_ask(const ceremony::EpochRecord& record) {
 
 wire::v1::Ask sign_ask(const ceremony::EpochRecord& record, ByteView request,
                        const std::vector<frost::Commitment>& commitments, ByteView first) {
-  wire::v1::Ask ask;
+  wire::v1::Ask ask = wire::spare_ask();
   wire::v1::SignRequest& sign = *ask.mutable_sign();
-  sign.set_request(wire::field(request));
-  sign.set_root(wire::field(record.root_id()));
+  wire::assign(sign.mutable_request(), request);
+  wire::assign(sign.mutable_root(), record.root_id());
   sign.set_epoch(record.members.epoch);
-  if (!first.empty()) sign.set_first(wire::field(first));
+  if (!first.empty()) wire::assign(sign.mutable_first(), first);
   for (const frost::Commitment& commitment : commitments) {
     *sign.add_commitments() = wire::message_of(commitment);
   }

@@ -10,6 +10,7 @@
 #include "crypto/base/printable.h"
 #include "platform/os/clock.h"
 #include "proto/wire/decode.h"
+#include "proto/wire/spare_messages.h"
 
 namespace quorate::driver {
 
@@ -125,7 +126,9 @@ void Connection::ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answ
       ask.mutable_describe()->add_features(std::string(feature));
     }
   }
-  Status queued = end_ ? Status(Unexpected(*end_)) : stream_->write_frame(wire::encode(ask));
+  Status queued =
+      end_ ? Status(Unexpected(*end_)) : stream_->write_frame(wire::encode_in_place(ask));
+  wire::recycle(std::move(ask));
   if (!queued) {
     asio::post(io_, [self = shared_from_this(), id, why = std::move(queued).error()] {
       self->answer(id, Unexpected(why));
@@ -178,7 +181,8 @@ void Connection::answer(std::uint64_t id, Result<wire::v1::Answer> result) {
   if (found == open_.end()) return;
   const Answered answered = std::move(found->second.answered);
   open_.erase(found);  // and its timer
-  answered(std::move(result));
+  answered(result);
+  if (result) wire::recycle(*std::move(result));
 }
 
 // ---- Ending

@@ -58,7 +58,7 @@ struct Deadlines {
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
   using Opened = std::function<void(Status)>;
-  using Answered = std::function<void(Result<wire::v1::Answer>)>;
+  using Answered = std::function<void(const Result<wire::v1::Answer>&)>;
 
   // `context` is a client's, and is not used after `opened` was called.
   static std::shared_ptr<Connection> open(boost::asio::io_context& io,

@@ -9,6 +9,7 @@
 #include "proto/wire/details.h"
 #include "proto/wire/health.h"
 #include "proto/wire/pending_request.h"
+#include "proto/wire/spare_messages.h"
 
 namespace quorate::node {
 
@@ -149,9 +150,9 @@ void put(google::protobuf::RepeatedPtrField<v1::Signed>& field,
 }
 
 void put(v1::Commitments& message, const Commitments& commitments) {
-  message.set_root(wire::field(commitments.root));
+  wire::assign(message.mutable_root(), commitments.root);
   message.set_epoch(commitments.epoch);
-  message.set_boot(wire::field(commitments.boot));
+  wire::assign(message.mutable_boot(), commitments.boot);
   for (const frost::Commitment& pair : commitments.pairs)
     wire::put(*message.add_pairs(), frost::encoded(pair));
 }
@@ -230,9 +231,12 @@ void put(v1::Answer& answer, const Commitments& commitments) {
 }
 
 void put(v1::Answer& answer, const PartialAnswer& partial) {
+  answer = wire::spare_answer();
   v1::Partial& message = *answer.mutable_partial();
+  if (!partial.fresh) message.clear_fresh();
+  if (!partial.brief) message.clear_brief();
   wire::put(*message.mutable_partial(), partial.partial);
-  message.set_verdict(wire::field(partial.verdict));
+  wire::assign(message.mutable_verdict(), partial.verdict);
   if (partial.fresh) put(*message.mutable_fresh(), *partial.fresh);
   if (partial.proof) *message.mutable_proof() = wire::message_of(*partial.proof);
   if (partial.brief) wire::put(*message.mutable_brief(), *partial.brief);

@@ -10,6 +10,7 @@
 #include "proto/wire/convert.h"
 #include "proto/wire/decode.h"
 #include "proto/wire/frame.h"
+#include "proto/wire/spare_messages.h"
 
 namespace quorate::server {
 namespace {
@@ -311,10 +312,11 @@ void Connection::on_answer(std::uint64_t id, wire::v1::Answer answer) {
     queued = write(answer);
   }
   // Else the connection has ended meanwhile, and nobody waits for the answer.
+  wire::recycle(std::move(answer));
 }
 
 Status Connection::write(const wire::v1::Answer& answer) {
-  const Bytes message = wire::encode(answer);
+  const ByteView message = wire::encode_in_place(answer);
   QUORATE_CHECK(stream_->write_frame(
       message, [self = shared_from_this(), size = message.size()] { self->on_written(size); }));
   bytes_in_flight_ += message.size();

@@ -8,6 +8,7 @@
 
 #include "crypto/base/invariant.h"
 #include "proto/statement/release.h"
+#include "proto/wire/spare_messages.h"
 
 namespace quorate::server {
 namespace {
@@ -206,6 +207,7 @@ void Worker::serve(std::vector<Waiting> batch) {
     if (!batch[i].reply) continue;
     if (answers[i]) {
       batch[i].reply(*std::move(answers[i]));
+      wire::recycle(std::move(asks[i].ask));
       continue;
     }
     const std::lock_guard lock(mutex_);

@@ -15,6 +15,6 @@ target_include_directories(quorate_messages SYSTEM PUBLIC ${messages})
 target_link_libraries(quorate_messages PUBLIC protobuf::libprotobuf $<TARGET_NAME_IF_EXISTS:absl::log_globals>)
 
 quorate_module(proto/wire
-  SOURCES cards.cpp convert.cpp decode.cpp details.cpp frame.cpp health.cpp pending_request.cpp refusal.cpp
+  SOURCES cards.cpp convert.cpp decode.cpp details.cpp frame.cpp health.cpp pending_request.cpp refusal.cpp spare_messages.cpp
   PUBLIC quorate::crypto_base quorate::crypto_ed25519 quorate::crypto_frost quorate::platform_text quorate::proto_ceremony
          quorate::proto_encoding quorate::proto_ssh quorate_messages)

@@ -152,24 +152,24 @@ Result<std::vector<layout::Signed>> decode(
 
 void put(v1::Commitment& message, const frost::EncodedCommitment& commitment) {
   message.set_participant(commitment.signer.number());
-  message.set_hiding(field(commitment.hiding));
-  message.set_binding(field(commitment.binding));
+  assign(message.mutable_hiding(), commitment.hiding);
+  assign(message.mutable_binding(), commitment.binding);
 }
 
 void put(v1::Signed& message, const layout::Signed& signed_body) {
-  message.set_body(field(signed_body.body));
-  message.set_signature(field(signed_body.signature));
+  assign(message.mutable_body(), signed_body.body);
+  assign(message.mutable_signature(), signed_body.signature);
 }
 
 void put(v1::Brief& message, const signing::Brief& brief) {
   message.set_size(brief.slice.size);
-  message.set_root(field(brief.slice.root));
+  assign(message.mutable_root(), brief.slice.root);
   message.set_place(brief.slice.place);
-  std::string path;
+  std::string& path = *message.mutable_path();
+  path.clear();
   path.reserve(32 * brief.slice.path.size());
   for (const layout::Hash& hash : brief.slice.path) path += text_of(hash);
-  message.set_path(std::move(path));
-  message.set_named_r(field(brief.named_r));
+  assign(message.mutable_named_r(), brief.named_r);
 }
 
 v1::Commitment message_of(const frost::Commitment& commitment) {

@@ -14,6 +14,7 @@
 #include "crypto/base/printable.h"
 #include "proto/encoding/layout.h"
 #include "proto/wire/frame.h"
+#include "proto/wire/spare_messages.h"
 
 namespace quorate::wire {
 namespace {
@@ -27,22 +28,37 @@ void silence_protobuf() {
 #endif
 }
 
+void serialize(const google::protobuf::Message& message, Bytes& out) {
+  out.resize(message.ByteSizeLong());
+  google::protobuf::io::ArrayOutputStream array(out.data(), static_cast<int>(out.size()));
+  {
+    google::protobuf::io::CodedOutputStream stream(&array);
+    stream.SetSerializationDeterministic(true);
+    message.SerializeWithCachedSizes(&stream);
+    QUORATE_INVARIANT(!stream.HadError());
+  }
+  QUORATE_INVARIANT(static_cast<std::size_t>(array.ByteCount()) == out.size());
+}
+
 template <typename Message>
-Result<Message> decode_strictly(ByteView bytes, std::string_view what) {
+Result<Message> decode_strictly(ByteView bytes, Message message, std::string_view what) {
   if (bytes.size() > longest_message) {
     return fail(Code::too_large, std::string(what) + " is longer than a frame may be");
   }
   QUORATE_CHECK(check_shape(bytes, *Message::descriptor()));
   static const bool is_quiet = (silence_protobuf(), true);
   QUORATE_INVARIANT(is_quiet);
-  Message message;
+  const auto is_canonical = [&] { return text_of(encode_in_place(message)) == text_of(bytes); };
+  // Merging keeps the spare's buffers. If it also keeps an empty part that the bytes lack, the
+  // encodings differ, and parsing starts from nothing.
+  google::protobuf::io::CodedInputStream input(bytes.data(), static_cast<int>(bytes.size()));
+  if (message.MergeFromCodedStream(&input) && is_canonical()) return message;
   if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
     return fail(Code::malformed, std::string(what) + " does not decode as protobuf");
   }
   // Long varints, defaults that stand there, fields out of order or twice: all of them were read,
   // and none of them is written.
-  const Bytes again = encode(message);
-  if (text_of(again) != text_of(bytes)) {
+  if (!is_canonical()) {
     return fail(Code::malformed, std::string(what) +
                                      " is not in its one form: fields ascending, "
                                      "each once, defaults left out, shortest "
@@ -171,26 +187,25 @@ std::size_t count_fields(const google::protobuf::Message& message) {  // NOLINT(
 }  // namespace
 
 Result<v1::Ask> decode_ask(ByteView message) {
-  QUORATE_TRY(v1::Ask ask, decode_strictly<v1::Ask>(message, "the ask"));
+  QUORATE_TRY(v1::Ask ask, decode_strictly(message, spare_ask(), "the ask"));
   if (ask.id() == 0) return fail(Code::malformed, "the ask has no id");
   return ask;
 }
 
 Result<v1::Answer> decode_answer(ByteView message) {
-  return decode_strictly<v1::Answer>(message, "the answer");
+  return decode_strictly(message, spare_answer(), "the answer");
 }
 
 Bytes encode(const google::protobuf::Message& message) {
-  Bytes out(message.ByteSizeLong());
-  google::protobuf::io::ArrayOutputStream array(out.data(), static_cast<int>(out.size()));
-  {
-    google::protobuf::io::CodedOutputStream stream(&array);
-    stream.SetSerializationDeterministic(true);
-    message.SerializeWithCachedSizes(&stream);
-    QUORATE_INVARIANT(!stream.HadError());
-  }
-  QUORATE_INVARIANT(static_cast<std::size_t>(array.ByteCount()) == out.size());
+  Bytes out;
+  serialize(message, out);
   return out;
+}
+
+ByteView encode_in_place(const google::protobuf::Message& message) {
+  thread_local Bytes buffer;
+  serialize(message, buffer);
+  return buffer;
 }
 
 Status check_shape(ByteView message, const Descriptor& type) { return Walk(message).through(type); }

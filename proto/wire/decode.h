@@ -32,11 +32,15 @@ Result<v1::Answer> decode_answer(ByteView message);
 
 // The message's one form. What goes into a frame (frame.h).
 Bytes encode(const google::protobuf::Message& message);
+// The same without an allocation. The bytes are valid until this thread encodes or decodes again.
+ByteView encode_in_place(const google::protobuf::Message& message);
 
 // `bytes` fields, both ways.
 inline ByteView view(const std::string& field) { return bytes_of(field); }
 inline Bytes copied(const std::string& field) { return Bytes(field.begin(), field.end()); }
 inline std::string field(ByteView bytes) { return std::string(text_of(bytes)); }
+// Unlike protobuf's setters, this reuses the field's buffer.
+inline void assign(std::string* field, ByteView bytes) { field->assign(text_of(bytes)); }
 
 // A field of a fixed size. Any other is `malformed`, with this message.
 template <std::size_t n>
