@@ -8,6 +8,7 @@ namespace quorate::ed25519 {
 PublicSum& PublicSum::add(const Point& point) { return add_product(Scalar::of(1), point); }
 
 PublicSum& PublicSum::add_product(const Scalar& scalar, const Point& point) {
+  terms_.reserve(8);  // enough for most sums
   terms_.push_back({scalar, point});
   return *this;
 }

@@ -102,14 +102,14 @@ class Formulas final : public Curve, Field {
   Decoded sum(std::span<const Term> terms) const override {
     constexpr std::size_t usual_multiples = 8;
     std::vector<Addend> multiples;
-    multiples.reserve(terms.size() * usual_multiples);  // the schedule points into it
-    Schedule schedule;
-    schedule.steps.reserve(terms.size() * 48);
+    Schedule schedule(terms.size());
     for (const Term& term : terms) {
       if (term.table != nullptr) {
         schedule.add(term.scalar, *term.table);
         continue;
       }
+      // For all terms at once, since the schedule points into it.
+      multiples.reserve(terms.size() * usual_multiples);
       const Element scalar = number_in(term.scalar);
       const std::size_t count =
           (scalar.limb[1] | scalar.limb[2] | scalar.limb[3]) == 0 ? 1 : usual_multiples;

@@ -32,12 +32,17 @@ struct Schedule {
     bool is_affine;
   };
 
+  explicit Schedule(std::size_t terms) {
+    steps.reserve(1 + terms * 48);
+    steps.emplace_back();  // so that no step has the number 0
+  }
+
   // `multiples`: 1, 3, 5, ... times the point; a power of two of them.
   void add(const ByteArray<32>& scalar, std::span<const Addend> multiples);
   void add(const ByteArray<32>& scalar, const Table& table);
 
   std::array<std::uint32_t, 256> first{};  // by the number of doublings that follow
-  std::vector<Step> steps = std::vector<Step>(1);
+  std::vector<Step> steps;
 };
 
 }  // namespace quorate::vartime

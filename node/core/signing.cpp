@@ -103,6 +103,7 @@ void Signing::decode_commitments(Batch& batch, std::span<const Asked> asks) {
   std::vector<custody::EncodedSession> sessions;
   std::vector<std::size_t> places;
   batch.commitments.resize(asks.size());
+  batch.entries.reserve(asks.size());
   for (std::size_t place = 0; place < asks.size(); ++place) {
     const auto* const ask = std::get_if<SignAsk>(&asks[place].ask);
     if (ask == nullptr) continue;

@@ -177,8 +177,7 @@ void NoncePool::enter(const NonceOwner& owner, std::int64_t made_ms, std::uint64
       by_age_.insert(after_all_until(made_ms), Entry{slot, owner, made_ms, made_s});
   // Two equal ones mean a generator that repeats itself, and that would cost the key.
   QUORATE_INVARIANT(by_hiding_.add(pair_in(slot).commitment().hiding.bytes(), entry) != nullptr);
-  std::list<Iterator>& own = by_owner_[owner];
-  entry->among_owners = own.insert(own.end(), entry);
+  by_owner_[owner].push_back(entry);
 }
 
 NoncePool::Iterator NoncePool::after_all_until(std::int64_t made_ms) {
@@ -195,7 +194,7 @@ void NoncePool::erase(Iterator entry) {
   free_slots_.push_back(slot);
 
   const auto own = by_owner_.find(entry->owner);
-  own->second.erase(entry->among_owners);
+  own->second.erase(std::ranges::find(own->second, entry));
   if (own->second.empty()) by_owner_.erase(own);
   by_age_.erase(entry);
 }

@@ -126,7 +126,6 @@ class NoncePool {
     NonceOwner owner;
     std::int64_t made_ms;
     std::uint64_t made_s;
-    std::list<Iterator>::iterator among_owners{};
   };
   using Hiding = ByteArray<32>;
 
@@ -152,7 +151,7 @@ class NoncePool {
   std::vector<std::size_t> free_slots_;
   std::list<Entry> by_age_;  // the oldest first
   HashTable<Hiding, Iterator> by_hiding_;
-  std::map<NonceOwner, std::list<Iterator>> by_owner_;  // in the order of their making
+  std::map<NonceOwner, std::vector<Iterator>> by_owner_;  // in the order of their making
 };
 
 }  // namespace quorate::custody

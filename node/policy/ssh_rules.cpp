@@ -341,6 +341,7 @@ Check check_principals(const Case& asked, const SshRules& rules,
           "; " + one->text + " is a system account, and not in the issuer's `system_accounts`";
     } else if (one) {
       allowed.push_back(*one);
+      if (!principal.needs_token()) continue;
       const std::string small =
           principal.fill(with_lower_case_address(identity)).value_or(one->text);
       if (small != one->text) allowed.push_back({small, one->is_pattern});

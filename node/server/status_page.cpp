@@ -41,13 +41,8 @@ std::string about(const std::map<record::Hash, std::string>& roots, std::uint8_t
 
 // The verdict that an answer carries, and when it was written; none where it was only counted.
 std::optional<Verdict> verdict_in(ByteView signed_bytes) {
-  if (signed_bytes.empty()) return std::nullopt;
-  const auto opened = record::decode_signed_verdict(signed_bytes);
-  if (!opened) return std::nullopt;
-  const auto record = record::decode(opened->record);
-  if (!record) return std::nullopt;
-  const auto* const verdict = std::get_if<Verdict>(&record->body);
-  return verdict == nullptr ? std::nullopt : std::optional<Verdict>(*verdict);
+  Result<Verdict> verdict = record::peek_verdict(signed_bytes);
+  return verdict ? std::optional(*std::move(verdict)) : std::nullopt;
 }
 
 status::Root root_of(const RootLine& line, const ceremony::EpochRecord& record,

@@ -34,9 +34,15 @@ bool RateLimiter::is_full(ByteView key, std::size_t limit, std::uint64_t now_ms)
 RateLimiter::Iterator RateLimiter::remember(ByteView key) {
   if (!by_latest_.empty() && by_latest_.size() >= most_keys_) {
     by_key_.erase(by_latest_.front().key);
-    by_latest_.pop_front();
+    by_latest_.splice(by_latest_.end(), by_latest_, by_latest_.begin());  // with its buffers
+  } else {
+    by_latest_.emplace_back();
   }
-  const Iterator place = by_latest_.insert(by_latest_.end(), Recent{std::string(text_of(key))});
+  const Iterator place = std::prev(by_latest_.end());
+  place->key = text_of(key);
+  place->all.clear();
+  if (place->all.capacity() > 1) place->all.shrink_to_fit();
+  place->over = place->sum = 0;
   by_key_.add(place->key, place);
   return place;
 }

@@ -78,6 +78,10 @@ bool is_person_name(std::string_view text);
 
 class Writer {
  public:
+  Writer() = default;
+  // Allocates once, where no more than `expected_size` bytes are written.
+  explicit Writer(std::size_t expected_size) { out_.reserve(expected_size); }
+
   Writer& u8(std::uint8_t value);
   Writer& u16(std::uint16_t value);
   Writer& u32(std::uint32_t value);

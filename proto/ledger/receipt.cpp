@@ -29,7 +29,10 @@ Result<Checkpoint> open_note_once(const std::string& note, std::string_view orig
   return checkpoint;
 }
 
-constexpr std::size_t receipt_limit = 16 + 8 + 8 + 2 + path_limit * 32 + 4 + note_limit;
+constexpr std::size_t receipt_size(std::size_t hashes, std::size_t note_size) {
+  return 16 + 8 + 8 + 2 + hashes * 32 + 4 + note_size;
+}
+constexpr std::size_t receipt_limit = receipt_size(path_limit, note_limit);
 
 Result<Record> decode_verdict(ByteView bytes) {
   QUORATE_TRY(Record record, decode(bytes));
@@ -90,7 +93,7 @@ Status check_receipt(const SignedVerdict& verdict, const Record& record,
 Bytes encode(const Receipt& receipt) {
   QUORATE_INVARIANT(receipt.index < receipt.size && receipt.path.size() <= path_limit &&
                     receipt.note.size() <= note_limit);
-  layout::Writer out;
+  layout::Writer out(receipt_size(receipt.path.size(), receipt.note.size()));
   out.raw(receipt.salt).u64(receipt.index).u64(receipt.size).count(receipt.path.size());
   for (const Hash& hash : receipt.path) out.raw(hash);
   out.blob(bytes_of(receipt.note));
@@ -141,7 +144,7 @@ SignedVerdict sign_verdict(const Record& record, const ed25519::SigningKey& iden
 }
 
 Bytes encode(const SignedVerdict& verdict) {
-  layout::Writer out;
+  layout::Writer out(4 + verdict.record.size() + 64 + 4 + verdict.receipt.size());
   out.blob(verdict.record).raw(verdict.signature).blob(verdict.receipt);
   return std::move(out).bytes();
 }
@@ -149,6 +152,12 @@ Bytes encode(const SignedVerdict& verdict) {
 Result<SignedVerdict> decode_signed_verdict(ByteView bytes) {
   QUORATE_TRY(OpenedVerdict opened, take_apart(bytes));
   return std::move(opened.as_sent);
+}
+
+Result<Verdict> peek_verdict(ByteView bytes) {
+  QUORATE_TRY(const ByteView record_bytes, layout::Reader(bytes).blob(record_limit, "the record"));
+  QUORATE_TRY(Record record, decode_verdict(record_bytes));
+  return std::get<Verdict>(std::move(record.body));
 }
 
 Result<Verdict> check(const SignedVerdict& verdict, const Asked& asked, Receipts receipts) {

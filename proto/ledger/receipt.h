@@ -69,6 +69,8 @@ Bytes encode(const SignedVerdict& verdict);
 // `malformed`, `too_large`. The record must decode and hold a verdict, the receipt must be empty or
 // decode; whether signature and receipt hold, check() says.
 Result<SignedVerdict> decode_signed_verdict(ByteView bytes);
+// Reads only the record, for a node's statistics of its own answers.
+Result<Verdict> peek_verdict(ByteView bytes);
 
 // What the client asked, and of whom.
 struct Asked {

@@ -182,7 +182,8 @@ Result<Body> read_body(Reader& in, std::uint8_t type) {
 }  // namespace
 
 Bytes encode(const Record& record) {
-  Writer out;
+  constexpr std::size_t usual_verdict_size = 300;
+  Writer out(usual_verdict_size);
   out.u8(1).u8(static_cast<std::uint8_t>(record.body.index() + 1));
   out.raw(record.node).u64(record.time_ms);
   std::visit([&out](const auto& body) { write(out, body); }, record.body);
@@ -191,7 +192,9 @@ Bytes encode(const Record& record) {
 }
 
 Bytes leaf(const Salt& salt, ByteView record) {
-  Bytes data(salt.begin(), salt.end());
+  Bytes data;
+  data.reserve(salt.size() + record.size());
+  append(data, salt);
   append(data, record);
   return data;
 }

@@ -44,6 +44,9 @@ class Reader : private layout::Reader {
 // The caller keeps the limits: a string of 2^32 bytes is a mistake of ours (QUORATE_INVARIANT).
 class Writer {
  public:
+  Writer() = default;
+  explicit Writer(std::size_t expected_size) : out_(expected_size) {}
+
   Writer& u8(std::uint8_t value);
   Writer& u32(std::uint32_t value);
   Writer& u64(std::uint64_t value);

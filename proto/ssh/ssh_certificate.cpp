@@ -40,8 +40,8 @@ std::string_view certificate_name(KeyKind kind) {
 
 ByteArray<32> derived(std::string_view label, const ByteArray<32>& root_id,
                       const ByteArray<32>& request_id) {
-  const Bytes input = Writer().raw(bytes_of(label)).u8(0).string(root_id).raw(request_id).bytes();
-  return layout::sha256({input});
+  constexpr ByteArray<5> nul_and_id_length = {0, 0, 0, 0, 32};
+  return layout::sha256({bytes_of(label), nul_and_id_length, root_id, request_id});
 }
 
 Bytes principals_of(const CertificateFields& fields) {
@@ -248,7 +248,7 @@ Status check_principals(const std::vector<std::string>& principals, CertificateT
       return malformed("the principal " + principal + " has a character outside A-Za-z0-9._@:+-" +
                        (type == CertificateType::host ? ", and `*` only as in *.example.com" : ""));
     }
-    if (!seen.insert(principal).second) {
+    if (principals.size() > 1 && !seen.insert(principal).second) {
       return malformed("the principal " + principal + " is there twice");
     }
   }
@@ -336,10 +336,11 @@ Result<Bytes> to_be_signed(const CertificateFields& fields, const PublicKey& ca,
                            const ByteArray<32>& nonce, std::uint64_t serial) {
   QUORATE_CHECK(check(fields, ca));
   if (serial == 0) return fail(Code::malformed, "a certificate never has the serial 0");
-  QUORATE_TRY(const PublicKey subject, PublicKey::parse(fields.subject));
-  const std::size_t type_size = 4 + type_name(subject.kind()).size();
-  return Writer()
-      .text(certificate_name(subject.kind()))
+  QUORATE_TRY(const KeyFields subject, read_key_fields(fields.subject));
+  const std::size_t type_size = 4 + type_name(subject.kind).size();
+  constexpr std::size_t usual_size = 512;
+  Writer out(usual_size);
+  out.text(certificate_name(subject.kind))
       .string(nonce)
       .raw(ByteView(fields.subject).subspan(type_size))
       .u64(serial)
@@ -351,8 +352,8 @@ Result<Bytes> to_be_signed(const CertificateFields& fields, const PublicKey& ca,
       .string(critical_of(fields))
       .string(extensions_of(fields))
       .string({})  // reserved
-      .string(ca.blob())
-      .bytes();
+      .string(ca.blob());
+  return std::move(out).bytes();
 }
 
 Result<Bytes> plain_key_blob(ByteView blob) {
@@ -433,7 +434,8 @@ bool is_principal(std::string_view text, CertificateType type) {
 }
 
 Status check_form(const CertificateFields& fields) {
-  if (const auto subject = PublicKey::parse(fields.subject);
+  // Only the layout: check_rules() tests the key's numbers, which takes far longer.
+  if (const auto subject = read_key_fields(fields.subject);
       !subject && subject.error().code != Code::key_not_allowed) {
     return fail(subject.error().code, "the subject: " + subject.error().message);
   }

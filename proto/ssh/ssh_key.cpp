@@ -123,7 +123,8 @@ Result<KeyKind> kind_named(std::string_view type) {
 }
 
 Bytes pair(std::string_view type, ByteView value) {
-  return Writer().text(type).string(value).bytes();
+  Writer out(4 + type.size() + 4 + value.size());
+  return std::move(out.text(type).string(value)).bytes();
 }
 
 using Number = Owned<BIGNUM, BN_free>;

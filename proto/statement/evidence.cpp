@@ -255,8 +255,7 @@ Identity::Value account_in(const TokenFacts& token, const std::string& named) {
 }  // namespace
 
 Identity identity_of(const std::string& person, const TokenFacts* token, const Naming& naming) {
-  const std::string no_token = "the request brings no token";
-  Identity identity{person, {{}, no_token}, {{}, no_token}, {{}, no_token}, {{}, no_token}};
+  Identity identity{person, {}, {}, {}};
   if (token == nullptr) return identity;
   identity.subject.text = token->subject;
   fill_email(*token, naming, identity);

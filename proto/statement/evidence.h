@@ -106,7 +106,7 @@ namespace quorate::subject {
 struct Identity {
   struct Value {
     std::string text;     // empty where there is none
-    std::string missing;  // why there is none
+    std::string missing;  // why there is none; empty where there is no token at all
 
     friend bool operator==(const Value&, const Value&) = default;
   };

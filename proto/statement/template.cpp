@@ -85,7 +85,9 @@ Result<std::string> Template::fill(const Identity& identity) const {
     }
     const Identity::Value& value = value_of(*piece.place, identity);
     if (value.text.empty()) {
-      return fail(Code::field_not_allowed, "`" + text_ + "` can't be filled: " + value.missing);
+      return fail(Code::field_not_allowed,
+                  "`" + text_ + "` can't be filled: " +
+                      (value.missing.empty() ? "the request brings no token" : value.missing));
     }
     out += value.text;
   }
