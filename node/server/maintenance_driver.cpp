@@ -13,6 +13,7 @@ namespace {
 constexpr std::int64_t maintenance_tick_us = 1'000'000;
 // A large batch leaves more rows behind than one slice takes, and its asks have waited anyway.
 constexpr std::size_t asks_of_slice = 64;
+constexpr std::size_t max_asks_between_slices = 32;
 // A replica's slice that took so long has waited for the server or its lock, and so would the next.
 constexpr std::int64_t stalled_slice_us = 1'000'000;
 constexpr std::int64_t rest_after_stall_us = 10'000'000;
@@ -31,12 +32,13 @@ void MaintenanceDriver::start(server::Worker& worker, Core& core, store::Databas
   });
 }
 
-void MaintenanceDriver::after_batch(const server::Worker::Served& served) {
+void MaintenanceDriver::after_batch(std::size_t asks) {
   served_at_us_ = read_clock_us(CLOCK_MONOTONIC);
-  work(1 + served.asks / asks_of_slice);
+  asks_since_slice_ += asks;
+  work(1 + asks / asks_of_slice);
   // Each emptying costs two syncs. But asks that come one by one would notice that of a long log.
   const int pages = store::Database::long_log_pages;
-  empty_log(served.do_others_wait ? pages : pages / (core_->recent_batch() < 4 ? 5 : 2));
+  empty_log(worker_->do_asks_wait() ? pages : pages / (core_->recent_batch() < 4 ? 5 : 2));
   say_alarms_();
 }
 
@@ -70,6 +72,11 @@ void MaintenanceDriver::empty_log(int least_pages) {
 void MaintenanceDriver::work(std::size_t most_slices) {
   const std::int64_t began_us = read_clock_us(CLOCK_MONOTONIC);
   if (began_us < rests_until_us_) return;
+  // Slow asks must not put it off for long either.
+  const bool can_wait = asks_since_slice_ < max_asks_between_slices &&
+                        began_us - rests_until_us_ < maintenance_tick_us;
+  if (can_wait && worker_->do_asks_wait()) return;
+  asks_since_slice_ = 0;
   do {
     is_more_due_ = core_->maintain(read_clocks());
   } while (is_more_due_ && --most_slices > 0);

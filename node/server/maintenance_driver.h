@@ -2,8 +2,10 @@
 // waits for either: after each batch, and on a timer. Outlives the worker, on whose thread it
 // works.
 //
-// While asks come in, maintenance gets at most a third of that thread's time, so that weeks of
-// backlog hold up an ask by one slice, and by one more for each 64 asks of the batch before it.
+// Waiting asks come first. But a node that is never idle must still prune as fast as it writes, so
+// maintenance gives way to at most 32 asks in a row. While asks come in, it gets at most a third of
+// the thread's time. Weeks of backlog thus hold up an ask by one slice, and by one more for each 64
+// asks of the batch before it.
 
 #pragma once
 
@@ -25,7 +27,7 @@ class MaintenanceDriver {
   // Before the worker gets its first ask. `say_alarms` is called after all that may have written.
   void start(server::Worker& worker, Core& core, store::Database& database,
              std::function<void()> say_alarms);
-  void after_batch(const server::Worker::Served& served);
+  void after_batch(std::size_t asks);
 
  private:
   void tick();
@@ -39,6 +41,7 @@ class MaintenanceDriver {
   store::Database* database_ = nullptr;
   std::function<void()> say_alarms_;
   bool is_more_due_ = false;
+  std::size_t asks_since_slice_ = 0;
   std::int64_t served_at_us_ = 0;  // on the monotonic clock, as the next
   std::int64_t rests_until_us_ = 0;
 };

@@ -246,7 +246,7 @@ Status RunningNode::start_worker() {
       [this](std::span<const server::Worker::Asked> asks) { return answer(asks); },
       server::Worker::Limits{.queue = config_.limits.queue,
                              .per_client = config_.limits.queue_of_a_client},
-      [this](const server::Worker::Served& served) { maintenance_.after_batch(served); });
+      [this](std::size_t asks) { maintenance_.after_batch(asks); });
   const server::RsaQueue::Limits of_rsa = rsa_limits(config_, threads_->count());
   owed_partials_.emplace(OwedPartials::Limits{of_rsa.threads, RsaWork::most_together});
   rsa_.emplace(*worker_, of_rsa);

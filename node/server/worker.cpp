@@ -111,7 +111,7 @@ void Worker::run() {
     lock.unlock();
     const std::size_t asks = batch.size();
     serve(std::move(batch));
-    if (afterwards_) afterwards_({asks, do_asks_wait()});
+    if (afterwards_) afterwards_(asks);
   }
   // Nobody adds to the queues any more.
   const auto refuse = [](const std::deque<Waiting>& asks) {

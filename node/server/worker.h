@@ -57,13 +57,9 @@ class Worker : public Service {
   using Handle =
       std::function<std::vector<std::optional<wire::v1::Answer>>(std::span<const Asked> asks)>;
   using Task = std::function<void()>;
-  struct Served {
-    std::size_t asks = 0;
-    bool do_others_wait = false;
-  };
   // Called on the worker's thread once the answers of a batch are on their way: for work that they
   // should not wait for. The next batch waits for it.
-  using Afterwards = std::function<void(const Served& served)>;
+  using Afterwards = std::function<void(std::size_t asks)>;
   struct Limits {
     std::size_t queue = 512;       // asks that wait, of all clients together
     std::size_t per_client = 128;  // of one
@@ -84,6 +80,7 @@ class Worker : public Service {
 
   // From any thread.
   void ask(const Caller& caller, wire::v1::Ask ask, Reply reply) override;
+  bool do_asks_wait();
 
   // Has the task run on the worker's thread, before asks that wait. From any thread. Once the
   // worker is stopping it is dropped.
@@ -110,7 +107,6 @@ class Worker : public Service {
     Reply reply;
   };
   void run();
-  bool do_asks_wait();
   bool has_room_for(const Caller& caller) const;
   bool can_park(const Asked& asked) const;
   std::deque<Waiting>& queue_of(const ed25519::Point& client);

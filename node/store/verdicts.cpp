@@ -20,8 +20,9 @@ Unexpected<Error> answer_rewritten(std::uint64_t leaf, const char* what) {
 }
 
 Query& bind_answer(Query& query, std::uint64_t leaf, const AnswerRow& row) {
-  return query.bind_all(leaf, row.person, row.policy_file, row.lists, row.stands_until,
-                        row.reason_salt, row.listed, row.proof);
+  query.bind_all(leaf, row.person).bind_view(3, row.policy_file).bind_view(4, row.lists);
+  query.bind(5, row.stands_until).bind_view(6, row.reason_salt);
+  return query.bind_view(7, row.listed).bind_view(8, row.proof);
 }
 
 Status check_old_verdicts(Database& database, std::uint64_t size,
@@ -176,17 +177,55 @@ Status Verdicts::note_pruned(std::int64_t leaf) {
       leaf);
 }
 
+Result<std::vector<Verdicts::AskedRow>> Verdicts::oldest_asked(std::uint64_t before_s,
+                                                               std::size_t count) {
+  return database_.all(row_of<AskedRow, std::int64_t, std::int64_t, std::int64_t>,
+                       "SELECT not_after, request, leaf FROM asked WHERE not_after < ?1 ORDER "
+                       "BY not_after, request, leaf LIMIT ?2",
+                       as_time(before_s), as_time(count));
+}
+
+// Within a second, `asked` is in random order. Deleting in that order would write a page of `answer`
+// for nearly every row.
+Result<std::size_t> Verdicts::prune_answers_by_leaf(std::uint64_t before_s, std::size_t max_rows) {
+  constexpr std::size_t sorted_rows = 4096;
+  std::size_t count = 0;
+  std::int64_t highest = -1;
+  while (count < max_rows) {
+    // The horizon may have been set back since they were read.
+    if (to_prune_.empty() || to_prune_.back()[0] >= as_time(before_s)) {
+      QUORATE_TRY(to_prune_, oldest_asked(before_s, sorted_rows));
+      if (to_prune_.empty()) break;
+      // The last second may be cut short, and its other rows share those pages.
+      if (const std::int64_t last_s = to_prune_.back()[0];
+          to_prune_.size() == sorted_rows && to_prune_.front()[0] < last_s)
+        std::erase_if(to_prune_, [&](const AskedRow& row) { return row[0] == last_s; });
+      std::ranges::sort(to_prune_, std::greater(),
+                        [](const AskedRow& row) { return std::pair(row[0], row[2]); });
+    }
+    const auto [not_after, request, leaf] = to_prune_.back();
+    to_prune_.pop_back();
+    QUORATE_TRY(const std::uint64_t asked,
+                database_.run_and_count(
+                    "DELETE FROM asked WHERE not_after = ?1 AND request = ?2 AND leaf = ?3",
+                    not_after, request, leaf));
+    ++count;
+    if (asked == 0) continue;  // it was erased meanwhile
+    QUORATE_TRY(const std::uint64_t answers,
+                database_.run_and_count("DELETE FROM answer WHERE leaf = ?1", leaf));
+    if (answers > 0) highest = std::max(highest, leaf);
+  }
+  if (highest >= 0) QUORATE_CHECK(note_pruned(highest));
+  return count;
+}
+
+// On a server each statement is a round trip, so the rows go as one range.
 Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t most) {
-  using Key = std::array<std::int64_t, 3>;
-  const auto read = row_of<Key, std::int64_t, std::int64_t, std::int64_t>;
-  QUORATE_TRY(const std::vector<Key> keys,
-              database_.all(read,
-                            "SELECT not_after, request, leaf FROM asked WHERE not_after < ?1 ORDER "
-                            "BY not_after, request, leaf LIMIT ?2",
-                            as_time(before_s), as_time(most)));
+  if (database_.server() == nullptr) return prune_answers_by_leaf(before_s, most);
+  QUORATE_TRY(const std::vector<AskedRow> keys, oldest_asked(before_s, most));
   if (keys.empty()) return std::size_t{0};
   known_.forget();
-  const Key& last = keys.back();
+  const AskedRow& last = keys.back();
   // Of an IN, PostgreSQL may make a join that reads the whole table.
   QUORATE_TRY(
       Query answers,
@@ -211,17 +250,21 @@ Result<std::size_t> Verdicts::prune_answers(std::uint64_t before_s, std::size_t 
 Result<std::size_t> Verdicts::prune_nonces(std::uint64_t before_s, std::size_t most) {
   using Key = std::pair<std::int64_t, Bytes>;
   const auto read = row_of<Key, std::int64_t, Bytes>;
-  QUORATE_TRY(
-      const std::vector<Key> keys,
-      database_.all(
-          read,
-          "SELECT made, hiding FROM spent_nonce WHERE made < ?1 ORDER BY made, hiding LIMIT ?2",
-          as_time(before_s), as_time(most)));
-  if (keys.empty()) return std::size_t{0};
+  QUORATE_TRY(const bool has_any,
+              database_.has_row("SELECT 1 FROM spent_nonce WHERE made < ?1 ORDER BY made LIMIT 1",
+                                as_time(before_s)));
+  if (!has_any) return std::size_t{0};
+  QUORATE_TRY(const std::optional<Key> first_kept,
+              database_.first(read,
+                              "SELECT made, hiding FROM spent_nonce WHERE made < ?1 ORDER BY made, "
+                              "hiding LIMIT 1 OFFSET ?2",
+                              as_time(before_s), as_time(most)));
   known_.forget();
-  QUORATE_CHECK(database_.run("DELETE FROM spent_nonce WHERE (made, hiding) <= (?1, ?2)",
-                              keys.back().first, keys.back().second));
-  return keys.size();
+  const auto [made, hiding] = first_kept.value_or(Key{as_time(before_s), {}});
+  QUORATE_TRY(const std::uint64_t count,
+              database_.run_and_count("DELETE FROM spent_nonce WHERE (made, hiding) < (?1, ?2)",
+                                      made, hiding));
+  return static_cast<std::size_t>(count);
 }
 
 // The migration has copied what is needed. No pair outlives the process that made it.

@@ -113,7 +113,10 @@ class Verdicts {
   Status check_all(std::uint64_t size, const RecordOf& record_of);
 
  private:
-  // These two say how many rows they deleted.
+  using AskedRow = std::array<std::int64_t, 3>;  // not_after, request, leaf
+  Result<std::vector<AskedRow>> oldest_asked(std::uint64_t before_s, std::size_t count);
+  // These three say how many rows they deleted.
+  Result<std::size_t> prune_answers_by_leaf(std::uint64_t before_s, std::size_t max_rows);
   Result<std::size_t> prune_answers(std::uint64_t before_s, std::size_t most);
   Result<std::size_t> prune_nonces(std::uint64_t before_s, std::size_t most);
   Result<bool> prune_old_tables(std::size_t most);  // as prune()
@@ -138,6 +141,9 @@ class Verdicts {
   Database& database_;
   Serials serials_;
   Remembered<Known> known_{database_};
+  // The rows that the next slices prune, the lowest leaf last. Any that a roll-back restores are
+  // found again once these are done.
+  std::vector<AskedRow> to_prune_;
 };
 
 }  // namespace quorate::store

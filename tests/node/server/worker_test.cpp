@@ -61,11 +61,11 @@ std::optional<wire::v1::Answer> echo(const wire::v1::Ask& one) {
 TEST(Worker, AnswersLeaveBeforeWhatComesAfterTheirBatch) {
   Replies replies;
   Gate gate;
-  std::vector<Worker::Served> served;
+  std::vector<std::pair<std::size_t, bool>> served;  // the asks, and whether others waited
   Worker worker([](std::span<const Worker::Asked> asks) { return answer_all(asks.size()); },
                 {.batch = 2},
-                [&](const Worker::Served& batch) {
-                  served.push_back(batch);
+                [&](std::size_t asks) {
+                  served.emplace_back(asks, worker.do_asks_wait());
                   gate.pass();
                 });
   worker.ask({key(1).public_key()}, ask(0), replies.next());
@@ -76,9 +76,9 @@ TEST(Worker, AnswersLeaveBeforeWhatComesAfterTheirBatch) {
   replies.await(4);
   worker.stop();
   ASSERT_EQ(served.size(), 3U);
-  EXPECT_EQ(served[1].asks, 2U);
-  EXPECT_TRUE(served[1].do_others_wait);
-  EXPECT_FALSE(served[2].do_others_wait);
+  EXPECT_EQ(served[1].first, 2U);
+  EXPECT_TRUE(served[1].second);
+  EXPECT_FALSE(served[2].second);
 }
 
 TEST(Worker, AsksGetABatchBetweenAnyTwoChoresAndTasksComeBeforeBoth) {

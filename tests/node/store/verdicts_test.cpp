@@ -58,6 +58,31 @@ TEST_F(VerdictRows, AnswersAreFoundByTheirRequestUntilADayAfterItsEnd) {
   EXPECT_EQ(rows().highest_leaf().value().value(), 9u) << "a pruned leaf still counts";
 }
 
+TEST_F(VerdictRows, PruningStopsWhenTheHorizonIsSetBackAndRepeatsWhatWasRolledBack) {
+  commit([&]() -> Status {
+    for (std::uint8_t leaf = 1; leaf <= 9; ++leaf)
+      QUORATE_CHECK(rows().put(noon + leaf, {leaf}, leaf, {}));
+    return Done{};
+  });
+  {
+    const Transaction lost = store_->begin().value();
+    ASSERT_TRUE(rows().prune(2 * noon, 6).value());
+  }
+  prune(noon + Verdicts::kept_s + 6, 6);
+  EXPECT_EQ(count("asked"), 4);
+  EXPECT_EQ(count("answer"), 4);
+  EXPECT_TRUE(rows().answer(6).has_value());
+}
+
+TEST_F(VerdictRows, CommitmentsArePrunedInSlicesAndNoneOfTheFirstSecondThatIsKept) {
+  commit([&]() -> Status {
+    for (std::uint8_t i = 0; i < 10; ++i) QUORATE_CHECK(rows().spend(noon + i / 5, {i}));
+    return Done{};
+  });
+  EXPECT_EQ(prune(noon + Verdicts::kept_s + 1, 6), 3);
+  EXPECT_EQ(count("spent_nonce"), 5);
+}
+
 TEST_F(VerdictRows, PruningEmptiesTheTablesOfOlderLayouts) {
   for (const char* sql :
        {"INSERT INTO spent (hiding) VALUES (?1)",
