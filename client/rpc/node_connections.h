@@ -213,6 +213,8 @@ class NodeConnections {
   void expect_several_signings() { expects_several_ = true; }
   void never_ask_briefly() { is_never_brief_ = true; }  // to measure full answers
   bool may_ask_briefly() const { return !is_never_brief_ && (expects_several_ || signings_ > 0); }
+  // Whether answers probably take as long as they do because of this client's own requests.
+  bool has_many_signings() const { return signings_ >= 16; }
   // The epochs that were proven meanwhile: newest() is `record`, or a newer one of its root.
   void follow(const ceremony::EpochRecord& proven);
   ceremony::EpochRecord newest(ceremony::EpochRecord record) const;

@@ -136,6 +136,7 @@ Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeou
   if (task.record != record_) task = epochs::in_epoch(std::move(task), record_, all);
   if (recorder_ != nullptr) task.verdicts = record::Use::handed_on;
   task.wants_brief = wants_brief(task);
+  task.spreads_load = recorder_ == nullptr && quorum_.has_many_signings();  // no recording has it
   QUORATE_TRY(follower_, epochs::Follower::make(std::move(task), std::move(all),
                                                 quorum_.latencies(), observer()));
   quorum_.count_signing();

@@ -50,6 +50,8 @@ struct Task {
   record::Use verdicts = record::Use::handed_on;
   // Set by the driver, which knows what else is in flight. Counts only with verdicts that are kept.
   bool wants_brief = false;
+  // Set by the driver too. Nodes of similar speed take turns, so that the quickest don't get all requests.
+  bool spreads_load = false;
 };
 
 // Events. The driver takes every Identifier from the pinned channel that a message came in on,

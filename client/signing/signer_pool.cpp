@@ -9,6 +9,7 @@
 #include "client/signing/report.h"
 #include "crypto/base/plant.h"
 #include "crypto/base/probe.h"
+#include "proto/encoding/sha256.h"
 #include "proto/ledger/checkpoint.h"
 
 namespace quorate::coordinator {
@@ -58,12 +59,21 @@ std::vector<Identifier> SignerPool::ranked() const {
     const std::uint64_t latency = latencies_->median_ms(node.identity).value_or(0);
     ByteArray<32> distance = task_.request_id;
     for (std::size_t i = 0; i < 32; ++i) distance[i] ^= node.identity.bytes()[i];
+    // By the distance alone, one of three nodes would be the last twice as often as the others.
+    if (task_.spreads_load) distance = layout::sha256({distance});
     if (is_other_order) std::reverse(distance.begin(), distance.end());
     if (QUORATE_PLANTED(order_by_address)) distance[0] = std::hash<const Node*>()(&node) >> 6 & 255;
     ranks.emplace_back(is_blamed(who), latencies_->is_silent(node.identity), node.stale_answers,
                        latency, distance, who);
   }
   std::sort(ranks.begin(), ranks.end());
+  if (task_.spreads_load && ranks.size() > threshold()) {
+    // Up to twice the latency that the best choice would have, all count as equal.
+    const std::uint64_t similar_ms = 2 * std::get<std::uint64_t>(ranks[threshold() - 1U]);
+    for (Rank& rank : ranks)
+      std::get<std::uint64_t>(rank) = std::max(std::get<std::uint64_t>(rank), similar_ms);
+    std::sort(ranks.begin(), ranks.end());
+  }
   std::vector<Identifier> order;
   order.reserve(ranks.size());
   for (const Rank& rank : ranks) order.push_back(std::get<Identifier>(rank));

@@ -30,6 +30,7 @@ class SigningJob final : public ClientHost::Job {
     const Asking asking = host.asking.value_or(ways.at(task.request_id[0] % ways.size()));
     if (asking != Asking::to_hand_on) task.verdicts = record::Use::kept;
     task.wants_brief = asking == Asking::briefly;
+    task.spreads_load = task.wants_brief && task.request_id[1] % 2 == 0;
     auto made = epochs::Follower::make(epochs::in_epoch(std::move(task), root, names), names,
                                        host_.latencies_);
     QUORATE_INVARIANT(made.has_value());  // the record came out of a ceremony

@@ -90,6 +90,35 @@ TEST_P(WaitPolicy, NoSlowNodeStaysBecauseNobodyElseIsKnown) {
   }
 }
 
+// How many of 300 requests each node signs, where these are the latencies that the client knows.
+std::vector<int> turns_under_load(const std::vector<std::uint64_t>& latencies_ms) {
+  std::vector<int> turns(latencies_ms.size());
+  SimulatedQuorum world(2, std::vector(latencies_ms.size(), Conduct::honest), 1);
+  const auto& members = world.record().members.members;
+  Latencies latencies;
+  for (std::size_t i = 0; i < members.size(); ++i)
+    latencies.record(members[i].identity, latencies_ms[i]);
+  const Start start{world.cached()};
+  for (std::uint64_t request = 1; request <= 300; ++request) {
+    world.set_request(request);
+    Task task = world.task();
+    task.spreads_load = true;
+    Coordinator coordinator = Coordinator::make(std::move(task), latencies).value();
+    for (const Action& action : coordinator.handle(1000, start)) {
+      for (std::size_t i = 0; i < members.size(); ++i) {
+        const auto* const ask = std::get_if<AskToSign>(&action);
+        if (ask != nullptr && ask->node == members[i].index) ++turns[i];
+      }
+    }
+  }
+  return turns;
+}
+
+TEST(UnderLoad, NodesOfSimilarSpeedTakeTurnsAndASlowOneGetsNone) {
+  for (const int turns : turns_under_load({20, 30, 60})) EXPECT_NEAR(turns, 200, 30);
+  EXPECT_EQ(turns_under_load({20, 61, 30}), (std::vector{300, 0, 300}));
+}
+
 TEST(FirstRequest, ASilentNodeCostsNothingWhereCommitmentsAreAskedFor) {
   for (std::size_t silent = 0; silent < Quorum5::nodes; ++silent) {
     Quorum5 quorum;
