@@ -33,7 +33,7 @@ Status write_seen_changes(const std::filesystem::path& audit_folder, const SeenC
                           home::Existing::replace);
 }
 
-void ChangeCheck::take(const std::string& node, const Approved& approved) {
+void ChangeCheck::take(const std::string& node, const Approved& approved, std::uint32_t ledger) {
   constexpr std::uint64_t time_to_publish_s = 600;
   if (statement::Kind{approved.kind} != statement::Kind::change ||
       approved.root_id != seen_.root_id)
@@ -42,7 +42,7 @@ void ChangeCheck::take(const std::string& node, const Approved& approved) {
     recorded_.insert(approved.document);
   } else if (approved.time_ms / 1000 + time_to_publish_s < seen_.fetched_s &&
              ++withheld_counts_[node] <= max_withheld) {
-    withheld_.try_emplace(approved.document,
+    withheld_.try_emplace({approved.document, ledger},
                           Finding{Kind::change_withheld,
                                   {node},
                                   node + " approved the change " + to_hex(approved.request_id) +
@@ -55,7 +55,9 @@ void ChangeCheck::take(const std::string& node, const Approved& approved) {
 
 std::vector<Finding> ChangeCheck::findings(std::uint64_t pulled_s) const {
   std::vector<Finding> all;
-  for (const auto& [document, finding] : withheld_) all.push_back(finding);
+  for (const auto& [key, finding] : withheld_) {
+    if (all.empty() || all.back().subject != finding.subject) all.push_back(finding);
+  }
   for (const auto& [document, change] : seen_.by_document) {
     if (change.first_seen_s < pulled_s && !recorded_.contains(document))
       all.push_back({Kind::change_unrecorded,

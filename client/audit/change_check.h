@@ -28,8 +28,9 @@ class ChangeCheck {
  public:
   explicit ChangeCheck(SeenChanges seen = {}) : seen_(std::move(seen)) {}
 
-  // Takes every approval of every ledger.
-  void take(const std::string& node, const Approved& approved);
+  // Takes every approval of every ledger. A finding names the ledger with the lowest number, so its id
+  // does not depend on which was read first.
+  void take(const std::string& node, const Approved& approved, std::uint32_t ledger = 0);
   // `pulled_s` is a time after which the ledger of some signer of every change was pulled.
   std::vector<Finding> findings(std::uint64_t pulled_s) const;
 
@@ -38,7 +39,7 @@ class ChangeCheck {
 
   SeenChanges seen_;
   std::set<Hash> recorded_;
-  std::map<Hash, Finding> withheld_;
+  std::map<std::pair<Hash, std::uint32_t>, Finding> withheld_;  // by document and ledger
   std::map<std::string, std::size_t> withheld_counts_;
 };
 

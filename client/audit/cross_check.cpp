@@ -309,7 +309,7 @@ TellDecision Decisions::of_ledger(std::uint32_t ledger) {
   return [this, ledger](const Hash& request_id, const Approved* approved) {
     One one{request_id, ledger, {}};
     if (approved != nullptr) one.approved = *approved;
-    all_.add_by_first(one, request_id);
+    all_.add_by_first(one, request_id, ledger);
   };
 }
 

@@ -1,6 +1,7 @@
 #include "client/audit/erasable_texts.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "crypto/base/printable.h"
@@ -15,6 +16,10 @@ Hash hash_of(const record::Salt& salt, ByteView text) {
   if (salt != record::Salt{}) return record::salted_hash(salt, text);
   const bool is_json = !text.empty() && text.front() == '{';
   return is_json ? record::profile_hash(text) : statement::request_id(text);
+}
+
+std::uint64_t hash_prefix(const Hash& hash) {
+  return std::bit_cast<std::array<std::uint64_t, 4>>(hash)[0];
 }
 
 struct TextHead {
@@ -125,17 +130,18 @@ Status Texts::move_window(std::uint64_t offset) const {
   window_.begin = offset;
   const auto note = [&](const Hash& hash, ByteView text) {
     const auto begin = static_cast<std::size_t>(text.data() - window_.bytes.data());
-    window_.places.push_back({hash, begin, text.size()});
+    window_.places.push_back({hash_prefix(hash), hash, begin, text.size()});
   };
   window_.end = offset + hash_whole_texts(window_.bytes, note);
-  std::ranges::sort(window_.places, {}, &Window::Position::hash);
+  std::ranges::sort(window_.places, {}, &Window::Position::prefix);
   return Done{};
 }
 
 std::optional<Texts::Found> Texts::in_window(const Hash& salted_hash) const {
-  const auto place =
-      std::ranges::lower_bound(window_.places, salted_hash, {}, &Window::Position::hash);
-  if (place == window_.places.end() || place->hash != salted_hash) return std::nullopt;
+  const auto alike = std::ranges::equal_range(window_.places, hash_prefix(salted_hash), {},
+                                              &Window::Position::prefix);
+  const auto place = std::ranges::find(alike, salted_hash, &Window::Position::hash);
+  if (place == alike.end()) return std::nullopt;
   const ByteView text = ByteView(window_.bytes).subspan(place->offset, place->size);
   return Found{{text.begin(), text.end()}, window_.begin + place->offset - StoredText::head_size};
 }

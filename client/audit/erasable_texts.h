@@ -63,12 +63,13 @@ class Texts {
   // A stretch of the file, which moves only forward.
   struct Window {
     struct Position {
+      std::uint64_t prefix;  // of the hash, which is quicker to compare
       Hash hash;
       std::size_t offset;  // in `bytes`
       std::size_t size;
     };
     Bytes bytes;
-    std::vector<Position> places;  // ascending by hash
+    std::vector<Position> places;  // ascending by prefix
     std::uint64_t begin = 0;
     std::uint64_t end = 0;  // of its last whole text, in the file
   };

@@ -58,9 +58,9 @@ void LedgerCheck::find(Kind kind, std::string what, ByteView leaf) {
               {{"leaf", to_hex(leaf)}}});
 }
 
-void LedgerCheck::take(ByteView leaf) {
+void LedgerCheck::take(const DecodedLeaf& next) {
   ++counts_.records;
-  const Result<record::Leaf> decoded = record::decode_leaf(leaf);
+  const auto& [leaf, hash, decoded] = next;
   if (!decoded) {
     find(Kind::record_malformed, "is not a record: " + decoded.error().message, leaf);
   } else if (decoded->record.node != node_.identity.bytes()) {
@@ -68,7 +68,7 @@ void LedgerCheck::take(ByteView leaf) {
   } else {
     look_at(decoded->record, leaf);
   }
-  frontier_.add(record::leaf_hash(leaf));
+  frontier_.add(hash);
   const auto [first, last] = expected_.equal_range(frontier_.size());
   if (first == last) return;
   const Hash root = frontier_.root();

@@ -63,6 +63,16 @@ struct Counts {
   std::uint64_t crashes = 0;  // starts that no stop came before
 };
 
+// A leaf that is hashed and decoded once, for all who check it. The caller keeps the bytes.
+struct DecodedLeaf {
+  explicit DecodedLeaf(ByteView leaf)
+      : bytes(leaf), hash(record::leaf_hash(leaf)), decoded(record::decode_leaf(leaf)) {}
+
+  ByteView bytes;
+  Hash hash;
+  Result<record::Leaf> decoded;
+};
+
 class LedgerCheck {
  public:
   explicit LedgerCheck(Node node, TellDecision tell = {});
@@ -71,7 +81,8 @@ class LedgerCheck {
   // the first leaf.
   void expect(const record::Tree& tree, Finding otherwise);
 
-  void take(ByteView leaf);
+  void take(ByteView leaf) { take(DecodedLeaf(leaf)); }
+  void take(const DecodedLeaf& next);
   // The checkpoint, whose signature is verified here.
   void finish(const std::string& note);
 

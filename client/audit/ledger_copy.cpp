@@ -257,6 +257,10 @@ Status Replica::append(const NewLeaves& grown) {
   return Done{};
 }
 
+Replica Replica::snapshot(Frontier frontier) const {
+  return {folder_, node_, {appended_.leaves, appended_.texts, 0, {std::move(frontier), {}}}};
+}
+
 Status Replica::sync() {
   if (failed_sync_) return Unexpected<Error>(*failed_sync_);
   Status synced = leaves_->sync();

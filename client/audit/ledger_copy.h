@@ -102,6 +102,9 @@ class Replica {
   std::optional<Frontier> resume();
   // The first call cuts off what was not resumed.
   Status append(const NewLeaves& grown);
+  // For reading the files as far as they are appended, on any thread. `frontier` is the tree of those
+  // leaves. It is valid until something is cut off.
+  Replica snapshot(Frontier frontier) const;
   // Makes what append() has taken whole durable, for resume(). Also after append() has failed.
   Status note_progress();
   // Cuts off all that lies behind the checkpoint.

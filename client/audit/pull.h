@@ -118,6 +118,8 @@ class Pull {
   std::uint64_t target_size() const { return target_ ? target_->tree.size : 0; }
   // All of the node's checkpoint, once it has ended and nothing was found.
   const Held& held() const { return held_; }
+  // The tree of all leaves that take() has returned, which nothing proves before the end.
+  const Frontier& frontier() const { return frontier_; }
   std::uint64_t reached() const { return frontier_.size(); }
 
  private:

@@ -102,26 +102,17 @@ Unexpected<Error> damaged_index() { return fail(Code::malformed, "its index is d
 class Index::Builder {
  public:
   static Result<Builder> after(const Index& index, const IndexHead& head) {
-    const Replica& replica = *index.replica_;
-    QUORATE_TRY(Frontier frontier, frontier_at_end(head));
-    QUORATE_TRY(Leaves leaves, replica.leaves(head.end, head.leaves_end));
-    QUORATE_TRY(Texts texts, Texts::open_in_order(replica, head.later_texts));
-    return Builder{index.key_, std::move(frontier), head.leaves_end, std::move(leaves),
-                   std::move(texts)};
+    QUORATE_TRY(Texts texts, Texts::open_in_order(*index.replica_, head.later_texts));
+    return Builder{index.key_, head.end, head.leaves_end, std::move(texts)};
   }
 
-  Status add_next(Rows& rows) {
-    QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
-    if (!leaf) return fail(Code::malformed, "its records end too early");
-    const auto number = static_cast<std::uint32_t>(frontier.size());
-    const Hash hash = record::leaf_hash(*leaf);
-    frontier.add(hash);
+  Status add_next(const DecodedLeaf& leaf, Rows& rows) {
+    const auto number = static_cast<std::uint32_t>(records++);
     offset += sizeof(std::uint32_t);
-    rows.add({tag_of_record(number) | leaf_sort, stored_at<std::uint32_t>(hash, 0),
-              offset << 16U | leaf->size()});
-    offset += leaf->size();
-    const Result<record::Leaf> decoded = record::decode_leaf(*leaf);
-    return decoded ? add_record(number, decoded->record, rows) : Done{};
+    rows.add({tag_of_record(number) | leaf_sort, stored_at<std::uint32_t>(leaf.hash, 0),
+              offset << 16U | leaf.bytes.size()});
+    offset += leaf.bytes.size();
+    return leaf.decoded ? add_record(number, leaf.decoded->record, rows) : Done{};
   }
 
   Status add_record(std::uint32_t number, const record::Record& record, Rows& rows) {
@@ -150,9 +141,8 @@ class Index::Builder {
   }
 
   IndexKey key;
-  Frontier frontier;
+  std::uint64_t records;
   std::uint64_t offset;  // of the next leaf
-  Leaves leaves;
   Texts texts;
 };
 
@@ -165,6 +155,8 @@ Result<Hash> Index::hash_texts_before(std::uint64_t end) const {
 }
 
 Result<Index> Index::load(const Replica& replica) {
+  if (replica.mark().held.frontier.size() > UINT32_MAX)
+    return fail(Code::too_large, "it has too many records for an index");
   QUORATE_TRY(home::FileReader leaves, home::FileReader::open(replica.leaves_file(), 0));
   Index index(replica, std::move(leaves));
   index.texts_size_ = replica.texts_size();
@@ -191,36 +183,56 @@ Result<Index> Index::load(const Replica& replica) {
 
 Result<Index> Index::open(const Replica& replica, const Progress& progress,
                           std::size_t rows_of_a_file) {
-  if (replica.mark().held.frontier.size() > UINT32_MAX)
-    return fail(Code::too_large, "it has too many records for an index");
   QUORATE_TRY(Index index, load(replica));
   const bool is_new = index.files_.empty();
   if (is_new) remove(replica);
-  Status whole = index.extend(progress, rows_of_a_file);
+  const IndexHead before = index.last_head();
+  Status whole = index.extend(before, replica.index_folder(), progress, rows_of_a_file);
   if (!whole && whole.error().code == Code::malformed && !is_new) {
     index.files_.clear();
-    whole = index.extend(progress, rows_of_a_file);
+    whole = index.extend({}, replica.index_folder(), progress, rows_of_a_file);
   }
+  if (whole && index.last_head() != before) index.remove_other_files();
   if (whole) return index;
   // It is of a damaged copy, or may have taken the room that a search without it needs.
   if (is_new || whole.error().code == Code::malformed) remove(replica);
   return Unexpected(whole.error());
 }
 
-Status Index::extend(const Progress& progress, std::size_t rows_of_a_file) {
+Status Index::write_part(const Replica& replica, const std::optional<Mark>& begin,
+                         const Path& folder) {
+  QUORATE_TRY(Index index, load(replica));
+  IndexHead head = index.last_head();
+  index.files_.clear();  // a part is not merged with files that it does not own
+  if (begin) {
+    head.end = begin->held.frontier.size();
+    std::ranges::copy(begin->held.frontier.subtrees(), head.subtrees.begin());
+    head.leaves_end = begin->leaves_bytes;
+    head.later_texts = begin->texts_bytes;
+  }
+  return index.extend(head, folder, {}, usual_rows_of_a_file);
+}
+
+Status Index::extend(IndexHead head, const Path& folder, const Progress& progress,
+                     std::size_t rows_of_a_file) {
   const Frontier& wanted = replica_->mark().held.frontier;
-  IndexHead head = last_head();
   QUORATE_TRY(Builder builder, Builder::after(*this, head));
-  const bool is_behind = head.end < wanted.size();
+  QUORATE_TRY(Frontier frontier, frontier_at_end(head));
+  QUORATE_TRY(Leaves leaves, replica_->leaves(head.end, head.leaves_end));
   while (head.end < wanted.size()) {
-    QUORATE_CHECK(home::make_folder(replica_->index_folder()));
+    QUORATE_CHECK(home::make_folder(folder));
     head.begin = head.end;
-    head.root_before = builder.frontier.root();
+    head.root_before = frontier.root();
     Rows rows;
-    while (builder.frontier.size() < wanted.size() && rows.size() < rows_of_a_file)
-      QUORATE_CHECK(builder.add_next(rows));
-    head.end = builder.frontier.size();
-    std::ranges::copy(builder.frontier.subtrees(), head.subtrees.begin());
+    while (frontier.size() < wanted.size() && rows.size() < rows_of_a_file) {
+      QUORATE_TRY(const std::optional<Bytes> bytes, leaves.next());
+      if (!bytes) return fail(Code::malformed, "its records end too early");
+      const DecodedLeaf leaf(*bytes);
+      frontier.add(leaf.hash);
+      QUORATE_CHECK(builder.add_next(leaf, rows));
+    }
+    head.end = frontier.size();
+    std::ranges::copy(frontier.subtrees(), head.subtrees.begin());
     head.leaves_end = builder.offset;
     head.texts_size = texts_size_;
     if (head.end == wanted.size()) head.later_texts = texts_size_;
@@ -234,15 +246,14 @@ Status Index::extend(const Progress& progress, std::size_t rows_of_a_file) {
       head.root_before = before.root_before;
     }
     for (const auto& [fact, number] : rows.facts) rows.list.push_back({fact_tag, number, fact});
-    const Path path = replica_->index_folder() / std::to_string(head.begin);
+    const Path path = folder / std::to_string(head.begin);
     QUORATE_TRY(IndexFile file, IndexFile::write(path, key_, head, rows.list));
     files_.erase(files_.begin() + static_cast<std::ptrdiff_t>(kept), files_.end());
     files_.push_back(std::move(file));
     if (progress && head.end < wanted.size()) progress(head.end);
   }
-  if (builder.frontier != wanted)
+  if (frontier != wanted)
     return fail(Code::malformed, "its records are not those that were pulled");
-  if (is_behind) remove_other_files();
   return Done{};
 }
 
@@ -261,7 +272,8 @@ void Index::remove_other_files() const {
     const bool may_be_written =  // by another command, under a temporary name
         name.find_first_not_of("0123456789") != name.npos &&
         one->last_write_time(ignored) > now - std::chrono::hours(1);
-    if (!may_be_written && std::ranges::none_of(files_, is_it)) fs::remove(one->path(), ignored);
+    if (!may_be_written && std::ranges::none_of(files_, is_it))
+      fs::remove_all(one->path(), ignored);
   }
 }
 
@@ -270,23 +282,33 @@ void Index::remove(const Replica& replica) {
   std::filesystem::remove_all(replica.index_folder(), ignored);
 }
 
-Status Index::check(const Replica& replica) {
-  QUORATE_TRY(const Index index, load(replica));
-  QUORATE_TRY(Builder builder, Builder::after(index, {}));
+Status Index::check(const Replica& replica,
+                    const std::function<void(const TakeLeaf&)>& read_leaves) {
+  const Result<Index> index = load(replica);
+  Result<Builder> builder = index ? Builder::after(*index, {}) : Unexpected(index.error());
   Rows stored;
   Rows made;
   std::uint64_t difference = 0;
-  for (const IndexFile& file : index.files_) {
-    QUORATE_CHECK(file.read_all([&](const IndexRow& row) { stored.add(row); }));
-    difference += stored.take_sum(index.key_);
-    while (builder.frontier.size() < file.head().end) {
-      QUORATE_CHECK(builder.add_next(made));
-      difference -= made.take_sum(index.key_);
-    }
+  std::size_t files_done = 0;
+  const auto compare = [&](const DecodedLeaf& leaf) -> Status {
+    QUORATE_CHECK(builder->add_next(leaf, made));
+    difference -= made.take_sum(index->key_);
+    if (builder->records < index->files_[files_done].head().end) return Done{};
+    QUORATE_CHECK(index->files_[files_done++].read_all([&](const IndexRow& row) {
+      stored.add(row);
+      difference += stored.take_sum(index->key_);
+    }));
     // No search takes so many.
     if (made.size() > most_found) stored.facts = made.facts = {};
-  }
-  if (difference == 0 && stored.facts == made.facts) return Done{};
+    return Done{};
+  };
+  Status compared = builder ? Status(Done{}) : Unexpected(builder.error());
+  read_leaves([&](const DecodedLeaf& leaf) {
+    if (compared && files_done < index->files_.size()) compared = compare(leaf);
+  });
+  QUORATE_CHECK(compared);
+  if (files_done == index->files_.size() && difference == 0 && stored.facts == made.facts)
+    return Done{};
   return fail(Code::malformed, "its index differs from its records");
 }
 
@@ -420,7 +442,11 @@ Status IndexFile::read_bucket(std::uint32_t tag, const TakeRow& take) const {
 }
 
 Status IndexFile::read_all(const TakeRow& take) const {
-  return read_buckets(0, count_buckets(head_), take);
+  constexpr std::uint64_t buckets_at_once = 1024;
+  const std::uint64_t count = count_buckets(head_);
+  for (std::uint64_t first = 0; first < count; first += buckets_at_once)
+    QUORATE_CHECK(read_buckets(first, std::min(buckets_at_once, count - first), take));
+  return Done{};
 }
 
 Status IndexFile::read_buckets(std::uint64_t first, std::uint64_t count,

@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "client/audit/erasable_texts.h"
+#include "client/audit/ledger_check.h"
 #include "client/audit/pull.h"
 #include "client/home/files.h"
 #include "client/revocation/search_terms.h"
@@ -103,10 +104,19 @@ class Index {
   // the index. Fails with `io`, with `malformed` if the copy is damaged, and `too_large` for one
   // with 2^32 records, or with a record that has over a thousand terms.
   static Result<Index> open(const Replica& replica, const Progress& progress = {},
-                            std::size_t rows_of_a_file = 2'500'000);
+                            std::size_t rows_of_a_file = usual_rows_of_a_file);
+  // Writes the files for the records from `begin` to the replica's end into another folder, so that
+  // several threads can each index a part. Without `begin`, the part starts where the index ends.
+  // Fails as open() does.
+  static Status write_part(const Replica& replica, const std::optional<Mark>& begin,
+                           const Path& folder);
   static void remove(const Replica& replica);
-  // Reads all that is indexed so far, and compares it with the copy. Fails as find() does.
-  static Status check(const Replica& replica);
+  // Reads all that is indexed so far, and compares it with the copy. So that an audit reads the copy only
+  // once, `read_leaves` does that: it is called exactly once, and gives every leaf to its argument.
+  // Fails as find() does.
+  using TakeLeaf = std::function<void(const DecodedLeaf&)>;
+  static Status check(const Replica& replica,
+                      const std::function<void(const TakeLeaf&)>& read_leaves);
 
   // Both fail with `io`, and with `malformed` if the index is damaged or a record is not as it was indexed.
   // `too_large` means that it is quicker to read the whole copy: millions match, or a node has crowded
@@ -119,14 +129,16 @@ class Index {
 
  private:
   class Builder;
+  static constexpr std::size_t usual_rows_of_a_file = 2'500'000;
 
   Index(const Replica& replica, home::FileReader leaves)
       : replica_(&replica), leaves_(std::move(leaves)) {}
   // The files that fit the copy.
   static Result<Index> load(const Replica& replica);
   Result<Hash> hash_texts_before(std::uint64_t end) const;
-  // The records behind the last file.
-  Status extend(const Progress& progress, std::size_t rows_of_a_file);
+  // Indexes the records behind `head`, which is that of the last file if there is one.
+  Status extend(IndexHead head, const Path& folder, const Progress& progress,
+                std::size_t rows_of_a_file);
   void remove_other_files() const;
   IndexHead last_head() const { return files_.empty() ? IndexHead() : files_.back().head(); }
   Status read_bucket(const IndexFile& file, std::uint32_t tag,

@@ -2,8 +2,8 @@
 # prints, or knows a flag.
 quorate_module(client/operations
   # What loops over ledgers.
-  SOURCES audit/verify_ledgers.cpp audit/find_records.cpp audit/ledgers.cpp audit/pull_ledgers.cpp audit/trace.cpp
-          revocation/list_certificates.cpp revocation/revoked_in_ledgers.cpp
+  SOURCES audit/verify_ledgers.cpp audit/background_indexer.cpp audit/find_records.cpp audit/ledgers.cpp audit/pull_ledgers.cpp
+          audit/trace.cpp revocation/list_certificates.cpp revocation/revoked_in_ledgers.cpp
   # These call nothing else in this module. quorate-acme links only them, and so needs no libcurl.
   COLD base/client.cpp base/error.cpp base/roster_changes.cpp base/successor.cpp base/validity.cpp
        certificates/ssh_certificate.cpp certificates/usual_names.cpp certificates/x509_certificate.cpp
@@ -29,7 +29,7 @@ quorate_module(client/operations
          quorate::proto_encoding quorate::proto_ledger quorate::proto_oidc quorate::proto_release quorate::proto_ssh
          quorate::proto_statement quorate::proto_wire quorate::proto_x509 quorate::client_changes quorate::proto_policy
   PRIVATE quorate::crypto_rsa quorate::platform_containers quorate::platform_net quorate::proto_io quorate::proto_status sodium
-          nlohmann_json::nlohmann_json quorate::proto_changes OpenSSL::Crypto Boost::headers)
+          nlohmann_json::nlohmann_json quorate::proto_changes OpenSSL::Crypto Boost::headers Threads::Threads)
 
 # The program carries the rules, so that they always name the metrics of its own release.
 set(rules_file ${PROJECT_SOURCE_DIR}/deploy/prometheus/quorate.rules.yml)

@@ -251,9 +251,12 @@ void check_all_records(LedgerCopies& copies) {
   });
 }
 
+audit::Index::Progress indexing_progress(const Client& client, const audit::Replica& replica) {
+  return [&](std::uint64_t done) { tell_progress(client, "indexing ", replica, done); };
+}
+
 Result<audit::Index> open_index(const Client& client, const audit::Replica& replica) {
-  return audit::Index::open(
-      replica, [&](std::uint64_t done) { tell_progress(client, "indexing ", replica, done); });
+  return audit::Index::open(replica, indexing_progress(client, replica));
 }
 
 ChooseRecords records_with(trust::Query query) {

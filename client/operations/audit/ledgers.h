@@ -125,6 +125,7 @@ audit::Node owner_of(const audit::Replica& replica, const home::Roster& roster);
 
 // Brings the copy's index up to date, and reports its progress. Fails as audit::Index::open() does.
 Result<audit::Index> open_index(const Client& client, const audit::Replica& replica);
+audit::Index::Progress indexing_progress(const Client& client, const audit::Replica& replica);
 
 using trust::ChooseRecords;
 ChooseRecords records_with(trust::Query query);

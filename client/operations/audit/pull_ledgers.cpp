@@ -11,6 +11,7 @@
 
 #include "client/audit/pull.h"
 #include "client/home/seen_ledgers.h"
+#include "client/operations/audit/background_indexer.h"
 #include "client/operations/audit/ledgers.h"
 #include "client/operations/audit/verify_ledgers.h"
 #include "client/rpc/answer.h"
@@ -132,10 +133,14 @@ class Pulling {
     if (time == PullTime::limited) ends_ = Clock::now() + client_.options().timeout();
     fetch_all();
     for (Puller& puller : pullers_) keep_and_unlock(puller);
-    if (failure_ && is_audit_) return Unexpected(*failure_);
+    if (failure_ && is_audit_) {
+      for (const Puller& puller : pullers_) finish_indexing(puller);
+      return Unexpected(*failure_);
+    }
     if (is_audit_) cosign_all();
     follow_roots();
     for (Puller& puller : pullers_) {
+      finish_indexing(puller);
       if (is_audit_ && puller.report.is_up_to_date) index(puller.replica);
       puller.report.size = puller.replica.mark().held.frontier.size();
       report_.nodes.push_back(std::move(puller.report));
@@ -240,7 +245,10 @@ class Pulling {
     QUORATE_TRY(audit::Page page, std::move(arrival.page));
     QUORATE_TRY(const audit::NewLeaves grown, puller.pull.take(arrival.ask, std::move(page)));
     ask_more(puller);  // the node works while this is written
+    if (grown.begins_again) indexer_.discard(puller.replica);
     Status written = puller.replica.append(grown);
+    if (written && is_audit_ && puller.is_busy())
+      indexer_.offer(puller.replica, puller.pull.frontier());
     puller.has_failed_to_write = !written;
     return written;
   }
@@ -351,6 +359,11 @@ class Pulling {
       }
     }
     return Done{};
+  }
+
+  void finish_indexing(const Puller& puller) {
+    if (!puller.report.is_up_to_date) indexer_.discard(puller.replica);
+    indexer_.finish(puller.replica, indexing_progress(client_, puller.replica));
   }
 
   void index(const audit::Replica& replica) {
@@ -476,6 +489,7 @@ class Pulling {
   std::optional<Clock::time_point> ends_;
   Clock::time_point told_ = Clock::now();
   std::deque<Arrival> arrivals_;
+  BackgroundIndexer indexer_;
 };
 
 }  // namespace

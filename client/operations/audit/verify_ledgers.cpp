@@ -1,7 +1,11 @@
 #include "client/operations/audit/verify_ledgers.h"
 
 #include <algorithm>
+#include <atomic>
+#include <deque>
+#include <future>
 #include <memory>
+#include <mutex>
 #include <utility>
 
 #include "client/audit/change_check.h"
@@ -83,9 +87,13 @@ class Verifying {
         if (!client_.roster().find(replica.node())->is_retired)
           out_.missing.push_back(replica.node());
       } else {
-        QUORATE_CHECK(verify(replica));
+        QUORATE_CHECK(prepare(replica));
       }
     }
+    read_all();
+    QUORATE_CHECK(decisions_.status());
+    for (Reading& reading : readings_) QUORATE_CHECK(conclude(reading));
+    readings_.clear();
     std::set<ed25519::Point> retired;
     for (const home::RosterNode& node : client_.roster().nodes) {
       if (node.is_retired) retired.insert(node.identity);
@@ -118,6 +126,22 @@ class Verifying {
 
  private:
   using TextsOnDemand = std::optional<Result<audit::Texts>>;
+
+  // One ledger. While a thread reads it, others may only look at `records_done`.
+  struct Reading {
+    Reading(const audit::Replica& copy, std::uint32_t ledger, audit::LedgerCheck unread)
+        : replica(copy), number(ledger), check(std::move(unread)) {}
+
+    const audit::Replica& replica;
+    std::uint32_t number;
+    audit::LedgerCheck check;
+    VerifiedLedger verified{replica.node(), replica.mark().pulled_at_s, {}, {}};
+    // By request id. They wait here until flush_decisions().
+    std::vector<std::pair<record::Hash, std::optional<audit::Approved>>> decided;
+    Status leaves = Done{};
+    Status index = Done{};
+    std::atomic<std::uint64_t> records_done = 0;
+  };
 
   Status list_findings(const std::vector<audit::Replica>& replicas) {
     const spill::Sorted<audit::Finding> across = std::exchange(out_.across.findings, {});
@@ -169,44 +193,71 @@ class Verifying {
     if (const Status read = texts->value().release(); !read) failed_texts_ = read.error();
   }
 
-  CommandResult<Done> verify(const audit::Replica& replica) {
-    const std::uint32_t number = ledgers_++;
-    const auto take = [&, tell = decisions_.of_ledger(number)](const record::Hash& request_id,
-                                                               const audit::Approved* approved) {
-      if (approved != nullptr) changes_.take(replica.node(), *approved);
-      tell(request_id, approved);
+  CommandResult<Done> prepare(const audit::Replica& replica) {
+    const auto number = static_cast<std::uint32_t>(readings_.size());
+    const auto take = [this, number](const record::Hash& request_id,
+                                     const audit::Approved* approved) {
+      readings_[number].decided.emplace_back(
+          request_id, approved != nullptr ? std::optional(*approved) : std::nullopt);
     };
-    audit::LedgerCheck check(owner_of(replica, client_.roster()), take);
-    VerifiedLedger verified{replica.node(), replica.mark().pulled_at_s, {}, {}};
-    if (client_.roster().find(check.node().identity) != nullptr)
-      QUORATE_CHECK(expect_what_others_saw(replica, check, verified));
-    const Status read = take_all(replica, check);
-    QUORATE_CHECK(decisions_.status());
+    Reading& reading = readings_.emplace_back(
+        replica, number, audit::LedgerCheck(owner_of(replica, client_.roster()), take));
+    if (client_.roster().find(reading.check.node().identity) == nullptr) return Done{};
+    return expect_what_others_saw(replica, reading.check, reading.verified);
+  }
+
+  // Each ledger on a thread of its own. Only a few run at once, since each may take 50 MB.
+  void read_all() {
+    constexpr std::size_t max_threads = 3;
+    std::vector<std::future<void>> threads;
+    for (std::size_t i = 0; i < readings_.size(); ++i) {
+      while (threads.size() < std::min(i + max_threads, readings_.size())) {
+        // Where no thread can be started, get() does the work.
+        threads.push_back(
+            std::async([this, &next = readings_[threads.size()]] { read_ledger(next); }));
+      }
+      const Reading& reading = readings_[i];
+      do {
+        client_.observer().progress(
+            "verifying " + reading.replica.node() + ": " + std::to_string(reading.records_done) +
+            " of " + std::to_string(reading.replica.mark().held.frontier.size()) + " records");
+      } while (threads[i].wait_for(std::chrono::seconds(1)) == std::future_status::timeout);
+      threads[i].get();
+    }
+  }
+
+  void read_ledger(Reading& reading) {
+    reading.index = audit::Index::check(
+        reading.replica, [&](const auto& take) { reading.leaves = take_all(reading, take); });
+    (void)flush_decisions(reading);  // run() looks at the status
+    reading.decided.shrink_to_fit();
+  }
+
+  CommandResult<Done> conclude(Reading& reading) {
+    const audit::Replica& replica = reading.replica;
+    audit::LedgerCheck& check = reading.check;
     check.finish(replica.mark().held.note);
-    verified.counts = check.counts();
+    reading.verified.counts = check.counts();
     QUORATE_TRY(std::vector<audit::Finding> earlier, replica.contradictions());
     add(std::move(earlier));
-    if (!read || check.frontier() != replica.mark().held.frontier) {
-      find_damage(replica, read);
+    if (!reading.leaves || check.frontier() != replica.mark().held.frontier) {
+      find_damage(replica, reading.leaves);
       return Done{};
     }
     add(check.take_findings());
-    check_index(replica);
-    witnesses_.push_back({check.node(), number, replica.mark().pulled_at_s, check.recent(),
+    if (!reading.index) remove_index(replica, reading.index.error());
+    witnesses_.push_back({check.node(), reading.number, replica.mark().pulled_at_s, check.recent(),
                           check.shared(), check.latest_ms(), texts_on_demand(replica)});
-    out_.ledgers.push_back(std::move(verified));
+    out_.ledgers.push_back(std::move(reading.verified));
     return Done{};
   }
 
-  // It accuses nobody, and the next search makes a new one.
-  void check_index(const audit::Replica& replica) const {
-    client_.observer().progress("verifying the index of " + replica.node());
-    const Status checked = audit::Index::check(replica);
-    if (checked) return;
+  // A wrong index accuses nobody, and the next search makes a new one.
+  void remove_index(const audit::Replica& replica, const Error& cause) const {
     audit::Index::remove(replica);
     client_.observer().warn(
         "the index of " + replica.node() +
-        " could not be verified, so the next search makes a new one: " + checked.error().message);
+        " could not be verified, so the next search makes a new one: " + cause.message);
   }
 
   // The pull saw these records lead to the root that the node signed. Where they don't any more, it
@@ -222,17 +273,29 @@ class Verifying {
     audit::Index::remove(replica);  // so that searches notice it, too
   }
 
-  Status take_all(const audit::Replica& replica, audit::LedgerCheck& check) {
-    QUORATE_TRY(audit::Leaves leaves, replica.leaves());
-    const std::uint64_t size = replica.mark().held.frontier.size();
+  // With a lock for each decision, the threads would spend a fifth of their time waiting.
+  Status flush_decisions(Reading& reading) {
+    const std::lock_guard lock(mutex_);
+    const audit::TellDecision tell = decisions_.of_ledger(reading.number);
+    for (const auto& [request_id, approved] : reading.decided) {
+      if (approved) changes_.take(reading.replica.node(), *approved, reading.number);
+      tell(request_id, approved ? &*approved : nullptr);
+    }
+    reading.decided.clear();
+    return decisions_.status();
+  }
+
+  Status take_all(Reading& reading, const audit::Index::TakeLeaf& check_index) {
+    QUORATE_TRY(audit::Leaves leaves, reading.replica.leaves());
     for (std::uint64_t index = 0;; ++index) {
-      QUORATE_TRY(const std::optional<Bytes> leaf, leaves.next());
-      if (!leaf) return Done{};
-      check.take(*leaf);
-      if (index % 65'536 == 0) {
-        QUORATE_CHECK(decisions_.status());
-        client_.observer().progress("verifying " + replica.node() + ": " + std::to_string(index) +
-                                    " of " + std::to_string(size) + " records");
+      QUORATE_TRY(const std::optional<Bytes> bytes, leaves.next());
+      if (!bytes) return Done{};
+      const audit::DecodedLeaf leaf(*bytes);
+      reading.check.take(leaf);
+      check_index(leaf);
+      if (index % 16'384 == 0) {
+        reading.records_done = index;
+        QUORATE_CHECK(flush_decisions(reading));
       }
     }
   }
@@ -291,9 +354,10 @@ class Verifying {
 
   const Client& client_;
   Verification out_;
+  std::mutex mutex_;  // guards the next two, while ledgers are read
   audit::Decisions decisions_;
   audit::ChangeCheck changes_;
-  std::uint32_t ledgers_ = 0;
+  std::deque<Reading> readings_;
   std::vector<audit::Witness> witnesses_;
   std::vector<audit::Finding> of_single_ledgers_;  // a few of each kind
   std::vector<std::shared_ptr<TextsOnDemand>> texts_;

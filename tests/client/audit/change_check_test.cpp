@@ -25,5 +25,18 @@ TEST(ChangeCheck, FindsWhatOnlyNodesOrOnlyLedgersHaveOnceTheOtherCouldHaveIt) {
                                                            says("mallory is in no ledger")));
 }
 
+// Ledgers are read side by side, and an explained finding must keep its id.
+TEST(ChangeCheck, NamesTheSameLedgerWhicheverIsReadFirst) {
+  const Approved approved{
+      Hash{4}, Hash{9}, Hash{4}, 1, 0, 0, 0, static_cast<std::uint8_t>(statement::Kind::change)};
+  for (const std::uint32_t first : {0U, 1U}) {
+    ChangeCheck check({Hash{9}, 5000, {}});
+    for (const std::uint32_t ledger : {first, 1 - first})
+      check.take(ledger == 0 ? "alpha" : "bravo", approved, ledger);
+    EXPECT_THAT(check.findings(5000), ::testing::ElementsAre(::testing::Field(
+                                          &Finding::what, ::testing::StartsWith("alpha"))));
+  }
+}
+
 }  // namespace
 }  // namespace quorate::audit

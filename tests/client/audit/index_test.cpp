@@ -72,7 +72,7 @@ TEST_F(IndexTest, CatchesUpWithEveryPullInFewFiles) {
     ASSERT_EQ(records_of("alice"), hers);
   }
   EXPECT_THAT(count_files(), ::testing::AllOf(::testing::Gt(3), ::testing::Lt(20)));
-  EXPECT_TRUE(Index::check(copy()).has_value());
+  EXPECT_TRUE(testing::check_index(copy()).has_value());
   Index::remove(copy());
   EXPECT_EQ(records_of("alice"), hers);
 }
@@ -121,7 +121,7 @@ TEST_F(IndexTest, ThatIsDamagedAnywhereNeverGivesLess) {
     fs::copy_file(folder / "whole", file, fs::copy_options::overwrite_existing);
     flip(file, place);
     const bool is_in_head = place < static_cast<std::streamoff>(sizeof(IndexHead)) + 8;
-    EXPECT_EQ(Index::check(copy()).has_value(), is_in_head) << place;
+    EXPECT_EQ(testing::check_index(copy()).has_value(), is_in_head) << place;
     EXPECT_THAT(search("alice").value_or(Numbers{1, 3}), ElementsAre(1, 3)) << place;
   }
 }
@@ -154,7 +154,7 @@ TEST_F(IndexTest, NoticesARecordThatHasChangedAndIsNotMadeOfSuchACopy) {
   const Path leaves = copy().leaves_file();
   flip(leaves, static_cast<std::streamoff>(fs::file_size(leaves)) - 100);
   EXPECT_FALSE(search("alice").has_value());
-  EXPECT_FALSE(Index::check(copy()).has_value());
+  EXPECT_FALSE(testing::check_index(copy()).has_value());
   Index::remove(copy());
   EXPECT_EQ(Index::open(copy()).error().code, Code::malformed);
   EXPECT_FALSE(fs::exists(copy().index_folder()));

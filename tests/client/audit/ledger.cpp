@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/index/index.h"
 #include "crypto/base/secret_bytes.h"
 #include "proto/ledger/merkle_tree.h"
 
@@ -97,6 +98,13 @@ audit::LedgerCheck checked(const audit::Node& node, const std::vector<Bytes>& le
   for (const Bytes& leaf : leaves) check.take(leaf);
   check.finish(note);
   return check;
+}
+
+Status check_index(const audit::Replica& replica) {
+  return audit::Index::check(replica, [&](const audit::Index::TakeLeaf& take) {
+    audit::Leaves leaves = replica.leaves().value();
+    while (const std::optional<Bytes> leaf = leaves.next().value()) take(audit::DecodedLeaf(*leaf));
+  });
 }
 
 ceremony::EpochRecord root_of(const std::vector<const Ledger*>& members) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/audit/ledger_check.h"
+#include "client/audit/ledger_copy.h"
 #include "client/audit/pull.h"
 #include "crypto/ed25519/signing_key.h"
 #include "proto/ceremony/epoch_record.h"
@@ -62,6 +63,9 @@ audit::NewLeaves new_leaves(const std::vector<Bytes>& leaves,
 // As LedgerCheck sees these leaves under this note.
 audit::LedgerCheck checked(const audit::Node& node, const std::vector<Bytes>& leaves,
                            const std::string& note, audit::TellDecision tell = {});
+
+// Index::check() with all leaves of the copy.
+Status check_index(const audit::Replica& replica);
 
 // A 2-of-3 root with these ledgers' nodes as members.
 ceremony::EpochRecord root_of(const std::vector<const Ledger*>& members);
