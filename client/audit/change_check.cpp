@@ -41,7 +41,7 @@ void ChangeCheck::take(const std::string& node, const Approved& approved, std::u
   if (seen_.by_document.contains(approved.document)) {
     recorded_.insert(approved.document);
   } else if (approved.time_ms / 1000 + time_to_publish_s < seen_.fetched_s &&
-             ++withheld_counts_[node] <= max_withheld) {
+             ++withheld_counts_[ledger] <= max_withheld) {
     withheld_.try_emplace({approved.document, ledger},
                           Finding{Kind::change_withheld,
                                   {node},

@@ -30,17 +30,17 @@ class ChangeCheck {
 
   // Takes every approval of every ledger. A finding names the ledger with the lowest number, so its id
   // does not depend on which was read first.
-  void take(const std::string& node, const Approved& approved, std::uint32_t ledger = 0);
+  void take(const std::string& node, const Approved& approved, std::uint32_t ledger);
   // `pulled_s` is a time after which the ledger of some signer of every change was pulled.
   std::vector<Finding> findings(std::uint64_t pulled_s) const;
 
  private:
-  static constexpr std::size_t max_withheld = 10'000;  // of one node
+  static constexpr std::size_t max_withheld = 10'000;  // of one ledger
 
   SeenChanges seen_;
   std::set<Hash> recorded_;
   std::map<std::pair<Hash, std::uint32_t>, Finding> withheld_;  // by document and ledger
-  std::map<std::string, std::size_t> withheld_counts_;
+  std::map<std::uint32_t, std::size_t> withheld_counts_;        // by ledger
 };
 
 }  // namespace quorate::audit

@@ -111,6 +111,9 @@ class Index {
   static Status write_part(const Replica& replica, const std::optional<Mark>& begin,
                            const Path& folder);
   static void remove(const Replica& replica);
+  // Removes what else lies in the index's folder; what has a temporary name, only if it is an hour
+  // older than the index. open() does this whenever it has indexed something.
+  void remove_other_files() const;
   // Reads all that is indexed so far, and compares it with the copy. So that an audit reads the copy only
   // once, `read_leaves` does that: it is called exactly once, and gives every leaf to its argument.
   // Fails as find() does.
@@ -139,7 +142,6 @@ class Index {
   // Indexes the records behind `head`, which is that of the last file if there is one.
   Status extend(IndexHead head, const Path& folder, const Progress& progress,
                 std::size_t rows_of_a_file);
-  void remove_other_files() const;
   IndexHead last_head() const { return files_.empty() ? IndexHead() : files_.back().head(); }
   Status read_bucket(const IndexFile& file, std::uint32_t tag,
                      const IndexFile::TakeRow& take) const;

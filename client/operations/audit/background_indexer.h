@@ -7,7 +7,7 @@
 //
 // Such records are not proven yet, and another pull could put their texts at other offsets. So the
 // files are written to a temporary folder within the index, and searches see them only after
-// finish(). If the process is killed, Index::open() removes that folder like other leftovers.
+// finish(). If the process is killed, Index::remove_other_files() later removes that folder.
 //
 // A failure is not reported: Index::open() indexes whatever is missing, and meets it again.
 

@@ -368,7 +368,7 @@ class Pulling {
 
   void index(const audit::Replica& replica) {
     const Result<audit::Index> opened = open_index(client_, replica);
-    if (opened) return;
+    if (opened) return opened->remove_other_files();  // after a long pull, open() had nothing to do
     report_.has_failed_to_index |= opened.error().code != Code::too_large;
     client_.observer().warn(
         "searches will be slow, since the ledger of " + replica.node() +

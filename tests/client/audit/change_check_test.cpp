@@ -11,8 +11,10 @@ TEST(ChangeCheck, FindsWhatOnlyNodesOrOnlyLedgersHaveOnceTheOtherCouldHaveIt) {
        5000,
        {{Hash{1}, {100, "bob"}}, {Hash{2}, {100, "mallory"}}, {Hash{3}, {5000, "recent"}}}});
   const auto approve = [&](std::uint8_t root, std::uint8_t document, std::uint64_t time_s) {
-    check.take("alpha", {Hash{document}, Hash{root}, Hash{document}, 1, 0, time_s * 1000, 0,
-                         static_cast<std::uint8_t>(statement::Kind::change)});
+    check.take("alpha",
+               {Hash{document}, Hash{root}, Hash{document}, 1, 0, time_s * 1000, 0,
+                static_cast<std::uint8_t>(statement::Kind::change)},
+               0);
   };
   approve(9, 1, 50);
   approve(9, 4, 50);
