@@ -1,5 +1,6 @@
 // The rows that verdicts leave: found while they are needed, and gone when they are over.
 
+#include "proto/ledger/record.h"
 #include "tests/node/store/test_database.h"
 
 namespace quorate::store {
