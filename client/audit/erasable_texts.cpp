@@ -138,10 +138,11 @@ Status Texts::move_window(std::uint64_t offset) const {
 }
 
 std::optional<Texts::Found> Texts::in_window(const Hash& salted_hash) const {
-  const auto alike = std::ranges::equal_range(window_.places, hash_prefix(salted_hash), {},
-                                              &Window::Position::prefix);
-  const auto place = std::ranges::find(alike, salted_hash, &Window::Position::hash);
-  if (place == alike.end()) return std::nullopt;
+  const std::uint64_t prefix = hash_prefix(salted_hash);
+  const auto end = window_.places.end();
+  auto place = std::ranges::lower_bound(window_.places, prefix, {}, &Window::Position::prefix);
+  while (place != end && place->prefix == prefix && place->hash != salted_hash) ++place;
+  if (place == end || place->prefix != prefix) return std::nullopt;
   const ByteView text = ByteView(window_.bytes).subspan(place->offset, place->size);
   return Found{{text.begin(), text.end()}, window_.begin + place->offset - StoredText::head_size};
 }
