@@ -10,3 +10,6 @@ quorate_program(quorate-batches SOURCES batches.cpp
   LINK quorate::node_server quorate::node_core quorate::node_custody_pkcs11 quorate::crypto_vartime sodium)
 set_target_properties(quorate-batches PROPERTIES EXCLUDE_FROM_ALL ON)
 target_include_directories(quorate-batches PRIVATE ${PROJECT_SOURCE_DIR})
+
+add_library(quorate_allocation_counter MODULE EXCLUDE_FROM_ALL allocation_counter.cpp)
+target_link_libraries(quorate_allocation_counter PRIVATE quorate_warnings)
