@@ -168,7 +168,7 @@ Result<bool> Maintenance::prune(const Time& time) {
   // Asks that come one by one would notice a long slice. Large batches need one, to save syncs.
   const std::size_t rows =
       is_shared() ? rows_of_slice
-                  : std::clamp<std::size_t>(48 * recent_batch_, 360, 3 * rows_of_slice);
+                  : std::clamp<std::size_t>(48 * recent_batch_, 120, 3 * rows_of_slice);
   QUORATE_TRY(const bool is_more, store_.verdicts().prune(by_ms / 1000, rows));
   const bool has_pruned = store_.database().total_changes() != changes;
   if (has_pruned) QUORATE_REACHED("upkeep: rows pruned");
