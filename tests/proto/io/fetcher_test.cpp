@@ -18,6 +18,8 @@ using testing::Lifetime;
 using testing::TlsPages;
 
 constexpr const char* discovery_path = "/.well-known/openid-configuration";
+// For cases that are not about time. Under TSan, loading the system's CAs can take seconds.
+constexpr std::uint64_t long_timeout_ms = 60'000;
 
 // One fetcher, and what it says.
 class FetcherTest : public ::testing::Test {
@@ -39,7 +41,7 @@ class FetcherTest : public ::testing::Test {
   }
 
   // Fetches, and gives what came back.
-  Result<Documents> fetch(const Fetch& what, std::uint64_t milliseconds = 5000) {
+  Result<Documents> fetch(const Fetch& what, std::uint64_t milliseconds = long_timeout_ms) {
     std::promise<Result<Documents>> arrived;
     Fetcher fetcher(
         [&](std::uint64_t ticket, const Result<Documents>& answer) {
@@ -51,7 +53,7 @@ class FetcherTest : public ::testing::Test {
     return arrived.get_future().get();
   }
   // The reason, where a fetch fails with `provider_unavailable`.
-  std::string failure(const Fetch& what, std::uint64_t milliseconds = 5000) {
+  std::string failure(const Fetch& what, std::uint64_t milliseconds = long_timeout_ms) {
     const Result<Documents> answer = fetch(what, milliseconds);
     if (answer) return "it did not fail";
     EXPECT_TRUE(answer.error().code == Code::provider_unavailable ||
@@ -240,7 +242,7 @@ TEST_F(FetcherTest, HoldsUpNoProviderForAnother) {
       [&](std::uint64_t ticket, const Result<Documents>&) {
         if (!is_answered.exchange(true)) first.set_value(ticket);
       },
-      [](const std::string&) {});
+      [](const std::string&) {}, {long_timeout_ms});
   fetcher.start(fetch_from(slow, 1));
   fetcher.start(fetch_from(quick, 2));
   EXPECT_EQ(first.get_future().get(), 2U);
@@ -253,7 +255,7 @@ TEST_F(FetcherTest, GivesUpWhatIsUnderWayWhenItEnds) {
   const auto begun = std::chrono::steady_clock::now();
   {
     Fetcher fetcher([&](std::uint64_t, const Result<Documents>&) { is_answered = true; },
-                    [](const std::string&) {}, {60'000});
+                    [](const std::string&) {}, {long_timeout_ms});
     fetcher.start(fetch_from(pages));
     pages.wait_until_asked(discovery_path);
   }
