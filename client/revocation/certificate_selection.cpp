@@ -18,16 +18,16 @@ class Certificates::Selection {
       : read_(read), coverage_(coverage), witnesses_(witnesses), out_(out) {}
 
   Status run() && {
-    for (const auto& [id, one] : read_.certificates_) {
-      Candidate candidate{&id, &one, claims_of_members(id, one)};
+    for (const auto& [id, certificate] : read_.certificates_) {
+      Candidate candidate{&id, &certificate, claims_of_members(id, certificate)};
       if (!candidate.claims.empty()) all_.push_back(std::move(candidate));
     }
     for (const Candidate& candidate : all_) {
       index(*candidate.one);
       note_sharing(candidate);
     }
-    QUORATE_CHECK(read_.each_brief([this](const Id& id, const Certificate& one) {
-      const Candidate other{&id, &one, claims_of_members(id, one)};
+    QUORATE_CHECK(read_.each_brief([this](const Id& id, const Certificate& certificate) {
+      const Candidate other{&id, &certificate, claims_of_members(id, certificate)};
       if (other.claims.empty() || read_.certificates_.contains(id)) return;
       note_sharing(other);
       note_same_key(other);
@@ -71,9 +71,9 @@ class Certificates::Selection {
   };
 
   // An honest node approves only in an epoch of which it is a member.
-  std::vector<const Claim*> claims_of_members(const Id& id, const Certificate& one) const {
+  std::vector<const Claim*> claims_of_members(const Id& id, const Certificate& certificate) const {
     std::vector<const Claim*> claims;
-    for (const Claim& claim : one.claims) {
+    for (const Claim& claim : certificate.claims) {
       const Coverage::Epoch* epoch = coverage_.find(id.root_id, claim.epoch);
       if (epoch == nullptr || epoch->side.find(claim.by->identity) != nullptr)
         claims.push_back(&claim);
@@ -124,25 +124,25 @@ class Certificates::Selection {
   }
 
   // Whatever shares a key or a serial with one of these is counted by note_sharing().
-  void index(const Certificate& one) {
-    if (!is_x509(one.kind)) uses_of_serials_.try_emplace(one.entry);
-    if (one.key.empty()) return;
-    if (!is_x509(one.kind)) keys_.try_emplace(one.key);
-    if (is_x509(one.kind) && read_.serials_.contains(one.entry)) named_keys_.insert(one.key);
+  void index(const Certificate& certificate) {
+    if (!is_x509(certificate.kind)) uses_of_serials_.try_emplace(certificate.entry);
+    if (certificate.key.empty()) return;
+    if (!is_x509(certificate.kind)) keys_.try_emplace(certificate.key);
+    if (is_x509(certificate.kind) && read_.serials_.contains(certificate.entry)) named_keys_.insert(certificate.key);
   }
 
   void note_sharing(const Candidate& candidate) {
-    const Certificate& one = *candidate.one;
-    if (is_living(candidate) && !one.is_roots_own) {
+    const Certificate& certificate = *candidate.one;
+    if (is_living(candidate) && !certificate.is_roots_own) {
       std::uint64_t& last_end = out_.remarks.last_ends[candidate.id->root_id];
-      last_end = std::max(last_end, one.until - clock_tolerance_s);
+      last_end = std::max(last_end, certificate.until - clock_tolerance_s);
     }
-    if (is_x509(one.kind)) return;
-    if (uses_of_serials_.contains(one.entry)) ++uses_of_serials_[one.entry];
-    if (one.is_serial_chosen && one.is_erased)
+    if (is_x509(certificate.kind)) return;
+    if (uses_of_serials_.contains(certificate.entry)) ++uses_of_serials_[certificate.entry];
+    if (certificate.is_serial_chosen && certificate.is_erased)
       out_.remarks.with_erased_serials.insert(candidate.id->root_id);
-    if (!keys_.contains(one.key) || !is_living(candidate)) return;
-    keys_[one.key].is_shared |=
+    if (!keys_.contains(certificate.key) || !is_living(candidate)) return;
+    keys_[certificate.key].is_shared |=
         !has_claim(candidate, Claim::Names::revoked) || has_claim(candidate, Claim::Names::other);
   }
 
@@ -157,23 +157,23 @@ class Certificates::Selection {
   void note_hidden(const Candidate& candidate) {
     // What can't have been signed is no gap, or one node could cause one at will.
     if (!is_hidden(candidate) || !has_threshold(candidate, Unread::approved)) return;
-    auto& of_root = hidden_[read_.root_names_.at(candidate.id->root_id)];
-    of_root = {of_root.first + 1, std::max(of_root.second, candidate.claims.front()->epoch)};
+    auto& count_and_epoch = hidden_[read_.root_names_.at(candidate.id->root_id)];
+    count_and_epoch = {count_and_epoch.first + 1, std::max(count_and_epoch.second, candidate.claims.front()->epoch)};
   }
 
   void doubt(Candidate& candidate) {
     candidate.fate = Fate::left;
     if (candidate.one->entry.empty()) return;
-    revocation::Doubt one{
+    revocation::Doubt doubtful{
         as_typed(candidate),
         {},
         {candidate.one->type, candidate.one->until - clock_tolerance_s, candidate.one->entry}};
     for (const Claim* claim : candidate.claims) {
-      if (claim->names == Claim::Names::revoked || !one.ledgers.contains(claim->by->node))
-        one.ledgers[claim->by->node] =
+      if (claim->names == Claim::Names::revoked || !doubtful.ledgers.contains(claim->by->node))
+        doubtful.ledgers[claim->by->node] =
             claim->names == Claim::Names::erased ? "erased" : claim->person;
     }
-    out_.found.in_doubt.push_back(std::move(one));
+    out_.found.in_doubt.push_back(std::move(doubtful));
   }
 
   static void enter_unproven(Candidate& candidate, const std::set<const Witness*>& ledgers) {
@@ -182,33 +182,33 @@ class Certificates::Selection {
   }
 
   void decide_by_owner(Candidate& candidate) {
-    const Certificate& one = *candidate.one;
-    const std::set<const Witness*> naming = ledgers_of(candidate, Claim::Names::revoked);
+    const Certificate& certificate = *candidate.one;
+    const std::set<const Witness*> accusers = ledgers_of(candidate, Claim::Names::revoked);
     const Ownership ownership =
-        judge_ownership({candidate.id->root_id, candidate.claims, one.statement}, read_.people_,
+        judge_ownership({candidate.id->root_id, candidate.claims, certificate.statement}, read_.people_,
                         coverage_, witnesses_);
     if (ownership == Ownership::refuted) {
-      for (const Witness* witness : naming) ++out_.remarks.refuted[witness->node];
-    } else if (read_.keeps_servers_ && is_server(one.kind) &&
-               !(one.is_issued && read_.takes_issued_)) {
-      out_.remarks.kept_servers.push_back(as_typed(candidate) + " (" + one.names + ")");
+      for (const Witness* witness : accusers) ++out_.remarks.refuted[witness->node];
+    } else if (read_.keeps_servers_ && is_server(certificate.kind) &&
+               !(certificate.is_issued && read_.takes_issued_)) {
+      out_.remarks.kept_servers.push_back(as_typed(candidate) + " (" + certificate.names + ")");
     } else if (ownership == Ownership::proven) {
       candidate.fate = Fate::certain;
       candidate.is_proven_theirs = true;
     } else if (ownership == Ownership::uncontested) {
-      enter_unproven(candidate, naming);
+      enter_unproven(candidate, accusers);
     } else {
       doubt(candidate);
     }
   }
 
   void decide(Candidate& candidate) {
-    const Certificate& one = *candidate.one;
-    const bool is_for_revoked_key = read_.keys_.contains(one.key);
-    if (is_x509(one.kind) && read_.serials_.contains(one.entry)) return;  // it has an entry
+    const Certificate& certificate = *candidate.one;
+    const bool is_for_revoked_key = read_.keys_.contains(certificate.key);
+    if (is_x509(certificate.kind) && read_.serials_.contains(certificate.entry)) return;  // it has an entry
     if (read_.requests_.contains(candidate.id->request_id)) {
       candidate.fate = Fate::certain;
-    } else if (is_x509(one.kind) && is_for_revoked_key) {
+    } else if (is_x509(certificate.kind) && is_for_revoked_key) {
       enter_unproven(candidate, ledgers_of(candidate));
       if (candidate.rests_on == nullptr) candidate.fate = Fate::certain;
     } else if (has_claim(candidate, Claim::Names::revoked)) {
@@ -216,24 +216,24 @@ class Certificates::Selection {
     }
     // Honest nodes give no serial twice, so a request that too few approved may be made up, to hit
     // the other certificate.
-    if (candidate.fate != Fate::left && one.is_serial_chosen && !one.is_erased &&
+    if (candidate.fate != Fate::left && certificate.is_serial_chosen && !certificate.is_erased &&
         !has_threshold(candidate, Unread::refused)) {
       candidate.fate = Fate::entered;
-      if (uses_of_serials_[one.entry] > 1) doubt(candidate);
+      if (uses_of_serials_[certificate.entry] > 1) doubt(candidate);
     }
-    if (candidate.fate == Fate::left && one.is_issued && !is_for_revoked_key) ++out_.remarks.issued;
+    if (candidate.fate == Fate::left && certificate.is_issued && !is_for_revoked_key) ++out_.remarks.issued;
   }
 
   // Those that end last are entered.
   void bound_single_ledgers() {
-    std::map<ed25519::Point, std::vector<Candidate*>> alone;
+    std::map<ed25519::Point, std::vector<Candidate*>> by_sole_source;
     for (Candidate& candidate : all_) {
       if (candidate.fate != Fate::left && candidate.rests_on != nullptr)
-        alone[candidate.rests_on->identity].push_back(&candidate);
+        by_sole_source[candidate.rests_on->identity].push_back(&candidate);
     }
-    for (auto& [node, candidates] : alone) {
-      std::ranges::stable_sort(candidates, [&](const Candidate* one, const Candidate* other) {
-        return one->one->until > other->one->until;
+    for (auto& [node, candidates] : by_sole_source) {
+      std::ranges::stable_sort(candidates, [&](const Candidate* left, const Candidate* right) {
+        return left->one->until > right->one->until;
       });
       for (std::size_t i = entries_of_one_ledger; i < candidates.size(); ++i) doubt(*candidates[i]);
     }
@@ -264,15 +264,15 @@ class Certificates::Selection {
 
   void write_entries() {
     for (const Candidate& candidate : all_) {
-      const Certificate& one = *candidate.one;
+      const Certificate& certificate = *candidate.one;
       if (candidate.fate == Fate::left || !candidate.is_proven_theirs) continue;
-      if (is_x509(one.kind) || one.key.empty()) continue;
-      Key& key = keys_[one.key];
+      if (is_x509(certificate.kind) || certificate.key.empty()) continue;
+      Key& key = keys_[certificate.key];
       ++key.certificates;
       key.is_held = key.is_held || std::ranges::any_of(candidate.claims, [&](const Claim* claim) {
-                      return is_signed_by({one.key}, *claim, one.statement);
+                      return is_signed_by({certificate.key}, *claim, certificate.statement);
                     });
-      key.until = std::max(key.until, one.until);
+      key.until = std::max(key.until, certificate.until);
     }
     struct Entry {
       std::uint64_t until = 0;
@@ -280,23 +280,23 @@ class Certificates::Selection {
     };
     std::map<std::pair<RevocationType, std::string>, Entry> entries;
     for (const Candidate& candidate : all_) {
-      const Certificate& one = *candidate.one;
-      if (candidate.fate == Fate::left || one.entry.empty()) continue;
+      const Certificate& certificate = *candidate.one;
+      if (candidate.fate == Fate::left || certificate.entry.empty()) continue;
       const Key* key = key_in_place_of(candidate);
-      const std::string& value = key != nullptr ? one.key : one.entry;
+      const std::string& value = key != nullptr ? certificate.key : certificate.entry;
       Entry& entry = entries[{key != nullptr ? RevocationType::key : candidate.one->type, value}];
       entry.until =
           std::max(entry.until,
-                   is_x509(one.kind) ? x509_entry_end(one.until - clock_tolerance_s) : one.until);
+                   is_x509(certificate.kind) ? x509_entry_end(certificate.until - clock_tolerance_s) : certificate.until);
       entry.is_certain |= candidate.fate == Fate::certain;
       out_.remarks.about[value] =
           key == nullptr ? about(candidate)
                          : "the key of " + std::to_string(key->certificates) + " certificates";
-      if (is_x509(one.kind) && !one.is_erased && !is_personal(one.kind))
-        out_.remarks.servers.insert(one.names);
+      if (is_x509(certificate.kind) && !certificate.is_erased && !is_personal(certificate.kind))
+        out_.remarks.servers.insert(certificate.names);
     }
-    for (const auto& [what, entry] : entries) {
-      out_.found.certificates.push_back({what.first, entry.until, what.second});
+    for (const auto& [type_and_value, entry] : entries) {
+      out_.found.certificates.push_back({type_and_value.first, entry.until, type_and_value.second});
       if (entry.is_certain) out_.certain.push_back(out_.found.certificates.back());
     }
   }
@@ -308,32 +308,32 @@ class Certificates::Selection {
       remarks.about[to_hex(id)] = "requested by " + (person.empty() ? "an unknown person" : person);
     if (read_.serials_.empty()) return;
     for (const Candidate& candidate : all_) {
-      const Certificate& one = *candidate.one;
-      if (is_x509(one.kind)) {
+      const Certificate& certificate = *candidate.one;
+      if (is_x509(certificate.kind)) {
         remarks
             .x509_serials[x509::derived_serial(candidate.id->root_id, candidate.id->request_id)] =
             as_typed(candidate);
       }
       note_same_key(candidate);
-      if (!read_.serials_.contains(one.entry)) continue;
-      remarks.about[one.entry] = about(candidate);
-      remarks.names_roots_own |= one.is_roots_own;
+      if (!read_.serials_.contains(certificate.entry)) continue;
+      remarks.about[certificate.entry] = about(candidate);
+      remarks.names_roots_own |= certificate.is_roots_own;
     }
     for (const auto& [id, typed] : of_same_keys_) remarks.of_same_keys.push_back(typed);
   }
 
   // Whether erased texts keep it from being judged, or from being entered.
   bool is_hidden(const Candidate& candidate) const {
-    const Certificate& one = *candidate.one;
-    if (!is_living(candidate) || one.is_roots_own || read_.serials_.contains(one.entry))
+    const Certificate& certificate = *candidate.one;
+    if (!is_living(candidate) || certificate.is_roots_own || read_.serials_.contains(certificate.entry))
       return false;
-    const bool lacks_serial = one.is_serial_chosen && one.is_erased;
+    const bool lacks_serial = certificate.is_serial_chosen && certificate.is_erased;
     if (candidate.fate != Fate::left) return lacks_serial;
     const bool is_claimed = has_claim(candidate, Claim::Names::revoked);
     if (is_claimed && lacks_serial) return true;
     if (!read_.people_.empty() && !is_claimed && !has_claim(candidate, Claim::Names::other))
       return true;
-    return !read_.keys_.empty() && one.is_erased && (is_x509(one.kind) || read_.takes_issued_);
+    return !read_.keys_.empty() && certificate.is_erased && (is_x509(certificate.kind) || read_.takes_issued_);
   }
 
   void find_gaps() {
@@ -355,11 +355,11 @@ class Certificates::Selection {
       out_.found.gaps.push_back(revocation::unknown_root_gap(id.root_id));
       break;
     }
-    for (const auto& [root, of_root] : hidden_) {
+    for (const auto& [root, count_and_epoch] : hidden_) {
       out_.found.gaps.push_back({root,
-                                 of_root.second,
+                                 count_and_epoch.second,
                                  {},
-                                 "the names or serials of " + std::to_string(of_root.first) +
+                                 "the names or serials of " + std::to_string(count_and_epoch.first) +
                                      " certificates of " + root +
                                      " that may still be valid were erased from the ledgers, so "
                                      "they can only be revoked by file or serial"});

@@ -28,19 +28,19 @@ std::string requester_in(const record::Verdict& verdict, const trust::FindText& 
 }  // namespace
 
 Inventory::Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s,
-                     const spill::Capacity& room)
+                     const spill::Capacity& capacity)
     : coverage_(roots.pasts, roots.node_names, now_s),
       now_s_(now_s),
       since_s_(since_s),
-      room_(room),
-      decisions_(room) {
+      room_(capacity),
+      decisions_(capacity) {
   for (const trust::RootPast& past : roots.pasts) {
     if (past.epochs.empty()) continue;
     const ceremony::EpochRecord& root = past.epochs.back();
-    for (const auto& [asked, kind] : {std::pair(statement::Kind::ssh_user, Kind::ssh_user),
+    for (const auto& [statement_kind, kind] : {std::pair(statement::Kind::ssh_user, Kind::ssh_user),
                                       std::pair(statement::Kind::ssh_host, Kind::ssh_host),
                                       std::pair(statement::Kind::x509, Kind::x509)}) {
-      if (root.purpose == purpose(asked))
+      if (root.purpose == purpose(statement_kind))
         roots_.emplace(root.root_id(), Root{root.root, kind, root.public_key().fingerprint()});
     }
   }
@@ -66,13 +66,13 @@ void Inventory::see(const trust::Ledger& ledger, const record::Record& record) {
   if (latest_end_s < since_s_ || verdict->decision == record::Decision::pending) return;
   Decision decision{
       {verdict->root_id, verdict->request_id}, is_approval, {index, verdict->epoch, ""}};
-  const Kind of_root = root->second.kind;
-  auto one = is_approval ? trust::read_approval(record, ledger.text, of_root) : std::nullopt;
-  if (one && one->is_erased) one->ends_s -= one->issued_s - std::min(one->issued_s, now_s_);
-  if (one && (is_x509(one->kind) ? Kind::x509 : one->kind) == of_root &&
-      (one->is_erased || (one->ends_s >= since_s_ && one->kind != Kind::x509))) {
-    one->root = root->second.name;
-    decision.certificate = static_cast<Certificate&&>(*one);
+  const Kind root_kind = root->second.kind;
+  auto approved = is_approval ? trust::read_approval(record, ledger.text, root_kind) : std::nullopt;
+  if (approved && approved->is_erased) approved->ends_s -= approved->issued_s - std::min(approved->issued_s, now_s_);
+  if (approved && (is_x509(approved->kind) ? Kind::x509 : approved->kind) == root_kind &&
+      (approved->is_erased || (approved->ends_s >= since_s_ && approved->kind != Kind::x509))) {
+    approved->root = root->second.name;
+    decision.certificate = static_cast<Certificate&&>(*approved);
     decision.approval.person = requester_in(*verdict, ledger.text);
   }
   decisions_.add_by_first(decision, verdict->root_id, verdict->request_id);
@@ -100,14 +100,14 @@ void Inventory::merge(Request& request, Decision decision) {
 Inventory::Support Inventory::support_of(const Id& id, const Request& request,
                                          const trust::Coverage& coverage) const {
   Support best = Support::none;
-  for (const Approval& named : request.approvals) {
-    const trust::Coverage::Epoch* const own = coverage.find(id.first, named.epoch);
+  for (const Approval& approval : request.approvals) {
+    const trust::Coverage::Epoch* const named_epoch = coverage.find(id.first, approval.epoch);
     // An honest node approves only in an epoch of which it is a member.
-    if (own != nullptr && own->side.find(ledgers_[named.ledger].identity) == nullptr) continue;
+    if (named_epoch != nullptr && named_epoch->side.find(ledgers_[approval.ledger].identity) == nullptr) continue;
     // Members of long ago can't vouch for a certificate that is still valid.
-    const bool has_ended = own != nullptr && request.certificate->ends_s <= now_s_;
+    const bool has_ended = named_epoch != nullptr && request.certificate->ends_s <= now_s_;
     const trust::Coverage::Epoch* const epoch =
-        has_ended ? own : coverage.deciding(id.first, named.epoch);
+        has_ended ? named_epoch : coverage.deciding(id.first, approval.epoch);
     best = std::max(best, Support::too_few);
     if (epoch == nullptr) continue;
     const auto is_member = [&](std::size_t ledger) {
@@ -123,15 +123,15 @@ Inventory::Support Inventory::support_of(const Id& id, const Request& request,
 }
 
 // Revoked means that the KRL or CRL has it. An entry for its requester alone reaches no server.
-State Inventory::state_of(const Id& id, const Certificate& one, const IsRevoked& is_revoked) const {
+State Inventory::state_of(const Id& id, const Certificate& certificate, const IsRevoked& is_revoked) const {
   const bool is_listed =
-      !is_x509(one.kind)
-          ? is_revoked(RevocationType::serial, to_hex(id.first) + ":" + one.serial) ||
-                is_revoked(RevocationType::key, one.key) ||
+      !is_x509(certificate.kind)
+          ? is_revoked(RevocationType::serial, to_hex(id.first) + ":" + certificate.serial) ||
+                is_revoked(RevocationType::key, certificate.key) ||
                 is_revoked(RevocationType::key, roots_.at(id.first).fingerprint)
           : is_revoked(RevocationType::person, statement::entry_value(id.first, id.second));
   if (is_listed) return State::revoked;
-  return one.ends_s <= now_s_ ? State::ended : State::valid;
+  return certificate.ends_s <= now_s_ ? State::ended : State::valid;
 }
 
 void Inventory::list(const Id& id, Request request, const trust::Coverage& coverage,
@@ -139,25 +139,25 @@ void Inventory::list(const Id& id, Request request, const trust::Coverage& cover
   if (request.is_left_out || !request.certificate || request.certificate->ends_s < since_s_) return;
   const Support support = support_of(id, request, coverage);
   if (support == Support::none) return;
-  Certificate& one = *request.certificate;
+  Certificate& certificate = *request.certificate;
   for (const Approval& approval : request.approvals) {
-    one.ledgers.push_back(ledgers_[approval.ledger].node);
-    if (!approval.person.empty() && std::ranges::count(one.who, approval.person) == 0)
-      one.who.push_back(approval.person);
+    certificate.ledgers.push_back(ledgers_[approval.ledger].node);
+    if (!approval.person.empty() && std::ranges::count(certificate.who, approval.person) == 0)
+      certificate.who.push_back(approval.person);
   }
-  std::ranges::stable_sort(one.who, std::greater<>(), [&](const std::string& who) {
-    return std::ranges::count(request.approvals, who, &Approval::person);
+  std::ranges::stable_sort(certificate.who, std::greater<>(), [&](const std::string& person) {
+    return std::ranges::count(request.approvals, person, &Approval::person);
   });
   for (const std::size_t ledger : request.refusals) {
     if (std::ranges::count(request.approvals, ledger, &Approval::ledger) == 0)
-      one.refused_by.push_back(ledgers_[ledger].node);
+      certificate.refused_by.push_back(ledgers_[ledger].node);
   }
-  one.is_confirmed = support == Support::threshold;
-  one.state = state_of(id, one, is_revoked);
+  certificate.is_confirmed = support == Support::threshold;
+  certificate.state = state_of(id, certificate, is_revoked);
   // What too few approved is no gap, or one node could cause one at will.
-  if (one.is_erased && one.state == State::valid && support >= Support::possible)
-    ++erased_[one.root];
-  listing.certificates.add(one);
+  if (certificate.is_erased && certificate.state == State::valid && support >= Support::possible)
+    ++erased_[certificate.root];
+  listing.certificates.add(certificate);
 }
 
 Result<Listing> Inventory::finish(const IsRevoked& is_revoked) {
@@ -185,20 +185,20 @@ Result<Listing> Inventory::finish(const IsRevoked& is_revoked) {
 }
 
 Result<std::string> metrics(const Listing& listing, std::uint64_t now_s) {
-  const auto rank = [&](const Certificate& one) {
-    return std::tuple(one.is_confirmed, one.begins_s <= now_s + statement::clock_skew_s,
-                      one.issued_s, one.issued_ms, one.ends_s);
+  const auto rank = [&](const Certificate& certificate) {
+    return std::tuple(certificate.is_confirmed, certificate.begins_s <= now_s + statement::clock_skew_s,
+                      certificate.issued_s, certificate.issued_ms, certificate.ends_s);
   };
   std::map<std::pair<Kind, std::string>, Certificate> newest;
   std::map<std::pair<std::string, std::string>, Certificate> cas;  // the newest by name and key
-  QUORATE_CHECK(listing.certificates.each([&](const Certificate& one) {
-    if (!is_server(one.kind) && one.kind != Kind::x509_ca) return;
-    if (one.state == State::revoked || one.state == State::ended) return;
-    for (const std::string& name : one.names) {
+  QUORATE_CHECK(listing.certificates.each([&](const Certificate& certificate) {
+    if (!is_server(certificate.kind) && certificate.kind != Kind::x509_ca) return;
+    if (certificate.state == State::revoked || certificate.state == State::ended) return;
+    for (const std::string& name : certificate.names) {
       Certificate& best =
-          one.kind == Kind::x509_ca ? cas[{name, one.key}] : newest[{one.kind, name}];
-      if (best.ends_s != 0 && rank(best) >= rank(one)) continue;
-      best = one;
+          certificate.kind == Kind::x509_ca ? cas[{name, certificate.key}] : newest[{certificate.kind, name}];
+      if (best.ends_s != 0 && rank(best) >= rank(certificate)) continue;
+      best = certificate;
       best.names = std::vector<std::string>();  // there may be a hundred
     }
   }));
@@ -209,11 +209,11 @@ Result<std::string> metrics(const Listing& listing, std::uint64_t now_s) {
   }
   const auto series = [&](const std::string& metric, std::uint64_t Certificate::* time) {
     std::string out = "# TYPE " + metric + " gauge\n";
-    for (const auto& [use, one] : newest) {
-      out += metric + "{root=" + in_quotes(one.root) + ",kind=" + in_quotes(name(use.first)) +
+    for (const auto& [use, certificate] : newest) {
+      out += metric + "{root=" + in_quotes(certificate.root) + ",kind=" + in_quotes(name(use.first)) +
              ",name=" + in_quotes(use.second) +
-             ",who=" + in_quotes(one.who.empty() ? "" : one.who.front()) + "} " +
-             std::to_string(one.*time) + "\n";
+             ",who=" + in_quotes(certificate.who.empty() ? "" : certificate.who.front()) + "} " +
+             std::to_string(certificate.*time) + "\n";
     }
     return out;
   };

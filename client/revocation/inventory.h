@@ -37,7 +37,7 @@ class Inventory {
   // Of `roots` it takes `pasts` and `node_names`. Certificates that ended before `since_s` are left
   // out.
   Inventory(const trust::SearchedRoots& roots, std::uint64_t now_s, std::uint64_t since_s,
-            const spill::Capacity& room = {});
+            const spill::Capacity& capacity = {});
 
   // All records of one ledger come before those of the next.
   void see(const trust::Ledger& ledger, const record::Record& record);
@@ -70,9 +70,9 @@ class Inventory {
     Approval approval;                            // of a refusal, only the ledger
     std::optional<Certificate> certificate = {};  // none if it is no certificate that is wanted
 
-    friend auto spilled_fields(Decision& one) {
-      return std::tie(one.id.first, one.id.second, one.is_approval, one.approval.ledger,
-                      one.approval.epoch, one.approval.person, one.certificate);
+    friend auto spilled_fields(Decision& decision) {
+      return std::tie(decision.id.first, decision.id.second, decision.is_approval, decision.approval.ledger,
+                      decision.approval.epoch, decision.approval.person, decision.certificate);
     }
   };
   enum class Support { none, too_few, possible, threshold };
@@ -81,7 +81,7 @@ class Inventory {
   void list(const Id& id, Request request, const trust::Coverage& coverage,
             const IsRevoked& is_revoked, Listing& listing);
   Support support_of(const Id& id, const Request& request, const trust::Coverage& coverage) const;
-  State state_of(const Id& id, const Certificate& one, const IsRevoked& is_revoked) const;
+  State state_of(const Id& id, const Certificate& certificate, const IsRevoked& is_revoked) const;
 
   trust::LedgerCoverage coverage_;
   std::uint64_t now_s_;

@@ -8,28 +8,28 @@
 namespace quorate::certs {
 namespace {
 
-bool is_login(const Certificate& one) {
-  return is_personal(one.kind) &&
-         one.ends_s - std::min(one.ends_s, one.begins_s) <= longest_login_s;
+bool is_login(const Certificate& certificate) {
+  return is_personal(certificate.kind) &&
+         certificate.ends_s - std::min(certificate.ends_s, certificate.begins_s) <= longest_login_s;
 }
 
-bool has_name(const Certificate& one, const std::string& wanted) {
-  if (!is_server(one.kind)) return std::ranges::count(one.names, wanted) > 0;
+bool has_name(const Certificate& certificate, const std::string& wanted) {
+  if (!is_server(certificate.kind)) return std::ranges::count(certificate.names, wanted) > 0;
   const std::string host = in_lower_case(wanted);
-  return std::ranges::any_of(one.names, [&](const std::string& own) {
-    const std::string name = in_lower_case(own);
+  return std::ranges::any_of(certificate.names, [&](const std::string& certified) {
+    const std::string name = in_lower_case(certified);
     if (name == host) return true;
     if (!name.starts_with("*.") || !host.ends_with(name.substr(1))) return false;
     // In X.509 a star stands for one label, in SSH for any number.
-    return one.kind == Kind::ssh_host || host.find('.') == host.size() - (name.size() - 1);
+    return certificate.kind == Kind::ssh_host || host.find('.') == host.size() - (name.size() - 1);
   });
 }
 
-bool is_in_time(const Certificate& one, const Filter& filter, std::uint64_t now_s) {
-  if (!filter.ending_s) return filter.takes_all || one.ends_s > now_s;
-  const std::uint64_t apart_s = std::max(one.ends_s, now_s) - std::min(one.ends_s, now_s);
+bool is_in_time(const Certificate& certificate, const Filter& filter, std::uint64_t now_s) {
+  if (!filter.ending_s) return filter.takes_all || certificate.ends_s > now_s;
+  const std::uint64_t apart_s = std::max(certificate.ends_s, now_s) - std::min(certificate.ends_s, now_s);
   if (apart_s > *filter.ending_s) return false;
-  return filter.takes_all || (one.state == State::valid && !is_login(one));
+  return filter.takes_all || (certificate.state == State::valid && !is_login(certificate));
 }
 
 // Is given the newest certificates first.
@@ -37,23 +37,23 @@ class Renewals {
  public:
   explicit Renewals(std::uint64_t now_s) : now_s_(now_s) {}
 
-  void mark(Certificate& one) {
-    std::string holder = is_personal(one.kind) && !one.who.empty() ? one.who.front() : "";
-    if (one.kind == Kind::x509_ca) holder = one.key;
-    const bool is_covered = std::ranges::all_of(one.names, [&](const std::string& name) {
-      const auto renewal = longest_.find({one.kind, holder, name});
-      return renewal != longest_.end() && renewal->second.ends_s >= one.ends_s;
+  void mark(Certificate& certificate) {
+    std::string holder = is_personal(certificate.kind) && !certificate.who.empty() ? certificate.who.front() : "";
+    if (certificate.kind == Kind::x509_ca) holder = certificate.key;
+    const bool is_covered = std::ranges::all_of(certificate.names, [&](const std::string& name) {
+      const auto renewal = longest_.find({certificate.kind, holder, name});
+      return renewal != longest_.end() && renewal->second.ends_s >= certificate.ends_s;
     });
     if (is_covered) {
-      one.replaced_by = longest_.at({one.kind, holder, one.names.front()}).id;
-      if (one.state == State::valid) one.state = State::replaced;
+      certificate.replaced_by = longest_.at({certificate.kind, holder, certificate.names.front()}).id;
+      if (certificate.state == State::valid) certificate.state = State::replaced;
     }
     // One node could make up a renewal, so that nobody renews the real certificate.
-    const bool has_begun = one.begins_s <= now_s_ + statement::clock_skew_s;
-    if (!one.is_confirmed || one.state == State::revoked || !has_begun) return;
-    for (const std::string& name : one.names) {
-      const auto [best, is_first] = longest_.try_emplace({one.kind, holder, name});
-      if (is_first || best->second.ends_s < one.ends_s) best->second = {one.ends_s, one.id()};
+    const bool has_begun = certificate.begins_s <= now_s_ + statement::clock_skew_s;
+    if (!certificate.is_confirmed || certificate.state == State::revoked || !has_begun) return;
+    for (const std::string& name : certificate.names) {
+      const auto [best, is_first] = longest_.try_emplace({certificate.kind, holder, name});
+      if (is_first || best->second.ends_s < certificate.ends_s) best->second = {certificate.ends_s, certificate.id()};
     }
   }
 
@@ -96,15 +96,15 @@ std::string Certificate::id() const {
   return serial.empty() ? to_hex(request_id) : root + ":" + serial;
 }
 
-void Issued::add(const Certificate& one) {
-  all_.add(one, ~one.issued_s, ~one.issued_ms, ~one.ends_s);
+void Issued::add(const Certificate& certificate) {
+  all_.add(certificate, ~certificate.issued_s, ~certificate.issued_ms, ~certificate.ends_s);
 }
 
-Status Issued::each(const std::function<void(const Certificate&)>& take) const {
+Status Issued::each(const std::function<void(const Certificate&)>& visit) const {
   Renewals renewals(now_s_);
-  return all_.each([&](Certificate one) {
-    if (!one.names.empty()) renewals.mark(one);
-    take(one);
+  return all_.each([&](Certificate certificate) {
+    if (!certificate.names.empty()) renewals.mark(certificate);
+    visit(certificate);
   });
 }
 
@@ -117,20 +117,20 @@ Result<Selected> select(const Issued& all, const Filter& filter, std::uint64_t n
   Selected selected{spill::Sorted<Certificate>(all.room())};
   Filter with_ended = filter;
   with_ended.takes_all = true;
-  QUORATE_CHECK(all.each([&](const Certificate& one) {
-    if (!filter.root.empty() && one.root != filter.root) return;
-    const auto is_meant = [&](const std::string& who) {
-      return who == filter.who || filter.other_names.contains(who);
+  QUORATE_CHECK(all.each([&](const Certificate& certificate) {
+    if (!filter.root.empty() && certificate.root != filter.root) return;
+    const auto matches_person = [&](const std::string& person) {
+      return person == filter.who || filter.other_names.contains(person);
     };
-    if (!filter.who.empty() && std::ranges::none_of(one.who, is_meant)) return;
-    if (!filter.name.empty() && !has_name(one, filter.name)) return;
-    const bool has_lapsed = (is_server(one.kind) || one.kind == Kind::x509_ca) &&
-                            one.is_confirmed && !one.is_erased && one.state == State::ended &&
-                            one.replaced_by.empty();
-    if (has_lapsed && filter.ending_s && is_in_time(one, with_ended, now_s)) ++selected.lapsed;
-    if (!is_in_time(one, filter, now_s)) return;
-    selected.shown.add(one, one.ends_s, one.issued_ms, one.request_id);
-    if (!one.is_confirmed) ++selected.unconfirmed;
+    if (!filter.who.empty() && std::ranges::none_of(certificate.who, matches_person)) return;
+    if (!filter.name.empty() && !has_name(certificate, filter.name)) return;
+    const bool has_lapsed = (is_server(certificate.kind) || certificate.kind == Kind::x509_ca) &&
+                            certificate.is_confirmed && !certificate.is_erased && certificate.state == State::ended &&
+                            certificate.replaced_by.empty();
+    if (has_lapsed && filter.ending_s && is_in_time(certificate, with_ended, now_s)) ++selected.lapsed;
+    if (!is_in_time(certificate, filter, now_s)) return;
+    selected.shown.add(certificate, certificate.ends_s, certificate.issued_ms, certificate.request_id);
+    if (!certificate.is_confirmed) ++selected.unconfirmed;
   }));
   QUORATE_CHECK(selected.shown.status());
   return selected;

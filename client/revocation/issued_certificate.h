@@ -60,10 +60,10 @@ struct Certificate {
   std::string id() const;
 };
 
-inline auto spilled_fields(Certificate& one) {
-  return std::tie(one.root, one.request_id, one.kind, one.serial, one.who, one.names, one.key,
-                  one.issued_s, one.issued_ms, one.begins_s, one.ends_s, one.is_erased, one.ledgers,
-                  one.refused_by, one.is_confirmed, one.state, one.replaced_by);
+inline auto spilled_fields(Certificate& certificate) {
+  return std::tie(certificate.root, certificate.request_id, certificate.kind, certificate.serial, certificate.who, certificate.names, certificate.key,
+                  certificate.issued_s, certificate.issued_ms, certificate.begins_s, certificate.ends_s, certificate.is_erased, certificate.ledgers,
+                  certificate.refused_by, certificate.is_confirmed, certificate.state, certificate.replaced_by);
 }
 
 // Any number of certificates, as far as the room goes. Memory grows only with their distinct names.
@@ -74,14 +74,14 @@ inline auto spilled_fields(Certificate& one) {
 // issuing CAs the key, since a profile gives all of its CAs one name.
 class Issued {
  public:
-  Issued(const spill::Capacity& room, std::uint64_t now_s)
-      : room_(room), all_(room), now_s_(now_s) {}
+  Issued(const spill::Capacity& capacity, std::uint64_t now_s)
+      : room_(capacity), all_(capacity), now_s_(now_s) {}
 
-  void add(const Certificate& one);
+  void add(const Certificate& certificate);
   std::uint64_t size() const { return all_.size(); }
   const spill::Capacity& room() const { return room_; }
   // The newest first. Fails with `io`, also where add() had no room.
-  Status each(const std::function<void(const Certificate&)>& take) const;
+  Status each(const std::function<void(const Certificate&)>& visit) const;
 
  private:
   spill::Capacity room_;

@@ -26,33 +26,33 @@ namespace {
 std::uint64_t max_validity_in(const Bytes* text) {
   if (text == nullptr) return UINT64_MAX;
   const auto profile = nlohmann::json::parse(unless_too_deep(text_of(*text)), nullptr, false);
-  const nlohmann::json::json_pointer place(profile.contains("x509") ? "/x509/max_validity"
+  const nlohmann::json::json_pointer path(profile.contains("x509") ? "/x509/max_validity"
                                                                     : "/ssh/max_validity");
-  const bool has_it =
-      profile.is_object() && profile.contains(place) && profile.at(place).is_number_unsigned();
-  return has_it ? profile.at(place).get<std::uint64_t>() : UINT64_MAX;
+  const bool has_limit =
+      profile.is_object() && profile.contains(path) && profile.at(path).is_number_unsigned();
+  return has_limit ? profile.at(path).get<std::uint64_t>() : UINT64_MAX;
 }
 
-void read_subject(const statement::Statement& asked, Approved& one) {
+void read_subject(const statement::Statement& parsed, Approved& approved) {
   using certs::Kind;
-  one.kind = Kind::x509;
-  if (const auto* ssh = std::get_if<statement::SshCertificate>(&asked.body)) {
-    one.kind = ssh->type == ssh::CertificateType::host ? Kind::ssh_host : Kind::ssh_user;
-    one.serial = std::to_string(serial_of(asked, one.request_id));
-    one.key = ssh::PublicKey::fingerprint_of_blob(ssh->subject);
-    for (const std::string& principal : ssh->principals) one.names.push_back(printable(principal));
-    one.summary = joined(one.names);
-  } else if (const x509::Holder* const holder = holder_of(asked)) {
-    const auto* leaf = std::get_if<x509::Leaf>(&asked.body);
-    one.kind = Kind::x509_ca;
+  approved.kind = Kind::x509;
+  if (const auto* ssh = std::get_if<statement::SshCertificate>(&parsed.body)) {
+    approved.kind = ssh->type == ssh::CertificateType::host ? Kind::ssh_host : Kind::ssh_user;
+    approved.serial = std::to_string(serial_of(parsed, approved.request_id));
+    approved.key = ssh::PublicKey::fingerprint_of_blob(ssh->subject);
+    for (const std::string& principal : ssh->principals) approved.names.push_back(printable(principal));
+    approved.summary = joined(approved.names);
+  } else if (const x509::Holder* const holder = holder_of(parsed)) {
+    const auto* leaf = std::get_if<x509::Leaf>(&parsed.body);
+    approved.kind = Kind::x509_ca;
     if (leaf != nullptr)
-      one.kind = has_server(leaf->usages) ? Kind::x509_server : Kind::x509_client;
-    one.key = ssh::PublicKey::fingerprint_of_blob(holder->key);
+      approved.kind = has_server(leaf->usages) ? Kind::x509_server : Kind::x509_client;
+    approved.key = ssh::PublicKey::fingerprint_of_blob(holder->key);
     const std::string subject = printable(holder->common_name());
-    if (one.kind != Kind::x509_server && !subject.empty()) one.names.push_back(subject);
+    if (approved.kind != Kind::x509_server && !subject.empty()) approved.names.push_back(subject);
     for (std::size_t i = 0; leaf != nullptr && i < leaf->names.size(); ++i)
-      one.names.push_back(x509::text(leaf->names[i]));
-    one.summary = printable(certified_names(asked));
+      approved.names.push_back(x509::text(leaf->names[i]));
+    approved.summary = printable(certified_names(parsed));
   }
 }
 
@@ -74,60 +74,60 @@ std::optional<Approved> read_approval(const record::Record& record, const FindTe
                                       certs::Kind erased_kind) {
   const auto& verdict = std::get<record::Verdict>(record.body);
   const record::Hash& id = verdict.request_id;
-  Approved one{{"", id, erased_kind}, statement::Kind{verdict.kind}};
-  one.issued_ms = record.time_ms;
+  Approved approved{{"", id, erased_kind}, statement::Kind{verdict.kind}};
+  approved.issued_ms = record.time_ms;
   // A node could pass a salted hash off as a request id, with any statement behind it.
-  if (const Bytes* const kept = text(id); kept != nullptr && statement::request_id(*kept) == id)
-    one.statement = *kept;
-  if (const Result<statement::Statement> asked = statement::parse(one.statement)) {
-    const std::optional<x509::Validity> validity = validity_of(*asked);
-    if (!validity || asked->root_id != verdict.root_id) return std::nullopt;
-    one.asked_kind = asked->kind;
-    one.issued_s = asked->not_before;
-    one.begins_s = validity->valid_after;
-    one.ends_s = validity->valid_before;
-    read_subject(*asked, one);
+  if (const Bytes* const stored = text(id); stored != nullptr && statement::request_id(*stored) == id)
+    approved.statement = *stored;
+  if (const Result<statement::Statement> parsed = statement::parse(approved.statement)) {
+    const std::optional<x509::Validity> validity = validity_of(*parsed);
+    if (!validity || parsed->root_id != verdict.root_id) return std::nullopt;
+    approved.asked_kind = parsed->kind;
+    approved.issued_s = parsed->not_before;
+    approved.begins_s = validity->valid_after;
+    approved.ends_s = validity->valid_before;
+    read_subject(*parsed, approved);
   } else {
     // Nothing proves that kind, and one ledger must not hide what others say.
-    if (one.asked_kind == statement::Kind::x509_root) return std::nullopt;
-    one.is_erased = true;
-    one.issued_s = one.begins_s = record.time_ms / 1000;
-    one.ends_s = one.issued_s + statement::clock_skew_s +
-                 std::min(longest_life_of(one.asked_kind), max_validity_in(text(verdict.profile)));
-    if (!has_chosen_serial(one.asked_kind))
-      one.serial = std::to_string(ssh::derived_serial(verdict.root_id, id));
+    if (approved.asked_kind == statement::Kind::x509_root) return std::nullopt;
+    approved.is_erased = true;
+    approved.issued_s = approved.begins_s = record.time_ms / 1000;
+    approved.ends_s = approved.issued_s + statement::clock_skew_s +
+                 std::min(longest_life_of(approved.asked_kind), max_validity_in(text(verdict.profile)));
+    if (!has_chosen_serial(approved.asked_kind))
+      approved.serial = std::to_string(ssh::derived_serial(verdict.root_id, id));
   }
-  if (is_x509(one.kind)) one.serial = to_hex(x509::derived_serial(verdict.root_id, id));
-  return one;
+  if (is_x509(approved.kind)) approved.serial = to_hex(x509::derived_serial(verdict.root_id, id));
+  return approved;
 }
 
 Names Sought::people() const {
   Names all = other_names;
-  for (const Revocable& one : revoked) {
-    if (one.type == RevocationType::person && !names_one_certificate(one)) all.insert(one.value);
+  for (const Revocable& target : revoked) {
+    if (target.type == RevocationType::person && !names_one_certificate(target)) all.insert(target.value);
   }
   return all;
 }
 
-Certificates::Certificates(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
-                           const spill::Capacity& room)
-    : people_(sought.people()),
-      wholly_shown_(sought.wholly_shown),
-      takes_issued_(sought.takes_issued),
-      keeps_servers_(sought.keeps_servers),
+Certificates::Certificates(const Sought& query, const SearchedRoots& roots, std::uint64_t now_s,
+                           const spill::Capacity& capacity)
+    : people_(query.people()),
+      wholly_shown_(query.wholly_shown),
+      takes_issued_(query.takes_issued),
+      keeps_servers_(query.keeps_servers),
       now_s_(now_s),
-      x509_serials_(sought.other_serials),
-      briefs_(room) {
-  for (const Revocable& one : sought.revoked) {
-    if (names_one_certificate(one)) {
-      serials_.insert(one.value);
-      if (const auto named = statement::certificate_in({one.type, 0, one.value}))
+      x509_serials_(query.other_serials),
+      briefs_(capacity) {
+  for (const Revocable& target : query.revoked) {
+    if (names_one_certificate(target)) {
+      serials_.insert(target.value);
+      if (const auto named = statement::certificate_in({target.type, 0, target.value}))
         x509_serials_.insert(named->serial);
-    } else if (one.type == RevocationType::key) {
-      keys_.insert(one.value);
-      if (takes_issued_) people_.insert(one.value);
-    } else if (const auto id = from_hex_exactly<32>(one.value);
-               id && !people_.contains(one.value)) {
+    } else if (target.type == RevocationType::key) {
+      keys_.insert(target.value);
+      if (takes_issued_) people_.insert(target.value);
+    } else if (const auto id = from_hex_exactly<32>(target.value);
+               id && !people_.contains(target.value)) {
       requests_.insert(*id);
     }
   }
@@ -138,146 +138,146 @@ Certificates::Certificates(const Sought& sought, const SearchedRoots& roots, std
   }
 }
 
-Claim Certificates::claim_of(const record::Record& record, const Witness& by,
+Claim Certificates::claim_of(const record::Record& record, const Witness& source,
                              const FindText& text) const {
-  Claim claim{&by, std::get<record::Verdict>(record.body).epoch, Claim::Names::erased};
+  Claim claim{&source, std::get<record::Verdict>(record.body).epoch, Claim::Names::erased};
   bool is_revoked = false;
-  bool is_whole = true;
+  bool is_complete = true;
   for (const Author& author : authors_of(record, text)) {
     if (!author.is_requester()) continue;
     if (!is_revoked) claim.person = printable(author.name);
     is_revoked |= people_.contains(author.name);
-    is_whole &= author.credential && !author.name.empty();
+    is_complete &= author.credential && !author.name.empty();
     if (!author.credential) continue;
-    is_revoked |= people_.contains(names_of(*author.credential, by.policy.in_force()).credential);
+    is_revoked |= people_.contains(names_of(*author.credential, source.policy.in_force()).credential);
     claim.has_token |= author.credential->token.has_value();
     if (!author.credential->token && (!people_.empty() || !keys_.empty()))
       claim.signatures.push_back({author.credential->id, *text(author.evidence->data)});
   }
-  if (is_whole && !claim.person.empty()) claim.names = Claim::Names::other;
+  if (is_complete && !claim.person.empty()) claim.names = Claim::Names::other;
   if (is_revoked) claim.names = Claim::Names::revoked;
   return claim;
 }
 
 bool Certificates::is_signed_by(const std::set<std::string>& keys, const Claim& claim,
                                 ByteView statement) {
-  return std::ranges::any_of(claim.signatures, [&](const Signature& one) {
-    return keys.contains(one.signer) && one.verifies(statement);
+  return std::ranges::any_of(claim.signatures, [&](const Signature& signature) {
+    return keys.contains(signature.signer) && signature.verifies(statement);
   });
 }
 
 Certificates::Certificate Certificates::certificate_of(const Id& id, Approved approved,
                                                        Claim claim) const {
-  Certificate one{
+  Certificate certificate{
       .kind = approved.kind, .is_erased = approved.is_erased, .names = std::move(approved.summary)};
   // No policy allows a later end, and a list takes no entry that is too long, whatever a clock says.
-  const std::uint64_t life_s = longest_life_of(approved.asked_kind);
-  one.until = std::min(approved.ends_s, now_s_ + std::max(life_s, 2 * longest_certificate_s));
-  if (is_x509(one.kind)) {
-    one.type = RevocationType::person;
-    one.entry = statement::entry_value(id.root_id, id.request_id);
-    one.is_roots_own = approved.asked_kind == statement::Kind::x509_root ||
+  const std::uint64_t lifetime_s = longest_life_of(approved.asked_kind);
+  certificate.until = std::min(approved.ends_s, now_s_ + std::max(lifetime_s, 2 * longest_certificate_s));
+  if (is_x509(certificate.kind)) {
+    certificate.type = RevocationType::person;
+    certificate.entry = statement::entry_value(id.root_id, id.request_id);
+    certificate.is_roots_own = approved.asked_kind == statement::Kind::x509_root ||
                        approved.serial == to_hex(x509_roots_.at(id.root_id));
   } else {
-    if (!one.is_erased) one.until = std::min(one.until, approved.issued_s + life_s);
-    if (!approved.serial.empty()) one.entry = to_hex(id.root_id) + ":" + approved.serial;
-    one.is_serial_chosen = has_chosen_serial(approved.asked_kind);
+    if (!certificate.is_erased) certificate.until = std::min(certificate.until, approved.issued_s + lifetime_s);
+    if (!approved.serial.empty()) certificate.entry = to_hex(id.root_id) + ":" + approved.serial;
+    certificate.is_serial_chosen = has_chosen_serial(approved.asked_kind);
   }
-  one.until += clock_tolerance_s;
-  if (one.kind != certs::Kind::ssh_host) one.key = std::move(approved.key);
-  if (!people_.empty()) append(one.statement, approved.statement);
-  one.is_issued = !approved.statement.empty() && is_signed_by(keys_, claim, approved.statement);
-  one.claims.push_back(std::move(claim));
-  return one;
+  certificate.until += clock_tolerance_s;
+  if (certificate.kind != certs::Kind::ssh_host) certificate.key = std::move(approved.key);
+  if (!people_.empty()) append(certificate.statement, approved.statement);
+  certificate.is_issued = !approved.statement.empty() && is_signed_by(keys_, claim, approved.statement);
+  certificate.claims.push_back(std::move(claim));
+  return certificate;
 }
 
-// `seen` has one claim. What a statement has said stays.
-void Certificates::merge(Certificate& one, Certificate seen) {
-  std::vector<Claim> claims = std::exchange(one.claims, {});
+// `incoming` has one claim. What a statement has said stays.
+void Certificates::merge(Certificate& merged, Certificate incoming) {
+  std::vector<Claim> claims = std::exchange(merged.claims, {});
   const bool is_repeated = std::ranges::any_of(claims, [&](const Claim& other) {
-    return other.by == seen.claims.front().by && other.names == seen.claims.front().names;
+    return other.by == incoming.claims.front().by && other.names == incoming.claims.front().names;
   });
-  if (!is_repeated) claims.push_back(std::move(seen.claims.front()));
-  one.is_issued = seen.is_issued |= one.is_issued;
-  if (seen.is_erased) {
-    seen.until = std::max(seen.until, one.until);
-    seen.is_serial_chosen |= one.is_serial_chosen;
-    if (seen.entry.empty()) seen.entry = one.entry;
+  if (!is_repeated) claims.push_back(std::move(incoming.claims.front()));
+  merged.is_issued = incoming.is_issued |= merged.is_issued;
+  if (incoming.is_erased) {
+    incoming.until = std::max(incoming.until, merged.until);
+    incoming.is_serial_chosen |= merged.is_serial_chosen;
+    if (incoming.entry.empty()) incoming.entry = merged.entry;
   }
-  if (one.is_erased) one = std::move(seen);
-  one.claims = std::move(claims);
+  if (merged.is_erased) merged = std::move(incoming);
+  merged.claims = std::move(claims);
 }
 
 // Whether it could be entered, or be described because it was named.
-bool Certificates::is_of_concern(const Id& id, const Certificate& one) const {
-  if (requests_.contains(id.request_id) || serials_.contains(one.entry)) return true;
-  if (is_x509(one.kind) && !x509_serials_.empty() &&
+bool Certificates::is_of_concern(const Id& id, const Certificate& certificate) const {
+  if (requests_.contains(id.request_id) || serials_.contains(certificate.entry)) return true;
+  if (is_x509(certificate.kind) && !x509_serials_.empty() &&
       x509_serials_.contains(x509::derived_serial(id.root_id, id.request_id))) {
     return true;
   }
-  if (one.until <= now_s_) return false;
-  return one.is_issued || (is_x509(one.kind) && keys_.contains(one.key)) ||
-         std::ranges::count(one.claims, Claim::Names::revoked, &Claim::names) > 0;
+  if (certificate.until <= now_s_) return false;
+  return certificate.is_issued || (is_x509(certificate.kind) && keys_.contains(certificate.key)) ||
+         std::ranges::count(certificate.claims, Claim::Names::revoked, &Claim::names) > 0;
 }
 
-Status Certificates::each_brief(const TakeCertificate& take) const {
+Status Certificates::each_brief(const TakeCertificate& visit) const {
   Id id{};
-  Certificate one;
+  Certificate merged;
   QUORATE_CHECK(briefs_.each([&](Brief brief) {
-    if (brief.id != id && !one.claims.empty()) take(id, std::exchange(one, {}));
+    if (brief.id != id && !merged.claims.empty()) visit(id, std::exchange(merged, {}));
     id = brief.id;
     brief.one.claims.push_back({witnesses_[brief.witness], brief.epoch, brief.names});
-    merge(one, std::move(brief.one));
+    merge(merged, std::move(brief.one));
   }));
-  if (!one.claims.empty()) take(id, one);
+  if (!merged.claims.empty()) visit(id, merged);
   return Done{};
 }
 
 Result<bool> Certificates::needs_another_pass() {
-  QUORATE_CHECK(each_brief([&](const Id& id, const Certificate& one) {
-    if (!certificates_.contains(id) && !is_of_concern(id, one)) return;
+  QUORATE_CHECK(each_brief([&](const Id& id, const Certificate& certificate) {
+    if (!certificates_.contains(id) && !is_of_concern(id, certificate)) return;
     certificates_.try_emplace(id);
     is_second_pass_ = true;
   }));
   if (!is_second_pass_) return false;
-  for (auto& [id, one] : certificates_) one = {};
+  for (auto& [id, certificate] : certificates_) certificate = {};
   return true;
 }
 
-void Certificates::see(const record::Record& record, const Witness& by, const FindText& text) {
+void Certificates::see(const record::Record& record, const Witness& source, const FindText& text) {
   const auto* verdict = std::get_if<record::Verdict>(&record.body);
   if (verdict == nullptr) return;
   const Id id{verdict->root_id, verdict->request_id};
   if (is_second_pass_ && !certificates_.contains(id)) return;
-  const bool is_of_request = requests_.contains(id.request_id);
-  if (is_of_request && requesters_[id.request_id].empty())
-    requesters_[id.request_id] = claim_of(record, by, text).person;
+  const bool is_named_request = requests_.contains(id.request_id);
+  if (is_named_request && requesters_[id.request_id].empty())
+    requesters_[id.request_id] = claim_of(record, source, text).person;
   if (access_end_s(*verdict) > now_s_ && accesses_.size() < max_accesses &&
-      claim_of(record, by, text).names == Claim::Names::revoked)
+      claim_of(record, source, text).names == Claim::Names::revoked)
     accesses_[verdict->document] = std::max(accesses_[verdict->document], access_end_s(*verdict));
   if (!is_certificate(record)) return;
-  const bool is_over = latest_end_s(record) + clock_tolerance_s <= now_s_;
-  if (is_over && serials_.empty()) return;
-  const bool is_of_x509 = x509_roots_.contains(id.root_id);
+  const bool has_expired = latest_end_s(record) + clock_tolerance_s <= now_s_;
+  if (has_expired && serials_.empty()) return;
+  const bool is_x509_root = x509_roots_.contains(id.root_id);
   auto approved =
-      read_approval(record, text, is_of_x509 ? certs::Kind::x509 : certs::Kind::ssh_user);
+      read_approval(record, text, is_x509_root ? certs::Kind::x509 : certs::Kind::ssh_user);
   if (!approved) return;
-  Claim claim = claim_of(record, by, text);
+  Claim claim = claim_of(record, source, text);
   if (!root_names_.contains(id.root_id)) {
-    const bool is_sought = claim.names == Claim::Names::revoked || is_of_request;
-    if (is_sought && !is_over && approved->ends_s > now_s_ - clock_tolerance_s)
-      of_unknown_roots_[id].insert(&by);
+    const bool is_target = claim.names == Claim::Names::revoked || is_named_request;
+    if (is_target && !has_expired && approved->ends_s > now_s_ - clock_tolerance_s)
+      of_unknown_roots_[id].insert(&source);
     return;
   }
-  if (is_x509(approved->kind) != is_of_x509) return;
+  if (is_x509(approved->kind) != is_x509_root) return;
   if (wholly_shown_ && !wholly_shown_->contains(id.request_id)) return;
   const Claim::Names names = claim.names;
   Certificate seen = certificate_of(id, *std::move(approved), std::move(claim));
   if (certificates_.contains(id) || is_of_concern(id, seen))
     return merge(certificates_[id], std::move(seen));
-  if (witnesses_.empty() || witnesses_.back() != &by) witnesses_.push_back(&by);
-  const auto witness = static_cast<std::uint32_t>(witnesses_.size() - 1);
-  briefs_.add_by_first(Brief{id, witness, verdict->epoch, names, std::move(seen)}, id.root_id,
+  if (witnesses_.empty() || witnesses_.back() != &source) witnesses_.push_back(&source);
+  const auto source_index = static_cast<std::uint32_t>(witnesses_.size() - 1);
+  briefs_.add_by_first(Brief{id, source_index, verdict->epoch, names, std::move(seen)}, id.root_id,
                        id.request_id);
 }
 

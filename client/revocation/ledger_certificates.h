@@ -82,11 +82,11 @@ struct Sought {
 
 class Certificates {
  public:
-  Certificates(const Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
-               const spill::Capacity& room);
+  Certificates(const Sought& query, const SearchedRoots& roots, std::uint64_t now_s,
+               const spill::Capacity& capacity);
 
-  // What was approved need not have been signed. `by` must outlive this object.
-  void see(const record::Record& record, const Witness& by, const FindText& text);
+  // What was approved need not have been signed. `source` must outlive this object.
+  void see(const record::Record& record, const Witness& source, const FindText& text);
   // After the last record. True if one ledger made a certificate of concern that another did not:
   // then see() all records a second time. Fails with `io`.
   Result<bool> needs_another_pass();
@@ -156,20 +156,20 @@ class Certificates {
     Certificate one;
 
     friend auto spilled_fields(Brief& brief) {
-      auto& of = brief.one;
+      auto& certificate = brief.one;
       return std::tie(brief.id.root_id, brief.id.request_id, brief.witness, brief.epoch,
-                      brief.names, of.entry, of.until, of.kind, of.is_serial_chosen,
-                      of.is_roots_own, of.is_issued, of.is_erased, of.key);
+                      brief.names, certificate.entry, certificate.until, certificate.kind, certificate.is_serial_chosen,
+                      certificate.is_roots_own, certificate.is_issued, certificate.is_erased, certificate.key);
     }
   };
   using TakeCertificate = std::function<void(const Id&, const Certificate&)>;
 
   Certificate certificate_of(const Id& id, Approved approved, Claim claim) const;
-  static void merge(Certificate& one, Certificate seen);
-  bool is_of_concern(const Id& id, const Certificate& one) const;
+  static void merge(Certificate& merged, Certificate incoming);
+  bool is_of_concern(const Id& id, const Certificate& certificate) const;
   // By their ids, each with all approvals that were kept briefly.
-  Status each_brief(const TakeCertificate& take) const;
-  Claim claim_of(const record::Record& record, const Witness& by, const FindText& text) const;
+  Status each_brief(const TakeCertificate& visit) const;
+  Claim claim_of(const record::Record& record, const Witness& source, const FindText& text) const;
   static bool is_signed_by(const std::set<std::string>& keys, const Claim& claim,
                            ByteView statement);
 

@@ -15,8 +15,8 @@ bool signs_certificates(const ceremony::EpochRecord& root) {
   });
 }
 
-bool is_same_quorum(const ceremony::Side& one, const ceremony::Side& other) {
-  return one.threshold == other.threshold && one.members == other.members;
+bool is_same_quorum(const ceremony::Side& left, const ceremony::Side& right) {
+  return left.threshold == right.threshold && left.members == right.members;
 }
 
 }  // namespace
@@ -44,13 +44,13 @@ LedgerCoverage::LedgerCoverage(std::vector<RootPast> pasts, NodeNames names, std
   for (RootPast& past : pasts) {
     std::vector<ceremony::EpochRecord>& epochs = past.epochs;
     // Epoch 0 is the key before its import, which kept no ledger.
-    std::erase_if(epochs, [](const auto& one) { return one.members.epoch == 0; });
+    std::erase_if(epochs, [](const auto& epoch) { return epoch.members.epoch == 0; });
     if (epochs.empty() || !signs_certificates(epochs.front())) continue;
     std::sort(epochs.begin(), epochs.end(),
-              [](const auto& one, const auto& other) { return is_newer(other, one); });
+              [](const auto& left, const auto& right) { return is_newer(right, left); });
     epochs.erase(std::unique(epochs.begin(), epochs.end()), epochs.end());
-    for (std::size_t place = 0; place < epochs.size(); ++place)
-      places_[epochs[place].transcript] = {roots_.size(), place};
+    for (std::size_t index = 0; index < epochs.size(); ++index)
+      places_[epochs[index].transcript] = {roots_.size(), index};
     roots_.push_back({std::move(past)});
   }
 }
@@ -71,14 +71,14 @@ void LedgerCoverage::see(const Ledger& ledger, const record::Record& record) {
   const auto found = places_.find(step->object);
   if (found == places_.end()) return;
   Root& root = roots_[found->second.first];
-  const std::size_t place = found->second.second;
-  const Root::Since seen{place, record.time_ms / 1000};
+  const std::size_t index = found->second.second;
+  const Root::Since seen{index, record.time_ms / 1000};
   Root::Since& since = root.kept_since.try_emplace(ledger.identity, seen).first->second;
   since = {std::min(since.place, seen.place), std::min(since.time_s, seen.time_s)};
   if (is_confirm) return;
-  root.reached[ledger.identity] = std::max(root.reached[ledger.identity], place);
-  if (is_activation && root.past.epochs[place].members.find(ledger.identity) != nullptr)
-    root.activated[place][ledger.identity] = record.time_ms / 1000;
+  root.reached[ledger.identity] = std::max(root.reached[ledger.identity], index);
+  if (is_activation && root.past.epochs[index].members.find(ledger.identity) != nullptr)
+    root.activated[index][ledger.identity] = record.time_ms / 1000;
 }
 
 bool LedgerCoverage::is_recent_time(const Root& root, std::uint64_t time_s) const {
@@ -89,27 +89,27 @@ bool LedgerCoverage::is_recent_time(const Root& root, std::uint64_t time_s) cons
 
 // The number of a reshare's epoch is the time of its proposal. Its leader may have put the activation
 // off, which a threshold of the new members must say, so that none of them can cause a gap alone.
-bool LedgerCoverage::began_recently(const Root& root, std::size_t place) const {
-  const ceremony::Side& side = root.past.epochs[place].members;
-  if (is_recent_time(root, side.epoch)) return true;
-  const auto times = root.activated.find(place);
+bool LedgerCoverage::began_recently(const Root& root, std::size_t index) const {
+  const ceremony::Side& member_set = root.past.epochs[index].members;
+  if (is_recent_time(root, member_set.epoch)) return true;
+  const auto times = root.activated.find(index);
   return times != root.activated.end() &&
-         std::ranges::count_if(times->second, [&](const auto& one) {
-           return is_recent_time(root, one.second);
-         }) >= side.threshold;
+         std::ranges::count_if(times->second, [&](const auto& activation) {
+           return is_recent_time(root, activation.second);
+         }) >= member_set.threshold;
 }
 
-std::vector<std::string> LedgerCoverage::unread(const Root& root, std::size_t place,
+std::vector<std::string> LedgerCoverage::unread(const Root& root, std::size_t index,
                                                 const revocation::Counted& counted) const {
-  const ceremony::EpochRecord& epoch = root.past.epochs[place];
+  const ceremony::EpochRecord& epoch = root.past.epochs[index];
   const auto holders = counted.find(epoch.root_id());
-  std::size_t first = place;
+  std::size_t first = index;
   while (first > 0 && is_same_quorum(root.past.epochs[first - 1].members, epoch.members)) --first;
   std::vector<std::string> missing;
   for (const ceremony::Member& member : epoch.members.members) {
     const ed25519::Point& node = member.identity;
     const auto reached = root.reached.find(node);
-    const bool has_left = reached != root.reached.end() && reached->second > place;
+    const bool has_left = reached != root.reached.end() && reached->second > index;
     const bool has_stopped = holders == counted.end() || holders->second.contains(node);
     const auto since = root.kept_since.find(node);
     const bool reaches_back =
@@ -128,25 +128,25 @@ void LedgerCoverage::cover(const Root& root, const revocation::Counted& counted,
   const std::vector<ceremony::EpochRecord>& epochs = root.past.epochs;
   bool is_recent = true;
   std::vector<std::string> missing;
-  for (std::size_t place = epochs.size(); place-- > 0;) {
-    const ceremony::EpochRecord& epoch = epochs[place];
-    const ceremony::Side& side = epoch.members;
-    const bool is_newest = place + 1 == epochs.size();
-    if (is_newest || !is_same_quorum(side, epochs[place + 1].members)) {
-      is_recent = is_newest || began_recently(root, place + 1);
-      missing = unread(root, place, counted);
-      if (is_recent && missing.size() >= side.threshold) {
-        const std::size_t all = side.members.size();
+  for (std::size_t index = epochs.size(); index-- > 0;) {
+    const ceremony::EpochRecord& epoch = epochs[index];
+    const ceremony::Side& member_set = epoch.members;
+    const bool is_newest = index + 1 == epochs.size();
+    if (is_newest || !is_same_quorum(member_set, epochs[index + 1].members)) {
+      is_recent = is_newest || began_recently(root, index + 1);
+      missing = unread(root, index, counted);
+      if (is_recent && missing.size() >= member_set.threshold) {
+        const std::size_t all = member_set.members.size();
         out.gaps.push_back(
-            {epoch.root, side.epoch, missing,
-             "for epoch " + std::to_string(side.epoch) + " of " + epoch.root + " it takes " +
-                 std::to_string(all - side.threshold + 1) + " of its " + std::to_string(all) +
+            {epoch.root, member_set.epoch, missing,
+             "for epoch " + std::to_string(member_set.epoch) + " of " + epoch.root + " it takes " +
+                 std::to_string(all - member_set.threshold + 1) + " of its " + std::to_string(all) +
                  " members' ledgers, and there is no complete copy of " + joined(missing),
              epoch.root_id()});
       }
     }
-    out.epochs[epoch.root_id()].try_emplace(side.epoch,
-                                            Coverage::Epoch{side, is_recent, missing.size()});
+    out.epochs[epoch.root_id()].try_emplace(member_set.epoch,
+                                            Coverage::Epoch{member_set, is_recent, missing.size()});
   }
 }
 
@@ -154,13 +154,13 @@ void LedgerCoverage::cover(const Root& root, const revocation::Counted& counted,
 void LedgerCoverage::find_untraced(const Root& root, Coverage& out) const {
   const RootPast& past = root.past;
   if (past.is_whole) return;
-  std::size_t place = past.epochs.size() - 1;
-  while (past.traced_from > 0 && place > 0 &&
-         past.epochs[place - 1].members.epoch >= past.traced_from) {
-    --place;
+  std::size_t index = past.epochs.size() - 1;
+  while (past.traced_from > 0 && index > 0 &&
+         past.epochs[index - 1].members.epoch >= past.traced_from) {
+    --index;
   }
-  const ceremony::EpochRecord& oldest = past.epochs[place];
-  if (oldest.members.epoch == 1 || !began_recently(root, place)) return;
+  const ceremony::EpochRecord& oldest = past.epochs[index];
+  if (oldest.members.epoch == 1 || !began_recently(root, index)) return;
   out.gaps.push_back({oldest.root,
                       oldest.members.epoch,
                       {},

@@ -101,8 +101,8 @@ class LedgerCoverage {
     std::map<std::size_t, std::map<ed25519::Point, std::uint64_t>> activated = {};
   };
   bool is_recent_time(const Root& root, std::uint64_t time_s) const;
-  bool began_recently(const Root& root, std::size_t place) const;
-  std::vector<std::string> unread(const Root& root, std::size_t place,
+  bool began_recently(const Root& root, std::size_t index) const;
+  std::vector<std::string> unread(const Root& root, std::size_t index,
                                   const revocation::Counted& counted) const;
   void cover(const Root& root, const revocation::Counted& counted, Coverage& out) const;
   void find_untraced(const Root& root, Coverage& out) const;

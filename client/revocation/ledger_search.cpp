@@ -31,22 +31,22 @@ std::vector<Coverage::Epoch> believed_epochs(const Coverage& coverage, const Sea
   return believed;
 }
 
-void add_other_names(const Revocable& target, Sought& sought, SearchReport& report) {
+void add_other_names(const Revocable& target, Sought& query, SearchReport& report) {
   const std::string& text = target.value;
-  std::vector<Person> meant = report.persons.called(text);
+  std::vector<Person> matches = report.persons.called(text);
   // Of several, only the one whom a policy calls so. The caller says who the others are.
-  if (meant.empty() || (meant.size() > 1 && !meant.front().requesters.contains(text)))
-    meant = {Person{text}};
-  Person& person = meant.front();
+  if (matches.empty() || (matches.size() > 1 && !matches.front().requesters.contains(text)))
+    matches = {Person{text}};
+  Person& person = matches.front();
   const bool is_credential = text.find(':') != text.npos;
   if (!is_credential && text.find('@') != text.npos) person.addresses.insert(in_lower_case(text));
   revocation::Found& found = report.found;
-  const auto add = [&](RevocationType type, const Names& values, const char* what) {
+  const auto add = [&](RevocationType type, const Names& values, const char* label) {
     for (const std::string& value : values) {
-      if (!sought.other_names.insert(value).second) continue;
+      if (!query.other_names.insert(value).second) continue;
       found.names.push_back({type, target.until, value});
       found.needs_another_search |= type == RevocationType::person;
-      report.remarks.about[value] = what + text;
+      report.remarks.about[value] = label + text;
     }
   };
   add(RevocationType::person, person.requesters, "the same person as ");
@@ -55,9 +55,9 @@ void add_other_names(const Revocable& target, Sought& sought, SearchReport& repo
   found.accounts.merge(person.addresses);
   for (const auto& [identity, witness] : report.persons.witnesses()) {
     for (const std::string& issuer : witness.policy.issuers_with_login()) {
-      const auto is_there = [&](const std::string& one) { return one.starts_with(issuer + ":"); };
+      const auto is_from_issuer = [&](const std::string& name) { return name.starts_with(issuer + ":"); };
       found.rests_on_addresses |=
-          !is_credential && std::ranges::none_of(person.requesters, is_there);
+          !is_credential && std::ranges::none_of(person.requesters, is_from_issuer);
     }
   }
 }
@@ -71,8 +71,8 @@ void find_unknown_policies(const SearchedRoots& roots, const revocation::Counted
     const ceremony::EpochRecord& root = past.epochs.back();
     revocation::Gap gap{root.root, root.members.epoch};
     for (const ceremony::Member& member : root.members.members) {
-      const auto one = witnesses.find(member.identity);
-      if (one == witnesses.end() || !one->second.is_fresh || !one->second.policy.is_complete())
+      const auto source = witnesses.find(member.identity);
+      if (source == witnesses.end() || !source->second.is_fresh || !source->second.policy.is_complete())
         gap.missing.push_back(name_of(roots.node_names, member.identity));
     }
     gap.why = "this home lacks some of the people in the policies of " + joined(gap.missing);
@@ -110,7 +110,7 @@ Result<Witnesses> read_witnesses(const OpenLedgers& open, const Names& names,
   }));
   // Nodes refuse by today's settings. What a token meant under earlier ones is only a guess.
   std::erase_if(first_issuers,
-                [](auto& one) { return one.first->policy.issuers_version() == one.second; });
+                [](auto& entry) { return entry.first->policy.issuers_version() == entry.second; });
   for (const auto& [witness, version] : first_issuers) {
     for (auto& [subject, logins] : witness->logins) {
       for (auto& [login, time_ms] : logins) time_ms = 0;
@@ -120,40 +120,40 @@ Result<Witnesses> read_witnesses(const OpenLedgers& open, const Names& names,
   return witnesses;
 }
 
-Result<SearchReport> search_ledgers(Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
+Result<SearchReport> search_ledgers(Sought& query, const SearchedRoots& roots, std::uint64_t now_s,
                                     const OpenLedgers& open, const revocation::Counted& counted,
-                                    const spill::Capacity& room) {
+                                    const spill::Capacity& capacity) {
   SearchReport report;
   Persons& persons = report.persons;
-  const Names& revoked = sought.other_names = sought.people();
+  const Names& revoked = query.other_names = query.people();
   if (!revoked.empty()) {
     LedgerCoverage coverage(roots.pasts, roots.node_names, now_s);
     QUORATE_TRY(Witnesses witnesses, read_witnesses(open, revoked, &coverage));
     persons = {std::move(witnesses), believed_epochs(coverage.finish(counted), roots),
-               sought.spared};
+               query.spared};
   }
-  for (const Revocable& one : sought.revoked) {
-    if (one.type == RevocationType::person && !names_one_certificate(one))
-      add_other_names(one, sought, report);
+  for (const Revocable& target : query.revoked) {
+    if (target.type == RevocationType::person && !names_one_certificate(target))
+      add_other_names(target, query, report);
   }
   Names related = revoked;
   for (const std::string& name : revoked) related.merge(persons.credentials_ever(name));
   for (const std::string& key : related) {
-    const auto has_used = [&](const auto& one) { return one.second.users.contains(key); };
+    const auto has_used = [&](const auto& entry) { return entry.second.users.contains(key); };
     if (!requester::is_key(key) || revoked.contains(key)) continue;
     const std::string owner = persons.owner_of(key);
     if (revoked.contains(owner) ? std::ranges::any_of(persons.witnesses(), has_used) : owner == key)
       report.remarks.former_keys.push_back(printable(key));
   }
 
-  Sought narrowed = sought;
+  Sought narrowed = query;
   const ReadLedgers read = open([&](const Select& select) -> Status {
-    QUORATE_TRY(narrowed.wholly_shown, select_for(sought, related, now_s, select));
+    QUORATE_TRY(narrowed.wholly_shown, select_for(query, related, now_s, select));
     return Done{};
   });
-  Certificates certificates(narrowed, roots, now_s, room);
+  Certificates certificates(narrowed, roots, now_s, capacity);
   LedgerCoverage seen(roots.pasts, roots.node_names, now_s);
-  const auto see = [&](const Ledger& ledger, const record::Record& record) {
+  const auto visit = [&](const Ledger& ledger, const record::Record& record) {
     Witness& witness = witness_of(persons.witnesses(), ledger);
     seen.see(ledger, record);
     certificates.see(record, witness, ledger.text);
@@ -165,9 +165,9 @@ Result<SearchReport> search_ledgers(Sought& sought, const SearchedRoots& roots, 
       if (approved && approved->ends_s > now_s) persons.check_requester(author, revoked);
     }
   };
-  QUORATE_CHECK(read(see));
+  QUORATE_CHECK(read(visit));
   QUORATE_TRY(const bool reads_again, certificates.needs_another_pass());
-  if (reads_again) QUORATE_CHECK(read(see));
+  if (reads_again) QUORATE_CHECK(read(visit));
 
   Coverage coverage = seen.finish(counted);
   report.found.in_doubt = persons.take_doubts(revoked);
@@ -178,28 +178,28 @@ Result<SearchReport> search_ledgers(Sought& sought, const SearchedRoots& roots, 
   return report;
 }
 
-TypedId check_typed_id(const Reading& read, const SearchReport& report,
+TypedId check_typed_id(const Reading& reading, const SearchReport& report,
                        const std::set<statement::RootId>& open_roots) {
   using Verdict = TypedId::Verdict;
   const auto is_open_root = [&](const statement::RootId& id) {
     return open_roots.contains(id) || report.remarks.with_erased_serials.contains(id) ||
            std::ranges::count(report.all_gaps, id, &revocation::Gap::root_id) > 0;
   };
-  if (read.source == Reading::Source::other || report.remarks.about.contains(read.what.value))
+  if (reading.source == Reading::Source::other || report.remarks.about.contains(reading.what.value))
     return {Verdict::known};
   bool is_open = !report.all_gaps.empty();
-  if (const auto named = statement::certificate_in({read.what.type, 0, read.what.value})) {
-    for (const x509::Serial* serial : {&named->serial, &read.as_decimal}) {
-      const auto meant = report.remarks.x509_serials.find(*serial);
-      if (meant != report.remarks.x509_serials.end()) return {Verdict::mistyped, meant->second};
+  if (const auto named = statement::certificate_in({reading.what.type, 0, reading.what.value})) {
+    for (const x509::Serial* serial : {&named->serial, &reading.as_decimal}) {
+      const auto match = report.remarks.x509_serials.find(*serial);
+      if (match != report.remarks.x509_serials.end()) return {Verdict::mistyped, match->second};
     }
-    if (!read.doubt.empty()) return {Verdict::unknown};
+    if (!reading.doubt.empty()) return {Verdict::unknown};
     is_open = is_open_root(named->root_id);
-  } else if (read.what.type == statement::RevocationType::serial) {
-    const auto serial = statement::parse_serial(read.what.value);
+  } else if (reading.what.type == statement::RevocationType::serial) {
+    const auto serial = statement::parse_serial(reading.what.value);
     is_open = serial && is_open_root(serial->root_id);
   }
-  return {is_open || read.source == Reading::Source::insisted ? Verdict::unchecked
+  return {is_open || reading.source == Reading::Source::insisted ? Verdict::unchecked
                                                               : Verdict::unknown};
 }
 

@@ -14,7 +14,7 @@ namespace quorate::trust {
 // What `ledger.text` returns must live until this returns.
 using SeeRecord = std::function<void(const Ledger& ledger, const record::Record& record)>;
 // Shows all records of one ledger before those of the next, and the same ones whenever it is called.
-using ReadLedgers = std::function<Status(const SeeRecord& see)>;
+using ReadLedgers = std::function<Status(const SeeRecord& visit)>;
 
 // Says which records are needed. If it fails, or is not called, all are.
 using ChooseRecords = std::function<Status(const Select& select)>;
@@ -32,9 +32,9 @@ struct SearchReport : Certificates::Entries {
 // Adds the names that it finds to `sought.other_names`. Repeat it while `needs_another_search` is set:
 // only the next search reads all past logins under those names, so only the last has every doubt.
 // Without a room it does no I/O, and memory grows with the ledgers. Fails as reading does, or with `io`.
-Result<SearchReport> search_ledgers(Sought& sought, const SearchedRoots& roots, std::uint64_t now_s,
+Result<SearchReport> search_ledgers(Sought& query, const SearchedRoots& roots, std::uint64_t now_s,
                                     const OpenLedgers& open, const revocation::Counted& counted,
-                                    const spill::Capacity& room = {});
+                                    const spill::Capacity& capacity = {});
 
 // Serials and request ids that a person typed. With one wrong digit an entry revokes nothing, and
 // nobody would notice.
@@ -51,7 +51,7 @@ struct TypedId {
 // `open_roots`: those that may have certificates which are in none of these ledgers, because their
 // keys were imported, or other quorums hold them. `report` must come from a search that sought the
 // reading, with its `as_decimal` among the other serials.
-TypedId check_typed_id(const Reading& read, const SearchReport& report,
+TypedId check_typed_id(const Reading& reading, const SearchReport& report,
                        const std::set<statement::RootId>& open_roots);
 
 }  // namespace quorate::trust

@@ -19,8 +19,8 @@ Envelope envelope_of_batch(ByteView batch) {
   return {std::string(statement::batch_type), Bytes(batch.begin(), batch.end()), {}};
 }
 
-nodes::WantedHolding wanted_batch(const Hash& hash, std::uint32_t place) {
-  return {std::string(statement::batch_type), Bytes(hash.begin(), hash.end()), 0, place};
+nodes::WantedHolding wanted_batch(const Hash& hash, std::uint32_t index) {
+  return {std::string(statement::batch_type), Bytes(hash.begin(), hash.end()), 0, index};
 }
 
 bool is_out_of_reach(const Error& error) {
@@ -79,16 +79,16 @@ std::vector<RevocationEntry> ListExchange::entries_in_force(
 }
 
 bool ListExchange::find_batch(const Hash& hash, const Node* first) {
-  const auto is_it = [&](const Bytes& bytes) {
+  const auto add_if_matches = [&](const Bytes& bytes) {
     return statement::batch_hash(bytes) == hash && lists_.add_batch(bytes);
   };
-  if (lists_.batches().contains(hash) || is_it(home_.stored_batch(hash).value_or(Bytes())))
+  if (lists_.batches().contains(hash) || add_if_matches(home_.stored_batch(hash).value_or(Bytes())))
     return true;
-  std::vector<Node> asked = nodes_.all();
-  if (first != nullptr) asked.insert(asked.begin(), *first);
-  return std::ranges::any_of(asked, [&](const Node& node) {
-    const Result<nodes::Holding> held = nodes_.held({&node, 1}, wanted_batch(hash, 0)).front();
-    return held && held->envelope && is_it(held->envelope->payload);
+  std::vector<Node> sources = nodes_.all();
+  if (first != nullptr) sources.insert(sources.begin(), *first);
+  return std::ranges::any_of(sources, [&](const Node& node) {
+    const Result<nodes::Holding> response = nodes_.held({&node, 1}, wanted_batch(hash, 0)).front();
+    return response && response->envelope && add_if_matches(response->envelope->payload);
   });
 }
 
@@ -125,46 +125,46 @@ Status ListExchange::read_home() {
   return Done{};
 }
 
-Status ListExchange::fetch_places(const RootId& root_id, std::vector<Node> asked,
+Status ListExchange::fetch_places(const RootId& root_id, std::vector<Node> sources,
                                   std::uint64_t number) {
   const Bytes root(root_id.begin(), root_id.end());
-  for (std::uint32_t place = 0; place < most_places && !asked.empty(); ++place) {
+  for (std::uint32_t index = 0; index < most_places && !sources.empty(); ++index) {
     const auto answers =
-        nodes_.held(asked, {std::string(statement::revocation_type), root, number, place});
+        nodes_.held(sources, {std::string(statement::revocation_type), root, number, index});
     std::vector<Node> have_more;
-    for (std::size_t i = 0; i < asked.size(); ++i) {
-      Shown& shown = shown_[{asked[i].identity, root_id}];
+    for (std::size_t i = 0; i < sources.size(); ++i) {
+      Shown& node_state = shown_[{sources[i].identity, root_id}];
       if (!answers[i]) {
-        if (number == 0) shown.problem = answers[i].error();
+        if (number == 0) node_state.problem = answers[i].error();
         continue;
       }
-      if (number == 1) shown.keeps_older = true;
+      if (number == 1) node_state.keeps_older = true;
       if (!answers[i]->envelope) continue;
       const Hash document = statement::list_document(answers[i]->envelope->payload);
-      const bool is_further = (number == 0 ? shown.newest : shown.older).insert(document).second;
+      const bool is_new = (number == 0 ? node_state.newest : node_state.older).insert(document).second;
       if (!lists_.has(root_id, document)) {
         Result<SignedList> list = lists_.verify(*answers[i]->envelope);
         if (list && list->root_id != root_id)
           list = fail(Code::signature_invalid, "it is of another root");
         if (!list) {
-          warn_once(asked[i].name +
+          warn_once(sources[i].name +
                     " has a revocation list that is not valid: " + list.error().message);
-          shown.problem = list.error();
+          node_state.problem = list.error();
           continue;
         }
-        QUORATE_CHECK(take(*std::move(list), &asked[i]));
+        QUORATE_CHECK(take(*std::move(list), &sources[i]));
       }
-      if (is_further && place + 1 < answers[i]->count) have_more.push_back(asked[i]);
+      if (is_new && index + 1 < answers[i]->count) have_more.push_back(sources[i]);
     }
-    asked = std::move(have_more);
+    sources = std::move(have_more);
   }
   return Done{};
 }
 
-Status ListExchange::fetch_root(const RootId& root_id, const std::vector<Node>& asked) {
-  for (const Node& node : asked) shown_.erase({node.identity, root_id});
-  QUORATE_CHECK(fetch_places(root_id, asked, 0));
-  std::vector<Node> holders = asked;
+Status ListExchange::fetch_root(const RootId& root_id, const std::vector<Node>& sources) {
+  for (const Node& node : sources) shown_.erase({node.identity, root_id});
+  QUORATE_CHECK(fetch_places(root_id, sources, 0));
+  std::vector<Node> holders = sources;
   std::erase_if(holders, [&](const Node& node) { return shown(node, root_id).newest.empty(); });
   return fetch_places(root_id, std::move(holders), 1);
 }
@@ -179,8 +179,8 @@ Status ListExchange::fetch() {
 void ListExchange::bring_batches(const SignedList& list, const std::vector<Node>& to) {
   for (const statement::BatchName& name : batches_named(list.contents)) {
     std::vector<Node> unsure = to;
-    std::erase_if(unsure, [&](const Node& one) {
-      return stored_batches_.contains({one.identity, name.hash});
+    std::erase_if(unsure, [&](const Node& node) {
+      return stored_batches_.contains({node.identity, name.hash});
     });
     // Nothing is at the place 1, so the answer says only whether the node has it.
     const auto answers = nodes_.held(unsure, wanted_batch(name.hash, 1));
@@ -197,26 +197,26 @@ void ListExchange::bring_batches(const SignedList& list, const std::vector<Node>
 
 std::vector<Node> ListExchange::bring(const SignedList& list, const std::vector<Node>& to) {
   auto answers = nodes_.publish(to, list.envelope);
-  std::vector<Node> takers;
+  std::vector<Node> accepted_by;
   for (std::size_t i = 0; i < to.size(); ++i) {
     if (!answers[i] && answers[i].error().code == Code::batch_missing) {
       bring_batches(list, {to[i]});
       answers[i] = nodes_.publish({&to[i], 1}, list.envelope).front();
     }
     if (answers[i]) {
-      takers.push_back(to[i]);
+      accepted_by.push_back(to[i]);
       continue;
     }
-    const Error& why = answers[i].error();
-    const NodeAndRoot place{to[i].identity, list.root_id};
-    shown_[place].problem = why;
-    if (why.code == Code::unknown_root || why.code == Code::signature_invalid) {
-      refusals_.insert_or_assign(place, why);
-    } else if (!is_out_of_reach(why)) {
-      warn_once(to[i].name + " did not take the revocation list: " + why.message);
+    const Error& reason = answers[i].error();
+    const NodeAndRoot node_and_root{to[i].identity, list.root_id};
+    shown_[node_and_root].problem = reason;
+    if (reason.code == Code::unknown_root || reason.code == Code::signature_invalid) {
+      refusals_.insert_or_assign(node_and_root, reason);
+    } else if (!is_out_of_reach(reason)) {
+      warn_once(to[i].name + " did not take the revocation list: " + reason.message);
     }
   }
-  return takers;
+  return accepted_by;
 }
 
 std::vector<Node> ListExchange::bring_root(const RootId& root_id) {
@@ -230,14 +230,14 @@ std::vector<Node> ListExchange::bring_root(const RootId& root_id) {
     std::vector<Node> lacking;
     std::vector<Node> holding;
     for (const Node& node : nodes_.all()) {
-      Shown& there = shown_[{node.identity, root_id}];
+      Shown& node_state = shown_[{node.identity, root_id}];
       const auto refusal = refusals_.find({node.identity, root_id});
-      if (refusal != refusals_.end() && there.newest.empty()) {
-        there.problem = refusal->second;
-      } else if (there.newest.contains(list->document) || there.older.contains(list->document)) {
-        if (there.keeps_older) holding.push_back(node);
-      } else if (!(there.problem && is_out_of_reach(*there.problem)) &&
-                 (is_newest || there.keeps_older || there.newest.empty())) {
+      if (refusal != refusals_.end() && node_state.newest.empty()) {
+        node_state.problem = refusal->second;
+      } else if (node_state.newest.contains(list->document) || node_state.older.contains(list->document)) {
+        if (node_state.keeps_older) holding.push_back(node);
+      } else if (!(node_state.problem && is_out_of_reach(*node_state.problem)) &&
+                 (is_newest || node_state.keeps_older || node_state.newest.empty())) {
         lacking.push_back(node);
       }
     }
@@ -272,8 +272,8 @@ Status ListExchange::offer_batch(ByteView batch) {
 
 Status ListExchange::publish(const Envelope& envelope) {
   QUORATE_TRY(const SignedList list, lists_.verify(envelope));
-  QUORATE_TRY(const bool counts, take(list, nullptr));
-  if (!counts)
+  QUORATE_TRY(const bool is_added, take(list, nullptr));
+  if (!is_added)
     return fail(Code::batch_missing, "the list names a batch that is neither here nor at a node");
   std::vector<Node> to = nodes_.all();
   std::erase_if(
@@ -285,8 +285,8 @@ Status ListExchange::publish(const Envelope& envelope) {
 Result<SignedList> KnownLists::verify(const attestation::Envelope& envelope) const {
   std::vector<Bytes> signatures;
   signatures.reserve(envelope.signatures.size());
-  for (const attestation::EnvelopeSignature& one : envelope.signatures)
-    signatures.push_back(one.sig);
+  for (const attestation::EnvelopeSignature& signature : envelope.signatures)
+    signatures.push_back(signature.sig);
   std::optional<Author> author = find_author(roots_, envelope.payload, signatures);
   if (!author || envelope.payload_type != statement::revocation_type)
     return fail(Code::signature_invalid,

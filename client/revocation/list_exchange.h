@@ -134,8 +134,8 @@ class ListExchange {
   using NodeAndRoot = std::pair<ed25519::Point, RootId>;
 
   Status read_home();
-  Status fetch_root(const RootId& root_id, const std::vector<nodes::Node>& asked);
-  Status fetch_places(const RootId& root_id, std::vector<nodes::Node> asked, std::uint64_t number);
+  Status fetch_root(const RootId& root_id, const std::vector<nodes::Node>& sources);
+  Status fetch_places(const RootId& root_id, std::vector<nodes::Node> sources, std::uint64_t number);
   // Whether the list counts now. `from`: asked first for its batches; null for the home.
   Result<bool> take(SignedList list, const nodes::Node* from);
   bool find_batch(const Hash& hash, const nodes::Node* first);

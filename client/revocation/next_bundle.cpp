@@ -50,13 +50,13 @@ Status take_provider(Section& section, const ReadFile& read, json& root) {
   return Done{};
 }
 
-Result<json> read_root(Section& section, const BundleInputs& surroundings) {
+Result<json> read_root(Section& section, const BundleInputs& inputs) {
   QUORATE_TRY(const std::string name, section.text("name"));
   QUORATE_TRY(const std::string operator_name, section.text("operator"));
   json root = {{"name", name}, {"operator", operator_name}};
   if (!section.has("type") && !section.has("key")) {
-    const auto record = std::ranges::find(surroundings.known, name, &ceremony::EpochRecord::root);
-    if (record == surroundings.known.end()) {
+    const auto record = std::ranges::find(inputs.known, name, &ceremony::EpochRecord::root);
+    if (record == inputs.known.end()) {
       return section.wrong("this client knows no root called " + name +
                            ": give its `type` and `key`");
     }
@@ -70,7 +70,7 @@ Result<json> read_root(Section& section, const BundleInputs& surroundings) {
   QUORATE_TRY(const std::string type, section.text("type"));
   root["type"] = type;
   if (type == "oidc") {
-    QUORATE_CHECK(take_provider(section, surroundings.read, root));
+    QUORATE_CHECK(take_provider(section, inputs.read, root));
   } else {
     QUORATE_TRY(std::string key, section.text("key"));
     if (type == "ssh") {
@@ -83,8 +83,8 @@ Result<json> read_root(Section& section, const BundleInputs& surroundings) {
     root["key"] = key;
   }
   if (section.has("t")) {
-    constexpr std::int64_t most = 64;
-    QUORATE_TRY(const std::int64_t threshold, section.integer("t", 1, most));
+    constexpr std::int64_t max_threshold = 64;
+    QUORATE_TRY(const std::int64_t threshold, section.integer("t", 1, max_threshold));
     QUORATE_TRY(const std::vector<std::string> members, section.texts("members"));
     root["t"] = threshold;
     root["members"] = members;
@@ -93,11 +93,11 @@ Result<json> read_root(Section& section, const BundleInputs& surroundings) {
   return root;
 }
 
-Result<json> read_roots(Section& file, const BundleInputs& surroundings) {
+Result<json> read_roots(Section& file, const BundleInputs& inputs) {
   QUORATE_TRY(std::vector<Section> sections, file.sections("root"));
   std::vector<json> roots;
   for (Section& section : sections) {
-    QUORATE_TRY(json root, read_root(section, surroundings));
+    QUORATE_TRY(json root, read_root(section, inputs));
     roots.push_back(std::move(root));
   }
   std::ranges::sort(roots, {}, [](const json& root) { return root["name"].get<std::string>(); });
@@ -155,20 +155,20 @@ ceremony::EpochRecord quorum_of_one(ceremony::EpochRecord imported) {
 }
 
 Result<Bytes> next_bundle(std::string_view text, const std::string& file,
-                          const BundleInputs& surroundings) {
+                          const BundleInputs& inputs) {
   QUORATE_TRY(Section section, Section::parse(text, file));
-  QUORATE_TRY(const std::uint64_t life_s, section.duration_s_or("life", usual_life_s));
+  QUORATE_TRY(const std::uint64_t lifetime_s, section.duration_s_or("life", usual_life_s));
   QUORATE_TRY(const std::string update, section.text("update"));
   QUORATE_TRY(Section revocation, section.section("revocation"));
   QUORATE_TRY(const std::string list, revocation.text("list"));
   QUORATE_TRY(const std::string list_root, revocation.text("root"));
   QUORATE_CHECK(revocation.finish());
-  QUORATE_TRY(json roots, read_roots(section, surroundings));
+  QUORATE_TRY(json roots, read_roots(section, inputs));
   QUORATE_CHECK(section.finish());
 
-  const attestation::TrustChain::Link* const before = surroundings.before;
-  const json bundle = {{"expires", surroundings.now_s + life_s},
-                       {"issued", surroundings.now_s},
+  const attestation::TrustChain::Link* const before = inputs.before;
+  const json bundle = {{"expires", inputs.now_s + lifetime_s},
+                       {"issued", inputs.now_s},
                        {"prev", to_hex(before == nullptr ? statement::Hash{} : before->hash)},
                        {"revocation", {{"list", list}, {"root", list_root}}},
                        {"roots", std::move(roots)},

@@ -45,7 +45,7 @@ struct BundleInputs {
 
 // `configuration`, with file and line, where the text is not as above or makes no bundle.
 Result<Bytes> next_bundle(std::string_view text, const std::string& file,
-                          const BundleInputs& surroundings);
+                          const BundleInputs& inputs);
 
 // The file that next_bundle() reads, to begin with: what the newest bundle says, or, where there is
 // none, the roots that this client knows.

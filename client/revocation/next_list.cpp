@@ -28,17 +28,17 @@ class Draft {
     return untils_.contains({entry.type, entry.value});
   }
   void put(const RevocationEntry& entry) {
-    const auto [place, is_new] = untils_.try_emplace({entry.type, entry.value}, entry.until);
-    place->second = std::max(place->second, entry.until);
+    const auto [stored, is_new] = untils_.try_emplace({entry.type, entry.value}, entry.until);
+    stored->second = std::max(stored->second, entry.until);
     if (is_new) bytes_ += size_on_list(entry);
   }
   // Takes out those that `is_meant`, and returns them.
   template <typename Test>
-  std::vector<RevocationEntry> extract(Test is_meant) {
+  std::vector<RevocationEntry> extract(Test matches) {
     std::vector<RevocationEntry> out;
-    std::erase_if(untils_, [&](const auto& one) {
-      RevocationEntry entry{one.first.first, one.second, one.first.second};
-      if (!is_meant(entry)) return false;
+    std::erase_if(untils_, [&](const auto& item) {
+      RevocationEntry entry{item.first.first, item.second, item.first.second};
+      if (!matches(entry)) return false;
       bytes_ -= size_on_list(entry);
       out.push_back(std::move(entry));
       return true;
@@ -60,15 +60,15 @@ struct Addition {
 
 class ListWriter {
  public:
-  ListWriter(const KnownLists& lists, const ListTerms& terms)
+  ListWriter(const KnownLists& lists, const ListTerms& options)
       : lists_(lists),
-        terms_(terms),
-        newest_(lists.newest(terms.root_id)),
-        held_(lists.entries(terms.root_id)) {
-    out_.issued = terms.now_s;
+        terms_(options),
+        newest_(lists.newest(options.root_id)),
+        held_(lists.entries(options.root_id)) {
+    out_.issued = options.now_s;
     // No list is issued before the last one, unless that was by a wrong clock.
     for (const SignedList* list : newest_) {
-      if (list->contents.issued <= terms.now_s + ahead_s)
+      if (list->contents.issued <= options.now_s + ahead_s)
         out_.issued = std::max(out_.issued, list->contents.issued);
     }
     out_.is_needed = newest_.size() > 1;
@@ -96,8 +96,8 @@ class ListWriter {
 
   // An end beyond ten years, from a wrong clock, is approached with each list. That must not be a
   // reason for the next one at once.
-  bool falls_short(std::uint64_t have, std::uint64_t until) const {
-    return until == end_of(until) ? have < until : have + 30 * x509::day_s < end_of(until);
+  bool falls_short(std::uint64_t listed_until, std::uint64_t until) const {
+    return until == end_of(until) ? listed_until < until : listed_until + 30 * x509::day_s < end_of(until);
   }
 
   // All that the root's lists have and that has not ended: in the newest lists' batches, or loose.
@@ -112,17 +112,17 @@ class ListWriter {
         in_batches_.add(entry, lists_.batches(), Entries::Age::newest);
       }
     }
-    bool has_lost_one = false;
-    const auto is_loose = [&](Ends held, Ends batched) {
-      if (held.until <= out_.issued) return false;
-      has_lost_one = has_lost_one || falls_short(held.on_newest, held.until);
-      return batched.until < end_of(held.until);
+    bool has_lost_entry = false;
+    const auto is_loose = [&](Ends listed, Ends batched) {
+      if (listed.until <= out_.issued) return false;
+      has_lost_entry = has_lost_entry || falls_short(listed.on_newest, listed.until);
+      return batched.until < end_of(listed.until);
     };
     for (RevocationEntry& entry : held_.select(in_batches_, is_loose)) {
       entry.until = end_of(entry.until);
       draft_.put(entry);
     }
-    out_.is_needed = out_.is_needed || has_lost_one;
+    out_.is_needed = out_.is_needed || has_lost_entry;
     // What comes back from a batch would need room on the list itself.
     for (const SignedList* list : lists_.binding_older(terms_.root_id, out_.issued))
       must_batch_ = must_batch_ || !batches_named(list->contents).empty();
@@ -140,8 +140,8 @@ class ListWriter {
   }
 
   void want_copies() {
-    const auto is_lacking = [&](Ends theirs, Ends ours) {
-      return theirs.until > out_.issued && falls_short(ours.until, theirs.until);
+    const auto is_lacking = [&](Ends other_ends, Ends own_ends) {
+      return other_ends.until > out_.issued && falls_short(own_ends.until, other_ends.until);
     };
     for (const auto& [root_id, key] : lists_.roots()) {
       if (root_id == terms_.root_id) continue;
@@ -165,13 +165,13 @@ class ListWriter {
 
   void leave_out_beyond_root_limit() {
     std::map<RootId, std::size_t> counts;
-    std::erase_if(additions_, [&](const Addition& one) {
-      const auto certificate = certificate_in(one.entry);
-      if (!certificate || one.is_copy) return false;  // a copy is in force already
+    std::erase_if(additions_, [&](const Addition& addition) {
+      const auto certificate = certificate_in(addition.entry);
+      if (!certificate || addition.is_copy) return false;  // a copy is in force already
       const auto [count, is_first] = counts.try_emplace(certificate->root_id);
       if (is_first) count->second = held_.count_certificates(certificate->root_id, out_.issued);
       if (++count->second <= terms_.limits.certificates_of_a_root) return false;
-      leave_out(one);
+      leave_out(addition);
       return true;
     });
   }
@@ -180,10 +180,10 @@ class ListWriter {
     if (must_batch_ || terms_.batching == Batching::always) return true;
     std::size_t added = 0;
     std::size_t copied = 0;
-    for (const Addition& one : additions_) {
-      if (!certificate_in(one.entry)) continue;
-      added += size_on_list(one.entry);
-      if (one.is_copy) copied += size_on_list(one.entry);
+    for (const Addition& addition : additions_) {
+      if (!certificate_in(addition.entry)) continue;
+      added += size_on_list(addition.entry);
+      if (addition.is_copy) copied += size_on_list(addition.entry);
     }
     const Limits& limits = terms_.limits;
     const auto overflows = [&](std::size_t more) {
@@ -217,12 +217,12 @@ class ListWriter {
       if (batch_in(entry)) ++named;
       move(entry);
     }
-    for (const Addition& one : additions_) move(one.entry);
+    for (const Addition& addition : additions_) move(addition.entry);
 
     std::set<RootId> moved;
     for (auto& [root_id, certificates] : moving) {
-      const auto batches_for = [&](const Certificates& some) {
-        return (some.size() + terms_.limits.in_a_batch - 1) / terms_.limits.in_a_batch;
+      const auto batches_for = [&](const Certificates& serials) {
+        return (serials.size() + terms_.limits.in_a_batch - 1) / terms_.limits.in_a_batch;
       };
       const auto batched = in_batches_.certificates().find(root_id);
       const bool repacks =
@@ -245,9 +245,9 @@ class ListWriter {
       });
       pack(root_id, certificates);
     }
-    std::erase_if(additions_, [&](const Addition& one) {
-      const auto certificate = certificate_in(one.entry);
-      if (certificate && moved.contains(certificate->root_id)) note_added(one);
+    std::erase_if(additions_, [&](const Addition& addition) {
+      const auto certificate = certificate_in(addition.entry);
+      if (certificate && moved.contains(certificate->root_id)) note_added(addition);
       out_.is_needed = out_.is_needed || certificate;  // also if its root was put off
       return certificate.has_value();
     });
@@ -266,18 +266,18 @@ class ListWriter {
     }
   }
 
-  void add_what_fits(bool of_certificates, std::size_t room) {
+  void add_what_fits(bool of_certificates, std::size_t max_bytes) {
     // Older nodes may count a few entries as new that are not.
-    const std::size_t most_added = terms_.limits.added_bytes - terms_.limits.added_bytes / 16;
-    for (const Addition& one : additions_) {
-      if (is_certificate_entry(one.entry) != of_certificates) continue;
-      const std::size_t size = draft_.has(one.entry) ? 0 : size_on_list(one.entry);
-      if (size > 0 && draft_.bytes() + size > room) {
-        leave_out(one);
-      } else if (added_bytes_ + size <= most_added) {  // else it waits for the next list
+    const std::size_t max_added = terms_.limits.added_bytes - terms_.limits.added_bytes / 16;
+    for (const Addition& addition : additions_) {
+      if (is_certificate_entry(addition.entry) != of_certificates) continue;
+      const std::size_t size = draft_.has(addition.entry) ? 0 : size_on_list(addition.entry);
+      if (size > 0 && draft_.bytes() + size > max_bytes) {
+        leave_out(addition);
+      } else if (added_bytes_ + size <= max_added) {  // else it waits for the next list
         added_bytes_ += size;
-        draft_.put(one.entry);
-        note_added(one);
+        draft_.put(addition.entry);
+        note_added(addition);
       }
     }
   }
@@ -322,8 +322,8 @@ class ListWriter {
 }  // namespace
 
 Result<NextList> next_list(const KnownLists& lists, std::span<const RevocationEntry> wanted,
-                           const ListTerms& terms) {
-  return ListWriter(lists, terms).write(wanted);
+                           const ListTerms& options) {
+  return ListWriter(lists, options).write(wanted);
 }
 
 }  // namespace quorate::revocation

@@ -63,6 +63,6 @@ struct NextList {
 //   field_not_allowed  times that no list may have
 //   malformed          an entry that no list may have
 Result<NextList> next_list(const KnownLists& lists, std::span<const RevocationEntry> wanted,
-                           const ListTerms& terms);
+                           const ListTerms& options);
 
 }  // namespace quorate::revocation

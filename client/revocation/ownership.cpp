@@ -18,52 +18,52 @@ class OwnershipJudge {
   Ownership run() {
     const std::vector<const Claim*>& claims = certificate_.claims;
     // A signature costs far more to check than a name.
-    if (std::ranges::any_of(claims, [&](const Claim* one) { return is_named_by_enough(*one); }) ||
-        std::ranges::any_of(claims, [&](const Claim* one) { return has_proof(*one); })) {
+    if (std::ranges::any_of(claims, [&](const Claim* claim) { return is_named_by_enough(*claim); }) ||
+        std::ranges::any_of(claims, [&](const Claim* claim) { return has_proof(*claim); })) {
       return Ownership::proven;
     }
-    const bool is_refuted = std::ranges::all_of(claims, [&](const Claim* one) {
-      return one->names != Claim::Names::revoked || is_false(*one);
+    const bool is_refuted = std::ranges::all_of(claims, [&](const Claim* claim) {
+      return claim->names != Claim::Names::revoked || is_false(*claim);
     });
     if (is_refuted) return Ownership::refuted;
     const bool is_contested = std::ranges::any_of(
-        claims, [](const Claim* one) { return one->names == Claim::Names::other; });
+        claims, [](const Claim* claim) { return claim->names == Claim::Names::other; });
     return is_contested ? Ownership::contested : Ownership::uncontested;
   }
 
  private:
   // Whether this holds for a threshold of the ledgers that decide about the claim.
   template <typename Says>
-  bool do_enough_say(const Claim& claim, const Says& says) const {
+  bool do_enough_say(const Claim& claim, const Says& agrees) const {
     const Coverage::Epoch* epoch = coverage_.deciding(certificate_.root_id, claim.epoch);
     if (epoch == nullptr) return false;
     return std::ranges::count_if(epoch->side.members, [&](const ceremony::Member& member) {
              const auto witness = witnesses_.find(member.identity);
-             return witness != witnesses_.end() && says(witness->second);
+             return witness != witnesses_.end() && agrees(witness->second);
            }) >= epoch->side.threshold;
   }
 
   bool is_named_by_enough(const Claim& claim) const {
     return do_enough_say(claim, [&](const Witness& witness) {
-      return std::ranges::any_of(certificate_.claims, [&](const Claim* one) {
-        return one->by == &witness && one->names == Claim::Names::revoked;
+      return std::ranges::any_of(certificate_.claims, [&](const Claim* other) {
+        return other->by == &witness && other->names == Claim::Names::revoked;
       });
     });
   }
 
   bool has_proof(const Claim& claim) const {
     const auto is_revoked = [&](const std::string& name) { return revoked_.contains(name); };
-    return std::ranges::any_of(claim.signatures, [&](const Signature& one) {
+    return std::ranges::any_of(claim.signatures, [&](const Signature& signature) {
       const auto has_given = [&](const Witness& witness) {
-        return std::ranges::any_of(witness.policy.holders(one.signer), is_revoked);
+        return std::ranges::any_of(witness.policy.holders(signature.signer), is_revoked);
       };
       // Anybody can sign somebody else's statement afterwards.
       const bool has_rival = std::ranges::any_of(certificate_.claims, [&](const Claim* other) {
         return other->names == Claim::Names::other &&
-               std::ranges::count(other->signatures, one.signer, &Signature::signer) == 0;
+               std::ranges::count(other->signatures, signature.signer, &Signature::signer) == 0;
       });
-      return !has_rival && (is_revoked(one.signer) || do_enough_say(claim, has_given)) &&
-             one.verifies(certificate_.statement);
+      return !has_rival && (is_revoked(signature.signer) || do_enough_say(claim, has_given)) &&
+             signature.verifies(certificate_.statement);
     });
   }
 
@@ -71,12 +71,12 @@ class OwnershipJudge {
   // to verify, since earlier releases accepted more forms.
   bool is_false(const Claim& claim) const {
     if (certificate_.statement.empty() || claim.signatures.empty() || claim.has_token) return false;
-    return std::ranges::all_of(claim.signatures, [&](const Signature& one) {
-      if (requester::is_key(one.signer) && !one.verifies(certificate_.statement)) return true;
-      if (revoked_.contains(one.signer)) return false;
+    return std::ranges::all_of(claim.signatures, [&](const Signature& signature) {
+      if (requester::is_key(signature.signer) && !signature.verifies(certificate_.statement)) return true;
+      if (revoked_.contains(signature.signer)) return false;
       if (claim.person.starts_with(acme::requester_prefix)) return true;
       return do_enough_say(claim, [&](const Witness& witness) {
-        const std::string owner = witness.policy.last_owner(one.signer);
+        const std::string owner = witness.policy.last_owner(signature.signer);
         return !owner.empty() && !revoked_.contains(owner);
       });
     });

@@ -83,13 +83,13 @@ std::vector<const Witness*> Persons::voters_of(const Coverage::Epoch& epoch) con
   return voters;
 }
 
-bool Persons::do_enough_say(Unread unread, const std::function<bool(const Witness&)>& says) const {
+bool Persons::do_enough_say(Unread unread, const std::function<bool(const Witness&)>& agrees) const {
   return std::ranges::any_of(epochs_, [&](const Coverage::Epoch& epoch) {
     std::size_t votes = 0;
     std::size_t unheard = unread == Unread::agree ? epoch.side.members.size() : 0;
     for (const Witness* voter : voters_of(epoch)) {
-      votes += says(*voter) ? 1U : 0U;
-      if (unheard > 0 && (voter->is_fresh || says(*voter))) --unheard;  // nobody counts twice
+      votes += agrees(*voter) ? 1U : 0U;
+      if (unheard > 0 && (voter->is_fresh || agrees(*voter))) --unheard;  // nobody counts twice
     }
     return votes > 0 && votes + std::min(unheard, epoch.unread) >= epoch.side.threshold;
   });
@@ -97,20 +97,20 @@ bool Persons::do_enough_say(Unread unread, const std::function<bool(const Witnes
 
 bool Persons::is_in_policy(const std::string& name) const {
   return do_enough_say(Unread::disagree,
-                       [&](const Witness& one) { return one.policy.find(name) != nullptr; });
+                       [&](const Witness& source) { return source.policy.find(name) != nullptr; });
 }
 
 bool Persons::is_in_trusted_domain(const std::string& address) const {
   const std::string domain = in_lower_case(address.substr(address.find('@') + 1));
-  return do_enough_say(Unread::disagree, [&](const Witness& one) {
-    return std::ranges::any_of(one.policy.in_force().issuers,
-                               [&](const auto& it) { return it.email_domains.contains(domain); });
+  return do_enough_say(Unread::disagree, [&](const Witness& source) {
+    return std::ranges::any_of(source.policy.in_force().issuers,
+                               [&](const auto& issuer) { return issuer.email_domains.contains(domain); });
   });
 }
 
 std::string Persons::owner_of(const std::string& credential) const {
   Names users;
-  for (const auto& one : witnesses_) users.merge(Names(value_at(one.second.users, credential)));
+  for (const auto& entry : witnesses_) users.merge(Names(value_at(entry.second.users, credential)));
   for (const Coverage::Epoch& epoch : epochs_) {
     std::map<std::string, std::size_t> votes;
     for (const Witness* voter : voters_of(epoch)) {
@@ -129,21 +129,21 @@ std::string Persons::owner_of(const std::string& credential) const {
 
 Names Persons::subjects_ever(const std::string& name) const {
   Names all;
-  for (const auto& one : witnesses_)
-    all.merge(Names(value_at(one.second.subjects, in_lower_case(name))));
+  for (const auto& entry : witnesses_)
+    all.merge(Names(value_at(entry.second.subjects, in_lower_case(name))));
   return all;
 }
 
 Names Persons::credentials_ever(const std::string& name) const {
   Names all;
-  for (const auto& one : witnesses_)
-    all.merge(Names(value_at(one.second.policy.persons(), name).ever));
+  for (const auto& entry : witnesses_)
+    all.merge(Names(value_at(entry.second.policy.persons(), name).ever));
   return all;
 }
 
 Names Persons::credentials_of(const std::string& owner) const {
   Names all = credentials_ever(owner);
-  std::erase_if(all, [&](const std::string& one) { return owner_of(one) != owner; });
+  std::erase_if(all, [&](const std::string& credential) { return owner_of(credential) != owner; });
   all.insert(owner);
   return all;
 }
@@ -152,17 +152,17 @@ std::vector<Witness::Login> Persons::last_logins(const std::string& subject) con
   std::array<std::pair<std::uint64_t, Witness::Login>, 2> last = {};
   for (const auto& [identity, witness] : witnesses_) {
     for (const auto& login : value_at(witness.logins, subject)) {
-      const auto has_it = [&](const Witness& one) {
-        const auto& all = value_at(one.logins, subject);
+      const auto has_login = [&](const Witness& source) {
+        const auto& all = value_at(source.logins, subject);
         return all.contains(login.first) && all.at(login.first) > 0;
       };
-      auto& of_kind = last[login.first.first.empty() ? 1 : 0];
-      const bool is_contested = std::ranges::any_of(witnesses_, [&](const auto& one) {
-        return one.second.logins.contains(subject) && !has_it(one.second);
+      auto& latest = last[login.first.first.empty() ? 1 : 0];
+      const bool is_contested = std::ranges::any_of(witnesses_, [&](const auto& entry) {
+        return entry.second.logins.contains(subject) && !has_login(entry.second);
       });
-      if (login.second > of_kind.first &&
-          do_enough_say(is_contested ? Unread::disagree : Unread::agree, has_it))
-        of_kind = {login.second, login.first};
+      if (login.second > latest.first &&
+          do_enough_say(is_contested ? Unread::disagree : Unread::agree, has_login))
+        latest = {login.second, login.first};
     }
   }
   return {last[0].second, last[1].second};
@@ -186,14 +186,14 @@ Names Persons::bearers_of(const std::string& name) const {
 Names Persons::former_names(const std::string& name) const {
   Names all;
   for (const std::string& credential : credentials_ever(name)) {
-    for (const auto& one : witnesses_)
-      std::ranges::copy(one.second.policy.holders(credential), std::inserter(all, all.end()));
+    for (const auto& entry : witnesses_)
+      std::ranges::copy(entry.second.policy.holders(credential), std::inserter(all, all.end()));
   }
   std::erase_if(all, [&](const std::string& former) {
-    const auto was_renamed = [&](const Witness& one) {
-      const auto& credentials = value_at(one.policy.persons(), former).credentials;
-      return !credentials.empty() && std::ranges::all_of(credentials, [&](const std::string& it) {
-        return has_left_with(one, former, it) && one.policy.holders(it).back() == name;
+    const auto was_renamed = [&](const Witness& source) {
+      const auto& credentials = value_at(source.policy.persons(), former).credentials;
+      return !credentials.empty() && std::ranges::all_of(credentials, [&](const std::string& credential) {
+        return has_left_with(source, former, credential) && source.policy.holders(credential).back() == name;
       });
     };
     return spared_.contains(former) || !do_enough_say(Unread::disagree, was_renamed) ||
@@ -207,35 +207,35 @@ bool Persons::are_one(const Names& owners) const {
   for (const std::string& owner : owners) {
     if (spared_.contains(owner)) return false;
     if (!is_subject(owner)) distinct[""].insert(owner);
-    for (const std::string& one : credentials_of(owner)) {
-      if (is_subject(one)) distinct[one.substr(0, one.find(':'))].insert(owner);
-      const std::string address = last_logins(one).front().first;
+    for (const std::string& credential : credentials_of(owner)) {
+      if (is_subject(credential)) distinct[credential.substr(0, credential.find(':'))].insert(owner);
+      const std::string address = last_logins(credential).front().first;
       if (!address.empty()) distinct["@"].insert(in_lower_case(address));
     }
   }
   return owners.size() < 2 ||
-         std::ranges::all_of(distinct, [](const auto& some) { return some.second.size() == 1; });
+         std::ranges::all_of(distinct, [](const auto& group) { return group.second.size() == 1; });
 }
 
 Person Persons::person_of(const std::string& owner) const {
   Person person{is_in_policy(owner) ? "person:" + owner : owner};
-  Names open = {owner};
+  Names pending = {owner};
   const auto take_bearers = [&](const std::string& name) {
     Names bearers = bearers_of(name);
     if (bearers.empty() || spared_.contains(name) || !are_one(bearers)) return;
-    open.merge(bearers);
+    pending.merge(bearers);
     person.addresses.insert({name, in_lower_case(name)});
   };
-  for (Names seen; !open.empty();) {
-    const std::string next = open.extract(open.begin()).value();
+  for (Names seen; !pending.empty();) {
+    const std::string next = pending.extract(pending.begin()).value();
     if (!seen.insert(next).second) continue;
     take_bearers(next);
-    open.merge(former_names(next));
-    for (const std::string& one : credentials_of(next)) {
-      const auto has_used = [&](const Witness& witness) { return witness.users.contains(one); };
-      if (!is_key(one)) person.requesters.insert(one);
-      if (is_key(one) && do_enough_say(Unread::disagree, has_used)) person.keys.insert(one);
-      for (const auto& [address, account] : last_logins(one)) {
+    pending.merge(former_names(next));
+    for (const std::string& credential : credentials_of(next)) {
+      const auto has_used = [&](const Witness& witness) { return witness.users.contains(credential); };
+      if (!is_key(credential)) person.requesters.insert(credential);
+      if (is_key(credential) && do_enough_say(Unread::disagree, has_used)) person.keys.insert(credential);
+      for (const auto& [address, account] : last_logins(credential)) {
         // One provider must not have somebody revoked for whose domain another one speaks.
         if (!account.empty() || !is_in_trusted_domain(address)) take_bearers(address);
         take_bearers(account);
@@ -243,12 +243,12 @@ Person Persons::person_of(const std::string& owner) const {
     }
   }
   // An entry that no list may have would keep all others off it.
-  const auto is_unfit = [](const std::string& one) {
-    return !is_printable(one) || one.size() > max_name_size;
+  const auto is_unfit = [](const std::string& name) {
+    return !is_printable(name) || name.size() > max_name_size;
   };
   std::erase_if(person.requesters, is_unfit);
-  std::erase_if(person.addresses, [&](const std::string& one) {
-    return is_unfit(one) || person.requesters.contains(one);
+  std::erase_if(person.addresses, [&](const std::string& address) {
+    return is_unfit(address) || person.requesters.contains(address);
   });
   return person;
 }
@@ -257,16 +257,16 @@ std::vector<Person> Persons::called(const std::string& text) const {
   Names owners = bearers_of(text);
   // She has never logged in, and would get this account.
   const std::string account = in_lower_case(text.substr(0, text.find('@')));
-  const auto has_account = [&](const std::string& one) { return logs_in_as(one, account); };
+  const auto has_account = [&](const std::string& subject) { return logs_in_as(subject, account); };
   if (owners.empty() && is_in_trusted_domain(text) &&
       std::ranges::none_of(subjects_ever(account), has_account))
     owners = bearers_of(account);
   // One ledger can add a meaning here, and can't take one away.
   const bool may_be_bare_subject = owners.empty();
   for (const auto& [identity, witness] : witnesses_) {
-    const auto add_if_known = [&, &from = witness](const std::string& one) {
-      if (from.users.contains(one) || !from.policy.holders(one).empty())
-        owners.insert(owner_of(one));
+    const auto add_if_known = [&, &from = witness](const std::string& credential) {
+      if (from.users.contains(credential) || !from.policy.holders(credential).empty())
+        owners.insert(owner_of(credential));
     };
     if (text.find(':') != text.npos && !is_key(text)) add_if_known(text);
     for (const oidc::Issuer& issuer : witness.policy.in_force().issuers) {
@@ -276,11 +276,11 @@ std::vector<Person> Persons::called(const std::string& text) const {
   std::vector<Person> all;
   if (owners.contains(text)) all.push_back(person_of(text));
   for (const std::string& owner : owners) {
-    const auto has_it = [&](const Person& one) { return one.requesters.contains(owner); };
-    if (spared_.contains(owner) || std::ranges::any_of(all, has_it)) continue;
+    const auto has_owner = [&](const Person& known) { return known.requesters.contains(owner); };
+    if (spared_.contains(owner) || std::ranges::any_of(all, has_owner)) continue;
     Person person = person_of(owner);
-    std::erase_if(all, [&](const Person& one) {
-      return std::ranges::includes(person.requesters, one.requesters);
+    std::erase_if(all, [&](const Person& known) {
+      return std::ranges::includes(person.requesters, known.requesters);
     });
     all.push_back(std::move(person));
   }
@@ -299,10 +299,10 @@ void Persons::check_requester(const Author& author, const Names& revoked) {
         refusals[witness.node] = "it is refused as " + name;
     }
   }
-  for (const std::string& one : credentials) {
-    if (refusals.empty() || revoked.contains(one)) continue;
-    if (const std::string owner = owner_of(one); owner != one && !revoked.contains(owner)) continue;
-    doubts_[is_key(one) ? author.name : one].ledgers.insert(refusals.begin(), refusals.end());
+  for (const std::string& credential : credentials) {
+    if (refusals.empty() || revoked.contains(credential)) continue;
+    if (const std::string owner = owner_of(credential); owner != credential && !revoked.contains(owner)) continue;
+    doubts_[is_key(credential) ? author.name : credential].ledgers.insert(refusals.begin(), refusals.end());
   }
 }
 
@@ -331,10 +331,10 @@ void Persons::guess_by_policy(const Witness& witness, const std::string& name) {
 void Persons::guess_by_logins(const Witness& witness, const std::string& name) {
   for (const std::string& subject : value_at(witness.subjects, in_lower_case(name))) {
     const bool is_last = logs_in_as(subject, name);
-    const auto names_it = [&](const Witness& one) {
-      return !one.policy.in_force().owner_of(subject).empty();
+    const auto has_owner = [&](const Witness& source) {
+      return !source.policy.in_force().owner_of(subject).empty();
     };
-    if (is_last && do_enough_say(Unread::disagree, names_it)) continue;
+    if (is_last && do_enough_say(Unread::disagree, has_owner)) continue;
     doubts_[subject].ledgers[witness.node] = "it has logged in as " + name;
     doubts_[subject].is_refused |= is_last;
   }
@@ -357,7 +357,7 @@ std::vector<revocation::Doubt> Persons::take_doubts(const Names& revoked) {
       continue;
     doubt.certificate = printable(is_subject(name) ? name : "person:" + name);
     doubt.entry = {statement::RevocationType::person, 1, name};
-    for (auto& [node, why] : doubt.ledgers) why = printable(why);
+    for (auto& [node, reason] : doubt.ledgers) reason = printable(reason);
     all.push_back(std::move(doubt));
   }
   return all;

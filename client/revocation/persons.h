@@ -79,7 +79,7 @@ class Persons {
 
  private:
   enum class Unread { agree, disagree };
-  bool do_enough_say(Unread unread, const std::function<bool(const Witness&)>& says) const;
+  bool do_enough_say(Unread unread, const std::function<bool(const Witness&)>& agrees) const;
   std::vector<const Witness*> voters_of(const Coverage::Epoch& epoch) const;
   bool is_in_policy(const std::string& name) const;
   bool is_in_trusted_domain(const std::string& address) const;

@@ -44,11 +44,11 @@ std::vector<std::string_view> words_of(std::string_view text) {
   return words;
 }
 
-Unexpected<Error> misread(std::string_view text, std::string_view what) {
-  constexpr std::size_t shown = 100;
+Unexpected<Error> misread(std::string_view text, std::string_view problem) {
+  constexpr std::size_t max_shown = 100;
   const std::string all = printable(text);
-  const std::string begin = all.size() > shown ? all.substr(0, shown) + "..." : all;
-  return fail(Code::usage, "\"" + begin + "\" " + std::string(what));
+  const std::string begin = all.size() > max_shown ? all.substr(0, max_shown) + "..." : all;
+  return fail(Code::usage, "\"" + begin + "\" " + std::string(problem));
 }
 
 // --- keys
@@ -207,13 +207,13 @@ std::string what_number_is(std::string_view text) {
            "file, or write ROOT:SERIAL";
   }
   if (pairs < fewest_pairs && !text.starts_with("serial=")) return {};
-  std::string words =
+  std::string message =
       "looks like a certificate's serial, and no ledger that was read names its root: write "
       "ROOT:SERIAL";
   if (pairs == md5_size)
-    words += ". If it is a key's MD5 fingerprint, `ssh-keygen -l -E sha256` shows the one to use";
-  if (pairs == sha1_size) words += ". If it is a certificate's SHA-1 fingerprint, name its file";
-  return words;
+    message += ". If it is a key's MD5 fingerprint, `ssh-keygen -l -E sha256` shows the one to use";
+  if (pairs == sha1_size) message += ". If it is a certificate's SHA-1 fingerprint, name its file";
+  return message;
 }
 
 // What somebody may rather have meant; empty where it could well be a name.
@@ -298,8 +298,8 @@ Result<Reading> read_revocable(std::string_view typed, const RootIds& roots) {
     QUORATE_TRY(line, find_fingerprint(rest));
   }
   if (line) {
-    const bool is_what_it_says = line->what.type == RevocationType::key ? !is_serial : !is_key;
-    if (is_what_it_says) return *std::move(line);
+    const bool matches_prefix = line->what.type == RevocationType::key ? !is_serial : !is_key;
+    if (matches_prefix) return *std::move(line);
     return misread(text, is_key ? "is a certificate: leave out key:, or name its key's fingerprint"
                                 : "is a key: leave out serial:");
   }

@@ -28,8 +28,8 @@ constexpr std::size_t derived_size = 16;
 constexpr std::size_t longest_without_letters = 8;
 
 X509Roots::const_iterator skip_root(std::string_view& text, const X509Roots& roots) {
-  return std::ranges::find_if(roots, [&](const X509Root& one) {
-    return skip(text, one.name + ":") || skip(text, to_hex(one.id) + ":");
+  return std::ranges::find_if(roots, [&](const X509Root& root) {
+    return skip(text, root.name + ":") || skip(text, to_hex(root.id) + ":");
   });
 }
 
@@ -70,9 +70,9 @@ bool drop_label(std::string_view& text, std::string_view label) {
 
 }  // namespace
 
-bool names_one_certificate(const Revocable& what) {
-  return what.type == statement::RevocationType::serial ||
-         statement::certificate_in({what.type, 0, what.value}).has_value();
+bool names_one_certificate(const Revocable& target) {
+  return target.type == statement::RevocationType::serial ||
+         statement::certificate_in({target.type, 0, target.value}).has_value();
 }
 
 Unexpected<Error> refuse_roots_own() {
@@ -94,7 +94,7 @@ Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X50
     QUORATE_TRY(const x509::Certificate read, x509::read_certificate(der));
     if (read.key && std::ranges::count(roots, *read.key, &X509Root::key) > 0) continue;
     const auto root = std::ranges::find_if(
-        roots, [&](const X509Root& one) { return x509::is_signed_by(der, one.key); });
+        roots, [&](const X509Root& candidate) { return x509::is_signed_by(der, candidate.key); });
     // A parent is passed over. What a root has issued under its own name is none.
     if (issuers.contains(read.subject) && (root == roots.end() || read.subject != read.issuer))
       continue;
@@ -119,25 +119,25 @@ Result<Reading> read_x509_file(const std::vector<Bytes>& certificates, const X50
 Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X509Roots& roots,
                                                 std::uint64_t now_s) {
   const std::string typed = "\"" + printable(text) + "\"";
-  const bool has_word = skip(text, "serial:");
-  const bool is_person = !has_word && skip(text, "person:X509:");
+  const bool has_serial_prefix = skip(text, "serial:");
+  const bool is_person = !has_serial_prefix && skip(text, "person:X509:");
   const bool is_entry = is_person || skip(text, statement::revoked_certificate_prefix);
   const auto root = skip_root(text, roots);
   if (root == roots.end()) return std::nullopt;
-  const std::optional<ShownSerial> shown = read_shown_serial(text);
-  if (!shown || (is_entry && shown->as_hex.empty())) {
+  const std::optional<ShownSerial> parsed = read_shown_serial(text);
+  if (!parsed || (is_entry && parsed->as_hex.empty())) {
     return fail(Code::usage,
                 typed +
                     " names a root, and no serial behind it: `openssl x509 -noout -serial` shows "
                     "that. If this is a person's name, put person: in front");
   }
-  const x509::Serial& serial = shown->as_hex.empty() ? shown->as_decimal : shown->as_hex;
+  const x509::Serial& serial = parsed->as_hex.empty() ? parsed->as_decimal : parsed->as_hex;
   if (serial == root->own_serial) return refuse_roots_own();
   // A serial does not say when its certificate ends.
   Reading read = x509_reading(*root, serial, now_s + x509::longest_leaf_validity_s);
-  read.source = has_word || is_person ? Reading::Source::insisted : Reading::Source::typed;
+  read.source = has_serial_prefix || is_person ? Reading::Source::insisted : Reading::Source::typed;
   if (is_entry || (!root->is_imported && serial.size() == derived_size)) return read;
-  if (shown->as_decimal != serial) read.as_decimal = shown->as_decimal;
+  if (parsed->as_decimal != serial) read.as_decimal = parsed->as_decimal;
   if (!root->is_imported) {
     read.doubt = typed + " is no certificate of " + root->name + ": its serials have 32 hex digits";
     if (read.as_decimal.size() != derived_size) return fail(Code::usage, read.doubt);
@@ -152,13 +152,13 @@ Result<std::optional<Reading>> read_x509_serial(std::string_view text, const X50
 std::optional<LooseSerial> read_loose_serial(std::string_view text, const X509Roots& roots) {
   skip(text, "serial:");
   const auto root = skip_root(text, roots);
-  const std::optional<ShownSerial> shown = read_shown_serial(text);
-  if (!shown || roots.empty()) return std::nullopt;
+  const std::optional<ShownSerial> parsed = read_shown_serial(text);
+  if (!parsed || roots.empty()) return std::nullopt;
   const bool has_root = root != roots.end();
-  if (shown->as_decimal.size() == derived_size)
-    return LooseSerial{has_root ? root->name : "", shown->as_decimal};
-  if (has_root || shown->as_hex.size() != derived_size) return std::nullopt;
-  return LooseSerial{"", shown->as_hex};
+  if (parsed->as_decimal.size() == derived_size)
+    return LooseSerial{has_root ? root->name : "", parsed->as_decimal};
+  if (has_root || parsed->as_hex.size() != derived_size) return std::nullopt;
+  return LooseSerial{"", parsed->as_hex};
 }
 
 std::optional<ShownSerial> read_shown_serial(std::string_view text) {
@@ -168,19 +168,19 @@ std::optional<ShownSerial> read_shown_serial(std::string_view text) {
   // Programs write this label before both hex and decimal.
   drop_label(rest, "serial number:");
   bool is_hex = drop_label(rest, "serial=");
-  std::string_view beside;
+  std::string_view decimal_part;
   if (const std::size_t open = rest.find(" (0x"); open != rest.npos && rest.ends_with(')')) {
-    beside = rest.substr(0, open);
+    decimal_part = rest.substr(0, open);
     rest = rest.substr(open + 2, rest.size() - open - 3);
   }
   is_hex = drop_label(rest, "0x") || is_hex || rest.starts_with('0');
   std::string digits(rest);
   std::erase_if(digits, [](char c) { return c == ':' || c == '-' || c == ' '; });
-  ShownSerial shown{serial_in_base(digits, 16)};
-  if (!beside.empty() && serial_in_base(beside, 10) != shown.as_hex) return std::nullopt;
-  if (!is_hex) shown.as_decimal = serial_in_base(rest, 10);
-  if (shown.as_hex.empty() && shown.as_decimal.empty()) return std::nullopt;
-  return shown;
+  ShownSerial parsed{serial_in_base(digits, 16)};
+  if (!decimal_part.empty() && serial_in_base(decimal_part, 10) != parsed.as_hex) return std::nullopt;
+  if (!is_hex) parsed.as_decimal = serial_in_base(rest, 10);
+  if (parsed.as_hex.empty() && parsed.as_decimal.empty()) return std::nullopt;
+  return parsed;
 }
 
 }  // namespace quorate::trust

@@ -30,7 +30,7 @@ constexpr std::uint64_t x509_entry_end(std::uint64_t valid_before) {
 }
 
 // Whether it is an SSH or X.509 certificate's serial. A list has the latter as a person.
-bool names_one_certificate(const Revocable& what);
+bool names_one_certificate(const Revocable& target);
 
 // From the certificates of one file, in DER: exactly one that a root issued, with or without its issuers, in any order. Else `usage`
 // says why not.

@@ -13,19 +13,19 @@ namespace {
 // How often a run begins again because of other keepers' lists.
 constexpr int most_merges = 5;
 
-Status check_holds(const Shown& shown, const SignedList& list) {
-  if (shown.newest == std::set{list.document}) return Done{};
-  if (QUORATE_PLANTED(fork_unmerged) && !shown.newest.empty() && !shown.problem) return Done{};
-  if (shown.problem) return Unexpected(*shown.problem);
-  return fail(Code::field_not_allowed, shown.newest.contains(list.document)
+Status check_holds(const Shown& node_state, const SignedList& list) {
+  if (node_state.newest == std::set{list.document}) return Done{};
+  if (QUORATE_PLANTED(fork_unmerged) && !node_state.newest.empty() && !node_state.problem) return Done{};
+  if (node_state.problem) return Unexpected(*node_state.problem);
+  return fail(Code::field_not_allowed, node_state.newest.contains(list.document)
                                            ? "it holds another list of the same number as well"
                                            : "it does not hold the newest list");
 }
 
-Status check_is_in_epoch(const nodes::Surveyed& said, const ceremony::EpochRecord& record) {
+Status check_is_in_epoch(const nodes::Surveyed& response, const ceremony::EpochRecord& record) {
   if (QUORATE_PLANTED(holder_of_any_epoch)) return Done{};
-  if (said.problem) return Unexpected(*said.problem);
-  const nodes::RootAtNode* root = said.root(record.root_id());
+  if (response.problem) return Unexpected(*response.problem);
+  const nodes::RootAtNode* root = response.root(record.root_id());
   if (root == nullptr || root->record != record)
     return fail(Code::epoch_behind, "it is not in epoch " + std::to_string(record.members.epoch));
   if (!root->handovers.empty() || root->state == name(Code::handover_pending))
@@ -37,8 +37,8 @@ bool is_forgotten(const ListExchange& exchange, const RootId& root_id,
                   const std::vector<ceremony::EpochRecord>& roots) {
   const auto root = std::ranges::find(roots, root_id, &ceremony::EpochRecord::root_id);
   const auto refuses = [&](const ceremony::Member& member) {
-    const std::optional<Error>& why = exchange.shown({"", member.identity}, root_id).problem;
-    return why && why->code == Code::unknown_root;
+    const std::optional<Error>& reason = exchange.shown({"", member.identity}, root_id).problem;
+    return reason && reason->code == Code::unknown_root;
   };
   return root != roots.end() &&
          std::ranges::count_if(root->members.members, refuses) >= root->members.threshold;
@@ -96,9 +96,9 @@ class Revoking {
   void discount_older_nodes() {
     for (Holders& holders : out_.holders) {
       if (!fits_purpose(statement::Kind::ssh_user, holders.root.purpose)) continue;
-      for (const nodes::Surveyed& said : survey_.nodes) {
-        if (!said.overlooks_addresses || holders.counted.erase(said.node.identity) == 0) continue;
-        holders.absent.push_back({said.node.name,
+      for (const nodes::Surveyed& response : survey_.nodes) {
+        if (!response.overlooks_addresses || holders.counted.erase(response.node.identity) == 0) continue;
+        holders.absent.push_back({response.node.name,
                                   {Code::unknown_kind,
                                    "it must be upgraded: its release lets a revoked person log in "
                                    "who has never done so before"}});
@@ -106,8 +106,8 @@ class Revoking {
     }
   }
 
-  void note_failure(const Error& why) {
-    if (!out_.failure) out_.failure = why;
+  void note_failure(const Error& reason) {
+    if (!out_.failure) out_.failure = reason;
   }
 
   Counted all_members() const {
@@ -147,10 +147,10 @@ class Revoking {
       if (root.root_id() != goal_.root_id && std::ranges::count(out_.x509_roots, root) == 0)
         continue;
       for (const ceremony::Member& member : root.members.members) {
-        const nodes::Surveyed* said = survey_.find(member.identity);
-        if (said == nullptr || !said->has_batches)
-          names.insert(said == nullptr ? "a member of " + root.root + " that was not asked"
-                                       : said->node.name);
+        const nodes::Surveyed* response = survey_.find(member.identity);
+        if (response == nullptr || !response->has_batches)
+          names.insert(response == nullptr ? "a member of " + root.root + " that was not asked"
+                                       : response->node.name);
       }
     }
     return {names.begin(), names.end()};
@@ -187,8 +187,8 @@ class Revoking {
         continue;
       Entries listed;
       listed.add(exchange_.entries_in_force(*own), {}, Entries::Age::newest);
-      const auto is_missing = [now_s = home_.now_s()](Ends theirs, Ends ours) {
-        return theirs.until > std::max(now_s, ours.until);
+      const auto is_missing = [now_s = home_.now_s()](Ends other_ends, Ends own_ends) {
+        return other_ends.until > std::max(now_s, own_ends.until);
       };
       const auto is_always_copied = [](const RevocationEntry& entry) {
         return certificate_in(entry) || is_clock_mark(entry);
@@ -214,16 +214,16 @@ class Revoking {
   }
 
   Result<NextList> plan() const {
-    ListTerms terms{goal_.root_id, goal_.list_name, home_.now_s(), goal_.valid_s};
+    ListTerms options{goal_.root_id, goal_.list_name, home_.now_s(), goal_.valid_s};
     for (const ceremony::EpochRecord& root : out_.x509_roots)
-      terms.x509_roots.insert(root.root_id());
-    if (members_without_batches().empty()) terms.batching = Batching::for_copies;
-    if (goal_.wants_batches) terms.batching = Batching::always;
-    terms.limits = goal_.limits;
+      options.x509_roots.insert(root.root_id());
+    if (members_without_batches().empty()) options.batching = Batching::for_copies;
+    if (goal_.wants_batches) options.batching = Batching::always;
+    options.limits = goal_.limits;
     const auto own =
         std::ranges::find(survey_.roots, goal_.root_id, &ceremony::EpochRecord::root_id);
-    if (own != survey_.roots.end()) terms.copied_roots = exchange_.roots_in_force(*own);
-    return next_list(exchange_.lists(), wanted_, terms);
+    if (own != survey_.roots.end()) options.copied_roots = exchange_.roots_in_force(*own);
+    return next_list(exchange_.lists(), wanted_, options);
   }
 
   // Step 2: as many lists as it takes. Returns whether it signed one.
@@ -246,11 +246,11 @@ class Revoking {
   }
 
   // Whether another try could end otherwise.
-  Result<bool> recover_from(const Error& why) {
-    const bool is_about_the_list = why.code == Code::field_not_allowed ||
-                                   why.code == Code::list_full || why.code == Code::batch_missing ||
-                                   why.code == Code::administrator_needed;
-    if (!is_about_the_list && why.code != Code::too_few_nodes) return false;
+  Result<bool> recover_from(const Error& reason) {
+    const bool is_about_the_list = reason.code == Code::field_not_allowed ||
+                                   reason.code == Code::list_full || reason.code == Code::batch_missing ||
+                                   reason.code == Code::administrator_needed;
+    if (!is_about_the_list && reason.code != Code::too_few_nodes) return false;
     return exchange_.gather();
   }
 
@@ -298,14 +298,14 @@ class Revoking {
     QUORATE_TRY(out_.found, keeper_.find_certificates(counted));
     // Somebody has settled these, by naming them.
     const Entries& listed = exchange_.lists().entries(goal_.root_id);
-    std::erase_if(out_.found.in_doubt, [&](const Doubt& one) {
-      return listed.find(one.entry.type, one.entry.value).until >=
-             std::max(one.entry.until, home_.now_s());
+    std::erase_if(out_.found.in_doubt, [&](const Doubt& doubt) {
+      return listed.find(doubt.entry.type, doubt.entry.value).until >=
+             std::max(doubt.entry.until, home_.now_s());
     });
     Entries known;
     known.add(wanted_, {}, Entries::Age::newest);
-    for (const auto* some : {&out_.found.names, &out_.found.certificates}) {
-      for (const RevocationEntry& entry : *some) {
+    for (const auto* entries : {&out_.found.names, &out_.found.certificates}) {
+      for (const RevocationEntry& entry : *entries) {
         if (known.add(entry, {}, Entries::Age::newest) > 0) wanted_.push_back(entry);
       }
     }
@@ -352,21 +352,21 @@ std::vector<Holders> count_holders(const nodes::Survey& survey,
     if (survey.is_retired(record)) continue;
     Holders& holders = all.emplace_back(Holders{record});
     for (const ceremony::Member& member : record.members.members) {
-      const nodes::Surveyed* said = survey.find(member.identity);
-      if (said == nullptr) {
+      const nodes::Surveyed* response = survey.find(member.identity);
+      if (response == nullptr) {
         holders.absent.push_back(
             {to_hex(member.identity.bytes()).substr(0, 16),
              {Code::unreachable, "it is not in the roster, or not in --nodes"}});
         continue;
       }
-      Status counts = holds(said->node);
-      if (counts) counts = check_is_in_epoch(*said, record);
+      Status counts = holds(response->node);
+      if (counts) counts = check_is_in_epoch(*response, record);
       if (!counts) {
-        holders.absent.push_back({said->node.name, counts.error()});
+        holders.absent.push_back({response->node.name, counts.error()});
         continue;
       }
       holders.counted.insert(member.identity);
-      if (!said->has_revocation) holders.of_older_release.push_back(said->node.name);
+      if (!response->has_revocation) holders.of_older_release.push_back(response->node.name);
     }
   }
   return all;
@@ -400,47 +400,47 @@ std::optional<RootId> lacking_list(const ListExchange& exchange, const nodes::No
                                    const std::vector<ceremony::EpochRecord>& roots,
                                    std::uint64_t now_s) {
   const KnownLists& known = exchange.lists();
-  std::vector<RootId> held;
+  std::vector<RootId> present;
   std::vector<RootId> lacking;
   for (const auto& [root_id, key] : known.roots()) {
     const std::vector<const SignedList*> newest = known.newest(root_id);
     if (newest.empty() || is_forgotten(exchange, root_id, roots)) continue;
     const bool holds = exchange.shown(node, root_id).newest.contains(newest.front()->document);
-    (holds ? held : lacking).push_back(root_id);
+    (holds ? present : lacking).push_back(root_id);
   }
-  const auto is_missed = [&](Ends there, Ends here) {
-    return there.until > std::max(now_s, here.until);
+  const auto is_missed = [&](Ends other_ends, Ends own_ends) {
+    return other_ends.until > std::max(now_s, own_ends.until);
   };
   for (const RootId& other : lacking) {
     const auto has_all = [&](const RootId& own) {
       return known.entries(other).select(known.entries(own), is_missed).empty();
     };
-    if (std::ranges::none_of(held, has_all)) return other;
+    if (std::ranges::none_of(present, has_all)) return other;
   }
   return std::nullopt;
 }
 
 std::vector<UnpinnedRoot> unpinned_roots(const nodes::Survey& survey,
                                          const std::set<ed25519::Point>& roster,
-                                         const std::vector<statement::TrustRoot>& of_bundle) {
+                                         const std::vector<statement::TrustRoot>& bundle_roots) {
   std::map<RootId, UnpinnedRoot> found;
   std::map<RootId, std::set<ed25519::Point>> members;
-  for (const nodes::Surveyed& said : survey.nodes) {
-    for (const nodes::RootAtNode& root : said.roots) {
-      if (root.state == "retired" || root.record.members.find(said.node.identity) == nullptr)
+  for (const nodes::Surveyed& response : survey.nodes) {
+    for (const nodes::RootAtNode& root : response.roots) {
+      if (root.state == "retired" || root.record.members.find(response.node.identity) == nullptr)
         continue;
       const RootId id = root.record.root_id();
-      members[id].insert(said.node.identity);
+      members[id].insert(response.node.identity);
       found.try_emplace(id, UnpinnedRoot{root.record.root, false}).first->second.is_certain |=
           members[id].size() >= root.record.members.threshold;
     }
   }
-  for (const statement::TrustRoot& root : of_bundle) {
+  for (const statement::TrustRoot& root : bundle_roots) {
     const std::optional<RootId> id = root.root_id();
     const auto is_ours = [&](const ed25519::Point& member) { return roster.contains(member); };
     const auto is_unheard = [&](const ed25519::Point& member) {
-      const nodes::Surveyed* said = survey.find(member);
-      return said == nullptr || said->problem.has_value();
+      const nodes::Surveyed* response = survey.find(member);
+      return response == nullptr || response->problem.has_value();
     };
     const bool may_sign_unheard =
         std::ranges::any_of(root.members, is_ours) &&

@@ -83,7 +83,7 @@ struct UnpinnedRoot {
 // Those that a member describes, and those of the bundle that have members in the roster.
 std::vector<UnpinnedRoot> unpinned_roots(const nodes::Survey& survey,
                                          const std::set<ed25519::Point>& roster,
-                                         const std::vector<statement::TrustRoot>& of_bundle);
+                                         const std::vector<statement::TrustRoot>& bundle_roots);
 
 // What the run needs of the program around it.
 struct Keeper {

@@ -21,15 +21,15 @@ std::uint64_t add_certificate_terms(const record::Record& record, const FindText
   // Which roots sign which kinds.
   terms.all.push_back({Field::fact, as_term(verdict.root_id) + static_cast<char>(verdict.kind)});
   terms.kind = is_x509(statement::Kind{verdict.kind}) ? certs::Kind::x509 : certs::Kind::ssh_host;
-  const std::optional<Approved> one = read_approval(record, text, terms.kind);
-  if (!one) return 0;
-  terms.kind = one->kind;
-  terms.is_serial_chosen = has_chosen_serial(one->asked_kind);
-  terms.all.insert(terms.all.end(), {{Field::root}, {Field::serial, one->serial}});
-  terms.all.push_back({one->is_erased ? Field::erased : Field::key, one->key});
-  for (const std::string& name : one->names)
+  const std::optional<Approved> approved = read_approval(record, text, terms.kind);
+  if (!approved) return 0;
+  terms.kind = approved->kind;
+  terms.is_serial_chosen = has_chosen_serial(approved->asked_kind);
+  terms.all.insert(terms.all.end(), {{Field::root}, {Field::serial, approved->serial}});
+  terms.all.push_back({approved->is_erased ? Field::erased : Field::key, approved->key});
+  for (const std::string& name : approved->names)
     terms.all.push_back({Field::name, in_lower_case(name)});
-  return one->ends_s;
+  return approved->ends_s;
 }
 
 Term name_term(const std::string& name, std::uint64_t time_s = 0) {
@@ -61,9 +61,9 @@ class RequestSelector {
  public:
   explicit RequestSelector(const Select& select) : select_(select) {}
 
-  // Selects what the query finds, and what all ledgers say of the same requests. `see` gets the
+  // Selects what the query finds, and what all ledgers say of the same requests. `visit` gets the
   // approvals of certificates among those.
-  Status add(const Query& query, const SeeSelected& see = {}) {
+  Status add(const Query& query, const SeeSelected& visit = {}) {
     Query requests;
     QUORATE_CHECK(select_(query, [&](const record::Record& record, const FindText&) {
       const auto* verdict = std::get_if<record::Verdict>(&record.body);
@@ -73,7 +73,7 @@ class RequestSelector {
     if (is_full()) return fail(Code::too_large, "too many requests are selected");
     return select_(requests, [&](const record::Record& record, const FindText& text) {
       const auto* verdict = std::get_if<record::Verdict>(&record.body);
-      if (see && is_certificate(record) && ids_.contains(verdict->request_id)) see(record, text);
+      if (visit && is_certificate(record) && ids_.contains(verdict->request_id)) visit(record, text);
     });
   }
   std::set<record::Hash> take_ids() { return std::move(ids_); }
@@ -85,19 +85,19 @@ class RequestSelector {
   std::set<record::Hash> ids_;
 };
 
-Query query_for(const Sought& sought, std::uint64_t living_s) {
+Query query_for(const Sought& targets, std::uint64_t living_s) {
   Query query;
-  for (const x509::Serial& serial : sought.other_serials)
+  for (const x509::Serial& serial : targets.other_serials)
     query.terms.insert({Field::serial, to_hex(serial)});
-  for (const Revocable& one : sought.revoked) {
-    if (names_one_certificate(one)) {
-      const auto named = statement::certificate_in({one.type, 0, one.value});
+  for (const Revocable& target : targets.revoked) {
+    if (names_one_certificate(target)) {
+      const auto named = statement::certificate_in({target.type, 0, target.value});
       const std::string serial =
-          named ? to_hex(named->serial) : one.value.substr(one.value.rfind(':') + 1);
+          named ? to_hex(named->serial) : target.value.substr(target.value.rfind(':') + 1);
       query.terms.insert({{Field::serial, serial}, {Field::serial, ""}});
-    } else if (one.type == statement::RevocationType::key) {
-      query.terms.insert({Field::key, one.value, living_s});
-    } else if (const auto id = from_hex_exactly<32>(one.value)) {
+    } else if (target.type == statement::RevocationType::key) {
+      query.terms.insert({Field::key, target.value, living_s});
+    } else if (const auto id = from_hex_exactly<32>(target.value)) {
       query.terms.insert({Field::request, request_term(*id)});
     }
   }
@@ -145,11 +145,11 @@ Query background_query(const Names& names) {
   return query;
 }
 
-Result<std::set<record::Hash>> select_for(const Sought& sought, const Names& people,
+Result<std::set<record::Hash>> select_for(const Sought& targets, const Names& people,
                                           std::uint64_t now_s, const Select& select) {
   const std::uint64_t living_s = now_s - std::min(now_s, clock_tolerance_s);
-  Query first = query_for(sought, living_s);
-  if (sought.revoked.empty()) first.terms.insert({Field::root, "", living_s});
+  Query first = query_for(targets, living_s);
+  if (targets.revoked.empty()) first.terms.insert({Field::root, "", living_s});
   for (const std::string& name : people) {
     first.terms.insert(name_term(name, living_s));
     first.terms.insert({Field::claim, requester::search_key(name), living_s});
@@ -176,7 +176,7 @@ Result<std::set<record::Hash>> select_for(const Sought& sought, const Names& peo
 Status select_for(const certs::Filter& filter, std::uint64_t now_s, const Select& select) {
   const std::uint64_t since_s = earliest_end_s(filter, now_s);
   Query first;
-  const bool is_of_all = filter.who.empty() && filter.name.empty();
+  const bool is_unfiltered = filter.who.empty() && filter.name.empty();
   if (!filter.who.empty()) {
     first.terms.insert({Field::person, person_term(filter.who), since_s});
     for (const std::string& name : filter.other_names)
@@ -189,9 +189,9 @@ Status select_for(const certs::Filter& filter, std::uint64_t now_s, const Select
   } else if (since_s == 0) {
     return fail(Code::too_large, "all certificates are wanted");
   }
-  if (is_of_all) first.terms.insert({Field::root, "", since_s});
+  if (is_unfiltered) first.terms.insert({Field::root, "", since_s});
   Query renewals;  // a person's are hers, and a server's have its names
-  const auto see = [&](const record::Record& record, const FindText& text) {
+  const auto add_renewal_terms = [&](const record::Record& record, const FindText& text) {
     const RecordTerms terms = terms_of(record, text);
     for (const Term& term : terms.all) {
       const Term wanted{term.field, term.value, since_s};
@@ -201,7 +201,7 @@ Status select_for(const certs::Filter& filter, std::uint64_t now_s, const Select
     }
   };
   RequestSelector requests(select);
-  QUORATE_CHECK(requests.add(first, is_of_all ? SeeSelected() : see));
+  QUORATE_CHECK(requests.add(first, is_unfiltered ? SeeSelected() : add_renewal_terms));
   QUORATE_CHECK(requests.add(renewals));
   QUORATE_CHECK(requests.add({{{Field::erased, "", now_s}}}));
   return select(background_query(), {});

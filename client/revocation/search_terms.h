@@ -57,7 +57,7 @@ struct Query {
 
 // Selects the records of all ledgers that have one of the terms, and shows them to `see`, if there is one.
 using SeeSelected = std::function<void(const record::Record& record, const FindText& text)>;
-using Select = std::function<Status(const Query& query, const SeeSelected& see)>;
+using Select = std::function<Status(const Query& query, const SeeSelected& visit)>;
 
 // All that LedgerCoverage learns from, and the logins that may have one of these names.
 Query background_query(const Names& names = {});
@@ -65,7 +65,7 @@ Query background_query(const Names& names = {});
 // Both fail as `select` does, and with `too_large` where it is better to read everything.
 // For Certificates, whose `last_ends` are then right only if nothing is sought. `people` are all names
 // and credentials that may be of concern. Returns Sought::wholly_shown.
-Result<std::set<record::Hash>> select_for(const Sought& sought, const Names& people,
+Result<std::set<record::Hash>> select_for(const Sought& targets, const Names& people,
                                           std::uint64_t now_s, const Select& select);
 // For an Inventory, from which certs::select() then takes the same with this filter.
 Status select_for(const certs::Filter& filter, std::uint64_t now_s, const Select& select);

@@ -18,17 +18,17 @@ namespace {
 // What the subscribers may still take.
 class SubscribersCapacity {
  public:
-  SubscribersCapacity(const revocation::KnownLists& lists, const AdmissionTerms& terms)
-      : terms_(terms), listed_(lists.entries(terms.list_root)) {
-    std::vector<const revocation::SignedList*> carried = lists.newest(terms.list_root);
+  SubscribersCapacity(const revocation::KnownLists& lists, const AdmissionTerms& options)
+      : terms_(options), listed_(lists.entries(options.list_root)) {
+    std::vector<const revocation::SignedList*> carried = lists.newest(options.list_root);
     for (const revocation::SignedList* list : carried)
       has_batches_ = has_batches_ || !batches_named(list->contents).empty();
-    for (const revocation::SignedList* list : lists.binding_older(terms.list_root, terms.now_s))
+    for (const revocation::SignedList* list : lists.binding_older(options.list_root, options.now_s))
       carried.push_back(list);
     std::set<std::pair<statement::RevocationType, std::string_view>> counted;
     for (const revocation::SignedList* list : carried) {
       for (const statement::RevocationEntry& entry : list->contents.entries) {
-        if (entry.until > terms.now_s && counted.emplace(entry.type, entry.value).second)
+        if (entry.until > options.now_s && counted.emplace(entry.type, entry.value).second)
           bytes_ += revocation::size_on_list(entry);
       }
     }
@@ -59,8 +59,8 @@ class SubscribersCapacity {
 };
 
 // A time that is still to come was written by a wrong clock.
-bool is_within_gap(const AdmissionTerms& terms) {
-  return terms.last_list_s <= terms.now_s && terms.now_s - terms.last_list_s < terms.gap_s;
+bool is_within_gap(const AdmissionTerms& options) {
+  return options.last_list_s <= options.now_s && options.now_s - options.last_list_s < options.gap_s;
 }
 
 }  // namespace
@@ -97,37 +97,37 @@ Result<statement::RevocationEntry> entry_for_subscriber(ByteView request, const 
 }
 
 Admitted admit_subscribers(const revocation::KnownLists& lists,
-                           std::span<const statement::RevocationEntry> asked,
-                           const AdmissionTerms& terms) {
+                           std::span<const statement::RevocationEntry> requested,
+                           const AdmissionTerms& options) {
   Admitted out;
-  if (asked.empty()) return out;
-  const revocation::Entries& listed = lists.entries(terms.list_root);
-  SubscribersCapacity room(lists, terms);
+  if (requested.empty()) return out;
+  const revocation::Entries& listed = lists.entries(options.list_root);
+  SubscribersCapacity capacity(lists, options);
   // Well within what one list may add, so that they never cause a second one.
-  const std::size_t most_added = is_within_gap(terms) ? 0 : terms.limits.added_bytes * 7 / 8;
+  const std::size_t max_added = is_within_gap(options) ? 0 : options.limits.added_bytes * 7 / 8;
   std::size_t added = 0;
   std::set<std::string_view> seen;
-  for (const statement::RevocationEntry& entry : asked) {
+  for (const statement::RevocationEntry& entry : requested) {
     const auto certificate = certificate_in(entry);
     // An entry that ends sooner is extended. Only so far ahead, because a list shortens an end that
     // is beyond its reach.
     const std::uint64_t needed =
-        std::min(entry.until, terms.now_s + statement::longest_entry_life_s / 2);
+        std::min(entry.until, options.now_s + statement::longest_entry_life_s / 2);
     if (!certificate || listed.find(entry.type, entry.value).until >= needed ||
         !seen.insert(entry.value).second) {
       continue;
     }
     const std::size_t size = revocation::size_on_list(entry);
-    if (!room.take(certificate->root_id, size)) {
+    if (!capacity.take(certificate->root_id, size)) {
       ++out.without_room;
-    } else if (added + size > most_added) {
+    } else if (added + size > max_added) {
       ++out.postponed;
     } else {
       added += size;
       out.entries.push_back(entry);
     }
   }
-  out.wants_batches = !out.entries.empty() && room.is_beyond_half();
+  out.wants_batches = !out.entries.empty() && capacity.is_beyond_half();
   return out;
 }
 

@@ -49,11 +49,11 @@ struct Admitted {
   std::size_t without_room = 0;
 };
 
-// Takes the first ones of `asked`, and passes over those that are revoked for as long already. Without
+// Takes the first ones of `requested`, and passes over those that are revoked for as long already. Without
 // batches it fills the list to half, whoever else's entries are on it. With batches it fills each X.509
 // root's own room to half.
 Admitted admit_subscribers(const revocation::KnownLists& lists,
-                           std::span<const statement::RevocationEntry> asked,
-                           const AdmissionTerms& terms);
+                           std::span<const statement::RevocationEntry> requested,
+                           const AdmissionTerms& options);
 
 }  // namespace quorate::trust
