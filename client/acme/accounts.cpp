@@ -13,9 +13,9 @@ constexpr std::size_t most_listed_orders = 100;
 OrProblem<std::string> contacts_in(const Json& payload, const std::string& otherwise) {
   const Json* contacts = member_of(payload, "contact");
   if (contacts == nullptr) return otherwise;
-  const auto is_contact = [](const Json& one) {
-    if (!one.is_string()) return false;
-    const auto& text = one.get_ref<const std::string&>();
+  const auto is_contact = [](const Json& entry) {
+    if (!entry.is_string()) return false;
+    const auto& text = entry.get_ref<const std::string&>();
     return text.size() <= longest_contact &&
            std::ranges::none_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
   };

@@ -25,14 +25,14 @@ constexpr std::uint64_t queue_poll_ms = 200;
 
 Validator* validator_at(Validation& validation, const NodeKey& node) {
   const auto found = std::find_if(validation.validators.begin(), validation.validators.end(),
-                                  [&](const Validator& one) { return one.node == node; });
+                                  [&](const Validator& validator) { return validator.node == node; });
   return found == validation.validators.end() ? nullptr : &*found;
 }
 
 // How long until a node that said this is asked again; none: it is not.
-std::optional<std::uint64_t> pause_after(Validator& validator, std::uint32_t said,
+std::optional<std::uint64_t> pause_after(Validator& validator, std::uint32_t response_code,
                                          acme::Method method, std::uint64_t now_ms) {
-  const auto is = [&](auto... codes) { return ((said == number(codes)) || ...); };
+  const auto is = [&](auto... codes) { return ((response_code == number(codes)) || ...); };
   if (is(Code::proof_absent, Code::dns_failed, Code::connection_failed)) {
     const bool is_dns = method == acme::Method::dns_01 || method == acme::Method::dns_persist_01;
     if (validator.misses >= (is_dns ? pauses_after_miss_ms.size() : pauses_without_dns)) {
@@ -40,7 +40,7 @@ std::optional<std::uint64_t> pause_after(Validator& validator, std::uint32_t sai
     }
     return pauses_after_miss_ms[validator.misses++];
   }
-  const bool may_come_back = said == 0 || is(Code::busy, Code::stopping);
+  const bool may_come_back = response_code == 0 || is(Code::busy, Code::stopping);
   const std::uint64_t until_ms = validator.first_asked_ms.value_or(now_ms) + silence_timeout_ms;
   if (!may_come_back || now_ms + pause_after_silence_ms > until_ms) return std::nullopt;
   return pause_after_silence_ms;
@@ -64,23 +64,23 @@ constexpr std::uint64_t challenge_answer_ms = 2'000;
 }  // namespace
 
 // It first advances at the end of this batch, so the caller may still add a call that waits.
-std::uint64_t Engine::begin_validation(const StoredOrder& order, std::size_t place,
+std::uint64_t Engine::begin_validation(const StoredOrder& order, std::size_t index,
                                        const Root& root) {
-  const AuthorizationRow& row = order.authorizations[place];
+  const AuthorizationRow& row = order.authorizations[index];
   const std::uint64_t number = ++last_number_;
   Validation validation{
       row.order, row.place,      acme::method_of_number(row.method).value_or(acme::Method::http_01),
       root.name, root.threshold, order.row.subscriber};
   const std::vector<OrderWitness> witnesses = order.witnesses();
   for (const Member& member : root.members) {
-    for (const OrderWitness& one : witnesses) {
-      if (one.witness.node != member.key) continue;
-      validation.validators.push_back({member.key, member.name, one.views});
+    for (const OrderWitness& source : witnesses) {
+      if (source.witness.node != member.key) continue;
+      validation.validators.push_back({member.key, member.name, source.views});
       validation_queues_[member.key].add(validation.subscriber, number);
     }
   }
   ++validations_by_subscriber_[validation.subscriber];
-  validation_numbers_[{row.order, place}] = number;
+  validation_numbers_[{row.order, index}] = number;
   validations_.emplace(number, std::move(validation));
   timers_.set({Subject::validation, number}, now_.steady_ms);
   return number;
@@ -122,9 +122,9 @@ void Engine::on_validation(const Asker& asker,
       found == validations_.end() ? nullptr : validator_at(found->second, asker.node);
   if (validator == nullptr || validator->step != Step::asked) return;
   const Validation& validation = found->second;
-  NodeSaid said{"", 0, "its sighting is wrong"};
+  NodeSaid response{"", 0, "its sighting is wrong"};
   if (const auto* refusal = std::get_if<NodeSaid>(&answer)) {
-    said = *refusal;
+    response = *refusal;
   } else if (auto result =
                  validation_result_in(std::get<layout::Signed>(answer), validation, asker.node)) {
     validator->step = Step::saw;
@@ -132,11 +132,11 @@ void Engine::on_validation(const Asker& asker,
     return advance_validation(asker.number);
   }
   const std::optional<std::uint64_t> pause_ms =
-      pause_after(*validator, said.code, validation.method, now_.steady_ms);
+      pause_after(*validator, response.code, validation.method, now_.steady_ms);
   validator->step = pause_ms ? Step::resting : Step::gave_up;
   validator->again_ms = now_.steady_ms + pause_ms.value_or(0);
-  said.node = validator->name;
-  validator->said = std::move(said);
+  response.node = validator->name;
+  validator->said = std::move(response);
   advance_validation(asker.number);
 }
 
@@ -205,15 +205,15 @@ void Engine::accept_name(std::uint64_t number) {
 void Engine::reject_name(std::uint64_t number) {
   const Validation& validation = validations_.at(number);
   std::vector<std::string> saw;
-  std::vector<NodeSaid> said;
+  std::vector<NodeSaid> responses;
   for (const Validator& validator : validation.validators) {
     if (validator.step == Step::saw) {
       saw.push_back(validator.name);
     } else if (validator.said) {
-      said.push_back(*validator.said);
+      responses.push_back(*validator.said);
     }
   }
-  Problem problem = problem_of(said, Phase::before_finalize, saw, "saw it");
+  Problem problem = problem_of(responses, Phase::before_finalize, saw, "saw it");
   Json subproblem = document(problem);
   store_.put(AuthorizationRow{validation.order, validation.place,
                               static_cast<std::uint8_t>(validation.method), State::invalid, 0,
@@ -274,28 +274,28 @@ void Engine::end_validation(std::uint64_t number) {
 
 Reply Engine::serve_authorization(const Post& post, const PathParts& path) {
   QUORATE_TRY(StoredOrder order, own_order(post, path[1]));
-  const std::size_t place = whole_number<std::size_t>(path[2]).value_or(x509::names_limit);
-  if (place >= order.authorizations.size() || path[2] != std::to_string(place)) {
+  const std::size_t index = whole_number<std::size_t>(path[2]).value_or(x509::names_limit);
+  if (index >= order.authorizations.size() || path[2] != std::to_string(index)) {
     return not_found("authorization");
   }
   if (path[0] == "chall") {
     const std::optional<acme::Method> method = acme::method_named(path[3]);
-    if (!method || !order.offers(place, *method)) return not_found("challenge");
-    if (post.payload.is_null() || order.authorizations[place].state != State::pending) {
-      return documents().challenge(order, place, *method);
+    if (!method || !order.offers(index, *method)) return not_found("challenge");
+    if (post.payload.is_null() || order.authorizations[index].state != State::pending) {
+      return documents().challenge(order, index, *method);
     }
-    return answer_challenge(post, order, place, *method);
+    return answer_challenge(post, order, index, *method);
   }
   QUORATE_TRY(const std::string status, text_member(post.payload, "status"));
   if (status == "deactivated") {
-    deactivate(order, place);
+    deactivate(order, index);
   } else if (!status.empty()) {
     return malformed("`status` can only be set to `deactivated`");
   }
-  return documents().authorization(order, place);
+  return documents().authorization(order, index);
 }
 
-Reply Engine::answer_challenge(const Post& post, StoredOrder& order, std::size_t place,
+Reply Engine::answer_challenge(const Post& post, StoredOrder& order, std::size_t index,
                                acme::Method method) {
   if (now_.unix_s >= order.row.ends_s) return malformed("the order has ended; make a new one");
   QUORATE_TRY(const Root* root, root_of(order.order.terms));
@@ -305,27 +305,27 @@ Reply Engine::answer_challenge(const Post& post, StoredOrder& order, std::size_t
   }
   if (validations_.size() >= most_validations)
     return unavailable("too many challenges are waiting");
-  AuthorizationRow& row = order.authorizations[place];
+  AuthorizationRow& row = order.authorizations[index];
   row.method = static_cast<std::uint8_t>(method);
   row.state = State::processing;
   store_.put(row);
-  Validation& validation = validations_.at(begin_validation(order, place, *root));
+  Validation& validation = validations_.at(begin_validation(order, index, *root));
   validation.call = post.call;
   validation.answer_ms = now_.steady_ms + challenge_answer_ms;
   return std::nullopt;
 }
 
-void Engine::deactivate(StoredOrder& order, std::size_t place) {
-  AuthorizationRow& row = order.authorizations[place];
+void Engine::deactivate(StoredOrder& order, std::size_t index) {
+  AuthorizationRow& row = order.authorizations[index];
   if (row.state == State::invalid || row.state == State::deactivated) return;
   row.state = State::deactivated;
   store_.put(row);
   if (order.row.state == State::pending) {
     fail_order(order, unauthorized("the authorization for " +
-                                   x509::text(order.order.terms.names[place]) + " was deactivated")
+                                   x509::text(order.order.terms.names[index]) + " was deactivated")
                           .value());
   }
-  const auto running = validation_numbers_.find({order.row.id, place});
+  const auto running = validation_numbers_.find({order.row.id, index});
   if (running != validation_numbers_.end()) end_validation(running->second);
 }
 
@@ -355,8 +355,8 @@ void ValidationQueue::add(const std::string& subscriber, std::uint64_t at_node) 
 std::optional<std::uint64_t> ValidationQueue::take(
     std::uint64_t now_ms, const std::function<bool(std::uint64_t)>& is_wanted) {
   if (under_way_ >= validations_per_node) return std::nullopt;
-  std::optional<std::uint64_t> taken;
-  for (std::size_t left = turns_.size(); left > 0 && !taken; --left) {
+  std::optional<std::uint64_t> next_id;
+  for (std::size_t left = turns_.size(); left > 0 && !next_id; --left) {
     std::string subscriber = std::move(turns_.front());
     turns_.pop_front();
     Lane& lane = lanes_[subscriber];
@@ -364,7 +364,7 @@ std::optional<std::uint64_t> ValidationQueue::take(
     while (!lane.waiting.empty() && !is_wanted(lane.waiting.front())) lane.waiting.pop_front();
     if (!lane.waiting.empty() && lane.under_way < validations_per_subscriber &&
         lane.begun_ms.size() < looks_per_minute) {
-      taken = lane.waiting.front();
+      next_id = lane.waiting.front();
       lane.waiting.pop_front();
       lane.begun_ms.push_back(now_ms);
       ++lane.under_way;
@@ -372,7 +372,7 @@ std::optional<std::uint64_t> ValidationQueue::take(
     }
     if (!lane.waiting.empty()) turns_.push_back(std::move(subscriber));
   }
-  return taken;
+  return next_id;
 }
 
 void ValidationQueue::finish(const std::string& subscriber) {
@@ -382,8 +382,8 @@ void ValidationQueue::finish(const std::string& subscriber) {
 
 void ValidationQueue::forget_idle(std::uint64_t now_ms) {
   for (auto& [subscriber, lane] : lanes_) lane.age(now_ms);
-  std::erase_if(lanes_, [](const auto& one) {
-    return one.second.waiting.empty() && one.second.begun_ms.empty() && one.second.under_way == 0;
+  std::erase_if(lanes_, [](const auto& entry) {
+    return entry.second.waiting.empty() && entry.second.begun_ms.empty() && entry.second.under_way == 0;
   });
 }
 

@@ -78,11 +78,11 @@ Result<Profile> read_profile(Section& section, const Config& config) {
   QUORATE_TRY(profile.is_for_clients_too, read_has_client(section));
   QUORATE_TRY(profile.has_common_name, section.truth_or("common_name", false));
   QUORATE_TRY(std::vector<Section> sources, section.sections("from"));
-  for (Section& one : sources) {
-    QUORATE_TRY(Source source, read_source(one, config));
+  for (Section& source_section : sources) {
+    QUORATE_TRY(Source source, read_source(source_section, config));
     if (std::any_of(profile.from.begin(), profile.from.end(),
                     [&](const Source& earlier) { return earlier.root == source.root; })) {
-      return one.expected("root", "each root once");
+      return source_section.expected("root", "each root once");
     }
     profile.from.push_back(std::move(source));
   }
@@ -149,13 +149,13 @@ Status read_roots_and_profiles(Section& file, Config& config) {
 
 const RootSettings* Config::root(std::string_view name) const {
   const auto found = std::find_if(roots.begin(), roots.end(),
-                                  [&](const RootSettings& one) { return one.name == name; });
+                                  [&](const RootSettings& root) { return root.name == name; });
   return found == roots.end() ? nullptr : &*found;
 }
 
 const Profile* Config::profile(std::string_view name) const {
   const auto found = std::find_if(profiles.begin(), profiles.end(),
-                                  [&](const Profile& one) { return one.name == name; });
+                                  [&](const Profile& profile) { return profile.name == name; });
   return found == profiles.end() ? nullptr : &*found;
 }
 

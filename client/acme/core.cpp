@@ -10,9 +10,9 @@ namespace {
 constexpr std::uint64_t differences_shown_s = 86'400;
 
 std::vector<std::string> profiles_stranded_at(const Config& config, const std::string& root) {
-  const auto is_here = [&](const Source& one) { return one.root == root; };
-  const auto is_leaving = [&](const Source& one) {
-    const RootSettings* settings = config.root(one.root);
+  const auto is_here = [&](const Source& source) { return source.root == root; };
+  const auto is_leaving = [&](const Source& source) {
+    const RootSettings* settings = config.root(source.root);
     return settings == nullptr || settings->leave_by_s.has_value();
   };
   std::vector<std::string> names;
@@ -39,7 +39,7 @@ Snapshot Core::snapshot() { return engine_->snapshot(); }
 Snapshot Engine::snapshot() {
   Snapshot out;
   out.store_problem = store_.database().write_problem();
-  if (const OrProblem<Done> room = check_capacity(); !room && out.store_problem.empty()) {
+  if (const OrProblem<Done> capacity = check_capacity(); !capacity && out.store_problem.empty()) {
     out.store_problem = std::string(database_file) + " has reached `storage` of [limits]";
   }
   for (const RootSettings& settings : config_.roots) {

@@ -43,7 +43,7 @@ Engine::Engine(Config config, Store& store, Entropy& entropy)
 
 std::vector<Action> Engine::handle(Time now, std::vector<Event> events) {
   now_ = now;
-  for (Event& event : events) std::visit([this](auto& one) { on(one); }, event);
+  for (Event& event : events) std::visit([this](auto& alternative) { on(alternative); }, event);
   while (const std::optional<TimerKey> due = timers_.take_due(now_.steady_ms)) wake(*due);
   send_validations();
   if (const Status stored = store_.commit(); !stored) start_over(stored.error());
@@ -59,10 +59,10 @@ std::vector<Action> Engine::handle(Time now, std::vector<Event> events) {
 }
 
 // Memory is ahead of the disk now. So nothing of this batch leaves, and all work begins again.
-void Engine::start_over(const Error& why) {
+void Engine::start_over(const Error& error) {
   std::erase_if(actions_,
                 [](const Action& action) { return !std::holds_alternative<FetchLists>(action); });
-  log(Log::Level::error, std::string(database_file) + ": " + why.message);
+  log(Log::Level::error, std::string(database_file) + ": " + error.message);
   calls_.merge(answered_);
   while (!calls_.empty()) {
     respond(calls_.begin()->first, unavailable("the server can't use its database"));
@@ -201,9 +201,9 @@ void Engine::on(SigningFailed& event) {
   const std::optional<Asker> asker = take_asker(event.ask);
   if (!asker) return;
   if (asker->subject != Subject::issuance) return on_no(*asker, {"", 0, "a wrong answer"});
-  for (NodeSaid& said : event.nodes) {
-    if (said.code != 0) continue;
-    log(Log::Level::warning, "no signature: " + said.node + ": " + std::exchange(said.reason, {}));
+  for (NodeSaid& response : event.nodes) {
+    if (response.code != 0) continue;
+    log(Log::Level::warning, "no signature: " + response.node + ": " + std::exchange(response.reason, {}));
   }
   on_no_signature(asker->number, std::move(event.nodes));
 }
@@ -231,15 +231,15 @@ std::optional<Asker> Engine::take_asker(AskId ask) {
   return std::move(found.mapped());
 }
 
-void Engine::on_no(const Asker& asker, NodeSaid said) {
-  if (asker.subject == Subject::validation) return on_validation(asker, std::move(said));
+void Engine::on_no(const Asker& asker, NodeSaid response) {
+  if (asker.subject == Subject::validation) return on_validation(asker, std::move(response));
   if (asker.subject == Subject::issuance) return on_no_signature(asker.number, {});
   const auto opening = openings_.find(asker.number);
   if (opening == openings_.end()) return;
   for (Stamper& stamper : opening->second.stampers) {
     if (stamper.member.key != asker.node) continue;
-    said.node = stamper.member.name;
-    stamper.said = said;
+    response.node = stamper.member.name;
+    stamper.said = response;
   }
   advance_opening(asker.number);
 }

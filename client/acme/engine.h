@@ -187,10 +187,10 @@ class Engine {
   void wake(TimerKey key);
   void each_minute();
   void resume();
-  void start_over(const Error& why);
+  void start_over(const Error& error);
   AskId expect_answer(Asker asker, std::uint64_t timeout_ms);
   std::optional<Asker> take_asker(AskId ask);
-  void on_no(const Asker& asker, NodeSaid said);
+  void on_no(const Asker& asker, NodeSaid response);
   void respond(CallId call, const OrProblem<http::Answer>& answer);
   void log(Log::Level level, std::string_view text);
   // The root of these terms, if it is known and can be asked.
@@ -204,7 +204,7 @@ class Engine {
   OrProblem<Post> authenticate(CallId call, const http::Request& request);
   OrProblem<Account> account_of_url(std::string_view url);
   OrProblem<Done> spend_nonce(const jose::Jws& jws);
-  OrProblem<Done> charge(Allowance& allowance, const Post& post, std::string_view what,
+  OrProblem<Done> charge(Allowance& allowance, const Post& post, std::string_view noun,
                          std::uint64_t weight = 1) const;
   std::string subscriber_in(const http::Request& request) const;
   // For new orders and accounts. What is under way goes on, and so do revocations.
@@ -232,13 +232,13 @@ class Engine {
 
   // challenges.cpp
   Reply serve_authorization(const Post& post, const PathParts& path);
-  Reply answer_challenge(const Post& post, StoredOrder& order, std::size_t place,
+  Reply answer_challenge(const Post& post, StoredOrder& order, std::size_t index,
                          acme::Method method);
-  void deactivate(StoredOrder& order, std::size_t place);
+  void deactivate(StoredOrder& order, std::size_t index);
   void fail_order(StoredOrder& order, const Problem& problem);
 
   // challenges.cpp
-  std::uint64_t begin_validation(const StoredOrder& order, std::size_t place, const Root& root);
+  std::uint64_t begin_validation(const StoredOrder& order, std::size_t index, const Root& root);
   void send_validations();
   void on_validation(const Asker& asker, const std::variant<layout::Signed, NodeSaid>& answer);
   void advance_validation(std::uint64_t number);

@@ -25,19 +25,19 @@ std::vector<acme::Witness> chosen_witnesses(const StoredOrder& order, const Root
   std::map<NodeKey, const Member*> members;
   for (const Member& member : root.members) members[member.key] = &member;
   std::vector<OrderWitness> all = order.witnesses();
-  std::erase_if(all, [&](const OrderWitness& one) { return !members.contains(one.witness.node); });
-  const auto rank = [&](const OrderWitness& one) {
-    const Member& member = *members.at(one.witness.node);
+  std::erase_if(all, [&](const OrderWitness& source) { return !members.contains(source.witness.node); });
+  const auto rank = [&](const OrderWitness& source) {
+    const Member& member = *members.at(source.witness.node);
     const auto failed = failures.find(member.name);
-    return std::tuple(failed == failures.end() ? std::size_t{0} : failed->second, one.views,
+    return std::tuple(failed == failures.end() ? std::size_t{0} : failed->second, source.views,
                       !member.answers);
   };
   std::stable_sort(all.begin(), all.end(),
                    [&](const OrderWitness& a, const OrderWitness& b) { return rank(a) < rank(b); });
   std::vector<acme::Witness> chosen;
-  for (OrderWitness& one : all) {
+  for (OrderWitness& source : all) {
     if (chosen.size() == acme::results_limit / order.authorizations.size()) break;
-    chosen.push_back(std::move(one.witness));
+    chosen.push_back(std::move(source.witness));
   }
   return chosen;
 }
@@ -188,7 +188,7 @@ void Engine::on_signature(std::uint64_t number, ByteView signature) {
 // failed. The statement stays the same. Whether a node that failed for the first time was replaced.
 bool Engine::replace_witnesses(Issuance& issuance, const std::vector<NodeSaid>& failed) {
   const std::size_t known = issuance.failures.size();
-  for (const NodeSaid& said : failed) ++issuance.failures[said.node];
+  for (const NodeSaid& response : failed) ++issuance.failures[response.node];
   const std::optional<StoredOrder> order = load_order(store_, issuance.certificate.order);
   if (!order || order->witnesses().size() <= issuance.ask.witnesses.size()) return false;
   OrProblem<Issuance> other =

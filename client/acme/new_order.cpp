@@ -24,12 +24,12 @@ struct Identifiers {
   std::vector<x509::Name> names;
 };
 
-Json subproblem_for(const std::string& type, const std::string& value, const Error& why) {
-  const std::string shown = shown_detail(value.substr(0, longest_shown_identifier));
+Json subproblem_for(const std::string& type, const std::string& value, const Error& error) {
+  const std::string printable_value = shown_detail(value.substr(0, longest_shown_identifier));
   Json out =
-      document({why.code == Code::unknown_kind ? "unsupportedIdentifier" : "rejectedIdentifier",
-                400, why.message.substr(0, 2 * longest_shown_identifier)});
-  out["identifier"] = {{"type", shown_detail(type.substr(0, 64))}, {"value", shown}};
+      document({error.code == Code::unknown_kind ? "unsupportedIdentifier" : "rejectedIdentifier",
+                400, error.message.substr(0, 2 * longest_shown_identifier)});
+  out["identifier"] = {{"type", shown_detail(type.substr(0, 64))}, {"value", printable_value}};
   return out;
 }
 
@@ -40,9 +40,9 @@ OrProblem<Identifiers> identifiers_in(const Json& payload) {
   }
   Identifiers out;
   Json subproblems = Json::array();
-  for (const Json& one : *list) {
-    QUORATE_TRY(const std::string type, text_member(one, "type"));
-    QUORATE_TRY(const std::string value, text_member(one, "value"));
+  for (const Json& identifier : *list) {
+    QUORATE_TRY(const std::string type, text_member(identifier, "type"));
+    QUORATE_TRY(const std::string value, text_member(identifier, "value"));
     if (type.empty()) return malformed("an identifier must be an object with `type` and `value`");
     const Json plain = {{"type", type}, {"value", value}};
     if (std::find(out.as_sent.begin(), out.as_sent.end(), plain) != out.as_sent.end()) continue;
@@ -95,8 +95,8 @@ OrProblem<std::uint64_t> valid_before_for(const Json& payload, const Profile& pr
 // Of those that stamped and allow all of these methods.
 std::vector<std::uint8_t> views_of_stamps(const Opening& opening, acme::Methods methods = 0) {
   std::vector<std::uint8_t> views;
-  for (const Stamper& one : opening.stampers) {
-    if (one.stamp && (one.methods & methods) == methods) views.push_back(one.views);
+  for (const Stamper& stamper : opening.stampers) {
+    if (stamper.stamp && (stamper.methods & methods) == methods) views.push_back(stamper.views);
   }
   return views;
 }
@@ -104,7 +104,7 @@ std::vector<std::uint8_t> views_of_stamps(const Opening& opening, acme::Methods 
 std::size_t count_judgements(const Opening& opening) {
   return static_cast<std::size_t>(
       std::count_if(opening.stampers.begin(), opening.stampers.end(),
-                    [](const Stamper& one) { return one.said && is_judgement(one.said->code); }));
+                    [](const Stamper& stamper) { return stamper.said && is_judgement(stamper.said->code); }));
 }
 
 OrProblem<acme::Methods> methods_to_offer(const Opening& opening, const std::string& identity) {
@@ -246,11 +246,11 @@ void Engine::advance_opening(std::uint64_t number) {
   const bool has_enough = suffice(views, opening.threshold);
   const auto awaited = static_cast<std::size_t>(
       std::count_if(opening.stampers.begin(), opening.stampers.end(),
-                    [](const Stamper& one) { return !one.stamp && !one.said; }));
+                    [](const Stamper& stamper) { return !stamper.stamp && !stamper.said; }));
   // Where it is hopeless, what the rest say may still decide whether another root is asked.
-  const std::size_t judged = count_judgements(opening);
+  const std::size_t judgement_count = count_judgements(opening);
   const bool is_lost = views.size() + awaited < opening.threshold &&
-                       (judged >= opening.threshold || judged + awaited < opening.threshold);
+                       (judgement_count >= opening.threshold || judgement_count + awaited < opening.threshold);
   if (!opening.is_settled && (has_enough || is_lost)) {
     opening.is_settled = true;
     opening.deadline_ms = now_.steady_ms + last_stamps_wait_ms;
@@ -273,11 +273,11 @@ void Engine::leave_root(std::uint64_t number) {
   const bool is_refused = count_judgements(opening) >= opening.threshold;
   if (is_refused) opening.said_before.clear();
   const bool names_root = !is_refused && opening.profile->from.size() > 1;
-  for (const Stamper& one : opening.stampers) {
-    if (one.stamp) continue;
-    NodeSaid said = one.said.value_or(NodeSaid{one.member.name, 0, ""});
-    if (names_root) said.node += " of " + opening.terms.root;
-    opening.said_before.push_back(std::move(said));
+  for (const Stamper& stamper : opening.stampers) {
+    if (stamper.stamp) continue;
+    NodeSaid response = stamper.said.value_or(NodeSaid{stamper.member.name, 0, ""});
+    if (names_root) response.node += " of " + opening.terms.root;
+    opening.said_before.push_back(std::move(response));
   }
   // Under a new number, so that late answers from this root are not taken for the next one's.
   const std::uint64_t next = ++last_number_;
@@ -304,8 +304,8 @@ OrProblem<http::Answer> Engine::open_order(Opening& opening) {
   std::sort(opening.stampers.begin(), opening.stampers.end(),
             [](const Stamper& a, const Stamper& b) { return a.member.key < b.member.key; });
   std::vector<acme::Stamp> stamps;
-  for (const Stamper& one : opening.stampers) {
-    if (one.stamp) stamps.push_back({one.member.key, *one.stamp});
+  for (const Stamper& stamper : opening.stampers) {
+    if (stamper.stamp) stamps.push_back({stamper.member.key, *stamper.stamp});
   }
   const acme::Order order = acme::make_order(opening.terms, std::move(stamps));
   row.id = acme::order_id(order);

@@ -77,12 +77,12 @@ std::optional<StoredOrder> load_order(Store& store, const Id& id) {
   Result<acme::Order> order = acme::decode_order(row->order);
   if (!order || order->stamps.size() != row->views.size()) return std::nullopt;
   std::vector<AuthorizationRow> authorizations;
-  for (std::size_t place = 0; place < order->terms.names.size(); ++place) {
-    authorizations.push_back({id, static_cast<std::uint8_t>(place)});
+  for (std::size_t index = 0; index < order->terms.names.size(); ++index) {
+    authorizations.push_back({id, static_cast<std::uint8_t>(index)});
   }
   for (AuthorizationRow& stored : store.authorizations(id)) {
-    const std::size_t place = stored.place;
-    if (place < authorizations.size()) authorizations[place] = std::move(stored);
+    const std::size_t index = stored.place;
+    if (index < authorizations.size()) authorizations[index] = std::move(stored);
   }
   return StoredOrder{*std::move(row), *std::move(order), std::move(authorizations)};
 }
@@ -93,7 +93,7 @@ std::string_view StoredOrder::status(std::uint64_t now_s) const {
   if (row.state != State::pending || now_s >= row.ends_s) return "invalid";
   const bool is_ready =
       std::all_of(authorizations.begin(), authorizations.end(),
-                  [](const AuthorizationRow& one) { return one.state == State::valid; });
+                  [](const AuthorizationRow& authorization) { return authorization.state == State::valid; });
   return is_ready ? "ready" : "pending";
 }
 
@@ -106,14 +106,14 @@ std::vector<OrderWitness> StoredOrder::witnesses() const {
     if (authorization.state != State::valid) continue;
     const ValidationResults seen =
         decode_results(authorization.results).value_or(ValidationResults());
-    std::erase_if(found, [&](const OrderWitness& one) { return !seen.contains(one.witness.node); });
-    for (OrderWitness& one : found) one.witness.results.push_back(seen.at(one.witness.node));
+    std::erase_if(found, [&](const OrderWitness& source) { return !seen.contains(source.witness.node); });
+    for (OrderWitness& source : found) source.witness.results.push_back(seen.at(source.witness.node));
   }
   return found;
 }
 
-bool StoredOrder::offers(std::size_t place, acme::Method method) const {
-  return acme::has(row.methods & acme::methods_for(order.terms.names[place]), method);
+bool StoredOrder::offers(std::size_t index, acme::Method method) const {
+  return acme::has(row.methods & acme::methods_for(order.terms.names[index]), method);
 }
 
 Json identifier_of(const x509::Name& name) {
@@ -130,8 +130,8 @@ Json stored_json(const std::string& text) {
   return value.is_discarded() ? Json() : value;
 }
 
-std::string Documents::authorization_url(const StoredOrder& order, std::size_t place) const {
-  return url + "/authz/" + acme::id_text(order.row.id) + "/" + std::to_string(place);
+std::string Documents::authorization_url(const StoredOrder& order, std::size_t index) const {
+  return url + "/authz/" + acme::id_text(order.row.id) + "/" + std::to_string(index);
 }
 
 http::Answer Documents::order(const StoredOrder& order) const {
@@ -143,8 +143,8 @@ http::Answer Documents::order(const StoredOrder& order) const {
   body["identifiers"] = stored_json(order.row.identifiers);
   body["finalize"] = url + "/finalize/" + id;
   Json authorizations;
-  for (std::size_t place = 0; place < order.authorizations.size(); ++place) {
-    authorizations.push_back(authorization_url(order, place));
+  for (std::size_t index = 0; index < order.authorizations.size(); ++index) {
+    authorizations.push_back(authorization_url(order, index));
   }
   if (order.row.state == State::valid) body["certificate"] = url + "/cert/" + id;
   if (order.row.state == State::invalid) body["error"] = stored_json(order.row.problem);
@@ -155,12 +155,12 @@ http::Answer Documents::order(const StoredOrder& order) const {
   return answer;
 }
 
-Json Documents::challenge_object(const StoredOrder& order, std::size_t place,
+Json Documents::challenge_object(const StoredOrder& order, std::size_t index,
                                  acme::Method method) const {
-  const AuthorizationRow& row = order.authorizations[place];
+  const AuthorizationRow& row = order.authorizations[index];
   const std::string_view status = challenge_status(row, method);
   Json body = {{"type", acme::name(method)},
-               {"url", url + "/chall/" + acme::id_text(order.row.id) + "/" + std::to_string(place) +
+               {"url", url + "/chall/" + acme::id_text(order.row.id) + "/" + std::to_string(index) +
                            "/" + std::string(acme::name(method))},
                {"status", status}};
   if (method == acme::Method::dns_persist_01) {
@@ -168,22 +168,22 @@ Json Documents::challenge_object(const StoredOrder& order, std::size_t place,
     body["accounturi"] = url + "/acct/" + acme::thumb(order.order.terms.account);
   }
   // Also where it has no use: Ansible and Ruby's client fail on any challenge without one.
-  body["token"] = acme::token(order.row.id, place);
+  body["token"] = acme::token(order.row.id, index);
   if (status == "valid") body["validated"] = calendar::rfc3339(row.validated_s);
   if (status == "invalid" && !row.problem.empty()) body["error"] = stored_json(row.problem);
   return body;
 }
 
-http::Answer Documents::challenge(const StoredOrder& order, std::size_t place,
+http::Answer Documents::challenge(const StoredOrder& order, std::size_t index,
                                   acme::Method method) const {
-  http::Answer answer = answer_to_poll(challenge_object(order, place, method));
-  answer.headers.emplace_back("Link", "<" + authorization_url(order, place) + ">;rel=\"up\"");
+  http::Answer answer = answer_to_poll(challenge_object(order, index, method));
+  answer.headers.emplace_back("Link", "<" + authorization_url(order, index) + ">;rel=\"up\"");
   return answer;
 }
 
-http::Answer Documents::authorization(const StoredOrder& order, std::size_t place) const {
-  const AuthorizationRow& row = order.authorizations[place];
-  const x509::Name& name = order.order.terms.names[place];
+http::Answer Documents::authorization(const StoredOrder& order, std::size_t index) const {
+  const AuthorizationRow& row = order.authorizations[index];
+  const x509::Name& name = order.order.terms.names[index];
   Json body = {{"status", authorization_status(row.state, now_s >= order.row.ends_s)},
                {"expires", calendar::rfc3339(order.row.ends_s)},
                {"identifier", identifier_of(name)},
@@ -194,8 +194,8 @@ http::Answer Documents::authorization(const StoredOrder& order, std::size_t plac
   // Once it is decided, only the challenge that decided it is shown.
   const bool shows_all = row.method == 0 || row.state == State::processing;
   for (const acme::Method method : acme::all_methods) {
-    if (shows_all ? order.offers(place, method) : row.method == static_cast<std::uint8_t>(method)) {
-      body["challenges"].push_back(challenge_object(order, place, method));
+    if (shows_all ? order.offers(index, method) : row.method == static_cast<std::uint8_t>(method)) {
+      body["challenges"].push_back(challenge_object(order, index, method));
     }
   }
   return answer_to_poll(body);

@@ -29,8 +29,8 @@ constexpr std::array<ProblemType, 10> problem_types = {{{"rejectedIdentifier", 4
                                                         {"unauthorized", 403},
                                                         {"serverInternal", 503}}};
 
-std::string_view type_for(std::uint32_t said, Phase phase) {
-  const auto is = [&](auto... codes) { return ((said == number(codes)) || ...); };
+std::string_view type_for(std::uint32_t response_code, Phase phase) {
+  const auto is = [&](auto... codes) { return ((response_code == number(codes)) || ...); };
   if (is(Code::name_not_allowed)) return "rejectedIdentifier";
   if (is(Code::profile_unknown, Code::validity_not_allowed, Code::option_not_allowed)) {
     return "malformed";
@@ -44,30 +44,30 @@ std::string_view type_for(std::uint32_t said, Phase phase) {
   if (is(Code::dns_failed)) return "dns";
   if (is(Code::address_not_allowed, Code::connection_failed)) return "connection";
   if (is(Code::rate_limited)) return "rateLimited";
-  return is_judgement(said) ? "unauthorized" : "serverInternal";
+  return is_judgement(response_code) ? "unauthorized" : "serverInternal";
 }
 
-std::string words_of(const NodeSaid& said) {
-  if (!said.reason.empty()) return said.reason.substr(0, longest_node_reason);
-  if (said.code == 0) return "no answer";
-  const std::optional<Code> code = code_of_number(said.code);
-  return code ? std::string(name(*code)) : "refused with code " + std::to_string(said.code);
+std::string words_of(const NodeSaid& response) {
+  if (!response.reason.empty()) return response.reason.substr(0, longest_node_reason);
+  if (response.code == 0) return "no answer";
+  const std::optional<Code> code = code_of_number(response.code);
+  return code ? std::string(name(*code)) : "refused with code " + std::to_string(response.code);
 }
 
 std::vector<std::string> format_groups(const std::vector<NodeSaid>& nodes) {
   std::vector<std::pair<std::string, std::string>> groups;  // what, and who
-  for (const NodeSaid& said : nodes) {
-    const std::string words = words_of(said);
+  for (const NodeSaid& response : nodes) {
+    const std::string message = words_of(response);
     const auto same = std::find_if(groups.begin(), groups.end(),
-                                   [&](const auto& group) { return group.first == words; });
+                                   [&](const auto& group) { return group.first == message; });
     if (same == groups.end()) {
-      groups.emplace_back(words, said.node);
+      groups.emplace_back(message, response.node);
     } else {
-      same->second += ", " + said.node;
+      same->second += ", " + response.node;
     }
   }
   std::vector<std::string> parts;
-  for (const auto& [words, who] : groups) parts.push_back(who + ": " + words);
+  for (const auto& [message, node_names] : groups) parts.push_back(node_names + ": " + message);
   return parts;
 }
 
@@ -81,8 +81,8 @@ Refusal malformed(std::string detail) { return refuse("malformed", 400, std::mov
 
 Refusal unauthorized(std::string detail) { return refuse("unauthorized", 403, std::move(detail)); }
 
-Refusal not_found(std::string_view what) {
-  return refuse("malformed", 404, "there is no such " + std::string(what));
+Refusal not_found(std::string_view resource) {
+  return refuse("malformed", 404, "there is no such " + std::string(resource));
 }
 
 Refusal rate_limited(std::string detail, std::uint64_t wait_s) {
@@ -98,9 +98,9 @@ Refusal unavailable(std::string detail) {
 }
 
 std::string shown_detail(std::string_view detail) {
-  std::string shown = printable(detail.substr(0, longest_detail + 1));
-  if (shown.size() > longest_detail) shown = shown.substr(0, longest_detail) + "...";
-  return shown;
+  std::string text = printable(detail.substr(0, longest_detail + 1));
+  if (text.size() > longest_detail) text = text.substr(0, longest_detail) + "...";
+  return text;
 }
 
 Json document(const Problem& problem) {
@@ -112,9 +112,9 @@ Json document(const Problem& problem) {
 }
 
 Problem problem_of(const std::vector<NodeSaid>& nodes, Phase phase,
-                   const std::vector<std::string>& others, std::string_view what) {
+                   const std::vector<std::string>& others, std::string_view others_message) {
   std::vector<std::string> parts = format_groups(nodes);
-  if (!others.empty()) parts.insert(parts.begin(), joined(others) + ": " + std::string(what));
+  if (!others.empty()) parts.insert(parts.begin(), joined(others) + ": " + std::string(others_message));
   if (nodes.empty()) parts.emplace_back("too few nodes took part");
   // The front end has made the same checks of the form.
   const Code of_form = phase == Phase::finalize ? Code::order_invalid : Code::malformed;
@@ -123,20 +123,20 @@ Problem problem_of(const std::vector<NodeSaid>& nodes, Phase phase,
   std::string detail = joined(parts, "; ");
 
   ProblemType chosen = problem_types.back();
-  std::ptrdiff_t most = 0;
-  for (const ProblemType& one : problem_types) {
-    const auto count = std::count_if(nodes.begin(), nodes.end(), [&](const NodeSaid& said) {
-      return type_for(said.code, phase) == one.type;
+  std::ptrdiff_t max_count = 0;
+  for (const ProblemType& problem_type : problem_types) {
+    const auto count = std::count_if(nodes.begin(), nodes.end(), [&](const NodeSaid& response) {
+      return type_for(response.code, phase) == problem_type.type;
     });
-    if (count > most) chosen = one;
-    most = std::max(most, count);
+    if (count > max_count) chosen = problem_type;
+    max_count = std::max(max_count, count);
   }
   if (chosen.status == 503) return unavailable(std::move(detail)).value();
   if (chosen.status != 429) return {std::string(chosen.type), chosen.status, std::move(detail)};
   std::uint64_t wait_s = 0;
-  for (const NodeSaid& said : nodes) {
-    if (said.code == number(Code::rate_limited))
-      wait_s = std::max<std::uint64_t>(wait_s, said.wait_s);
+  for (const NodeSaid& response : nodes) {
+    if (response.code == number(Code::rate_limited))
+      wait_s = std::max<std::uint64_t>(wait_s, response.wait_s);
   }
   return rate_limited(std::move(detail), wait_s == 0 ? 60 : std::min(wait_s, longest_node_wait_s))
       .value();

@@ -26,7 +26,7 @@ using Refusal = Unexpected<Problem>;
 Refusal refuse(std::string type, unsigned status, std::string detail);
 Refusal malformed(std::string detail);
 Refusal unauthorized(std::string detail);
-Refusal not_found(std::string_view what);
+Refusal not_found(std::string_view resource);
 Refusal rate_limited(std::string detail, std::uint64_t wait_s);
 Refusal unavailable(std::string detail);
 
@@ -35,10 +35,10 @@ Json document(const Problem& problem);
 std::string shown_detail(std::string_view detail);
 
 enum class Phase { before_finalize, finalize };
-// What most of them said decides the type. The detail names those that did `what`, and then each of
+// What most of them said decides the type. The detail names those that did `others_message`, and then each of
 // the others with its reason, those that say the same together.
 Problem problem_of(const std::vector<NodeSaid>& nodes, Phase phase,
-                   const std::vector<std::string>& others = {}, std::string_view what = {});
+                   const std::vector<std::string>& others = {}, std::string_view others_message = {});
 
 // By evidence or policy: the node has judged the request, and would say the same again.
 constexpr bool is_judgement(std::uint32_t code) { return code >= 200 && code < 400; }

@@ -16,16 +16,16 @@ std::optional<std::string> network_of(std::string_view written) {
   const std::string text(written.substr(0, written.find('%')));
   ByteArray<16> bytes{};
   std::array<char, INET6_ADDRSTRLEN> out{};
-  const auto shown = [&](int family, std::size_t from) {
+  const auto format_address = [&](int family, std::size_t from) {
     return std::string(::inet_ntop(family, &bytes[from], out.data(), INET6_ADDRSTRLEN));
   };
-  if (::inet_pton(AF_INET, text.c_str(), bytes.data()) == 1) return shown(AF_INET, 0);
+  if (::inet_pton(AF_INET, text.c_str(), bytes.data()) == 1) return format_address(AF_INET, 0);
   if (::inet_pton(AF_INET6, text.c_str(), bytes.data()) != 1) return std::nullopt;
   // A socket that listens on [::] shows IPv4 callers so, and they would all share one /64.
   constexpr ByteArray<12> mapped = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
-  if (std::equal(mapped.begin(), mapped.end(), bytes.begin())) return shown(AF_INET, mapped.size());
+  if (std::equal(mapped.begin(), mapped.end(), bytes.begin())) return format_address(AF_INET, mapped.size());
   std::fill(bytes.begin() + 8, bytes.end(), std::uint8_t{0});
-  return shown(AF_INET6, 0) + "/64";
+  return format_address(AF_INET6, 0) + "/64";
 }
 
 std::optional<std::string> forwarded_network(std::string_view header) {
@@ -45,10 +45,10 @@ std::string subscriber_of(const http::Request& request, Proxy proxy) {
   return network_of(request.peer).value_or(std::string(http::local_peer));
 }
 
-Allowance::Allowance(settings::Rate rate, std::size_t most)
+Allowance::Allowance(settings::Rate rate, std::size_t max_entries)
     : period_us_(std::min(rate.seconds, longest_period_s) * 1'000'000),
       step_us_(rate.count == 0 ? 2 * period_us_ : period_us_ / rate.count),
-      most_(most) {}
+      most_(max_entries) {}
 
 std::uint64_t Allowance::take(const std::string& subscriber, std::uint64_t now_ms,
                               std::uint64_t weight) {
@@ -63,7 +63,7 @@ std::uint64_t Allowance::take(const std::string& subscriber, std::uint64_t now_m
 }
 
 void Allowance::forget_full(std::uint64_t now_ms) {
-  std::erase_if(full_at_us_, [&](const auto& one) { return one.second <= now_ms * 1000; });
+  std::erase_if(full_at_us_, [&](const auto& entry) { return entry.second <= now_ms * 1000; });
 }
 
 }  // namespace quorate::front_end

@@ -20,8 +20,8 @@ std::string subscriber_of(const http::Request& request, Proxy proxy);
 // A bucket for each subscriber, which holds `count` and fills evenly within `seconds`.
 class Allowance {
  public:
-  // Beyond `most` subscribers, new ones share one bucket until forget_full() has made room.
-  explicit Allowance(settings::Rate rate, std::size_t most = 100'000);
+  // Beyond `max_entries` subscribers, new ones share one bucket until forget_full() has made room.
+  explicit Allowance(settings::Rate rate, std::size_t max_entries = 100'000);
 
   // 0 if there was so much to take; else how many seconds it takes until there is. Nothing weighs
   // more than the full bucket.

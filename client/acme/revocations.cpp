@@ -26,10 +26,10 @@ constexpr std::uint64_t hour_s = 3'600;
 constexpr std::uint64_t week_s = std::uint64_t{7} * 86'400;
 constexpr std::size_t longest_certificate_id = 128;
 
-Refusal refusal_to_revoke(const Error& why) {
-  if (why.code == Code::field_not_allowed) return refuse("badRevocationReason", 400, why.message);
-  if (why.code == Code::malformed || why.code == Code::too_large) return malformed(why.message);
-  return unauthorized(why.message);
+Refusal refusal_to_revoke(const Error& error) {
+  if (error.code == Code::field_not_allowed) return refuse("badRevocationReason", 400, error.message);
+  if (error.code == Code::malformed || error.code == Code::too_large) return malformed(error.message);
+  return unauthorized(error.message);
 }
 
 Result<Bytes> part_of_certificate_id(std::string_view text) {
@@ -52,17 +52,17 @@ std::vector<std::string> Engine::profiles_to_try(const Root& root, ByteView seri
 }
 
 Reply Engine::revoke(const Post& post) {
-  const Result<acme::Revocation> asked = acme::read_revocation(post.jws.payload);
-  if (!asked) return refusal_to_revoke(asked.error());
+  const Result<acme::Revocation> revocation = acme::read_revocation(post.jws.payload);
+  if (!revocation) return refusal_to_revoke(revocation.error());
   // It is kept as it came, and takes others' room in the timer's answer. Base64url, twice, gives 16/9.
-  if (post.jws.text.size() > asked->der.size() * 16 / 9 + around_certificate_bytes) {
+  if (post.jws.text.size() > revocation->der.size() * 16 / 9 + around_certificate_bytes) {
     return malformed("the request is much longer than its certificate needs");
   }
-  const x509::Certificate& certificate = asked->certificate;
+  const x509::Certificate& certificate = revocation->certificate;
   acme::RevocationRequest request{post.key.jwk(), post.jws.text, ""};
   Result<acme::Revocation> checked = fail(Code::unknown_root, "");
-  const auto signer = std::find_if(roots_.begin(), roots_.end(), [&](const auto& one) {
-    checked = acme::check_revocation(request, one.first, one.second.issuer, now_.unix_s);
+  const auto signer = std::find_if(roots_.begin(), roots_.end(), [&](const auto& entry) {
+    checked = acme::check_revocation(request, entry.first, entry.second.issuer, now_.unix_s);
     return checked || checked.error().code != Code::unknown_root;
   });
   if (signer == roots_.end()) {
@@ -93,14 +93,14 @@ Reply Engine::revoke(const Post& post) {
   QUORATE_CHECK(charge(revocations_, post, "revocations"));
   RevocationRow row{root.id, certificate.serial, acme::encode(request), now_.unix_s,
                     certificate.validity.valid_before};
-  if (asked->reason == acme::key_compromise && certificate.key) {
+  if (revocation->reason == acme::key_compromise && certificate.key) {
     row.lost_key = layout::sha256({certificate.key->blob()});
   }
   row.subscriber = post.subscriber;
   store_.add(row);
   handed_out_.erase(root.id);
   log(Log::Level::info, "certificate " + to_hex(certificate.serial) + " of " + root.name +
-                            " is to be revoked, for reason " + std::to_string(asked->reason) +
+                            " is to be revoked, for reason " + std::to_string(revocation->reason) +
                             "; asked from " + post.subscriber);
   return http::Answer{200, ""};
 }
@@ -166,9 +166,9 @@ void Engine::drop_what_is_listed(const Root& root) {
   const std::vector<LateCertificate> late =
       store_.late_certificates(root.id, after, most_compared_with_list);
   after = late.size() < most_compared_with_list ? 0 : late.back().number;
-  for (const LateCertificate& one : late) {
-    if (is_listed(root, one.serial, one.valid_before_s))
-      store_.expect_no_renewal(root.id, one.serial);
+  for (const LateCertificate& late_certificate : late) {
+    if (is_listed(root, late_certificate.serial, late_certificate.valid_before_s))
+      store_.expect_no_renewal(root.id, late_certificate.serial);
   }
 }
 
@@ -201,11 +201,11 @@ Reply Engine::renewal_information(std::string_view certificate_id) {
     if (const auto issuer = x509::read_certificate(der))
       ends_s = std::min(ends_s, issuer->validity.valid_before);
   }
-  const std::uint64_t life_s =
+  const std::uint64_t lifetime_s =
       std::max(ends_s, certificate->valid_after_s + acme::shortest_validity_s) -
       certificate->valid_after_s;
-  std::uint64_t start_s = certificate->valid_after_s + life_s / 2;
-  std::uint64_t end_s = certificate->valid_after_s + life_s * 2 / 3;
+  std::uint64_t start_s = certificate->valid_after_s + lifetime_s / 2;
+  std::uint64_t end_s = certificate->valid_after_s + lifetime_s * 2 / 3;
   bool is_revoked = store_.has_revocation(certificate->root, certificate->serial);
   for (const RootSettings& settings : config_.roots) {
     const auto known = roots_.find(settings.name);
@@ -224,7 +224,7 @@ Reply Engine::renewal_information(std::string_view certificate_id) {
   body["suggestedWindow"] = {{"start", calendar::rfc3339(start_s)},
                              {"end", calendar::rfc3339(end_s)}};
   http::Answer answer = json_answer(200, body);
-  answer.headers.emplace_back("Retry-After", std::to_string(std::min(life_s / 24, 6 * hour_s)));
+  answer.headers.emplace_back("Retry-After", std::to_string(std::min(lifetime_s / 24, 6 * hour_s)));
   return answer;
 }
 

@@ -12,8 +12,8 @@ namespace {
 bool is_path(const PathParts& path, std::string_view pattern) {
   const PathParts wanted = split(pattern, '/');
   return std::equal(path.begin(), path.end(), wanted.begin(), wanted.end(),
-                    [](std::string_view part, std::string_view one) {
-                      return one == "*" ? !part.empty() : part == one;
+                    [](std::string_view part, std::string_view expected) {
+                      return expected == "*" ? !part.empty() : part == expected;
                     });
 }
 
@@ -41,7 +41,7 @@ Refusal wrong_method(const char* allowed) {
 
 OrProblem<Done> check_algorithm(const jose::Jws& jws) {
   std::vector<std::string> known;
-  for (const jose::Algorithm one : acme::account_algorithms) known.emplace_back(jose::name(one));
+  for (const jose::Algorithm algorithm : acme::account_algorithms) known.emplace_back(jose::name(algorithm));
   if (std::find(known.begin(), known.end(), jws.algorithm) != known.end()) return Done{};
   Refusal refusal =
       refuse("badSignatureAlgorithm", 400, "`alg` must be " + enumerated(known, " or "));
@@ -196,11 +196,11 @@ OrProblem<Done> Engine::spend_nonce(const jose::Jws& jws) {
   return refuse("badNonce", 400, "JWS has an invalid anti-replay nonce");
 }
 
-OrProblem<Done> Engine::charge(Allowance& allowance, const Post& post, std::string_view what,
+OrProblem<Done> Engine::charge(Allowance& allowance, const Post& post, std::string_view noun,
                                std::uint64_t weight) const {
   const std::uint64_t wait_s = allowance.take(post.subscriber, now_.steady_ms, weight);
   if (wait_s == 0) return Done{};
-  return rate_limited("too many " + std::string(what) + " from " + post.subscriber, wait_s);
+  return rate_limited("too many " + std::string(noun) + " from " + post.subscriber, wait_s);
 }
 
 OrProblem<Done> Engine::check_capacity() {
@@ -221,11 +221,11 @@ http::Answer Engine::directory(const std::string& prefix) const {
   Json meta = {{"externalAccountRequired", config_.needs_invitations}};
   if (!config_.identity.empty()) meta["caaIdentities"] = Json::array({config_.identity});
   for (const Profile& profile : config_.profiles) {
-    const std::uint64_t life_s = profile.validity_s;
+    const std::uint64_t lifetime_s = profile.validity_s;
     meta["profiles"][profile.name] =
         std::string(profile.is_for_clients_too ? "for servers and clients, " : "for servers, ") +
-        (life_s % 86'400 == 0 ? std::to_string(life_s / 86'400) + "d"
-                              : std::to_string(life_s / 60) + "m");
+        (lifetime_s % 86'400 == 0 ? std::to_string(lifetime_s / 86'400) + "d"
+                              : std::to_string(lifetime_s / 60) + "m");
   }
   const std::string& url = config_.url;
   return json_answer(200, {{"newNonce", url + "/nonce"},

@@ -29,14 +29,14 @@ void show_readiness(const std::vector<RootFigures>& roots, Extras& extras) {
     if (root.is_ready) continue;
     const auto answering =
         static_cast<std::size_t>(std::ranges::count_if(root.members, &Member::answers));
-    std::string words = "root " + root.name + " takes no orders";
+    std::string message = "root " + root.name + " takes no orders";
     if (root.leave_by_s) {
-      words += ": it has `leave_by`, and no root is left for the profile " + joined(root.stranded);
+      message += ": it has `leave_by`, and no root is left for the profile " + joined(root.stranded);
     } else if (answering < root.needed) {
-      words += ": " + std::to_string(root.needed) + " members are needed, and " +
+      message += ": " + std::to_string(root.needed) + " members are needed, and " +
                std::to_string(answering) + " can take part";
     }
-    extras.problems.push_back({Weight::broken, std::move(words)});
+    extras.problems.push_back({Weight::broken, std::move(message)});
   }
 }
 
@@ -47,23 +47,23 @@ void show_revocations(const std::vector<RootFigures>& roots, std::uint64_t now_s
     if (!root.oldest_revocation_s) continue;
     oldest.push_back({{{"root", root.name}}, *root.oldest_revocation_s});
     const std::uint64_t waited_s = now_s - std::min(now_s, *root.oldest_revocation_s);
-    const std::string words =
+    const std::string message =
         "a revocation under " + root.name + " has waited for " + status::format_span(waited_s);
-    extras.facts.emplace_back("waiting", words);
+    extras.facts.emplace_back("waiting", message);
     if (waited_s < revocation_timeout_s) continue;
     extras.problems.push_back(
         {Weight::broken,
-         words + ": `quorate revoke --renew` lacks --acme, or the list is half full"});
+         message + ": `quorate revoke --renew` lacks --acme, or the list is half full"});
   }
 }
 
 void show_orders(const Snapshot& snapshot, Extras& extras) {
   auto& orders = begin_figure(extras, "orders_total", "Orders since the start, by their outcome");
   std::map<std::string, std::uint64_t> by_outcome;
-  for (const OrderCount& one : snapshot.orders) {
+  for (const OrderCount& count : snapshot.orders) {
     orders.push_back(
-        {{{"profile", one.profile}, {"root", one.root}, {"outcome", one.outcome}}, one.count});
-    if (one.count > 0) by_outcome[one.outcome] += one.count;
+        {{{"profile", count.profile}, {"root", count.root}, {"outcome", count.outcome}}, count.count});
+    if (count.count > 0) by_outcome[count.outcome] += count.count;
   }
   std::vector<std::string> counts;
   for (const auto& [outcome, count] : by_outcome)
@@ -76,12 +76,12 @@ void show_orders(const Snapshot& snapshot, Extras& extras) {
 void show_views(const std::vector<DifferingViews>& views, Extras& extras) {
   auto& differing = begin_figure(extras, "views_differ_total",
                                  "How often some nodes saw a proof, and this one did not");
-  for (const DifferingViews& one : views) {
-    differing.push_back({{{"node", one.node}, {"method", one.method}}, one.count});
-    if (!one.is_recent) continue;
-    extras.problems.push_back({Weight::worn, one.node + " did not see " +
-                                                 std::to_string(one.count) + " of the proofs by " +
-                                                 one.method +
+  for (const DifferingViews& entry : views) {
+    differing.push_back({{{"node", entry.node}, {"method", entry.method}}, entry.count});
+    if (!entry.is_recent) continue;
+    extras.problems.push_back({Weight::worn, entry.node + " did not see " +
+                                                 std::to_string(entry.count) + " of the proofs by " +
+                                                 entry.method +
                                                  " that others saw: a hijack, DNS that differs, or "
                                                  "a server that answers nodes differently"});
   }
@@ -90,12 +90,12 @@ void show_views(const std::vector<DifferingViews>& views, Extras& extras) {
 void show_unrenewed(const std::vector<Unrenewed>& profiles, Extras& extras) {
   auto& unrenewed = begin_figure(
       extras, "unrenewed", "Certificates in their last sixth, with no newer one for their names");
-  for (const Unrenewed& one : profiles) {
-    unrenewed.push_back({{{"profile", one.profile}}, one.count});
-    if (one.count == 0) continue;
+  for (const Unrenewed& entry : profiles) {
+    unrenewed.push_back({{{"profile", entry.profile}}, entry.count});
+    if (entry.count == 0) continue;
     extras.problems.push_back(
-        {Weight::worn, "certificates of the profile " + one.profile +
-                           " that end soon and were not renewed: " + std::to_string(one.count)});
+        {Weight::worn, "certificates of the profile " + entry.profile +
+                           " that end soon and were not renewed: " + std::to_string(entry.count)});
   }
 }
 

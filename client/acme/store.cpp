@@ -30,14 +30,14 @@ std::optional<Row> first_of(std::vector<Row> rows) {
 }
 
 template <typename Each, typename... Values>
-void Store::select(const char* sql, const Each& each, const Values&... values) {
+void Store::select(const char* sql, const Each& on_row, const Values&... values) {
   if (failure_) return;
   holds([&]() -> Status {
     QUORATE_TRY(store::Query query, database_->select(sql, values...));
     for (;;) {
       QUORATE_TRY(const bool has_row, query.step());
       if (!has_row) return Done{};
-      each(query);
+      on_row(query);
     }
   }());
 }
@@ -316,12 +316,12 @@ void Store::put(const OrderRow& order) {
       order.problem, order.jws, order.serial);
 }
 
-std::vector<Id> Store::orders_of(const Id& account, std::size_t most, std::uint64_t now_s) {
+std::vector<Id> Store::orders_of(const Id& account, std::size_t max_rows, std::uint64_t now_s) {
   return rows(only_id,
               "SELECT id FROM (SELECT number, id, state, ends FROM orders WHERE account = ?1"
               " ORDER BY number DESC LIMIT ?2) WHERE state IN (1, 2) OR (state = 0 AND ends > ?3)"
               " ORDER BY number DESC",
-              account, most, now_s);
+              account, max_rows, now_s);
 }
 
 void Store::end_orders_of(const Id& account, const std::string& problem) {
@@ -408,11 +408,11 @@ std::map<std::string, std::uint64_t> Store::unrenewed() {
 }
 
 std::vector<LateCertificate> Store::late_certificates(const Id& root, std::uint64_t after,
-                                                      std::size_t most) {
+                                                      std::size_t max_rows) {
   return rows(late_certificate,
               "SELECT number, serial, valid_before FROM certificates INDEXED BY certificates_late"
               " WHERE root = ?1 AND stage = 1 AND number > ?2 ORDER BY number LIMIT ?3",
-              root, after, most);
+              root, after, max_rows);
 }
 
 void Store::expect_no_renewal(const Id& root, ByteView serial) {
@@ -464,11 +464,11 @@ void Store::add(const RevocationRow& revocation) {
   expect_no_renewal(revocation.root, revocation.serial);
 }
 
-std::vector<RevocationRow> Store::waiting_revocations(const Id& root, std::size_t most) {
+std::vector<RevocationRow> Store::waiting_revocations(const Id& root, std::size_t max_rows) {
   return rows(revocation_row,
               "SELECT * FROM revocations INDEXED BY revocations_in_turn"
               " WHERE root = ?1 AND waits = 1 ORDER BY turn, number LIMIT ?2",
-              root, most);
+              root, max_rows);
 }
 
 std::optional<std::uint64_t> Store::oldest_revocation_s(const Id& root) {
@@ -489,10 +489,10 @@ bool Store::sweep_revocations(std::uint64_t now_s) {
   const std::vector<RevocationRow> due =
       rows(revocation_row, "SELECT * FROM revocations WHERE due <= ?1 ORDER BY due LIMIT ?2", now_s,
            rows_per_sweep);
-  for (const RevocationRow& one : due) {
-    write("DELETE FROM revocations WHERE root = ?1 AND serial = ?2 AND waits = 0", one.root,
-          one.serial);
-    stop_waiting(one.root, one.serial);
+  for (const RevocationRow& revocation : due) {
+    write("DELETE FROM revocations WHERE root = ?1 AND serial = ?2 AND waits = 0", revocation.root,
+          revocation.serial);
+    stop_waiting(revocation.root, revocation.serial);
   }
   return !due.empty();
 }

@@ -142,7 +142,7 @@ class Store {
   // New, or with another state, problem, JWS or serial.
   void put(const OrderRow& order);
   // The newest first, without the invalid ones.
-  std::vector<Id> orders_of(const Id& account, std::size_t most, std::uint64_t now_s);
+  std::vector<Id> orders_of(const Id& account, std::size_t max_rows, std::uint64_t now_s);
   // Makes those that are pending invalid. One that is being signed goes on.
   void end_orders_of(const Id& account, const std::string& problem);
   std::vector<Id> processing_orders();
@@ -161,7 +161,7 @@ class Store {
   std::map<std::string, std::uint64_t> unrenewed();
   // Those that unrenewed() counts, from the number that follows `after`.
   std::vector<LateCertificate> late_certificates(const Id& root, std::uint64_t after,
-                                                 std::size_t most);
+                                                 std::size_t max_rows);
   // It is revoked, so unrenewed() never counts it. Adding a revocation does this too.
   void expect_no_renewal(const Id& root, ByteView serial);
 
@@ -169,7 +169,7 @@ class Store {
   bool is_lost_key(const Id& key);
   void add(const RevocationRow& revocation);
   // Subscribers take turns, so that nobody waits behind all the requests of another.
-  std::vector<RevocationRow> waiting_revocations(const Id& root, std::size_t most);
+  std::vector<RevocationRow> waiting_revocations(const Id& root, std::size_t max_rows);
   // When the oldest that waits was made.
   std::optional<std::uint64_t> oldest_revocation_s(const Id& root);
   void stop_waiting(const Id& root, ByteView serial);
@@ -183,7 +183,7 @@ class Store {
 
   // These three are in store.cpp.
   template <typename Each, typename... Values>
-  void select(const char* sql, const Each& each, const Values&... values);
+  void select(const char* sql, const Each& on_row, const Values&... values);
   template <typename Row, typename... Values>
   std::vector<Row> rows(Row (*read)(const store::Query&), const char* sql, const Values&... values);
   template <typename... Values>

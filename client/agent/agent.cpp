@@ -31,12 +31,12 @@ Actions Agent::closed(ConnectionId id) {
 
 Actions Agent::received(ConnectionId id, ByteView message, Time now) {
   Connection& connection = connections_.at(id);
-  Result<Message> asked = decode(message);
-  if (!asked) {  // it may have been a binding
+  Result<Message> decoded = decode(message);
+  if (!decoded) {  // it may have been a binding
     connection.is_bound = connection.is_forwarded = true;
     return {Reply{id, failure()}};
   }
-  connection.asked = *std::move(asked);
+  connection.asked = *std::move(decoded);
   if (const auto* to_sign = std::get_if<Sign>(&connection.asked)) return sign(id, *to_sign, now);
   if (const auto* bind = std::get_if<Bind>(&connection.asked)) {
     connection.is_bound = true;
@@ -50,21 +50,21 @@ Actions Agent::received(ConnectionId id, ByteView message, Time now) {
 
 Actions Agent::answered(ConnectionId id, const std::optional<Bytes>& answer, Time now) {
   Connection& connection = connections_.at(id);
-  const Message& asked = connection.asked;
+  const Message& message = connection.asked;
   Bytes reply = answer.value_or(failure());
-  if (std::holds_alternative<List>(asked)) {
+  if (std::holds_alternative<List>(message)) {
     connection.behind = decode_identities(reply).value_or(std::vector<Identity>());
     return list(id, now);
   }
   Actions out;
-  if (std::holds_alternative<Lock>(asked) && reply == success()) is_locked_ = true;
-  if (std::holds_alternative<Unlock>(asked) && reply == success()) is_locked_ = false;
-  const auto* const bind = std::get_if<Bind>(&asked);
+  if (std::holds_alternative<Lock>(message) && reply == success()) is_locked_ = true;
+  if (std::holds_alternative<Unlock>(message) && reply == success()) is_locked_ = false;
+  const auto* const bind = std::get_if<Bind>(&message);
   if (bind != nullptr && !answer && bind->is_signed()) reply = success();
-  const auto* const removal = std::get_if<Remove>(&asked);
+  const auto* const removal = std::get_if<Remove>(&message);
   const bool removes_ours =
       removal != nullptr && !removal->key.empty() && removal->key == login_.certificate(now);
-  if ((removes_ours || std::holds_alternative<RemoveAll>(asked)) && !connection.is_forwarded &&
+  if ((removes_ours || std::holds_alternative<RemoveAll>(message)) && !connection.is_forwarded &&
       !is_locked_) {
     login_.forget(out);
     for (auto& [other_id, other] : connections_) other.offered.clear();
@@ -77,7 +77,7 @@ Actions Agent::answered(ConnectionId id, const std::optional<Bytes>& answer, Tim
 
 bool Agent::can_log_in(const Connection& connection) const {
   const auto* key = std::get_if<ssh::PublicKey>(&settings_.subject);
-  const auto is_subject = [&](const Identity& one) { return one.key == key->blob(); };
+  const auto is_subject = [&](const Identity& identity) { return identity.key == key->blob(); };
   return !is_locked_ && (key == nullptr || std::ranges::any_of(connection.behind, is_subject));
 }
 
@@ -138,25 +138,25 @@ void Agent::release_logins(Time now, Actions& out) {
   }
 }
 
-Actions Agent::sign(ConnectionId id, const Sign& asked, Time now) {
+Actions Agent::sign(ConnectionId id, const Sign& sign_message, Time now) {
   const Connection& connection = connections_.at(id);
   for (const Root& root : settings_.roots) {
-    if (root.key.blob() == asked.key) return sign_by_root(id, root, asked.data, now);
+    if (root.key.blob() == sign_message.key) return sign_by_root(id, root, sign_message.data, now);
   }
   // With the user's evidence the far host could ask the quorum itself. Another quorum's agent in
   // front of this one has seen to that already.
-  if (!connection.is_key_tool() && connection.program != "quorate" && is_evidence(asked.data)) {
+  if (!connection.is_key_tool() && connection.program != "quorate" && is_evidence(sign_message.data)) {
     return refuse(id, "a forwarded agent signs no requests or approvals for a quorum");
   }
-  const bool is_ours = !asked.key.empty() && !is_locked_ &&
-                       (asked.key == connection.offered || asked.key == login_.certificate(now));
-  if (!is_ours) return {PassOn{id, encode(asked)}};
+  const bool is_ours = !sign_message.key.empty() && !is_locked_ &&
+                       (sign_message.key == connection.offered || sign_message.key == login_.certificate(now));
+  if (!is_ours) return {PassOn{id, encode(sign_message)}};
   const auto* key = std::get_if<ed25519::SigningKey>(&settings_.subject);
   if (key == nullptr) {
-    return {PassOn{id, encode({settings_.subject_key().blob(), asked.data, asked.flags})}};
+    return {PassOn{id, encode({settings_.subject_key().blob(), sign_message.data, sign_message.flags})}};
   }
-  if (!is_login(asked.data, asked.key)) return refuse(id, "the certificate is for logins only");
-  return {Reply{id, signature_answer(ssh::ed25519_signature_blob(key->sign(asked.data)))}};
+  if (!is_login(sign_message.data, sign_message.key)) return refuse(id, "the certificate is for logins only");
+  return {Reply{id, signature_answer(ssh::ed25519_signature_blob(key->sign(sign_message.data)))}};
 }
 
 Actions Agent::sign_by_root(ConnectionId id, const Root& root, ByteView data, Time now) {
@@ -166,7 +166,7 @@ Actions Agent::sign_by_root(ConnectionId id, const Root& root, ByteView data, Ti
     return refuse(id, root.name + " signs only for ssh-keygen on the agent's own machine");
   }
   const auto busy =
-      std::ranges::count_if(connections_, [](const auto& one) { return one.second.has_job(); });
+      std::ranges::count_if(connections_, [](const auto& entry) { return entry.second.has_job(); });
   if (static_cast<std::size_t>(busy) >= signatures_limit) {
     return refuse(id, "too many signatures are asked for at once");
   }
@@ -177,9 +177,9 @@ Actions Agent::sign_by_root(ConnectionId id, const Root& root, ByteView data, Ti
   return {Start{id, MakeRequest{root.name, *std::move(params)}}};
 }
 
-Actions Agent::refuse(ConnectionId id, const std::string& why) {
+Actions Agent::refuse(ConnectionId id, const std::string& reason) {
   connections_.at(id).awaits = Awaits::nothing;
-  return {Log{why}, Tell{id, why}, Reply{id, failure()}};
+  return {Log{reason}, Tell{id, reason}, Reply{id, failure()}};
 }
 
 Actions Agent::ended(JobId id, const JobEnd& end, Time now) {
@@ -359,9 +359,9 @@ void Login::give_up(Time now) {
   ++refusals_;
 }
 
-void Login::complain(std::string words, Actions& out) {
-  if (words != problem_) out.emplace_back(Log{words});
-  problem_ = std::move(words);
+void Login::complain(std::string message, Actions& out) {
+  if (message != problem_) out.emplace_back(Log{message});
+  problem_ = std::move(message);
 }
 
 Hosts Hosts::all() {

@@ -126,7 +126,7 @@ class Login {
   void send(Time now, Actions& out);
   void take(const JobEnd& end, Time now, Actions& out);
   void give_up(Time now);
-  void complain(std::string words, Actions& out);
+  void complain(std::string message, Actions& out);
 
   std::string root_;
   std::uint64_t wait_ms_;
@@ -203,9 +203,9 @@ class Agent {
   Actions list(ConnectionId id, Time now);
   Reply identities(ConnectionId id, Time now);
   void release_logins(Time now, Actions& out);
-  Actions sign(ConnectionId id, const Sign& asked, Time now);
+  Actions sign(ConnectionId id, const Sign& sign_message, Time now);
   Actions sign_by_root(ConnectionId id, const Root& root, ByteView data, Time now);
-  Actions refuse(ConnectionId id, const std::string& why);
+  Actions refuse(ConnectionId id, const std::string& reason);
 
   Settings settings_;
   Hosts hosts_;

@@ -12,14 +12,14 @@ Result<SeenChanges> read_seen_changes(const std::filesystem::path& audit_folder)
   QUORATE_TRY(const std::string text,
               home::read_file(audit_folder / "changes", std::size_t{256} << 20));
   layout::Reader in(bytes_of(text));
-  constexpr const char* what = "the file audit/changes, which you may remove";
-  QUORATE_TRY(seen.root_id, in.array<32>(what));
-  QUORATE_TRY(seen.fetched_s, in.u64(what));
-  while (!in.finish(what)) {
-    QUORATE_TRY(const Hash document, in.array<32>(what));
+  constexpr const char* label = "the file audit/changes, which you may remove";
+  QUORATE_TRY(seen.root_id, in.array<32>(label));
+  QUORATE_TRY(seen.fetched_s, in.u64(label));
+  while (!in.finish(label)) {
+    QUORATE_TRY(const Hash document, in.array<32>(label));
     SeenChanges::Change& change = seen.by_document[document];
-    QUORATE_TRY(change.first_seen_s, in.u64(what));
-    QUORATE_TRY(change.names, in.text(UINT8_MAX, what));
+    QUORATE_TRY(change.first_seen_s, in.u64(label));
+    QUORATE_TRY(change.names, in.text(UINT8_MAX, label));
   }
   return seen;
 }

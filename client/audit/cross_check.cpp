@@ -20,8 +20,8 @@ struct Entry {
   const Witness* witness;
 };
 
-bool is_for_the_same(const Approved& one, const Approved& other) {
-  return std::tie(one.root_id, one.document, one.kind, one.not_after) ==
+bool is_for_the_same(const Approved& approved, const Approved& other) {
+  return std::tie(approved.root_id, approved.document, approved.kind, approved.not_after) ==
          std::tie(other.root_id, other.document, other.kind, other.not_after);
 }
 
@@ -37,11 +37,11 @@ class CrossCheck {
   }
 
   Result<CrossReport> run(const Decisions& decisions) {
-    const spill::Capacity room = decisions.room().quarter();
-    report_.findings = spill::Sorted<Finding>(room);
-    report_.unsettled = spill::Sorted<Unsettled>(room);
-    report_.refused = spill::Sorted<Disputed>(room);
-    QUORATE_CHECK(decisions.all().each([this](const Decisions::One& one) { take(one); }));
+    const spill::Capacity capacity = decisions.room().quarter();
+    report_.findings = spill::Sorted<Finding>(capacity);
+    report_.unsettled = spill::Sorted<Unsettled>(capacity);
+    report_.refused = spill::Sorted<Disputed>(capacity);
+    QUORATE_CHECK(decisions.all().each([this](const Decisions::One& decision) { take(decision); }));
     end_request();
     compare_clocks();
     QUORATE_CHECK(report_.findings.status());
@@ -54,23 +54,23 @@ class CrossCheck {
   using Entries = std::vector<Entry>;
 
   // Those of one request come together, one ledger after the other.
-  void take(const Decisions::One& one) {
-    const auto witness = std::ranges::find(witnesses_, one.ledger, &Witness::ledger);
+  void take(const Decisions::One& decision) {
+    const auto witness = std::ranges::find(witnesses_, decision.ledger, &Witness::ledger);
     if (witness == witnesses_.end()) return;
-    if (one.request_id != request_id_) end_request();
-    request_id_ = one.request_id;
-    if (!one.approved) {
+    if (decision.request_id != request_id_) end_request();
+    request_id_ = decision.request_id;
+    if (!decision.approved) {
       declined_.insert(witness->node.identity);
       return;
     }
     repeats_ = !entries_.empty() && entries_.back().witness == &*witness ? repeats_ + 1 : 1;
     const bool differs =
-        !entries_.empty() && !is_for_the_same(entries_.front().approved, *one.approved);
+        !entries_.empty() && !is_for_the_same(entries_.front().approved, *decision.approved);
     // No number of repeats hides a second document.
     if (repeats_ > most_repeats && (has_two_documents_ || !differs)) return;
     has_two_documents_ |= differs;
-    entries_.push_back({*one.approved, &*witness});
-    entries_.back().approved.request_id = one.request_id;
+    entries_.push_back({*decision.approved, &*witness});
+    entries_.back().approved.request_id = decision.request_id;
   }
 
   void end_request() {
@@ -86,8 +86,8 @@ class CrossCheck {
 
   void report(const Finding& finding) { report_.findings.add(finding, finding.kind); }
 
-  void find(Kind kind, std::string what, const Entries& entries) {
-    Finding finding{kind, {}, std::move(what), {}, {}};
+  void find(Kind kind, std::string description, const Entries& entries) {
+    Finding finding{kind, {}, std::move(description), {}, {}};
     finding.subject = to_hex(entries.front().approved.request_id);
     for (const Entry& entry : entries) {
       const std::string& name = entry.witness->node.name;
@@ -139,11 +139,11 @@ class CrossCheck {
     }
     const Approved& first = entries.front().approved;
     const bool may_come = std::ranges::any_of(
-        counts, [&](const auto& one) { return may_be_elsewhere(one, time_ms); });
+        counts, [&](const auto& count) { return may_be_elsewhere(count, time_ms); });
     std::set<ed25519::Point> refusing = declined_;
     for (const Entry& entry : entries) refusing.erase(entry.witness->node.identity);
-    const auto is_ruled_out = [&](const EpochCount& one) {
-      const ceremony::Side& side = one.record->members;
+    const auto is_ruled_out = [&](const EpochCount& count) {
+      const ceremony::Side& side = count.record->members;
       return std::ranges::count_if(side.members, [&](const ceremony::Member& member) {
                return !refusing.contains(member.identity);
              }) < side.threshold;
@@ -178,15 +178,15 @@ class CrossCheck {
           {first.request_id, root.root, {approved.begin(), approved.end()}, refused});
       if (!is_usable) return;
     }
-    std::string what = "the request " + to_hex(first.request_id) + " for the root " + root.root +
+    std::string description = "the request " + to_hex(first.request_id) + " for the root " + root.root +
                        " was approved by " + joined_or(approved, "nobody") + ", and " +
                        std::to_string(needed) + " are needed";
-    if (!refused.empty()) what += "; " + joined(refused) + " refused it";
-    if (!silent.empty()) what += "; there is no record of it at " + joined(silent);
-    what += may_be_at_retired
+    if (!refused.empty()) description += "; " + joined(refused) + " refused it";
+    if (!silent.empty()) description += "; there is no record of it at " + joined(silent);
+    description += may_be_at_retired
                 ? ". The record may be with a retired node whose ledger was not pulled since"
                 : ". A failed request looks like this, but the ledgers can't prove that it failed";
-    find(Kind::too_few_ledgers, std::move(what), entries);
+    find(Kind::too_few_ledgers, std::move(description), entries);
   }
 
   bool could_be_used(const Entry& entry) const {
@@ -241,7 +241,7 @@ class CrossCheck {
       if (found != steps.end()) common.push_back({found->second, step.time_ms});
     }
     std::ranges::sort(common, std::greater<>(),
-                      [](const Common& one) { return std::max(one.earlier_ms, one.later_ms); });
+                      [](const Common& times) { return std::max(times.earlier_ms, times.later_ms); });
     if (common.size() > shared_events) common.resize(shared_events);
     return common;
   }
@@ -252,18 +252,18 @@ class CrossCheck {
     const std::vector<Common> common = in_common(a, b);
     if (common.empty()) return;
     const bool a_is_ahead = common.front().earlier_ms > common.front().later_ms;
-    std::uint64_t least = distance(common.front().earlier_ms, common.front().later_ms);
-    for (const Common& one : common) {
-      if ((one.earlier_ms > one.later_ms) != a_is_ahead) return;
-      least = std::min(least, distance(one.earlier_ms, one.later_ms));
+    std::uint64_t min_distance_ms = distance(common.front().earlier_ms, common.front().later_ms);
+    for (const Common& times : common) {
+      if ((times.earlier_ms > times.later_ms) != a_is_ahead) return;
+      min_distance_ms = std::min(min_distance_ms, distance(times.earlier_ms, times.later_ms));
     }
-    if (least <= clock_skew_ms) return;
+    if (min_distance_ms <= clock_skew_ms) return;
     const std::string& ahead = a_is_ahead ? a.node.name : b.node.name;
     const std::string& behind = a_is_ahead ? b.node.name : a.node.name;
     report(Finding{
         Kind::clocks_disagree,
         {a.node.name, b.node.name},
-        "the clock of " + ahead + " is at least " + std::to_string(least / 1000) +
+        "the clock of " + ahead + " is at least " + std::to_string(min_distance_ms / 1000) +
             " s ahead of that of " + behind + ", by the last " + std::to_string(common.size()) +
             " things that both wrote down",
         {},
@@ -307,9 +307,9 @@ class CrossCheck {
 
 TellDecision Decisions::of_ledger(std::uint32_t ledger) {
   return [this, ledger](const Hash& request_id, const Approved* approved) {
-    One one{request_id, ledger, {}};
-    if (approved != nullptr) one.approved = *approved;
-    all_.add_by_first(one, request_id, ledger);
+    One decision{request_id, ledger, {}};
+    if (approved != nullptr) decision.approved = *approved;
+    all_.add_by_first(decision, request_id, ledger);
   };
 }
 

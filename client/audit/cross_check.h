@@ -27,7 +27,7 @@ namespace quorate::audit {
 // `not_after`, which is only a node's claim.
 class Decisions {
  public:
-  explicit Decisions(const spill::Capacity& room) : room_(room), all_(room) {}
+  explicit Decisions(const spill::Capacity& capacity) : room_(capacity), all_(capacity) {}
 
   // For the LedgerCheck of the ledger with this number. This object must stay where it is.
   TellDecision of_ledger(std::uint32_t ledger);
@@ -46,12 +46,12 @@ class Decisions {
   spill::Capacity room_;
   spill::Sorted<One> all_;
 };
-inline auto spilled_fields(Approved& one) {
-  return std::tie(one.root_id, one.document, one.epoch, one.not_after, one.time_ms, one.index,
-                  one.kind);
+inline auto spilled_fields(Approved& approved) {
+  return std::tie(approved.root_id, approved.document, approved.epoch, approved.not_after, approved.time_ms, approved.index,
+                  approved.kind);
 }
-inline auto spilled_fields(Decisions::One& one) {
-  return std::tie(one.request_id, one.ledger, one.approved);
+inline auto spilled_fields(Decisions::One& decision) {
+  return std::tie(decision.request_id, decision.ledger, decision.approved);
 }
 
 // One ledger that was pulled.
@@ -83,11 +83,11 @@ struct Disputed {
   std::vector<std::string> refused_by;
 };
 
-inline auto spilled_fields(Unsettled& one) {
-  return std::tie(one.request_id, one.root, one.approved, one.needed);
+inline auto spilled_fields(Unsettled& unsettled) {
+  return std::tie(unsettled.request_id, unsettled.root, unsettled.approved, unsettled.needed);
 }
-inline auto spilled_fields(Disputed& one) {
-  return std::tie(one.request_id, one.root, one.approved_by, one.refused_by);
+inline auto spilled_fields(Disputed& disputed) {
+  return std::tie(disputed.request_id, disputed.root, disputed.approved_by, disputed.refused_by);
 }
 
 inline constexpr std::size_t max_revocable = 1000;

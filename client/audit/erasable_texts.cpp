@@ -34,13 +34,13 @@ Result<TextHead> head_of(ByteView entry) {
   return TextHead{salt, size};
 }
 
-// Calls `take` with the hash and the bytes of each text that is there in whole. Returns where the
+// Calls `on_text` with the hash and the bytes of each text that is there in whole. Returns where the
 // last of them ends.
 template <typename Take>
-std::size_t hash_whole_texts(ByteView stretch, const Take& take) {
+std::size_t hash_whole_texts(ByteView stretch, const Take& on_text) {
   ByteView rest = stretch;
-  while (const auto one = record::PackedTexts::take_first(rest))
-    take(hash_of(one->salt, one->text), one->text);
+  while (const auto entry = record::PackedTexts::take_first(rest))
+    on_text(hash_of(entry->salt, entry->text), entry->text);
   return stretch.size() - rest.size();
 }
 
@@ -56,24 +56,24 @@ Result<Texts> Texts::open_in_order(const Replica& replica, std::uint64_t offset)
   return texts;
 }
 
-Result<Texts> Texts::open(const Replica& replica, const spill::Capacity& room) {
+Result<Texts> Texts::open(const Replica& replica, const spill::Capacity& capacity) {
   QUORATE_TRY(Texts texts, open_in_order(replica, 0));
-  if (texts.unindexed_ != nullptr) QUORATE_CHECK(texts.make_index(room));
+  if (texts.unindexed_ != nullptr) QUORATE_CHECK(texts.make_index(capacity));
   return texts;
 }
 
-Status Texts::make_index(const spill::Capacity& room) const {
-  spill::Sorter rows(room);
-  const auto add_row = [&](const StoredText& one) {
+Status Texts::make_index(const spill::Capacity& capacity) const {
+  spill::Sorter rows(capacity);
+  const auto add_row = [&](const StoredText& text) {
     ByteArray<row_size> row;
-    const Hash hash = hash_of(one.salt, one.text);
+    const Hash hash = hash_of(text.salt, text.text);
     std::copy_n(hash.begin(), sizeof(Key), row.begin());
-    for (std::size_t i = 0; i < sizeof(one.offset); ++i)
-      row[row_size - 1 - i] = static_cast<std::uint8_t>(one.offset >> (8 * i));
+    for (std::size_t i = 0; i < sizeof(text.offset); ++i)
+      row[row_size - 1 - i] = static_cast<std::uint8_t>(text.offset >> (8 * i));
     rows.add(row);
   };
   QUORATE_CHECK(std::exchange(unindexed_, nullptr)->read_texts(add_row, begin_));
-  index_ = spill::ScratchFile(room.quarter().quarter());
+  index_ = spill::ScratchFile(capacity.quarter().quarter());
   std::optional<Key> last;
   return rows.each([&](ByteView row) -> Status {
     Key key;
@@ -140,11 +140,11 @@ Status Texts::move_window(std::uint64_t offset) const {
 std::optional<Texts::Found> Texts::in_window(const Hash& salted_hash) const {
   const std::uint64_t prefix = hash_prefix(salted_hash);
   const auto end = window_.places.end();
-  auto place = std::ranges::lower_bound(window_.places, prefix, {}, &Window::Position::prefix);
-  while (place != end && place->prefix == prefix && place->hash != salted_hash) ++place;
-  if (place == end || place->prefix != prefix) return std::nullopt;
-  const ByteView text = ByteView(window_.bytes).subspan(place->offset, place->size);
-  return Found{{text.begin(), text.end()}, window_.begin + place->offset - StoredText::head_size};
+  auto position = std::ranges::lower_bound(window_.places, prefix, {}, &Window::Position::prefix);
+  while (position != end && position->prefix == prefix && position->hash != salted_hash) ++position;
+  if (position == end || position->prefix != prefix) return std::nullopt;
+  const ByteView text = ByteView(window_.bytes).subspan(position->offset, position->size);
+  return Found{{text.begin(), text.end()}, window_.begin + position->offset - StoredText::head_size};
 }
 
 Result<std::optional<Texts::Found>> Texts::read(const Hash& salted_hash) const {
@@ -186,10 +186,10 @@ std::vector<Texts::Stretch> Texts::stretches_found() const {
     all.push_back({found.offset, StoredText::head_size + found.text.size()});
   std::ranges::sort(all, {}, &Stretch::offset);
   std::vector<Stretch> joined;
-  for (const Stretch& one : all) {
-    if (joined.empty() || joined.back().offset + joined.back().size != one.offset)
-      joined.push_back({one.offset, 0});
-    joined.back().size += one.size;
+  for (const Stretch& stretch : all) {
+    if (joined.empty() || joined.back().offset + joined.back().size != stretch.offset)
+      joined.push_back({stretch.offset, 0});
+    joined.back().size += stretch.size;
   }
   return joined;
 }

@@ -28,7 +28,7 @@ class Texts {
  public:
   // Reads through the replica's file once. Fails with `io` and `malformed`; is_damaged() tells
   // whether that was the file's fault, or there was no room for the index.
-  static Result<Texts> open(const Replica& replica, const spill::Capacity& room);
+  static Result<Texts> open(const Replica& replica, const spill::Capacity& capacity);
   static bool is_damaged(const Replica& replica);
   // For whoever looks them up in the order of the file, from this offset on. It makes the index only once
   // a text is not among the next ones. The replica must outlive it.
@@ -79,7 +79,7 @@ class Texts {
     std::uint64_t offset;  // of its entry
   };
 
-  Status make_index(const spill::Capacity& room) const;
+  Status make_index(const spill::Capacity& capacity) const;
   Result<std::optional<std::uint64_t>> offset_of(const Hash& salted_hash) const;
   Status move_window(std::uint64_t offset) const;
   std::optional<Found> in_window(const Hash& salted_hash) const;

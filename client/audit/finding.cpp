@@ -47,8 +47,8 @@ ByteArray<32> digest_of(const Finding& finding) {
   out.str(name(finding.kind)).blob(bytes_of(finding.subject)).u64(finding.nodes.size());
   for (const std::string& node : finding.nodes) out.blob(bytes_of(node));
   out.u64(finding.records.size());
-  for (const RecordPosition& place : finding.records)
-    out.blob(bytes_of(place.node)).u64(place.index);
+  for (const RecordPosition& position : finding.records)
+    out.blob(bytes_of(position.node)).u64(position.index);
   if (finding.subject.empty()) {
     out.blob(bytes_of(finding.what));
     for (const Proof& proof : finding.proofs) out.blob(bytes_of(proof.text));
@@ -90,9 +90,9 @@ Status Explanations::keep(const Finding& finding, const Explanation& explanation
 std::vector<std::string> Explanations::beginning_with(std::string_view id) const {
   std::vector<std::string> digests;
   std::error_code failed;
-  for (std::filesystem::directory_iterator one(folder_, failed), end; !failed && one != end;
-       one.increment(failed)) {
-    std::string digest = one->path().filename().string();
+  for (std::filesystem::directory_iterator entry(folder_, failed), end; !failed && entry != end;
+       entry.increment(failed)) {
+    std::string digest = entry->path().filename().string();
     if (digest.starts_with(id) && from_hex_exactly<32>(digest))
       digests.push_back(std::move(digest));
   }

@@ -71,10 +71,10 @@ struct Finding {
 };
 
 // For platform/containers/external_sort.h.
-inline auto spilled_fields(RecordPosition& one) { return std::tie(one.node, one.index); }
-inline auto spilled_fields(Proof& one) { return std::tie(one.name, one.text); }
-inline auto spilled_fields(Finding& one) {
-  return std::tie(one.kind, one.nodes, one.what, one.records, one.proofs, one.subject);
+inline auto spilled_fields(RecordPosition& position) { return std::tie(position.node, position.index); }
+inline auto spilled_fields(Proof& proof) { return std::tie(proof.name, proof.text); }
+inline auto spilled_fields(Finding& finding) {
+  return std::tie(finding.kind, finding.nodes, finding.what, finding.records, finding.proofs, finding.subject);
 }
 
 // The same in every run that makes this finding, and different for every other finding.

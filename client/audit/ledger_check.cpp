@@ -39,21 +39,21 @@ bool is_at_all_at_once(const record::Ceremony& step) {
 
 }  // namespace
 
-LedgerCheck::LedgerCheck(Node node, TellDecision tell)
-    : node_(std::move(node)), tell_(std::move(tell)) {}
+LedgerCheck::LedgerCheck(Node node, TellDecision on_decision)
+    : node_(std::move(node)), tell_(std::move(on_decision)) {}
 
 void LedgerCheck::expect(const record::Tree& tree, Finding otherwise) {
   if (QUORATE_PLANTED(forgetful_audit)) return;
   expected_.emplace(tree.size, Expected{tree.root, std::move(otherwise)});
 }
 
-void LedgerCheck::find(Kind kind, std::string what, ByteView leaf) {
+void LedgerCheck::find(Kind kind, std::string description, ByteView leaf) {
   if (++found_[kind] > findings_limit) return;
   const std::uint64_t index = frontier_.size();
   findings_.push_back(
       Finding{kind,
               {node_.name},
-              "record " + std::to_string(index) + " of " + node_.name + " " + std::move(what),
+              "record " + std::to_string(index) + " of " + node_.name + " " + std::move(description),
               {{node_.name, index}},
               {{"leaf", to_hex(leaf)}}});
 }

@@ -75,7 +75,7 @@ struct DecodedLeaf {
 
 class LedgerCheck {
  public:
-  explicit LedgerCheck(Node node, TellDecision tell = {});
+  explicit LedgerCheck(Node node, TellDecision on_decision = {});
 
   // The first `tree.size` leaves must lead to that root: a checkpoint that others have seen. Before
   // the first leaf.
@@ -106,7 +106,7 @@ class LedgerCheck {
   void see(const record::Record& record, const record::Stop& stop, ByteView leaf);
   void see(const record::Record& record, const record::Refusals& refusals, ByteView leaf);
   void see(const record::Record& /*record*/, const record::People& /*people*/, ByteView /*leaf*/) {}
-  void find(Kind kind, std::string what, ByteView leaf);
+  void find(Kind kind, std::string description, ByteView leaf);
 
   struct Expected {
     Hash root;

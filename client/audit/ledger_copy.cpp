@@ -148,7 +148,7 @@ std::uint64_t Replica::texts_size() const {
   return failed ? 0 : std::min<std::uint64_t>(found, mark_.texts_bytes);
 }
 
-Status Replica::read_texts(const std::function<void(const StoredText&)>& take,
+Status Replica::read_texts(const std::function<void(const StoredText&)>& on_text,
                            std::uint64_t offset) const {
   const std::uint64_t size = texts_size();
   if (size <= offset) return Done{};
@@ -159,7 +159,7 @@ Status Replica::read_texts(const std::function<void(const StoredText&)>& take,
     QUORATE_TRY(const ByteView salt, file.read(text.salt.size()));
     std::ranges::copy(salt, text.salt.begin());
     QUORATE_TRY(text.text, file.read_blob(StoredText::text_limit));
-    take(text);
+    on_text(text);
   }
   return Done{};
 }
@@ -278,10 +278,10 @@ Status Replica::note_progress() {
   return Done{};
 }
 
-Status Replica::keep(const Held& held, std::uint64_t now_s) {
+Status Replica::keep(const Held& stored, std::uint64_t now_s) {
   QUORATE_CHECK(open_for_appending());
   QUORATE_CHECK(sync());
-  const Mark mark{leaves_->size(), texts_->size(), now_s, held};
+  const Mark mark{leaves_->size(), texts_->size(), now_s, stored};
   QUORATE_CHECK(home::write_file(file("checkpoint"), format(mark), 0600, home::Existing::replace));
   mark_ = mark;
   noted_ = appended_;
@@ -298,11 +298,11 @@ Status Replica::move_to(const Path& target) const {
   std::error_code failed;
   fs::remove_all(index_folder(), failed);  // it is made anew over there
   std::vector<Path> moved;
-  for (fs::directory_iterator one(folder_, failed), end; !failed && one != end;
-       one.increment(failed)) {
-    const std::string name = one->path().filename().string();
+  for (fs::directory_iterator entry(folder_, failed), end; !failed && entry != end;
+       entry.increment(failed)) {
+    const std::string name = entry->path().filename().string();
     const bool is_its = name.starts_with(node_ + ".") || name.ends_with(".cosigned." + node_);
-    if (is_its && one->path() != leaves && one->path() != checkpoint) moved.push_back(one->path());
+    if (is_its && entry->path() != leaves && entry->path() != checkpoint) moved.push_back(entry->path());
   }
   // The leaves say whose copy it is, so they are in both places until the checkpoint has moved.
   moved.push_back(checkpoint);
@@ -337,7 +337,7 @@ Status Replica::keep_contradiction(const Finding& finding) const {
   for (const Proof& proof : finding.proofs) {
     proofs.push_back({{"name", proof.name}, {"text", proof.text}});
   }
-  const json what = {
+  const json object = {
       {"node", node_}, {"kind", name(finding.kind)}, {"what", finding.what}, {"proofs", proofs}};
   QUORATE_TRY(const std::vector<Finding> known, contradictions());
   for (const Finding& other : known) {
@@ -346,7 +346,7 @@ Status Replica::keep_contradiction(const Finding& finding) const {
   if (known.size() >= contradictions_limit) return Done{};  // those that are there say enough
   const std::string number = std::to_string(known.size() + 1);
   return home::write_file(file("contradiction." + number),
-                          what.dump(2, ' ', true, json::error_handler_t::replace) + "\n", 0600,
+                          object.dump(2, ' ', true, json::error_handler_t::replace) + "\n", 0600,
                           home::Existing::refuse);
 }
 
@@ -356,12 +356,12 @@ Result<std::vector<Finding>> Replica::contradictions() const {
     const Path path = file("contradiction." + std::to_string(number));
     if (!is_there(path)) return found;
     QUORATE_TRY(const std::string text, home::read_file(path, contradiction_limit));
-    const json what = json::parse(unless_too_deep(text), nullptr, false);
+    const json object = json::parse(unless_too_deep(text), nullptr, false);
     Finding finding{Kind::rewritten, {node_}, path.string() + " can't be read", {}, {}};
-    if (what.is_object()) {
-      finding.what = text_of(what, "what");
-      finding.kind = kind_of_name(text_of(what, "kind")).value_or(Kind::rewritten);
-      for (const json& proof : list_of(what, "proofs")) {
+    if (object.is_object()) {
+      finding.what = text_of(object, "what");
+      finding.kind = kind_of_name(text_of(object, "kind")).value_or(Kind::rewritten);
+      for (const json& proof : list_of(object, "proofs")) {
         if (!proof.is_object()) continue;
         finding.proofs.push_back({text_of(proof, "name"), text_of(proof, "text")});
       }
@@ -371,10 +371,10 @@ Result<std::vector<Finding>> Replica::contradictions() const {
 }
 
 void Receipts::want(const Finding& finding) {
-  for (const RecordPosition& place : finding.records) {
+  for (const RecordPosition& position : finding.records) {
     const bool is_here =
-        place.node == replica_->node() && place.index < replica_->mark().held.frontier.size();
-    if (is_here && proofs_.size() < receipts_limit) proofs_.try_emplace(place.index);
+        position.node == replica_->node() && position.index < replica_->mark().held.frontier.size();
+    if (is_here && proofs_.size() < receipts_limit) proofs_.try_emplace(position.index);
   }
 }
 
@@ -390,26 +390,26 @@ Status Receipts::read() {
   std::map<std::uint64_t, Wanted> wanted;
   std::vector<Hash> roots;
   std::vector<Hash> block;
-  const Held& held = replica_->mark().held;
+  const Held& stored = replica_->mark().held;
   QUORATE_TRY(Leaves leaves, replica_->leaves());
   for (std::uint64_t index = 0;; ++index) {
     QUORATE_TRY(std::optional<Bytes> leaf, leaves.next());
     if (!leaf) break;
     block.push_back(record::leaf_hash(*leaf));
     if (proofs_.contains(index)) wanted.emplace(index, Wanted{*std::move(leaf)});
-    if (block.size() < block_size && index + 1 < held.frontier.size()) continue;
-    for (auto one = wanted.lower_bound(roots.size() * block_size); one != wanted.end(); ++one)
-      one->second.path = record::inclusion_path(block, one->first % block_size);
+    if (block.size() < block_size && index + 1 < stored.frontier.size()) continue;
+    for (auto it = wanted.lower_bound(roots.size() * block_size); it != wanted.end(); ++it)
+      it->second.path = record::inclusion_path(block, it->first % block_size);
     roots.push_back(record::tree_root(block));
     block.clear();
   }
-  for (auto& [index, one] : wanted) {
-    const Result<record::Leaf> leaf = record::decode_leaf(one.leaf);
+  for (auto& [index, entry] : wanted) {
+    const Result<record::Leaf> leaf = record::decode_leaf(entry.leaf);
     if (!leaf) continue;
     for (const Hash& hash : record::inclusion_path(roots, index / block_size))
-      one.path.push_back(hash);
-    const record::Receipt receipt{leaf->salt, index, held.frontier.size(), std::move(one.path),
-                                  held.note};
+      entry.path.push_back(hash);
+    const record::Receipt receipt{leaf->salt, index, stored.frontier.size(), std::move(entry.path),
+                                  stored.note};
     const std::string which = replica_->node() + " " + std::to_string(index);
     proofs_[index].push_back({"record " + which, to_hex(leaf->record_bytes)});
     proofs_[index].push_back({"receipt " + which, to_hex(record::encode(receipt))});
@@ -418,9 +418,9 @@ Status Receipts::read() {
 }
 
 void Receipts::add_to(Finding& finding) const {
-  for (const RecordPosition& place : finding.records) {
-    const auto found = proofs_.find(place.index);
-    if (place.node != replica_->node() || found == proofs_.end()) continue;
+  for (const RecordPosition& position : finding.records) {
+    const auto found = proofs_.find(position.index);
+    if (position.node != replica_->node() || found == proofs_.end()) continue;
     finding.proofs.insert(finding.proofs.end(), found->second.begin(), found->second.end());
   }
 }

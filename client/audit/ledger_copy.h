@@ -86,8 +86,8 @@ class Replica {
 
   // From the record `first` on, which begins at this offset.
   Result<Leaves> leaves(std::uint64_t first = 0, std::uint64_t offset = 0) const;
-  // Calls `take` with every text that is still there. Fails with `io` and `malformed`.
-  Status read_texts(const std::function<void(const StoredText&)>& take,
+  // Calls `on_text` with every text that is still there. Fails with `io` and `malformed`.
+  Status read_texts(const std::function<void(const StoredText&)>& on_text,
                     std::uint64_t offset = 0) const;
   // In bytes: less than the mark says if they were deleted.
   std::uint64_t texts_size() const;
@@ -110,7 +110,7 @@ class Replica {
   // Cuts off all that lies behind the checkpoint.
   Status drop_progress();
   // Makes what was appended durable, and then part of the replica.
-  Status keep(const Held& held, std::uint64_t now_s);
+  Status keep(const Held& stored, std::uint64_t now_s);
 
   Status keep_cosigned(const std::string& other, const std::string& note) const;
   Result<std::optional<std::string>> cosigned(const std::string& other) const;

@@ -22,9 +22,9 @@ constexpr std::string_view signature_mark = "\u2014 ";  // as each signature lin
 
 }  // namespace
 
-Pull::Pull(Node node, Held held, std::optional<Frontier> unproven)
+Pull::Pull(Node node, Held stored, std::optional<Frontier> unproven)
     : node_(std::move(node)),
-      held_(QUORATE_PLANTED(forgetful_audit) ? Held{} : std::move(held)),
+      held_(QUORATE_PLANTED(forgetful_audit) ? Held{} : std::move(stored)),
       frontier_(unproven ? std::move(*unproven) : held_.frontier),
       has_unproven_(unproven.has_value()) {
   parts_.push_back({{frontier_.size(), leaves_per_ask, held_.frontier.size()}});
@@ -53,19 +53,19 @@ Status Pull::take_refusal(Error reason) {
   return Done{};
 }
 
-void Pull::contradict(Kind kind, std::string what, const std::string& note) {
+void Pull::contradict(Kind kind, std::string description, const std::string& note) {
   QUORATE_REACHED("audit: checkpoints contradict each other");
   stage_ = Stage::ended;
   finding_ = Finding{kind,
                      {node_.name},
-                     std::move(what),
+                     std::move(description),
                      {},
                      {{"checkpoint pulled before", held_.note}, {"checkpoint now", note}}};
 }
 
 // What the node signs now, against what it signed before.
 Status Pull::look_at(const Page& page) {
-  const Stage asked = std::exchange(stage_, Stage::ended);
+  const Stage previous_stage = std::exchange(stage_, Stage::ended);
   QUORATE_TRY(const record::Checkpoint now,
               record::open_note(page.checkpoint, node_.origin, node_.identity));
   const record::Tree before = held_.frontier.tree();
@@ -74,7 +74,7 @@ Status Pull::look_at(const Page& page) {
                node_.name + " signed " + records(before.size) + ", and now shows only " +
                    records(now.tree.size),
                page.checkpoint);
-  } else if (asked == Stage::asking_checkpoint) {
+  } else if (previous_stage == Stage::asking_checkpoint) {
     return Unexpected(refusal_);
   } else if (before.size > 0 && !record::extends(now.tree, before, page.consistency)) {
     contradict(Kind::rewritten,
@@ -106,8 +106,8 @@ Status Pull::take_first_part(NewLeaves& grown) {
                                      std::to_string(frontier_.size()));
   }
   // The ledger may have grown since it was asked first.
-  const std::size_t given = std::min<std::uint64_t>(page.leaves.size(), part.ask.count);
-  page.leaves.keep_first(given);
+  const std::size_t leaf_count = std::min<std::uint64_t>(page.leaves.size(), part.ask.count);
+  page.leaves.keep_first(leaf_count);
   for (const ByteView leaf : page.leaves) {
     if (leaf.size() > leaf_limit)
       return fail(Code::too_large, "it sent a leaf of " + std::to_string(leaf.size()) + " bytes");
@@ -119,14 +119,14 @@ Status Pull::take_first_part(NewLeaves& grown) {
     grown.leaves.add_all(page.leaves);
     grown.texts.add_all(page.texts);
   }
-  if (given == part.ask.count) {
+  if (leaf_count == part.ask.count) {
     parts_.pop_front();
     per_ask_ = std::min(leaves_per_ask, per_ask_ + per_ask_ / 16 + 1);
     return Done{};
   }
   // The rest of a short answer holds up all asks behind it, so the next ones are for less.
-  per_ask_ = given - given / 4;
-  part = Part{{part.ask.from + given, part.ask.count - given, 0}};
+  per_ask_ = leaf_count - leaf_count / 4;
+  part = Part{{part.ask.from + leaf_count, part.ask.count - leaf_count, 0}};
   return Done{};
 }
 
@@ -158,10 +158,10 @@ Result<NewLeaves> Pull::take(const HistoryAsk& ask, Page page) {
   part->answer = std::move(page);
   NewLeaves grown;
   while (!parts_.empty() && parts_.front().answer) {
-    const Status taken = take_first_part(grown);
-    if (taken) continue;
+    const Status accepted = take_first_part(grown);
+    if (accepted) continue;
     stage_ = Stage::ended;
-    return Unexpected<Error>(taken.error());
+    return Unexpected<Error>(accepted.error());
   }
   if (frontier_.size() < target_size()) return grown;
   if (has_unproven_ && frontier_.root() != target_->tree.root) return begin_again();
@@ -205,18 +205,18 @@ Result<std::optional<Finding>> Cosigning::prove(const Page& page) {
 }
 
 Result<CosignOutcome> Cosigning::judge(const wire::Cosigned& answer) {
-  QUORATE_TRY(const record::Checkpoint shown,
+  QUORATE_TRY(const record::Checkpoint checkpoint,
               record::open_note(ask_.checkpoint, of_.origin, of_.identity));
   if (!answer.contradicted.empty()) {
     // Only what the node itself signed speaks against it.
     QUORATE_TRY(const record::Checkpoint earlier,
                 record::open_note(answer.contradicted, of_.origin, of_.identity));
-    const bool is_shown_to_fit = record::extends(shown.tree, earlier.tree, ask_.consistency);
-    if (is_shown_to_fit || earlier == shown) {
+    const bool is_shown_to_fit = record::extends(checkpoint.tree, earlier.tree, ask_.consistency);
+    if (is_shown_to_fit || earlier == checkpoint) {
       return fail(Code::message_differs,
                   by_.name + " calls two checkpoints a contradiction that fit together");
     }
-    if (earlier.tree.size != shown.tree.size && !has_failed_to_prove(earlier.tree.size)) {
+    if (earlier.tree.size != checkpoint.tree.size && !has_failed_to_prove(earlier.tree.size)) {
       earlier_ = Earlier{earlier.tree.size, answer.contradicted};
       ask_.from = earlier.tree.size;
       return NeedsProof{earlier.tree.size};
@@ -226,7 +226,7 @@ Result<CosignOutcome> Cosigning::judge(const wire::Cosigned& answer) {
                    of_.name + " showed " + by_.name + " a ledger of " +
                        std::to_string(earlier.tree.size) +
                        " records that the one it shows here, of " +
-                       std::to_string(shown.tree.size) + ", does not extend",
+                       std::to_string(checkpoint.tree.size) + ", does not extend",
                    {},
                    {{"checkpoint shown to " + by_.name, answer.contradicted},
                     {"checkpoint shown here", ask_.checkpoint}}};
@@ -236,7 +236,7 @@ Result<CosignOutcome> Cosigning::judge(const wire::Cosigned& answer) {
     ask_.from = answer.size;
     return NeedsProof{answer.size};
   }
-  QUORATE_CHECK(record::open_cosignature(answer.cosignature, shown, by_.origin, by_.cosigner));
+  QUORATE_CHECK(record::open_cosignature(answer.cosignature, checkpoint, by_.origin, by_.cosigner));
   const bool has_line_feed = answer.cosignature.ends_with('\n');
   return CosignedNote{ask_.checkpoint + answer.cosignature + (has_line_feed ? "" : "\n")};
 }

@@ -99,7 +99,7 @@ class Pull {
  public:
   // The note, where there is one, is of this node and of the frontier's tree.
   // `unproven`: that tree with the leaves of a pull that broke off.
-  Pull(Node node, Held held, std::optional<Frontier> unproven = {});
+  Pull(Node node, Held stored, std::optional<Frontier> unproven = {});
 
   // A further ask. Nothing while enough are in flight, or once it has ended.
   std::optional<HistoryAsk> next();
@@ -136,7 +136,7 @@ class Pull {
   Status take_first_part(NewLeaves& grown);
   NewLeaves begin_again();
   NewLeaves conclude(NewLeaves grown);
-  void contradict(Kind kind, std::string what, const std::string& note);
+  void contradict(Kind kind, std::string description, const std::string& note);
 
   Node node_;
   Held held_;

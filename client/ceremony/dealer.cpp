@@ -37,12 +37,12 @@ class MixedEntropy final : public Entropy {
   SecretBytes<64> state_;
 };
 
-Result<ceremony::Hellos> hear_members(const ceremony::ToDealer& asked, MixedEntropy& entropy) {
-  const std::vector<ceremony::Member>& members = asked.proposal.target.members;
-  if (asked.messages.size() != 2 * members.size())
+Result<ceremony::Hellos> hear_members(const ceremony::ToDealer& to_dealer, MixedEntropy& entropy) {
+  const std::vector<ceremony::Member>& members = to_dealer.proposal.target.members;
+  if (to_dealer.messages.size() != 2 * members.size())
     return fail(Code::wrong_participants, "a hello and an opening of each member are needed");
-  auto next = asked.messages.begin() + std::ssize(members);
-  auto hellos = ceremony::check_hellos(asked.proposal, {asked.messages.begin(), next});
+  auto next = to_dealer.messages.begin() + std::ssize(members);
+  auto hellos = ceremony::check_hellos(to_dealer.proposal, {to_dealer.messages.begin(), next});
   if (!hellos) return Unexpected(hellos.error().error);
   for (const ceremony::Member& member : members) {
     const auto opening = ceremony::check_opening(*hellos, member, *next++);
@@ -54,9 +54,9 @@ Result<ceremony::Hellos> hear_members(const ceremony::ToDealer& asked, MixedEntr
 
 }  // namespace
 
-Result<layout::Signed> deal_rsa(const ceremony::ToDealer& asked, const RsaDealer& dealer,
+Result<layout::Signed> deal_rsa(const ceremony::ToDealer& to_dealer, const RsaDealer& dealer,
                                 Entropy& own) {
-  const ceremony::Proposal& proposal = asked.proposal;
+  const ceremony::Proposal& proposal = to_dealer.proposal;
   const ceremony::Member* self = proposal.dealers().find(dealer.identity.public_key());
   if (!proposal.has_rsa_dealer() || self == nullptr)
     return fail(Code::base_differs, "the proposal names another dealer");
@@ -72,13 +72,13 @@ Result<layout::Signed> deal_rsa(const ceremony::ToDealer& asked, const RsaDealer
                 "this is not the key of the certificate that the proposal imports");
   }
   MixedEntropy entropy(own);
-  QUORATE_TRY(const ceremony::Hellos hellos, hear_members(asked, entropy));
-  std::optional<rsa::PrivateKey> made;
+  QUORATE_TRY(const ceremony::Hellos hellos, hear_members(to_dealer, entropy));
+  std::optional<rsa::PrivateKey> generated_key;
   if (dealer.imported == nullptr) {
-    QUORATE_TRY(made, rsa::PrivateKey::generate(proposal.modulus_bits, entropy, dealer.report));
+    QUORATE_TRY(generated_key, rsa::PrivateKey::generate(proposal.modulus_bits, entropy, dealer.report));
   }
   QUORATE_TRY(const rsa::Dealt dealt,
-              rsa::deal(dealer.imported == nullptr ? *made : *dealer.imported,
+              rsa::deal(dealer.imported == nullptr ? *generated_key : *dealer.imported,
                         proposal.target.threshold, hellos.messages.size(), entropy));
   const rsa::DealContext context{id(proposal), rsa::shape_of(dealt.sharing)};
   ceremony::RsaDeal deal{dealt.sharing, {}};
@@ -98,16 +98,16 @@ Result<Signed> deal_key(const ceremony::Proposal& proposal, const std::vector<Si
   if (proposal.kind != ceremony::Kind::import || holder == nullptr) {
     return fail(Code::base_differs, "this is not the key that the proposal imports");
   }
-  const auto heard = ceremony::check_hellos(proposal, hellos);
-  if (!heard) return Unexpected(heard.error().error);
+  const auto checked = ceremony::check_hellos(proposal, hellos);
+  if (!checked) return Unexpected(checked.error().error);
   const auto polynomial = dkg::Polynomial::draw(key.scalar(), proposal.target.threshold, entropy);
   QUORATE_TRY(const auto envelopes,
               dkg::seal_shares(proposal.sharing(), polynomial,
-                               heard->receive_keys(proposal, holder->index), entropy));
+                               checked->receive_keys(proposal, holder->index), entropy));
   ceremony::FrostDeal deal{polynomial.commitments()};
   for (const auto& [receiver, envelope] : envelopes) deal.envelopes.push_back(envelope);
   const Bytes body =
-      encode(ceremony::Deal{id(proposal), heard->hash, holder->index, std::move(deal)});
+      encode(ceremony::Deal{id(proposal), checked->hash, holder->index, std::move(deal)});
   return Signed{body, layout::sign(key, ceremony::deal_label, body)};
 }
 

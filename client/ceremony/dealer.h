@@ -24,7 +24,7 @@ struct RsaDealer {
 // and of the members' openings together. As with deal_key(), every call gives another deal: store it before it is
 // sent. Fails as check_hellos() and check_opening() do, and with `base_differs` where the
 // proposal names another dealer or key.
-Result<layout::Signed> deal_rsa(const ceremony::ToDealer& asked, const RsaDealer& dealer,
+Result<layout::Signed> deal_rsa(const ceremony::ToDealer& to_dealer, const RsaDealer& dealer,
                                 Entropy& own);
 
 // What the holder of a key does in its import.

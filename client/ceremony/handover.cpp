@@ -36,36 +36,36 @@ class Carrier {
     bool was_renewed = false;
   };
 
-  std::optional<Offer> offer_of(const Node& giver, const Result<layout::Signed>& said) const {
-    if (!said) return std::nullopt;
-    Result<Note> note = open_note(*said);
+  std::optional<Offer> offer_of(const Node& giver, const Result<layout::Signed>& response) const {
+    if (!response) return std::nullopt;
+    Result<Note> note = open_note(*response);
     if (!note || note->giver != giver.identity.bytes() || note->root_id != reshare_.root_id ||
         note->transcript != reshare_.transcript)
       return std::nullopt;
-    return Offer{giver, *said, *std::move(note)};
+    return Offer{giver, *response, *std::move(note)};
   }
 
   void gather_notes(const std::vector<Node>& givers) {
-    std::vector<Result<layout::Signed>> said = nodes_.give_notes(givers, reshare_);
+    std::vector<Result<layout::Signed>> responses = nodes_.give_notes(givers, reshare_);
     std::optional<Result<ceremony::Certificate>> certificate;
     for (std::size_t i = 0; i < givers.size(); ++i) {
-      if (!said[i] && said[i].error().code == Code::epoch_behind) {
+      if (!responses[i] && responses[i].error().code == Code::epoch_behind) {
         if (!certificate) certificate = nodes_.fetch_certificate(member_, reshare_.transcript);
         if (*certificate && nodes_.activate(givers[i], **certificate))
-          said[i] = nodes_.give_notes({&givers[i], 1}, reshare_).front();
+          responses[i] = nodes_.give_notes({&givers[i], 1}, reshare_).front();
       }
-      if (auto offer = offer_of(givers[i], said[i])) offers_.push_back(*std::move(offer));
+      if (auto offer = offer_of(givers[i], responses[i])) offers_.push_back(*std::move(offer));
     }
   }
 
   // As many as one message holds. Corrupt givers must not crowd out the others with large ones.
   std::vector<layout::Signed> notes_to_send() {
-    constexpr std::size_t room = std::size_t{900} * 1024;
+    constexpr std::size_t max_size = std::size_t{900} * 1024;
     const auto size_of = [](const Offer& offer) { return offer.as_signed.body.size(); };
     for (;;) {
       std::size_t size = 0;
       for (const Offer& offer : offers_) size += size_of(offer);
-      if (size <= room) break;
+      if (size <= max_size) break;
       offers_.erase(std::ranges::max_element(offers_, {}, size_of));
     }
     std::vector<layout::Signed> notes;
@@ -89,10 +89,10 @@ class Carrier {
       first_problem_ = Error{Code::malformed, "it asks for a part that no note names"};
       offers_.clear();
     }
-    for (auto one = failed.rbegin(); one != failed.rend(); ++one) {
-      const auto offer = offers_.begin() + static_cast<std::ptrdiff_t>(one->first);
+    for (auto it = failed.rbegin(); it != failed.rend(); ++it) {
+      const auto offer = offers_.begin() + static_cast<std::ptrdiff_t>(it->first);
       std::optional<Offer> renewed;
-      if (one->second.code == Code::part_gone && !offer->was_renewed)
+      if (it->second.code == Code::part_gone && !offer->was_renewed)
         renewed = offer_of(offer->giver, nodes_.give_notes({&offer->giver, 1}, reshare_).front());
       if (renewed) {
         *offer = *std::move(renewed);
@@ -100,7 +100,7 @@ class Carrier {
         continue;
       }
       note_problem(
-          {one->second.code, offer->giver.name + " did not give a part: " + one->second.message});
+          {it->second.code, offer->giver.name + " did not give a part: " + it->second.message});
       offers_.erase(offer);
     }
     return std::nullopt;
@@ -109,29 +109,29 @@ class Carrier {
   // Whether the member is done. If not, another attempt may get further.
   Result<bool> attempt() {
     nodes::Taking taking = nodes_.take(member_, reshare_, notes_to_send(), {});
-    std::set<Hash> brought;
+    std::set<Hash> delivered;
     while (taking.lacking && !taking.lacking->empty()) {
       const Hash hash = taking.lacking->front();
-      if (!brought.insert(hash).second) return fail(Code::malformed, "it asks for a part again");
+      if (!delivered.insert(hash).second) return fail(Code::malformed, "it asks for a part again");
       const std::optional<Bytes> part = fetch_part(hash);
       if (!part) return false;
       taking = nodes_.take(member_, reshare_, {}, *part);
     }
     if (taking.lacking) return true;
-    const Error& why = taking.lacking.error();
+    const Error& error = taking.lacking.error();
     // It has restarted, or other clients have taken this one's place.
-    if (why.code == Code::part_gone && !std::exchange(has_begun_again_, true)) return false;
-    if (why.code != Code::note_invalid) return Unexpected(why);
-    note_problem(why);
+    if (error.code == Code::part_gone && !std::exchange(has_begun_again_, true)) return false;
+    if (error.code != Code::note_invalid) return Unexpected(error);
+    note_problem(error);
     if (std::erase_if(offers_,
-                      [&](const Offer& one) { return one.as_signed == taking.wrong_note; }) == 0)
+                      [&](const Offer& offer) { return offer.as_signed == taking.wrong_note; }) == 0)
       offers_.clear();
     return false;
   }
 
   // Later ones only follow from it: too few notes are left.
-  void note_problem(Error why) {
-    if (!first_problem_) first_problem_ = std::move(why);
+  void note_problem(Error error) {
+    if (!first_problem_) first_problem_ = std::move(error);
   }
 
   nodes::Nodes& nodes_;
@@ -152,10 +152,10 @@ struct Waiter {
 bool carry_to(nodes::Nodes& nodes, const ByteArray<32>& root_id, const std::vector<Node>& givers,
               Waiter& waiter) {
   waiter.why.reset();
-  for (auto one = waiter.pending.begin(); one != waiter.pending.end(); ++one) {
-    const Status done = Carrier(nodes, waiter.node, {root_id, one->transcript}).run(givers);
+  for (auto it = waiter.pending.begin(); it != waiter.pending.end(); ++it) {
+    const Status done = Carrier(nodes, waiter.node, {root_id, it->transcript}).run(givers);
     if (done) {
-      waiter.pending.erase(one, waiter.pending.end());
+      waiter.pending.erase(it, waiter.pending.end());
       return true;
     }
     if (!waiter.why) waiter.why = done.error();
@@ -172,12 +172,12 @@ Carried carry(nodes::Nodes& nodes, const nodes::Survey& survey, const ceremony::
   };
   std::vector<Node> givers;
   std::vector<Waiter> waiters;
-  for (const nodes::Surveyed& said : survey.nodes) {
-    const nodes::RootAtNode* own = said.root(root.root_id());
-    if (own == nullptr || !said.has_revocation) continue;
-    givers.push_back(said.node);
+  for (const nodes::Surveyed& snapshot : survey.nodes) {
+    const nodes::RootAtNode* own = snapshot.root(root.root_id());
+    if (own == nullptr || !snapshot.has_revocation) continue;
+    givers.push_back(snapshot.node);
     if (own->handovers.empty() || own->state == "retired") continue;
-    waiters.push_back({said.node, own->handovers});
+    waiters.push_back({snapshot.node, own->handovers});
     waiters.back().pending.resize(std::min(own->handovers.size(), most_of_a_node));
   }
   // Those who left may be why there was a reshare.
@@ -200,46 +200,46 @@ Carried carry(nodes::Nodes& nodes, const nodes::Survey& survey, const ceremony::
 
 bool is_possible(const nodes::Survey& survey, const ceremony::EpochRecord& base) {
   const auto has_feature = [&](const ceremony::Member& member) {
-    const nodes::Surveyed* said = survey.find(member.identity);
-    return said != nullptr && said->has_revocation;
+    const nodes::Surveyed* snapshot = survey.find(member.identity);
+    return snapshot != nullptr && snapshot->has_revocation;
   };
   return std::ranges::count_if(base.members.members, has_feature) >= base.members.threshold;
 }
 
 bool is_ruled_out(const nodes::Survey& survey, const ceremony::EpochRecord& base) {
   const auto may_have_feature = [&](const ceremony::Member& member) {
-    const nodes::Surveyed* said = survey.find(member.identity);
-    return said == nullptr || said->problem || said->has_revocation;
+    const nodes::Surveyed* snapshot = survey.find(member.identity);
+    return snapshot == nullptr || snapshot->problem || snapshot->has_revocation;
   };
   return std::ranges::count_if(base.members.members, may_have_feature) < base.members.threshold;
 }
 
 std::vector<Obstacle> try_notes(nodes::Nodes& nodes, const nodes::Survey& survey,
                                 const ceremony::EpochRecord& base, const ceremony::Side& target) {
-  std::vector<nodes::Node> asked;
-  for (const nodes::Surveyed& said : survey.nodes) {
-    const ed25519::Point& identity = said.node.identity;
+  std::vector<nodes::Node> targets;
+  for (const nodes::Surveyed& snapshot : survey.nodes) {
+    const ed25519::Point& identity = snapshot.node.identity;
     const bool takes_part =
         base.members.find(identity) != nullptr || target.find(identity) != nullptr;
-    if (takes_part && said.has_revocation) asked.push_back(said.node);
+    if (takes_part && snapshot.has_revocation) targets.push_back(snapshot.node);
   }
-  const auto answers = nodes.give_notes(asked, {base.root_id(), {}});
+  const auto answers = nodes.give_notes(targets, {base.root_id(), {}});
   std::map<ed25519::Point, Note> notes;
   std::vector<const Note*> of_base;
-  for (std::size_t i = 0; i < asked.size(); ++i) {
-    const ed25519::Point& identity = asked[i].identity;
+  for (std::size_t i = 0; i < targets.size(); ++i) {
+    const ed25519::Point& identity = targets[i].identity;
     if (!answers[i]) continue;
     Result<Note> note = open_note(*answers[i]);
     if (!note) continue;
-    const Note& kept = notes.emplace(identity, *std::move(note)).first->second;
+    const Note& stored_note = notes.emplace(identity, *std::move(note)).first->second;
     const nodes::RootAtNode* root = survey.find(identity)->root(base.root_id());
     const bool has_share = root != nullptr && root->record == base &&
                            (root->state == "active" || root->state == "retiring");
-    if (has_share) of_base.push_back(&kept);
+    if (has_share) of_base.push_back(&stored_note);
   }
 
   std::vector<Obstacle> obstacles;
-  for (const nodes::Node& member : asked) {
+  for (const nodes::Node& member : targets) {
     if (target.find(member.identity) == nullptr) continue;
     Known known;
     if (const auto own = notes.find(member.identity); own != notes.end())

@@ -41,7 +41,7 @@ std::vector<Action> Leader::handle(std::uint64_t now_ms, const Event& event) {
   if (finished_) return {};
   QUORATE_INVARIANT(now_ms >= now_);
   now_ = now_ms;
-  std::visit([this](const auto& what) { on(what); }, event);
+  std::visit([this](const auto& alternative) { on(alternative); }, event);
   if (!finished_) advance();
   if (!finished_) plan_wake();
   return std::exchange(actions_, {});
@@ -49,7 +49,7 @@ std::vector<Action> Leader::handle(std::uint64_t now_ms, const Event& event) {
 
 void Leader::on(const Start& event) {
   enter(event.begin == Begin::resume ? Step::fetch : Step::hello);
-  for (auto& [who, member] : members_) {
+  for (auto& [member_id, member] : members_) {
     if (step_ == Step::fetch && !member.is_holder) ask(member, Step::fetch);
   }
 }
@@ -80,7 +80,7 @@ void Leader::advance() {
     return;
   }
   bool are_leavers_asked = false;
-  for (auto& [who, member] : members_) {
+  for (auto& [member_id, member] : members_) {
     if (member.ask_again_at && *member.ask_again_at > now_) continue;
     member.ask_again_at.reset();
     const std::optional<Step> question = question_for(member);
@@ -100,7 +100,7 @@ void Leader::enter(Step step) {
   step_ = step;
   patient_until_ = is_reshare() ? now_ + wait_for_leavers_ms : 0;
   // Nobody's operator is waited for when a share is to be given up.
-  for (auto& [who, member] : members_) {
+  for (auto& [member_id, member] : members_) {
     if (step == Step::activate && !member.lacks_operator.empty()) member.ask_again_at.reset();
   }
 }
@@ -143,7 +143,7 @@ bool Leader::is_complete() const {
 
 std::vector<Signed> Leader::all(Step step) const {
   std::vector<Signed> messages;
-  for (const auto& [who, member] : members_) {
+  for (const auto& [member_id, member] : members_) {
     if (const std::optional<Signed>& message = member.*slot_of(step)) messages.push_back(*message);
   }
   return messages;
@@ -179,10 +179,10 @@ void Leader::conclude_step() {
 }
 
 void Leader::conclude_openings() {
-  for (const ceremony::Member& one : proposal_.target.members) {
-    Member& member = members_.at(one.index);
+  for (const ceremony::Member& candidate : proposal_.target.members) {
+    Member& member = members_.at(candidate.index);
     if (!member.opening) continue;  // it was dealt before
-    const auto opening = ceremony::check_opening(*hellos_, one, *member.opening);
+    const auto opening = ceremony::check_opening(*hellos_, candidate, *member.opening);
     if (opening) continue;
     if (!opening.error().guilty) return spoil_with(opening.error().error);
     std::ranges::move(all(Step::hello), std::back_inserter(evidence_));
@@ -197,10 +197,10 @@ void Leader::choose_deals() {
   if (!are_deals_confirmed_) {
     std::vector<ceremony::Deal> decoded;
     std::vector<Signed> chosen;
-    for (const ceremony::Member& one : proposal_.dealers().members) {
-      Member& member = *dealer(one.index);
+    for (const ceremony::Member& candidate : proposal_.dealers().members) {
+      Member& member = *dealer(candidate.index);
       if (!member.deal || member.is_left_out) continue;
-      auto deal = ceremony::check_deal(proposal_, hellos_->hash, one, *member.deal);
+      auto deal = ceremony::check_deal(proposal_, hellos_->hash, candidate, *member.deal);
       if (deal) {
         chosen.push_back(*member.deal);
         decoded.push_back(*std::move(deal));
@@ -255,7 +255,7 @@ bool Leader::is_its_turn(const Member& member) const {
   if (!is_reshare() || !member.dealer) return true;
   std::size_t active = 0;
   bool are_others_first = false;
-  for (const auto& [who, other] : members_) {
+  for (const auto& [member_id, other] : members_) {
     if (!other.receives) continue;
     if (other.is_active) {
       ++active;
@@ -318,7 +318,7 @@ void Leader::break_with(Error error) {
 // The proof goes to everybody, so that each member judges by itself and all end at once. To those who
 // still owe an answer when they have given it: answers belong to the last ask.
 void Leader::conclude_if_settled() {
-  for (auto& [who, member] : members_) {
+  for (auto& [member_id, member] : members_) {
     if (ending_.empty() || member.is_holder || member.asked || member.was_told || member.lost)
       continue;
     member.was_told = true;
@@ -342,7 +342,7 @@ void Leader::plan_wake() {
   };
   if (broken_) consider(settles_at_);
   if (!broken_ && now_ < patient_until_) consider(patient_until_);
-  for (const auto& [who, member] : members_) {
+  for (const auto& [member_id, member] : members_) {
     if (!broken_ && member.ask_again_at) consider(*member.ask_again_at);
   }
   if (soonest && soonest != wake_at_) actions_.emplace_back(WakeAt{*soonest});

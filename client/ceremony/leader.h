@@ -200,14 +200,14 @@ class Leader {
   void on(const Deadline& event);
 
   // leader_answers.cpp: what a member said
-  Member* find(Identifier who);
+  Member* find(Identifier member_id);
   Member* dealer(Identifier index);
   using Slot = std::optional<Signed> Member::*;
   static Slot slot_of(Step step);
   void take(Member& member, Step step, const Signed& message);
   bool take_abort(Member& member, const Signed& message);
   bool take_complaint(Member& member, const Signed& message);
-  void convict(Member& member, ceremony::Role role, const std::string& why,
+  void convict(Member& member, ceremony::Role role, const std::string& reason,
                std::vector<Signed> proof);
   void fail_in(Member& member, Step step, Conduct conduct, const Error& error,
                std::uint32_t code = 0);

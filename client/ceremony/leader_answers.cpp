@@ -34,13 +34,13 @@ std::string_view words(ceremony::AbortReason reason) {
 
 }  // namespace
 
-Leader::Member* Leader::find(Identifier who) {
-  const auto found = members_.find(who);
+Leader::Member* Leader::find(Identifier member_id) {
+  const auto found = members_.find(member_id);
   return found == members_.end() ? nullptr : &found->second;
 }
 
 Leader::Member* Leader::dealer(Identifier index) {
-  for (auto& [who, member] : members_) {
+  for (auto& [member_id, member] : members_) {
     if (member.dealer == index) return &member;
   }
   return nullptr;
@@ -232,12 +232,12 @@ void Leader::on(const Reconnected& event) {
   if (member->asked) ask(*member, *member->asked);
 }
 
-void Leader::convict(Member& member, ceremony::Role role, const std::string& why,
+void Leader::convict(Member& member, ceremony::Role role, const std::string& reason,
                      std::vector<Signed> proof) {
   evidence_.insert(evidence_.end(), proof.begin(), proof.end());
   if (is_needed(proposal_, role) && ending_.empty()) ending_ = std::move(proof);
   fail_in(member, role == ceremony::Role::dealer ? Step::deal : Step::hello, Conduct::guilty,
-          {Code::guilty, why});
+          {Code::guilty, reason});
 }
 
 // Ends this run, unless a reshare can do without that step of this member.
@@ -316,7 +316,7 @@ void Leader::settle_on(const Certificate& whole) {
   is_spoiled_ = false;
   broken_.reset();
   ending_.clear();
-  for (auto& [who, member] : members_) {
+  for (auto& [member_id, member] : members_) {
     member.hello.reset();
     member.confirm.reset();
   }
@@ -377,7 +377,7 @@ std::string text(const MemberReport& report) {
 
 std::string Leader::missing() const {
   std::string names;
-  for (const auto& [who, member] : members_) {
+  for (const auto& [member_id, member] : members_) {
     if (!is_missing(member)) continue;
     names += names.empty() ? "" : ", ";
     names += (member.lacks_operator.empty() ? "" : "the operator of ") + member.name;
@@ -386,14 +386,14 @@ std::string Leader::missing() const {
 }
 
 void Leader::say_progress() {
-  std::size_t asked = 0;
+  std::size_t called_count = 0;
   std::size_t done = 0;
-  for (const auto& [who, member] : members_) {
+  for (const auto& [member_id, member] : members_) {
     if (step_ == Step::deal ? !member.dealer || member.is_left_out : !member.receives) continue;
-    ++asked;
+    ++called_count;
     if (!is_missing(member)) ++done;
   }
-  std::string text = std::to_string(done) + " of " + std::to_string(asked);
+  std::string text = std::to_string(done) + " of " + std::to_string(called_count);
   switch (step_) {
     case Step::fetch: text += " have said what they have"; break;
     case Step::hello: text += " take part"; break;
@@ -429,14 +429,14 @@ Report Leader::report() const {
                 evidence_,
                 {},
                 is_spoiled_};
-  for (const auto& [who, member] : members_) report.members.push_back(report_of(member));
+  for (const auto& [member_id, member] : members_) report.members.push_back(report_of(member));
   if (step_ == Step::activate) report.certificate = certificate();
   return report;
 }
 
 Finished Leader::result() const {
   Finished finished{certificate(), *record_, {}, evidence_};
-  for (const auto& [who, member] : members_) {
+  for (const auto& [member_id, member] : members_) {
     if (is_missing(member) || member.conduct != Conduct::fine)
       finished.remarks.push_back(report_of(member));
   }

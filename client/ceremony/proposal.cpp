@@ -62,9 +62,9 @@ void choose_epoch(Proposal& proposal, const ProposalBounds& beyond, std::uint64_
   const std::uint64_t before = proposal.base.epoch;
   proposal.not_before = std::max(proposal.not_before, std::min(beyond.not_before, now_s));
   const bool is_base_ahead = before >= proposal.not_before;
-  const std::uint64_t most = is_base_ahead ? before + ceremony::largest_epoch_step : now_s;
+  const std::uint64_t max_epoch = is_base_ahead ? before + ceremony::largest_epoch_step : now_s;
   proposal.target.epoch =
-      std::max({proposal.not_before, before + 2, std::min(beyond.epoch, most - 1) + 1});
+      std::max({proposal.not_before, before + 2, std::min(beyond.epoch, max_epoch - 1) + 1});
   if (!is_base_ahead) proposal.not_before = proposal.target.epoch;
 }
 

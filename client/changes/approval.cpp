@@ -15,26 +15,26 @@ struct InboxResponses {
   std::optional<Error> refusal;  // the first
 };
 
-// `brought` may be empty.
-InboxResponses ask_about(nodes::Nodes& nodes, const std::vector<nodes::Node>& asked,
-                         const inbox::Id& id, Bytes brought) {
-  auto responses = nodes.ask_inboxes(asked, {{id.begin(), id.end()}, std::move(brought)});
+// `payload` may be empty.
+InboxResponses ask_about(nodes::Nodes& nodes, const std::vector<nodes::Node>& targets,
+                         const inbox::Id& id, Bytes payload) {
+  auto responses = nodes.ask_inboxes(targets, {{id.begin(), id.end()}, std::move(payload)});
   InboxResponses out;
-  for (std::size_t i = 0; i < asked.size(); ++i) {
+  for (std::size_t i = 0; i < targets.size(); ++i) {
     if (responses[i]) {
       const auto found = std::ranges::find(*responses[i], id, &inbox::PendingRequest::id);
-      if (found != responses[i]->end()) out.held.push_back({asked[i].name, std::move(*found)});
+      if (found != responses[i]->end()) out.held.push_back({targets[i].name, std::move(*found)});
     } else if (!out.refusal) {
       out.refusal = {responses[i].error().code,
-                     asked[i].name + ": " + responses[i].error().message};
+                     targets[i].name + ": " + responses[i].error().message};
     }
   }
   return out;
 }
 
 bool is_signed_by_proposer(const request::Request& bare) {
-  const Result<statement::Statement> asked = statement::parse(bare.statement);
-  const auto* const change = asked ? std::get_if<statement::Change>(&asked->body) : nullptr;
+  const Result<statement::Statement> statement = statement::parse(bare.statement);
+  const auto* const change = statement ? std::get_if<statement::Change>(&statement->body) : nullptr;
   if (change == nullptr || bare.evidence.size() != 1 ||
       bare.evidence.front().type != request::requester)
     return false;
@@ -45,16 +45,16 @@ bool is_signed_by_proposer(const request::Request& bare) {
 // A request has room for 15 approvals, and a corrupt node can show as many by keys of its own. So
 // those that t inboxes have come first, and then the inboxes take turns.
 std::vector<request::Evidence> approvals_by_priority(const request::Request& request,
-                                                     std::span<const inbox::Held> held,
+                                                     std::span<const inbox::Held> copies,
                                                      const ApprovalContext& context) {
   const std::size_t threshold = context.root.members.threshold;
   std::vector<request::Evidence> ordered =
-      inbox::new_approvals(request, held, threshold, context.now_s).agreed;
+      inbox::new_approvals(request, copies, threshold, context.now_s).agreed;
   std::multimap<std::size_t, request::Evidence> by_turn;
-  for (const inbox::Held& one : held) {
+  for (const inbox::Held& copy : copies) {
     std::size_t turn = 0;
     for (request::Evidence& approval :
-         inbox::new_approvals(request, {&one, 1}, 1, context.now_s).agreed) {
+         inbox::new_approvals(request, {&copy, 1}, 1, context.now_s).agreed) {
       if (std::ranges::count(ordered, approval) == 0) by_turn.emplace(turn++, std::move(approval));
     }
   }
@@ -129,9 +129,9 @@ Result<std::vector<revocation::Holders>> count_change_holders(
 
 std::optional<request::Request> find_proposal(nodes::Nodes& nodes, const ChangeExchange& exchange,
                                               const inbox::Id& id) {
-  for (const inbox::Held& one : ask_about(nodes, exchange.followers(), id, {}).held) {
+  for (const inbox::Held& copy : ask_about(nodes, exchange.followers(), id, {}).held) {
     request::Request bare =
-        inbox::without_approvals(inbox::request_in(one.pending).value_or(request::Request()));
+        inbox::without_approvals(inbox::request_in(copy.pending).value_or(request::Request()));
     if (is_signed_by_proposer(bare)) return bare;
   }
   return std::nullopt;
@@ -152,8 +152,8 @@ bool ApprovalOutcome::is_in_force() const {
 
 Result<ApprovalOutcome> approve(nodes::Nodes& nodes, ChangeExchange& exchange,
                                 const ApprovalContext& context, const request::Request& request) {
-  QUORATE_TRY(const statement::Statement asked, statement::parse(request.statement));
-  const Bytes& payload = std::get<statement::Change>(asked.body).payload;
+  QUORATE_TRY(const statement::Statement statement, statement::parse(request.statement));
+  const Bytes& payload = std::get<statement::Change>(statement.body).payload;
   QUORATE_TRY(const Entries entries, decode(payload));
   const Hash id = change_id(payload);
   const auto is_published = [&] {
@@ -187,23 +187,23 @@ std::vector<inbox::Summary> list_proposals(nodes::Nodes& nodes, const ChangeExch
                                            const std::string& digits) {
   // A node can invent any number of them, and each costs a question to all.
   constexpr std::size_t max_doubtful_of_a_node = 4;
-  const std::vector<nodes::Node> asked = following_members(exchange, root);
-  const auto responses = nodes.ask_inboxes(asked, {});
-  std::vector<inbox::Held> held;
-  for (std::size_t i = 0; i < asked.size(); ++i) {
+  const std::vector<nodes::Node> targets = following_members(exchange, root);
+  const auto responses = nodes.ask_inboxes(targets, {});
+  std::vector<inbox::Held> copies;
+  for (std::size_t i = 0; i < targets.size(); ++i) {
     for (inbox::PendingRequest& pending :
          responses[i].value_or(std::vector<inbox::PendingRequest>())) {
       const bool is_sought = digits.empty() ? pending.state != inbox::State::signed_
                                             : to_hex(pending.id).starts_with(digits);
       if (is_sought && pending.root == root.root && pending.profile.empty())
-        held.push_back({asked[i].name, std::move(pending)});
+        copies.push_back({targets[i].name, std::move(pending)});
     }
   }
-  std::vector<inbox::Summary> all = inbox::summarize_each(held, root.members.threshold);
+  std::vector<inbox::Summary> all = inbox::summarize_each(copies, root.members.threshold);
   std::map<std::string, std::size_t> doubtful;
-  std::erase_if(all, [&](const inbox::Summary& one) {
-    return one.nodes.size() < root.members.threshold &&
-           ++doubtful[one.nodes.front()] > max_doubtful_of_a_node;
+  std::erase_if(all, [&](const inbox::Summary& summary) {
+    return summary.nodes.size() < root.members.threshold &&
+           ++doubtful[summary.nodes.front()] > max_doubtful_of_a_node;
   });
   std::ranges::stable_sort(all, {}, &inbox::Summary::since);
   return all;

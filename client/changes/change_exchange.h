@@ -43,8 +43,8 @@ class ChangeExchange {
   std::set<std::uint8_t> differing_buckets();
   IdsByNode fetch(Query query);
   Status add_pack(const Pack& pack);
-  Result<bool> take_page(const Result<nodes::Holding>& response, std::set<Hash>& shown);
-  void bring_lacking(const std::set<Hash>& ids, const IdsByNode& shown);
+  Result<bool> take_page(const Result<nodes::Holding>& response, std::set<Hash>& listed_ids);
+  void bring_lacking(const std::set<Hash>& ids, const IdsByNode& ids_by_node);
   void bring(const std::set<Hash>& ids, const std::vector<nodes::Node>& to);
 
   nodes::Nodes& nodes_;

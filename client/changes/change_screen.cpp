@@ -12,7 +12,7 @@ namespace quorate::changes {
 namespace {
 
 Attributes without(Attributes all, const Attributes& others) {
-  std::erase_if(all, [&](const Attribute& one) { return others.contains(one); });
+  std::erase_if(all, [&](const Attribute& attribute) { return others.contains(attribute); });
   return all;
 }
 
@@ -65,8 +65,8 @@ std::string format_person(const Entry& entry, const Head& head, std::set<std::st
     if (!is_in_code) text += "    + " + format(attribute) + "\n";
   }
   // A new key gets these too.
-  const Attributes kept = without(entry.attributes, added);
-  for (const Attribute& attribute : kept) {
+  const Attributes unchanged = without(entry.attributes, added);
+  for (const Attribute& attribute : unchanged) {
     if (attribute.field == Field::group || attribute.field == Field::account)
       text += "      " + format(attribute) + "\n";
   }

@@ -38,23 +38,23 @@ bool is_of_a_card(const Attribute& attribute) {
          attribute.field == Field::role;
 }
 
-Status take_second_card(const card::PersonCard& card, Admission::SecondCard what,
+Status take_second_card(const card::PersonCard& card, Admission::SecondCard mode,
                         Attributes& person) {
   if (!person.contains({Field::kind, std::string(name(card.kind))}))
     return fail(Code::usage,
                 card.name + " is admitted already, and is no " + std::string(name(card.kind)));
-  Attributes brought = entry_of(card, {}).attributes;
-  std::erase_if(brought, std::not_fn(is_of_a_card));
-  if (what == Admission::SecondCard::refuse && !std::ranges::includes(person, brought))
+  Attributes card_attributes = entry_of(card, {}).attributes;
+  std::erase_if(card_attributes, std::not_fn(is_of_a_card));
+  if (mode == Admission::SecondCard::refuse && !std::ranges::includes(person, card_attributes))
     return fail(Code::usage, card.name +
                                  " is admitted with another card. If this is the same person, "
                                  "--add keeps the earlier keys, and --replace removes them");
   for (const Attribute& attribute : person) {
     if (const auto parts = client_and_role(attribute); parts && !parts->role.empty())
-      brought.insert(role_attribute(card.identity, parts->role));
+      card_attributes.insert(role_attribute(card.identity, parts->role));
   }
-  if (what == Admission::SecondCard::replace) std::erase_if(person, is_of_a_card);
-  person.merge(brought);
+  if (mode == Admission::SecondCard::replace) std::erase_if(person, is_of_a_card);
+  person.merge(card_attributes);
   return Done{};
 }
 
@@ -74,7 +74,7 @@ Result<Entry> admit(const std::string& name, const Head& head, const card::Perso
   const bool is_timer = card != nullptr && card->kind == card::Kind::timer;
   person.merge(granted(is_timer ? Grants{{timers_group}} : admission.grants, person));
   if (!admission.account.empty()) {
-    std::erase_if(person, [](const Attribute& one) { return one.field == Field::account; });
+    std::erase_if(person, [](const Attribute& attribute) { return attribute.field == Field::account; });
     person.insert({Field::account, admission.account});
   }
   return Entry{EntryType::person, name, std::move(person)};
@@ -83,24 +83,24 @@ Result<Entry> admit(const std::string& name, const Head& head, const card::Perso
 Result<Entry> remove(const std::string& name, const Head& head, const Removal& removal) {
   QUORATE_CHECK(check_roles(removal.grants));
   if (removal == Removal() || !head.is_present()) return Entry{EntryType::person, name};
-  Attributes gone = granted(removal.grants, head.ever);
+  Attributes removed = granted(removal.grants, head.ever);
   // By their lines in `quorate people`, which is how people name them.
-  std::set<std::string> sought;
-  for (const Attribute& attribute : granted(removal.grants, {})) sought.insert(format(attribute));
-  for (const std::string& key : removal.keys) sought.insert("key " + key);
-  for (const std::string& client : removal.clients) sought.insert("client " + client);
+  std::set<std::string> unmatched;
+  for (const Attribute& attribute : granted(removal.grants, {})) unmatched.insert(format(attribute));
+  for (const std::string& key : removal.keys) unmatched.insert("key " + key);
+  for (const std::string& client : removal.clients) unmatched.insert("client " + client);
   for (const Attribute& attribute : head.ever) {
-    if (sought.erase(format(attribute)) > 0) gone.insert(attribute);
+    if (unmatched.erase(format(attribute)) > 0) removed.insert(attribute);
   }
-  if (!sought.empty())
-    return fail(Code::usage, name + " never had the " + printable(*sought.begin()) +
+  if (!unmatched.empty())
+    return fail(Code::usage, name + " never had the " + printable(*unmatched.begin()) +
                                  "; see `quorate people " + name + "`");
-  Attributes kept = head.agreed;
-  std::erase_if(kept, [&](const Attribute& attribute) {
+  Attributes remaining = head.agreed;
+  std::erase_if(remaining, [&](const Attribute& attribute) {
     const auto parts = client_and_role(attribute);
-    return gone.contains(attribute) || (parts && gone.contains(client_attribute(parts->client)));
+    return removed.contains(attribute) || (parts && removed.contains(client_attribute(parts->client)));
   });
-  return Entry{EntryType::person, name, std::move(kept)};
+  return Entry{EntryType::person, name, std::move(remaining)};
 }
 
 bool is_unchanged(const Entry& draft, const Head& head) {

@@ -19,16 +19,16 @@ std::map<ssh::PublicKey, request::Evidence> signatures_by_key(
     std::uint64_t now_s) {
   const Bytes encoded = statement::encode(first);
   std::map<ssh::PublicKey, request::Evidence> found;
-  for (const request::Evidence& one : evidence) {
-    const bool is_proposal = one.type == request::requester;
-    if (is_proposal ? !inbox::has_sound_requester({encoded, {one}})
-                    : !inbox::is_sound_approval(one, {encoded, {}}, now_s))
+  for (const request::Evidence& proof : evidence) {
+    const bool is_proposal = proof.type == request::requester;
+    if (is_proposal ? !inbox::has_sound_requester({encoded, {proof}})
+                    : !inbox::is_sound_approval(proof, {encoded, {}}, now_s))
       continue;
     const auto signature = ssh::Sshsig::parse_blob(
-        ByteView(one.data).subspan(is_proposal ? 0 : request::approval_size));
+        ByteView(proof.data).subspan(is_proposal ? 0 : request::approval_size));
     if (signature &&
         is_proposal == (signature->key.blob() == std::get<statement::Change>(first.body).proposer))
-      found.emplace(signature->key, one);
+      found.emplace(signature->key, proof);
   }
   return found;
 }

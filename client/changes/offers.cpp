@@ -28,8 +28,8 @@ class NonceOfOffers final : public Entropy {
 Result<card::PersonCard> read_offered_card(layout::Reader& in, card::Kind kind,
                                            const std::string& name) {
   QUORATE_TRY(const ByteView text, in.blob(card::file_limit, "a card"));
-  QUORATE_TRY(card::PersonCard one, card::parse_person_card(text_of(text)));
-  if (one.kind == kind && one.name == name && one.keys.size() == 1) return one;
+  QUORATE_TRY(card::PersonCard parsed, card::parse_person_card(text_of(text)));
+  if (parsed.kind == kind && parsed.name == name && parsed.keys.size() == 1) return parsed;
   return fail(Code::malformed, "it lacks the card of " + name);
 }
 
@@ -37,10 +37,10 @@ Result<ReadOffer> decode_offer(const std::string& text, const QuorumSettings& se
                                const Host& host) {
   QUORATE_TRY(const Bytes bytes, from_base64url(text));
   layout::Reader in(bytes);
-  QUORATE_TRY(const std::string theirs, in.text(UINT16_MAX, "the settings"));
-  if (theirs != settings.text())
+  QUORATE_TRY(const std::string offered_settings, in.text(UINT16_MAX, "the settings"));
+  if (offered_settings != settings.text())
     return fail(Code::malformed,
-                "it has other settings\n  theirs: " + theirs + "\n  yours:  " + settings.text());
+                "it has other settings\n  theirs: " + offered_settings + "\n  yours:  " + settings.text());
   QUORATE_TRY(const std::uint64_t time_s, in.u64("the time"));
   QUORATE_TRY(const ByteView node_text, in.blob(card::file_limit, "the node's card"));
   QUORATE_TRY(card::SignedNodeCard node, card::parse_node_card(text_of(node_text)));
@@ -59,11 +59,11 @@ Result<ReadOffer> decode_offer(const std::string& text, const QuorumSettings& se
 
 Result<Host> parse_host(const std::string& typed) {
   const std::size_t sign = typed.find('=');
-  const std::string place =
+  const std::string address_text =
       in_lower_case(sign == std::string::npos ? typed : typed.substr(sign + 1));
-  Result<settings::Address> address = settings::parse_address(place);
-  if (!address) address = settings::parse_address(place + ":7201");
-  const std::string name = sign == std::string::npos ? place.substr(0, place.find_first_of(".:"))
+  Result<settings::Address> address = settings::parse_address(address_text);
+  if (!address) address = settings::parse_address(address_text + ":7201");
+  const std::string name = sign == std::string::npos ? address_text.substr(0, address_text.find_first_of(".:"))
                                                      : typed.substr(0, sign);
   if (address && is_made_of(address->host, Letters::lower_case, ".-_:") && layout::is_name(name) &&
       !whole_number(name) && layout::is_name(Host{name, {}}.timer_name()))
@@ -74,12 +74,12 @@ Result<Host> parse_host(const std::string& typed) {
 }
 
 std::string QuorumSettings::text() const {
-  std::vector<std::string> words;
-  for (const Host& host : hosts) words.push_back(host.name + "=" + host.address.text());
+  std::vector<std::string> entries;
+  for (const Host& host : hosts) entries.push_back(host.name + "=" + host.address.text());
   const Hash policy =
       layout::hash("usual-policy", bytes_of(setup::usual_policy("example", 2).value()));
   return quorum + " --domain " + domain + " --threshold " + std::to_string(threshold) +
-         " --hosts " + joined(words, ",") + " (release " + to_hex(policy).substr(0, 8) + ")";
+         " --hosts " + joined(entries, ",") + " (release " + to_hex(policy).substr(0, 8) + ")";
 }
 
 std::string format_offer(const QuorumSettings& settings, std::uint64_t time_s,

@@ -49,7 +49,7 @@ CommandResult<Exit> show_account(const AccountArguments& arguments, const Common
   QUORATE_TRY(const acme::Account account, account_in(arguments.key));
   const std::string thumb = acme::thumb(account);
   const std::string line = "acme = [\"" + thumb + "\"]";
-  std::string words = "thumbprint  " + thumb + "\nrequester   " + acme::requester_name(account) +
+  std::string text = "thumbprint  " + thumb + "\nrequester   " + acme::requester_name(account) +
                       "\n\nGive it to `quorate admit NAME --acme-account=THUMB`.\nFor the "
                       "account's [[person]] in policy.toml:\n  " +
                       line + "\n";
@@ -57,15 +57,15 @@ CommandResult<Exit> show_account(const AccountArguments& arguments, const Common
   if (!arguments.url.empty() || !arguments.identity.empty()) {
     QUORATE_TRY(const std::string value, issue_value(arguments, thumb));
     const std::string caa = "0 issue \"" + value + "\"";
-    words += "\nA CAA record that allows this account for NAME and the names below it:\n";
-    words += "  NAME. CAA " + caa + "\n";
-    words +=
+    text += "\nA CAA record that allows this account for NAME and the names below it:\n";
+    text += "  NAME. CAA " + caa + "\n";
+    text +=
         "\nA record that proves NAME by dns-persist-01; add \"; policy=wildcard\" for *.NAME:\n";
-    words += "  _validation-persist.NAME. TXT \"" + value + "\"\n";
+    text += "  _validation-persist.NAME. TXT \"" + value + "\"\n";
     json["caa"] = caa;
     json["dns_persist"] = value;
   }
-  console.result(words, json);
+  console.result(text, json);
   return Exit::done;
 }
 

@@ -105,8 +105,8 @@ CommandResult<agent::JobEnd> run_job(Client& client, const AgentJobs& /*jobs*/,
   const std::string id = to_hex(statement::request_id(request.statement));
   // Where sign() kept it if it lacked approvals, which it may have by now.
   std::optional<Path> file = pending_file(client, request);
-  if (auto kept = home::read_request(*file); kept && kept->statement == request.statement) {
-    request = *std::move(kept);
+  if (auto stored = home::read_request(*file); stored && stored->statement == request.statement) {
+    request = *std::move(stored);
   } else {
     file.reset();
   }
@@ -136,7 +136,7 @@ agent::JobEnd work_on(const AgentJobs& jobs, const agent::Job& job) {
   CommandResult<Client> client = Client::open(jobs.common, console);
   if (!client) return failed_job(client.error());
   const CommandResult<agent::JobEnd> end =
-      std::visit([&](const auto& one) { return run_job(*client, jobs, one); }, job);
+      std::visit([&](const auto& alternative) { return run_job(*client, jobs, alternative); }, job);
   return end ? *end : failed_job(end.error());
 }
 
@@ -239,9 +239,9 @@ CommandResult<std::vector<agent::Root>> set_up_roots(const AgentArguments& argum
                                                      Client& client, AgentJobs& jobs) {
   using statement::Kind;
   std::vector<agent::Root> roots;
-  for (const std::string& word : arguments.signing_roots) {
-    const std::string root = word.substr(0, word.find(':'));
-    if (!jobs.profiles.emplace(root, word.substr(std::min(word.size(), root.size() + 1))).second) {
+  for (const std::string& argument : arguments.signing_roots) {
+    const std::string root = argument.substr(0, argument.find(':'));
+    if (!jobs.profiles.emplace(root, argument.substr(std::min(argument.size(), root.size() + 1))).second) {
       return usage("--sign names " + root + " twice");
     }
     QUORATE_TRY(const auto record, root_if_known(client, root, "it is left out until a restart"));

@@ -184,9 +184,9 @@ class Server {
     const bool has_room = callers_.size() < room_;
     std::vector<pollfd> watched = {{stop.number(), POLLIN, 0},
                                    {has_room ? listening_.socket.number() : -1, POLLIN, 0}};
-    std::map<ConnectionId, std::size_t> places;
+    std::map<ConnectionId, std::size_t> poll_indexes;
     for (const auto& [id, caller] : callers_) {
-      places[id] = watched.size();
+      poll_indexes[id] = watched.size();
       watched.push_back(watch(caller.client));
       if (caller.turn != Caller::Turn::client) watched.back().events = POLLHUP;
       if (caller.turn == Caller::Turn::upstream) watched.push_back(watch(caller.upstream));
@@ -201,7 +201,7 @@ class Server {
     ::poll(watched.data(), static_cast<nfds_t>(watched.size()), timeout_ms);
 
     for (const JobId id : running) attend_job(id);
-    for (const auto& [id, place] : places) attend_caller(id, watched[place]);
+    for (const auto& [id, index] : poll_indexes) attend_caller(id, watched[index]);
     if (watched[1].revents != 0) accept();
     return watched[0].revents == 0;
   }
@@ -215,7 +215,7 @@ class Server {
     if (!peer) return;
     // Or one host that the agent is forwarded to could take all. 0 is every process of another namespace.
     constexpr std::ptrdiff_t most_of_one_process = 100;
-    const auto is_its = [&](const auto& one) { return one.second.process == *peer; };
+    const auto is_its = [&](const auto& entry) { return entry.second.process == *peer; };
     if (*peer != 0 && std::ranges::count_if(callers_, is_its) >= most_of_one_process) return;
     callers_.try_emplace(++last_id_, *peer, std::move(socket), surroundings_.upstream);
     agent_.set_hosts(surroundings_.hosts());
@@ -249,7 +249,7 @@ class Server {
   }
 
   void perform(Actions actions) {
-    for (Action& action : actions) std::visit([this](auto& one) { this->act(one); }, action);
+    for (Action& action : actions) std::visit([this](auto& alternative) { this->act(alternative); }, action);
   }
   void act(const Reply& reply) {
     Caller& caller = callers_.at(reply.connection);
@@ -267,9 +267,9 @@ class Server {
   }
   void act(const Cancel& cancel) { jobs_.erase(cancel.id); }
   void act(const Log& log) { surroundings_.log(std::string(speaker) + log.words); }
-  void act(const Tell& tell) {
-    write_to_terminal(callers_.at(tell.connection).process,
-                      std::string(speaker) + tell.words + "\r\n");
+  void act(const Tell& notice) {
+    write_to_terminal(callers_.at(notice.connection).process,
+                      std::string(speaker) + notice.words + "\r\n");
   }
 
   Agent& agent_;
@@ -294,15 +294,15 @@ void end_group_with_agent(int socket) {
 
 // noexcept: nothing may unwind into the copy of the agent, whose destructors remove its socket.
 [[noreturn]] void run_child(const std::function<JobEnd()>& work, const OpenFile& socket) noexcept {
-  constexpr int kept = 3;
+  constexpr int socket_fd = 3;
   // In a session of its own, a passphrase is asked by SSH_ASKPASS, and not on a terminal that the
   // agent shares with a shell.
   if (::setsid() < 0 || std::signal(SIGTERM, end_group) == SIG_ERR ||
-      ::dup2(socket.number(), kept) < 0)
+      ::dup2(socket.number(), socket_fd) < 0)
     ::_exit(1);
-  Stream to_agent(closed_on_exec(kept));
-  for (const int number : process::open_files_from(kept + 1)) ::close(number);
-  std::thread(end_group_with_agent, kept).detach();
+  Stream to_agent(closed_on_exec(socket_fd));
+  for (const int number : process::open_files_from(socket_fd + 1)) ::close(number);
+  std::thread(end_group_with_agent, socket_fd).detach();
   ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
   const JobEnd end = work();
   ssh::Writer out;
@@ -314,10 +314,10 @@ void end_group_with_agent(int socket) {
 Result<JobEnd> read_end(ByteView message) {
   ssh::Reader in(message);
   QUORATE_TRY(const std::uint8_t ending, in.u8("the ending"));
-  QUORATE_TRY(const ByteView words, in.string(ssh::no_limit, "the words"));
+  QUORATE_TRY(const ByteView text, in.string(ssh::no_limit, "the words"));
   QUORATE_TRY(const ByteView bytes, in.string(ssh::no_limit, "the bytes"));
   QUORATE_TRY(const ByteView signature, in.string(ssh::no_limit, "the signature"));
-  return JobEnd{static_cast<Ending>(ending), std::string(text_of(words)),
+  return JobEnd{static_cast<Ending>(ending), std::string(text_of(text)),
                 Bytes(bytes.begin(), bytes.end()), Bytes(signature.begin(), signature.end())};
 }
 
@@ -340,11 +340,11 @@ Process::Process(const std::function<JobEnd()>& work) : stream_(start(work)) {}
 OpenFile Process::start(const std::function<JobEnd()>& work) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()) != 0) return OpenFile();
-  OpenFile ours = closed_on_exec(ends[0]);
-  const OpenFile theirs(ends[1]);
+  OpenFile parent_end = closed_on_exec(ends[0]);
+  const OpenFile child_end(ends[1]);
   child_ = ::fork();
-  if (child_ == 0) run_child(work, theirs);
-  return ours;
+  if (child_ == 0) run_child(work, child_end);
+  return parent_end;
 }
 
 Process::~Process() {
@@ -365,8 +365,8 @@ std::optional<JobEnd> Process::end() {
 
 Result<Listening> listen_at(const std::filesystem::path& path) {
   const auto failed = [&] {
-    const std::string why = std::generic_category().message(errno);
-    return fail(Code::configuration, "cannot listen on " + display(path) + ": " + why);
+    const std::string reason = std::generic_category().message(errno);
+    return fail(Code::configuration, "cannot listen on " + display(path) + ": " + reason);
   };
   const std::string lock_path = path.string() + ".lock";
   OpenFile lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
@@ -405,12 +405,12 @@ void Stream::flush() {
 
 bool Stream::fill(std::span<std::uint8_t> buffer) {
   while (filled_ < buffer.size()) {
-    const ssize_t got = ::recv(number(), &buffer[filled_], buffer.size() - filled_, MSG_DONTWAIT);
-    if (got <= 0) {
-      if (got == 0 || errno != EAGAIN) socket_.close_now();
+    const ssize_t bytes_read = ::recv(number(), &buffer[filled_], buffer.size() - filled_, MSG_DONTWAIT);
+    if (bytes_read <= 0) {
+      if (bytes_read == 0 || errno != EAGAIN) socket_.close_now();
       return false;
     }
-    filled_ += static_cast<std::size_t>(got);
+    filled_ += static_cast<std::size_t>(bytes_read);
   }
   filled_ = 0;
   return true;

@@ -49,16 +49,16 @@ void add_common_options(CLI::App& command, Nodes nodes, Common& common) {
 
 }  // namespace
 
-CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& what,
+CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& description,
                       const std::string& example, const std::string& notes) {
-  CLI::App* const command = parent.add_subcommand(name, what);
+  CLI::App* const command = parent.add_subcommand(name, description);
   command->footer(notes + (notes.empty() ? "" : "\n") + "Example:\n" + example);
   return *command;
 }
 
-CLI::App& add_group(CLI::App& parent, const std::string& name, const std::string& what,
+CLI::App& add_group(CLI::App& parent, const std::string& name, const std::string& description,
                     const std::string& example) {
-  CLI::App& group = add_command(parent, name, what, example);
+  CLI::App& group = add_command(parent, name, description, example);
   group.require_subcommand(1);
   return group;
 }
@@ -124,7 +124,7 @@ void add_flag(CLI::App& command, const Named& named, bool& value) {
   command.add_flag(named.name, value, named.what);
 }
 
-void add_h_flag(CLI::App& command, const std::string& what, bool& value) {
+void add_h_flag(CLI::App& command, const std::string& description, bool& value) {
   const std::string help = command.get_help_ptr()->get_description();
   command.set_help_flag("--help", help);
   command.add_flag_callback(
@@ -136,7 +136,7 @@ void add_h_flag(CLI::App& command, const std::string& what, bool& value) {
         });
         if (!value) throw CLI::CallForHelp();
       },
-      what);
+      description);
 }
 
 std::shared_ptr<const std::set<std::string>> watch_for_empty(

@@ -34,10 +34,10 @@ struct Chosen {
 };
 
 // A command under `parent`. `notes` and `example` stand at the end of its --help.
-CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& what,
+CLI::App& add_command(CLI::App& parent, const std::string& name, const std::string& description,
                       const std::string& example, const std::string& notes = "");
 // A command that has only subcommands, one of which must be given.
-CLI::App& add_group(CLI::App& parent, const std::string& name, const std::string& what,
+CLI::App& add_group(CLI::App& parent, const std::string& name, const std::string& description,
                     const std::string& example);
 // What to run when the line names this command.
 void choose(CLI::App& command, Chosen& chosen, std::shared_ptr<Common> common,
@@ -91,7 +91,7 @@ void add_positionals(CLI::App& command, const Named& named, std::vector<std::str
 void add_files(CLI::App& command, const Named& named, std::vector<std::string>& value);
 void add_flag(CLI::App& command, const Named& named, bool& value);
 // -h as an ordinary flag if a positional argument is given. Without one it shows the help.
-void add_h_flag(CLI::App& command, const std::string& what, bool& value);
+void add_h_flag(CLI::App& command, const std::string& description, bool& value);
 
 // A flag that people know from another tool. It is refused with a message that says what stands for
 // it here; --help does not list it.

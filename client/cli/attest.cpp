@@ -58,14 +58,14 @@ CommandResult<Exit> save_draft(const AttestationDraft& draft, const AttestArgume
   json["nonce"] = nonce;
   json["vouched"] = draft.vouched;
   const std::string file = arguments.save->string();
-  const std::string words =
+  const std::string text =
       file + ": a statement" +
       (draft.vouched.empty() ? "" : ", now also vouched for by " + joined(draft.vouched)) +
       "; no quorum was asked\n  an ID token for it has the nonce " + nonce +
       "\n  next: `quorate attest --policy " + display(arguments.params.policy.file) + " --from " +
       file + " -o OUT`";
-  if (file == "-") console.note(words);
-  console.result(file == "-" ? "" : words + "\n", json);
+  if (file == "-") console.note(text);
+  console.result(file == "-" ? "" : text + "\n", json);
   return Exit::done;
 }
 
@@ -81,10 +81,10 @@ CommandResult<Exit> attest_to(const AttestArguments& arguments, const Common& co
     return save_draft(draft, arguments, console);
   }
   QUORATE_TRY(const auto gathered, gather_attestation(common, console, loaded.policy, params));
-  QUORATE_TRY(const Json place,
+  QUORATE_TRY(const Json location,
               put_envelope(gathered.envelope, *target, arguments.overwrite(), console));
   Json json = json_of(gathered);
-  json.update(place);
+  json.update(location);
   console.result(*target == "-" ? "" : target->string() + ": " + formatted(gathered), json);
   return Exit::done;
 }
@@ -139,17 +139,17 @@ CommandResult<Exit> verify_files(const VerifyAttestationParams& params, const Co
                                  const Console& console) {
   if (params.policy.file.empty()) return explain_missing_policy(params.files.front());
   QUORATE_TRY(const auto decisions, verify_attestations(common, params));
-  std::string words;
+  std::string text;
   Json list = Json::array();
   Exit exit = Exit::done;
   for (std::size_t i = 0; i < decisions.size(); ++i) {
-    words += format_decision(params.files[i], decisions[i]);
+    text += format_decision(params.files[i], decisions[i]);
     Json json = {{"file", params.files[i]}};
     json.update(Json::parse(attestation::to_json(decisions[i])));
     list.push_back(std::move(json));
     if (!decisions[i].is_allowed()) exit = Exit::refused;
   }
-  console.result(words, {{"decisions", list}});
+  console.result(text, {{"decisions", list}});
   return exit;
 }
 

@@ -123,9 +123,9 @@ CommandResult<Exit> run_explain(const ExplainArguments& arguments, const Common&
   QUORATE_TRY(const Client client, Client::open(common, console));
   if (arguments.is_undo) {
     QUORATE_TRY(const std::vector<std::string> ids, undo_explanations(client, params.ids));
-    std::string words;
-    for (const std::string& id : ids) words += id + " is not explained any more\n";
-    console.result(words, {{"undone", ids}});
+    std::string text;
+    for (const std::string& id : ids) text += id + " is not explained any more\n";
+    console.result(text, {{"undone", ids}});
     return Exit::done;
   }
   if (params.who.empty()) params.who = auditor_name(client);
@@ -182,17 +182,17 @@ CommandResult<Exit> run_trace(const TraceArguments& arguments, const Common& com
 CommandResult<Exit> show_statement(const std::string& id, const Common& common,
                                    const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(const KeptStatement kept, fetch_statement(client, id));
-  const Fields fields = statement::describe(kept.statement);
-  Json json = {{"request", to_hex(kept.request_id)}, {"node", kept.node}};
+  QUORATE_TRY(const KeptStatement stored, fetch_statement(client, id));
+  const Fields fields = statement::describe(stored.statement);
+  Json json = {{"request", to_hex(stored.request_id)}, {"node", stored.node}};
   for (const auto& [field, value] : fields)
     json["fields"].push_back({{"name", field}, {"value", value}});
-  if (const auto* cosign = std::get_if<statement::Cosign>(&kept.statement.body))
+  if (const auto* cosign = std::get_if<statement::Cosign>(&stored.statement.body))
     json["payload"] = text_of(cosign->payload);
-  const bool is_text = has_lines(kept.statement.kind);
-  if (is_text) json["text"] = release_text(kept.statement);
+  const bool is_text = has_lines(stored.statement.kind);
+  if (is_text) json["text"] = release_text(stored.statement);
   console.result(
-      is_text ? std::string(release_text(kept.statement)) : operations::formatted(fields), json);
+      is_text ? std::string(release_text(stored.statement)) : operations::formatted(fields), json);
   return Exit::done;
 }
 

@@ -71,12 +71,12 @@ std::string times(std::size_t count) {
 CommandResult<Exit> list_blames(const Common& common, const Console& console) {
   QUORATE_TRY(const Client client, Client::open(common, console));
   QUORATE_TRY(const std::vector<home::Blame> blames, home::Blames(client.home()).list());
-  std::string words;
+  std::string text;
   Json json = Json::array();
   for (const home::Blame& blame : blames) {
     const std::string node = node_name(client.roster(), blame.liar);
     const bool is_portable = blame.evidence.certificate.has_value();
-    words += node + "  root " + blame.evidence.record.root + ", epoch " +
+    text += node + "  root " + blame.evidence.record.root + ", epoch " +
              std::to_string(blame.evidence.record.members.epoch) + "  " + blame.file.string() +
              (is_portable ? "" : "  (lacks the ceremony certificate, so others can't verify it)") +
              "\n";
@@ -87,8 +87,8 @@ CommandResult<Exit> list_blames(const Common& common, const Console& console) {
                     {"file", blame.file.string()},
                     {"has_certificate", is_portable}});
   }
-  if (blames.empty()) words = "no node has lied to this client\n";
-  console.result(words, {{"blames", json}});
+  if (blames.empty()) text = "no node has lied to this client\n";
+  console.result(text, {{"blames", json}});
   return Exit::done;
 }
 
@@ -109,14 +109,14 @@ CommandResult<Exit> clear(const std::string& name, const Common& common, const C
   QUORATE_TRY(const std::size_t cleared, home::Blames(client.home()).clear(liar));
   const std::string node = node_name(client.roster(), liar);
   QUORATE_TRY(const bool had_contradiction, home::SeenLedgers(client.home()).clear(node, liar));
-  std::string words;
-  if (had_contradiction) words = "the ledger of " + node + " is taken as it is from now on\n";
+  std::string text;
+  if (had_contradiction) text = "the ledger of " + node + " is taken as it is from now on\n";
   if (cleared > 0) {
-    words += node + " was blamed " + times(cleared) +
+    text += node + " was blamed " + times(cleared) +
              ", and is asked like the others again; the proofs are in " +
              (client.home().blames() / "cleared").string() + "\n";
   }
-  console.result(words.empty() ? node + " is not blamed\n" : words,
+  console.result(text.empty() ? node + " is not blamed\n" : text,
                  {{"node", node}, {"cleared", cleared}, {"ledger_cleared", had_contradiction}});
   return Exit::done;
 }

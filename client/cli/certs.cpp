@@ -75,14 +75,14 @@ CommandError incomplete_listing(const std::vector<revocation::Gap>& gaps) {
 
 using CertificateRow = std::array<std::string, 6>;
 
-CertificateRow row_of(const certs::Certificate& one) {
+CertificateRow row_of(const certs::Certificate& certificate) {
   constexpr std::size_t to_the_minute = 16;
-  return {one.is_erased ? "erased" : calendar::utc(one.ends_s).substr(0, to_the_minute),
-          std::string(name(one.state)) + (one.is_confirmed ? "" : "?"),
-          std::string(name(one.kind)),
-          joined_or(std::vector{joined(one.who, " or ")}, "erased"),
-          one.is_erased ? "erased" : joined(one.names, ","),
-          one.id()};
+  return {certificate.is_erased ? "erased" : calendar::utc(certificate.ends_s).substr(0, to_the_minute),
+          std::string(name(certificate.state)) + (certificate.is_confirmed ? "" : "?"),
+          std::string(name(certificate.kind)),
+          joined_or(std::vector{joined(certificate.who, " or ")}, "erased"),
+          certificate.is_erased ? "erased" : joined(certificate.names, ","),
+          certificate.id()};
 }
 
 Status write_table(const spill::Sorted<certs::Certificate>& certificates, LongResult& out) {
@@ -100,30 +100,30 @@ Status write_table(const spill::Sorted<certs::Certificate>& certificates, LongRe
     out.words(row.back() + "\n");
   };
   measure(headings);
-  QUORATE_CHECK(certificates.each([&](const certs::Certificate& one) { measure(row_of(one)); }));
+  QUORATE_CHECK(certificates.each([&](const certs::Certificate& certificate) { measure(row_of(certificate)); }));
   write_row(headings);
-  return certificates.each([&](const certs::Certificate& one) { write_row(row_of(one)); });
+  return certificates.each([&](const certs::Certificate& certificate) { write_row(row_of(certificate)); });
 }
 
-Json json_of_certificate(const certs::Certificate& one) {
+Json json_of_certificate(const certs::Certificate& certificate) {
   const auto or_null = [](const std::string& text) { return text.empty() ? Json() : Json(text); };
-  return {{"id", one.id()},
-          {"root", one.root},
-          {"serial", or_null(one.serial)},
-          {"kind", name(one.kind)},
-          {"state", name(one.state)},
-          {"who", one.who.empty() ? Json() : Json(one.who.front())},
-          {"who_by_ledgers", one.who},
-          {"names", one.names},
-          {"key", or_null(one.key)},
-          {"issued", one.issued_s},
-          {"begins", one.is_erased ? Json() : Json(one.begins_s)},
-          {"ends", one.is_erased ? Json() : Json(one.ends_s)},
-          {"replaced_by", or_null(one.replaced_by)},
-          {"request", to_hex(one.request_id)},
-          {"confirmed", one.is_confirmed},
-          {"ledgers", one.ledgers},
-          {"refused_by", one.refused_by}};
+  return {{"id", certificate.id()},
+          {"root", certificate.root},
+          {"serial", or_null(certificate.serial)},
+          {"kind", name(certificate.kind)},
+          {"state", name(certificate.state)},
+          {"who", certificate.who.empty() ? Json() : Json(certificate.who.front())},
+          {"who_by_ledgers", certificate.who},
+          {"names", certificate.names},
+          {"key", or_null(certificate.key)},
+          {"issued", certificate.issued_s},
+          {"begins", certificate.is_erased ? Json() : Json(certificate.begins_s)},
+          {"ends", certificate.is_erased ? Json() : Json(certificate.ends_s)},
+          {"replaced_by", or_null(certificate.replaced_by)},
+          {"request", to_hex(certificate.request_id)},
+          {"confirmed", certificate.is_confirmed},
+          {"ledgers", certificate.ledgers},
+          {"refused_by", certificate.refused_by}};
 }
 
 // The table, with a line of headings unless it is empty; or the member `certificates`. Fails with `io`.
@@ -131,7 +131,7 @@ Status write_certificates(const spill::Sorted<certs::Certificate>& certificates,
   if (!out.is_json()) return write_table(certificates, out);
   out.begin_list("certificates");
   return certificates.each(
-      [&](const certs::Certificate& one) { out.item(json_of_certificate(one)); });
+      [&](const certs::Certificate& certificate) { out.item(json_of_certificate(certificate)); });
 }
 
 CommandResult<Exit> run_certs(const CertsArguments& arguments, const Common& common,

@@ -51,17 +51,17 @@ Console::Console(Style style, ShowProgress progress)
 void Console::show_problems_on_terminal() { copies_problems_ = isatty(STDERR_FILENO) != 1; }
 
 void Console::write_problem(std::string_view text) const {
-  const std::string shown = printable_lines(text);
-  write(stderr, shown);
+  const std::string printable_text = printable_lines(text);
+  write(stderr, printable_text);
   // With `in`, so that no file is made where there is no such device.
-  if (copies_problems_) std::ofstream("/dev/tty", std::ios::in | std::ios::out) << shown;
+  if (copies_problems_) std::ofstream("/dev/tty", std::ios::in | std::ios::out) << printable_text;
 }
 
-void Console::result(std::string_view words, const Json& json) const {
+void Console::result(std::string_view text, const Json& json) const {
   if (style_ == Style::json) {
     write_line(stdout, text_of(json));
   } else {
-    write(stdout, printable_lines(words));
+    write(stdout, printable_lines(text));
   }
 }
 
@@ -100,11 +100,11 @@ CommandError Console::with_cause(const CommandError& problem) const {
 void Console::explain(const CommandError& problem) const { write_error(with_cause(problem)); }
 
 void Console::write_error(const CommandError& problem) const {
-  const CommandError shown = with_reason_first(problem);
-  std::string text = "quorate: " + shown.what + "\n";
+  const CommandError displayed = with_reason_first(problem);
+  std::string text = "quorate: " + displayed.what + "\n";
   std::size_t width = 0;
-  for (const NodeOutcome& node : shown.nodes) width = std::max(width, node.node.size());
-  for (const NodeOutcome& node : shown.nodes) {
+  for (const NodeOutcome& node : displayed.nodes) width = std::max(width, node.node.size());
+  for (const NodeOutcome& node : displayed.nodes) {
     text += "  " + padded(node.node, width) + "  " + formatted(node) + "\n";
   }
   if (!problem.next.empty()) text += "  next: " + problem.next + "\n";
@@ -132,9 +132,9 @@ CommandResult<Done> Console::confirm(const Question& question) const {
 }
 
 Json Console::explain_failure(const CommandError& problem) const {
-  const CommandError shown = with_cause(problem);
-  write_error(shown);
-  return json_of(shown);
+  const CommandError displayed = with_cause(problem);
+  write_error(displayed);
+  return json_of(displayed);
 }
 
 void Console::failed(const CommandError& problem, const Json& beside) const {

@@ -33,7 +33,7 @@ class Console final : public Observer {
   void show_problems_on_terminal();
 
   // Writes the text or the JSON, as the style says.
-  void result(std::string_view words, const Json& json) const;
+  void result(std::string_view text, const Json& json) const;
   // Writes it as it is, whatever the style: for LongResult.
   void part_of_result(std::string_view text) const;
   // One of many results, as JSON on a line of its own, whatever the style.

@@ -60,12 +60,12 @@ constexpr std::array purposes = {Purpose{"ssh-users", "ssh-user-ca"},  Purpose{"
                                  Purpose{"releases", "file"},          Purpose{"access", "access"},
                                  Purpose{"revocations", "revocation"}, Purpose{"trust", "bundle"}};
 
-CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::QuorumFolder& place,
+CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::QuorumFolder& quorum_dir,
                                    const dev::Progress& progress) {
-  if (dev::is_made(place)) {
-    QUORATE_TRY(const std::vector<std::string> names, place.node_names());
+  if (dev::is_made(quorum_dir)) {
+    QUORATE_TRY(const std::vector<std::string> names, quorum_dir.node_names());
     if (!arguments.nodes || *arguments.nodes == names.size()) return Done{};
-    return usage(place.folder().string() + " holds a quorum of " + std::to_string(names.size()) +
+    return usage(quorum_dir.folder().string() + " holds a quorum of " + std::to_string(names.size()) +
                      " nodes already",
                  "leave --nodes out, or choose another --dir");
   }
@@ -79,7 +79,7 @@ CommandResult<Done> make_if_needed(const UpArguments& arguments, const dev::Quor
     return usage("a threshold of " + std::to_string(threshold) +
                  " needs as many nodes, but there are only " + std::to_string(params.nodes));
   SystemEntropy entropy;
-  QUORATE_CHECK(dev::make(place, params, entropy, progress));
+  QUORATE_CHECK(dev::make(quorum_dir, params, entropy, progress));
   return Done{};
 }
 
@@ -100,17 +100,17 @@ class WithoutAdvice final : public Observer {
   const Console& console_;
 };
 
-CommandResult<Client> open_client(const dev::QuorumFolder& place, const Observer& observer) {
+CommandResult<Client> open_client(const dev::QuorumFolder& quorum_dir, const Observer& observer) {
   ClientOptions options;
-  options.home = place.client();
+  options.home = quorum_dir.client();
   options.timeout_s = ceremony_timeout_s;
   return Client::open(options, observer);
 }
 
 CommandResult<std::vector<EpochRecord>> create_roots(const UpArguments& arguments,
-                                                     const dev::QuorumFolder& place,
+                                                     const dev::QuorumFolder& quorum_dir,
                                                      const Console& console) {
-  QUORATE_TRY(Client client, open_client(place, console));
+  QUORATE_TRY(Client client, open_client(quorum_dir, console));
   std::vector<std::string> members;
   for (const home::RosterNode& node : client.roster().nodes) members.push_back(node.name);
   std::vector<EpochRecord> records;
@@ -144,12 +144,12 @@ std::string container_exec() {
   return (is_podman ? "podman exec -i " : "docker exec -i ") + (is_id ? host : "CONTAINER");
 }
 
-std::string what_next(const UpArguments& arguments, const dev::QuorumFolder& place) {
+std::string what_next(const UpArguments& arguments, const dev::QuorumFolder& quorum_dir) {
   const std::string heading = arguments.is_foreground ? "\nWhat to type next, in another terminal:"
                                                       : "\nWhat to type next:";
   // The image sets QUORATE_HOME, so commands from outside find this quorum.
   const auto usual_home = home::Home::locate(std::nullopt, home::Environment::of_process());
-  const bool is_usual_home = usual_home && usual_home->folder() == place.client();
+  const bool is_usual_home = usual_home && usual_home->folder() == quorum_dir.client();
   if (const std::string exec = container_exec();
       arguments.is_foreground && is_usual_home && !exec.empty()) {
     return heading + "\n  ssh-keygen -q -t ed25519 -N '' -f alice\n  " + exec +
@@ -157,15 +157,15 @@ std::string what_next(const UpArguments& arguments, const dev::QuorumFolder& pla
            "alice-cert.pub\n  " +
            exec + " quorate status\n";
   }
-  return heading + "\n  export QUORATE_HOME=" + shell_word(place.client()) +
+  return heading + "\n  export QUORATE_HOME=" + shell_word(quorum_dir.client()) +
          "\n  ssh-keygen -q -t ed25519 -N '' -f alice && quorate ssh-cert alice.pub"
          "\n  quorate dev down --dir " +
-         shell_word(place.folder()) + "\n";
+         shell_word(quorum_dir.folder()) + "\n";
 }
 
-std::string format_up(const dev::QuorumFolder& place, const std::vector<dev::LocalNode>& nodes,
+std::string format_up(const dev::QuorumFolder& quorum_dir, const std::vector<dev::LocalNode>& nodes,
                       const std::vector<EpochRecord>& roots) {
-  std::string out = "A quorum is up in " + place.folder().string() + "\n";
+  std::string out = "A quorum is up in " + quorum_dir.folder().string() + "\n";
   for (const dev::LocalNode& node : nodes) {
     out += "  node " + padded(node.name, 8) + "  " + node.address.text() + "  process " +
            std::to_string(node.process) + (node.was_running ? ", was running" : "") + "\n";
@@ -180,13 +180,13 @@ std::string format_up(const dev::QuorumFolder& place, const std::vector<dev::Loc
 
 // At most as many nodes fail at once as every root can do without.
 CommandResult<std::optional<dev::Rude>> rudeness(const UpArguments& arguments,
-                                                 const dev::QuorumFolder& place,
+                                                 const dev::QuorumFolder& quorum_dir,
                                                  const Console& console) {
   if (!arguments.is_rude) {
     if (arguments.seed) return usage("--seed needs --rude");
     return std::optional<dev::Rude>();
   }
-  QUORATE_TRY(Client client, open_client(place, console));
+  QUORATE_TRY(Client client, open_client(quorum_dir, console));
   std::size_t threshold = arguments.threshold.value_or(usual_threshold);
   QUORATE_TRY(const std::vector<EpochRecord> records, client.known_roots().list());
   for (const EpochRecord& record : records) {
@@ -215,29 +215,29 @@ CommandResult<Done> check_acme_options(const AcmeArguments& arguments) {
 
 // What the quorum was made with. Fails with `usage` if the arguments ask for something else.
 CommandResult<std::optional<dev::AcmeSetup>> acme_of(const AcmeArguments& arguments,
-                                                     const dev::QuorumFolder& place) {
-  QUORATE_TRY(std::optional<dev::AcmeSetup> setup, dev::load_acme(place));
+                                                     const dev::QuorumFolder& quorum_dir) {
+  QUORATE_TRY(std::optional<dev::AcmeSetup> setup, dev::load_acme(quorum_dir));
   if (!setup && arguments.is_wanted) {
-    return usage(place.folder().string() + " holds a quorum that was made without --acme",
+    return usage(quorum_dir.folder().string() + " holds a quorum that was made without --acme",
                  "choose another --dir");
   }
   if (setup && arguments.over(setup->params) != setup->params) {
-    const dev::AcmeParams& made = setup->params;
-    return usage(place.folder().string() + " holds a quorum that was made with --http-port " +
-                     std::to_string(made.http_port) + " --tls-port " +
-                     std::to_string(made.tls_port) +
-                     (made.resolver.empty() ? " and no resolver" : " --resolver " + made.resolver),
+    const dev::AcmeParams& stored_params = setup->params;
+    return usage(quorum_dir.folder().string() + " holds a quorum that was made with --http-port " +
+                     std::to_string(stored_params.http_port) + " --tls-port " +
+                     std::to_string(stored_params.tls_port) +
+                     (stored_params.resolver.empty() ? " and no resolver" : " --resolver " + stored_params.resolver),
                  "leave these options out, or choose another --dir");
   }
   return setup;
 }
 
 // The root `acme`, which is dealt to all nodes unless it exists.
-CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client, const dev::QuorumFolder& place,
+CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client, const dev::QuorumFolder& quorum_dir,
                                                     std::uint16_t threshold) {
   if (const auto known = client.known_roots().find(dev::acme_root)) {
     // An earlier run may have been cut off before the root had its certificate.
-    if (!home::is_there(dev::acme_root_certificate(place)) &&
+    if (!home::is_there(dev::acme_root_certificate(quorum_dir)) &&
         !fetch_x509_root(client, *known, client.options().timeout())) {
       QUORATE_CHECK(certify_new_root(client, *known, {}));
     }
@@ -256,45 +256,45 @@ CommandResult<ceremony::EpochRecord> deal_acme_root(Client& client, const dev::Q
   return std::get<ceremony::EpochRecord>(dealt);  // no offline dealer was named
 }
 
-std::string format_acme(const dev::QuorumFolder& place, const dev::AcmeSetup& setup,
+std::string format_acme(const dev::QuorumFolder& quorum_dir, const dev::AcmeSetup& setup,
                         const std::vector<dev::LocalService>& services) {
   std::string out;
-  for (const dev::LocalService& one : services) {
-    out += "  " + padded(one.name, 13) + "  process " + std::to_string(one.process) +
-           (one.was_running ? ", was running" : "") + "\n";
+  for (const dev::LocalService& service : services) {
+    out += "  " + padded(service.name, 13) + "  process " + std::to_string(service.process) +
+           (service.was_running ? ", was running" : "") + "\n";
   }
-  const Path root = dev::acme_root_certificate(place);
-  const std::string files = shell_word(place.folder() / "certbot");
+  const Path root = dev::acme_root_certificate(quorum_dir);
+  const std::string files = shell_word(quorum_dir.folder() / "certbot");
   out += "\nACME directory    " + setup.directory() + "\nroot certificate  " + root.string() +
-         "\nCRL               " + dev::acme_crl(place).string() + "\n";
+         "\nCRL               " + dev::acme_crl(quorum_dir).string() + "\n";
   out += "\nTo get a certificate:\n  export REQUESTS_CA_BUNDLE=" + shell_word(root) +
          "\n  certbot certonly --server " + setup.directory() + " --standalone --http-01-port " +
          std::to_string(setup.params.http_port) +
          " -d app.localhost -n --agree-tos --register-unsafely-without-email --config-dir " +
          files + " --work-dir " + files + " --logs-dir " + files + "\n";
   return out + "\nTo see who checked the name, and to stop:\n  export QUORATE_HOME=" +
-         shell_word(place.client()) + "\n  quorate audit trace " +
-         shell_word(place.folder() / "certbot/live/app.localhost/cert.pem") +
-         "\n  quorate dev down --dir " + shell_word(place.folder()) + "\n";
+         shell_word(quorum_dir.client()) + "\n  quorate audit trace " +
+         shell_word(quorum_dir.folder() / "certbot/live/app.localhost/cert.pem") +
+         "\n  quorate dev down --dir " + shell_word(quorum_dir.folder()) + "\n";
 }
 
-Json json_of_acme(const dev::QuorumFolder& place, const dev::AcmeSetup& setup,
+Json json_of_acme(const dev::QuorumFolder& quorum_dir, const dev::AcmeSetup& setup,
                   const std::vector<dev::LocalService>& services) {
   Json list = Json::array();
-  for (const dev::LocalService& one : services)
-    list.push_back({{"name", one.name}, {"pid", one.process}, {"was_running", one.was_running}});
+  for (const dev::LocalService& service : services)
+    list.push_back({{"name", service.name}, {"pid", service.process}, {"was_running", service.was_running}});
   return {
       {"acme",
-       {{"directory", setup.directory()}, {"root", dev::acme_root_certificate(place).string()}}},
+       {{"directory", setup.directory()}, {"root", dev::acme_root_certificate(quorum_dir).string()}}},
       {"services", list}};
 }
 
 // The caller holds the folder's lock.
 CommandResult<dev::LocalGateway> bring_gateway_up(const UpArguments& first,
-                                                  const dev::QuorumFolder& place,
+                                                  const dev::QuorumFolder& quorum_dir,
                                                   const Console& console) {
   const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
-  const dev::QuorumFolder partner = dev::partner_of(place);
+  const dev::QuorumFolder partner = dev::partner_of(quorum_dir);
   UpArguments second;
   second.custody = first.custody;
   second.quorum = dev::partner_quorum;
@@ -302,12 +302,12 @@ CommandResult<dev::LocalGateway> bring_gateway_up(const UpArguments& first,
   QUORATE_CHECK(make_if_needed(second, partner, progress));
   QUORATE_CHECK(dev::start(partner, std::nullopt, progress));
   QUORATE_CHECK(create_roots(second, partner, console));
-  QUORATE_TRY(dev::LocalGateway gateway, dev::start_gateway(place, progress));
+  QUORATE_TRY(dev::LocalGateway gateway, dev::start_gateway(quorum_dir, progress));
   return gateway;
 }
 
-std::string format_gateway(const dev::QuorumFolder& place, const dev::LocalGateway& gateway) {
-  const std::string own = " --home " + shell_word(place.client());
+std::string format_gateway(const dev::QuorumFolder& quorum_dir, const dev::LocalGateway& gateway) {
+  const std::string own = " --home " + shell_word(quorum_dir.client());
   const std::string visit =
       "  curl -H \"Authorization: Bearer $token\" " + gateway.url + "/quorate/whoami\n";
   return "\nA gateway at " + gateway.url +
@@ -319,30 +319,30 @@ std::string format_gateway(const dev::QuorumFolder& place, const dev::LocalGatew
          visit;
 }
 
-CommandResult<dev::Running> bring_up(const UpArguments& arguments, const dev::QuorumFolder& place,
+CommandResult<dev::Running> bring_up(const UpArguments& arguments, const dev::QuorumFolder& quorum_dir,
                                      const Console& console) {
   const dev::Progress progress = [&console](const std::string& line) { console.progress(line); };
-  QUORATE_CHECK(make_if_needed(arguments, place, progress));
-  QUORATE_TRY(const std::optional<dev::AcmeSetup> acme, acme_of(arguments.acme, place));
-  QUORATE_TRY(const std::optional<dev::Rude> rude, rudeness(arguments, place, console));
+  QUORATE_CHECK(make_if_needed(arguments, quorum_dir, progress));
+  QUORATE_TRY(const std::optional<dev::AcmeSetup> acme, acme_of(arguments.acme, quorum_dir));
+  QUORATE_TRY(const std::optional<dev::Rude> rude, rudeness(arguments, quorum_dir, console));
   std::vector<dev::LocalService> services;
   if (acme) {
-    QUORATE_TRY(dev::LocalService prober, dev::start_prober(place, progress));
+    QUORATE_TRY(dev::LocalService prober, dev::start_prober(quorum_dir, progress));
     services.push_back(std::move(prober));
   }
-  QUORATE_TRY(std::vector<dev::LocalNode> nodes, dev::start(place, rude, progress));
-  QUORATE_TRY(std::vector<EpochRecord> roots, create_roots(arguments, place, console));
+  QUORATE_TRY(std::vector<dev::LocalNode> nodes, dev::start(quorum_dir, rude, progress));
+  QUORATE_TRY(std::vector<EpochRecord> roots, create_roots(arguments, quorum_dir, console));
   if (acme) {
     const WithoutAdvice quiet(console);
-    QUORATE_TRY(Client client, open_client(place, quiet));
-    QUORATE_TRY(EpochRecord root, deal_acme_root(client, place, roots.front().members.threshold));
+    QUORATE_TRY(Client client, open_client(quorum_dir, quiet));
+    QUORATE_TRY(EpochRecord root, deal_acme_root(client, quorum_dir, roots.front().members.threshold));
     roots.push_back(std::move(root));
-    QUORATE_TRY(const auto started, dev::start_front_end(place, *acme, progress));
+    QUORATE_TRY(const auto started, dev::start_front_end(quorum_dir, *acme, progress));
     services.insert(services.end(), started.begin(), started.end());
   }
 
   const auto access = std::ranges::find(roots, "access", &EpochRecord::root);
-  if (access != roots.end()) QUORATE_CHECK(dev::write_gateway_policy(place, *access));
+  if (access != roots.end()) QUORATE_CHECK(dev::write_gateway_policy(quorum_dir, *access));
 
   Json list = Json::array();
   for (const dev::LocalNode& node : nodes) {
@@ -353,58 +353,58 @@ CommandResult<dev::Running> bring_up(const UpArguments& arguments, const dev::Qu
   }
   Json names = Json::array();
   for (const EpochRecord& record : roots) names.push_back(record.root);
-  Json json = {{"dir", place.folder().string()},
-               {"home", place.client().string()},
+  Json json = {{"dir", quorum_dir.folder().string()},
+               {"home", quorum_dir.client().string()},
                {"nodes", list},
                {"rude", rude.has_value()},
                {"roots", names}};
-  if (acme) json.update(json_of_acme(place, *acme, services));
-  std::string next = acme ? format_acme(place, *acme, services) : "";
-  if (arguments.wants_gateway || dev::is_made(dev::partner_of(place))) {
-    QUORATE_TRY(const dev::LocalGateway gateway, bring_gateway_up(arguments, place, console));
+  if (acme) json.update(json_of_acme(quorum_dir, *acme, services));
+  std::string next = acme ? format_acme(quorum_dir, *acme, services) : "";
+  if (arguments.wants_gateway || dev::is_made(dev::partner_of(quorum_dir))) {
+    QUORATE_TRY(const dev::LocalGateway gateway, bring_gateway_up(arguments, quorum_dir, console));
     services.push_back(gateway.service);
     json["gateway"] = {{"url", gateway.url}, {"visitor", gateway.visitor.string()}};
-    next += format_gateway(place, gateway);
+    next += format_gateway(quorum_dir, gateway);
   }
-  console.result(format_up(place, nodes, roots) +
-                     (next.empty() ? what_next(arguments, place) : next) +
+  console.result(format_up(quorum_dir, nodes, roots) +
+                     (next.empty() ? what_next(arguments, quorum_dir) : next) +
                      (rude ? format_rude(*rude) : ""),
                  json);
   return dev::Running{std::move(nodes), std::move(services)};
 }
 
 // --foreground stops the quorum at its end, so it must not take over one that others rely on.
-CommandResult<Done> check_stopped(const dev::QuorumFolder& place) {
-  if (!dev::is_made(place)) return Done{};
-  QUORATE_TRY(const std::vector<std::string> names, place.node_names());
+CommandResult<Done> check_stopped(const dev::QuorumFolder& quorum_dir) {
+  if (!dev::is_made(quorum_dir)) return Done{};
+  QUORATE_TRY(const std::vector<std::string> names, quorum_dir.node_names());
   for (const std::string& name : names) {
-    if (!dev::running_node(place.node(name))) continue;
+    if (!dev::running_node(quorum_dir.node(name))) continue;
     return usage("node " + name + " is running already",
-                 "stop the quorum first: quorate dev down --dir " + shell_word(place.folder()));
+                 "stop the quorum first: quorate dev down --dir " + shell_word(quorum_dir.folder()));
   }
   return Done{};
 }
 
-Status stop_all(const dev::QuorumFolder& place) {
-  QUORATE_CHECK(dev::stop_services(place));
-  QUORATE_CHECK(dev::stop(place));
+Status stop_all(const dev::QuorumFolder& quorum_dir) {
+  QUORATE_CHECK(dev::stop_services(quorum_dir));
+  QUORATE_CHECK(dev::stop(quorum_dir));
   return Done{};
 }
 
 CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
                        const Console& console) {
-  const dev::QuorumFolder place(arguments.folder);
+  const dev::QuorumFolder quorum_dir(arguments.folder);
   QUORATE_CHECK(check_acme_options(arguments.acme));
-  QUORATE_TRY(std::optional<dev::Lock> lock, dev::Lock::take(place));
+  QUORATE_TRY(std::optional<dev::Lock> lock, dev::Lock::take(quorum_dir));
   if (!arguments.is_foreground) {
-    QUORATE_CHECK(bring_up(arguments, place, console));
+    QUORATE_CHECK(bring_up(arguments, quorum_dir, console));
     return Exit::done;
   }
-  QUORATE_CHECK(check_stopped(place));
+  QUORATE_CHECK(check_stopped(quorum_dir));
   QUORATE_TRY(const OpenFile stop, process::catch_stop_signals());
-  const CommandResult<dev::Running> running = bring_up(arguments, place, console);
+  const CommandResult<dev::Running> running = bring_up(arguments, quorum_dir, console);
   if (!running) {
-    (void)stop_all(place);  // the first failure is the one to report
+    (void)stop_all(quorum_dir);  // the first failure is the one to report
     return Unexpected(running.error());
   }
   lock.reset();  // so that `dev down` works
@@ -412,9 +412,9 @@ CommandResult<Exit> up(const UpArguments& arguments, const Common& /*common*/,
   const Result<dev::WatchEnd> end =
       dev::watch(*running, stop, [&](const std::string& line) { console.note(line); });
   // Unless we were told to stop, what another `quorate dev` has started or is stopping is not ours.
-  const Result<dev::Lock> relocked = dev::Lock::take(place);
-  if ((end && *end == dev::WatchEnd::stop_requested) || (relocked && check_stopped(place)))
-    QUORATE_CHECK(stop_all(place));
+  const Result<dev::Lock> relocked = dev::Lock::take(quorum_dir);
+  if ((end && *end == dev::WatchEnd::stop_requested) || (relocked && check_stopped(quorum_dir)))
+    QUORATE_CHECK(stop_all(quorum_dir));
   if (!end) return command_error(end.error());
   return Exit::done;
 }
@@ -431,30 +431,30 @@ std::pair<std::string, std::string> format_how(dev::StoppedNode::How how) {
 }
 
 CommandResult<Exit> down(const Path& folder, const Common& /*common*/, const Console& console) {
-  const dev::QuorumFolder place(folder);
-  if (!dev::is_made(place)) {
-    return usage("there is no quorum in " + place.folder().string(),
+  const dev::QuorumFolder quorum_dir(folder);
+  if (!dev::is_made(quorum_dir)) {
+    return usage("there is no quorum in " + quorum_dir.folder().string(),
                  "--dir names the folder that `quorate dev up` was given");
   }
-  QUORATE_TRY(const dev::Lock lock, dev::Lock::take(place));
-  QUORATE_TRY(const std::vector<dev::StoppedNode> services, dev::stop_services(place));
-  QUORATE_TRY(const std::vector<dev::StoppedNode> nodes, dev::stop(place));
-  std::string words;
+  QUORATE_TRY(const dev::Lock lock, dev::Lock::take(quorum_dir));
+  QUORATE_TRY(const std::vector<dev::StoppedNode> services, dev::stop_services(quorum_dir));
+  QUORATE_TRY(const std::vector<dev::StoppedNode> nodes, dev::stop(quorum_dir));
+  std::string output;
   const auto report = [&](const std::string& prefix, const std::vector<dev::StoppedNode>& all) {
     Json list = Json::array();
-    for (const dev::StoppedNode& one : all) {
-      const auto [state, text] = format_how(one.how);
-      words += "  " + padded(prefix + one.name, 13) + "  " + text + "\n";
-      list.push_back({{"name", one.name}, {"state", state}});
+    for (const dev::StoppedNode& node : all) {
+      const auto [state, text] = format_how(node.how);
+      output += "  " + padded(prefix + node.name, 13) + "  " + text + "\n";
+      list.push_back({{"name", node.name}, {"state", state}});
     }
     return list;
   };
-  Json json = {{"dir", place.folder().string()}};
+  Json json = {{"dir", quorum_dir.folder().string()}};
   json["nodes"] = report("node ", nodes);
   if (!services.empty()) json["services"] = report("", services);
-  words += "`quorate dev up --dir " + shell_word(place.folder()) +
+  output += "`quorate dev up --dir " + shell_word(quorum_dir.folder()) +
            "` starts them again; to forget the quorum, remove that folder\n";
-  console.result(words, json);
+  console.result(output, json);
   return Exit::done;
 }
 

@@ -48,10 +48,10 @@ std::string_view event_name(record::CeremonyEvent event) {
 
 // Of an X.509 certificate whose statement the node kept; else empty.
 std::string names_certified_by(const record::Verdict& verdict, const audit::Texts& texts) {
-  const Bytes* const kept = texts.find(verdict.request_id);
-  if (kept == nullptr || !is_x509(statement::Kind{verdict.kind})) return "";
-  const Result<statement::Statement> asked = statement::parse(*kept);
-  return asked ? certified_names(*asked) : "";
+  const Bytes* const statement_bytes = texts.find(verdict.request_id);
+  if (statement_bytes == nullptr || !is_x509(statement::Kind{verdict.kind})) return "";
+  const Result<statement::Statement> statement = statement::parse(*statement_bytes);
+  return statement ? certified_names(*statement) : "";
 }
 
 // Each kind of record in words.
@@ -151,13 +151,13 @@ std::string join_or(const std::vector<std::string>& texts, const char* otherwise
   return texts.empty() ? otherwise : joined(texts);
 }
 
-std::string format_decided(const TracedVerdict& one, std::size_t width) {
-  const record::Verdict& verdict = one.verdict();
-  std::string out = "  " + statement::utc(one.read.record.time_ms / 1000) + "  " +
-                    padded(one.read.node, width) + "  record " + std::to_string(one.read.index) +
+std::string format_decided(const TracedVerdict& traced, std::size_t width) {
+  const record::Verdict& verdict = traced.verdict();
+  std::string out = "  " + statement::utc(traced.read.record.time_ms / 1000) + "  " +
+                    padded(traced.read.node, width) + "  record " + std::to_string(traced.read.index) +
                     "  " + padded(name(verdict.decision), 7) + "  profile " +
                     to_hex(verdict.profile).substr(0, 16);
-  if (verdict.code != 0) out += "  " + code_name(verdict.code) + ": " + one.reason;
+  if (verdict.code != 0) out += "  " + code_name(verdict.code) + ": " + traced.reason;
   return out + "\n";
 }
 
@@ -168,12 +168,12 @@ std::string address_of(const acme::Seen& seen) {
 
 std::string format_order(const TracedOrder& order) {
   std::size_t width = 0;
-  for (const TracedValidation& one : order.results) width = std::max(width, one.node.size());
+  for (const TracedValidation& validation : order.results) width = std::max(width, validation.node.size());
   std::string out = "ordered by   " + acme::requester_name(order.account) + "\n";
-  for (const TracedValidation& one : order.results) {
-    const std::string address = address_of(one.seen);
-    out += "  " + statement::utc(one.seen.time_s) + "  " + padded(one.node, width) + "  saw " +
-           one.name + " by " + std::string(name(one.seen.method)) +
+  for (const TracedValidation& validation : order.results) {
+    const std::string address = address_of(validation.seen);
+    out += "  " + statement::utc(validation.seen.time_s) + "  " + padded(validation.node, width) + "  saw " +
+           validation.name + " by " + std::string(name(validation.seen.method)) +
            (address.empty() ? "" : " at " + address) + "\n";
   }
   return out;
@@ -181,12 +181,12 @@ std::string format_order(const TracedOrder& order) {
 
 Json json_of_order(const TracedOrder& order) {
   Json results = Json::array();
-  for (const TracedValidation& one : order.results) {
-    const std::string address = address_of(one.seen);
-    results.push_back({{"node", one.node},
-                       {"name", one.name},
-                       {"method", name(one.seen.method)},
-                       {"time", one.seen.time_s},
+  for (const TracedValidation& validation : order.results) {
+    const std::string address = address_of(validation.seen);
+    results.push_back({{"node", validation.node},
+                       {"name", validation.name},
+                       {"method", name(validation.seen.method)},
+                       {"time", validation.seen.time_s},
                        {"address", address.empty() ? Json(nullptr) : Json(address)}});
   }
   return {{"account", acme::thumb(order.account)}, {"sightings", results}};
@@ -197,11 +197,11 @@ Status write_disputed(const spill::Sorted<audit::Disputed>& all, LongResult& out
   if (all.empty()) return Done{};
   out.words(std::to_string(all.size()) + (all.size() == 1 ? " request was" : " requests were") +
             " approved by some nodes and, by their own word, refused by others\n");
-  std::size_t shown = 0;
-  QUORATE_CHECK(all.each([&](const audit::Disputed& one) {
-    if (shown++ >= most_shown) return;
-    out.words("  request " + to_hex(one.request_id) + " for " + one.root + ": approved by " +
-              joined(one.approved_by) + "; refused by " + joined(one.refused_by) + "\n");
+  std::size_t count = 0;
+  QUORATE_CHECK(all.each([&](const audit::Disputed& disputed) {
+    if (count++ >= most_shown) return;
+    out.words("  request " + to_hex(disputed.request_id) + " for " + disputed.root + ": approved by " +
+              joined(disputed.approved_by) + "; refused by " + joined(disputed.refused_by) + "\n");
   }));
   if (all.size() > most_shown) out.words("  --json lists them all\n");
   return Done{};
@@ -265,9 +265,9 @@ Status write_as_text(const Verification& verification, LongResult& out) {
   }));
   out.words(formatted(verification.explained) + format_ledgers(verification) +
             std::to_string(across.settled) + " requests stand in enough ledgers\n");
-  QUORATE_CHECK(across.unsettled.each([&](const audit::Unsettled& one) {
-    out.words("  request " + to_hex(one.request_id) + " for " + one.root + ": so far in " +
-              std::to_string(one.approved) + " of " + std::to_string(one.needed) + "\n");
+  QUORATE_CHECK(across.unsettled.each([&](const audit::Unsettled& entry) {
+    out.words("  request " + to_hex(entry.request_id) + " for " + entry.root + ": so far in " +
+              std::to_string(entry.approved) + " of " + std::to_string(entry.needed) + "\n");
   }));
   QUORATE_CHECK(write_disputed(across.refused, out));
   out.words(format_conclusion(verification, unsettled));
@@ -304,18 +304,18 @@ Status write_as_json(const Verification& verification, LongResult& out) {
                {"damaged", verification.damaged},
                {"settled", across.settled}});
   out.begin_list("unsettled");
-  QUORATE_CHECK(across.unsettled.each([&](const audit::Unsettled& one) {
-    out.item({{"request", to_hex(one.request_id)},
-              {"root", one.root},
-              {"approved", one.approved},
-              {"needed", one.needed}});
+  QUORATE_CHECK(across.unsettled.each([&](const audit::Unsettled& unsettled) {
+    out.item({{"request", to_hex(unsettled.request_id)},
+              {"root", unsettled.root},
+              {"approved", unsettled.approved},
+              {"needed", unsettled.needed}});
   }));
   out.begin_list("refused");
-  QUORATE_CHECK(across.refused.each([&](const audit::Disputed& one) {
-    out.item({{"request", to_hex(one.request_id)},
-              {"root", one.root},
-              {"approved_by", one.approved_by},
-              {"refused_by", one.refused_by}});
+  QUORATE_CHECK(across.refused.each([&](const audit::Disputed& disputed) {
+    out.item({{"request", to_hex(disputed.request_id)},
+              {"root", disputed.root},
+              {"approved_by", disputed.approved_by},
+              {"refused_by", disputed.refused_by}});
   }));
   out.members(
       {{"of_unknown_epochs", across.unknown_epochs}, {"of_unknown_roots", across.unknown_roots}});
@@ -344,8 +344,8 @@ Json json_of(const std::vector<audit::Finding>& findings) {
   Json list = Json::array();
   for (const audit::Finding& finding : findings) {
     Json records = Json::array();
-    for (const audit::RecordPosition& place : finding.records) {
-      records.push_back({{"node", place.node}, {"index", place.index}});
+    for (const audit::RecordPosition& position : finding.records) {
+      records.push_back({{"node", position.node}, {"index", position.index}});
     }
     Json proofs = Json::array();
     for (const audit::Proof& proof : finding.proofs) {
@@ -451,8 +451,8 @@ std::string formatted(const Trace& trace) {
   out += "approved by  " + join_or(history.approved, "nobody; no approval was needed, or given") +
          "\n";
   std::size_t width = 0;
-  for (const TracedVerdict& one : history.decided) width = std::max(width, one.read.node.size());
-  for (const TracedVerdict& one : history.decided) out += format_decided(one, width);
+  for (const TracedVerdict& decision : history.decided) width = std::max(width, decision.read.node.size());
+  for (const TracedVerdict& decision : history.decided) out += format_decided(decision, width);
   return out + trace.conclusion.text + "\n";
 }
 
@@ -462,11 +462,11 @@ Json json_of(const Trace& trace) {
   Json requests = Json::array();
   for (const record::Hash& request : history.requests) requests.push_back(to_hex(request));
   Json verdicts = Json::array();
-  for (const TracedVerdict& one : history.decided) {
-    Json json = json_of(one.read, {audit::Texts(), trace.roots});
-    json["asked_by"] = one.persons.asked;
-    json["approved_by"] = one.persons.approved;
-    json["reason"] = one.reason;
+  for (const TracedVerdict& decision : history.decided) {
+    Json json = json_of(decision.read, {audit::Texts(), trace.roots});
+    json["asked_by"] = decision.persons.asked;
+    json["approved_by"] = decision.persons.approved;
+    json["reason"] = decision.reason;
     verdicts.push_back(std::move(json));
   }
   Json json = {{"what", traced.what},

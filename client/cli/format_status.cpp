@@ -85,7 +85,7 @@ std::string format_nodes(const std::vector<NodeStatus>& nodes) {
 std::string format_policies(const StatusReport& report) {
   if (report.do_policies_agree()) return {};
   std::string out = "policies differ: these nodes do not allow the same\n";
-  for (const status::Difference& one : report.differences) out += "  " + formatted(one) + "\n";
+  for (const status::Difference& difference : report.differences) out += "  " + formatted(difference) + "\n";
   if (!report.has_unnamed_differences())
     return out + "  `quorate doctor` says who should type what\n";
   for (const auto& [hash, nodes] : report.policies()) {
@@ -122,8 +122,8 @@ std::string format_newcomer(const StatusReport& report) {
   const std::vector<std::string> nodes = report.turning_away();
   if (nodes.empty()) return "";
   const bool is_known = std::ranges::any_of(report.nodes, &NodeStatus::is_reachable);
-  const std::string who = is_known ? joined(nodes) : "the nodes";
-  return "  " + who + (is_known && nodes.size() == 1 ? " doesn't" : " don't") +
+  const std::string subject = is_known ? joined(nodes) : "the nodes";
+  return "  " + subject + (is_known && nodes.size() == 1 ? " doesn't" : " don't") +
          " know this computer yet: send the operators the card that `quorate join NAME` prints, "
          "for `quorate admit CARD`; with local files each runs `quorate-node admit DIR CARD`\n";
 }
@@ -159,16 +159,16 @@ std::string format_documents(const health::Health& newest) {
   return out.empty() ? out : "lists and bundle\n" + out;
 }
 
-Json documents_json(const health::Health& held) {
+Json documents_json(const health::Health& node_health) {
   Json lists = Json::array();
-  for (const health::List& list : held.lists) {
+  for (const health::List& list : node_health.lists) {
     lists.push_back({{"root", list.root},
                      {"number", list.number},
                      {"next_update", list.next_update},
                      {"bytes", list.bytes}});
   }
   return {{"lists", lists},
-          {"bundle_expires", held.bundle_version == 0 ? Json() : Json(held.bundle_expires)}};
+          {"bundle_expires", node_health.bundle_version == 0 ? Json() : Json(node_health.bundle_expires)}};
 }
 
 Json faults_json(const NodeStatus& node) {
@@ -184,12 +184,12 @@ Json faults_json(const NodeStatus& node) {
 
 Json replicas_json(const NodeStatus& node) {
   Json out = Json::array();
-  for (const health::Replica& one : status::replicas_of(node.health)) {
-    out.push_back({{"name", one.name},
-                   {"state", one.state},
-                   {"release", one.release},
-                   {"heard", one.heard_s},
-                   {"answered", one.is_self}});
+  for (const health::Replica& replica : status::replicas_of(node.health)) {
+    out.push_back({{"name", replica.name},
+                   {"state", replica.state},
+                   {"release", replica.release},
+                   {"heard", replica.heard_s},
+                   {"answered", replica.is_self}});
   }
   return out;
 }
@@ -202,55 +202,55 @@ std::string trouble_of(const NodeStatus& node) {
 std::string format_unaccepted(const StatusReport& report) {
   std::string out;
   for (const NodeStatus& node : report.nodes) {
-    for (const status::Unaccepted& one : node.unaccepted)
-      out += "  " + status::formatted(one, report.now_s) + "\n";
+    for (const status::Unaccepted& unaccepted : node.unaccepted)
+      out += "  " + status::formatted(unaccepted, report.now_s) + "\n";
   }
   return out.empty() ? out : "waiting for operators\n" + out;
 }
 
 Json unaccepted_json(const NodeStatus& node) {
   Json out = Json::array();
-  for (const status::Unaccepted& one : node.unaccepted) {
-    out.push_back({{"id", one.id},
-                   {"what", one.what},
-                   {"root", one.root},
-                   {"until", one.until_s},
-                   {"command", one.command()}});
+  for (const status::Unaccepted& unaccepted : node.unaccepted) {
+    out.push_back({{"id", unaccepted.id},
+                   {"what", unaccepted.what},
+                   {"root", unaccepted.root},
+                   {"until", unaccepted.until_s},
+                   {"command", unaccepted.command()}});
   }
   return out;
 }
 
-Json life_json(const status::Life& life) {
+Json life_json(const status::Life& lifecycle) {
   Json missing = Json::array();
-  for (const status::Missing& one : life.missing_from_refresh) missing.push_back(one.node);
+  for (const status::Missing& member : lifecycle.missing_from_refresh) missing.push_back(member.node);
   Json notices = Json::array();
-  for (const status::Notice& one : life.notices) {
-    notices.push_back({{"code", one.code}, {"node", one.node}, {"text", one.words}});
+  for (const status::Notice& notice : lifecycle.notices) {
+    notices.push_back({{"code", notice.code}, {"node", notice.node}, {"text", notice.words}});
   }
   const auto or_null = [](std::uint64_t value) { return value == 0 ? Json() : Json(value); };
-  return {{"state", status::name(life.state)},
-          {"epoch", life.epoch},
-          {"imported", life.is_imported},
-          {"shares_since", or_null(life.shares_since_s)},
-          {"refresh_every_s", or_null(life.refresh_every_s)},
-          {"certificate_until", or_null(life.certificate_until_s)},
-          {"reshares_left", life.reshares_left ? Json(*life.reshares_left) : Json()},
+  return {{"state", status::name(lifecycle.state)},
+          {"epoch", lifecycle.epoch},
+          {"imported", lifecycle.is_imported},
+          {"shares_since", or_null(lifecycle.shares_since_s)},
+          {"refresh_every_s", or_null(lifecycle.refresh_every_s)},
+          {"certificate_until", or_null(lifecycle.certificate_until_s)},
+          {"reshares_left", lifecycle.reshares_left ? Json(*lifecycle.reshares_left) : Json()},
           {"missing_from_refresh", missing},
           {"notices", notices}};
 }
 
 std::string format_successors(const RootStatus& root, std::uint64_t now_s) {
   std::string out;
-  for (const status::NamedSuccessor& one : root.successors) {
-    out += "    is replaced by " + one.by + " at " + joined(one.nodes) + "; ";
-    if (one.renewals_from == 0) {
+  for (const status::NamedSuccessor& successor : root.successors) {
+    out += "    is replaced by " + successor.by + " at " + joined(successor.nodes) + "; ";
+    if (successor.renewals_from == 0) {
       out += "renewals have no date to move yet";
     } else {
-      out += (one.renewals_from <= now_s ? "renewals move since " : "renewals move from ") +
-             ceremony::format_minute(one.renewals_from);
+      out += (successor.renewals_from <= now_s ? "renewals move since " : "renewals move from ") +
+             ceremony::format_minute(successor.renewals_from);
     }
     const std::size_t threshold = root.record.members.threshold;
-    const bool is_alone = root.successors.size() == 1 && one.nodes.size() < threshold;
+    const bool is_alone = root.successors.size() == 1 && successor.nodes.size() < threshold;
     out += is_alone ? " (it takes " + std::to_string(threshold) + " nodes)\n" : "\n";
   }
   return out;
@@ -258,25 +258,25 @@ std::string format_successors(const RootStatus& root, std::uint64_t now_s) {
 
 Json successors_json(const RootStatus& root) {
   Json out = Json::array();
-  for (const status::NamedSuccessor& one : root.successors) {
-    out.push_back({{"by", one.by},
-                   {"renewals_from", one.renewals_from == 0 ? Json() : Json(one.renewals_from)},
-                   {"nodes", one.nodes}});
+  for (const status::NamedSuccessor& successor : root.successors) {
+    out.push_back({{"by", successor.by},
+                   {"renewals_from", successor.renewals_from == 0 ? Json() : Json(successor.renewals_from)},
+                   {"nodes", successor.nodes}});
   }
   return out;
 }
 
 Json differences_json(const StatusReport& report) {
   Json out = Json::array();
-  for (const status::Difference& one : report.differences) {
-    out.push_back({{"node", one.node},
-                   {"kind", name(one.of)},
-                   {"name", one.name},
-                   {"how", name(one.how)},
-                   {"from", one.from},
-                   {"lacks", one.lacks},
-                   {"adds", one.adds},
-                   {"text", formatted(one)}});
+  for (const status::Difference& difference : report.differences) {
+    out.push_back({{"node", difference.node},
+                   {"kind", name(difference.of)},
+                   {"name", difference.name},
+                   {"how", name(difference.how)},
+                   {"from", difference.from},
+                   {"lacks", difference.lacks},
+                   {"adds", difference.adds},
+                   {"text", formatted(difference)}});
   }
   return out;
 }

@@ -43,10 +43,10 @@ struct GpgCall {
 };
 
 // They return false if the call is not for a root; then nothing was read or written.
-cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std::string>& words,
+cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std::string>& arguments,
                                      const cli::RequestParams& request);
 cli::CommandResult<bool> sign_as_ssh_keygen(cli::Client& client,
-                                            const std::vector<std::string>& words,
+                                            const std::vector<std::string>& arguments,
                                             const cli::RequestParams& request);
 
 namespace {
@@ -74,7 +74,7 @@ void leave_path() {
 // NOLINTEND(concurrency-mt-unsafe)
 
 cli::CommandResult<bool> sign_if_for_root(const std::string& name,
-                                          const std::vector<std::string>& words,
+                                          const std::vector<std::string>& arguments,
                                           const cli::Console& console) {
   if (sodium_init() < 0)
     return cli::command_error(
@@ -87,8 +87,8 @@ cli::CommandResult<bool> sign_if_for_root(const std::string& name,
     return false;
   }
   const cli::RequestParams request = request_from_environment();
-  return name == "gpg" ? sign_as_gpg(*client, words, request)
-                       : sign_as_ssh_keygen(*client, words, request);
+  return name == "gpg" ? sign_as_gpg(*client, arguments, request)
+                       : sign_as_ssh_keygen(*client, arguments, request);
 }
 
 cli::CommandResult<Done> check_call(const GpgCall& call, statement::Kind kind) {
@@ -123,26 +123,26 @@ cli::CommandResult<Done> sign_for(cli::Client& client, const ceremony::EpochReco
 
   QUORATE_TRY(std::string text, home::read_file(file, statement::largest_statement));
   if (is_clear) text = release::without_trailing_blanks(text);
-  QUORATE_TRY(const statement::Statement asked,
+  QUORATE_TRY(const statement::Statement statement,
               cli::release_statement(record, request,
                                      statement::ReleaseText{Bytes(text.begin(), text.end())}));
-  QUORATE_TRY(const cli::Signature signature, sign(client, record, asked, request.credentials));
+  QUORATE_TRY(const cli::Signature signature, sign(client, record, statement, request.credentials));
   note_others(client.observer(), signature);
   cli::warn_of_ended_key(client, record);
   const openpgp::Suite suite = openpgp::suite_of(key.root);
-  const openpgp::Draft draft = openpgp_draft(asked, key.root);
+  const openpgp::Draft draft = openpgp_draft(statement, key.root);
   const openpgp::Packets packets = {signature_packet(draft, key, signature.bytes)};
-  std::string made = call.is_armoured ? armour(openpgp::signature_label, packets)
+  std::string output = call.is_armoured ? armour(openpgp::signature_label, packets)
                                       : std::string(text_of(encode(packets)));
-  if (is_clear) made = clear_signed(text, packets);
-  QUORATE_CHECK(cli::write_output(made, target, overwrite));
+  if (is_clear) output = clear_signed(text, packets);
+  QUORATE_CHECK(cli::write_output(output, target, overwrite));
   if (call.status_fd.empty()) return Done{};
   // git looks for the second line, with a line feed in front of it.
   const std::string lines = "[GNUPG:] BEGIN_SIGNING H" + std::to_string(suite.hash) +
                             "\n[GNUPG:] SIG_CREATED " + std::string(is_clear ? "C" : "D") + " " +
                             std::to_string(suite.algorithm) + " " + std::to_string(suite.hash) +
                             " " + to_hex(ByteView(draft.hashed).subspan(1, 1)) + " " +
-                            std::to_string(asked.not_before) + " " + key.name() + "\n";
+                            std::to_string(statement.not_before) + " " + key.name() + "\n";
   QUORATE_CHECK(
       key_file::write_whole(static_cast<int>(*release::decimal(call.status_fd)), bytes_of(lines)));
   return Done{};
@@ -206,11 +206,11 @@ struct KeygenCall {
   std::string unknown;
 };
 
-KeygenCall parse_keygen_call(const std::vector<std::string>& words) {
+KeygenCall parse_keygen_call(const std::vector<std::string>& arguments) {
   KeygenCall call;
-  auto word = words.begin();
-  while (word != words.end() && word->size() > 1 && word->front() == '-') {
-    const std::string& option = *word++;
+  auto argument = arguments.begin();
+  while (argument != arguments.end() && argument->size() > 1 && argument->front() == '-') {
+    const std::string& option = *argument++;
     if (option == "--") break;
     const std::size_t at = option.find_first_not_of("qUv", 1);
     if (at == std::string::npos) continue;
@@ -218,14 +218,14 @@ KeygenCall parse_keygen_call(const std::vector<std::string>& words) {
     std::string value = option.substr(at + 1);
     const bool has_value =
         std::string_view("CDEFIMNOPRVYZabfmnrstwz").find(letter) != std::string_view::npos;
-    if (has_value && value.empty() && word != words.end()) value = *word++;
+    if (has_value && value.empty() && argument != arguments.end()) value = *argument++;
     if (letter == 'Y' || letter == 'n' || letter == 'f') {
       call.values[letter] = value;
     } else if (letter != 'O' || value != "hashalg=sha512") {
       call.unknown = {'-', letter};
     }
   }
-  call.files.assign(word, words.end());
+  call.files.assign(argument, arguments.end());
   if (call.files.empty()) call.files = {"-"};
   return call;
 }
@@ -238,27 +238,27 @@ std::optional<ssh::PublicKey> key_in_file(const cli::Path& file) {
   return key ? std::optional(*std::move(key)) : std::nullopt;
 }
 
-GpgCall parse_gpg_call(const std::vector<std::string>& words) {
+GpgCall parse_gpg_call(const std::vector<std::string>& arguments) {
   GpgCall call;
   bool has_options = true;
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    const std::string& word = words[i];
-    const auto next = [&] { return i + 1 < words.size() ? words[++i] : ""; };
-    if (!has_options || word.size() < 2 || word[0] != '-') {
-      call.files.push_back(word);
-    } else if (word == "--") {
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const std::string& argument = arguments[i];
+    const auto next = [&] { return i + 1 < arguments.size() ? arguments[++i] : ""; };
+    if (!has_options || argument.size() < 2 || argument[0] != '-') {
+      call.files.push_back(argument);
+    } else if (argument == "--") {
       has_options = false;
-    } else if (word[1] == '-') {
-      const std::string option = word.substr(0, word.find('='));
+    } else if (argument[1] == '-') {
+      const std::string option = argument.substr(0, argument.find('='));
       take(call, option,
-           option != word        ? word.substr(option.size() + 1)
+           option != argument        ? argument.substr(option.size() + 1)
            : takes_value(option) ? next()
                                  : "");
     } else {
-      for (std::size_t at = 1; at < word.size(); ++at) {
-        const std::string option = {'-', word[at]};
+      for (std::size_t at = 1; at < argument.size(); ++at) {
+        const std::string option = {'-', argument[at]};
         if (takes_value(option)) {
-          take(call, option, at + 1 < word.size() ? word.substr(at + 1) : next());
+          take(call, option, at + 1 < argument.size() ? argument.substr(at + 1) : next());
           break;
         }
         take(call, option, "");
@@ -298,9 +298,9 @@ int run(int argc, char** argv) {
   }
   if (*is_signed) return 0;
   (void)std::signal(SIGPIPE, on_broken_pipe);
-  std::vector<char*> words(argv, argv + argc + 1);
-  words[0] = name.data();
-  ::execvp(words[0], words.data());
+  std::vector<char*> arguments(argv, argv + argc + 1);
+  arguments[0] = name.data();
+  ::execvp(arguments[0], arguments.data());
   console.failed(
       cli::usage("this call asks for no signature by a pinned root, and there is no other " + name +
                      " in PATH",
@@ -311,9 +311,9 @@ int run(int argc, char** argv) {
 
 // What git, aptly and rpmsign ask of gpg.
 
-cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std::string>& words,
+cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std::string>& arguments,
                                      const cli::RequestParams& request) {
-  const GpgCall call = parse_gpg_call(words);
+  const GpgCall call = parse_gpg_call(arguments);
   if (call.form == GpgCall::Form::none || call.keys.empty()) return false;
   QUORATE_TRY(const auto roots, client.roots());
   std::vector<std::string> doubts;
@@ -340,9 +340,9 @@ cli::CommandResult<bool> sign_as_gpg(cli::Client& client, const std::vector<std:
 // What git asks of ssh-keygen: -Y sign -n git -f KEY [-U] FILE.
 
 cli::CommandResult<bool> sign_as_ssh_keygen(cli::Client& client,
-                                            const std::vector<std::string>& words,
+                                            const std::vector<std::string>& arguments,
                                             const cli::RequestParams& request) {
-  KeygenCall call = parse_keygen_call(words);
+  KeygenCall call = parse_keygen_call(arguments);
   if (call.values['Y'] != "sign") return false;
   const auto key = key_in_file(call.values['f']);
   if (!key || !key->ed25519_point()) return false;

@@ -37,10 +37,10 @@ CommandResult<Done> check_card_output(const Path& file) {
   return usage(display(file) + " exists, and is no card", "name another file with -o");
 }
 
-std::string usual_grants(const card::PersonCard& made) {
-  switch (made.kind) {
+std::string usual_grants(const card::PersonCard& person_card) {
+  switch (person_card.kind) {
     case card::Kind::person:
-      return made.asks_to_administer ? "admins --role administrator,operator,auditor" : "engineers";
+      return person_card.asks_to_administer ? "admins --role administrator,operator,auditor" : "engineers";
     case card::Kind::server: return "servers";
     case card::Kind::timer: return "timers";
   }
@@ -49,14 +49,14 @@ std::string usual_grants(const card::PersonCard& made) {
 
 // `file` is empty where the card was printed.
 std::string what_follows_joining(const Joined& done, const std::string& file) {
-  const std::string word = file.empty() ? done.card.name + ".card" : shell_word(file);
+  const std::string file_argument = file.empty() ? done.card.name + ".card" : shell_word(file);
   const bool is_shared = home::is_there(done.home.home.domain());
   std::string out = "The home of " + done.card.name + " is " + display(done.home.home.folder()) +
                     ", and its key is " + display(done.key) + ".\n" + "Send " +
-                    (file.empty() ? "this card" : word) +
+                    (file.empty() ? "this card" : file_argument) +
                     (is_shared ? " to an operator, who runs:\n  quorate admit "
                                : " to each operator, who runs:\n  quorate-node admit DIR ") +
-                    word + " --group " + usual_grants(done.card) + "\n" +
+                    file_argument + " --group " + usual_grants(done.card) + "\n" +
                     "Tell the operators its check code by another way, such as the telephone: " +
                     card::check_code(done.card);
   if (done.card.asks_to_administer || done.card.kind == card::Kind::timer) {
@@ -145,13 +145,13 @@ CommandResult<Exit> run_join(const JoinArguments& arguments, const Common& commo
 CommandResult<Exit> run_defaults(const std::vector<std::string>& assignments, const Common& common,
                                  const Console& console) {
   std::vector<home::DefaultChange> changes;
-  for (const std::string& one : assignments) {
-    const std::size_t sign = one.find('=');
+  for (const std::string& assignment : assignments) {
+    const std::size_t sign = assignment.find('=');
     if (sign == std::string::npos) {
-      return usage("expected KEY=VALUE, not " + utf8::printable(one),
+      return usage("expected KEY=VALUE, not " + utf8::printable(assignment),
                    "`quorate defaults` lists the keys; KEY= unsets one");
     }
-    changes.push_back({one.substr(0, sign), one.substr(sign + 1)});
+    changes.push_back({assignment.substr(0, sign), assignment.substr(sign + 1)});
   }
   QUORATE_TRY(const home::Home home,
               home::Home::locate(common.home, home::Environment::of_process()));
@@ -160,13 +160,13 @@ CommandResult<Exit> run_defaults(const std::vector<std::string>& assignments, co
   constexpr std::size_t key_width = 19;
   std::string text;
   Json values = Json::object();
-  for (const home::DefaultKey& one : home::default_keys()) {
-    const std::string value = value_of(now, one.key);
-    if (!value.empty()) values[std::string(one.key)] = value;
-    const auto is_its = [&](const home::DefaultChange& change) { return change.key == one.key; };
+  for (const home::DefaultKey& key : home::default_keys()) {
+    const std::string value = value_of(now, key.key);
+    if (!value.empty()) values[std::string(key.key)] = value;
+    const auto is_its = [&](const home::DefaultChange& change) { return change.key == key.key; };
     if (!changes.empty() && std::ranges::none_of(changes, is_its)) continue;
-    text += padded(one.key, key_width) +
-            (value.empty() ? "(not set: " + std::string(one.what) + ")" : utf8::printable(value)) +
+    text += padded(key.key, key_width) +
+            (value.empty() ? "(not set: " + std::string(key.what) + ")" : utf8::printable(value)) +
             "\n";
   }
   console.result(text, {{"file", home.defaults().string()}, {"defaults", values}});

@@ -16,16 +16,16 @@ Json json_of_krl(const ssh::KrlHeader& header) {
 
 CommandResult<Exit> make(const KrlParams& params, const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
-  QUORATE_TRY(const MadeKrl made, make_krl(client, params));
-  const std::string krl = "KRL " + std::to_string(made.number);
-  if (!made.signature) {
+  QUORATE_TRY(const MadeKrl result, make_krl(client, params));
+  const std::string krl = "KRL " + std::to_string(result.number);
+  if (!result.signature) {
     console.result(krl + " is of the newest list: nothing to do yet\n",
-                   {{"number", made.number}, {"renewed", false}});
+                   {{"number", result.number}, {"renewed", false}});
     return Exit::done;
   }
-  Json json = json_of(made.root, *made.signature);
-  json.update({{"number", made.number}, {"renewed", true}, {"written", made.file.string()}});
-  console.result(display(made.file) + ": " + krl + ", " + format_signers(*made.signature) +
+  Json json = json_of(result.root, *result.signature);
+  json.update({{"number", result.number}, {"renewed", true}, {"written", result.file.string()}});
+  console.result(display(result.file) + ": " + krl + ", " + format_signers(*result.signature) +
                      "\n`quorate krl install` checks it where sshd runs, and puts it in place\n",
                  json);
   return Exit::done;
@@ -46,9 +46,9 @@ CommandResult<Exit> install(const InstallKrlParams& params, const Common& common
   QUORATE_TRY(const ssh::KrlHeader header, install_krl(common, params));
   Json json = json_of_krl(header);
   json["written"] = params.target.string();
-  const auto word = ssh::sshd_word(params.target);
+  const auto sshd_argument = ssh::sshd_word(params.target);
   console.result(display(params.target) + ": " + format_krl_header(header) +
-                     (word ? "\nsshd reads it with the line `RevokedKeys " + *word + "`\n"
+                     (sshd_argument ? "\nsshd reads it with the line `RevokedKeys " + *sshd_argument + "`\n"
                            : "\nno line of sshd_config can name this file\n"),
                  json);
   return Exit::done;

@@ -44,17 +44,17 @@ CommandResult<Exit> print_credential(const std::string& pem, const key_file::Wip
   return Exit::done;
 }
 
-CommandResult<Exit> run_kube(const KubeArguments& given, const Common& common,
+CommandResult<Exit> run_kube(const KubeArguments& arguments, const Common& common,
                              const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
-  const std::string user = given.user.empty() ? client.defaults().name : given.user;
+  const std::string user = arguments.user.empty() ? client.defaults().name : arguments.user;
   if (user.empty()) return usage("this home has no name", "give your name with --user");
   const std::uint64_t now = now_s();
-  QUORATE_TRY(const x509::Validity validity, x509_validity(given.validity, now));
+  QUORATE_TRY(const x509::Validity validity, x509_validity(arguments.validity, now));
   if (validity.valid_after > now || validity.valid_before < now + 300)
     return usage("the certificate must begin now, and last five minutes or more", "try -V +1h");
-  const std::vector options{given.request.root, given.request.profile, given.validity, user};
-  const std::string cache_key = joined(options, "\n") + "\n" + joined(given.groups, "\n");
+  const std::vector options{arguments.request.root, arguments.request.profile, arguments.validity, user};
+  const std::string cache_key = joined(options, "\n") + "\n" + joined(arguments.groups, "\n");
   const Path folder =
       client.home().folder() / "kube" / to_hex(layout::sha256({bytes_of(cache_key)}));
   QUORATE_TRY(const OpenFile lock, home::lock_folder(folder));
@@ -68,9 +68,9 @@ CommandResult<Exit> run_kube(const KubeArguments& given, const Common& common,
   // The certificate is removed first and written last, so it never stands beside another key.
   for (const Path& old : {file, key}) ::unlink(old.c_str());
   x509::Applicant applicant;
-  applicant.holder = {{}, given.groups, user};
+  applicant.holder = {{}, arguments.groups, user};
   applicant.usages = x509::Usages::client;
-  QUORATE_CHECK(issue_x509(client, given, applicant, file, {.is_quiet = true}));
+  QUORATE_CHECK(issue_x509(client, arguments, applicant, file, {.is_quiet = true}));
   QUORATE_TRY(pem, home::read_file(file, max_kube_file_size));
   QUORATE_TRY(const key_file::Wiped key_pem, key_file::read_up_to(key, max_kube_file_size));
   return print_credential(pem, key_pem);
@@ -82,15 +82,15 @@ void add_kube_credential(CLI::App& program, Chosen& chosen) {
   CLI::App& command =
       add_command(program, "kube-credential", "Print a client certificate and its key for kubectl",
                   "  quorate kube-credential --root people --group developers");
-  KubeArguments& given = bind_command(command, chosen, run_kube, Nodes::asked);
-  given.validity = "+1h";
-  RequestParams& request = given.request;
+  KubeArguments& arguments = bind_command(command, chosen, run_kube, Nodes::asked);
+  arguments.validity = "+1h";
+  RequestParams& request = arguments.request;
   request.waits = true;
   add_text(command, {"--root", "the cluster's client CA", "NAME"}, Need::required, request.root);
   add_text(command, {"--profile", "if several apply", "NAME"}, Need::optional, request.profile);
-  add_text(command, {"--user", "default: the home's name", "NAME"}, Need::optional, given.user);
-  add_repeated(command, {"--group", "a Kubernetes group; may be repeated", "NAME"}, given.groups);
-  add_text(command, {"-V,--validity", "how long it is valid", "V"}, Need::optional, given.validity);
+  add_text(command, {"--user", "default: the home's name", "NAME"}, Need::optional, arguments.user);
+  add_repeated(command, {"--group", "a Kubernetes group; may be repeated", "NAME"}, arguments.groups);
+  add_text(command, {"-V,--validity", "how long it is valid", "V"}, Need::optional, arguments.validity);
   add_credentials(command, request.credentials);
 }
 

@@ -49,10 +49,10 @@ CommandResult<Exit> run_request_show(const Path& argument, const Common& common,
                    json_of(waiting->summary));
       return Exit::done;
     }
-    QUORATE_TRY(const std::optional<Path> kept, kept_request(client.home(), *digits));
-    if (!kept || waiting.error().exit == Exit::usage) return Unexpected(waiting.error());
+    QUORATE_TRY(const std::optional<Path> stored_path, kept_request(client.home(), *digits));
+    if (!stored_path || waiting.error().exit == Exit::usage) return Unexpected(waiting.error());
     console.warn(waiting.error().what + "; this is the home's copy");
-    file = *kept;
+    file = *stored_path;
   }
   QUORATE_TRY(const LoadedRequest loaded, load_request(file));
   print_fields(console, loaded);
@@ -67,11 +67,11 @@ CommandResult<Exit> run_request_list(const RequestListArguments& arguments, cons
                                      const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(std::vector<inbox::Summary> requests, list_waiting(client));
-  std::erase_if(requests, [&](const inbox::Summary& one) {
-    return one.state == inbox::State::signed_ && !arguments.wants_signed;
+  std::erase_if(requests, [&](const inbox::Summary& summary) {
+    return summary.state == inbox::State::signed_ && !arguments.wants_signed;
   });
   Json list = Json::array();
-  for (const inbox::Summary& one : requests) list.push_back(json_of(one));
+  for (const inbox::Summary& summary : requests) list.push_back(json_of(summary));
   console.result(format_waiting(requests, now_s()), {{"requests", list}});
   return Exit::done;
 }
@@ -87,15 +87,15 @@ void print_audience(const Console& console, const LoadedRequest& loaded) {
 }
 
 Exit print_trust(const Console& console, const StoredTrust& stored) {
-  const Signed& made = stored.made;
-  std::string text = format_signed(made);
-  if (is_crl(made.statement.kind))
+  const Signed& result = stored.made;
+  std::string text = format_signed(result);
+  if (is_crl(result.statement.kind))
     text += "`quorate revoke --renew --to DIR` writes it where servers read it\n";
-  if (made.statement.kind == statement::Kind::bundle)
-    text += "`quorate trust sign " + display(made.target) +
+  if (result.statement.kind == statement::Kind::bundle)
+    text += "`quorate trust sign " + display(result.target) +
             "` publishes it, or says who else must sign\n";
-  Json json = json_of(made.record, made.signature);
-  json.update({{"kind", statement::title(made.statement.kind)}, {"written", made.target.string()}});
+  Json json = json_of(result.record, result.signature);
+  json.update({{"kind", statement::title(result.statement.kind)}, {"written", result.target.string()}});
   console.result(text, json);
   return Exit::done;
 }
@@ -135,13 +135,13 @@ Json approval_json(const request::Approval& approval, const std::string& fingerp
           {"shown", to_hex(approval.shown)}};
 }
 
-Exit print_delivered(const Console& console, const Delivered& delivered, const std::string& what,
+Exit print_delivered(const Console& console, const Delivered& delivered, const std::string& description,
                      Json json) {
   for (const NodeOutcome& node : delivered.other_nodes)
     console.warn("warning: " + node.node + " " + formatted(node));
   const inbox::Summary& summary = delivered.summary;
   const std::string id = inbox::short_id(summary.id);
-  std::string text = "request " + id + ": " + what + "; left with " + joined(summary.nodes) + "\n";
+  std::string text = "request " + id + ": " + description + "; left with " + joined(summary.nodes) + "\n";
   if (summary.state == inbox::State::ready) {
     text +=
         "  it has enough approvals; unless its requester waits, they run `quorate request sign " +
@@ -175,11 +175,11 @@ CommandResult<Exit> print_approval(const Console& console, const Approval& appro
           "ceremony " + inbox::short_id(id) + " is accepted; its proposer's command goes on\n", {});
     return Exit::done;
   }
-  const auto& made = std::get<ApprovedAtNodes>(approval);
-  Json json = approval_json(made.approval, made.fingerprint);
-  json["state"] = inbox::name(made.delivered.summary.state);
-  return print_delivered(console, made.delivered,
-                         "approved until " + statement::utc(made.approval.expires), json);
+  const auto& approved = std::get<ApprovedAtNodes>(approval);
+  Json json = approval_json(approved.approval, approved.fingerprint);
+  json["state"] = inbox::name(approved.delivered.summary.state);
+  return print_delivered(console, approved.delivered,
+                         "approved until " + statement::utc(approved.approval.expires), json);
 }
 
 struct ApproveArguments : ApprovalParams {
@@ -297,15 +297,15 @@ void add_send(CLI::App& request, Chosen& chosen) {
   });
 }
 
-std::string format_answers(const inbox::Summary& one, std::uint64_t now_s) {
+std::string format_answers(const inbox::Summary& summary, std::uint64_t now_s) {
   std::vector<std::string> parts;
-  if (!one.is_confirmed) parts.push_back("NOT confirmed, listed by " + joined(one.nodes));
-  if (!one.approved_by.empty()) parts.push_back("approved by " + joined(one.approved_by));
-  for (const inbox::Declined& declined : one.declined)
+  if (!summary.is_confirmed) parts.push_back("NOT confirmed, listed by " + joined(summary.nodes));
+  if (!summary.approved_by.empty()) parts.push_back("approved by " + joined(summary.approved_by));
+  for (const inbox::Declined& declined : summary.declined)
     parts.push_back("declined by " + declined.person);
-  if (one.state == inbox::State::waiting && !one.may_approve.empty())
-    parts.push_back("may approve: " + joined(one.may_approve));
-  parts.push_back((one.not_after > now_s ? "ends " : "ended ") + relative(one.not_after, now_s));
+  if (summary.state == inbox::State::waiting && !summary.may_approve.empty())
+    parts.push_back("may approve: " + joined(summary.may_approve));
+  parts.push_back((summary.not_after > now_s ? "ends " : "ended ") + relative(summary.not_after, now_s));
   return joined(parts, "; ");
 }
 
@@ -385,8 +385,8 @@ void add_approve(CLI::App& program, Chosen& chosen) {
 
 Json json_of(const inbox::Summary& summary) {
   Json declined = Json::array();
-  for (const inbox::Declined& one : summary.declined)
-    declined.push_back({{"person", one.person}, {"reason", one.reason}});
+  for (const inbox::Declined& refusal : summary.declined)
+    declined.push_back({{"person", refusal.person}, {"reason", refusal.reason}});
   return {{"request", to_hex(summary.id)},
           {"state", inbox::name(summary.state)},
           {"requester", summary.requester ? Json(*summary.requester) : Json()},
@@ -413,11 +413,11 @@ Json json_of(const Delivered& delivered) {
 std::string format_waiting(const std::vector<inbox::Summary>& requests, std::uint64_t now_s) {
   if (requests.empty()) return "no request waits for you\n";
   std::string text;
-  for (const inbox::Summary& one : requests) {
-    text += inbox::short_id(one.id) + "  " + padded(inbox::name(one.state), 7) + "  " +
-            one.requester.value_or("somebody") + ", " +
-            relative(std::min(one.since, now_s - 1), now_s) + ", for " + one.root + ": " +
-            one.what + "\n  " + format_answers(one, now_s) + "\n";
+  for (const inbox::Summary& summary : requests) {
+    text += inbox::short_id(summary.id) + "  " + padded(inbox::name(summary.state), 7) + "  " +
+            summary.requester.value_or("somebody") + ", " +
+            relative(std::min(summary.since, now_s - 1), now_s) + ", for " + summary.root + ": " +
+            summary.what + "\n  " + format_answers(summary, now_s) + "\n";
   }
   const auto has = [&](inbox::State state) {
     return std::ranges::count(requests, state, &inbox::Summary::state) > 0;

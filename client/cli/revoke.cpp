@@ -62,27 +62,27 @@ CommandResult<Exit> show_list(const ListRoot& root, const Console& console) {
                    {{"list", nullptr}, {"number", 0}, {"entries", Json::array()}});
     return Exit::done;
   }
-  std::string words;
+  std::string text;
   std::vector<RevocationEntry> entries;
   for (const revocation::SignedList* list : lists) {
     const std::vector<RevocationEntry> listed = entries_of(known, *list);
-    words += format_summary(list->contents, listed.size()) + "\n";
-    for (const RevocationEntry& entry : listed) words += format_entry(entry);
+    text += format_summary(list->contents, listed.size()) + "\n";
+    for (const RevocationEntry& entry : listed) text += format_entry(entry);
     entries.insert(entries.end(), listed.begin(), listed.end());
   }
   const std::vector<RevocationEntry> lost =
       known.entries(root.record.root_id()).select({}, [now = now_s()](auto ends, auto /*nowhere*/) {
         return ends.until > now && ends.on_newest == 0;
       });
-  if (!lost.empty()) words += "Only on older lists, until `quorate revoke --renew` merges them:\n";
-  for (const RevocationEntry& entry : lost) words += format_entry(entry);
+  if (!lost.empty()) text += "Only on older lists, until `quorate revoke --renew` merges them:\n";
+  for (const RevocationEntry& entry : lost) text += format_entry(entry);
   entries.insert(entries.end(), lost.begin(), lost.end());
   const bool is_stale = lists.front()->contents.next_update <= now_s();
-  if (is_stale) words += "It is OVERDUE: gateways let nobody in until `quorate revoke --renew`\n";
+  if (is_stale) text += "It is OVERDUE: gateways let nobody in until `quorate revoke --renew`\n";
   Json json = json_of_list(lists.front()->contents);
   json["overdue"] = is_stale;
   json["entries"] = json_of_list(entries);
-  console.result(words, json);
+  console.result(text, json);
   return is_stale ? Exit::refused : Exit::done;
 }
 
@@ -90,14 +90,14 @@ std::string what_follows(const std::vector<RevocationEntry>& added) {
   if (added.empty()) return "";
   const auto certificates = std::ranges::count_if(
       added, [](const RevocationEntry& entry) { return certificate_in(entry).has_value(); });
-  std::string words;
+  std::string text;
   if (certificates > 0)
-    words +=
+    text +=
         "Servers need the new CRL, and a reload: `quorate revoke --renew --to DIR` writes it\n";
   if (certificates < std::ssize(added))
-    words +=
+    text +=
         "The timer publishes the KRL that sshd reads; without a timer, run `quorate krl make`\n";
-  return words + "Was it a mistake? The entry stays until its end, so use another name or key: " +
+  return text + "Was it a mistake? The entry stays until its end, so use another name or key: " +
          manual_page("docs/use/revoke.md") + "\n";
 }
 
@@ -121,11 +121,11 @@ std::vector<std::string> dismissals(const revocation::Outcome& outcome) {
 
 std::string format_dismissals(const std::vector<std::string>& commands) {
   if (commands.empty()) return "";
-  std::string words = commands.front().find("--key") == std::string::npos
+  std::string text = commands.front().find("--key") == std::string::npos
                           ? "The nodes still list whom you revoked. Each operator runs:\n"
                           : "If the nodes list this key for a person NAME, each operator runs:\n";
-  for (const std::string& command : commands) words += "  " + command + "\n";
-  return words;
+  for (const std::string& command : commands) text += "  " + command + "\n";
+  return text;
 }
 
 // What stands beside the result, and beside an error.
@@ -158,28 +158,28 @@ Json json_of_outcome(const Revocation& done) {
 std::string format_revocation(const Revocation& done) {
   constexpr std::size_t most_shown = 1000;
   const std::vector<RevocationEntry>& entered = done.outcome.entered;
-  std::string words;
+  std::string text;
   for (std::size_t i = 0; i < std::min(entered.size(), most_shown); ++i)
-    words += format_entry(entered[i]);
+    text += format_entry(entered[i]);
   if (entered.size() > most_shown)
-    words += "  and " + std::to_string(entered.size() - most_shown) + " more\n";
-  words += format_summary(done.list, done.entries);
+    text += "  and " + std::to_string(entered.size() - most_shown) + " more\n";
+  text += format_summary(done.list, done.entries);
   if (done.signature) {
-    words += ", " + format_signers(*done.signature) + ", held by " +
+    text += ", " + format_signers(*done.signature) + ", held by " +
              std::to_string(done.outcome.holding_nodes) + " nodes";
   } else if (!done.failure && std::ranges::none_of(done.crls, &WrittenCrl::is_new)) {
-    words += ": nothing to do yet";
+    text += ": nothing to do yet";
   }
-  words += "\n";
+  text += "\n";
   if (done.subscribers && done.subscribers->postponed > 0) {
-    words += "subscribers' revocations that wait for the next list: " +
+    text += "subscribers' revocations that wait for the next list: " +
              std::to_string(done.subscribers->postponed) + "\n";
   }
   for (const WrittenCrl& crl : done.crls) {
-    words += display(crl.file) + (crl.is_new ? ": new CRL, " : ": CRL, ") +
+    text += display(crl.file) + (crl.is_new ? ": new CRL, " : ": CRL, ") +
              std::to_string(crl.entries) + " revoked\n";
   }
-  return words;
+  return text;
 }
 
 CommandResult<Done> read_acme_options(const RevokeArguments& arguments, RevokeParams& params) {
@@ -239,11 +239,11 @@ class NewsOnly final : public Observer {
 
 // Each round has a new client, so that it meets a changed roster and nodes that are back.
 CommandResult<Done> renew_once(const RevokeParams& params, const Common& common,
-                               const Console& console, const NewsOnly& news) {
-  QUORATE_TRY(Client client, Client::open(common, news));
+                               const Console& console, const NewsOnly& observer) {
+  QUORATE_TRY(Client client, Client::open(common, observer));
   QUORATE_TRY(const Revocation done, revoke(client, params));
   const std::string state = done.failure ? done.failure->what : std::to_string(done.list.number);
-  const bool has_changed = news.is_news(state);
+  const bool has_changed = observer.is_news(state);
   if (has_changed || done.signature || std::ranges::any_of(done.crls, &WrittenCrl::is_new))
     print_revocation(console, done);
   return Done{};
@@ -254,11 +254,11 @@ CommandResult<Done> renew_once(const RevokeParams& params, const Common& common,
 CommandResult<Exit> repeat_renewal(const RevokeParams& params, std::chrono::seconds pause,
                                    const Common& common, const Console& console) {
   QUORATE_CHECK(Client::open(common, console));
-  NewsOnly news(console);
+  NewsOnly observer(console);
   for (;; std::this_thread::sleep_for(pause)) {
-    if (const auto done = renew_once(params, common, console, news); !done)
-      news.explain(done.error());
-    news.next_round();
+    if (const auto done = renew_once(params, common, console, observer); !done)
+      observer.explain(done.error());
+    observer.next_round();
   }
 }
 

@@ -60,9 +60,9 @@ CommandResult<Exit> show_root(const ShowArguments& arguments, const Common& comm
   Json json = json_of(client, record);
   if (shows_epoch && !record.terms.empty()) {
     const auto wait = std::min(common.timeout(), driver::Milliseconds(2000));
-    if (const HeldChain held = fetch_x509_chain(client, record, wait).value_or(std::nullopt)) {
-      json["chain"] = chain_json(held->chain);
-      if (format == "words") text += padded("chain", 12) + " " + format_chain(held->chain) + "\n";
+    if (const HeldChain stored_chain = fetch_x509_chain(client, record, wait).value_or(std::nullopt)) {
+      json["chain"] = chain_json(stored_chain->chain);
+      if (format == "words") text += padded("chain", 12) + " " + format_chain(stored_chain->chain) + "\n";
     }
   }
   if (format == "json") text = json.dump(2) + "\n";
@@ -80,20 +80,20 @@ CommandResult<Exit> show_root(const ShowArguments& arguments, const Common& comm
 CommandResult<Exit> print_roots(const Common& common, const Console& console) {
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const std::vector<EpochRecord> records, list_roots(client));
-  std::string words;
+  std::string text;
   Json roots = Json::array();
   std::size_t width = 0;
   for (const EpochRecord& record : records) width = std::max(width, record.root.size());
   for (const EpochRecord& record : records) {
-    words +=
+    text +=
         padded(record.root, width) + "  " + padded(record.purpose, 11) + "  " +
         std::to_string(record.members.threshold) + " of " +
         std::to_string(record.members.members.size()) + "  " + record.public_key().fingerprint() +
         (client.is_imported(record.root) ? "  " + std::string(status::imported_words) : "") + "\n";
     roots.push_back(json_of(client, record));
   }
-  if (records.empty()) words = "no roots yet: `quorate root create --help` shows how to make one\n";
-  console.result(words, {{"roots", roots}});
+  if (records.empty()) text = "no roots yet: `quorate root create --help` shows how to make one\n";
+  console.result(text, {{"roots", roots}});
   return Exit::done;
 }
 
@@ -212,12 +212,12 @@ void add_root(CLI::App& program, Chosen& chosen) {
 Json chain_json(const x509::Chain& chain) {
   Json all = Json::array();
   for (const Bytes& der : chain.certificates) {
-    const Result<x509::Certificate> one = x509::read_certificate(der);
-    if (!one) continue;
-    all.push_back({{"subject", x509::subject_text(one->subject)},
-                   {"issuer", x509::subject_text(one->issuer)},
-                   {"valid_after", one->validity.valid_after},
-                   {"valid_before", one->validity.valid_before},
+    const Result<x509::Certificate> certificate = x509::read_certificate(der);
+    if (!certificate) continue;
+    all.push_back({{"subject", x509::subject_text(certificate->subject)},
+                   {"issuer", x509::subject_text(certificate->issuer)},
+                   {"valid_after", certificate->validity.valid_after},
+                   {"valid_before", certificate->validity.valid_before},
                    {"sha256", to_hex(layout::sha256({der}))}});
   }
   return all;

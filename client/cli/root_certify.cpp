@@ -33,12 +33,12 @@ CommandResult<Exit> run_root_csr(const RootCsrArguments& arguments, const Common
   QUORATE_TRY(Client client, Client::open(common, console));
   client.follow_pinned(arguments.name);
   QUORATE_TRY(const EpochRecord record, client.root(arguments.name));
-  QUORATE_TRY(const Signed made,
+  QUORATE_TRY(const Signed result,
               request_parent(client, record,
                              {arguments.administrator_key,
                               arguments.output.value_or(Path(record.root + ".csr")),
                               arguments.is_forced ? Overwrite::yes : Overwrite::no}));
-  QUORATE_TRY(const Exit printed, print(console, made));
+  QUORATE_TRY(const Exit printed, print(console, result));
   console.note(
       "next: have the parent sign it, with the subject and the subjectKeyIdentifier that it asks "
       "for, and run `quorate root chain " +
@@ -78,11 +78,11 @@ CommandResult<Exit> print(const Console& console, const CertifiedOpenPgpKey& key
        {"user_id", utf8::printable(self.user_id.empty() ? key.all.user_id() : self.user_id)},
        {"expires", key.expires},
        {"revoked", name(self.revoked)}});
-  std::string what =
+  std::string description =
       (self.user_id.empty() ? "the key itself" : utf8::printable(self.user_id)) +
       (key.expires == 0 ? ", does not expire" : ", expires " + statement::utc(key.expires));
-  if (self.revoked != openpgp::Revoked::no) what = "revoked as " + std::string(name(self.revoked));
-  console.result(key.all.key.name() + ": " + what + ", " + format_signers(key.signature) +
+  if (self.revoked != openpgp::Revoked::no) description = "revoked as " + std::string(name(self.revoked));
+  console.result(key.all.key.name() + ": " + description + ", " + format_signers(key.signature) +
                      "\n  next: give users what `quorate root show " + key.record.root +
                      " --format openpgp` writes\n",
                  json);

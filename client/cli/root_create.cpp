@@ -64,10 +64,10 @@ CommandResult<Exit> run_create(const CreateArguments& arguments, const Common& c
   return print_root(console, client, record);
 }
 
-CommandResult<Exit> write_to_dealer(const Console& console, const ceremony::ToDealer& asked) {
-  const ceremony::Proposal& proposal = asked.proposal;
+CommandResult<Exit> write_to_dealer(const Console& console, const ceremony::ToDealer& to_dealer) {
+  const ceremony::Proposal& proposal = to_dealer.proposal;
   const std::string file = proposal.root + ".to-dealer";
-  QUORATE_CHECK(home::write_file(Path(".") / file, armour(asked), 0600, home::Existing::replace));
+  QUORATE_CHECK(home::write_file(Path(".") / file, armour(to_dealer), 0600, home::Existing::replace));
   console.result(
       "carry " + file +
           " to the dealer, and type in the ceremony's id there as another machine shows it:\n  " +
@@ -85,8 +85,8 @@ CommandResult<Exit> run_deal(const DealArguments& arguments, const Common& commo
   const auto bits = static_cast<std::uint16_t>(std::stoi(arguments.algorithm.substr(4)));
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const DealingOutcome outcome, deal_root(client, arguments, bits));
-  if (const auto* asked = std::get_if<ceremony::ToDealer>(&outcome))
-    return write_to_dealer(console, *asked);
+  if (const auto* to_dealer = std::get_if<ceremony::ToDealer>(&outcome))
+    return write_to_dealer(console, *to_dealer);
   return print_root(console, client, std::get<EpochRecord>(outcome));
 }
 
@@ -103,8 +103,8 @@ CommandResult<Exit> run_import(const ImportParams& params, const Common& common,
   if (is_here) QUORATE_CHECK(protect_secrets(console));
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const ImportResult result, import_root(client, params));
-  if (const auto* asked = std::get_if<ceremony::ToDealer>(&result.outcome))
-    return write_to_dealer(console, *asked);
+  if (const auto* to_dealer = std::get_if<ceremony::ToDealer>(&result.outcome))
+    return write_to_dealer(console, *to_dealer);
   const auto& record = std::get<EpochRecord>(result.outcome);
   Json json = json_of(client, record);
   json["key_destroyed"] = result.is_key_destroyed;
@@ -199,17 +199,17 @@ Result<ceremony::ToDealer> read_to_dealer(const Path& file) {
 // A USB stick is often absent or half written, so a file that can't be used only gets one warning.
 ceremony::ToDealer await_proposal(const Console& console, const Path& folder,
                                   const ed25519::Point& dealer) {
-  std::set<std::string> told;
+  std::set<std::string> warned;
   for (;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
     std::error_code away;
     for (std::filesystem::directory_iterator it(folder, away), last; !away && it != last;
          it.increment(away)) {
       if (it->path().extension() != ".to-dealer" || !it->is_regular_file(away)) continue;
-      auto asked = read_to_dealer(it->path());
-      if (asked && asked->proposal.dealers().find(dealer) != nullptr) return *std::move(asked);
-      const std::string why = printable(
-          display(it->path()) + ": " + (asked ? "it names another dealer" : asked.error().message));
-      if (told.insert(why).second) console.warn("skipping " + why);
+      auto to_dealer = read_to_dealer(it->path());
+      if (to_dealer && to_dealer->proposal.dealers().find(dealer) != nullptr) return *std::move(to_dealer);
+      const std::string reason = printable(
+          display(it->path()) + ": " + (to_dealer ? "it names another dealer" : to_dealer.error().message));
+      if (warned.insert(reason).second) console.warn("skipping " + reason);
     }
   }
 }
@@ -223,8 +223,8 @@ CommandResult<Done> compare_ceremony(const ceremony::Proposal& proposal) {
   ceremony::Names names;
   for (const ceremony::Member& member : proposal.target.members)
     names.nodes.emplace(member.identity, to_hex(member.identity.bytes()).substr(0, 16));
-  QUORATE_TRY(const ceremony::Shown shown, ceremony::show(encode(proposal), {}, names));
-  std::cerr << shown.text.substr(0, shown.text.rfind("  ceremony "));
+  QUORATE_TRY(const ceremony::Shown summary, ceremony::show(encode(proposal), {}, names));
+  std::cerr << summary.text.substr(0, summary.text.rfind("  ceremony "));
   for (int tries = 0; tries < 3; ++tries) {
     std::cerr << (tries == 0 ? "" : "These are not its first 40 digits. ")
               << "To deal, type the first 40 digits of the ceremony's id, from the screen of an "
@@ -232,7 +232,7 @@ CommandResult<Done> compare_ceremony(const ceremony::Proposal& proposal) {
     QUORATE_TRY(const auto line, read_typed_line());
     if (!line) break;
     const std::string typed = ceremony::without_groups(*line);
-    if (typed.size() >= compared_digits && to_hex(shown.id).starts_with(typed)) return Done{};
+    if (typed.size() >= compared_digits && to_hex(summary.id).starts_with(typed)) return Done{};
   }
   return command_error(
       {Code::message_differs,
@@ -261,24 +261,24 @@ CommandResult<Exit> run_dealer(const DealerArguments& arguments, const Common& /
     return usage(display(arguments.folder) + " is not a folder",
                  "mount the USB stick, and name its folder");
   QUORATE_TRY(const Dealer dealer, offline_dealer(arguments.source));
-  const std::string shown = ceremony::in_groups(dealer.identity.public_key().bytes());
-  QUORATE_CHECK(home::write_file(arguments.folder / "dealer.pub", shown + "\n", 0644,
+  const std::string key_text = ceremony::in_groups(dealer.identity.public_key().bytes());
+  QUORATE_CHECK(home::write_file(arguments.folder / "dealer.pub", key_text + "\n", 0644,
                                  home::Existing::replace));
   console.warn(
       "have administrators and operators compare this dealer's key (also in dealer.pub):\n  " +
-      shown);
+      key_text);
   console.warn("waiting for NAME.to-dealer in " + display(arguments.folder) +
                "; keep this running");
 
-  const ceremony::ToDealer asked =
+  const ceremony::ToDealer to_dealer =
       await_proposal(console, arguments.folder, dealer.identity.public_key());
-  QUORATE_CHECK(check_dealer(dealer, asked.proposal));
-  QUORATE_CHECK(compare_ceremony(asked.proposal));
-  QUORATE_TRY(const layout::Signed deal, dealer.deal(asked, console));
-  QUORATE_TRY(const ceremony::Deal decoded, decode_deal(asked.proposal, deal.body));
-  QUORATE_TRY(const ceremony::EpochRecord record, conclude(asked.proposal, {decoded}));
+  QUORATE_CHECK(check_dealer(dealer, to_dealer.proposal));
+  QUORATE_CHECK(compare_ceremony(to_dealer.proposal));
+  QUORATE_TRY(const layout::Signed deal, dealer.deal(to_dealer, console));
+  QUORATE_TRY(const ceremony::Deal decoded, decode_deal(to_dealer.proposal, deal.body));
+  QUORATE_TRY(const ceremony::EpochRecord record, conclude(to_dealer.proposal, {decoded}));
   const Path file = arguments.folder / (record.root + ".dealt");
-  QUORATE_CHECK(write_dealt(file, {asked.proposal, deal}));
+  QUORATE_CHECK(write_dealt(file, {to_dealer.proposal, deal}));
   const std::string fingerprint = record.public_key().fingerprint();
   console.result("dealt the key " + fingerprint + ", which `quorate root show " + record.root +
                      "` must show too\ncarry " + display(file) +

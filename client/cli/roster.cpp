@@ -26,8 +26,8 @@ Json json_of_entry(const home::RosterNode& node) {
           {"cosigner", to_hex(node.cosigner.bytes())}};
 }
 
-std::string word_for_change(RosterChange::What what) {
-  switch (what) {
+std::string word_for_change(RosterChange::What kind) {
+  switch (kind) {
     case RosterChange::What::added: return "added";
     case RosterChange::What::unchanged: return "unchanged";
     case RosterChange::What::moved: return "moved";
@@ -42,11 +42,11 @@ void print_roster_changes(const Console& console, const home::Home& home,
   constexpr std::size_t word_width = 11;
   std::string text;
   Json list = Json::array();
-  for (const auto& [what, node] : changes) {
-    text += padded(word_for_change(what), word_width) + node.name + " at " + node.address.text() +
+  for (const auto& [kind, node] : changes) {
+    text += padded(word_for_change(kind), word_width) + node.name + " at " + node.address.text() +
             ", identity " + to_hex(node.identity.bytes()) + "\n";
     list.push_back(json_of_entry(node));
-    list.back()["change"] = word_for_change(what);
+    list.back()["change"] = word_for_change(kind);
   }
   console.result(text, {{"file", home.roster().string()}, {"changes", list}});
 }
@@ -123,10 +123,10 @@ CommandResult<Exit> run_roster_show(const bool& shows_all, const Common& common,
   Json nodes = Json::array();
   const home::Roster whole = home::merged(*written, learned);
   for (const home::RosterNode& node : whole.nodes) {
-    Json one = json_of_entry(node);
-    one.update({{"learned", node.is_learned}, {"retired", node.is_retired}});
-    if (node.moved_to) one["moved_to"] = node.moved_to->text();
-    nodes.push_back(std::move(one));
+    Json entry = json_of_entry(node);
+    entry.update({{"learned", node.is_learned}, {"retired", node.is_retired}});
+    if (node.moved_to) entry["moved_to"] = node.moved_to->text();
+    nodes.push_back(std::move(entry));
   }
   console.result(text, {{"quorum", whole.quorum}, {"nodes", nodes}, {"roster", text}});
   return Exit::done;

@@ -79,9 +79,9 @@ CommandResult<Exit> run_setup_alerts(const AlertParams& params, const Common& co
   QUORATE_TRY(const WrittenAlerts done, set_up_alerts(common, console, params));
   std::string text;
   Json targets = Json::array();
-  for (const ScrapeTarget& one : done.targets) {
-    text += padded(one.node, 12) + " http://" + one.address + "/metrics\n";
-    targets.push_back({{"node", one.node}, {"address", one.address}});
+  for (const ScrapeTarget& target : done.targets) {
+    text += padded(target.node, 12) + " http://" + target.address + "/metrics\n";
+    targets.push_back({{"node", target.node}, {"address", target.address}});
   }
   Json files = Json::array();
   for (const Path& file : done.files) {
@@ -224,8 +224,8 @@ CommandResult<Exit> run_setup_timer(const TimerArguments& arguments, const Commo
   ClientOptions options = static_cast<const ClientOptions&>(common);
   const Path home = options.home.value_or(Path(unit_home));
   options.home = home;
-  const auto is_same = [](const Path& one, const Path& other) {
-    return (one / "").lexically_normal() == other / "";
+  const auto is_same = [](const Path& path, const Path& other) {
+    return (path / "").lexically_normal() == other / "";
   };
   if (!arguments.skips_start && !(is_same(home, unit_home) && is_same(arguments.to, unit_folder)))
     return usage(
@@ -247,10 +247,10 @@ CommandResult<Exit> run_setup_timer(const TimerArguments& arguments, const Commo
 
   std::string text = "the newest bundle and lists are in " + display(arguments.to) + "\n";
   if (arguments.skips_start) {
-    const std::string places = " --home " + home.string() + " --to " + arguments.to.string() + "\n";
+    const std::string path_flags = " --home " + home.string() + " --to " + arguments.to.string() + "\n";
     text += "No timer was started. Have the home's owner run these every few minutes:\n";
     for (const char* const command : {"trust update", "revoke --renew", "krl make --renew"})
-      text += "  quorate " + (command + places);
+      text += "  quorate " + (command + path_flags);
   } else if (const auto started =
                  dev::run("systemctl", {"enable", "--now", "quorate-renew.timer"})) {
     text += "quorate-renew.timer is running, and keeps them fresh\n";

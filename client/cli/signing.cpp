@@ -38,7 +38,7 @@ void add_x509(Json& json, const statement::Statement& statement,
                {"valid_before", validity.valid_before}});
   const auto list = [&](const char* key, const auto& all) {
     json[key] = Json::array();
-    for (const auto& one : all) json[key].push_back(text(one));
+    for (const auto& item : all) json[key].push_back(text(item));
   };
   if (const auto* leaf = std::get_if<x509::Leaf>(&statement.body)) {
     json["usage"] = text(leaf->usages);
@@ -148,40 +148,40 @@ Json json_of(const ceremony::EpochRecord& record, const Signature& signature) {
           {"other_nodes", others}};
 }
 
-Json json_of(const Signed& made) {
-  const statement::Statement& statement = made.statement;
-  Json json = json_of(made.record, made.signature);
+Json json_of(const Signed& result) {
+  const statement::Statement& statement = result.statement;
+  Json json = json_of(result.record, result.signature);
   json["kind"] = statement::title(statement.kind);
   if (const auto* file = std::get_if<statement::File>(&statement.body)) add_file(json, *file);
   if (const auto* fields = std::get_if<statement::SshCertificate>(&statement.body))
-    add_certificate(json, statement, *fields, made.signature.request_id);
-  if (holder_of(statement) != nullptr) add_x509(json, statement, made.signature.request_id);
-  if (made.target == "-") json["artifact"] = made.artifact;
-  if (made.target != "-") json["written"] = made.target.string();
-  if (made.list) json["list"] = made.list->string();
-  if (made.inline_file) json["inline"] = made.inline_file->string();
+    add_certificate(json, statement, *fields, result.signature.request_id);
+  if (holder_of(statement) != nullptr) add_x509(json, statement, result.signature.request_id);
+  if (result.target == "-") json["artifact"] = result.artifact;
+  if (result.target != "-") json["written"] = result.target.string();
+  if (result.list) json["list"] = result.list->string();
+  if (result.inline_file) json["inline"] = result.inline_file->string();
   return json;
 }
 
-std::string format_signed(const Signed& made) {
-  std::string out = made.inline_file ? display(*made.inline_file) + ", " : "";
-  out += display(made.target) + ": " + std::string(statement::title(made.statement.kind));
-  if (holder_of(made.statement) != nullptr) {
-    out += " for " + format_holder(made.statement) + " until " +
-           statement::utc(validity_of(made.statement).value_or(x509::Validity()).valid_before);
+std::string format_signed(const Signed& result) {
+  std::string out = result.inline_file ? display(*result.inline_file) + ", " : "";
+  out += display(result.target) + ": " + std::string(statement::title(result.statement.kind));
+  if (holder_of(result.statement) != nullptr) {
+    out += " for " + format_holder(result.statement) + " until " +
+           statement::utc(validity_of(result.statement).value_or(x509::Validity()).valid_before);
   }
-  out += ", " + format_signers(made.signature) + "\n";
-  if (!made.list) return out;
-  const std::string list = shell_word(made.list->filename());
-  return out + "  users check with: sqv --keyring " + made.record.root + ".asc " +
-         shell_word(made.target.filename()) + " " + list +
+  out += ", " + format_signers(result.signature) + "\n";
+  if (!result.list) return out;
+  const std::string list = shell_word(result.list->filename());
+  return out + "  users check with: sqv --keyring " + result.record.root + ".asc " +
+         shell_word(result.target.filename()) + " " + list +
          " && sha256sum --check --ignore-missing " + list + "\n";
 }
 
-CommandResult<Exit> print(const Console& console, const Signed& made) {
-  if (made.target == "-" && console.style() == Style::text)
-    QUORATE_CHECK(write_output(made.artifact, "-", Overwrite::no));
-  console.result(made.target == "-" ? "" : format_signed(made), json_of(made));
+CommandResult<Exit> print(const Console& console, const Signed& result) {
+  if (result.target == "-" && console.style() == Style::text)
+    QUORATE_CHECK(write_output(result.artifact, "-", Overwrite::no));
+  console.result(result.target == "-" ? "" : format_signed(result), json_of(result));
   return Exit::done;
 }
 
@@ -231,7 +231,7 @@ CommandResult<Exit> print(const Console& console, const std::vector<FileResult>&
 
 OnSigned print_each(const Console& console) {
   if (console.style() == Style::json) return {};
-  return [&console](const Signed& made) { console.result(format_signed(made), {}); };
+  return [&console](const Signed& result) { console.result(format_signed(result), {}); };
 }
 
 Json json_of(const coordinator::ReportedVerdict& verdict) {

@@ -24,12 +24,12 @@ CommandResult<Done> write_output(std::string_view text, const Path& path, Overwr
 
 // root, request, signers, verdicts and other_nodes: in the answer of every signing command.
 Json json_of(const ceremony::EpochRecord& record, const Signature& signature);
-Json json_of(const Signed& made);
+Json json_of(const Signed& result);
 // `FILE: what it is, signed by ...`
-std::string format_signed(const Signed& made);
+std::string format_signed(const Signed& result);
 
 // These print a command's result. What has the target "-" goes to standard output.
-CommandResult<Exit> print(const Console& console, const Signed& made);
+CommandResult<Exit> print(const Console& console, const Signed& result);
 CommandResult<Exit> print(const Console& console, const SavedRequest& saved);
 CommandResult<Exit> print(const Console& console, const CertifiedX509Root& root);
 // Only the JSON: print_each() has printed the lines. The exit code is that of the first failure.
@@ -37,7 +37,7 @@ CommandResult<Exit> print(const Console& console, const std::vector<FileResult>&
 OnSigned print_each(const Console& console);
 template <typename... Results>
 CommandResult<Exit> print(const Console& console, const std::variant<Results...>& result) {
-  return std::visit([&](const auto& one) { return print(console, one); }, result);
+  return std::visit([&](const auto& alternative) { return print(console, alternative); }, result);
 }
 // A request's file, with the text and the JSON of the command that wrote it.
 CommandResult<Exit> print(const Console& console, const SavedRequest& saved,

@@ -100,9 +100,9 @@ CommandResult<std::string> key_line(const KeyFile& file, std::string comment) {
   return key->line(comment);
 }
 
-std::string in_quotes(const std::vector<std::string>& words) {
+std::string in_quotes(const std::vector<std::string>& values) {
   std::string out;
-  for (const std::string& word : words) out += (out.empty() ? "\"" : ", \"") + word + "\"";
+  for (const std::string& value : values) out += (out.empty() ? "\"" : ", \"") + value + "\"";
   return "[" + out + "]";
 }
 
@@ -153,16 +153,16 @@ CommandResult<Exit> introduce(const IntroduceArguments& arguments, const Common&
   QUORATE_TRY(const ed25519::SigningKey key,
               home::load_or_create_identity(home.identity(), entropy));
   const std::string identity = to_hex(key.public_key().bytes());
-  std::string words = "\n[[client]]\nname = \"" + arguments.name + "\"\nidentity = \"" + identity +
+  std::string text = "\n[[client]]\nname = \"" + arguments.name + "\"\nidentity = \"" + identity +
                       "\"\nroles = " + in_quotes(arguments.roles) + "\n";
   Json json = {{"name", arguments.name}, {"identity", identity}, {"roles", arguments.roles}};
   if (arguments.administrator_key) {
     QUORATE_TRY(const std::string line,
                 key_line({*arguments.administrator_key, "--admin-key"}, arguments.name));
-    words += person(arguments.name, line) + "roles = [\"administrator\"]\n";
+    text += person(arguments.name, line) + "roles = [\"administrator\"]\n";
     json["administrator_key"] = line;
   }
-  console.result(words, json);
+  console.result(text, json);
   return Exit::done;
 }
 

@@ -39,38 +39,38 @@ std::string format_trust_root(const statement::TrustRoot& root, std::size_t widt
 }
 
 // Which revocation list the bundle names, and how old this client's copy is.
-std::string format_list(const HeldTrust& held, const statement::BundleContents& bundle) {
+std::string format_list(const HeldTrust& stored_trust, const statement::BundleContents& bundle) {
   std::string out = "  revocation list " + bundle.revocation_list + ", signed by " +
                     bundle.revocation_root + ": ";
-  if (!held.lists() || held.lists()->number() == 0) return out + "none was seen yet\n";
-  const std::uint64_t next = held.lists()->contents().back().next_update;
-  return out + "number " + std::to_string(held.lists()->number()) +
+  if (!stored_trust.lists() || stored_trust.lists()->number() == 0) return out + "none was seen yet\n";
+  const std::uint64_t next = stored_trust.lists()->contents().back().next_update;
+  return out + "number " + std::to_string(stored_trust.lists()->number()) +
          (next > now_s() ? ", valid until " : ", OVERDUE since ") + statement::utc(next) + "\n";
 }
 
 // Returns Exit::refused if a gateway with this bundle and list would let nobody in.
 CommandResult<Exit> show_trust(const CommandResult<HeldTrust>& trust, const Console& console) {
   if (!trust) return Unexpected(trust.error());
-  const HeldTrust& held = *trust;
-  const attestation::TrustChain::Link& link = *held.newest_bundle();
+  const HeldTrust& stored_trust = *trust;
+  const attestation::TrustChain::Link& link = *stored_trust.newest_bundle();
   const statement::BundleContents& bundle = link.contents;
   const bool has_expired = bundle.expires <= now_s();
-  const bool has_list = held.lists() && held.lists()->number() > 0;
-  const bool is_overdue = has_list && held.lists()->contents().back().next_update <= now_s();
-  std::string words = "trust bundle " + std::to_string(bundle.version) +
+  const bool has_list = stored_trust.lists() && stored_trust.lists()->number() > 0;
+  const bool is_overdue = has_list && stored_trust.lists()->contents().back().next_update <= now_s();
+  std::string text = "trust bundle " + std::to_string(bundle.version) +
                       (has_expired ? ", EXPIRED " : ", until ") + statement::utc(bundle.expires) +
                       "\n  sha256 " + to_hex(link.hash) + "\n";
   std::size_t width = 0;
   for (const auto& root : bundle.roots) width = std::max(width, root.name.size());
   Json roots = Json::array();
   for (const statement::TrustRoot& root : bundle.roots) {
-    words += format_trust_root(root, width);
+    text += format_trust_root(root, width);
     roots.push_back({{"name", root.name},
                      {"type", type_name(root)},
                      {"operator", root.operator_name},
                      {"key", root.key ? root.key->fingerprint() : root.issuer}});
   }
-  words += format_list(held, bundle);
+  text += format_list(stored_trust, bundle);
   const Json json = {{"version", bundle.version},
                      {"sha256", to_hex(link.hash)},
                      {"issued", bundle.issued},
@@ -80,9 +80,9 @@ CommandResult<Exit> show_trust(const CommandResult<HeldTrust>& trust, const Cons
                      {"revocation",
                       {{"list", bundle.revocation_list},
                        {"root", bundle.revocation_root},
-                       {"number", has_list ? held.lists()->number() : 0},
+                       {"number", has_list ? stored_trust.lists()->number() : 0},
                        {"overdue", is_overdue}}}};
-  console.result(words, json);
+  console.result(text, json);
   return has_expired || is_overdue ? Exit::refused : Exit::done;
 }
 
@@ -95,10 +95,10 @@ CommandResult<Exit> verify_file(const Path& path, const Common& common, const Co
         {{"kind", "bundle"}, {"holds", true}, {"known", file.is_known}});
     return Exit::done;
   }
-  std::string words = display(path) + ": a revocation list of the root that counts";
-  if (file.is_older) words += ", OLDER than the one that is held here";
-  if (file.is_overdue) words += ", OVERDUE";
-  console.result(words + "\n", {{"kind", "revocation"},
+  std::string text = display(path) + ": a revocation list of the root that counts";
+  if (file.is_older) text += ", OLDER than the one that is held here";
+  if (file.is_overdue) text += ", OVERDUE";
+  console.result(text + "\n", {{"kind", "revocation"},
                                 {"holds", true},
                                 {"older", file.is_older},
                                 {"overdue", file.is_overdue}});
@@ -148,9 +148,9 @@ CommandResult<Exit> run_renew(const RenewArguments& arguments, const Common& com
                            signing.to};
   if (!arguments.life.empty()) {
     constexpr std::uint64_t most_days = 3'660;
-    const Result<std::uint64_t> life_s = parse_days(arguments.life, most_days);
-    if (!life_s) return usage("--life: " + life_s.error().message);
-    params.life_s = *life_s;
+    const Result<std::uint64_t> lifetime_s = parse_days(arguments.life, most_days);
+    if (!lifetime_s) return usage("--life: " + lifetime_s.error().message);
+    params.life_s = *lifetime_s;
   }
   QUORATE_TRY(Client client, Client::open(common, console));
   QUORATE_TRY(const std::optional<PublishedBundle> bundle, renew_bundle(client, params));

@@ -53,17 +53,17 @@ x509::Attributes parts_of(const X509Subject& subject) {
   using enum x509::AttributeType;
   x509::Attributes parts{
       {country, subject.country}, {state, subject.state}, {locality, subject.locality}};
-  std::erase_if(parts, [](const x509::Attribute& one) { return one.value.empty(); });
-  for (const std::string& one : subject.organizations) parts.push_back({organization, one});
-  for (const std::string& one : subject.units) parts.push_back({unit, one});
+  std::erase_if(parts, [](const x509::Attribute& attribute) { return attribute.value.empty(); });
+  for (const std::string& name : subject.organizations) parts.push_back({organization, name});
+  for (const std::string& name : subject.units) parts.push_back({unit, name});
   return parts;
 }
 
 CommandResult<x509::CertificateOptions> options_of(const X509Subject& subject) {
   x509::CertificateOptions out;
   out.names = subject.names;
-  for (const std::string& one : subject.uris) out.more_names.push_back("URI:" + one);
-  for (const std::string& one : subject.upns) out.more_names.push_back("UPN:" + one);
+  for (const std::string& uri : subject.uris) out.more_names.push_back("URI:" + uri);
+  for (const std::string& upn : subject.upns) out.more_names.push_back("UPN:" + upn);
   if (subject.is_issuing == subject.scope.empty())
     return usage("an issuing CA takes both --issuing and --scope");
   if (subject.is_issuing && !(out.names.empty() && out.more_names.empty()))

@@ -49,14 +49,14 @@ http::Answer metadata(const http::Request& request, const Config& config) {
 Result<Evaluations> Evaluations::read(const http::Request& request, const Config& config) {
   Evaluations evaluations;
   QUORATE_TRY(evaluations.asker_, read_asker(request, Endpoint::authzen, config));
-  QUORATE_TRY(const json asked, read_json(request, Endpoint::authzen));
-  const auto entries = asked.find("evaluations");
-  if (entries == asked.end()) return evaluations;
+  QUORATE_TRY(const json body, read_json(request, Endpoint::authzen));
+  const auto entries = body.find("evaluations");
+  if (entries == body.end()) return evaluations;
   if (!entries->is_array()) return fail(Code::malformed, "`evaluations` is not an array");
   if (entries->size() > limit) {
     return fail(Code::too_large, "there are more than " + std::to_string(limit) + " `evaluations`");
   }
-  if (const auto options = asked.find("options"); options != asked.end()) {
+  if (const auto options = body.find("options"); options != body.end()) {
     constexpr std::array names = {"execute_all", "deny_on_first_deny", "permit_on_first_permit"};
     if (!options->is_object()) return fail(Code::malformed, "`options` is not an object");
     const json semantic = options->value("evaluations_semantic", json(names[0]));
@@ -66,7 +66,7 @@ Result<Evaluations> Evaluations::read(const http::Request& request, const Config
     }
     evaluations.semantic_ = static_cast<Semantic>(found - names.begin());
   }
-  evaluations.shared_ = read_evaluation(asked);
+  evaluations.shared_ = read_evaluation(body);
   for (const json& entry : *entries) evaluations.entries_.push_back(read_entry(entry));
   return evaluations;
 }
@@ -76,8 +76,8 @@ std::optional<Result<Question>> Evaluations::next() {
   const Result<Evaluation>& own = entries_[next_++];
   if (!own) return Result<Question>(Unexpected(own.error()));
   Question question = asker_;
-  if (const Status asked = ask(*own, shared_, question); !asked) {
-    return Result<Question>(Unexpected(asked.error()));
+  if (const Status status = ask(*own, shared_, question); !status) {
+    return Result<Question>(Unexpected(status.error()));
   }
   return Result<Question>(std::move(question));
 }

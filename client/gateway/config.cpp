@@ -207,10 +207,10 @@ Status read_ssh(Section& file, Config& config) {
 }
 
 // For another module to read, where it is there.
-Status leave(Section& file, std::string_view key, std::optional<Section>& place) {
+Status leave(Section& file, std::string_view key, std::optional<Section>& destination) {
   if (!file.has(key)) return Done{};
   QUORATE_TRY(Section section, file.section(key));
-  place.emplace(std::move(section));
+  destination.emplace(std::move(section));
   return Done{};
 }
 
@@ -250,8 +250,8 @@ Result<Config> parse(std::string_view text, const std::string& file_name) {
   QUORATE_CHECK(read_not_demanded(file, config));
   QUORATE_CHECK(read_trust(file, config));
   QUORATE_CHECK(read_routes(file, config));
-  for (std::string& one : notes_on(config.routes, file_name)) {
-    config.notes.push_back(std::move(one));
+  for (std::string& note : notes_on(config.routes, file_name)) {
+    config.notes.push_back(std::move(note));
   }
   QUORATE_CHECK(read_bearer_sites(file, config));
   QUORATE_CHECK(read_ssh(file, config));

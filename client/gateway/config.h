@@ -116,8 +116,8 @@ inline Result<std::string> some_text(settings::Section& section, std::string_vie
 
 // A complaint that stops nothing.
 inline std::string remark(const settings::Section& section, std::string_view key,
-                          std::string_view what) {
-  return section.expected(key, what).value().message;
+                          std::string_view expectation) {
+  return section.expected(key, expectation).value().message;
 }
 
 }  // namespace quorate::gateway

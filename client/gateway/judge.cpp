@@ -103,10 +103,10 @@ Record record_of(const Question& question, std::uint64_t now_s, Decision decisio
 }
 
 // Refused before there was an attestation to judge.
-Verdict refused(const Question& question, std::uint64_t now_s, Reason reason, std::string why) {
+Verdict refused(const Question& question, std::uint64_t now_s, Reason reason, std::string explanation) {
   Decision decision;
   decision.reason = reason;
-  decision.why = std::move(why);
+  decision.why = std::move(explanation);
   Verdict verdict{Verdict::Kind::refused, reason};
   verdict.record = record_of(question, now_s, std::move(decision));
   return verdict;
@@ -179,8 +179,8 @@ Judge::Judge(const Config& config, Memory& memory, Entropy& entropy)
 
 Verdict Judge::judge(const Question& question, const TrustState& trust_state, std::uint64_t now_s) {
   if (question.endpoint == Endpoint::challenge) return give_challenge(now_s);
-  const std::string& shown = question.shown.challenge;
-  const Moment moment{trust_state, now_s, challenges_.is_open(shown, now_s) ? shown : ""};
+  const std::string& presented = question.shown.challenge;
+  const Moment moment{trust_state, now_s, challenges_.is_open(presented, now_s) ? presented : ""};
   switch (question.endpoint) {
     case Endpoint::attestation:
     case Endpoint::token: return open_session(question, moment);
@@ -219,21 +219,21 @@ Result<std::optional<Judge::Case>> Judge::find_case(const Question& question) {
   if (question.new_login)
     return Case::of_login(question.new_login->envelope, question.new_login->thumbprint,
                           Case::Sight::first);
-  const Shown& shown = question.shown;
-  if (!shown.attestation.empty()) return Case{shown.attestation};
-  QUORATE_TRY(auto session, find_session(shown.session, ""));
+  const Shown& presented = question.shown;
+  if (!presented.attestation.empty()) return Case{presented.attestation};
+  QUORATE_TRY(auto session, find_session(presented.session, ""));
   if (session || question.bearer_site.empty()) return session;
-  return find_session(shown.session.empty() ? shown.token : shown.session, question.bearer_site);
+  return find_session(presented.session.empty() ? presented.token : presented.session, question.bearer_site);
 }
 
 // With the person, so that the operator can ask them about the page.
 Verdict Judge::refuse_path(const Question& question, const Moment& moment) {
-  std::string why = question.why_no_route.message;
+  std::string reason = question.why_no_route.message;
   if (const auto& visitor = question.visitor) {
     const auto all = login::Sessions(memory_).all_of(visitor->cookie_id, visitor->site);
-    if (all && !all->empty()) why += "; the visitor is " + all->front().person;
+    if (all && !all->empty()) reason += "; the visitor is " + all->front().person;
   }
-  return refused(question, moment.now_s, Reason::malformed, std::move(why));
+  return refused(question, moment.now_s, Reason::malformed, std::move(reason));
 }
 
 Verdict Judge::admit_visitor(const Question& question, const Moment& moment) {
@@ -277,11 +277,11 @@ Verdict Judge::admit(const Question& question, const Moment& moment) {
   return verdict;
 }
 
-Verdict Judge::decide(const Question& question, const Case& shown, const Moment& moment) {
+Verdict Judge::decide(const Question& question, const Case& access_case, const Moment& moment) {
   const TrustState& trust_state = moment.trust_state;
-  const std::string& audience = shown.site.empty() ? config_.name : shown.site;
+  const std::string& audience = access_case.site.empty() ? config_.name : access_case.site;
   Proofs proofs = prove(question, {audience, moment.challenge}, certificates_, moment.now_s);
-  proofs.keys.insert(shown.keys.begin(), shown.keys.end());
+  proofs.keys.insert(access_case.keys.begin(), access_case.keys.end());
 
   attestation::Context context;
   context.now_s = moment.now_s;
@@ -289,10 +289,10 @@ Verdict Judge::decide(const Question& question, const Case& shown, const Moment&
   context.audience = audience;
   if (question.endpoint == Endpoint::certificate || question.endpoint == Endpoint::ssh_principals)
     context.other_audience = config_.ssh->audience;
-  context.is_own_login = shown.is_own_login;
-  context.is_open_session = shown.sight == Case::Sight::again;
+  context.is_own_login = access_case.is_own_login;
+  context.is_open_session = access_case.sight == Case::Sight::again;
   context.list_confirmed_s = trust_state.list_confirmed_s;
-  if (shown.purpose == Case::Purpose::any) {
+  if (access_case.purpose == Case::Purpose::any) {
     context.resource = NotDemanded{};
     context.action = NotDemanded{};
   } else if (!question.resource.empty()) {
@@ -310,7 +310,7 @@ Verdict Judge::decide(const Question& question, const Case& shown, const Moment&
   context.provider_names = &config_.provider_names;
   context.missing_lists = &missing_lists_;
   context.signature_cache = &signature_cache_;
-  if (shown.sight == Case::Sight::again) {
+  if (access_case.sight == Case::Sight::again) {
     context.challenges = NotDemanded{};
     context.replay = NotDemanded{};
   } else {
@@ -320,7 +320,7 @@ Verdict Judge::decide(const Question& question, const Case& shown, const Moment&
     context.replay = static_cast<attestation::ReplayMemory*>(&memory_);
   }
 
-  Decision decision = attestation::verify(bytes_of(shown.envelope), trust_state.policy, context);
+  Decision decision = attestation::verify(bytes_of(access_case.envelope), trust_state.policy, context);
   tls_clients_.restrict_to_holder(decision, question.shown.certificate, trust_state, moment.now_s);
   if (decision.is_allowed()) use_up(proofs, decision);
   if (decision.is_allowed() && !moment.challenge.empty()) {
@@ -371,35 +371,35 @@ Verdict Judge::open_session(const Question& question, const Moment& moment) {
   verdict.text = to_hex(random);
   // An SSH key can't sign every request of a program that knows nothing of it.
   const bool is_ssh = access.cnf_type == statement::AccessPayload::Confirmation::ssh;
-  const Status kept =
+  const Status stored =
       memory_.keep(hash_of(verdict.text, site),
                    {question.body,
                     {access.cnf_type, access.cnf},
                     is_ssh ? KeptSession::Proof::at_the_door : KeptSession::Proof::each_time,
                     access.exp + config_.skew_s});
-  if (!kept) return {Verdict::Kind::unavailable};
+  if (!stored) return {Verdict::Kind::unavailable};
   verdict.kind = Verdict::Kind::given;
   return verdict;
 }
 
-Verdict Judge::keep_certificate(const Question& asked, const Moment& moment) {
+Verdict Judge::keep_certificate(const Question& incoming, const Moment& moment) {
   if (!config_.ssh) {
-    return refused(asked, moment.now_s, Reason::resource, "gateway.toml has no section [ssh]");
+    return refused(incoming, moment.now_s, Reason::resource, "gateway.toml has no section [ssh]");
   }
-  const auto login = read_deposit(asked.body, *config_.ssh);
-  if (!login) return refused(asked, moment.now_s, Reason::malformed, login.error().message);
+  const auto login = read_deposit(incoming.body, *config_.ssh);
+  if (!login) return refused(incoming, moment.now_s, Reason::malformed, login.error().message);
   if (const Status good = check_not_revoked(*login, moment.revocations(), moment.now_s); !good)
-    return refused(asked, moment.now_s, Reason::revoked, good.error().message);
+    return refused(incoming, moment.now_s, Reason::revoked, good.error().message);
   // sshd will have the key proved at each login, and say then which account it is for.
   Verdict verdict = decide(
-      asked, {login->envelope, Case::Sight::first, Case::Purpose::any, {login->key}}, moment);
+      incoming, {login->envelope, Case::Sight::first, Case::Purpose::any, {login->key}}, moment);
   if (verdict.kind != Verdict::Kind::allowed) return verdict;
   const statement::AccessPayload& access = *verdict.record->decision.access;
   // It would take the place of one that serves. Certificates are public, and headers can prove other keys.
   if (HeldKey{access.cnf_type, access.cnf} != login->key)
-    return refused(asked, moment.now_s, Reason::possession, "it is not for the certificate's key");
+    return refused(incoming, moment.now_s, Reason::possession, "it is not for the certificate's key");
   if (std::ranges::count(access.act, config_.ssh->action) == 0)
-    return refused(asked, moment.now_s, Reason::resource,
+    return refused(incoming, moment.now_s, Reason::resource,
                    "it is not for the action " + config_.ssh->action);
   for (const std::string& resource : access.res) {
     if (!memory_.keep_deposit(access.cnf, resource, login->envelope,
@@ -411,25 +411,25 @@ Verdict Judge::keep_certificate(const Question& asked, const Moment& moment) {
   return verdict;
 }
 
-Verdict Judge::log_in(const Question& asked, const Moment& moment) {
+Verdict Judge::log_in(const Question& incoming, const Moment& moment) {
   if (!config_.ssh) {
-    return refused(asked, moment.now_s, Reason::resource, "gateway.toml has no section [ssh]");
+    return refused(incoming, moment.now_s, Reason::resource, "gateway.toml has no section [ssh]");
   }
-  const auto login = read_login(asked.body, *config_.ssh);
-  if (!login) return refused(asked, moment.now_s, Reason::malformed, login.error().message);
+  const auto login = read_login(incoming.body, *config_.ssh);
+  if (!login) return refused(incoming, moment.now_s, Reason::malformed, login.error().message);
   if (const Status good = check_not_revoked(*login, moment.revocations(), moment.now_s); !good) {
-    return refused(asked, moment.now_s, Reason::revoked, good.error().message);
+    return refused(incoming, moment.now_s, Reason::revoked, good.error().message);
   }
   const std::string resource = config_.ssh->resource + "/" + login->user;
   auto envelope = memory_.deposit(login->key.thumbprint, resource);
   if (envelope && !*envelope) envelope = memory_.of_certificate(login->ca, login->serial);
   if (!envelope) return {Verdict::Kind::unavailable};
   if (!*envelope) {
-    return refused(asked, moment.now_s, Reason::rule_unmet,
+    return refused(incoming, moment.now_s, Reason::rule_unmet,
                    "there is no attestation for the certificate " + login->revocable);
   }
   // Only one root says which accounts the certificate is for; so all of them vouch for this one.
-  Question question = asked;
+  Question question = incoming;
   question.resource = resource;
   question.action = config_.ssh->action;
   Verdict verdict =
@@ -454,12 +454,12 @@ std::string to_json(const Record& record) {
   line.add("time", record.time_s);
   line.add("door", name(record.endpoint));
   line.add("peer", record.peer);
-  const std::array<std::pair<const char*, const std::string&>, 4> asked = {
+  const std::array<std::pair<const char*, const std::string&>, 4> fields = {
       {{"host", record.host},
        {"path", record.path},
        {"resource", record.resource},
        {"action", record.action}}};
-  for (const auto& [member, value] : asked) {
+  for (const auto& [member, value] : fields) {
     if (!value.empty()) line.add(member, value);
   }
   return std::move(line).json();

@@ -80,7 +80,7 @@ class Judge {
   Verdict admit_visitor(const Question& question, const Moment& moment);
   Result<std::optional<Case>> find_session(const std::string& secret, const std::string& site);
   Result<std::optional<Case>> find_case(const Question& question);
-  Verdict decide(const Question& question, const Case& shown, const Moment& moment);
+  Verdict decide(const Question& question, const Case& access_case, const Moment& moment);
   void use_up(const Proofs& proofs, attestation::Decision& decision);
 
   Certificates certificates_;

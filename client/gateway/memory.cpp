@@ -21,8 +21,8 @@ constexpr std::string_view latest = "latest";
 
 // The latest time that SQLite's integers and ours have in common.
 std::int64_t as_integer(std::uint64_t value) {
-  constexpr std::uint64_t most = std::uint64_t{1} << 62;
-  return static_cast<std::int64_t>(std::min(value, most));
+  constexpr std::uint64_t max_value = std::uint64_t{1} << 62;
+  return static_cast<std::int64_t>(std::min(value, max_value));
 }
 
 constexpr const char* tables[] = {

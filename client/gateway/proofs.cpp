@@ -170,32 +170,32 @@ void TlsClients::restrict_to_holder(attestation::Decision& decision, const std::
   if (roots_.empty() || !decision.is_allowed() ||
       decision.access->cnf_type != statement::AccessPayload::Confirmation::x5t_s256)
     return;
-  const auto deny = [&](attestation::Reason reason, const std::string& why) {
+  const auto deny = [&](attestation::Reason reason, const std::string& explanation) {
     decision.answer = attestation::Decision::Answer::deny;
     decision.reason = reason;
-    decision.why = "the TLS certificate " + why;
+    decision.why = "the TLS certificate " + explanation;
   };
   const std::optional<attestation::Revocations>& revocations = trust_state.revocations;
   const BatchedCertificates& batched = trust_state.batched;
-  const Result<Verified> shown = verify(forwarded);
-  if (!shown) {
-    deny(attestation::Reason::possession, shown.error().message);
-  } else if (shown->common_name != decision.access->sub_id) {
-    deny(attestation::Reason::possession, "is that of " + printable(shown->common_name) +
+  const Result<Verified> verified = verify(forwarded);
+  if (!verified) {
+    deny(attestation::Reason::possession, verified.error().message);
+  } else if (verified->common_name != decision.access->sub_id) {
+    deny(attestation::Reason::possession, "is that of " + printable(verified->common_name) +
                                               ", and the attestation is about " +
                                               decision.access->sub_id);
-  } else if (now_s < shown->validity.valid_after) {
+  } else if (now_s < verified->validity.valid_after) {
     deny(attestation::Reason::not_yet, "is not valid yet");
-  } else if (now_s >= shown->validity.valid_before) {
+  } else if (now_s >= verified->validity.valid_before) {
     deny(attestation::Reason::expired, "has expired");
   } else if (revocations &&
-             (batched.names(shown->entry, now_s) ||
-              revocations->names(statement::RevocationType::person, shown->entry, now_s) ||
-              revocations->names(statement::RevocationType::key, shown->fingerprint, now_s))) {
-    deny(attestation::Reason::revoked, shown->entry + " or its key is revoked");
-  } else if (batched.lacking.contains(shown->root_id)) {
+             (batched.names(verified->entry, now_s) ||
+              revocations->names(statement::RevocationType::person, verified->entry, now_s) ||
+              revocations->names(statement::RevocationType::key, verified->fingerprint, now_s))) {
+    deny(attestation::Reason::revoked, verified->entry + " or its key is revoked");
+  } else if (batched.lacking.contains(verified->root_id)) {
     deny(attestation::Reason::revocation_stale,
-         "may be revoked in batch-" + to_hex(batched.lacking.at(shown->root_id)) +
+         "may be revoked in batch-" + to_hex(batched.lacking.at(verified->root_id)) +
              ", which this gateway has not got from its trust folder");
   }
 }

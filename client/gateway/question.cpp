@@ -39,8 +39,8 @@ constexpr std::array places = {
     Position{"", Endpoint::page, "page"},
 };
 
-Unexpected<Error> wrong(std::string_view header, std::string_view why) {
-  return fail(Code::malformed, "the header " + std::string(header) + " " + std::string(why));
+Unexpected<Error> wrong(std::string_view header, std::string_view reason) {
+  return fail(Code::malformed, "the header " + std::string(header) + " " + std::string(reason));
 }
 
 Result<std::string> header_or(const http::Request& request, std::string_view name,
@@ -148,29 +148,29 @@ Result<Bytes> attestation_bytes(std::string_view base64url) {
 }
 
 // `malformed`, and the errors of `find`.
-Status read_shown(const FindText& find, Shown& shown) {
+Status read_shown(const FindText& find, Shown& presented) {
   QUORATE_TRY(const std::string base64url, find("attestation"));
   if (!base64url.empty()) {
     QUORATE_TRY(const Bytes envelope, attestation_bytes(base64url));
-    shown.attestation = text_of(envelope);
+    presented.attestation = text_of(envelope);
   }
-  QUORATE_TRY(shown.session, find("session"));
-  QUORATE_TRY(shown.dpop, find("dpop"));
-  QUORATE_TRY(shown.challenge, find("challenge"));
+  QUORATE_TRY(presented.session, find("session"));
+  QUORATE_TRY(presented.dpop, find("dpop"));
+  QUORATE_TRY(presented.challenge, find("challenge"));
   QUORATE_TRY(const std::string base64, find("signature"));
   if (!base64.empty()) {
     QUORATE_TRY(const Bytes blob, ssh::from_base64(base64));
-    shown.signature = text_of(blob);
+    presented.signature = text_of(blob);
   }
-  QUORATE_TRY(shown.certificate, find("certificate"));
+  QUORATE_TRY(presented.certificate, find("certificate"));
   return Done{};
 }
 
 // Headers are called as the members of JSON are, with our name before all but DPoP's.
-Status read_headers(const http::Request& request, const Config& config, Shown& shown) {
-  const auto find = [&](const std::string& what) -> Result<std::string> {
-    if (what == "dpop") return header_or(request, what, "");
-    if (what != "certificate") return header_or(request, "quorate-" + what, "");
+Status read_headers(const http::Request& request, const Config& config, Shown& presented) {
+  const auto find = [&](const std::string& name) -> Result<std::string> {
+    if (name == "dpop") return header_or(request, name, "");
+    if (name != "certificate") return header_or(request, "quorate-" + name, "");
     if (config.certificate_header.empty()) return std::string();
     QUORATE_TRY(std::string value, header_or(request, config.certificate_header, ""));
     // As RFC 9440 writes it, all but the client's own: nobody has proved their keys.
@@ -184,7 +184,7 @@ Status read_headers(const http::Request& request, const Config& config, Shown& s
     }
     return value;
   };
-  return read_shown(find, shown);
+  return read_shown(find, presented);
 }
 
 // Also one that sends a form, if it says so itself: what was typed is lost, but its person knows why.
@@ -195,8 +195,8 @@ bool is_browser(const http::Request& request, const OriginalRequest& original) {
 
 // Basic is for git alone, since browsers also send a remembered password when another site asks them to.
 Status read_authorization(const http::Request& request, const Config& config, Question& question) {
-  const auto site = std::ranges::find_if(config.bearer_sites, [&](const attestation::Site& one) {
-    return one.is_at(question.original->host);
+  const auto site = std::ranges::find_if(config.bearer_sites, [&](const attestation::Site& candidate) {
+    return candidate.is_at(question.original->host);
   });
   if (site == config.bearer_sites.end()) return Done{};
   question.bearer_site = site->url;
@@ -237,19 +237,19 @@ Unexpected<Error> no_object(std::string_view member) {
 }
 
 // What DPoP binds a proof to: "https://host/path".
-Status read_original(const json& shown, std::optional<OriginalRequest>& original) {
-  if (!shown.contains("url") && !shown.contains("method")) return Done{};
-  QUORATE_TRY(std::string method, text(shown, "method", ""));
-  QUORATE_TRY(const std::string url, text(shown, "url", ""));
+Status read_original(const json& presented, std::optional<OriginalRequest>& original) {
+  if (!presented.contains("url") && !presented.contains("method")) return Done{};
+  QUORATE_TRY(std::string method, text(presented, "method", ""));
+  QUORATE_TRY(const std::string url, text(presented, "url", ""));
   QUORATE_TRY(original, OriginalRequest::of(std::move(method), url));
   return Done{};
 }
 
-Status read_members(const json& from, Shown& shown, std::optional<OriginalRequest>& original) {
+Status read_members(const json& from, Shown& presented, std::optional<OriginalRequest>& original) {
   const auto find = [&](const std::string& member) {
     return text_if_there(from, member.c_str(), "");
   };
-  QUORATE_CHECK(read_shown(find, shown));
+  QUORATE_CHECK(read_shown(find, presented));
   return read_original(from, original);
 }
 
@@ -263,11 +263,11 @@ Status check_known(const json& object, std::initializer_list<std::string_view> o
   return Done{};
 }
 
-Status read_decision(const json& asked, Question& question) {
-  QUORATE_CHECK(check_known(asked, {"resource", "action"}));
-  QUORATE_TRY(question.resource, text(asked, "resource", ""));
-  QUORATE_TRY(question.action, text(asked, "action", ""));
-  return read_members(asked, question.shown, question.original);
+Status read_decision(const json& body, Question& question) {
+  QUORATE_CHECK(check_known(body, {"resource", "action"}));
+  QUORATE_TRY(question.resource, text(body, "resource", ""));
+  QUORATE_TRY(question.action, text(body, "action", ""));
+  return read_members(body, question.shown, question.original);
 }
 
 Result<std::string> read_subject(const json& subject) {
@@ -287,20 +287,20 @@ Result<std::string> read_resource(const json& resource) {
 
 Result<Evaluation::Context> read_context(const json& context) {
   Evaluation::Context out;
-  const auto shown = context.find("quorate");
-  if (shown == context.end()) return out;
-  if (!shown->is_object()) return no_object("quorate");
-  QUORATE_CHECK(check_known(*shown, {}));
-  QUORATE_CHECK(read_members(*shown, out.shown.emplace(), out.original));
+  const auto presented = context.find("quorate");
+  if (presented == context.end()) return out;
+  if (!presented->is_object()) return no_object("quorate");
+  QUORATE_CHECK(check_known(*presented, {}));
+  QUORATE_CHECK(read_members(*presented, out.shown.emplace(), out.original));
   return out;
 }
 
 // What `read` makes of this member, which must be an object.
 template <typename Value>
-std::optional<Result<Value>> member(const json& asked, const char* name,
+std::optional<Result<Value>> member(const json& body, const char* name,
                                     Result<Value> (*read)(const json&)) {
-  const auto found = asked.find(name);
-  if (found == asked.end()) return std::nullopt;
+  const auto found = body.find(name);
+  if (found == body.end()) return std::nullopt;
   return found->is_object() ? read(*found) : Result<Value>(no_object(name));
 }
 
@@ -324,16 +324,16 @@ bool is_called_json(const http::Request& request) {
 // `decision`:  {"resource", "action", "method"?, "url"?, …}, and nothing besides.
 // In `…` stands what the person shows. Method and URL are those of the person's request, for DPoP.
 Status read_program_question(const http::Request& request, Question& question) {
-  QUORATE_TRY(const json asked, read_json(request, question.endpoint));
-  return question.endpoint == Endpoint::authzen ? ask(read_evaluation(asked), {}, question)
-                                                : read_decision(asked, question);
+  QUORATE_TRY(const json body, read_json(request, question.endpoint));
+  return question.endpoint == Endpoint::authzen ? ask(read_evaluation(body), {}, question)
+                                                : read_decision(body, question);
 }
 
 }  // namespace
 
 std::string_view name(Endpoint endpoint) {
   return std::find_if(places.begin(), places.end(),
-                      [&](const Position& place) { return place.endpoint == endpoint; })
+                      [&](const Position& position) { return position.endpoint == endpoint; })
       ->name;
 }
 
@@ -346,7 +346,7 @@ std::optional<Endpoint> endpoint_at(std::string_view path) {
     return Endpoint::ingress_nginx;
   }
   const auto found = std::find_if(places.begin(), places.end(),
-                                  [&](const Position& place) { return place.path == path; });
+                                  [&](const Position& position) { return position.path == path; });
   return found == places.end() ? std::nullopt : std::optional(found->endpoint);
 }
 
@@ -414,9 +414,9 @@ Result<Question> read_question(const http::Request& request, Endpoint endpoint,
   return question;
 }
 
-Evaluation read_evaluation(const json& asked) {
-  return {member(asked, "subject", read_subject), member(asked, "action", read_action),
-          member(asked, "resource", read_resource), member(asked, "context", read_context)};
+Evaluation read_evaluation(const json& body) {
+  return {member(body, "subject", read_subject), member(body, "action", read_action),
+          member(body, "resource", read_resource), member(body, "context", read_context)};
 }
 
 Status ask(const Evaluation& own, const Evaluation& shared, Question& question) {

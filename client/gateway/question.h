@@ -163,6 +163,6 @@ Result<Question> read_asker(const http::Request& request, Endpoint endpoint, con
 // The JSON object that was posted; for `authzen` not under another type's name.
 Result<nlohmann::json> read_json(const http::Request& request, Endpoint endpoint);
 // `authzen`, below. All else in it is passed over.
-[[nodiscard]] Evaluation read_evaluation(const nlohmann::json& asked);
+[[nodiscard]] Evaluation read_evaluation(const nlohmann::json& body);
 
 }  // namespace quorate::gateway

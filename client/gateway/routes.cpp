@@ -154,16 +154,16 @@ struct Asked {
 };
 
 // But for the case of ASCII letters.
-bool is_same_text(std::string_view one, std::string_view other) {
-  return std::ranges::equal(one, other,
+bool is_same_text(std::string_view text, std::string_view other) {
+  return std::ranges::equal(text, other,
                             [](char a, char b) { return lower_case(a) == lower_case(b); });
 }
 
 bool has_wildcard(const Route& route) { return route.host && route.host->starts_with("*."); }
 
-bool is_for_host(const Route& route, std::string_view asked) {
+bool is_for_host(const Route& route, std::string_view authority) {
   if (!route.host) return true;
-  const std::string_view host = attestation::without_port(asked);
+  const std::string_view host = attestation::without_port(authority);
   if (!has_wildcard(route)) return is_same_text(*route.host, host);
   const std::size_t dot = host.find('.');
   return dot != host.npos && dot > 0 &&
@@ -195,27 +195,27 @@ bool looks_like_a_folder(const Route& route) {
   return is_one_page(route) && route.path.size() > 1 && route.path.ends_with('/');
 }
 
-bool ask_the_same(const Route& one, const Route& other) {
-  return one.resource == other.resource && one.action == other.action;
+bool ask_the_same(const Route& route, const Route& other) {
+  return route.resource == other.resource && route.action == other.action;
 }
 
-bool are_for_one_place(const Route& one, const Route& other) {
-  return one.host == other.host && one.path == other.path && one.reach == other.reach;
+bool are_for_one_place(const Route& route, const Route& other) {
+  return route.host == other.host && route.path == other.path && route.reach == other.reach;
 }
 
-bool have_a_method_in_common(const Route& one, const Route& other) {
-  return one.methods.empty() || other.methods.empty() ||
-         std::ranges::any_of(one.methods, [&](const std::string& method) {
+bool have_a_method_in_common(const Route& route, const Route& other) {
+  return route.methods.empty() || other.methods.empty() ||
+         std::ranges::any_of(route.methods, [&](const std::string& method) {
            return std::ranges::find(other.methods, method) != other.methods.end();
          });
 }
 
 // Of two routes that are for the host of one request: the host counts first, and then the path.
-bool is_narrower(const Route& one, const Route& other) {
-  if (one.host != other.host) return has_wildcard(other);
+bool is_narrower(const Route& route, const Route& other) {
+  if (route.host != other.host) return has_wildcard(other);
   if (is_one_page(other)) return false;
-  const std::size_t depth = folder_of(one).size();
-  return depth > folder_of(other).size() || (depth == folder_of(other).size() && is_one_page(one));
+  const std::size_t depth = folder_of(route).size();
+  return depth > folder_of(other).size() || (depth == folder_of(other).size() && is_one_page(route));
 }
 
 std::string called(const Route& route) {
@@ -234,13 +234,13 @@ std::string is_alone(const Route& page) {
 
 // Why `other` may have been meant for a request that `first` is the first to fit. Empty: it was
 // not, or it asks for the same.
-std::string doubt(const Route& other, const Route& first, const Asked& asked) {
+std::string doubt(const Route& other, const Route& first, const Asked& target) {
   if (ask_the_same(other, first)) return {};
   const bool stands_before = &other < &first;
   if (other.is_public() && stands_before) return {};  // any permission is more than it needs
   if (are_for_one_place(other, first)) {
     // Told apart by their methods, unless the later one names this method too.
-    const bool is_second = !stands_before && other.fits(asked.method, asked.host, asked.path) &&
+    const bool is_second = !stands_before && other.fits(target.method, target.host, target.path) &&
                            (!other.methods.empty() || first.methods.empty());
     if (!is_second) return {};
     return called(other) + " and " + called(first) +
@@ -248,11 +248,11 @@ std::string doubt(const Route& other, const Route& first, const Asked& asked) {
   }
   // Whoever names the ending has thought of it.
   const bool is_meant = has_an_ending(first.path, folder_of(other));
-  const bool is_near = !is_meant && other.nearly_fits(asked.host, asked.path);
+  const bool is_near = !is_meant && other.nearly_fits(target.host, target.path);
   const bool is_covered =
       first.host == other.host && folder_of(first).size() >= folder_of(other).size();
   const bool is_inside = looks_like_a_folder(other) && !is_covered &&
-                         is_for_host(other, asked.host) && is_below(asked.path, folder_of(other));
+                         is_for_host(other, target.host) && is_below(target.path, folder_of(other));
   if (!is_near && !is_inside) return {};
   if (!stands_before) {
     const bool is_hidden = is_narrower(other, first) && have_a_method_in_common(other, first);
@@ -288,37 +288,37 @@ std::set<std::string> methods_for(const Route& route, const std::vector<Route>& 
 }
 
 // The route of a path that has one reading.
-Result<const Route*> decide(const std::vector<Route>& routes, const Asked& asked) {
+Result<const Route*> decide(const std::vector<Route>& routes, const Asked& target) {
   const auto first = std::ranges::find_if(
-      routes, [&](const Route& route) { return route.fits(asked.method, asked.host, asked.path); });
+      routes, [&](const Route& route) { return route.fits(target.method, target.host, target.path); });
   if (first == routes.end()) {
     const auto page = std::find_if(routes.begin(), routes.end(), [&](const Route& route) {
-      return is_one_page(route) && is_for_host(route, asked.host) &&
-             is_below(asked.path, folder_of(route));
+      return is_one_page(route) && is_for_host(route, target.host) &&
+             is_below(target.path, folder_of(route));
     });
     return fail(Code::field_not_allowed, "no route of gateway.toml is for this request" +
                                              (page == routes.end() ? "" : "; " + is_alone(*page)));
   }
   for (const Route& other : routes) {
-    if (std::string why = doubt(other, *first, asked); !why.empty()) {
-      return fail(Code::field_not_allowed, std::move(why));
+    if (std::string reason = doubt(other, *first, target); !reason.empty()) {
+      return fail(Code::field_not_allowed, std::move(reason));
     }
   }
   return &*first;
 }
 
 // HEAD shows less than GET (RFC 9110, section 9.3.2), so who may do the one may do the other.
-Result<const Route*> decide_by_method(const std::vector<Route>& routes, const Asked& asked) {
-  Result<const Route*> found = decide(routes, asked);
-  if (found || asked.method != "HEAD") return found;
-  const Result<const Route*> as_get = decide(routes, {"GET", asked.host, asked.path});
+Result<const Route*> decide_by_method(const std::vector<Route>& routes, const Asked& target) {
+  Result<const Route*> found = decide(routes, target);
+  if (found || target.method != "HEAD") return found;
+  const Result<const Route*> as_get = decide(routes, {"GET", target.host, target.path});
   return as_get ? as_get : found;
 }
 
 // Why people do not get to this route, or not by one of its methods. Empty: they do.
 std::string why_nobody_gets_there(const Route& route, const std::vector<Route>& routes) {
-  std::string some;
-  std::string why;
+  std::string method_list;
+  std::string reason;
   const std::set<std::string> methods = methods_for(route, routes);
   std::size_t refused = 0;
   for (const std::string& method : methods) {
@@ -326,20 +326,20 @@ std::string why_nobody_gets_there(const Route& route, const std::vector<Route>& 
     const auto found = decide_by_method(routes, {own.method, own.host, own.path});
     if (found) continue;
     ++refused;
-    some += (some.empty() ? "" : ", ") + method;
-    if (why.empty()) why = found.error().message;
+    method_list += (method_list.empty() ? "" : ", ") + method;
+    if (reason.empty()) reason = found.error().message;
   }
-  if (why.empty()) return {};
-  return "nobody gets there" + (refused == methods.size() ? "" : " by " + some) + ": " + why;
+  if (reason.empty()) return {};
+  return "nobody gets there" + (refused == methods.size() ? "" : " by " + method_list) + ": " + reason;
 }
 
 // The route of a host whose paths all need one permission, or null.
-const Route* route_of_whole_host(const std::vector<Route>& routes, const Asked& asked) {
+const Route* route_of_whole_host(const std::vector<Route>& routes, const Asked& target) {
   const Route* whole =
-      decide_by_method(routes, {asked.method, asked.host, something_below}).value_or(nullptr);
+      decide_by_method(routes, {target.method, target.host, something_below}).value_or(nullptr);
   if (whole == nullptr || whole->is_public()) return nullptr;
   const auto is_covered = [&](const Route& other) {
-    return !is_for_host(other, asked.host) || other.is_public() || ask_the_same(other, *whole) ||
+    return !is_for_host(other, target.host) || other.is_public() || ask_the_same(other, *whole) ||
            are_for_one_place(other, *whole);
   };
   return std::ranges::all_of(routes, is_covered) ? whole : nullptr;
@@ -383,9 +383,9 @@ bool Route::fits(std::string_view method, std::string_view asked_host,
 
 bool Route::nearly_fits(std::string_view asked_host, std::string_view asked_path) const {
   if (!is_for_host(*this, asked_host)) return false;
-  const std::string_view ours = without_last_slash(path);
-  return is_same_text(without_last_slash(asked_path), ours) || has_an_ending(asked_path, ours) ||
-         (reach == Reach::all_below && is_below(asked_path, ours));
+  const std::string_view route_path = without_last_slash(path);
+  return is_same_text(without_last_slash(asked_path), route_path) || has_an_ending(asked_path, route_path) ||
+         (reach == Reach::all_below && is_below(asked_path, route_path));
 }
 
 std::string Route::pattern() const {
@@ -407,8 +407,8 @@ Result<const Route*> find_route(const std::vector<Route>& routes, std::string_vi
   std::vector<const Route*> all;
   for (const std::string& reading : readings)
     all.push_back(decide_by_method(routes, {method, host, reading}).value_or(nullptr));
-  const auto is_like_first = [&](const Route* one) {
-    return one != nullptr && ask_the_same(*one, *all.front());
+  const auto is_like_first = [&](const Route* route) {
+    return route != nullptr && ask_the_same(*route, *all.front());
   };
   if (!all.empty() && std::ranges::all_of(all, is_like_first)) found = all.front();
   if (found == nullptr)
@@ -416,8 +416,8 @@ Result<const Route*> find_route(const std::vector<Route>& routes, std::string_vi
         Code::malformed,
         "programs read this path in several ways, which don't all need the same permission");
   all.push_back(found);
-  const auto refuses_slashes = [](const Route* one) {
-    return one != nullptr && !one->takes_escaped_slashes;
+  const auto refuses_slashes = [](const Route* route) {
+    return route != nullptr && !route->takes_escaped_slashes;
   };
   if (in_upper_case(path).find(http::escaped_slash) != std::string::npos &&
       std::ranges::any_of(all, refuses_slashes))
@@ -442,14 +442,14 @@ std::vector<std::string> notes_on(const std::vector<Route>& routes, const std::s
             " routes, they are not checked for one that hides another"};
   }
   std::vector<std::string> notes;
-  const auto note = [&](const Route& route, const std::string& what) {
-    notes.push_back(file + ":" + std::to_string(route.line) + ": " + what);
+  const auto note = [&](const Route& route, const std::string& message) {
+    notes.push_back(file + ":" + std::to_string(route.line) + ": " + message);
   };
   std::string pages;
   const Route* first_page = nullptr;
   for (const Route& route : routes) {
-    if (const std::string why = why_nobody_gets_there(route, routes); !why.empty()) {
-      note(route, why);
+    if (const std::string reason = why_nobody_gets_there(route, routes); !reason.empty()) {
+      note(route, reason);
       continue;
     }
     const Example own(route, route.methods.empty() ? "GET" : route.methods.front());

@@ -14,8 +14,8 @@ namespace {
 
 Result<TrustKeeper::Taken> take_list(attestation::HeldLists& lists,
                                      const attestation::Envelope& envelope) {
-  QUORATE_TRY(const auto taken, lists.take(envelope));
-  return taken == attestation::HeldLists::Taken::newest ? TrustKeeper::Taken::news
+  QUORATE_TRY(const auto outcome, lists.take(envelope));
+  return outcome == attestation::HeldLists::Taken::newest ? TrustKeeper::Taken::news
                                                         : TrustKeeper::Taken::nothing;
 }
 
@@ -65,21 +65,21 @@ Result<TrustKeeper::Taken> TrustKeeper::take(Kind kind, std::string_view text) {
 }
 
 Result<TrustKeeper::Taken> TrustKeeper::take_again(Kind kind, std::string_view text) {
-  Result<Taken> taken = take(kind, text);
-  if (taken || kind == Kind::bundle) return taken;
+  Result<Taken> outcome = take(kind, text);
+  if (outcome || kind == Kind::bundle) return outcome;
   QUORATE_TRY(const attestation::Envelope envelope,
               attestation::parse_envelope(bytes_of(text), attestation::revocation_form));
   for (Lists& former : former_) {
     if (const auto again = take_list(former.held, envelope)) return again;
   }
-  return taken;
+  return outcome;
 }
 
 Result<TrustKeeper::Taken> TrustKeeper::take_bundle(std::string_view text) {
   QUORATE_TRY(const attestation::Envelope envelope,
               attestation::parse_envelope(bytes_of(text), attestation::bundle_form));
-  QUORATE_TRY(const auto taken, chain_.take(envelope));
-  if (taken == attestation::TrustChain::Taken::known) return Taken::nothing;
+  QUORATE_TRY(const auto outcome, chain_.take(envelope));
+  if (outcome == attestation::TrustChain::Taken::known) return Taken::nothing;
   const statement::BundleContents& bundle = chain_.links().back().contents;
   const statement::TrustRoot* root = bundle.find(bundle.revocation_root);
   if (root == nullptr || !root->key) {
@@ -135,14 +135,14 @@ std::vector<TrustKeeper::NamedBatch> TrustKeeper::named_batches() const {
 
 Result<TrustKeeper::Taken> TrustKeeper::take_batch(ByteView bytes) {
   std::map<statement::Hash, statement::RootId> named;
-  for (const NamedBatch& one : named_batches()) named.emplace(one.name.hash, one.name.root_id);
+  for (const NamedBatch& batch : named_batches()) named.emplace(batch.name.hash, batch.name.root_id);
   const statement::Hash hash = statement::batch_hash(bytes);
   const auto wanted = named.find(hash);
   if (wanted == named.end() || batches_.contains(hash)) return Taken::nothing;
   QUORATE_TRY(statement::Batch batch, statement::decode_batch(bytes));
   if (batch.root_id != wanted->second)
     return fail(Code::malformed, "it is of another root than the revocation list says");
-  std::erase_if(batches_, [&](const auto& held) { return !named.contains(held.first); });
+  std::erase_if(batches_, [&](const auto& entry) { return !named.contains(entry.first); });
   batches_.emplace(hash, std::make_shared<const statement::Batch>(std::move(batch)));
   return Taken::news;
 }
@@ -150,15 +150,15 @@ Result<TrustKeeper::Taken> TrustKeeper::take_batch(ByteView bytes) {
 std::vector<statement::BatchName> TrustKeeper::lacking_batches(
     const std::vector<ssh::PublicKey>& roots) const {
   std::vector<statement::BatchName> out;
-  for (const NamedBatch& one : named_batches()) {
-    if (!batches_.contains(one.name.hash) && is_of(one.name, roots)) out.push_back(one.name);
+  for (const NamedBatch& batch : named_batches()) {
+    if (!batches_.contains(batch.name.hash) && is_of(batch.name, roots)) out.push_back(batch.name);
   }
   return out;
 }
 
 BatchedCertificates TrustKeeper::batched(const std::vector<ssh::PublicKey>& roots) const {
   BatchedCertificates out;
-  for (const NamedBatch& one : named_batches()) out.entries.add(one.entry, batches_, one.age);
+  for (const NamedBatch& batch : named_batches()) out.entries.add(batch.entry, batches_, batch.age);
   for (const statement::BatchName& name : lacking_batches(roots))
     out.lacking.emplace(name.root_id, name.hash);
   return out;

@@ -40,8 +40,8 @@ Result<blame::WrongPartial> read_blame(const Path& path) {
 }
 
 Result<Path> Blames::keep(const blame::WrongPartial& evidence) const {
-  QUORATE_TRY(const frost::Identifier who, blame::judge(evidence));
-  const ed25519::Point liar = identity_of(evidence, who);
+  QUORATE_TRY(const frost::Identifier member_id, blame::judge(evidence));
+  const ed25519::Point liar = identity_of(evidence, member_id);
   const Path path = folder_ / name_of(evidence, liar);
   QUORATE_TRY(const std::vector<Blame> known, list());
   const auto same = std::ranges::find(known, path, &Blame::file);

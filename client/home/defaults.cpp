@@ -100,11 +100,11 @@ Result<std::string> line_for(const DefaultRow& row, const std::string& value) {
   if (value.empty()) return unset_line(row.key);
   const bool is_list = std::holds_alternative<DefaultList>(row.member);
   std::vector<std::string> quoted;
-  for (const std::string_view one :
+  for (const std::string_view item :
        is_list ? split(value, ',') : std::vector<std::string_view>{value}) {
-    if (const std::string_view rule = rule_broken_by(row, one); !rule.empty())
+    if (const std::string_view rule = rule_broken_by(row, item); !rule.empty())
       return fail(Code::usage, std::string(row.key) + " takes " + std::string(rule));
-    quoted.push_back(settings::in_quotes(one));
+    quoted.push_back(settings::in_quotes(item));
   }
   return std::string(row.key) + " = " + (is_list ? "[" + joined(quoted) + "]" : quoted.front());
 }
@@ -113,7 +113,7 @@ Result<std::string> with_change(const std::string& text, const DefaultChange& ch
   const DefaultRow* const row = find_default(change.key);
   if (row == nullptr) {
     settings::Words keys;
-    for (const DefaultRow& one : default_rows) keys.push_back(one.key);
+    for (const DefaultRow& default_row : default_rows) keys.push_back(default_row.key);
     return fail(Code::usage, "there is no default called " + utf8::printable(change.key) +
                                  settings::did_you_mean(change.key, keys));
   }

@@ -141,15 +141,15 @@ Status FileReader::begin_at(std::uint64_t offset) {
 Status FileReader::fill() {
   buffer_.erase(buffer_.begin(), buffer_.begin() + static_cast<std::ptrdiff_t>(used_));
   used_ = 0;
-  const std::size_t kept = buffer_.size();
-  buffer_.resize(kept + buffer_size);
-  ssize_t got = -1;
+  const std::size_t old_size = buffer_.size();
+  buffer_.resize(old_size + buffer_size);
+  ssize_t bytes_read = -1;
   do {
-    got = ::read(file_.number(), buffer_.data() + kept, buffer_size);
-  } while (got < 0 && errno == EINTR);
-  buffer_.resize(kept + static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
-  if (got < 0) return cannot("read", path_);
-  if (got == 0) return fail(Code::io, display(path_) + " ends too early");
+    bytes_read = ::read(file_.number(), buffer_.data() + old_size, buffer_size);
+  } while (bytes_read < 0 && errno == EINTR);
+  buffer_.resize(old_size + static_cast<std::size_t>(std::max<ssize_t>(bytes_read, 0)));
+  if (bytes_read < 0) return cannot("read", path_);
+  if (bytes_read == 0) return fail(Code::io, display(path_) + " ends too early");
   return Done{};
 }
 
@@ -165,12 +165,12 @@ Result<ByteView> FileReader::read(std::size_t size) {
 Result<Bytes> FileReader::read_at(std::uint64_t offset, std::size_t size) const {
   Bytes bytes(size);
   for (std::size_t done = 0; done < size;) {
-    const ssize_t got = ::pread(file_.number(), bytes.data() + done, size - done,
+    const ssize_t bytes_read = ::pread(file_.number(), bytes.data() + done, size - done,
                                 static_cast<off_t>(offset + done));
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return cannot("read", path_);
-    if (got == 0) return fail(Code::io, display(path_) + " ends too early");
-    done += static_cast<std::size_t>(got);
+    if (bytes_read < 0 && errno == EINTR) continue;
+    if (bytes_read < 0) return cannot("read", path_);
+    if (bytes_read == 0) return fail(Code::io, display(path_) + " ends too early");
+    done += static_cast<std::size_t>(bytes_read);
   }
   return bytes;
 }

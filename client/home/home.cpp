@@ -24,7 +24,7 @@ std::optional<std::string> variable(const char* name) {
 }
 
 // `usual` may be in an agent or on a token: then only its public half is here.
-Result<Path> key(const std::optional<Path>& option, const Path& usual, std::string_view what,
+Result<Path> key(const std::optional<Path>& option, const Path& usual, std::string_view purpose,
                  std::string_view option_name, std::string_view default_name) {
   if (option) {
     if (is_there(*option)) return *option;
@@ -35,7 +35,7 @@ Result<Path> key(const std::optional<Path>& option, const Path& usual, std::stri
   if (is_there(usual)) return usual;
   if (is_there(public_half)) return public_half;
   return fail(Code::configuration,
-              "there is no key to " + std::string(what) + " at " + display(usual) +
+              "there is no key to " + std::string(purpose) + " at " + display(usual) +
                   "; make one with `ssh-keygen -t ed25519 -f " + display(usual) +
                   "`, or name yours with " + std::string(option_name) +
                   ", or for good with `quorate defaults " + std::string(default_name) + "=FILE`");
@@ -52,12 +52,12 @@ constexpr mode_t for_others = S_IRWXG | S_IRWXO;
 // The seed is nowhere but in memory that wipes itself, so not through read_file().
 Status read_hex(int file, const Path& path, SecretBytes<hex_size + 2>& content, std::size_t& size) {
   while (size < content.writable().size()) {
-    const ssize_t got =
+    const ssize_t bytes_read =
         ::read(file, content.writable().data() + size, content.writable().size() - size);
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return cannot("read", path);
-    if (got == 0) break;
-    size += static_cast<std::size_t>(got);
+    if (bytes_read < 0 && errno == EINTR) continue;
+    if (bytes_read < 0) return cannot("read", path);
+    if (bytes_read == 0) break;
+    size += static_cast<std::size_t>(bytes_read);
   }
   return Done{};
 }

@@ -188,19 +188,19 @@ RootHistory KnownRoots::history(const ceremony::EpochRecord& root) const {
   return {std::move(records), false};
 }
 
-Status KnownRoots::keep_history(const RootHistory& kept) const {
-  const std::vector<ceremony::EpochRecord>& records = kept.records;
+Status KnownRoots::keep_history(const RootHistory& history) const {
+  const std::vector<ceremony::EpochRecord>& records = history.records;
   if (records.empty()) return Done{};
   std::string lines;
   for (const auto& record : records) lines += to_hex(ceremony::encode(record)) + '\n';
-  if (kept.is_whole) lines += "whole\n";
+  if (history.is_whole) lines += "whole\n";
   return write_file(folder_ / (records.front().root + ".epochs"), lines, 0600, Existing::replace);
 }
 
 Result<ceremony::Certificate> KnownRoots::certificate(const ceremony::EpochRecord& record) const {
-  const auto missing = [&](const std::string& why) {
+  const auto missing = [&](const std::string& reason) {
     return fail(Code::evidence_missing,
-                "no certificate of the root " + record.root + " is kept here" + why);
+                "no certificate of the root " + record.root + " is kept here" + reason);
   };
   const Path path = certificate_path(folder_, record.root);
   std::error_code ignored;
@@ -219,9 +219,9 @@ Result<ceremony::Certificate> KnownRoots::certificate(const ceremony::EpochRecor
 }
 
 Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster& roster,
-                                            const std::vector<Described>& heard) {
+                                            const std::vector<Described>& descriptions) {
   std::map<Bytes, std::set<ed25519::Point>> witnesses;
-  for (const Described& described : heard) {
+  for (const Described& described : descriptions) {
     if (roster.find(described.identity) == nullptr) continue;
     for (const Bytes& bytes : described.records) {
       // Points are dear: only those of this root are decoded, and each record once.
@@ -237,7 +237,7 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
   std::vector<ceremony::EpochRecord> agreed;
   std::set<ByteArray<32>> keys;
   std::string counts;
-  for (const auto& [bytes, who] : witnesses) {
+  for (const auto& [bytes, identities] : witnesses) {
     QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(bytes));
     // The record names its own threshold, and liars would name a small one. So most of the roster
     // must vouch, too: those whom we chose to know.
@@ -247,16 +247,16 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
     std::size_t members = 0;
     std::size_t listed = 0;
     for (const ceremony::Member& member : record.members.members) {
-      members += who.count(member.identity);
+      members += identities.count(member.identity);
       if (roster.find(member.identity) != nullptr) ++listed;
     }
     const bool has_moved_on =
-        listed < record.members.threshold && who.size() > std::max<std::size_t>(members, 1);
-    const std::size_t count = members < record.members.threshold ? members : who.size();
+        listed < record.members.threshold && identities.size() > std::max<std::size_t>(members, 1);
+    const std::size_t count = members < record.members.threshold ? members : identities.size();
     counts += (counts.empty() ? "" : ", ") + std::to_string(count) + " of the " +
               std::to_string(needed) + " that are needed";
     keys.insert(record.root_id());
-    if ((members >= record.members.threshold || has_moved_on) && roster.is_majority(who))
+    if ((members >= record.members.threshold || has_moved_on) && roster.is_majority(identities))
       agreed.push_back(std::move(record));
   }
   if (agreed.size() == 1) return std::move(agreed.front());
@@ -269,9 +269,9 @@ Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster&
               "too few nodes vouch for the root " + std::string(name) + ": " + counts);
 }
 
-Imported agreed_import(const ceremony::EpochRecord& record, const std::vector<Described>& heard) {
+Imported agreed_import(const ceremony::EpochRecord& record, const std::vector<Described>& descriptions) {
   std::set<ed25519::Point> members;
-  for (const Described& described : heard) {
+  for (const Described& described : descriptions) {
     if (record.members.find(described.identity) != nullptr &&
         std::ranges::count(described.imported, record.root_id()) > 0) {
       members.insert(described.identity);

@@ -56,7 +56,7 @@ class KnownRoots {
   // Records of this root as keep_history() was given them. What is damaged can be fetched again,
   // and is as if there were none.
   RootHistory history(const ceremony::EpochRecord& root) const;
-  Status keep_history(const RootHistory& kept) const;
+  Status keep_history(const RootHistory& history) const;
 
  private:
   // Whether the record is to be written; fails as pin() does.
@@ -82,11 +82,11 @@ struct Described {
 //   too_few_nodes  not enough describe it
 //   equivocation   different records are described, and not exactly one has enough
 Result<ceremony::EpochRecord> agreed_record(std::string_view name, const Roster& roster,
-                                            const std::vector<Described>& heard);
+                                            const std::vector<Described>& descriptions);
 
 // What the record's members say of an import. `disputed`: some, and fewer than a threshold; then the
 // record's certificate tells.
 enum class Imported { no, disputed, yes };
-Imported agreed_import(const ceremony::EpochRecord& record, const std::vector<Described>& heard);
+Imported agreed_import(const ceremony::EpochRecord& record, const std::vector<Described>& descriptions);
 
 }  // namespace quorate::home

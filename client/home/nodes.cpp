@@ -33,12 +33,12 @@ Result<Holding> holding_in(const Result<v1::Answer>& answer, const WantedHolding
   const v1::Holding& message = answer->holding();
   Holding out{message.newest(), message.count()};
   if (!message.has_envelope()) return out;
-  const v1::Publish& held = message.envelope();
-  if (held.type() != wanted.type ||
-      held.signatures_size() > static_cast<int>(attestation::signature_count_limit))
+  const v1::Publish& published = message.envelope();
+  if (published.type() != wanted.type ||
+      published.signatures_size() > static_cast<int>(attestation::signature_count_limit))
     return other_answer();
-  out.envelope = attestation::Envelope{held.type(), wire::copied(held.payload()), {}};
-  for (const std::string& signature : held.signatures())
+  out.envelope = attestation::Envelope{published.type(), wire::copied(published.payload()), {}};
+  for (const std::string& signature : published.signatures())
     out.envelope->signatures.push_back({"", wire::copied(signature)});
   return out;
 }
@@ -78,15 +78,15 @@ v1::Ask give_ask(const Reshare& reshare, ByteView part) {
 
 }  // namespace
 
-Nodes::Answers Nodes::ask(std::span<const Node> asked, const v1::Ask& ask) {
+Nodes::Answers Nodes::ask(std::span<const Node> targets, const v1::Ask& ask) {
   std::vector<Node> answering;
-  for (const Node& node : asked) {
+  for (const Node& node : targets) {
     if (!silent_.contains(node.identity)) answering.push_back(node);
   }
-  Answers said = answering.empty() ? Answers() : carry(answering, ask);
+  Answers responses = answering.empty() ? Answers() : carry(answering, ask);
   Answers all;
-  auto next = said.begin();
-  for (const Node& node : asked) {
+  auto next = responses.begin();
+  for (const Node& node : targets) {
     if (silent_.contains(node.identity)) {
       all.emplace_back(fail(Code::timed_out, "it did not answer in time"));
       continue;
@@ -97,19 +97,19 @@ Nodes::Answers Nodes::ask(std::span<const Node> asked, const v1::Ask& ask) {
   return all;
 }
 
-std::vector<Result<Holding>> Nodes::held(std::span<const Node> asked, const WantedHolding& wanted) {
+std::vector<Result<Holding>> Nodes::held(std::span<const Node> targets, const WantedHolding& wanted) {
   v1::Ask message;
-  v1::Held& held = *message.mutable_held();
-  held.set_type(wanted.type);
-  held.set_root(wire::field(wanted.root));
-  held.set_number(wanted.number);
-  held.set_place(wanted.place);
+  v1::Held& query = *message.mutable_held();
+  query.set_type(wanted.type);
+  query.set_root(wire::field(wanted.root));
+  query.set_number(wanted.number);
+  query.set_place(wanted.place);
   std::vector<Result<Holding>> out;
-  for (const auto& answer : ask(asked, message)) out.push_back(holding_in(answer, wanted));
+  for (const auto& answer : ask(targets, message)) out.push_back(holding_in(answer, wanted));
   return out;
 }
 
-std::vector<Result<std::uint64_t>> Nodes::publish(std::span<const Node> asked,
+std::vector<Result<std::uint64_t>> Nodes::publish(std::span<const Node> targets,
                                                   const attestation::Envelope& envelope) {
   v1::Ask message;
   v1::Publish& publish = *message.mutable_publish();
@@ -118,14 +118,14 @@ std::vector<Result<std::uint64_t>> Nodes::publish(std::span<const Node> asked,
   for (const attestation::EnvelopeSignature& signature : envelope.signatures)
     publish.add_signatures(wire::field(signature.sig));
   std::vector<Result<std::uint64_t>> out;
-  for (const auto& answer : ask(asked, message)) out.push_back(published_in(answer));
+  for (const auto& answer : ask(targets, message)) out.push_back(published_in(answer));
   return out;
 }
 
-std::vector<Result<layout::Signed>> Nodes::give_notes(std::span<const Node> asked,
+std::vector<Result<layout::Signed>> Nodes::give_notes(std::span<const Node> targets,
                                                       const Reshare& reshare) {
   std::vector<Result<layout::Signed>> out;
-  for (const auto& answer : ask(asked, give_ask(reshare, {}))) out.push_back(note_in(answer));
+  for (const auto& answer : ask(targets, give_ask(reshare, {}))) out.push_back(note_in(answer));
   return out;
 }
 
@@ -139,11 +139,11 @@ Result<Bytes> Nodes::give_part(const Node& giver, const Reshare& reshare,
 Taking Nodes::take(const Node& member, const Reshare& reshare,
                    std::span<const layout::Signed> notes, ByteView part) {
   v1::Ask message;
-  v1::Take& take = *message.mutable_take();
-  take.set_root(wire::field(reshare.root_id));
-  take.set_transcript(wire::field(reshare.transcript));
-  for (const layout::Signed& note : notes) *take.add_notes() = wire::message_of(note);
-  take.set_part(wire::field(part));
+  v1::Take& body = *message.mutable_take();
+  body.set_root(wire::field(reshare.root_id));
+  body.set_transcript(wire::field(reshare.transcript));
+  for (const layout::Signed& note : notes) *body.add_notes() = wire::message_of(note);
+  body.set_part(wire::field(part));
   const Answers answers = ask({&member, 1}, message);
   Taking out{lacking_in(answers.front())};
   if (answers.front() && answers.front()->refused().evidence_size() == 1) {
@@ -181,16 +181,16 @@ v1::Ask inbox_message(const wire::InboxAsk& ask) {
 }
 
 std::vector<Result<std::vector<inbox::PendingRequest>>> Nodes::ask_inboxes(
-    std::span<const Node> asked, const wire::InboxAsk& request) {
+    std::span<const Node> targets, const wire::InboxAsk& request) {
   std::vector<Result<std::vector<inbox::PendingRequest>>> out;
-  for (const auto& answer : ask(asked, inbox_message(request))) {
+  for (const auto& answer : ask(targets, inbox_message(request))) {
     const Status is_inbox = check_answer(answer, v1::Answer::kLetters);
     out.push_back(is_inbox ? wire::decode(answer->letters()) : Unexpected(is_inbox.error()));
   }
   return out;
 }
 
-std::vector<Status> Nodes::try_out(std::span<const Node> asked, const Trial& trial) {
+std::vector<Status> Nodes::try_out(std::span<const Node> targets, const Trial& trial) {
   v1::Ask message;
   v1::Trial& fields = *message.mutable_trial();
   fields.set_root(wire::field(trial.root));
@@ -198,27 +198,27 @@ std::vector<Status> Nodes::try_out(std::span<const Node> asked, const Trial& tri
   fields.set_key(wire::field(trial.key));
   fields.set_request(wire::field(trial.request));
   std::vector<Status> out;
-  for (const auto& answer : ask(asked, message))
+  for (const auto& answer : ask(targets, message))
     out.push_back(check_answer(answer, v1::Answer::kPass));
   return out;
 }
 
 const RootAtNode* Surveyed::root(const ByteArray<32>& root_id) const {
   const auto found = std::ranges::find_if(
-      roots, [&](const RootAtNode& one) { return one.record.root_id() == root_id; });
+      roots, [&](const RootAtNode& root) { return root.record.root_id() == root_id; });
   return found == roots.end() ? nullptr : &*found;
 }
 
 const Surveyed* Survey::find(const ed25519::Point& identity) const {
   const auto found = std::ranges::find_if(
-      nodes, [&](const Surveyed& one) { return one.node.identity == identity; });
+      nodes, [&](const Surveyed& snapshot) { return snapshot.node.identity == identity; });
   return found == nodes.end() ? nullptr : &*found;
 }
 
 bool Survey::is_retired(const ceremony::EpochRecord& record) const {
   const auto says_so = [&](const ceremony::Member& member) {
-    const Surveyed* said = find(member.identity);
-    const RootAtNode* root = said == nullptr ? nullptr : said->root(record.root_id());
+    const Surveyed* snapshot = find(member.identity);
+    const RootAtNode* root = snapshot == nullptr ? nullptr : snapshot->root(record.root_id());
     return root != nullptr && root->state == "retired";
   };
   const auto retired = std::ranges::count_if(record.members.members, says_so);

@@ -47,7 +47,7 @@ struct Taking {
 
 wire::v1::Ask inbox_message(const wire::InboxAsk& ask);
 
-// Answers come in the order of `asked`. A refusal is an error, as a node that is out of reach is.
+// Answers come in the order of `targets`. A refusal is an error, as a node that is out of reach is.
 // A node that has let one question time out is asked no other: each would cost as much again.
 class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs are not copied
  public:
@@ -55,13 +55,13 @@ class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs 
   virtual std::vector<Node> all() const = 0;
   void pass_over_silent(const Nodes& other) { silent_ = other.silent_; }
 
-  std::vector<Result<Holding>> held(std::span<const Node> asked, const WantedHolding& wanted);
+  std::vector<Result<Holding>> held(std::span<const Node> targets, const WantedHolding& wanted);
   // The number of the newest that each holds now.
-  std::vector<Result<std::uint64_t>> publish(std::span<const Node> asked,
+  std::vector<Result<std::uint64_t>> publish(std::span<const Node> targets,
                                              const attestation::Envelope& envelope);
 
   // Only of nodes with the feature `revocation`: others close the connection.
-  std::vector<Result<layout::Signed>> give_notes(std::span<const Node> asked,
+  std::vector<Result<layout::Signed>> give_notes(std::span<const Node> targets,
                                                  const Reshare& reshare);
   Result<Bytes> give_part(const Node& giver, const Reshare& reshare, const layout::Hash& part);
   Taking take(const Node& member, const Reshare& reshare, std::span<const layout::Signed> notes,
@@ -69,10 +69,10 @@ class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs 
 
   // Only of nodes with the feature `inbox`.
   std::vector<Result<std::vector<inbox::PendingRequest>>> ask_inboxes(
-      std::span<const Node> asked, const wire::InboxAsk& request);
+      std::span<const Node> targets, const wire::InboxAsk& request);
 
   // Only of nodes with the feature `trials`.
-  std::vector<Status> try_out(std::span<const Node> asked, const Trial& trial);
+  std::vector<Status> try_out(std::span<const Node> targets, const Trial& trial);
 
   Result<ceremony::Certificate> fetch_certificate(const Node& node, const layout::Hash& transcript);
   Status activate(const Node& node, const ceremony::Certificate& certificate);
@@ -80,9 +80,9 @@ class Nodes {  // NOLINT(cppcoreguidelines-special-member-functions): its heirs 
  protected:
   using Answers = std::vector<Result<wire::v1::Answer>>;
   // To all at once. Refusals are answers here.
-  virtual Answers carry(std::span<const Node> asked, const wire::v1::Ask& ask) = 0;
+  virtual Answers carry(std::span<const Node> targets, const wire::v1::Ask& ask) = 0;
   // The same, without the nodes that have timed out.
-  Answers ask(std::span<const Node> asked, const wire::v1::Ask& ask);
+  Answers ask(std::span<const Node> targets, const wire::v1::Ask& ask);
 
  private:
   std::set<ed25519::Point> silent_;

@@ -81,8 +81,8 @@ Result<std::vector<Proposals::Dealt>> Proposals::dealt() const {
   all.insert(all.end(), later.begin(), later.end());
   std::vector<Dealt> deals;
   for (const Path& file : all) {
-    QUORATE_TRY(Dealt one, read_dealt(file));
-    deals.push_back(std::move(one));
+    QUORATE_TRY(Dealt dealt, read_dealt(file));
+    deals.push_back(std::move(dealt));
   }
   return deals;
 }

@@ -81,11 +81,11 @@ std::string format(const QuorumLink& link) {
 }
 
 Result<QuorumLink> parse_link(std::string_view text) {
-  std::string word = saved::tidied(text).value_or("");
-  std::erase_if(word, [](char c) { return c == ' ' || c == '\n'; });
-  if (word.starts_with(link_prefix)) {
-    Result<QuorumLink> link = decode_link(word.substr(link_prefix.size()));
-    if (link && format(*link) == word) return link;
+  std::string compact = saved::tidied(text).value_or("");
+  std::erase_if(compact, [](char c) { return c == ' ' || c == '\n'; });
+  if (compact.starts_with(link_prefix)) {
+    Result<QuorumLink> link = decode_link(compact.substr(link_prefix.size()));
+    if (link && format(*link) == compact) return link;
   }
   return fail(Code::usage,
               "the quorum's link is incomplete or damaged; copy all of the word that begins with "

@@ -17,16 +17,16 @@ void add_members(const EpochRecord& record, std::set<Point>& to) {
 
 // The nodes that describe a root of which this holds.
 template <typename Holds>
-std::set<Point> describing(std::span<const Heard> heard, const Holds& holds) {
+std::set<Point> describing(std::span<const Heard> reports, const Holds& holds) {
   std::set<Point> out;
-  for (const Heard& one : heard) {
-    if (std::ranges::any_of(one.roots, holds)) out.insert(one.node);
+  for (const Heard& report : reports) {
+    if (std::ranges::any_of(report.roots, holds)) out.insert(report.node);
   }
   return out;
 }
 
 bool is_threshold_of(const EpochRecord& record, const std::set<Point>& nodes) {
-  const auto is_there = [&](const ceremony::Member& one) { return nodes.contains(one.identity); };
+  const auto is_there = [&](const ceremony::Member& member) { return nodes.contains(member.identity); };
   return std::ranges::count_if(record.members.members, is_there) >= record.members.threshold;
 }
 
@@ -96,8 +96,8 @@ void count_votes(const home::Roster& before, const Evidence& evidence, home::Lea
       return !root.is_retired && root.record.members.find(node.identity) != nullptr;
     });
     std::set<Point> others;
-    for (const Heard& one : evidence.heard) {
-      if (!one.roots.empty() && !relying.contains(one.node)) others.insert(one.node);
+    for (const Heard& report : evidence.heard) {
+      if (!report.roots.empty() && !relying.contains(report.node)) others.insert(report.node);
     }
     // A quorum whose roots are all retired keeps its nodes.
     if (!needed.empty() && before.is_majority(others)) learned.retired.insert(node.identity);
@@ -122,10 +122,10 @@ home::Learned follow(const home::Roster& written, home::Learned learned, const E
 }
 
 const card::SignedNodeCard* newest_card(const Point& identity, std::string_view quorum,
-                                        std::span<const Heard> heard, std::uint64_t now_s) {
+                                        std::span<const Heard> reports, std::uint64_t now_s) {
   const card::SignedNodeCard* newest = nullptr;
-  for (const Heard& one : heard) {
-    for (const card::SignedNodeCard& passed : one.cards) {
+  for (const Heard& report : reports) {
+    for (const card::SignedNodeCard& passed : report.cards) {
       const card::NodeCard& card = passed.card;
       if (card.identity != identity || card.quorum != quorum) continue;
       if (card.issued_s > now_s + most_ahead_s) continue;
@@ -152,7 +152,7 @@ std::optional<home::RosterNode> entry_for(const card::NodeCard& card, const home
     return std::nullopt;
   }
   const home::Learned::Entry* const entry = learned.find(card.identity);
-  const auto is_its = [&](const auto& one) { return one.second == card.identity; };
+  const auto is_its = [&](const auto& candidate) { return candidate.second == card.identity; };
   if ((entry != nullptr && !entry->is_new) || std::ranges::any_of(learned.removed, is_its))
     return std::nullopt;
   home::RosterNode node = node_of(card);
@@ -164,15 +164,15 @@ std::optional<home::RosterNode> entry_for(const card::NodeCard& card, const home
 }
 
 std::vector<layout::Signed> cards_lacking(const Heard& to, std::string_view quorum,
-                                          std::span<const Heard> heard, std::uint64_t now_s) {
+                                          std::span<const Heard> reports, std::uint64_t now_s) {
   std::set<Point> members;
   for (const Heard::Root& root : to.roots) add_members(root.record, members);
   members.erase(to.node);
   std::vector<layout::Signed> out;
   for (const Point& member : members) {
-    const auto* const newest = newest_card(member, quorum, heard, now_s);
-    const auto* const held = newest_card(member, quorum, {&to, 1}, now_s);
-    if (newest == nullptr || (held != nullptr && held->card.issued_s >= newest->card.issued_s))
+    const auto* const newest = newest_card(member, quorum, reports, now_s);
+    const auto* const stored_card = newest_card(member, quorum, {&to, 1}, now_s);
+    if (newest == nullptr || (stored_card != nullptr && stored_card->card.issued_s >= newest->card.issued_s))
       continue;
     if (out.size() < home::roster_nodes_limit) out.push_back(newest->signed_card);
   }
@@ -201,7 +201,7 @@ Result<std::set<ed25519::Point>> read_identities(settings::Section& section, std
 
 std::string format_identities(const std::string& key, const std::set<ed25519::Point>& identities) {
   std::string out = key + " = [\n";
-  for (const ed25519::Point& one : identities) out += "  \"" + to_hex(one.bytes()) + "\",\n";
+  for (const ed25519::Point& identity : identities) out += "  \"" + to_hex(identity.bytes()) + "\",\n";
   return out + "]\n";
 }
 
@@ -219,13 +219,13 @@ Result<Learned::Entry> read_learned_entry(settings::Section& section) {
 
 const Learned::Entry* Learned::find(const ed25519::Point& identity) const {
   const auto found = std::ranges::find_if(
-      entries, [&](const Entry& one) { return one.node.identity == identity; });
+      entries, [&](const Entry& entry) { return entry.node.identity == identity; });
   return found == entries.end() ? nullptr : &*found;
 }
 
 Learned::Entry* Learned::find(const ed25519::Point& identity) {
   const auto found = std::ranges::find_if(
-      entries, [&](const Entry& one) { return one.node.identity == identity; });
+      entries, [&](const Entry& entry) { return entry.node.identity == identity; });
   return found == entries.end() ? nullptr : &*found;
 }
 
@@ -361,16 +361,16 @@ Result<std::string> hand_out(const home::Roster& written, const home::Learned& l
     }
     std::erase_if(nodes, [](const home::RosterNode& node) { return node.is_retired; });
   }
-  const auto leave_out = [&](const auto& holds, const std::string& why) {
-    std::vector<home::RosterNode> kept;
+  const auto leave_out = [&](const auto& holds, const std::string& reason) {
+    std::vector<home::RosterNode> remaining;
     for (const home::RosterNode& node : nodes) {
       if (holds(node)) {
-        left_out += "# " + node.name + " is left out: " + why + ".\n";
+        left_out += "# " + node.name + " is left out: " + reason + ".\n";
       } else {
-        kept.push_back(node);
+        remaining.push_back(node);
       }
     }
-    nodes = std::move(kept);
+    nodes = std::move(remaining);
   };
   leave_out(
       [&](const home::RosterNode& node) {
@@ -403,7 +403,7 @@ Result<std::string> hand_out(const home::Roster& written, const home::Learned& l
   };
   std::string out = home::format(home::Roster{written.quorum, {}});
   for (const home::RosterNode& node : nodes) {
-    home::RosterNode shown = node;
+    home::RosterNode displayed = node;
     std::string remark = node.is_learned ? "# Learned from its card.\n" : "";
     if (node.moved_to) {
       const auto is_there_too = [&](const home::RosterNode& other) {
@@ -411,12 +411,12 @@ Result<std::string> hand_out(const home::Roster& written, const home::Learned& l
       };
       const bool has_moved =
           learned.find(node.identity)->is_in_use && !has_other(node, is_there_too);
-      if (has_moved) shown.address = *node.moved_to;
+      if (has_moved) displayed.address = *node.moved_to;
       remark = has_moved ? "# It has moved from " + node.address.text() + ".\n"
                          : "# Its card names the address " + node.moved_to->text() + ".\n";
     }
     if (node.is_retired) remark += "# It is retired.\n";
-    out += home::format(shown) + remark;
+    out += home::format(displayed) + remark;
   }
   return left_out.empty() ? out : out + "\n" + left_out;
 }

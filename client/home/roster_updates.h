@@ -104,7 +104,7 @@ struct Evidence {
 
 // The newest card of this node for this quorum that anybody passed on, or null.
 const card::SignedNodeCard* newest_card(const ed25519::Point& identity, std::string_view quorum,
-                                        std::span<const Heard> heard, std::uint64_t now_s);
+                                        std::span<const Heard> reports, std::uint64_t now_s);
 
 home::RosterNode node_of(const card::NodeCard& card);
 
@@ -116,7 +116,7 @@ std::optional<home::RosterNode> entry_for(const card::NodeCard& card, const home
 
 // What to bring the node `to`: of the members of its roots, the newest cards that it does not pass on.
 std::vector<layout::Signed> cards_lacking(const Heard& to, std::string_view quorum,
-                                          std::span<const Heard> heard, std::uint64_t now_s);
+                                          std::span<const Heard> reports, std::uint64_t now_s);
 
 // A home's roster with what was learned, as a file for a newcomer.
 

@@ -81,15 +81,15 @@ Result<record::Checkpoint> SeenLedgers::see(const LedgerOwner& owner, const std:
   [[maybe_unused]] const Result<OpenFile> lock = lock_folder(folder_);
   QUORATE_TRY(const std::optional<SeenNote> newest, load(path, owner));
   const Path proof = contradiction_of(owner.identity);
-  const auto rewritten = [&](const std::string& what) {
-    return fail(Code::ledger_rewritten, what + " (kept in " + display(proof) +
+  const auto rewritten = [&](const std::string& description) {
+    return fail(Code::ledger_rewritten, description + " (kept in " + display(proof) +
                                             " until `quorate blame clear " + owner.node + "`)");
   };
   if (is_there(proof)) {
-    const std::string kept =
+    const std::string stored_proof =
         read_file(proof, 4 * record::note_limit).value_or("it has contradicted itself");
     if (contradicted != nullptr && newest) *contradicted = newest->note;
-    return rewritten(printable(kept.substr(0, kept.find('\n'))));
+    return rewritten(printable(stored_proof.substr(0, stored_proof.find('\n'))));
   }
   if (!newest || now.tree.size > newest->tree.size) {
     QUORATE_CHECK(write_file(path, note, 0644, Existing::replace));
@@ -99,20 +99,20 @@ Result<record::Checkpoint> SeenLedgers::see(const LedgerOwner& owner, const std:
       now.tree.size == newest->tree.size ? newest : seen_earlier(before_asking, owner, *newest);
   if (!other || other->tree.size < now.tree.size || other->tree == now.tree) return now;
   if (contradicted != nullptr) *contradicted = other->note;
-  const std::string what =
+  const std::string description =
       "it showed " + formatted(now.tree) + ", and has signed " + formatted(other->tree) + " before";
-  if (keep_contradiction(owner.identity, what, other->note + "\n" + note)) return rewritten(what);
-  return fail(Code::ledger_rewritten, what);
+  if (keep_contradiction(owner.identity, description, other->note + "\n" + note)) return rewritten(description);
+  return fail(Code::ledger_rewritten, description);
 }
 
 Path SeenLedgers::contradiction_of(const ed25519::Point& identity) const {
   return folder_ / (to_hex(identity.bytes()) + ".contradiction");
 }
 
-Status SeenLedgers::keep_contradiction(const ed25519::Point& identity, const std::string& what,
+Status SeenLedgers::keep_contradiction(const ed25519::Point& identity, const std::string& description,
                                        const std::string& proof) const {
   if (is_there(contradiction_of(identity))) return Done{};
-  return write_file(contradiction_of(identity), what + "\n\n" + proof, 0644, Existing::replace);
+  return write_file(contradiction_of(identity), description + "\n\n" + proof, 0644, Existing::replace);
 }
 
 Result<bool> SeenLedgers::clear(const std::string& node, const ed25519::Point& identity) const {

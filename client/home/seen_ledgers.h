@@ -44,8 +44,8 @@ class SeenLedgers {
                                  std::string* contradicted = nullptr) const;
   // The note that was seen; empty where none was.
   Result<std::string> seen(const LedgerOwner& owner) const;
-  // The first one stays. `what` is one line.
-  Status keep_contradiction(const ed25519::Point& identity, const std::string& what,
+  // The first one stays. `description` is one line.
+  Status keep_contradiction(const ed25519::Point& identity, const std::string& description,
                             const std::string& proof) const;
   // Sets the contradiction aside, and forgets what was seen of that node. False if there was none.
   Result<bool> clear(const std::string& node, const ed25519::Point& identity) const;

@@ -48,11 +48,11 @@ constexpr std::size_t first_limit = 80;
 Status take_stored(HeldLists& lists, const Path& file) {
   QUORATE_TRY(const std::optional<Envelope> stored, read_list(file));
   if (!stored) return Done{};
-  const auto taken = lists.take(*stored);
-  const bool is_of_another = !taken && (taken.error().code == Code::signature_invalid ||
-                                        taken.error().code == Code::field_not_allowed);
-  if (taken || is_of_another) return Done{};
-  return fail(Code::configuration, display(file) + ": " + taken.error().message);
+  const auto outcome = lists.take(*stored);
+  const bool is_of_another = !outcome && (outcome.error().code == Code::signature_invalid ||
+                                        outcome.error().code == Code::field_not_allowed);
+  if (outcome || is_of_another) return Done{};
+  return fail(Code::configuration, display(file) + ": " + outcome.error().message);
 }
 
 }  // namespace
@@ -175,8 +175,8 @@ void TrustFolder::drop_unnamed_batches() const {
   if (unnamed.empty()) return;
   const auto lists = all_lists();
   if (!lists) return;
-  for (const attestation::Envelope& one : *lists) {
-    const auto contents = statement::parse_revocation(one.payload);
+  for (const attestation::Envelope& envelope : *lists) {
+    const auto contents = statement::parse_revocation(envelope.payload);
     if (!contents) return;
     for (const statement::BatchName& name : batches_named(*contents))
       unnamed.erase(batch(name.hash));
@@ -193,9 +193,9 @@ void TrustFolder::drop_unnamed_batches() const {
 }
 
 Result<HeldTrust> HeldTrust::open(const Home& home) {
-  HeldTrust held{TrustFolder(home.trust())};
-  QUORATE_CHECK(held.read_chain());
-  return held;
+  HeldTrust stored_trust{TrustFolder(home.trust())};
+  QUORATE_CHECK(stored_trust.read_chain());
+  return stored_trust;
 }
 
 const TrustChain::Link* HeldTrust::newest_bundle() const {
@@ -217,18 +217,18 @@ Status HeldTrust::read_chain() {
   chain_.emplace(*first);
   QUORATE_TRY(const std::vector<Envelope> bundles, folder_.bundles());
   for (const Envelope& envelope : bundles) {
-    const auto taken = chain_->take(envelope);
-    if (taken) continue;
+    const auto outcome = chain_->take(envelope);
+    if (outcome) continue;
     return fail(
         Code::configuration,
         display(folder_.folder()) +
-            " does not hold the chain of bundles that was put there: " + taken.error().message);
+            " does not hold the chain of bundles that was put there: " + outcome.error().message);
   }
   for (const int number : {1, 2}) {
     if (!is_there(split_file(number))) continue;
-    QUORATE_TRY(const Envelope one, read_envelope(split_file(number), attestation::bundle_form));
+    QUORATE_TRY(const Envelope envelope, read_envelope(split_file(number), attestation::bundle_form));
     // Its failure is what these files are for: from now on trusted() says so.
-    static_cast<void>(chain_->take(one));
+    static_cast<void>(chain_->take(envelope));
   }
   return Done{};
 }
@@ -250,14 +250,14 @@ Result<HeldTrust::Taken> HeldTrust::take_bundle(const Envelope& envelope) {
     return fail(Code::configuration, "this client follows no chain of trust bundles yet");
   }
   TrustChain next = *chain_;  // the disk first: what was taken is never forgotten
-  const auto taken = next.take(envelope);
-  if (!taken) {
+  const auto outcome = next.take(envelope);
+  if (!outcome) {
     const bool is_new_split = next.split() && !chain_->split();
     chain_ = std::move(next);
     if (is_new_split) QUORATE_CHECK(keep_split());
-    return Unexpected<Error>(taken.error());
+    return Unexpected<Error>(outcome.error());
   }
-  if (*taken == TrustChain::Taken::known) return Taken::known;
+  if (*outcome == TrustChain::Taken::known) return Taken::known;
   QUORATE_CHECK(folder_.write_bundle(next.links().back().contents.version, envelope));
   chain_ = std::move(next);
   return Taken::taken;
@@ -319,17 +319,17 @@ Status HeldTrust::follow(const statement::TrustRoot& root, const std::string& li
 
 Status HeldTrust::keep_aside(const statement::RootId& root, const Envelope& envelope) const {
   QUORATE_TRY(const std::optional<Envelope> stored, read_list(list_aside(root)));
-  QUORATE_TRY(const auto brought, statement::parse_revocation(envelope.payload));
+  QUORATE_TRY(const auto incoming, statement::parse_revocation(envelope.payload));
   const auto before = statement::parse_revocation(stored ? stored->payload : Bytes());
-  if (before && before->number >= brought.number) return Done{};
+  if (before && before->number >= incoming.number) return Done{};
   return write_envelope(list_aside(root), envelope);
 }
 
 Result<HeldTrust::Taken> HeldTrust::take_list(const Envelope& envelope) {
   QUORATE_INVARIANT(lists_.has_value());
   HeldLists next = *lists_;
-  QUORATE_TRY(const HeldLists::Taken taken, next.take(envelope));
-  if (taken != HeldLists::Taken::newest) return Taken::known;
+  QUORATE_TRY(const HeldLists::Taken outcome, next.take(envelope));
+  if (outcome != HeldLists::Taken::newest) return Taken::known;
   // Of two with one number the first stays on disk: the nodes have both, and the next number has
   // the entries of both.
   if (next.number() > lists_->number()) QUORATE_CHECK(write_envelope(list_file_, envelope));

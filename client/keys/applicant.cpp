@@ -22,7 +22,7 @@ Result<Bytes> csr_in(ByteView file) {
                       (file[1] >= 0x80 || std::size_t{file[1]} + 2 == file.size());
   if (is_der) return Bytes(file.begin(), file.end());
   QUORATE_TRY(std::string text, saved::tidied(saved::narrowed(text_of(file))));
-  const auto has = [&](std::string_view words) { return text.find(words) != std::string::npos; };
+  const auto has = [&](std::string_view phrase) { return text.find(phrase) != std::string::npos; };
   const bool has_old_label = has("BEGIN NEW CERTIFICATE REQUEST");  // keytool, certreq
   const bool has_label = has("BEGIN CERTIFICATE REQUEST");
   if (has_label && has_old_label)
@@ -43,63 +43,63 @@ std::string as_typed(const Name& name) {
 // An empty one is none.
 void set_common_name(Attributes& subject, const std::string& value) {
   std::erase_if(subject,
-                [](const Attribute& one) { return one.type == AttributeType::common_name; });
+                [](const Attribute& attribute) { return attribute.type == AttributeType::common_name; });
   if (!value.empty()) subject.push_back({AttributeType::common_name, value});
 }
 
 // What a CSR asks for in vain must have been replaced by a wish.
-Status check_losses(const SaidFields& said, const CertificateOptions& options) {
+Status check_losses(const SaidFields& fields, const CertificateOptions& options) {
   const bool is_issuing = !options.scope.empty();
-  if (said.is_ca && !is_issuing && !options.usages)
+  if (fields.is_ca && !is_issuing && !options.usages)
     return fail(Code::usage,
                 "the CSR is a CA's (CA:TRUE): --issuing --scope DOMAINS certifies a CA, and "
                 "--usage server or --usage client gives it a certificate that is none");
-  for (const std::string& lost : said.lost) {
+  for (const std::string& lost : fields.lost) {
     const bool is_usage = lost.starts_with("the usage ");
     const bool is_name = lost.starts_with("a name of ");
-    const std::string what = "the CSR asks for " + lost + ", which the quorum does not certify: ";
+    const std::string prefix = "the CSR asks for " + lost + ", which the quorum does not certify: ";
     if (is_usage && !is_issuing && !options.usages)
       return fail(Code::usage,
-                  what + "--usage server, client or both gives a certificate for TLS alone");
+                  prefix + "--usage server, client or both gives a certificate for TLS alone");
     if (is_name && !is_issuing && options.names.empty())
-      return fail(Code::usage, what + "--name lists the names that it is to get instead");
+      return fail(Code::usage, prefix + "--name lists the names that it is to get instead");
     if (!is_usage && !is_name && options.keeps_subject)
-      return fail(Code::usage, what + "--subject gives another subject than --keep-subject");
+      return fail(Code::usage, prefix + "--subject gives another subject than --keep-subject");
   }
   return Done{};
 }
 
 Status take_csr(const Csr& csr, const CertificateOptions& options, Applicant& out) {
-  const SaidFields& said = csr.said;
-  QUORATE_CHECK(check_losses(said, options));
+  const SaidFields& fields = csr.said;
+  QUORATE_CHECK(check_losses(fields, options));
   out.holder.key = csr.key;
   if (options.keeps_subject) {
-    out.holder.subject = said.subject;
-    if (const Status form = check_form(said.subject); !form)
+    out.holder.subject = fields.subject;
+    if (const Status form = check_form(fields.subject); !form)
       return fail(Code::usage, "the CSR's subject can't be kept (" + form.error().message +
                                    "): --subject gives another");
   } else if (!out.has_exact_subject) {
     // The last is the most specific: DC=corp, CN=Users, CN=alice.
-    for (const Attribute& one : said.subject) {
-      if (one.type == AttributeType::common_name) set_common_name(out.holder.subject, one.value);
+    for (const Attribute& attribute : fields.subject) {
+      if (attribute.type == AttributeType::common_name) set_common_name(out.holder.subject, attribute.value);
     }
     out.may_omit_common_name = true;
   }
-  for (const Attribute& one : said.subject) {
-    const bool is_replaced = one.type == AttributeType::common_name && !options.common_name.empty();
-    if (!is_replaced && std::ranges::count(out.holder.subject, one) == 0)
-      out.left_out.push_back(text(one));
+  for (const Attribute& attribute : fields.subject) {
+    const bool is_replaced = attribute.type == AttributeType::common_name && !options.common_name.empty();
+    if (!is_replaced && std::ranges::count(out.holder.subject, attribute) == 0)
+      out.left_out.push_back(text(attribute));
   }
   const bool has_own_names = options.names.empty() && options.scope.empty();
-  if (has_own_names) std::ranges::transform(said.names, std::back_inserter(out.names), as_typed);
-  if (!has_own_names && !said.names.empty()) out.left_out.emplace_back("its own subjectAltName");
+  if (has_own_names) std::ranges::transform(fields.names, std::back_inserter(out.names), as_typed);
+  if (!has_own_names && !fields.names.empty()) out.left_out.emplace_back("its own subjectAltName");
   // A CA gets the usage `client` only by an explicit option, never because its CSR asks for it.
-  if (!options.usages && options.scope.empty()) out.usages = said.usages;
-  if (options.usages && said.usages && options.usages != said.usages &&
+  if (!options.usages && options.scope.empty()) out.usages = fields.usages;
+  if (options.usages && fields.usages && options.usages != fields.usages &&
       options.usages != Usages::both)
     out.left_out.emplace_back("its own extendedKeyUsage");
-  if (said.is_ca && options.scope.empty()) out.left_out.emplace_back("basicConstraints CA:TRUE");
-  for (const auto* more : {&said.lost, &said.other_extensions, &csr.attributes})
+  if (fields.is_ca && options.scope.empty()) out.left_out.emplace_back("basicConstraints CA:TRUE");
+  for (const auto* more : {&fields.lost, &fields.other_extensions, &csr.attributes})
     out.left_out.insert(out.left_out.end(), more->begin(), more->end());
   return Done{};
 }
@@ -136,8 +136,8 @@ std::string fitted_common_name(Applicant& applicant, const Leaf& leaf) {
   return host == leaf.names.end() || has_client(leaf.usages) ? "" : text(*host);
 }
 
-Unexpected<Error> mistyped(std::string_view typed, const std::string& why) {
-  return fail(Code::usage, "\"" + printable(typed) + "\" " + why);
+Unexpected<Error> mistyped(std::string_view typed, const std::string& reason) {
+  return fail(Code::usage, "\"" + printable(typed) + "\" " + reason);
 }
 
 std::string_view without_blanks(std::string_view text) {
@@ -150,10 +150,10 @@ Result<std::string> ascii_host(std::string_view typed) {
   // IDNA forbids `r3--a`, which DNS allows: it is asked only where it has a say.
   if (!is_printable(host) || host.find("xn--") != std::string::npos) {
     const std::string star = host.starts_with("*.") ? "*." : "";
-    char* made = nullptr;
+    char* encoded = nullptr;
     const int error =
-        idn2_to_ascii_8z(host.c_str() + star.size(), &made, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
-    const Owned<char, idn2_free> ascii(made);
+        idn2_to_ascii_8z(host.c_str() + star.size(), &encoded, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
+    const Owned<char, idn2_free> ascii(encoded);
     if (error != IDN2_OK)
       return mistyped(
           typed, std::string("is not a valid international host name: ") + idn2_strerror(error));
@@ -257,13 +257,13 @@ constexpr auto hints = std::to_array<std::string_view>(
      "1.3.6.1.4.1.311.20.2", "1.3.6.1.4.1.311.21.7", "ms-cert-templ", "1.3.6.1.4.1.311.21.10",
      "ms-app-policies", "1.3.6.1.4.1.37476.9000.64.1"});
 
-Result<Leaf> succeeding_leaf(Holder holder, const SaidFields& said, const Validity& validity,
+Result<Leaf> succeeding_leaf(Holder holder, const SaidFields& fields, const Validity& validity,
                              const Changes& changes) {
-  const std::optional<Usages> usages = changes.usages ? changes.usages : said.usages;
-  const auto is_usage = [](const std::string& one) { return one.starts_with("the usage "); };
-  if (!usages && std::ranges::any_of(said.lost, is_usage))
+  const std::optional<Usages> usages = changes.usages ? changes.usages : fields.usages;
+  const auto is_usage = [](const std::string& description) { return description.starts_with("the usage "); };
+  if (!usages && std::ranges::any_of(fields.lost, is_usage))
     return fail(Code::usage, "it names neither the usage of a TLS server nor that of a client");
-  Leaf leaf{std::move(holder), said.names, validity, usages.value_or(Usages::both)};
+  Leaf leaf{std::move(holder), fields.names, validity, usages.value_or(Usages::both)};
   // A server without names was known by its common name, which today's verifiers don't read.
   const bool has_names = has_name_of(leaf, NameType::host) ||
                          has_name_of(leaf, NameType::address) || has_name_of(leaf, NameType::uri);
@@ -276,30 +276,30 @@ Result<Leaf> succeeding_leaf(Holder holder, const SaidFields& said, const Validi
 }
 
 // Adds to `said.lost` what an issuing CA of ours can't do.
-Result<IssuingCa> succeeding_ca(Holder holder, X509* old, SaidFields& said,
+Result<IssuingCa> succeeding_ca(Holder holder, X509* old, SaidFields& fields,
                                 const Validity& validity, const Changes& changes) {
   QUORATE_TRY(Constraints constraints, constraints_of(old));
   if (constraints.scope.empty())
     return fail(Code::usage,
                 "it is a CA without name constraints: ask anew, with --issuing and --scope");
-  std::erase(said.other_extensions, "nameConstraints");
-  for (const Name& name : said.names) said.lost.push_back(text(name));
+  std::erase(fields.other_extensions, "nameConstraints");
+  for (const Name& name : fields.names) fields.lost.push_back(text(name));
   const std::string client_usage = "the usage clientAuth";
   const long path_length = X509_get_pathlen(old);  // negative if there is no limit
-  const bool stays_mutual = said.usages == Usages::both && path_length == 1 &&
+  const bool stays_mutual = fields.usages == Usages::both && path_length == 1 &&
                             std::ranges::count(changes.dropped, client_usage) == 0;
   const Usages usages = changes.usages.value_or(stays_mutual ? Usages::both : Usages::server);
-  if (!changes.usages && said.usages != usages) said.lost.push_back(client_usage);
+  if (!changes.usages && fields.usages != usages) fields.lost.push_back(client_usage);
   if (path_length < 0 || path_length > (has_client(usages) ? 1 : 0))
-    said.lost.emplace_back("CAs below it");
+    fields.lost.emplace_back("CAs below it");
   return IssuingCa{std::move(holder), std::move(constraints.scope), validity, usages};
 }
 
 // Each once, in the order in which they first stand.
 Result<std::vector<Name>> typed_names(const std::vector<std::string>& typed) {
   std::vector<Name> names;
-  for (const std::string& one : typed) {
-    QUORATE_TRY(Name name, typed_name(one));
+  for (const std::string& argument : typed) {
+    QUORATE_TRY(Name name, typed_name(argument));
     if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
   }
   return names;
@@ -377,12 +377,12 @@ Result<Name> typed_name(std::string_view typed) {
 
 Result<Scope> typed_scope(const std::vector<std::string>& typed) {
   Scope scope;
-  for (const std::string& one : typed) {
-    QUORATE_TRY(const std::string plain, plain_form(one));
+  for (const std::string& argument : typed) {
+    QUORATE_TRY(const std::string plain, plain_form(argument));
     if (plain == "any" && typed.size() == 1) return scope;
-    if (plain == "any") return mistyped(one, "is no scope at all, and stands alone");
+    if (plain == "any") return mistyped(argument, "is no scope at all, and stands alone");
     if (plain.starts_with("*.") || plain.starts_with('.'))
-      return mistyped(one, "is no scope: write " + printable(plain.substr(plain.find('.') + 1)) +
+      return mistyped(argument, "is no scope: write " + printable(plain.substr(plain.find('.') + 1)) +
                                ", which holds that host and all below it");
     const Result<Base> base = parse_base(plain);
     if (!base) return fail(Code::usage, base.error().message);
@@ -426,29 +426,29 @@ Result<Bytes> typed_subject(std::string_view typed) {
 Result<Successor> successor_of(ByteView certificate, const Validity& validity,
                                const Changes& changes) {
   const ErrorQueueEmptied errors;
-  Result<SaidFields> said = read_fields(certificate);
-  if (!said) return fail(Code::usage, said.error().message);
+  Result<SaidFields> fields = read_fields(certificate);
+  if (!fields) return fail(Code::usage, fields.error().message);
   const auto old = decoded<X509, d2i_X509, X509_free>(certificate);
   if (!old) return fail(Code::usage, "it is no certificate");
   const Result<ssh::PublicKey> key = key_in(X509_get_X509_PUBKEY(old.get()));
   if (!key) return fail(Code::usage, key.error().message);
 
   Successor out;
-  const auto drops = [&](const std::string& words) {
-    const bool is_dropped = std::ranges::count(changes.dropped, words) > 0;
-    if (is_dropped) out.left_out.push_back(words);
+  const auto drops = [&](const std::string& description) {
+    const bool is_dropped = std::ranges::count(changes.dropped, description) > 0;
+    if (is_dropped) out.left_out.push_back(description);
     return is_dropped;
   };
-  std::erase_if(said->subject, [&](const Attribute& one) { return drops(text(one)); });
-  std::erase_if(said->names, [&](const Name& one) { return drops(text(one)); });
-  Holder holder{key->blob(), said->subject};
-  if (said->is_ca) {
-    QUORATE_TRY(out.body, succeeding_ca(std::move(holder), old.get(), *said, validity, changes));
+  std::erase_if(fields->subject, [&](const Attribute& attribute) { return drops(text(attribute)); });
+  std::erase_if(fields->names, [&](const Name& name) { return drops(text(name)); });
+  Holder holder{key->blob(), fields->subject};
+  if (fields->is_ca) {
+    QUORATE_TRY(out.body, succeeding_ca(std::move(holder), old.get(), *fields, validity, changes));
   } else {
-    QUORATE_TRY(out.body, succeeding_leaf(std::move(holder), *said, validity, changes));
+    QUORATE_TRY(out.body, succeeding_leaf(std::move(holder), *fields, validity, changes));
   }
-  out.lost = said->lost;
-  for (const std::string& extension : said->other_extensions)
+  out.lost = fields->lost;
+  for (const std::string& extension : fields->other_extensions)
     (std::ranges::count(hints, extension) > 0 ? out.left_out : out.lost).push_back(extension);
   std::erase_if(out.lost, drops);
   return out;

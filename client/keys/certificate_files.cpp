@@ -34,10 +34,10 @@ std::optional<Bytes> take_next_certificate(std::string_view& rest) {
   const std::size_t end = rest.find(last_line);
   if (end == std::string_view::npos || !rest.substr(begin).starts_with("-----BEGIN CERTIFICATE-"))
     return std::nullopt;
-  auto one = documents_in(certificate_label, bytes_of(rest.substr(0, end + last_line.size())));
-  if (!one || one->size() != 1) return std::nullopt;
+  auto documents = documents_in(certificate_label, bytes_of(rest.substr(0, end + last_line.size())));
+  if (!documents || documents->size() != 1) return std::nullopt;
   rest.remove_prefix(end + last_line.size());
-  return std::move(one->front());
+  return std::move(documents->front());
 }
 
 using CertificateStack = STACK_OF(X509);
@@ -48,8 +48,8 @@ using OwnedCertificates = Owned<CertificateStack, free_certificate_stack>;
 OwnedCertificates stack_of(const std::vector<Bytes>& certificates) {
   OwnedCertificates all(sk_X509_new_null());
   for (const Bytes& der : certificates) {
-    const auto one = decoded<X509, d2i_X509, X509_free>(der);
-    if (!all || !one || X509_add_cert(all.get(), one.get(), X509_ADD_FLAG_UP_REF) != 1)
+    const auto certificate = decoded<X509, d2i_X509, X509_free>(der);
+    if (!all || !certificate || X509_add_cert(all.get(), certificate.get(), X509_ADD_FLAG_UP_REF) != 1)
       return nullptr;
   }
   return all;
@@ -66,8 +66,8 @@ Owned<EVP_PKEY, EVP_PKEY_free> parse_private_key(const key_file::Wiped& pem) {
 
 // A root of version 1 can't say that it is a CA.
 bool is_of_a_ca(const Bytes& der) {
-  const Result<SaidFields> said = read_fields(der);
-  return (said && said->is_ca) || is_self_signed(der);
+  const Result<SaidFields> fields = read_fields(der);
+  return (fields && fields->is_ca) || is_self_signed(der);
 }
 
 Result<Bytes> holders_own(const std::vector<Bytes>& all) {
@@ -187,7 +187,7 @@ std::string pem_of(const std::vector<Bytes>& certificates) {
 
 std::vector<Bytes> certificates_behind(std::string_view rest) {
   std::vector<Bytes> all;
-  while (std::optional<Bytes> one = take_next_certificate(rest)) all.push_back(*std::move(one));
+  while (std::optional<Bytes> certificate = take_next_certificate(rest)) all.push_back(*std::move(certificate));
   return all;
 }
 
@@ -196,12 +196,12 @@ std::string with_chain(std::string_view rest, const std::vector<Bytes>& sent,
   if (sent.empty()) return std::string(rest);
   std::vector<Bytes> written = sent;
   std::vector<Bytes> replaced;
-  while (std::optional<Bytes> one = take_next_certificate(rest)) {
-    const auto is_below = [&](const Bytes& der) { return is_issued_by(der, *one); };
-    const bool is_replaced = is_for_key(*one, root) || std::ranges::count(sent, *one) > 0 ||
-                             (!is_self_signed(*one) && std::ranges::any_of(replaced, is_below) &&
-                              !is_issued_by(sent.back(), *one));
-    (is_replaced ? replaced : written).push_back(*std::move(one));
+  while (std::optional<Bytes> certificate = take_next_certificate(rest)) {
+    const auto is_below = [&](const Bytes& der) { return is_issued_by(der, *certificate); };
+    const bool is_replaced = is_for_key(*certificate, root) || std::ranges::count(sent, *certificate) > 0 ||
+                             (!is_self_signed(*certificate) && std::ranges::any_of(replaced, is_below) &&
+                              !is_issued_by(sent.back(), *certificate));
+    (is_replaced ? replaced : written).push_back(*std::move(certificate));
   }
   std::string all = "\n" + pem_of(written);
   all.pop_back();  // `rest` has the end of the last line
@@ -209,15 +209,15 @@ std::string with_chain(std::string_view rest, const std::vector<Bytes>& sent,
 }
 
 std::string without_chain(std::string_view rest, const ssh::PublicKey& root) {
-  std::vector<Bytes> kept;
+  std::vector<Bytes> remaining;
   std::vector<Bytes> removed;
-  while (std::optional<Bytes> one = take_next_certificate(rest)) {
-    const auto is_below = [&](const Bytes& der) { return is_issued_by(der, *one); };
+  while (std::optional<Bytes> certificate = take_next_certificate(rest)) {
+    const auto is_below = [&](const Bytes& der) { return is_issued_by(der, *certificate); };
     const bool goes =
-        !is_self_signed(*one) && (is_for_key(*one, root) || std::ranges::any_of(removed, is_below));
-    (goes ? removed : kept).push_back(*std::move(one));
+        !is_self_signed(*certificate) && (is_for_key(*certificate, root) || std::ranges::any_of(removed, is_below));
+    (goes ? removed : remaining).push_back(*std::move(certificate));
   }
-  std::string all = "\n" + pem_of(kept);
+  std::string all = "\n" + pem_of(remaining);
   all.pop_back();  // `rest` has the end of the last line
   return all + std::string(rest);
 }
@@ -253,12 +253,12 @@ Result<Bytes> pkcs12_of(const std::vector<Bytes>& certificates, const NewKey& ke
   const OwnedCertificates chain = stack_of(certificates);
   const Owned<X509, X509_free> own(chain ? sk_X509_shift(chain.get()) : nullptr);
   const auto secret = parse_private_key(key.pem);
-  const char* const words = passphrase.expose_text().data();
+  const char* const password = passphrase.expose_text().data();
   const Owned<PKCS12, PKCS12_free> file(
-      own && secret ? PKCS12_create(words, alias.c_str(), secret.get(), own.get(), chain.get(),
+      own && secret ? PKCS12_create(password, alias.c_str(), secret.get(), own.get(), chain.get(),
                                     NID_aes_256_cbc, NID_aes_256_cbc, iterations, no_mac_yet, 0)
                     : nullptr);
-  if (!file || PKCS12_set_mac(file.get(), words, -1, nullptr, 0, iterations, EVP_sha256()) != 1)
+  if (!file || PKCS12_set_mac(file.get(), password, -1, nullptr, 0, iterations, EVP_sha256()) != 1)
     return fail(Code::tool_failed, "this machine's OpenSSL writes no PKCS#12");
   return encoded<i2d_PKCS12>(file.get());
 }
@@ -283,8 +283,8 @@ Result<Installed> find_installed(std::string_view file) {
     if (end == std::string_view::npos)
       return fail(Code::usage, "it has a text encoding that no server reads: save it as ASCII");
     end += last_line.size();
-    const auto one = documents_in(certificate_label, bytes_of(file.substr(begin, end - begin)));
-    if (!one || one->size() != 1 || one->front() != out.der) continue;
+    const auto documents = documents_in(certificate_label, bytes_of(file.substr(begin, end - begin)));
+    if (!documents || documents->size() != 1 || documents->front() != out.der) continue;
     out.before = file.substr(0, begin);
     out.after = file.substr(end);
     return out;
@@ -306,8 +306,8 @@ Result<std::string> with_successor(const Installed& old, ByteView der,
 
 Result<NewKey> make_key(std::string_view type) {
   const std::string bare = bare_key_type(type);
-  const auto* const recipe = std::ranges::find_if(key_recipes, [&](const KeyRecipe& one) {
-    return type.empty() || bare == bare_key_type(one.name) || bare == one.alias;
+  const auto* const recipe = std::ranges::find_if(key_recipes, [&](const KeyRecipe& candidate) {
+    return type.empty() || bare == bare_key_type(candidate.name) || bare == candidate.alias;
   });
   if (recipe == key_recipes.end())
     return fail(Code::usage,

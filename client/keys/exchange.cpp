@@ -46,10 +46,10 @@ Result<Wiped> read_up_to(int file, std::size_t limit) {
   Wiped bytes(limit);
   std::size_t size = 0;
   while (size < limit) {
-    const ssize_t got = ::read(file, &bytes.writable()[size], limit - size);
-    if (got == 0) break;
-    if (got < 0 && errno != EINTR) return fail(Code::io, errno_text());
-    if (got > 0) size += static_cast<std::size_t>(got);
+    const ssize_t bytes_read = ::read(file, &bytes.writable()[size], limit - size);
+    if (bytes_read == 0) break;
+    if (bytes_read < 0 && errno != EINTR) return fail(Code::io, errno_text());
+    if (bytes_read > 0) size += static_cast<std::size_t>(bytes_read);
   }
   bytes.shorten(size);
   return bytes;

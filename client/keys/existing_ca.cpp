@@ -33,14 +33,14 @@ Result<Bytes> only_document(std::string_view label, ByteView file) {
                                std::string(label) + ": give a file with this CA's alone");
 }
 
-Scope common_scope(const Scope& one, const Scope& other) {
-  if (one.empty() || other.empty()) return one.empty() ? other : one;
+Scope common_scope(const Scope& scope, const Scope& other) {
+  if (scope.empty() || other.empty()) return scope.empty() ? other : scope;
   Scope common;
-  for (const Base& base : one) {
+  for (const Base& base : scope) {
     if (covers(other, base)) common.push_back(base);
   }
   for (const Base& base : other) {
-    if (covers(one, base) && !covers(common, base)) common.push_back(base);
+    if (covers(scope, base) && !covers(common, base)) common.push_back(base);
   }
   return common;
 }

@@ -46,10 +46,10 @@ Result<T> run_reader(const Reading<T>& reading, const Source& source, const Wipe
   process::Spawning spawning;
   spawning.give(in.reading, STDIN_FILENO);
   spawning.give(out.writing, STDOUT_FILENO);
-  std::vector<std::string> words = {program, source.file, source.choice};
-  words.insert(words.end(), reading.last_words.begin(), reading.last_words.end());
+  std::vector<std::string> arguments = {program, source.file, source.choice};
+  arguments.insert(arguments.end(), reading.last_words.begin(), reading.last_words.end());
   pid_t child = 0;
-  if (const int error = spawning.run(words, child); error != 0) {
+  if (const int error = spawning.run(arguments, child); error != 0) {
     return fail(Code::tool_failed, program + ", which reads key files, does not start (" +
                                        std::generic_category().message(error) +
                                        "): install all of quorate, not the one program alone");
@@ -129,9 +129,9 @@ Status remove_durably(const std::filesystem::path& path) {
   const std::filesystem::path parent = path.has_parent_path() ? path.parent_path() : ".";
   const OpenFile folder(::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (folder.number() < 0 || ::unlink(path.c_str()) != 0 || !sync_file(folder)) {
-    const std::string why = errno_text();
+    const std::string reason = errno_text();
     return fail(Code::io, path.string() + " is overwritten with zeros, but removing it failed (" +
-                              why + "): remove it yourself");
+                              reason + "): remove it yourself");
   }
   return Done{};
 }

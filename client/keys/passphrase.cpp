@@ -62,14 +62,14 @@ Result<Wiped> ask_passphrase(const std::string& prompt) {
     return fail(Code::usage, "the terminal's echo stays on: use --passphrase-file FILE");
   }
   Wiped line(2 * passphrase_limit);
-  const ssize_t got = write_whole(terminal.number(), bytes_of(prompt))
+  const ssize_t bytes_read = write_whole(terminal.number(), bytes_of(prompt))
                           ? ::read(terminal.number(), line.writable().data(), line.size())
                           : 0;
   ::tcsetattr(terminal.number(), TCSAFLUSH, &before);
   QUORATE_CHECK(write_whole(terminal.number(), bytes_of("\n")));
-  line.shorten(got > 0 ? static_cast<std::size_t>(got) : 0);
+  line.shorten(bytes_read > 0 ? static_cast<std::size_t>(bytes_read) : 0);
   if (line.expose_text().ends_with('\n')) return first_line(line.expose_text());
-  if (got > 0 && line.expose().back() == before.c_cc[VINTR]) {
+  if (bytes_read > 0 && line.expose().back() == before.c_cc[VINTR]) {
     sodium_memzero(line.writable().data(), line.size());
     ::kill(::getpid(), SIGINT);
   }

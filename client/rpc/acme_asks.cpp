@@ -101,9 +101,9 @@ class AcmeAsks::OfNode {
     answered(std::move(answer));
   }
 
-  void fail_all(const Error& why) {
+  void fail_all(const Error& error) {
     for (auto& [user, open] : open_)
-      open.deadline.after(Milliseconds(0), [this, whose = user, why] { finish(whose, why); });
+      open.deadline.after(Milliseconds(0), [this, whose = user, error] { finish(whose, error); });
   }
 
   // A node without the feature is asked each time: only an ask shows that its connection has ended.

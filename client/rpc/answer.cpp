@@ -103,10 +103,10 @@ void put(google::protobuf::RepeatedPtrField<wire::v1::Signed>& field,
 }
 
 void put(wire::v1::Open& out, ByteView body, const std::vector<Bytes>& administrators,
-         ByteView word) {
+         ByteView confirmation) {
   out.set_proposal(wire::field(body));
   for (const Bytes& blob : administrators) out.add_administrators(wire::field(blob));
-  out.set_operator_(wire::field(word));
+  out.set_operator_(wire::field(confirmation));
 }
 
 void put(wire::v1::CeremonyAsk& out, const ceremony::ask::Open& ask) {
@@ -261,9 +261,9 @@ Status expect_body(const Answer& answer, Answer::BodyCase body) {
 
 Error refusal(const wire::v1::Refused& refused) {
   const std::optional<Code> code = code_of_number(refused.code());
-  const std::string shown =
+  const std::string code_name =
       code ? std::string(name(*code)) : "code " + std::to_string(refused.code());
-  return {code.value_or(Code::malformed), shown + ": " + printable(refused.reason())};
+  return {code.value_or(Code::malformed), code_name + ": " + printable(refused.reason())};
 }
 
 }  // namespace quorate::driver

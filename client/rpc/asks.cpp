@@ -17,9 +17,9 @@ std::optional<ceremony::Id> ceremony_of(const wire::v1::Answer& answer, const Li
   if (link.protocol() != layout::Protocol::v1) return record.transcript;
   const Result<Description> description = decode(answer.description(), link.node());
   if (!description) return std::nullopt;
-  for (const DescribedCeremony& one : description->ceremonies) {
-    if (one.state == "active" && one.proposal.root == record.root) {
-      return ceremony::id(one.proposal);
+  for (const DescribedCeremony& described : description->ceremonies) {
+    if (described.state == "active" && described.proposal.root == record.root) {
+      return ceremony::id(described.proposal);
     }
   }
   return std::nullopt;
@@ -82,10 +82,10 @@ std::vector<NodeHolding> ask_what_is_held(NodeConnections& quorum, const WantedH
 
 std::vector<NodeTaken> publish(NodeConnections& quorum, const std::vector<home::RosterNode>& nodes,
                                const attestation::Envelope& envelope, Milliseconds timeout) {
-  std::vector<nodes::Node> asked;
-  asked.reserve(nodes.size());
-  for (const home::RosterNode& node : nodes) asked.push_back({node.name, node.identity});
-  auto answers = ConnectedNodes(quorum, timeout).publish(asked, envelope);
+  std::vector<nodes::Node> targets;
+  targets.reserve(nodes.size());
+  for (const home::RosterNode& node : nodes) targets.push_back({node.name, node.identity});
+  auto answers = ConnectedNodes(quorum, timeout).publish(targets, envelope);
   std::vector<NodeTaken> out;
   for (std::size_t i = 0; i < answers.size(); ++i) out.push_back({nodes[i], std::move(answers[i])});
   return out;
@@ -97,12 +97,12 @@ std::vector<NodeInbox> ask_inboxes(NodeConnections& quorum,
   std::vector<NodeInbox> out;
   std::vector<Question> questions;
   std::vector<std::size_t> indexes;
-  for (const auto& [node, said] : described) {
+  for (const auto& [node, description] : described) {
     out.push_back({node, fail(Code::unknown_kind, "its release keeps no requests for approvers")});
     Link* const link = quorum.find(node.identity);
-    if (!said) {
-      out.back().pending_requests = Unexpected<Error>(said.error());
-    } else if (link != nullptr && said->features.contains(layout::inbox_feature)) {
+    if (!description) {
+      out.back().pending_requests = Unexpected<Error>(description.error());
+    } else if (link != nullptr && description->features.contains(layout::inbox_feature)) {
       questions.push_back({link, nodes::inbox_message(ask)});
       indexes.push_back(out.size() - 1);
     }
@@ -120,14 +120,14 @@ std::vector<NodePass> visit(NodeConnections& quorum, const std::vector<NodeDescr
   std::vector<NodePass> out;
   std::vector<Question> questions;
   std::vector<std::size_t> indexes;
-  for (const auto& [node, said] : described) {
+  for (const auto& [node, description] : described) {
     out.push_back({node, std::numeric_limits<std::uint32_t>::max()});
     Link* const link = quorum.find(node.identity);
-    if (!said) {
-      out.back().lasts_s = Unexpected<Error>(said.error());
-    } else if (!said->details || !said->details->caller.is_guest()) {
+    if (!description) {
+      out.back().lasts_s = Unexpected<Error>(description.error());
+    } else if (!description->details || !description->details->caller.is_guest()) {
       continue;  // a release without details describes itself to its own clients only
-    } else if (link == nullptr || !said->features.contains(layout::guests_feature)) {
+    } else if (link == nullptr || !description->features.contains(layout::guests_feature)) {
       out.back().lasts_s = fail(Code::unknown_kind, "its release takes no guests");
     } else {
       questions.push_back({link, ask});
@@ -152,7 +152,7 @@ std::vector<NodeDescription> ConnectedNodes::describe() {
   return descriptions(quorum_, ask(all(), message));
 }
 
-ConnectedNodes::Answers ConnectedNodes::carry(std::span<const nodes::Node> asked,
+ConnectedNodes::Answers ConnectedNodes::carry(std::span<const nodes::Node> targets,
                                               const wire::v1::Ask& ask) {
   constexpr double max_timeouts = 9;
   constexpr std::uint64_t period_ms = 300'000;
@@ -160,8 +160,8 @@ ConnectedNodes::Answers ConnectedNodes::carry(std::span<const nodes::Node> asked
   const std::uint64_t now_ms = NodeConnections::now_ms();
   std::vector<Question> questions;
   std::vector<std::pair<std::size_t, Link::Waited*>> recipients;  // of each question
-  for (std::size_t i = 0; i < asked.size(); ++i) {
-    Link* const link = quorum_.find(asked[i].identity);
+  for (std::size_t i = 0; i < targets.size(); ++i) {
+    Link* const link = quorum_.find(targets[i].identity);
     Link::Waited& waited = link->waited();
     if (waited.since_ms == 0 || now_ms - waited.since_ms >= period_ms) waited = {now_ms, 0};
     if (is_limited && waited.timeouts >= max_timeouts) continue;
@@ -172,7 +172,7 @@ ConnectedNodes::Answers ConnectedNodes::carry(std::span<const nodes::Node> asked
   const Round round(quorum_, std::move(questions), {timeout_, WaitPolicy::first_failure, enough_},
                     [&](Answers settled) { responses = std::move(settled); });
   quorum_.run_until([&] { return responses.has_value(); });
-  Answers all(asked.size(),
+  Answers all(targets.size(),
               fail(Code::timed_out, "it answers too slowly; --timeout gives it longer"));
   for (std::size_t i = 0; i < recipients.size(); ++i) {
     const auto& [index, waited] = recipients[i];
@@ -188,17 +188,17 @@ nodes::Survey survey_of(std::vector<ceremony::EpochRecord> roots,
                         const std::vector<NodeDescription>& answers) {
   nodes::Survey survey{std::move(roots), {}};
   for (const auto& [node, description] : answers) {
-    nodes::Surveyed& said = survey.nodes.emplace_back(nodes::Surveyed{{node.name, node.identity}});
+    nodes::Surveyed& snapshot = survey.nodes.emplace_back(nodes::Surveyed{{node.name, node.identity}});
     if (!description) {
-      said.problem = description.error();
+      snapshot.problem = description.error();
       continue;
     }
-    said.has_revocation = description->features.contains(layout::revocation_feature);
-    said.has_batches = description->features.contains(layout::batches_feature);
-    said.overlooks_addresses = description->details && !description->details->logins.empty() &&
+    snapshot.has_revocation = description->features.contains(layout::revocation_feature);
+    snapshot.has_batches = description->features.contains(layout::batches_feature);
+    snapshot.overlooks_addresses = description->details && !description->details->logins.empty() &&
                                !description->features.contains(layout::addresses_feature);
     for (const DescribedRoot& root : description->roots)
-      said.roots.push_back({root.record, root.state, root.life.handovers});
+      snapshot.roots.push_back({root.record, root.state, root.life.handovers});
   }
   return survey;
 }

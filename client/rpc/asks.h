@@ -107,7 +107,7 @@ class ConnectedNodes final : public nodes::Nodes {
   void be_content_with(std::size_t answers) { enough_ = answers; }
 
  private:
-  Answers carry(std::span<const nodes::Node> asked, const wire::v1::Ask& ask) override;
+  Answers carry(std::span<const nodes::Node> targets, const wire::v1::Ask& ask) override;
 
   NodeConnections& quorum_;
   Milliseconds timeout_;

@@ -39,7 +39,7 @@ std::optional<ceremony::EpochRecord> oldest_described(const std::string& name,
     if (!answer.description) continue;
     const auto& roots = answer.description->roots;
     const auto own =
-        std::ranges::find_if(roots, [&](const auto& one) { return one.record.root == name; });
+        std::ranges::find_if(roots, [&](const auto& root) { return root.record.root == name; });
     if (own == roots.end()) continue;
     records.push_back(&own->record);
     by_node.emplace(answer.node.identity, &own->record);
@@ -47,8 +47,8 @@ std::optional<ceremony::EpochRecord> oldest_described(const std::string& name,
   std::ranges::sort(records, [](const auto* a, const auto* b) { return is_newer(*b, *a); });
   for (const ceremony::EpochRecord* record : records) {
     std::set<ed25519::Point> alike;
-    for (const auto& [who, own] : by_node) {
-      if (is_same_root(*own, *record)) alike.insert(who);
+    for (const auto& [identity, own] : by_node) {
+      if (is_same_root(*own, *record)) alike.insert(identity);
     }
     if (roster.is_majority(alike)) return *record;
   }
@@ -70,40 +70,40 @@ UpdatedRoots update_once(NodeConnections& quorum, UpdatingRoots::Terms terms,
 bool complete_answers(NodeConnections& quorum, std::vector<NodeDescription>& answers,
                       Milliseconds timeout) {
   const auto answer_of = [&](const Link& link) {
-    return std::ranges::find_if(answers, [&](const NodeDescription& one) {
-      return one.node.identity == link.node().identity;
+    return std::ranges::find_if(answers, [&](const NodeDescription& description) {
+      return description.node.identity == link.node().identity;
     });
   };
   const std::set<ed25519::Point> found = quorum.keeper()->take_found();
   std::vector<Question> questions = describe_questions(quorum);
-  std::erase_if(questions, [&](const Question& one) {
-    const auto said = answer_of(*one.link);
-    return !found.contains(one.link->node().identity) ||
-           (said != answers.end() && said->description);
+  std::erase_if(questions, [&](const Question& question) {
+    const auto response = answer_of(*question.link);
+    return !found.contains(question.link->node().identity) ||
+           (response != answers.end() && response->description);
   });
   bool has_news = false;
   // A node that has moved still shows the failure at its old address.
   const std::uint64_t until =
       NodeConnections::now_ms() + static_cast<std::uint64_t>(timeout.count());
-  const auto is_connecting = [](const Question& one) { return one.link->is_connecting(); };
+  const auto is_connecting = [](const Question& question) { return question.link->is_connecting(); };
   while (std::ranges::any_of(questions, is_connecting) && NodeConnections::now_ms() < until)
     quorum.run_for(Milliseconds(5));
   const Answers replies = questions.empty()
                               ? Answers()
                               : ask_all(quorum, questions, timeout, WaitPolicy::first_failure);
   for (std::size_t i = 0; i < replies.size(); ++i) {
-    NodeDescription said = description_from(*questions[i].link, replies[i]);
-    has_news = has_news || said.description.has_value();
+    NodeDescription response = description_from(*questions[i].link, replies[i]);
+    has_news = has_news || response.description.has_value();
     const auto before = answer_of(*questions[i].link);
     if (before != answers.end()) answers.erase(before);
-    answers.push_back(std::move(said));
+    answers.push_back(std::move(response));
   }
   std::vector<NodeDescription> ordered;
   for (const auto& link : quorum.links()) {
-    const auto said = answer_of(*link);
-    if (said == answers.end()) continue;
+    const auto response = answer_of(*link);
+    if (response == answers.end()) continue;
     const home::RosterNode* const node = quorum.keeper()->roster().find(link->node().identity);
-    ordered.push_back({node != nullptr ? *node : link->node(), std::move(said->description)});
+    ordered.push_back({node != nullptr ? *node : link->node(), std::move(response->description)});
   }
   answers = std::move(ordered);
   return has_news;
@@ -112,35 +112,35 @@ bool complete_answers(NodeConnections& quorum, std::vector<NodeDescription>& ans
 }  // namespace
 
 epochs::Standing standing_of(const Description& description, const ceremony::EpochRecord& root) {
-  epochs::Standing standing;
-  standing.gives_certificates = description.protocol != layout::Protocol::v1;
-  standing.takes_certificates = standing.gives_certificates;
+  epochs::Standing state;
+  state.gives_certificates = description.protocol != layout::Protocol::v1;
+  state.takes_certificates = state.gives_certificates;
   for (const DescribedRoot& own : description.roots) {
     if (own.record.root != root.root) continue;
-    if (is_same_root(own.record, root)) standing.record = own.record;
-    if (!standing.record || own.state == "retired") standing.takes_certificates = false;
-    standing.forgotten_epoch = own.life.forgotten_epoch;
+    if (is_same_root(own.record, root)) state.record = own.record;
+    if (!state.record || own.state == "retired") state.takes_certificates = false;
+    state.forgotten_epoch = own.life.forgotten_epoch;
     break;
   }
-  for (const DescribedCeremony& one : description.ceremonies) {
-    if (one.state == "confirmed" && one.proposal.root == root.root &&
-        one.proposal.target.epoch == standing.forgotten_epoch) {
-      standing.forgotten_epoch = 0;  // that was another certificate of this number
+  for (const DescribedCeremony& described : description.ceremonies) {
+    if (described.state == "confirmed" && described.proposal.root == root.root &&
+        described.proposal.target.epoch == state.forgotten_epoch) {
+      state.forgotten_epoch = 0;  // that was another certificate of this number
     }
-    const bool is_first = one.proposal.makes_key() || one.proposal.kind == ceremony::Kind::import;
-    const bool has_confirmed = one.state == "confirmed" || one.state == "spoiled";
-    if (is_first && has_confirmed && !standing.record && one.proposal.root == root.root)
-      standing.confirmed_first.push_back(one.proposal.target);
+    const bool is_first = described.proposal.makes_key() || described.proposal.kind == ceremony::Kind::import;
+    const bool has_confirmed = described.state == "confirmed" || described.state == "spoiled";
+    if (is_first && has_confirmed && !state.record && described.proposal.root == root.root)
+      state.confirmed_first.push_back(described.proposal.target);
     const bool is_open =
-        one.state == "hello_sent" || one.state == "dealt" || one.state == "confirmed";
-    if (!is_open || one.proposal.kind != ceremony::Kind::reshare || !check(one.proposal)) continue;
-    ceremony::EpochRecord base = base_of(one.proposal);
+        described.state == "hello_sent" || described.state == "dealt" || described.state == "confirmed";
+    if (!is_open || described.proposal.kind != ceremony::Kind::reshare || !check(described.proposal)) continue;
+    ceremony::EpochRecord base = base_of(described.proposal);
     if (!is_same_root(base, root)) continue;
-    if (!standing.unfinished_base || is_newer(*standing.unfinished_base, base)) {
-      standing.unfinished_base = std::move(base);
+    if (!state.unfinished_base || is_newer(*state.unfinished_base, base)) {
+      state.unfinished_base = std::move(base);
     }
   }
-  return standing;
+  return state;
 }
 
 wire::v1::Ask epochs_ask(const epochs::Question& question) {
@@ -194,9 +194,9 @@ CatchingUp::CatchingUp(NodeConnections& quorum, const ceremony::EpochRecord& kno
 CatchingUp::~CatchingUp() { quorum_.forget(0); }
 
 void CatchingUp::listen_to(Link& link) {
-  const ed25519::Point who = link.node().identity;
-  link.listen({[this, who](const std::string&) { tell(epochs::Lost{who}); },
-               [this, who] { tell(epochs::Reconnected{who}); }});
+  const ed25519::Point identity = link.node().identity;
+  link.listen({[this, identity](const std::string&) { tell(epochs::Lost{identity}); },
+               [this, identity] { tell(epochs::Reconnected{identity}); }});
 }
 
 void CatchingUp::introduce(const ceremony::EpochRecord& record) {
@@ -217,10 +217,10 @@ void CatchingUp::run() {
   quorum_.run_until([this] { return is_settled_; });
 }
 
-void CatchingUp::tell(const epochs::News& news) {
+void CatchingUp::tell(const epochs::News& event) {
   if (is_settled_) return;
   const std::uint64_t now = NodeConnections::now_ms();
-  perform(core_.handle(now, news));
+  perform(core_.handle(now, event));
   if (core_.is_settled()) {
     settle();
   } else if (const auto due = core_.wake_at()) {
@@ -231,20 +231,20 @@ void CatchingUp::tell(const epochs::News& news) {
 void CatchingUp::on_answer(const Link& link, const wire::v1::Answer& answer) {
   if (is_settled_) return;
   if (answer.has_description()) {
-    NodeDescription said{link.node(), decode(answer.description(), link.node())};
-    if (said.description) said.description->protocol = link.protocol();
-    const auto before = std::ranges::find_if(answers_, [&](const NodeDescription& one) {
-      return one.node.identity == link.node().identity;
+    NodeDescription response{link.node(), decode(answer.description(), link.node())};
+    if (response.description) response.description->protocol = link.protocol();
+    const auto before = std::ranges::find_if(answers_, [&](const NodeDescription& description) {
+      return description.node.identity == link.node().identity;
     });
     if (before == answers_.end()) {
-      answers_.push_back(std::move(said));
+      answers_.push_back(std::move(response));
     } else {
-      *before = std::move(said);
+      *before = std::move(response);
     }
   }
   const epochs::Reply reply = epochs_reply(core_.newest(), link.node(), link.protocol(), answer);
-  const auto* const standing = std::get_if<epochs::Standing>(&reply.what);
-  if (standing != nullptr && standing->record) introduce(*standing->record);
+  const auto* const state = std::get_if<epochs::Standing>(&reply.what);
+  if (state != nullptr && state->record) introduce(*state->record);
   tell(reply);
 }
 
@@ -291,10 +291,10 @@ void UpdatingRoots::next() {
 }
 
 bool UpdatingRoots::begin(const std::string& name) {
-  const std::vector<home::Described> said = heard(updated_.answers);
+  const std::vector<home::Described> descriptions = heard(updated_.answers);
   Result<ceremony::EpochRecord> known = terms_.known.find(name);
   if (!known && known.error().code != Code::unknown_root) return false;
-  if (!known) known = home::agreed_record(name, terms_.roster, said);
+  if (!known) known = home::agreed_record(name, terms_.roster, descriptions);
   const bool is_trusted = known.has_value();
   if (!is_trusted) {
     const auto oldest = oldest_described(name, terms_.roster, updated_.answers);
@@ -308,7 +308,7 @@ bool UpdatingRoots::begin(const std::string& name) {
   const Milliseconds left = std::max(terms_.timeout - spent, Milliseconds(0));
   CatchingUp::Terms terms{names_.empty() ? left : left / 2, terms_.roster.written()};
   const ceremony::EpochRecord record = quorum_.newest(*std::move(known));
-  if (home::agreed_import(record, said) == home::Imported::disputed &&
+  if (home::agreed_import(record, descriptions) == home::Imported::disputed &&
       !terms_.known.is_imported(name)) {
     terms.history_from = record.members.epoch;
   }
@@ -327,31 +327,31 @@ bool UpdatingRoots::begin(const std::string& name) {
 void UpdatingRoots::keep(const std::string& name) {
   const home::KnownRoots& known = terms_.known;
   const epochs::CatchUp& found = catching_up_->found();
-  const std::vector<home::Described> said = heard(updated_.answers);
+  const std::vector<home::Described> descriptions = heard(updated_.answers);
   const epochs::Certified* const certified = found.certificates().find(found.newest());
 
   UpdatedRoot& root = updated_.roots.emplace(name, UpdatedRoot{found.newest()}).first->second;
-  for (const epochs::Certified* one : found.candidates()) root.candidates.push_back(one->record);
+  for (const epochs::Certified* candidate : found.candidates()) root.candidates.push_back(candidate->record);
   root.is_imported =
       known.is_imported(name) ||
       (certified != nullptr ? certified->is_imported
-                            : home::agreed_import(root.record, said) == home::Imported::yes);
+                            : home::agreed_import(root.record, descriptions) == home::Imported::yes);
   root.is_pinned = known.find(name).has_value();
   if (!root.is_pinned && terms_.new_roots == NewRoots::leave_unpinned) return;
 
-  const Status kept = [&]() -> Status {
+  const Status stored = [&]() -> Status {
     if (root.is_imported) QUORATE_CHECK(known.mark_imported(root.record));
     if (certified != nullptr) QUORATE_CHECK(known.pin(certified->certificate));
     return known.pin(root.record);
   }();
   // Once the key is pinned, a home that can't be written only has to follow again next time.
-  if (!kept && (!root.is_pinned || kept.error().code != Code::io)) {
-    root.problem = kept.error();
+  if (!stored && (!root.is_pinned || stored.error().code != Code::io)) {
+    root.problem = stored.error();
     return;
   }
   root.is_pinned = true;
   quorum_.follow(root.record);
-  const auto agreed = home::agreed_record(name, terms_.roster, said);
+  const auto agreed = home::agreed_record(name, terms_.roster, descriptions);
   if (agreed && !is_same_root(*agreed, root.record)) {
     if (const Status other = known.pin(*agreed); !other) root.problem = other.error();
   }

@@ -48,7 +48,7 @@ class CatchingUp {
   void listen_to(Link& link);
   void introduce(const ceremony::EpochRecord& record);
   void perform(const std::vector<epochs::Question>& questions);
-  void tell(const epochs::News& news);
+  void tell(const epochs::News& event);
   void on_answer(const Link& link, const wire::v1::Answer& answer);
   void settle();
 

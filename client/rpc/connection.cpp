@@ -91,16 +91,16 @@ void Connection::shake_hands() {
 void Connection::on_opened(const Status& done) {
   if (end_) return;
   if (!done) {
-    Error why = done.error();
-    if (why.code != Code::not_pinned) why = {Code::unreachable, name() + ": " + why.message};
-    end(std::move(why));
+    Error error = done.error();
+    if (error.code != Code::not_pinned) error = {Code::unreachable, name() + ": " + error.message};
+    end(std::move(error));
     return;
   }
   connecting_.cancel();
   // What the channel says of its end is what every ask gets.
-  stream_->when_closed([self = shared_from_this()](const Error& why) {
-    self->end({why.code == Code::timed_out ? Code::unreachable : why.code,
-               self->name() + ": " + why.message});
+  stream_->when_closed([self = shared_from_this()](const Error& error) {
+    self->end({error.code == Code::timed_out ? Code::unreachable : error.code,
+               self->name() + ": " + error.message});
   });
   read();  // from the first moment: the node may have turned us away
   std::exchange(opened_, {})(Done{});
@@ -111,10 +111,10 @@ void Connection::on_opened(const Status& done) {
 void Connection::ask(wire::v1::Ask ask, std::chrono::milliseconds deadline, Answered answered) {
   const std::uint64_t id = ++last_id_;
   ask.set_id(id);
-  OpenAsk& asked = open_.try_emplace(open_.end(), id, io_)->second;
-  asked.answered = std::move(answered);
-  asked.timeout = deadline;
-  asked.deadline.after(deadline, [this, id] { give_up(id); });
+  OpenAsk& pending = open_.try_emplace(open_.end(), id, io_)->second;
+  pending.answered = std::move(answered);
+  pending.timeout = deadline;
+  pending.deadline.after(deadline, [this, id] { give_up(id); });
   QUORATE_INVARIANT(stream_ != nullptr && !opened_);
   if (ask.has_describe() && !end_ && protocol() >= layout::Protocol::v3) {
     // Here, and not where the ask is made: it may have waited long for this connection.
@@ -169,11 +169,11 @@ void Connection::on_answer(wire::v1::Answer answer_of_node) {
 }
 
 void Connection::give_up(std::uint64_t id) {
-  const auto asked = open_.find(id);
-  if (asked == open_.end()) return;
+  const auto pending = open_.find(id);
+  if (pending == open_.end()) return;
   const auto self = shared_from_this();  // who is told may let go of it
   answer(id, fail(Code::timed_out, name() + " gave no answer within " +
-                                       std::to_string(asked->second.timeout.count()) + " ms"));
+                                       std::to_string(pending->second.timeout.count()) + " ms"));
 }
 
 void Connection::answer(std::uint64_t id, Result<wire::v1::Answer> result) {
@@ -189,9 +189,9 @@ void Connection::answer(std::uint64_t id, Result<wire::v1::Answer> result) {
 
 void Connection::close() { end({Code::unreachable, "the connection was closed"}); }
 
-void Connection::end(Error why) {
+void Connection::end(Error error) {
   if (end_) return;
-  end_ = std::move(why);
+  end_ = std::move(error);
   connecting_.cancel();
   resolver_.cancel();
   ErrorCode ignored;

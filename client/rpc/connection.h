@@ -95,7 +95,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void on_answer(wire::v1::Answer answer);
   void give_up(std::uint64_t id);
   void answer(std::uint64_t id, Result<wire::v1::Answer> result);
-  void end(Error why);
+  void end(Error error);
   std::string name() const { return peer_.host + ":" + std::to_string(peer_.port); }
 
   boost::asio::io_context& io_;

@@ -28,8 +28,8 @@ Result<Description> description_of(const wire::v1::Answer& answer, const home::R
 
 constexpr int most_profiles = 64;
 
-Error malformed(const std::string& what) {
-  return {Code::malformed, "of access statements it says " + what};
+Error malformed(const std::string& detail) {
+  return {Code::malformed, "of access statements it says " + detail};
 }
 
 // The whole text is hashed, and few of its fields are looked at: those of later versions may be
@@ -106,9 +106,9 @@ Result<Description> decode_to_show(const wire::v1::Description& message,
   for (const wire::v1::Root& root : message.roots()) {
     Bytes bytes = wire::copied(root.record());
     QUORATE_TRY(ceremony::EpochRecord record, ceremony::decode_epoch_record(bytes));
-    QUORATE_TRY(ceremony::RootLife life, wire::decode(root));
+    QUORATE_TRY(ceremony::RootLife lifecycle, wire::decode(root));
     out.roots.push_back(
-        {std::move(bytes), std::move(record), printable(root.state()), std::move(life)});
+        {std::move(bytes), std::move(record), printable(root.state()), std::move(lifecycle)});
   }
   out.features.insert(message.features().begin(), message.features().end());
   QUORATE_TRY(out.health, wire::decode(message.health()));

@@ -21,38 +21,38 @@ class Leading {
         deadline_(quorum.loop()),
         dealt_(quorum.loop()) {
     for (const ceremony_leader::Party& party : ceremony_leader::parties(leader_.proposal())) {
-      const frost::Identifier who = party.number;
+      const frost::Identifier member_id = party.number;
       Link* const link = quorum_.find(party.identity);
       if (party.is_holder && holder_) {
-        holders_number_ = who;
+        holders_number_ = member_id;
         continue;
       }
       if (link == nullptr) {
-        absent_.emplace(who, "it is not in the roster, or was left out");
+        absent_.emplace(member_id, "it is not in the roster, or was left out");
         continue;
       }
       if (link->protocol() == layout::Protocol::v1 &&
           !ceremony::is_of_first_protocol(encode(leader_.proposal()))) {
-        absent_.emplace(who, "it is of an older release: upgrade it");
+        absent_.emplace(member_id, "it is of an older release: upgrade it");
         continue;
       }
-      if (link->problem()) absent_.emplace(who, link->problem()->message);
-      links_.emplace(who, link);
-      link->listen({[this, who](const std::string& why) { tell(ceremony_leader::Lost{who, why}); },
-                    [this, who] { tell(ceremony_leader::Reconnected{who}); }});
+      if (link->problem()) absent_.emplace(member_id, link->problem()->message);
+      links_.emplace(member_id, link);
+      link->listen({[this, member_id](const std::string& reason) { tell(ceremony_leader::Lost{member_id, reason}); },
+                    [this, member_id] { tell(ceremony_leader::Reconnected{member_id}); }});
     }
   }
   Leading(const Leading&) = delete;
   Leading& operator=(const Leading&) = delete;
   ~Leading() {
-    for (const auto& [who, link] : links_) link->forget();
+    for (const auto& [member_id, link] : links_) link->forget();
   }
 
   CeremonyEnd run(ceremony_leader::Begin begin, Milliseconds timeout) {
     timeout_ = timeout;
     set_deadline();
     tell(ceremony_leader::Start{begin});
-    for (const auto& [who, why] : absent_) tell(ceremony_leader::Lost{who, why});
+    for (const auto& [member_id, reason] : absent_) tell(ceremony_leader::Lost{member_id, reason});
     quorum_.run_until([this] { return end_.has_value(); });
     return *std::move(end_);
   }
@@ -65,7 +65,7 @@ class Leading {
   void tell(const ceremony_leader::Event& event) {
     if (end_) return;
     for (const ceremony_leader::Action& action : leader_.handle(NodeConnections::now_ms(), event)) {
-      std::visit([this](const auto& what) { perform(what); }, action);
+      std::visit([this](const auto& alternative) { perform(alternative); }, action);
     }
   }
 

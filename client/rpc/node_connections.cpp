@@ -332,30 +332,30 @@ void Link::on_answer(std::size_t lane, std::uint64_t number,
     features_.insert(features.begin(), features.end());
   }
   if (overheard_) overheard_(answer);
-  const auto asked = open_.find(lane);
-  if (asked == open_.end() || asked->second.number != number) return;  // another took its place
-  const Answered answered = std::move(asked->second.answered);
-  open_.erase(asked);
+  const auto pending = open_.find(lane);
+  if (pending == open_.end() || pending->second.number != number) return;  // another took its place
+  const Answered answered = std::move(pending->second.answered);
+  open_.erase(pending);
   answered(*answer);
 }
 
-void Link::on_lost(const Error& why) {
+void Link::on_lost(const Error& error) {
   state_ = State::idle;
   if (connection_) connection_->close();
   connection_.reset();
   open_.clear();
   is_described_ = false;
   features_.clear();
-  problem_ = why;
+  problem_ = error;
   rejection_.reset();
   // `not_pinned` also stands for a node with another key than the roster's, so the message decides.
-  if (why.code == Code::not_pinned && reasons::has(why.message, reasons::unknown_client))
-    rejection_ = why;
-  if (overheard_) overheard_(Unexpected(why));
+  if (error.code == Code::not_pinned && reasons::has(error.message, reasons::unknown_client))
+    rejection_ = error;
+  if (overheard_) overheard_(Unexpected(error));
   pause_timer_.after(jittered(pause_), [this] { connect(); });
   pause_ = std::min(2 * pause_, backoff_.last_pause);
   for (const auto& [user, listener] : std::map(listeners_)) {
-    if (listeners_.contains(user) && listener.lost) listener.lost(why.message);
+    if (listeners_.contains(user) && listener.lost) listener.lost(error.message);
   }
 }
 

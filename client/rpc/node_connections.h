@@ -51,7 +51,7 @@ class Link {
  public:
   // Whom the link tells what happens to it. Called on the loop's thread, never inside ask().
   struct Listener {
-    std::function<void(const std::string& why)> lost;  // again after each attempt that fails
+    std::function<void(const std::string& reason)> lost;  // again after each attempt that fails
     std::function<void()> back;                        // after `lost`: connected again
   };
   using Answered = std::function<void(const wire::v1::Answer&)>;
@@ -128,7 +128,7 @@ class Link {
   void on_attempt(std::size_t index, const Status& opened);
   void on_opened();
   void on_answer(std::size_t lane, std::uint64_t number, const Result<wire::v1::Answer>& answer);
-  void on_lost(const Error& why);
+  void on_lost(const Error& error);
   void send(std::size_t lane);
   void name_features(wire::v1::Ask& ask) const;
 

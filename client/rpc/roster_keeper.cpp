@@ -60,8 +60,8 @@ void RosterKeeper::overhear(NodeConnections& quorum, const Link& link,
 
 void RosterKeeper::on_description(NodeConnections& quorum, const Link& link,
                                   const wire::v1::Description& message) {
-  const ed25519::Point who = link.node().identity;
-  offers_login_.insert_or_assign(who, message.details().logins_size() > 0);
+  const ed25519::Point identity = link.node().identity;
+  offers_login_.insert_or_assign(identity, message.details().logins_size() > 0);
   const bool is_guest = message.has_details() && message.details().caller().client().empty();
   note(link, is_guest ? Known::as_guest : Known::yes);
   if (wire::fault_in_place_of_ledger(message) != nullptr) return;  // it has left out its cards
@@ -74,13 +74,13 @@ void RosterKeeper::on_description(NodeConnections& quorum, const Link& link,
   // Before this description can lead to a newer pin.
   if (!earlier_) earlier_ = proven(quorum);
   has_news_ = true;
-  std::vector<EncodedRoot>& roots = undecoded_[who];
+  std::vector<EncodedRoot>& roots = undecoded_[identity];
   roots.clear();
   for (const wire::v1::Root& root : message.roots())
     roots.push_back({wire::copied(root.record()), root.state() == "retired"});
-  auto heard = std::ranges::find(heard_, who, &roster::Heard::node);
-  if (heard == heard_.end()) heard = heard_.insert(heard, roster::Heard{who});
-  if (!take_cards_of(*heard, *cards)) return;
+  auto report = std::ranges::find(heard_, identity, &roster::Heard::node);
+  if (report == heard_.end()) report = heard_.insert(report, roster::Heard{identity});
+  if (!take_cards_of(*report, *cards)) return;
 
   // A new address is of use at once: somebody may be waiting for that node.
   const home::Learned ahead = roster::follow(written_, learned_, {*earlier_, {}, heard_, unix_s()});
@@ -92,24 +92,24 @@ void RosterKeeper::on_description(NodeConnections& quorum, const Link& link,
 }
 
 // Returns whether one of them has not been heard before.
-bool RosterKeeper::take_cards_of(roster::Heard& heard,
+bool RosterKeeper::take_cards_of(roster::Heard& report,
                                  const std::vector<layout::Signed>& cards) const {
-  std::vector<card::SignedNodeCard> taken;
+  std::vector<card::SignedNodeCard> accepted;
   bool has_new = false;
-  for (const layout::Signed& one : cards) {
+  for (const layout::Signed& signed_card : cards) {
     const card::SignedNodeCard* verified = nullptr;
     for (const roster::Heard& other : heard_) {
-      const auto found = std::ranges::find(other.cards, one, &card::SignedNodeCard::signed_card);
+      const auto found = std::ranges::find(other.cards, signed_card, &card::SignedNodeCard::signed_card);
       if (found != other.cards.end()) verified = &*found;
     }
     if (verified != nullptr) {
-      taken.push_back(*verified);
-    } else if (Result<card::NodeCard> card = card::verify(one)) {
-      taken.push_back({*std::move(card), one});
+      accepted.push_back(*verified);
+    } else if (Result<card::NodeCard> card = card::verify(signed_card)) {
+      accepted.push_back({*std::move(card), signed_card});
       has_new = true;
     }
   }
-  heard.cards = std::move(taken);
+  report.cards = std::move(accepted);
   return has_new;
 }
 
@@ -124,14 +124,14 @@ void RosterKeeper::note(const Link& link, Known known) {
   known_.insert_or_assign(link.node().identity, known);
   Unknown now;
   for (const home::RosterNode& node : roster().nodes) {
-    const auto said = known_.find(node.identity);
-    if (said == known_.end() || node.is_retired) continue;
-    if (said->second == Known::yes) {
+    const auto entry = known_.find(node.identity);
+    if (entry == known_.end() || node.is_retired) continue;
+    if (entry->second == Known::yes) {
       now.is_known_elsewhere = true;
       continue;
     }
     now.at.push_back(node.name);
-    if (said->second != Known::as_guest) continue;
+    if (entry->second != Known::as_guest) continue;
     const auto offers = offers_login_.find(node.identity);
     if (offers == offers_login_.end()) {
       now.login = std::max(now.login, Unknown::Login::perhaps);
@@ -159,14 +159,14 @@ std::optional<home::RosterNode> RosterKeeper::candidate(const ed25519::Point& id
 // Points are dear to decode, and most nodes describe the same records.
 void RosterKeeper::decode_roots() {
   std::map<Bytes, Result<ceremony::EpochRecord>> records;
-  for (const auto& [who, roots] : std::exchange(undecoded_, {})) {
-    roster::Heard& heard = *std::ranges::find(heard_, who, &roster::Heard::node);
-    heard.roots.clear();
+  for (const auto& [identity, roots] : std::exchange(undecoded_, {})) {
+    roster::Heard& report = *std::ranges::find(heard_, identity, &roster::Heard::node);
+    report.roots.clear();
     for (const EncodedRoot& root : roots) {
       if (!records.contains(root.record))
         records.emplace(root.record, ceremony::decode_epoch_record(root.record));
       if (const auto& record = records.at(root.record))
-        heard.roots.push_back({*record, root.is_retired});
+        report.roots.push_back({*record, root.is_retired});
     }
   }
 }
@@ -192,8 +192,8 @@ void RosterKeeper::add_earlier_records(std::span<const ceremony::EpochRecord> re
   }
   const home::KnownRoots known(home_);
   for (const ceremony::EpochRecord& record : records) {
-    for (ceremony::EpochRecord& one : known.history(record).records)
-      earlier_->push_back(std::move(one));
+    for (ceremony::EpochRecord& past_record : known.history(record).records)
+      earlier_->push_back(std::move(past_record));
     const Result<ceremony::Certificate> certificate = known.certificate(record);
     if (!certificate) continue;
     const Result<ceremony::Proposal> proposal = ceremony::decode_proposal(certificate->proposal);
@@ -239,7 +239,7 @@ void RosterKeeper::merge() {
 void RosterKeeper::tell_links(NodeConnections& quorum, const home::Roster& roster) {
   for (const home::RosterNode& node : roster.nodes) {
     const auto link = std::ranges::find_if(
-        quorum.links(), [&](const auto& one) { return one->node().identity == node.identity; });
+        quorum.links(), [&](const auto& candidate) { return candidate->node().identity == node.identity; });
     if (link == quorum.links().end()) {
       if (!meets_new_members_) continue;
       quorum.add(node);
@@ -275,25 +275,25 @@ std::vector<std::string> RosterKeeper::carry_cards(NodeConnections& quorum,
   sources.push_back({quorum.identity()});
   take_cards_of(sources.back(), {more.begin(), more.end()});
   std::vector<Question> questions;
-  for (const auto& [node, said] : answers) {
-    if (!said || !said->features.contains(layout::cards_feature)) continue;
-    if (said->details && said->details->caller.is_guest()) continue;
-    const auto heard = std::ranges::find(heard_, node.identity, &roster::Heard::node);
+  for (const auto& [node, description] : answers) {
+    if (!description || !description->features.contains(layout::cards_feature)) continue;
+    if (description->details && description->details->caller.is_guest()) continue;
+    const auto report = std::ranges::find(heard_, node.identity, &roster::Heard::node);
     Link* const link = quorum.find(node.identity);
-    if (heard == heard_.end() || link == nullptr) continue;
+    if (report == heard_.end() || link == nullptr) continue;
     std::vector<layout::Signed> lacking =
-        roster::cards_lacking(*heard, written_.quorum, sources, unix_s());
+        roster::cards_lacking(*report, written_.quorum, sources, unix_s());
     // These may be of nodes that only a proposal names so far.
-    for (const layout::Signed& one : more) {
-      if (std::ranges::count(said->cards, one) == 0 && std::ranges::count(lacking, one) == 0 &&
+    for (const layout::Signed& signed_card : more) {
+      if (std::ranges::count(description->cards, signed_card) == 0 && std::ranges::count(lacking, signed_card) == 0 &&
           lacking.size() < home::roster_nodes_limit) {
-        lacking.push_back(one);
+        lacking.push_back(signed_card);
       }
     }
     if (lacking.empty()) continue;
     questions.push_back({link, {}});
-    for (const layout::Signed& one : lacking)
-      *questions.back().ask.mutable_cards()->add_cards() = wire::message_of(one);
+    for (const layout::Signed& signed_card : lacking)
+      *questions.back().ask.mutable_cards()->add_cards() = wire::message_of(signed_card);
   }
   std::vector<std::string> silent;
   if (questions.empty()) return silent;

@@ -68,7 +68,7 @@ class RosterKeeper {
   RosterKeeper(home::Home home, home::Roster written, Notices notices);
   void on_description(NodeConnections& quorum, const Link& link,
                       const wire::v1::Description& message);
-  bool take_cards_of(roster::Heard& heard, const std::vector<layout::Signed>& cards) const;
+  bool take_cards_of(roster::Heard& report, const std::vector<layout::Signed>& cards) const;
   void note(const Link& link, Known known);
   void decode_roots();
   std::vector<ceremony::EpochRecord> proven(const NodeConnections& quorum);

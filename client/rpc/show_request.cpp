@@ -16,9 +16,9 @@ using Commitments = std::map<frost::Identifier, frost::Commitment>;
 std::vector<frost::Commitment> session_with(const Commitments& all, frost::Identifier member,
                                             std::uint16_t threshold) {
   std::vector<frost::Commitment> chosen{all.at(member)};
-  for (const auto& [who, commitment] : all) {
+  for (const auto& [member_id, commitment] : all) {
     if (chosen.size() == threshold) break;
-    if (who != member) chosen.push_back(commitment);
+    if (member_id != member) chosen.push_back(commitment);
   }
   std::ranges::sort(chosen, {}, &frost::Commitment::signer);
   return chosen;
@@ -35,7 +35,7 @@ coordinator::NodeReport report_of(const coordinator::Task& task, const ceremony:
     report.reason = is_late ? "" : coordinator::fit_to_show(answer.error().message);
     return report;
   }
-  const record::Asked asked{
+  const record::Asked expected{
       member.identity, record::origin_of(task.quorum, coordinator::own_name(name, member.identity)),
       task.request_id, task.record.root_id()};
   const coordinator::Event event = signing_event(task.record, member.index, *answer);
@@ -45,12 +45,12 @@ coordinator::NodeReport report_of(const coordinator::Task& task, const ceremony:
     report.reason = coordinator::fit_to_show(refused->reason);
     if (!refused->verdict.empty()) {
       report.verdict = coordinator::read_verdict(
-          refused->verdict, asked,
+          refused->verdict, expected,
           coordinator::SaidRefusal{refused->code, refused->reason, refused->salt});
     }
   } else if (const auto* partial = std::get_if<coordinator::PartialArrived>(&event)) {
     report.verdict =
-        coordinator::read_verdict(partial->verdict, asked, coordinator::approval_receipts);
+        coordinator::read_verdict(partial->verdict, expected, coordinator::approval_receipts);
   } else if (const auto* malformed = std::get_if<coordinator::MalformedAnswer>(&event)) {
     report.conduct = Conduct::malformed;
     report.reason = coordinator::fit_to_show(malformed->why);
@@ -61,8 +61,8 @@ coordinator::NodeReport report_of(const coordinator::Task& task, const ceremony:
 }  // namespace
 
 Showing::Showing(NodeConnections& quorum, Request request, Milliseconds timeout,
-                 std::function<void(Reports)> shown)
-    : quorum_(quorum), request_(std::move(request)), timeout_(timeout), shown_(std::move(shown)) {
+                 std::function<void(Reports)> on_reports)
+    : quorum_(quorum), request_(std::move(request)), timeout_(timeout), shown_(std::move(on_reports)) {
   if (!request_.task.record.signs_in_sessions()) {
     on_commitments({});
     return;
@@ -107,7 +107,7 @@ void Showing::on_commitments(const Answers& answers) {
     asked_.push_back(member.index);
   }
   round_.emplace(quorum_, std::move(questions), Round::Terms{timeout_, WaitPolicy::first_failure},
-                 [this](const Answers& said) { on_answers(said); });
+                 [this](const Answers& responses) { on_answers(responses); });
 }
 
 void Showing::on_answers(const Answers& answers) {
@@ -116,8 +116,8 @@ void Showing::on_answers(const Answers& answers) {
     const ceremony::Member* const member = request_.task.record.members.find(asked_[i]);
     reports.push_back(report_of(request_.task, *member, answers[i]));
   }
-  const auto shown = std::exchange(shown_, {});
-  shown(std::move(reports));
+  const auto on_reports = std::exchange(shown_, {});
+  on_reports(std::move(reports));
 }
 
 std::vector<coordinator::NodeReport> show(NodeConnections& quorum, const coordinator::Task& task,

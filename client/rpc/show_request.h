@@ -17,7 +17,7 @@ namespace quorate::driver {
 
 // Asks each of these members to sign, in a session of its own that nobody completes, and says what
 // each made of the request. Those that gave no commitment to ask with are left out; so are all of
-// them where fewer than a threshold gave one. `shown` is called once, by the loop, unless the
+// them where fewer than a threshold gave one. `on_reports` is called once, by the loop, unless the
 // Showing goes before that.
 class Showing {
  public:
@@ -28,7 +28,7 @@ class Showing {
     std::set<frost::Identifier> members;
   };
   Showing(NodeConnections& quorum, Request request, Milliseconds timeout,
-          std::function<void(Reports)> shown);
+          std::function<void(Reports)> on_reports);
 
  private:
   void on_commitments(const Answers& answers);

@@ -26,8 +26,8 @@ Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record,
   for (const auto& link : quorum_.links()) {
     if (!may_ask(*link)) continue;
     const home::RosterNode& node = link->node();
-    if (const auto* given = record.members.find(node.identity)) {
-      names_.emplace(given->index, node.name);
+    if (const auto* member = record.members.find(node.identity)) {
+      names_.emplace(member->index, node.name);
     }
     if (const auto* member = record_.members.find(node.identity)) {
       links_.emplace(member->index, link.get());
@@ -35,7 +35,7 @@ Signing::Signing(NodeConnections& quorum, const ceremony::EpochRecord& record,
     listen_to(*link);
   }
   // A member that can't be reached may have moved, and the others may know where to.
-  const auto is_lost = [](const auto& one) { return one.second->problem().has_value(); };
+  const auto is_lost = [](const auto& entry) { return entry.second->problem().has_value(); };
   if (std::ranges::any_of(links_, is_lost)) quorum_.ask_for_cards();
   if (lacks_members() && quorum_.keeper() != nullptr && quorum_.keeper()->meets_new_members())
     quorum_.ask_for_cards();
@@ -47,11 +47,11 @@ Signing::~Signing() {
 }
 
 void Signing::listen_to(Link& link) {
-  link.listen({[this, &link](const std::string& why) {
-                 const ed25519::Point& who = link.node().identity;
-                 if (record_.members.find(who) != nullptr) quorum_.ask_for_cards();
+  link.listen({[this, &link](const std::string& reason) {
+                 const ed25519::Point& identity = link.node().identity;
+                 if (record_.members.find(identity) != nullptr) quorum_.ask_for_cards();
                  if (!follower_) return;
-                 tell(epochs::Lost{who, why});
+                 tell(epochs::Lost{identity, reason});
                  // Waiting helps where a node is down, but not where all of them reject this client.
                  const auto is_futile = [this](const auto& other) {
                    return !may_ask(*other) || (other->rejection() && other->problem());
@@ -60,10 +60,10 @@ void Signing::listen_to(Link& link) {
                    tell(coordinator::Deadline{});
                },
                [this, &link] {
-                 const ed25519::Point& who = link.node().identity;
+                 const ed25519::Point& identity = link.node().identity;
                  if (follower_) {
-                   tell(epochs::Reconnected{who});
-                 } else if (const auto* member = record_.members.find(who)) {
+                   tell(epochs::Reconnected{identity});
+                 } else if (const auto* member = record_.members.find(identity)) {
                    ask_commitments(member->index);
                  }
                }},
@@ -102,18 +102,18 @@ bool Signing::wants_brief(const coordinator::Task& task) {
   if (task.verdicts != record::Use::kept || !record_.signs_in_sessions() ||
       !quorum_.may_ask_briefly())
     return false;
-  for (const auto& [who, link] : links_) link->learn_features();
+  for (const auto& [member_id, link] : links_) link->learn_features();
   return std::ranges::any_of(
-      links_, [](const auto& one) { return one.second->offers(layout::brief_feature); });
+      links_, [](const auto& entry) { return entry.second->offers(layout::brief_feature); });
 }
 
 void Signing::fetch_commitments() {
-  for (const auto& [who, link] : links_) {
+  for (const auto& [member_id, link] : links_) {
     const auto& identity = link->node().identity;
     if (quorum_.commitments().count(NodeConnections::now_ms(), record_.root_id(), identity) > 0)
       continue;
-    asked_early_[who] = NodeConnections::now_ms();
-    ask_commitments(who);
+    asked_early_[member_id] = NodeConnections::now_ms();
+    ask_commitments(member_id);
   }
 }
 
@@ -148,14 +148,14 @@ Status Signing::begin(coordinator::Task task, Bytes request, Milliseconds timeou
   std::map<Identifier, coordinator::Pair> pairs =
       quorum_.commitments().take(NodeConnections::now_ms(), record_);
   std::erase_if(pairs, [this](const auto& entry) { return !links_.contains(entry.first); });
-  for (const auto& [who, pair] : early_) pairs.insert_or_assign(who, pair);
+  for (const auto& [member_id, pair] : early_) pairs.insert_or_assign(member_id, pair);
   std::vector<epochs::Lost> lost;
   for (const auto& link : quorum_.links()) {
     if (link->problem() && may_ask(*link))
       lost.push_back({link->node().identity, link->problem()->message});
   }
   tell(coordinator::Start{std::move(pairs)});
-  for (const epochs::Lost& one : lost) tell(one);
+  for (const epochs::Lost& event : lost) tell(event);
   return Done{};
 }
 
@@ -190,7 +190,7 @@ void Signing::conclude(SigningEnd how) {
 void Signing::tell(const epochs::Event& event) {
   if (end_) return;
   for (epochs::Action& action : follower_->handle(NodeConnections::now_ms(), event)) {
-    std::visit([this](auto& what) { perform(std::move(what)); }, action);
+    std::visit([this](auto& alternative) { perform(std::move(alternative)); }, action);
   }
 }
 
@@ -219,8 +219,8 @@ void Signing::perform(const epochs::Question& action) {
       epochs_ask(action),
       [this, &link](const wire::v1::Answer& answer) {
         const epochs::Reply reply = epochs_reply(record_, link.node(), link.protocol(), answer);
-        const auto* const standing = std::get_if<epochs::Standing>(&reply.what);
-        if (standing != nullptr && standing->record) introduce(*standing->record);
+        const auto* const state = std::get_if<epochs::Standing>(&reply.what);
+        if (state != nullptr && state->record) introduce(*state->record);
         tell(reply);
       },
       lane(catching_up_lane));
@@ -243,8 +243,8 @@ void Signing::on_answer(Identifier member, const wire::v1::Answer& answer) {
   if (arrived == nullptr || arrived->fresh.pairs.empty()) return;
   if (arrived->fresh.pairs.front().signer != member) return;  // nonsense is the same as nothing
   const std::uint64_t now = NodeConnections::now_ms();
-  if (const auto asked = asked_early_.find(member); asked != asked_early_.end()) {
-    quorum_.latencies().record(links_.at(member)->node().identity, now - asked->second);
+  if (const auto early_call = asked_early_.find(member); early_call != asked_early_.end()) {
+    quorum_.latencies().record(links_.at(member)->node().identity, now - early_call->second);
   }
   early_.insert_or_assign(
       member, coordinator::Pair{arrived->fresh.pairs.front(), arrived->fresh.boot, now});

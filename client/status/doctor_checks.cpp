@@ -102,9 +102,9 @@ constexpr const char* set_clock = "sudo timedatectl set-ntp true";
 std::string read_log(const std::string& node) { return "journalctl -e -u quorate-node@" + node; }
 
 // A problem of a client that `nodes` don't know, with the command that admits it.
-Check not_admitted(const Facts& facts, const NodeList& nodes, const char* code, std::string what) {
+Check not_admitted(const Facts& facts, const NodeList& nodes, const char* code, std::string message) {
   if (facts.has_link)
-    return {Level::problem, code, std::move(what),
+    return {Level::problem, code, std::move(message),
             "quorate admit " + own_name(facts) + ".card --group GROUP",
             "an operator, unless you were dismissed"};
   std::set<std::string> groups;  // as the nodes that know him have it
@@ -115,7 +115,7 @@ Check not_admitted(const Facts& facts, const NodeList& nodes, const char* code, 
     }
   }
   // One node's word is no reason to put somebody into several groups.
-  return {Level::problem, code, std::move(what),
+  return {Level::problem, code, std::move(message),
           "quorate-node admit " + folder_of(nodes) + " " + own_name(facts) + ".card --group " +
               (groups.size() == 1 ? *groups.begin() : "GROUP"),
           operators_of(nodes)};
@@ -194,35 +194,35 @@ std::string rights_of(const details::Caller& caller) {
   return printable(out + ", with the roles " + joined_or(caller.roles, "(none)"));
 }
 
-Check advice_on(const Difference& one, const Facts& facts) {
-  const std::string folder = folder_of({one.node});
-  Check check{Level::problem, std::string(name(one.of)) + "_differs", formatted(one),
-              "quorate-node people " + folder, operators_of({one.node})};
-  if (one.of == Difference::Of::profile || one.how != Difference::How::differs) {
-    check.what += "; compare with a copy of the policy of " + one.from.front();
-    check.next = "quorate-node policy diff " + folder + " POLICY-OF-" + one.from.front();
+Check advice_on(const Difference& difference, const Facts& facts) {
+  const std::string folder = folder_of({difference.node});
+  Check check{Level::problem, std::string(name(difference.of)) + "_differs", formatted(difference),
+              "quorate-node people " + folder, operators_of({difference.node})};
+  if (difference.of == Difference::Of::profile || difference.how != Difference::How::differs) {
+    check.what += "; compare with a copy of the policy of " + difference.from.front();
+    check.next = "quorate-node policy diff " + folder + " POLICY-OF-" + difference.from.front();
     return check;
   }
   for (const std::string& person : facts.revoked) {
-    const bool is_only_here = std::ranges::count(one.adds, person) > 0;
-    if (!is_only_here && std::ranges::count(one.lacks, person) == 0) continue;
-    const NodeList nodes = is_only_here ? NodeList{one.node} : one.from;
+    const bool is_only_here = std::ranges::count(difference.adds, person) > 0;
+    if (!is_only_here && std::ranges::count(difference.lacks, person) == 0) continue;
+    const NodeList nodes = is_only_here ? NodeList{difference.node} : difference.from;
     check.what += "; " + person + " is revoked";
     check.next = "quorate-node dismiss " + folder_of(nodes) + " " + shell_word(person);
     check.who = operators_of(nodes);
     return check;
   }
   const auto admit = [&](const NodeList& nodes, const std::string& person) {
-    if (!card::is_person_name(person) || !layout::is_name(one.name)) return;
+    if (!card::is_person_name(person) || !layout::is_name(difference.name)) return;
     check.next =
-        "quorate-node admit " + folder_of(nodes) + " " + person + ".card --group " + one.name;
+        "quorate-node admit " + folder_of(nodes) + " " + person + ".card --group " + difference.name;
     check.who = operators_of(nodes) + ", if " + person + " belongs in that group";
     check.what += "; if " + person + " has left, use `quorate-node dismiss` instead";
   };
-  if (!one.lacks.empty()) {
-    admit({one.node}, one.lacks.front());
-  } else if (!one.adds.empty()) {
-    admit(one.from, one.adds.front());
+  if (!difference.lacks.empty()) {
+    admit({difference.node}, difference.lacks.front());
+  } else if (!difference.adds.empty()) {
+    admit(difference.from, difference.adds.front());
   }
   return check;
 }
@@ -234,11 +234,11 @@ constexpr std::uint64_t certificate_urgent_s = std::uint64_t{90} * 24 * 60 * 60;
 
 // The first `quorate root …` that a message of ours advises. Never pass a node's own words: people
 // paste what is advised into a shell.
-std::string command_in(const std::string& words, const std::string& otherwise) {
-  const std::size_t begin = words.find("`quorate root ");
-  const std::size_t end = begin == std::string::npos ? begin : words.find('`', begin + 1);
+std::string command_in(const std::string& message, const std::string& otherwise) {
+  const std::size_t begin = message.find("`quorate root ");
+  const std::size_t end = begin == std::string::npos ? begin : message.find('`', begin + 1);
   if (end == std::string::npos) return otherwise;
-  const std::string command = words.substr(begin + 1, end - begin - 1);
+  const std::string command = message.substr(begin + 1, end - begin - 1);
   return is_made_of(command, Letters::any_case, " -_.,+=") ? command : otherwise;
 }
 
@@ -253,8 +253,8 @@ void check_members(const status::StatusReport& report, Checks& out) {
     if (!root.life.is_in_use()) continue;
     for (const status::MemberStatus& member : root.members) {
       const bool has_notice =
-          std::ranges::any_of(root.life.notices, [&](const status::Notice& one) {
-            return one.node == member.name && one.code == member.problem;
+          std::ranges::any_of(root.life.notices, [&](const status::Notice& notice) {
+            return notice.node == member.name && notice.code == member.problem;
           });
       const auto node = std::ranges::find(report.nodes, member.name, &status::NodeStatus::name);
       const bool is_fault =
@@ -392,9 +392,9 @@ void check_waiting(const status::StatusReport& report, Checks& out) {
     if (node.unaccepted.empty()) continue;
     std::vector<std::string> ceremonies;
     std::uint64_t until_s = UINT64_MAX;
-    for (const status::Unaccepted& one : node.unaccepted) {
-      ceremonies.push_back(one.what + " of " + one.root);
-      until_s = std::min(until_s, one.until_s);
+    for (const status::Unaccepted& unaccepted : node.unaccepted) {
+      ceremonies.push_back(unaccepted.what + " of " + unaccepted.root);
+      until_s = std::min(until_s, unaccepted.until_s);
     }
     out.push_back({Level::problem, "ceremony_waits",
                    "waiting at " + node.name + " until " + ceremony::format_minute(until_s) + ": " +
@@ -450,7 +450,7 @@ void check_default_roots(const Facts& facts, Checks& out) {
   }
   for (const Facts::DefaultRoot& chosen : facts.default_roots) {
     const auto root = std::ranges::find_if(
-        report.roots, [&](const RootStatus& one) { return one.record.root == chosen.root; });
+        report.roots, [&](const RootStatus& candidate) { return candidate.record.root == chosen.root; });
     const bool is_known = root != report.roots.end();
     if (is_known ? root->life.is_in_use() : !is_all_seen) continue;
     out.push_back({Level::problem, "default_root",
@@ -534,25 +534,25 @@ void check_own_certificate(const Facts& facts, Checks& out) {
   if (!facts.certificate) return;
   const OwnCertificate& own = *facts.certificate;
   const bool has_ended = own.ends_s <= facts.now_s;
-  const std::string what = "the SSH certificate " + own.path +
+  const std::string message = "the SSH certificate " + own.path +
                            (has_ended ? " ended on " : " ends on ") +
                            ceremony::format_minute(own.ends_s);
-  const std::uint64_t life_s = own.ends_s - std::min(own.ends_s, own.begins_s);
-  if (own.is_of_host && (has_ended || own.ends_s - facts.now_s <= life_s / 4)) {
-    out.push_back({Level::problem, "host_certificate_ends", what,
+  const std::uint64_t lifetime_s = own.ends_s - std::min(own.ends_s, own.begins_s);
+  if (own.is_of_host && (has_ended || own.ends_s - facts.now_s <= lifetime_s / 4)) {
+    out.push_back({Level::problem, "host_certificate_ends", message,
                    "quorate ssh-cert --host " + shell_word(own.key), you});
   } else if (has_ended) {
     // A guest has nothing else.
-    out.push_back({is_guest(facts) ? Level::problem : Level::note, "certificate_ended", what,
+    out.push_back({is_guest(facts) ? Level::problem : Level::note, "certificate_ended", message,
                    is_guest(facts) ? "quorate login" : "quorate ssh-cert", you});
   } else if (!own.is_offered) {
     out.push_back(
         {Level::note, "certificate_not_offered",
-         what + ", but ssh's configuration names other keys; add it as an IdentityFile, or name it",
+         message + ", but ssh's configuration names other keys; add it as an IdentityFile, or name it",
          "ssh -i " + shell_word(own.key.substr(0, own.key.rfind(".pub"))) + " SERVER", you});
   } else {
     out.push_back({Level::ok, "certificate",
-                   what + (is_guest(facts) ? "; a guest can't check whether it is revoked"
+                   message + (is_guest(facts) ? "; a guest can't check whether it is revoked"
                                            : "; this does not check whether it is revoked")});
   }
 }
@@ -649,7 +649,7 @@ void check_rights(const Facts& facts, Checks& out) {
 
 void check_policies(const Facts& facts, Checks& out) {
   const status::StatusReport& report = *facts.quorum;
-  for (const Difference& one : report.differences) out.push_back(advice_on(one, facts));
+  for (const Difference& difference : report.differences) out.push_back(advice_on(difference, facts));
   if (report.has_unnamed_differences()) {
     std::vector<std::string> sides;
     for (const auto& [hash, nodes] : report.policies()) sides.push_back(joined(nodes));
@@ -683,10 +683,10 @@ void check_lists(const Facts& facts, Checks& out) {
   const status::StatusReport& report = *facts.quorum;
   const health::Health newest = report.newest_documents();
   const std::vector<health::Fault> of_newest = status::faults_of(newest, facts.now_s);
-  std::set<std::string> said;
+  std::set<std::string> reported;
   for (const status::NodeStatus& node : report.nodes) {
     for (const health::Fault& fault : node.faults) {
-      if (!is_of_dates(fault) || !said.insert(fault.words).second) continue;
+      if (!is_of_dates(fault) || !reported.insert(fault.words).second) continue;
       Check check = advice_on_date(fault);
       if (std::ranges::count(of_newest, fault.code, &health::Fault::code) == 0) {
         check.what = node.name + ": " + check.what;
@@ -697,7 +697,7 @@ void check_lists(const Facts& facts, Checks& out) {
       out.push_back(std::move(check));
     }
   }
-  if (!said.empty()) return;
+  if (!reported.empty()) return;
   for (const health::List& list : newest.lists) {
     out.push_back({Level::ok, "list",
                    "the revocation list of " + list.root +

@@ -19,11 +19,11 @@ struct Version {
   std::size_t size() const { return members == nullptr ? 0 : members->size(); }
 };
 
-std::vector<std::string> only_in(const Version& one, const Version& other) {
-  if (one.members == nullptr || other.members == nullptr) return {};
+std::vector<std::string> only_in(const Version& version, const Version& other) {
+  if (version.members == nullptr || other.members == nullptr) return {};
   const std::set<std::string> others(other.members->begin(), other.members->end());
   std::vector<std::string> names;
-  for (const std::string& member : *one.members) {
+  for (const std::string& member : *version.members) {
     if (!others.contains(member)) names.push_back(printable(member));
   }
   return names;
@@ -33,23 +33,23 @@ std::vector<std::string> only_in(const Version& one, const Version& other) {
 void compare_versions(Difference::Of of, const std::string& name,
                       const std::vector<Version>& versions, std::vector<Difference>& out) {
   if (versions.empty()) return;
-  const auto votes = [&](const Version& one) {
-    return std::ranges::count(versions, one.hash, &Version::hash);
+  const auto votes = [&](const Version& version) {
+    return std::ranges::count(versions, version.hash, &Version::hash);
   };
-  const Version& usual = *std::ranges::max_element(versions, {}, [&](const Version& one) {
-    return std::tuple(votes(one), one.hash.has_value(), one.size());
+  const Version& usual = *std::ranges::max_element(versions, {}, [&](const Version& version) {
+    return std::tuple(votes(version), version.hash.has_value(), version.size());
   });
   std::vector<std::string> from;
-  for (const Version& one : versions) {
-    if (one.hash == usual.hash) from.push_back(one.node);
+  for (const Version& version : versions) {
+    if (version.hash == usual.hash) from.push_back(version.node);
   }
-  for (const Version& one : versions) {
-    if (one.hash == usual.hash) continue;
+  for (const Version& version : versions) {
+    if (version.hash == usual.hash) continue;
     Difference::How how = Difference::How::differs;
-    if (!one.hash) how = Difference::How::missing;
+    if (!version.hash) how = Difference::How::missing;
     if (!usual.hash) how = Difference::How::extra;
-    out.push_back({one.node, of, printable(name), how, from, votes(usual) > votes(one),
-                   only_in(usual, one), only_in(one, usual)});
+    out.push_back({version.node, of, printable(name), how, from, votes(usual) > votes(version),
+                   only_in(usual, version), only_in(version, usual)});
   }
 }
 
@@ -64,51 +64,51 @@ bool is_whole_list(const std::vector<Digest>& digests) {
   return !digests.empty() && digests.size() < details::most_digests;
 }
 
-bool names_members(const details::Details& told) {
-  return std::ranges::any_of(told.caller.roles, [](const std::string& role) {
+bool names_members(const details::Details& node_details) {
+  return std::ranges::any_of(node_details.caller.roles, [](const std::string& role) {
     return role == "operator" || role == "auditor";
   });
 }
 
-void compare_groups(const std::vector<ToldDetails>& told, std::vector<Difference>& out) {
+void compare_groups(const std::vector<ToldDetails>& reports, std::vector<Difference>& out) {
   std::set<std::string> names;
-  for (const ToldDetails& one : told) {
-    for (const details::GroupDigest& group : one.details->groups) names.insert(group.name);
+  for (const ToldDetails& report : reports) {
+    for (const details::GroupDigest& group : report.details->groups) names.insert(group.name);
   }
   for (const std::string& name : names) {
     std::vector<Version> versions;
-    for (const ToldDetails& one : told) {
-      if (const auto* group = digest_called(one.details->groups, name)) {
+    for (const ToldDetails& report : reports) {
+      if (const auto* group = digest_called(report.details->groups, name)) {
         versions.push_back(
-            {one.node, group->hash, names_members(*one.details) ? &group->members : nullptr});
-      } else if (is_whole_list(one.details->groups)) {
-        versions.push_back({one.node, std::nullopt});
+            {report.node, group->hash, names_members(*report.details) ? &group->members : nullptr});
+      } else if (is_whole_list(report.details->groups)) {
+        versions.push_back({report.node, std::nullopt});
       }
     }
     compare_versions(Difference::Of::group, name, versions, out);
   }
 }
 
-void compare_profiles(const std::vector<ToldDetails>& told,
+void compare_profiles(const std::vector<ToldDetails>& reports,
                       const std::map<std::string, std::set<std::string>>& members,
                       std::vector<Difference>& out) {
   std::map<std::string, std::set<std::string>> roots;  // by profile
-  for (const ToldDetails& one : told) {
-    for (const details::ProfileDigest& profile : one.details->profiles)
+  for (const ToldDetails& report : reports) {
+    for (const details::ProfileDigest& profile : report.details->profiles)
       roots[profile.name].insert(profile.root);
   }
   for (const auto& [name, its_roots] : roots) {
     std::vector<Version> versions;
-    for (const ToldDetails& one : told) {
+    for (const ToldDetails& report : reports) {
       const bool is_concerned = std::ranges::any_of(its_roots, [&](const std::string& root) {
         const auto known = members.find(root);
-        return known == members.end() || known->second.contains(one.node);
+        return known == members.end() || known->second.contains(report.node);
       });
       if (!is_concerned) continue;
-      if (const auto* profile = digest_called(one.details->profiles, name)) {
-        versions.push_back({one.node, profile->hash});
-      } else if (is_whole_list(one.details->profiles)) {
-        versions.push_back({one.node, std::nullopt});
+      if (const auto* profile = digest_called(report.details->profiles, name)) {
+        versions.push_back({report.node, profile->hash});
+      } else if (is_whole_list(report.details->profiles)) {
+        versions.push_back({report.node, std::nullopt});
       }
     }
     compare_versions(Difference::Of::profile, name, versions, out);
@@ -116,10 +116,10 @@ void compare_profiles(const std::vector<ToldDetails>& told,
 }
 
 std::string some_names(const std::vector<std::string>& names) {
-  constexpr std::size_t most = 10;
-  if (names.size() <= most) return joined(names);
-  return joined(std::vector(names.begin(), names.begin() + most)) + " and " +
-         std::to_string(names.size() - most) + " more";
+  constexpr std::size_t max_names = 10;
+  if (names.size() <= max_names) return joined(names);
+  return joined(std::vector(names.begin(), names.begin() + max_names)) + " and " +
+         std::to_string(names.size() - max_names) + " more";
 }
 
 }  // namespace
@@ -152,11 +152,11 @@ std::string formatted(const Difference& difference) {
 }
 
 std::vector<Difference> differences_of(
-    const std::vector<ToldDetails>& told,
+    const std::vector<ToldDetails>& reports,
     const std::map<std::string, std::set<std::string>>& members) {
   std::vector<Difference> out;
-  compare_groups(told, out);
-  compare_profiles(told, members, out);
+  compare_groups(reports, out);
+  compare_profiles(reports, members, out);
   std::ranges::stable_sort(out, {}, &Difference::node);
   return out;
 }

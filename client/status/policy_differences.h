@@ -37,7 +37,7 @@ struct ToldDetails {
 
 // `members`: of each known root, by name. A profile is compared only among the members of its root.
 // A list that a node left empty, or that may be cut off, is not compared: it may have been too long to tell.
-std::vector<Difference> differences_of(const std::vector<ToldDetails>& told,
+std::vector<Difference> differences_of(const std::vector<ToldDetails>& reports,
                                        const std::map<std::string, std::set<std::string>>& members);
 
 }  // namespace quorate::status

@@ -132,15 +132,15 @@ bool is_reported_for_all(const health::Health& reported, const std::string& code
 
 void add_successor(RootStatus& root, const driver::NodeDescription& member) {
   if (!member.description || !member.description->details) return;
-  const auto& told = member.description->details->successors;
-  const auto said = std::ranges::find(told, root.record.root, &details::Successor::root);
-  if (said == told.end()) return;
-  const std::string by = printable(said->by);
+  const auto& successors = member.description->details->successors;
+  const auto successor = std::ranges::find(successors, root.record.root, &details::Successor::root);
+  if (successor == successors.end()) return;
+  const std::string by = printable(successor->by);
   auto same = std::ranges::find_if(root.successors, [&](const NamedSuccessor& other) {
-    return other.by == by && other.renewals_from == said->renewals_from;
+    return other.by == by && other.renewals_from == successor->renewals_from;
   });
   if (same == root.successors.end())
-    same = root.successors.insert(same, {by, said->renewals_from, {}});
+    same = root.successors.insert(same, {by, successor->renewals_from, {}});
   same->nodes.push_back(member.node.name);
 }
 
@@ -153,18 +153,18 @@ bool has_no_root(const home::RosterNode& node, const driver::UpdatedRoots& seen)
 
 std::vector<Difference> differences_in(const StatusReport& report,
                                        const driver::UpdatedRoots& seen) {
-  std::vector<ToldDetails> told;
+  std::vector<ToldDetails> reports;
   for (const driver::NodeDescription& answer : seen.answers) {
     if (!answer.description || !answer.description->details || has_no_root(answer.node, seen))
       continue;
     if (answer.description->details->caller.is_guest()) continue;
-    told.push_back({answer.node.name, &*answer.description->details});
+    reports.push_back({answer.node.name, &*answer.description->details});
   }
   std::map<std::string, std::set<std::string>> members;
   for (const RootStatus& root : report.roots) {
     for (const MemberStatus& member : root.members) members[root.record.root].insert(member.name);
   }
-  return differences_of(told, members);
+  return differences_of(reports, members);
 }
 
 // `report` has the nodes of `answers` already.
@@ -278,8 +278,8 @@ std::string name_of(const home::Roster& roster, const ed25519::Point& identity) 
 }
 
 bool RootStatus::fails_a_trial() const {
-  return std::ranges::any_of(life.notices, [](const Notice& one) {
-    return one.code.starts_with(trial_prefix) && one.weight != Weight::note;
+  return std::ranges::any_of(life.notices, [](const Notice& notice) {
+    return notice.code.starts_with(trial_prefix) && notice.weight != Weight::note;
   });
 }
 
@@ -382,17 +382,17 @@ bool StatusReport::may_differ_by_roots() const {
 
 driver::UpdatedRoots look_at(driver::NodeConnections& quorum, const home::Home& home,
                              const home::Roster& roster, driver::Milliseconds timeout) {
-  const driver::Answers said = driver::ask_all(quorum, driver::describe_questions(quorum), timeout,
+  const driver::Answers responses = driver::ask_all(quorum, driver::describe_questions(quorum), timeout,
                                                driver::WaitPolicy::first_failure);
-  const std::vector<driver::NodeDescription> first = driver::descriptions(quorum, said);
+  const std::vector<driver::NodeDescription> first = driver::descriptions(quorum, responses);
   driver::UpdatedRoots seen = driver::update_roots(
       quorum, {home::KnownRoots(home), roster, timeout, driver::NewRoots::leave_unpinned}, first);
   // A replica that may not serve has had no say about roots, but it has answered, and says why.
   for (std::size_t i = 0; i < first.size(); ++i) {
-    if (first[i].description || !said[i] || !said[i]->has_description()) continue;
+    if (first[i].description || !responses[i] || !responses[i]->has_description()) continue;
     for (driver::NodeDescription& answer : seen.answers) {
       if (answer.description || answer.node.identity != first[i].node.identity) continue;
-      answer.description = driver::decode_to_show(said[i]->description(), answer.node);
+      answer.description = driver::decode_to_show(responses[i]->description(), answer.node);
     }
   }
   return seen;

@@ -35,15 +35,15 @@ struct CheckedNode {
   std::string reason = "it is not in the roster";
 
   void take_stamp(const acme::Terms& terms, const driver::AcmeAnswer& answer) {
-    const auto* given = std::get_if<driver::StampGiven>(&answer);
-    if (given == nullptr) return take_failure(answer);
+    const auto* stamped = std::get_if<driver::StampGiven>(&answer);
+    if (stamped == nullptr) return take_failure(answer);
     const ed25519::Point& identity = link->node().identity;
-    if (!acme::is_stamp(identity, terms, given->stamp))
+    if (!acme::is_stamp(identity, terms, stamped->stamp))
       return take_failure(Error{Code::signature_invalid, "its stamp does not verify"});
-    std::ranges::copy(given->stamp,
+    std::ranges::copy(stamped->stamp,
                       stamp.emplace(acme::Stamp{identity.bytes(), {}}).signature.begin());
-    methods = given->methods;
-    views = given->views;
+    methods = stamped->methods;
+    views = stamped->views;
     part = Part::does_it;
     code = reason = "";
   }

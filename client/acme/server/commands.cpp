@@ -51,20 +51,20 @@ Result<Printed> invite(const InviteOptions& options) {
   const std::uint64_t until_s = operations::now_s() + *period_s;
   SystemEntropy entropy;
   QUORATE_TRY(
-      const front_end::Invitation made,
+      const front_end::Invitation invitation,
       front_end::add_invitation(options.folder, {options.name, options.uses, until_s}, entropy));
 
   constexpr int variant = sodium_base64_VARIANT_URLSAFE_NO_PADDING;
   char encoded[sodium_base64_ENCODED_LEN(32U, variant)];
-  const std::string key = sodium_bin2base64(encoded, sizeof encoded, made.key.expose().data(),
-                                            made.key.expose().size(), variant);
-  std::string text = "key id:  " + made.id + "\nMAC key: " + key + "\nIt makes " +
+  const std::string key = sodium_bin2base64(encoded, sizeof encoded, invitation.key.expose().data(),
+                                            invitation.key.expose().size(), variant);
+  std::string text = "key id:  " + invitation.id + "\nMAC key: " + key + "\nIt makes " +
                      std::to_string(options.uses) + (options.uses == 1 ? " account" : " accounts") +
                      " at " + config.url + "/directory, until " + statement::utc(until_s) + ".\n";
   if (!config.needs_invitations)
     text += "Accounts need no invitation until acme.toml has `invitations = true`.\n";
   const nlohmann::json json = {{"name", options.name},
-                               {"key_id", made.id},
+                               {"key_id", invitation.id},
                                {"mac_key", key},
                                {"uses", options.uses},
                                {"expires", until_s}};
@@ -101,8 +101,8 @@ void write_to_log(const front_end::Log& line) {
 class Serving {
  public:
   Status run(const front_end::Config& config, const Path& folder) {
-    const auto listening = [this, url = config.url](const Result<std::string>& place) {
-      on_listening(place, url);
+    const auto listening = [this, url = config.url](const Result<std::string>& address) {
+      on_listening(address, url);
     };
     QUORATE_TRY(front_end_,
                 front_end::FrontEnd::open(io_, config, folder, {write_to_log, listening}));
@@ -114,12 +114,12 @@ class Serving {
   }
 
  private:
-  void on_listening(const Result<std::string>& place, const std::string& url) {
-    if (!place) {
-      end_ = Unexpected(place.error());
+  void on_listening(const Result<std::string>& address, const std::string& url) {
+    if (!address) {
+      end_ = Unexpected(address.error());
       return io_.stop();
     }
-    const std::string line = "listening on " + *place + "; the directory is " + url + "/directory";
+    const std::string line = "listening on " + *address + "; the directory is " + url + "/directory";
     spdlog::info("{}", line);
     static_cast<void>(std::puts(line.c_str()));
     static_cast<void>(std::fflush(stdout));

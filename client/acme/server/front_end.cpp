@@ -43,7 +43,7 @@ class CoreThread {
   void start();
   // From any thread. The queue is bounded by the connections, and by what the core has asked for.
   void tell(Event event);
-  void look(Look look);
+  void look(Look on_snapshot);
 
  private:
   void run();
@@ -65,12 +65,12 @@ namespace {
 namespace asio = boost::asio;
 namespace fs = std::filesystem;
 
-bool is_same(const Root& one, const Root& other) {
+bool is_same(const Root& root, const Root& other) {
   const auto is_same_member = [](const Member& a, const Member& b) {
     return a.name == b.name && a.key == b.key && a.answers == b.answers;
   };
-  return one.id == other.id && one.threshold == other.threshold && one.chain == other.chain &&
-         std::ranges::equal(one.members, other.members, is_same_member);
+  return root.id == other.id && root.threshold == other.threshold && root.chain == other.chain &&
+         std::ranges::equal(root.members, other.members, is_same_member);
 }
 
 // `[::]` means every address, also on a machine without IPv6.
@@ -106,10 +106,10 @@ class FrontEnd::Parts final : public web::Service {
     replies_.emplace(++calls_, std::move(reply));
     core_->tell(Requested{calls_, std::move(request)});
   }
-  web::Answer refusal(unsigned status, const std::string& why) override {
+  web::Answer refusal(unsigned status, const std::string& reason) override {
     const std::string type = status < 500 ? "malformed" : "serverInternal";
     const nlohmann::json problem = {{"type", "urn:ietf:params:acme:error:" + type},
-                                    {"detail", printable(why)},
+                                    {"detail", printable(reason)},
                                     {"status", status}};
     return {status, "application/problem+json", problem.dump(), {}};
   }
@@ -121,7 +121,7 @@ class FrontEnd::Parts final : public web::Service {
   void start_keeper(KeptHome& home);
   Status open_page();
   void listen_when_ready();
-  void on_news(KeptHome& home, HomeNews news);
+  void on_news(KeptHome& home, HomeNews update);
   void on_certificate(Result<OwnCertificate> own);
   void on_event(Event event);
   status::Overview overview(const Snapshot& snapshot) const;
@@ -179,7 +179,7 @@ Status FrontEnd::Parts::open() {
   core_ = std::make_unique<CoreThread>(config_, std::move(store), [this](std::vector<Action> all) {
     asio::post(io_, [this, actions = std::move(all)]() mutable {
       for (Action& action : actions)
-        std::visit([this](auto& what) { this->perform(what); }, action);
+        std::visit([this](auto& alternative) { this->perform(alternative); }, action);
     });
   });
   for (KeptHome& home : homes_) QUORATE_CHECK(open_links(home));
@@ -224,49 +224,49 @@ Status FrontEnd::Parts::find_certificate() {
 }
 
 Status FrontEnd::Parts::open_links(KeptHome& home) {
-  QuorumLinks::Listener heard{[this](Event event) { on_event(std::move(event)); },
+  QuorumLinks::Listener listener{[this](Event event) { on_event(std::move(event)); },
                               [&home] { home.keeper->hurry(HomeKeeper::Wanted::roots); },
                               [&home](Lie lie) { home.keeper->keep(std::move(lie)); }};
-  QUORATE_TRY(home.links, QuorumLinks::open(io_, home.duties.home, std::move(heard)));
+  QUORATE_TRY(home.links, QuorumLinks::open(io_, home.duties.home, std::move(listener)));
   return Done{};
 }
 
 void FrontEnd::Parts::start_keeper(KeptHome& home) {
-  HomeKeeper::Listener heard;
-  heard.seen = [this, &home](HomeNews found) {
+  HomeKeeper::Listener listener;
+  listener.seen = [this, &home](HomeNews found) {
     asio::post(
         io_, [this, &home, news = std::move(found)]() mutable { on_news(home, std::move(news)); });
   };
-  heard.lists = [this](ListsFetched fetched) {
+  listener.lists = [this](ListsFetched fetched) {
     // By way of the loop, so that it comes after the root.
     asio::post(io_, [this, lists = std::move(fetched)] { core_->tell(lists); });
   };
-  heard.certified = [this](Result<OwnCertificate> made) {
-    asio::post(io_, [this, own = std::move(made)] { on_certificate(own); });
+  listener.certified = [this](Result<OwnCertificate> certificate) {
+    asio::post(io_, [this, own = std::move(certificate)] { on_certificate(own); });
   };
-  heard.log = listener_.log;
-  home.keeper = std::make_unique<HomeKeeper>(home.duties, std::move(heard));
+  listener.log = listener_.log;
+  home.keeper = std::make_unique<HomeKeeper>(home.duties, std::move(listener));
 }
 
 Status FrontEnd::Parts::open_page() {
   if (!config_.web) return Done{};
   using For = status::Endpoint::For;
-  QUORATE_TRY(const listener::Endpoint place, place_for(io_, config_.web->listen));
-  const bool is_loopback = place.address.address().is_loopback();
+  QUORATE_TRY(const listener::Endpoint endpoint, place_for(io_, config_.web->listen));
+  const bool is_loopback = endpoint.address.address().is_loopback();
   if (!is_loopback && !config_.web->is_public) {
-    return fail(Code::configuration, "[web] needs `public = true` to listen on " + place.text() +
+    return fail(Code::configuration, "[web] needs `public = true` to listen on " + endpoint.text() +
                                          ", which is no loopback address");
   }
   page_ = std::make_unique<status::Endpoint>(
-      [this](const status::Endpoint::Tell& tell) {
-        core_->look([this, tell](Snapshot taken) {
-          asio::post(io_, [this, tell, snapshot = std::move(taken)] { tell(overview(snapshot)); });
+      [this](const status::Endpoint::Tell& respond) {
+        core_->look([this, respond](Snapshot current) {
+          asio::post(io_, [this, respond, snapshot = std::move(current)] { respond(overview(snapshot)); });
         });
       },
       is_loopback ? For::loopback : For::anybody);
-  QUORATE_TRY(page_server_, web::Server::open(io_, {place.address}, *page_));
+  QUORATE_TRY(page_server_, web::Server::open(io_, {endpoint.address}, *page_));
   listener_.log(
-      {Log::Level::info, "status page on http://" + place.text() + "/, metrics on /metrics"});
+      {Log::Level::info, "status page on http://" + endpoint.text() + "/, metrics on /metrics"});
   return Done{};
 }
 
@@ -286,23 +286,23 @@ void FrontEnd::Parts::listen_when_ready() {
   listener_.listening(place_.text());
 }
 
-void FrontEnd::Parts::on_news(KeptHome& home, HomeNews news) {
-  home.links->learn(news);
+void FrontEnd::Parts::on_news(KeptHome& home, HomeNews update) {
+  home.links->learn(update);
   for (const std::string& name : home.duties.roots) {
-    const auto kept = std::ranges::find_if(
-        news.roots, [&](const KeptRoot& one) { return one.root.name == name; });
-    const auto told = told_.find(name);
-    const bool is_found = kept != news.roots.end();
-    if (!is_found && told == told_.end()) continue;
-    Root root = is_found ? kept->root : told->second;
+    const auto stored_root = std::ranges::find_if(
+        update.roots, [&](const KeptRoot& root) { return root.root.name == name; });
+    const auto announced = told_.find(name);
+    const bool is_found = stored_root != update.roots.end();
+    if (!is_found && announced == told_.end()) continue;
+    Root root = is_found ? stored_root->root : announced->second;
     // Of a root that this pass did not find, nobody is known to answer.
     for (Member& member : root.members) member.answers = member.answers && is_found;
-    if (told != told_.end() && is_same(told->second, root)) continue;
+    if (announced != told_.end() && is_same(announced->second, root)) continue;
     told_.insert_or_assign(name, root);
     core_->tell(RootKnown{std::move(root)});
   }
-  home.news = std::move(news);
-  const auto is_heard = [](const KeptHome& one) { return one.news.has_value(); };
+  home.news = std::move(update);
+  const auto is_heard = [](const KeptHome& candidate) { return candidate.news.has_value(); };
   if (is_started_ || !std::ranges::all_of(homes_, is_heard)) return;
   is_started_ = true;
   core_->start();
@@ -416,10 +416,10 @@ void CoreThread::tell(Event event) {
   changed_.notify_one();
 }
 
-void CoreThread::look(Look look) {
+void CoreThread::look(Look on_snapshot) {
   {
     const std::lock_guard lock(mutex_);
-    looks_.push_back(std::move(look));
+    looks_.push_back(std::move(on_snapshot));
   }
   changed_.notify_one();
 }
@@ -437,7 +437,7 @@ void CoreThread::run() {
                       [this] { return is_stopping_ || !events_.empty() || !looks_.empty(); });
     if (is_stopping_) return;
     std::vector<Event> events = std::exchange(events_, {});
-    const std::vector<Look> looks = std::exchange(looks_, {});
+    const std::vector<Look> callbacks = std::exchange(looks_, {});
     lock.unlock();
 
     const Time now{operations::now_s(), driver::NodeConnections::now_ms()};
@@ -450,10 +450,10 @@ void CoreThread::run() {
       for (const Action& action : actions) {
         if (const auto* wake = std::get_if<WakeAt>(&action)) wake_ms = wake->steady_ms;
       }
-      std::erase_if(actions, [](const Action& one) { return std::holds_alternative<WakeAt>(one); });
+      std::erase_if(actions, [](const Action& action) { return std::holds_alternative<WakeAt>(action); });
       if (!actions.empty()) perform_(std::move(actions));
     }
-    for (const Look& one : looks) one(core_.snapshot());
+    for (const Look& callback : callbacks) callback(core_.snapshot());
   }
 }
 

@@ -124,10 +124,10 @@ bool HomeKeeper::make_pass(const Pass& pass) {
   CommandResult<driver::NodeConnections*> quorum = nullptr;
   if (client) quorum = client->quorum();
   if (!client || !quorum) {
-    const std::string why = in_one_line(client ? quorum.error() : client.error());
-    warn(why);
+    const std::string reason = in_one_line(client ? quorum.error() : client.error());
+    warn(reason);
     HomeNews nothing;
-    nothing.seen.extras.causes.push_back({status::Weight::broken, why});
+    nothing.seen.extras.causes.push_back({status::Weight::broken, reason});
     listener_.seen(std::move(nothing));
     return false;
   }
@@ -140,10 +140,10 @@ bool HomeKeeper::make_pass(const Pass& pass) {
          operations::keep_evidence(*client, lie.record, lie.nodes, honest, {}))
       say(Log::Level::error, node + " lied; the proof is in " + file.string());
   }
-  HomeNews news = at_node(*client, **quorum, pass.wants_all);
-  const std::vector<status::Problem> problems = status::problems_of(news.seen);
+  HomeNews update = at_node(*client, **quorum, pass.wants_all);
+  const std::vector<status::Problem> problems = status::problems_of(update.seen);
   const bool is_well = problems.empty() || problems.front().weight > status::Weight::broken;
-  listener_.seen(std::move(news));
+  listener_.seen(std::move(update));
   if (!is_stopping_) certify(*client, pass.wants_all);
   if (pass.wants_all && !is_stopping_) {
     if (const auto fetched = fetch_lists(*client); !fetched) explain(fetched.error());
@@ -156,7 +156,7 @@ HomeNews HomeKeeper::at_node(Client& client, driver::NodeConnections& quorum, bo
   driver::UpdatedRoots found = follow_roots(client, quorum);
   if (carry_handovers(quorum, found)) found = follow_roots(client, quorum);
   std::erase_if(found.roots,
-                [&](const auto& one) { return std::ranges::count(duties_.roots, one.first) == 0; });
+                [&](const auto& entry) { return std::ranges::count(duties_.roots, entry.first) == 0; });
   status::StatusReport report = status::judge(
       quorum.identity(), client.roster(), found, operations::now_s(),
       status::see_heads(client.home(), client.roster(), found.answers, before),
@@ -168,23 +168,23 @@ HomeNews HomeKeeper::at_node(Client& client, driver::NodeConnections& quorum, bo
     if (!node.problem.empty()) warn(node.name + ": " + node.problem);
   }
 
-  HomeNews news{client.roster(), {}, {}};
+  HomeNews update{client.roster(), {}, {}};
   for (const std::string& line : try_orders(quorum, report)) {
-    news.seen.extras.causes.push_back({status::Weight::worn, line});
+    update.seen.extras.causes.push_back({status::Weight::worn, line});
     warn(line);
   }
-  status::show(report, client.home(), client.roster(), news.seen);
+  status::show(report, client.home(), client.roster(), update.seen);
   for (const std::string& name : duties_.roots) {
     const auto complain = [&](const CommandError& error) {
-      const std::string why = "root " + name + ": " + in_one_line(error);
-      news.seen.extras.causes.push_back({status::Weight::broken, why});
-      warn(why);
+      const std::string reason = "root " + name + ": " + in_one_line(error);
+      update.seen.extras.causes.push_back({status::Weight::broken, reason});
+      warn(reason);
     };
     // It asks nobody by now, and says best why a root is missing.
     const auto record = client.newest_root(name, found.answers);
     if (!record) complain(record.error());
-    const auto root = std::ranges::find_if(report.roots, [&](const status::RootStatus& one) {
-      return one.record.root == name && one.is_pinned;
+    const auto root = std::ranges::find_if(report.roots, [&](const status::RootStatus& candidate) {
+      return candidate.record.root == name && candidate.is_pinned;
     });
     if (root == report.roots.end()) continue;
     const auto lacks_chain = [&] { return !chains_.contains(root->record.root_id()); };
@@ -192,9 +192,9 @@ HomeNews HomeKeeper::at_node(Client& client, driver::NodeConnections& quorum, bo
       const CommandResult<Done> fetched = fetch_chain(client, root->record);
       if (!fetched && lacks_chain()) complain(fetched.error());
     }
-    if (auto kept = kept_root(client, *root)) news.roots.push_back(*std::move(kept));
+    if (auto stored_root = kept_root(client, *root)) update.roots.push_back(*std::move(stored_root));
   }
-  return news;
+  return update;
 }
 
 std::vector<std::string> HomeKeeper::try_orders(driver::NodeConnections& quorum,
@@ -223,8 +223,8 @@ CommandResult<KeptRoot> HomeKeeper::kept_root(Client& client, const status::Root
     members.push_back({root.members[i].name, record.members.members[i].identity.bytes(),
                        root.members[i].is_usable && root.life.is_in_use()});
   }
-  const auto kept = chains_.find(record.root_id());
-  const KeptChain chain = kept == chains_.end() ? KeptChain() : kept->second;
+  const auto cached = chains_.find(record.root_id());
+  const KeptChain chain = cached == chains_.end() ? KeptChain() : cached->second;
   return KeptRoot{record,
                   operations::blamed_members(client, record),
                   {record.root, record.root_id(), std::move(issuer), record.members.threshold,
@@ -233,17 +233,17 @@ CommandResult<KeptRoot> HomeKeeper::kept_root(Client& client, const status::Root
 
 CommandResult<Done> HomeKeeper::fetch_chain(Client& client, const ceremony::EpochRecord& record) {
   QUORATE_TRY(const x509::Issuer issuer, operations::x509_issuer(record));
-  QUORATE_TRY(const operations::HeldChain held,
+  QUORATE_TRY(const operations::HeldChain stored_chain,
               operations::fetch_x509_chain(client, record, keeper_timeout));
   KeptChain chain;
-  if (held && !held->chain.certificates.empty()) {
-    chain = {x509::intermediates(held->chain), common_validity(held->chain).valid_before};
-    if (chain.sent.empty()) chain.sent = held->chain.certificates;  // an imported CA's own
+  if (stored_chain && !stored_chain->chain.certificates.empty()) {
+    chain = {x509::intermediates(stored_chain->chain), common_validity(stored_chain->chain).valid_before};
+    if (chain.sent.empty()) chain.sent = stored_chain->chain.certificates;  // an imported CA's own
   } else {
     QUORATE_TRY(const auto own, operations::fetch_x509_root(client, record, keeper_timeout));
     chain = {
         {own.der},
-        ending_of(own.validity.valid_before, issuer.terms, client.is_imported(record.root), held)
+        ending_of(own.validity.valid_before, issuer.terms, client.is_imported(record.root), stored_chain)
             .until_s};
   }
   chains_.insert_or_assign(record.root_id(), std::move(chain));
@@ -251,9 +251,9 @@ CommandResult<Done> HomeKeeper::fetch_chain(Client& client, const ceremony::Epoc
 }
 
 CommandResult<Done> HomeKeeper::fetch_lists(Client& client) {
-  QUORATE_TRY(home::HeldTrust held, home::HeldTrust::open(client.home()));
-  QUORATE_TRY(const revocation::ListRoots roots, operations::known_list_roots(client, held));
-  QUORATE_TRY(const auto home_lists, operations::HomeLists::open(client, held, roots));
+  QUORATE_TRY(home::HeldTrust stored_trust, home::HeldTrust::open(client.home()));
+  QUORATE_TRY(const revocation::ListRoots roots, operations::known_list_roots(client, stored_trust));
+  QUORATE_TRY(const auto home_lists, operations::HomeLists::open(client, stored_trust, roots));
   QUORATE_CHECK(home_lists->exchange().fetch());
   const revocation::KnownLists& lists = home_lists->lists();
   const auto entries = std::make_shared<revocation::Entries>();
@@ -278,26 +278,26 @@ void HomeKeeper::certify(Client& client, bool is_urgent) {
     if (!record || x509::is_signed_by(duty.held->der, record->public_key())) return;
   }
   if (now_ms < certify_at_ms_ && !is_urgent) return;
-  auto made = request_own_certificate(client, duty.source, duty.host, duty.file);
-  if (made) {
-    duty.held = *made;
+  auto certificate = request_own_certificate(client, duty.source, duty.host, duty.file);
+  if (certificate) {
+    duty.held = *certificate;
     refused_since_ms_.reset();
     certify_at_ms_ = 0;
-    return listener_.certified(*std::move(made));
+    return listener_.certified(*std::move(certificate));
   }
   // Nodes write refusals down, so the pauses grow.
   if (!refused_since_ms_) refused_since_ms_ = now_ms;
   certify_at_ms_ = now_ms + (now_ms - *refused_since_ms_) / 8;
-  const std::string why =
-      "the front end gets no certificate for " + duty.host + ": " + in_one_line(made.error());
-  warn(why);
-  listener_.certified(fail(Code::configuration, why));
+  const std::string reason =
+      "the front end gets no certificate for " + duty.host + ": " + in_one_line(certificate.error());
+  warn(reason);
+  listener_.certified(fail(Code::configuration, reason));
 }
 
 void HomeKeeper::say(Log::Level level, std::string_view line) const {
   const std::uint64_t now_ms = driver::NodeConnections::now_ms();
   std::erase_if(said_at_ms_,
-                [&](const auto& one) { return one.second + repeat_after_ms < now_ms; });
+                [&](const auto& entry) { return entry.second + repeat_after_ms < now_ms; });
   if (said_at_ms_.size() < lines_remembered && said_at_ms_.emplace(line, now_ms).second)
     listener_.log({level, printable(line)});
 }

@@ -166,10 +166,10 @@ Printed instructions(const InitOptions& options, const acme::Origin& origin,
 
 }  // namespace
 
-Result<Printed> init(const InitOptions& given) {
-  const Result<acme::Origin> origin = acme::parse_origin(given.url);
+Result<Printed> init(const InitOptions& raw_options) {
+  const Result<acme::Origin> origin = acme::parse_origin(raw_options.url);
   if (!origin) return fail(Code::usage, "--url takes " + origin.error().message);
-  QUORATE_TRY(const InitOptions options, completed(given, *origin));
+  QUORATE_TRY(const InitOptions options, completed(raw_options, *origin));
   const Path file = options.folder / front_end::config_file;
   if (home::is_there(file))
     return fail(Code::usage, file.string() + " exists: edit it, or name another folder");

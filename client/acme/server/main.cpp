@@ -19,8 +19,8 @@ using quorate::command_line::exit_internal;
 using quorate::command_line::exit_try_again;
 using quorate::command_line::exit_usage;
 
-void complain(const std::string& what) {
-  quorate::command_line::complain("quorate-acme", quorate::printable(what));
+void complain(const std::string& message) {
+  quorate::command_line::complain("quorate-acme", quorate::printable(message));
 }
 
 int print(const quorate::Result<commands::Printed>& result, bool as_json) {
@@ -45,9 +45,9 @@ int serve(const commands::Path& folder) {
   return done.error().code == Code::internal ? exit_internal : exit_usage;
 }
 
-CLI::App& add_command(CLI::App& app, const std::string& name, const std::string& what,
+CLI::App& add_command(CLI::App& app, const std::string& name, const std::string& description,
                       commands::Path& folder) {
-  CLI::App& command = *app.add_subcommand(name, what);
+  CLI::App& command = *app.add_subcommand(name, description);
   command.add_option("DIR", folder, "The front end's folder")->required();
   return command;
 }
@@ -56,8 +56,8 @@ void add_init(CLI::App& app, commands::InitOptions& options) {
   CLI::App& command =
       add_command(app, "init", "Make the folder, and print what the nodes and the timer must add",
                   options.folder);
-  const auto add = [&](const char* flag, auto& value, const char* type, const char* what) {
-    return command.add_option(flag, value, what)->type_name(type);
+  const auto add = [&](const char* flag, auto& value, const char* type, const char* description) {
+    return command.add_option(flag, value, description)->type_name(type);
   };
   add("--url", options.url, "URL", "The address that clients use, without a path")->required();
   add("--roster", options.roster, "FILE", "The quorum's link, or its roster.toml")->required();

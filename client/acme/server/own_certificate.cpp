@@ -13,9 +13,9 @@ namespace {
 Result<key_file::Wiped> read_tls_file(const std::filesystem::path& file) {
   Result<std::string> text = read_path(file, tls_file_limit, Pipes::refused);
   if (!text) return fail(Code::configuration, text.error().message);
-  key_file::Wiped kept(*text);
+  key_file::Wiped secret(*text);
   sodium_memzero(text->data(), text->size());
-  return kept;
+  return secret;
 }
 
 Result<OwnCertificate> own_certificate_of(web::Tls::Pem pem) {
@@ -36,8 +36,8 @@ bool OwnCertificate::serves(const std::string& host, std::uint64_t now_s) const 
 }
 
 std::uint64_t OwnCertificate::due_s() const {
-  const x509::Validity& life = fields.validity;
-  return life.valid_before - (life.valid_before - life.valid_after) / 3;
+  const x509::Validity& validity = fields.validity;
+  return validity.valid_before - (validity.valid_before - validity.valid_after) / 3;
 }
 
 Result<OwnCertificate> read_own_certificate(const TlsPaths& paths) {
@@ -61,9 +61,9 @@ operations::CommandResult<OwnCertificate> request_own_certificate(
   QUORATE_TRY(const operations::SigningResult result,
               operations::issue_x509(client, params, std::move(applicant), "-"));
   const std::string& chain = std::get<operations::Signed>(result).artifact;
-  const Status kept =
+  const Status written =
       home::write_parts(file, {chain, key.pem.expose_text()}, 0600, home::Existing::replace);
-  if (!kept) client.observer().warn("its new certificate is not on disk: " + kept.error().message);
+  if (!written) client.observer().warn("its new certificate is not on disk: " + written.error().message);
   QUORATE_TRY(OwnCertificate own, own_certificate_of({chain, key.pem.expose_text()}));
   return own;
 }

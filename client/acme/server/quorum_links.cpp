@@ -24,14 +24,14 @@ Silent not_in_roster(AskId ask) { return {ask, "it is not in the front end's ros
 
 std::vector<NodeSaid> complaints_in(const coordinator::Report& report) {
   using coordinator::Conduct;
-  std::vector<NodeSaid> said;
+  std::vector<NodeSaid> responses;
   for (const coordinator::NodeReport& node : report.nodes) {
     if (node.conduct == Conduct::answered || node.conduct == Conduct::not_asked) continue;
-    said.push_back({node.name, node.code,
+    responses.push_back({node.name, node.code,
                     node.reason.empty() ? std::string(name(node.conduct)) : node.reason,
                     node.wait_s});
   }
-  return said;
+  return responses;
 }
 
 }  // namespace
@@ -58,9 +58,9 @@ QuorumLinks::QuorumLinks(Connections quick, Connections slow, std::string quorum
       stamps_(*quick_),
       node_validations_(*slow_) {}
 
-void QuorumLinks::learn(const HomeNews& news) {
+void QuorumLinks::learn(const HomeNews& update) {
   for (driver::NodeConnections* const quorum : {quick_.get(), slow_.get()}) {
-    for (const home::RosterNode& node : news.roster.nodes) {
+    for (const home::RosterNode& node : update.roster.nodes) {
       if (driver::Link* const link = quorum->find(node.identity)) {
         link->move_to(node.moved_to.value_or(node.address));
       } else {
@@ -68,7 +68,7 @@ void QuorumLinks::learn(const HomeNews& news) {
       }
     }
   }
-  for (const KeptRoot& root : news.roots) roots_.insert_or_assign(root.root.name, root);
+  for (const KeptRoot& root : update.roots) roots_.insert_or_assign(root.root.name, root);
 }
 
 void QuorumLinks::perform(const AskStamp& ask) {
@@ -93,8 +93,8 @@ void QuorumLinks::perform(const AskValidation& ask) {
 void QuorumLinks::on_answer(AskId ask, const NodeKey& node, driver::AcmeAnswer answer) {
   const bool is_silent = std::holds_alternative<Error>(answer);
   if (std::exchange(is_silent_[node], is_silent) != is_silent) listener_.changed();
-  if (auto* given = std::get_if<driver::StampGiven>(&answer)) {
-    listener_.tell(Stamped{ask, std::move(given->stamp), given->methods, given->views});
+  if (auto* stamped = std::get_if<driver::StampGiven>(&answer)) {
+    listener_.tell(Stamped{ask, std::move(stamped->stamp), stamped->methods, stamped->views});
   } else if (auto* result = std::get_if<layout::Signed>(&answer)) {
     listener_.tell(Validated{ask, std::move(*result)});
   } else if (auto* refused = std::get_if<driver::AcmeRefusal>(&answer)) {
@@ -118,8 +118,8 @@ void QuorumLinks::begin_waiting() {
     Waiting next = std::move(waiting_.front());
     waiting_.pop_front();
     const AskId ask = next.ask.ask;
-    const Status begun = begin(std::move(next));
-    if (!begun) listener_.tell(SigningFailed{ask, {{"the front end", 0, begun.error().message}}});
+    const Status started = begin(std::move(next));
+    if (!started) listener_.tell(SigningFailed{ask, {{"the front end", 0, started.error().message}}});
   }
 }
 

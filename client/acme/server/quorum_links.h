@@ -28,7 +28,7 @@ class QuorumLinks {
                                                    Listener listener);
 
   // Takes the roots, the new nodes and the new addresses that the home's keeper has found.
-  void learn(const HomeNews& news);
+  void learn(const HomeNews& update);
   void perform(const AskStamp& ask);
   void perform(const AskValidation& ask);
   void perform(AskSignature ask);

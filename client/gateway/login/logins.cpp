@@ -43,9 +43,9 @@ std::string draw_token(Entropy& entropy) {
 }
 
 // All or none: an application must not take a part for the whole.
-std::vector<std::string> groups_of(const request::TokenFacts& who) {
-  const auto claim = who.claims.find("groups");
-  if (claim == who.claims.end() || claim->second.size() > statement::max_groups) return {};
+std::vector<std::string> groups_of(const request::TokenFacts& token_facts) {
+  const auto claim = token_facts.claims.find("groups");
+  if (claim == token_facts.claims.end() || claim->second.size() > statement::max_groups) return {};
   std::vector<std::string> groups = claim->second;
   std::ranges::sort(groups);
   std::size_t size = 0;
@@ -145,12 +145,12 @@ void Logins::exchanged(std::uint64_t id, const Result<std::string>& token, Momen
 }
 
 void Logins::judge(std::uint64_t id, Login& login, Moment now) {
-  auto who = provider_.judge(login.token, login.flow.nonce, now);
-  if (!who && who.error().code == Code::provider_pending) {
+  auto token_facts = provider_.judge(login.token, login.flow.nonce, now);
+  if (!token_facts && token_facts.error().code == Code::provider_pending) {
     return go_to(login, Step::waits_for_provider, limits_.work_ms, now);
   }
-  if (!who) return fail_with(login, who.error(), now);
-  login.who = *std::move(who);
+  if (!token_facts) return fail_with(login, token_facts.error(), now);
+  login.who = *std::move(token_facts);
   if (settings_.shows_tokens) login.hint = login.token;
   go_on_with(id, login, now);
 }
@@ -304,8 +304,8 @@ std::string Logins::provider_logout(const std::string& cookie, Moment now) {
                     known == known_.end() ? "" : known->second.token);
 }
 
-std::string Logins::identity_of(const request::TokenFacts& who) const {
-  return Session::identity_of(settings_.provider.identifier, who.subject);
+std::string Logins::identity_of(const request::TokenFacts& token_facts) const {
+  return Session::identity_of(settings_.provider.identifier, token_facts.subject);
 }
 
 std::string Logins::known_identity(const std::string& cookie, Moment now) const {

@@ -207,7 +207,7 @@ class Logins {
   void limit_logins_of(const Login& login);
   bool make_room(const std::string& browser);
   void remember(const Login& login, Moment now);
-  std::string identity_of(const request::TokenFacts& who) const;
+  std::string identity_of(const request::TokenFacts& token_facts) const;
 
   void go_to(Login& login, Step step, std::uint64_t most_ms, Moment now);
   void fail_with(Login& login, Failure failure, Moment now);

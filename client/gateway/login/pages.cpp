@@ -55,8 +55,8 @@ struct Words {
   std::string_view style;
   std::string_view text;
 };
-Words words_of(Root::State word) {
-  switch (word) {
+Words words_of(Root::State state) {
+  switch (state) {
     case Root::State::awaited: return {"awaited", "is being asked"};
     case Root::State::vouched: return {"vouched", "vouches for you"};
     case Root::State::refused: return {"refused", "refuses"};
@@ -70,9 +70,9 @@ std::string list_of(const std::vector<Root>& roots) {
   if (roots.empty()) return {};
   std::string out = "<ul>";
   for (const Root& root : roots) {
-    const Words words = words_of(root.state);
-    out += "<li class=\"" + std::string(words.style) + "\">" + strong(root.name) + " <span>" +
-           std::string(words.text) + "</span>";
+    const Words label = words_of(root.state);
+    out += "<li class=\"" + std::string(label.style) + "\">" + strong(root.name) + " <span>" +
+           std::string(label.text) + "</span>";
     if (!root.code.empty()) out += " <code>" + escape(root.code) + "</code>";
     if (!root.reason.empty()) out += "<p class=\"soft\">" + escape(root.reason) + "</p>";
     out += "</li>";
@@ -189,11 +189,11 @@ Answer Pages::passing_through(const std::string& query) const {
 
 Answer Pages::waiting(const Login& login) const {
   const bool is_gathering = login.step == Step::gathers;
-  const std::string who = login.statement ? "<p>" + escape(provider_) + " says that you are " +
+  const std::string identity_html = login.statement ? "<p>" + escape(provider_) + " says that you are " +
                                                 strong(login.statement->access.sub_id) + ". "
                                           : "<p>";
   return page(200, is_gathering ? "Who vouches for you?" : "One moment",
-              who +
+              identity_html +
                   (is_gathering ? "Now others check that, and whether you may come in."
                                 : "Your login is being prepared.") +
                   "</p>\n" + list_of(login.roots) +
@@ -250,13 +250,13 @@ Answer Pages::logout_failed() const {
 }
 
 Answer Pages::goodbye(const Site& site, const std::string& provider_logout, bool was_known) const {
-  const std::string there = provider_logout.empty() ? "log out there, too"
+  const std::string logout_html = provider_logout.empty() ? "log out there, too"
                                                     : "<a href=\"" + escape(provider_logout) +
                                                           "\">log out there</a>, too";
   return page(
       200, "You are logged out",
       (was_known ? "<p>" : "<p>This browser had no session here, so none has ended elsewhere. ") +
-          escape(provider_) + " may still know this browser. If others use it, " + there +
+          escape(provider_) + " may still know this browser. If others use it, " + logout_html +
           ".</p>\n" + button_to(login_path, "/", "Log in to " + site.host));
 }
 

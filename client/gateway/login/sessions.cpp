@@ -13,20 +13,20 @@ bool grants(const Session& session, const LoginTarget& target) {
 }
 
 Result<Session> read_session(const store::Query& row) {
-  Session one;
-  QUORATE_CHECK(row.read(one.site, one.identity, one.person, one.resources, one.actions,
-                         one.thumbprint, one.expires_s, one.renews_s, one.envelope, one.profile,
-                         one.id));
-  return one;
+  Session session;
+  QUORATE_CHECK(row.read(session.site, session.identity, session.person, session.resources, session.actions,
+                         session.thumbprint, session.expires_s, session.renews_s, session.envelope, session.profile,
+                         session.id));
+  return session;
 }
 
 }  // namespace
 
 Session Session::of(std::string site, const statement::AccessPayload& access,
                     std::string envelope) {
-  const std::uint64_t life_s = access.exp - access.iat;
+  const std::uint64_t lifetime_s = access.exp - access.iat;
   // A short session would send nearly every click to the provider.
-  const bool is_renewed = life_s / 3 >= Sessions::renewal_pause_s;
+  const bool is_renewed = lifetime_s / 3 >= Sessions::renewal_pause_s;
   return {std::move(site),
           identity_of(access.sub_idp.value_or(""), access.sub_idp_sub.value_or("")),
           access.sub_id,
@@ -34,7 +34,7 @@ Session Session::of(std::string site, const statement::AccessPayload& access,
           joined(access.act, "\n"),
           access.cnf,
           access.exp,
-          is_renewed ? access.iat + life_s / 3 : access.exp,
+          is_renewed ? access.iat + lifetime_s / 3 : access.exp,
           std::move(envelope),
           access.pol_name};
 }
@@ -75,8 +75,8 @@ Result<std::vector<Session>> Sessions::all_of(const std::string& cookie, const s
 Result<std::optional<Session>> Sessions::find(const std::string& cookie,
                                               const LoginTarget& target) {
   QUORATE_TRY(std::vector<Session> all, all_of(cookie, target.site));
-  for (Session& one : all) {
-    if (grants(one, target)) return std::optional(std::move(one));
+  for (Session& session : all) {
+    if (grants(session, target)) return std::optional(std::move(session));
   }
   return std::optional<Session>();
 }
@@ -89,13 +89,13 @@ Status Sessions::postpone_renewal(const Session& session) {
 
 Status Sessions::close(const std::string& cookie, const LoginTarget& target) {
   QUORATE_TRY(const std::vector<Session> all, all_of(cookie, target.site));
-  for (const Session& one : all) {
-    if (!grants(one, target)) continue;
+  for (const Session& session : all) {
+    if (!grants(session, target)) continue;
     QUORATE_CHECK(memory_.write());
     // With its copies under other cookies.
     QUORATE_CHECK(
         memory_.database_->run("DELETE FROM browser WHERE identity = ?1 AND thumbprint = ?2",
-                               one.identity, one.thumbprint));
+                               session.identity, session.thumbprint));
   }
   return Done{};
 }

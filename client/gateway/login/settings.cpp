@@ -159,8 +159,8 @@ Result<Settings> read_settings(Section section) {
   QUORATE_TRY(std::vector<std::string> quorums, section.texts("quorums"));
   if (quorums.empty()) return section.expected("quorums", "at least one client home");
   QUORATE_TRY(std::string profile, section.text_or("profile", ""));
-  QUORATE_TRY(const std::uint64_t life_s, section.duration_s_or("life", usual_life_s));
-  if (life_s < 60 || life_s > statement::longest_login_s) {
+  QUORATE_TRY(const std::uint64_t lifetime_s, section.duration_s_or("life", usual_life_s));
+  if (lifetime_s < 60 || lifetime_s > statement::longest_login_s) {
     return section.expected("life", "from \"1m\" to \"12h\"");
   }
   QUORATE_TRY(const std::uint64_t remember_s, section.duration_s_or("remember", usual_memory_s));
@@ -175,7 +175,7 @@ Result<Settings> read_settings(Section section) {
                   std::move(sites),
                   std::move(quorums),
                   std::move(profile),
-                  life_s,
+                  lifetime_s,
                   remember_s,
                   std::move(notes),
                   std::move(label)};

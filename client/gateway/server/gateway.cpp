@@ -177,36 +177,36 @@ void Gateway::go_on(const std::shared_ptr<Evaluations>& evaluations, const std::
 void Gateway::ask(const web::Request& request, Endpoint endpoint, Reply reply, Judged admitted) {
   Result<Question> question = read_question(request, endpoint, config_);
   if (!question) return reply(unreadable(request, endpoint, question.error()));
-  Asked asked{endpoint, question->wants_page, question->takes_basic};
+  Asked context{endpoint, question->wants_page, question->takes_basic};
   if (browsers_ != nullptr && question->original) {
     if (!question->cookies.empty()) question->visitor = browsers_->visitor(*question);
-    if (question->wants_page) asked.login = browsers_->login_url(*question->original, false);
-    if (question->loads_tab) asked.renewal = browsers_->login_url(*question->original, true);
+    if (question->wants_page) context.login = browsers_->login_url(*question->original, false);
+    if (question->loads_tab) context.renewal = browsers_->login_url(*question->original, true);
   }
-  judge(*std::move(question), [asked = std::move(asked), reply = std::move(reply),
+  judge(*std::move(question), [context = std::move(context), reply = std::move(reply),
                                admitted = std::move(admitted)](const Verdict& verdict) {
-    web::Answer answer = asked.answer(verdict);
+    web::Answer answer = context.answer(verdict);
     if (admitted && verdict.kind == Verdict::Kind::allowed && answer.status == 200)
       return admitted(verdict);
     reply(std::move(answer));
   });
 }
 
-void Gateway::turn_away(const Judged& judged) {
+void Gateway::turn_away(const Judged& on_verdict) {
   for (Witness* witness : witnesses_) witness->turned_away();
-  judged({Verdict::Kind::unavailable});
+  on_verdict({Verdict::Kind::unavailable});
 }
 
-void Gateway::judge(Question question, Judged judged) {
+void Gateway::judge(Question question, Judged on_verdict) {
   {
     const std::lock_guard lock(mutex_);
     if (!is_stopping_ && waiting_.size() < limits_.waiting) {
-      waiting_.push_back({std::move(question), std::move(judged)});
+      waiting_.push_back({std::move(question), std::move(on_verdict)});
       changed_.notify_one();
       return;
     }
   }
-  turn_away(judged);
+  turn_away(on_verdict);
 }
 
 Status Gateway::with_memory(const std::function<Status(Memory&)>& task) {
@@ -250,8 +250,8 @@ void Gateway::serve(const std::vector<Waiting>& batch, const TrustState* trust_s
   std::vector<Verdict> verdicts;
   if (trust_state != nullptr) verdicts = judge_all(batch, *trust_state);
   if (const auto alarm = memory_.take_alarm()) raise_alarm(*alarm);
-  if (const Status told = tell_witnesses(verdicts); !told) {
-    raise_alarm(told.error().message);
+  if (const Status notified = tell_witnesses(verdicts); !notified) {
+    raise_alarm(notified.error().message);
     verdicts.clear();
   }
   if (trust_state != nullptr && verdicts.empty()) write_failed_s_ = clock_();
@@ -274,8 +274,8 @@ Status Gateway::tell_witnesses(const std::vector<Verdict>& verdicts) {
   return Done{};
 }
 
-void Gateway::raise_alarm(const std::string& what) {
-  for (Witness* witness : witnesses_) witness->alarm(what);
+void Gateway::raise_alarm(const std::string& message) {
+  for (Witness* witness : witnesses_) witness->alarm(message);
 }
 
 // None where the memory could not be written: then nobody of them was let in.

@@ -97,9 +97,9 @@ class Gateway final : public web::Service {
   // From any other thread. `stopping`.
   Status with_memory(const std::function<Status(Memory&)>& task);
 
-  // For whoever holds an attestation that nobody has shown yet, as the login pages do. `judged` is
+  // For whoever holds an attestation that nobody has shown yet, as the login pages do. `on_verdict` is
   // called on the judging thread, or at once where too many wait.
-  void judge(Question question, Judged judged);
+  void judge(Question question, Judged on_verdict);
 
   // Answers what waits; later questions are told 503. Returns when the thread has ended.
   void stop();
@@ -128,8 +128,8 @@ class Gateway final : public web::Service {
   void serve(const std::vector<Waiting>& batch, const TrustState* trust_state);
   std::vector<Verdict> judge_all(const std::vector<Waiting>& batch, const TrustState& trust_state);
   Status tell_witnesses(const std::vector<Verdict>& verdicts);
-  void raise_alarm(const std::string& what);
-  void turn_away(const Judged& judged);
+  void raise_alarm(const std::string& message);
+  void turn_away(const Judged& on_verdict);
 
   boost::asio::io_context& io_;
   const Config& config_;

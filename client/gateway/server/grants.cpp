@@ -79,8 +79,8 @@ std::string format_grants(const Config& config, const std::optional<login::Setti
   std::string text;
   attest::Found found;
   for (const std::string& home : homes) {
-    if (const auto asked = ask_as_owner(folder / home, found); !asked) {
-      text += "note: the profiles of " + home + " are NOT checked: " + asked.error().what + "\n";
+    if (const auto status = ask_as_owner(folder / home, found); !status) {
+      text += "note: the profiles of " + home + " are NOT checked: " + status.error().what + "\n";
     } else if (home == first) {
       text += warn_of_first_quorum(found, policy);
     }

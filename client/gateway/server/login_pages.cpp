@@ -104,13 +104,13 @@ void LoginPages::answer(web::Request request, Reply reply) {
 
 void LoginPages::hold(Waiter waiter, Reply reply) {
   const std::uint64_t number = ++last_held_;
-  Held& held = held_
+  Held& parked = held_
                    .emplace(number, Held{std::move(waiter), std::move(reply),
                                          boost::asio::steady_timer(io_)})
                    .first->second;
-  held.timer.expires_after(longest_hold);
+  parked.timer.expires_after(longest_hold);
   // By number: a timer that has run out calls, though its owner was answered since.
-  held.timer.async_wait([this, number](boost::system::error_code /*cancelled*/) {
+  parked.timer.async_wait([this, number](boost::system::error_code /*cancelled*/) {
     const auto found = held_.find(number);
     if (found == held_.end()) return;
     found->second.reply(*handler_.answer(found->second.waiter, WaitState::ended, now()));
@@ -120,13 +120,13 @@ void LoginPages::hold(Waiter waiter, Reply reply) {
 
 void LoginPages::go_on() {
   for (const Task& task : handler_.logins().take_tasks()) {
-    std::visit([this](const auto& one) { perform(one); }, task);
+    std::visit([this](const auto& alternative) { perform(alternative); }, task);
   }
   std::erase_if(held_, [this](const auto& entry) {
-    const Held& held = entry.second;
-    auto answer = handler_.answer(held.waiter, WaitState::lasts, now());
+    const Held& parked = entry.second;
+    auto answer = handler_.answer(parked.waiter, WaitState::lasts, now());
     if (!answer) return false;
-    held.reply(*std::move(answer));
+    parked.reply(*std::move(answer));
     return true;
   });
 }

@@ -28,7 +28,7 @@ using quorate::command_line::exit_usage;
 // sshd waits for as long as we take; a signal then ends us, and nobody gets in.
 constexpr unsigned sshd_timeout_s = 5;
 
-void complain(const std::string& what) { quorate::command_line::complain("quorate-gateway", what); }
+void complain(const std::string& message) { quorate::command_line::complain("quorate-gateway", message); }
 
 int report(const quorate::Error& error) {
   complain(error.message);
@@ -83,12 +83,12 @@ void add_check(CLI::App& app, CheckOptions& options) {
 }
 
 int answer_check(CheckOptions options) {
-  std::string words;
+  std::string output;
   bool is_closed = true;
   if (!options.config.empty()) {
     const auto checked = quorate::gateway::check(options.config);
     if (!checked) return report(checked.error());
-    words = *checked + (options.asks_sshd ? "\n" : "");
+    output = *checked + (options.asks_sshd ? "\n" : "");
   }
   if (options.asks_sshd) {
     if (!options.config.empty()) {
@@ -98,10 +98,10 @@ int answer_check(CheckOptions options) {
     }
     const auto checked = quorate::gateway::check_sshd(options.sshd);
     if (!checked) return report(checked.error());
-    words += checked->words;
+    output += checked->words;
     is_closed = checked->is_closed;
   }
-  static_cast<void>(std::fputs(words.c_str(), stdout));
+  static_cast<void>(std::fputs(output.c_str(), stdout));
   return quorate::command_line::exit_after_output("quorate-gateway", is_closed ? 0 : exit_refused);
 }
 

@@ -107,18 +107,18 @@ void Refresher::News::add(News later) {
 }
 
 // Not while every refresh finds the same: a web server may be down for hours.
-void Refresher::complain(const std::string& what) {
-  if (complaints_.insert(what).second && !earlier_complaints_.contains(what)) log_(what);
+void Refresher::complain(const std::string& message) {
+  if (complaints_.insert(message).second && !earlier_complaints_.contains(message)) log_(message);
 }
 
-void Refresher::take(Kind kind, const std::string& name, const std::string& text, News& news) {
+void Refresher::take(Kind kind, const std::string& name, const std::string& text, News& update) {
   const bool was_split = trust_->chain().split().has_value();
-  const auto taken = trust_->take(kind, text);
+  const auto accepted = trust_->take(kind, text);
   // The other half is kept as well, so that a restart finds the split again.
-  if (!was_split && trust_->chain().split()) news.bundles.push_back(text);
-  if (!taken) return complain(name + ": " + taken.error().message);
-  if (*taken == TrustKeeper::Taken::nothing) return;
-  (kind == Kind::bundle ? news.bundles : news.lists).push_back(text);
+  if (!was_split && trust_->chain().split()) update.bundles.push_back(text);
+  if (!accepted) return complain(name + ": " + accepted.error().message);
+  if (*accepted == TrustKeeper::Taken::nothing) return;
+  (kind == Kind::bundle ? update.bundles : update.lists).push_back(text);
   log_("took " + name +
        (kind == Kind::bundle ? ", version " + std::to_string(newest_version(*trust_))
                              : ", number " + std::to_string(trust_->lists()->number())));
@@ -131,7 +131,7 @@ bool Refresher::is_first(const std::string& text) const {
 }
 
 // bundle.json alone, where it is the next one; else every version between.
-void Refresher::look_for_bundles(News& news) {
+void Refresher::look_for_bundles(News& update) {
   const auto newest = read_trust("bundle.json");
   has_fetch_failed_ = !newest && (!config_.trust->url.empty() || !config_.trust->quorum.empty());
   if (!newest) return complain(newest.error().message);
@@ -157,52 +157,52 @@ void Refresher::look_for_bundles(News& news) {
     const auto text = read_trust(name);
     if (!text) return complain(text.error().message);
     if (newest_version(*trust_) == 0 && !is_first(*text)) continue;
-    take(Kind::bundle, name, *text, news);
+    take(Kind::bundle, name, *text, update);
     if (newest_version(*trust_) < next) return;  // it was not taken, and take() said why
   }
-  take(Kind::bundle, "bundle.json", *newest, news);
+  take(Kind::bundle, "bundle.json", *newest, update);
 }
 
-Status Refresher::fetch_batch(const statement::Hash& hash, News& news) {
+Status Refresher::fetch_batch(const statement::Hash& hash, News& update) {
   const std::string name = "batch-" + to_hex(hash);
   QUORATE_TRY(const std::string text, read_trust(name));
   if (statement::batch_hash(bytes_of(text)) != hash)
     return fail(Code::malformed, name + " is damaged: it has another hash");
-  const auto taken = trust_->take_batch(bytes_of(text));
-  if (!taken) return fail(taken.error().code, name + ": " + taken.error().message);
-  if (*taken == TrustKeeper::Taken::nothing) return Done{};
-  news.batches.push_back(to_hex(bytes_of(text)));
+  const auto accepted = trust_->take_batch(bytes_of(text));
+  if (!accepted) return fail(accepted.error().code, name + ": " + accepted.error().message);
+  if (*accepted == TrustKeeper::Taken::nothing) return Done{};
+  update.batches.push_back(to_hex(bytes_of(text)));
   log_("took " + name);
   return Done{};
 }
 
 // One failure ends the look for its root: a server that hangs must not cost a timeout for each batch.
-void Refresher::look_for_batches(News& news) {
+void Refresher::look_for_batches(News& update) {
   std::set<statement::RootId> failed;
-  std::string why;
+  std::string reason;
   for (const statement::BatchName& name : lacking_batches()) {
     if (failed.contains(name.root_id)) continue;
-    const Status fetched = fetch_batch(name.hash, news);
+    const Status fetched = fetch_batch(name.hash, update);
     if (fetched) continue;
     failed.insert(name.root_id);
-    why += fetched.error().message + ": no client certificate of the root " + to_hex(name.root_id) +
+    reason += fetched.error().message + ": no client certificate of the root " + to_hex(name.root_id) +
            " is let in; ";
   }
-  if (!why.empty()) complain(why + "`quorate trust update --to DIR` writes the batches");
+  if (!reason.empty()) complain(reason + "`quorate trust update --to DIR` writes the batches");
 }
 
 Refresher::News Refresher::look() {
-  News news;
-  if (!trust_) return news;
-  look_for_bundles(news);
-  if (trust_->lists() == nullptr || !config_.needs_revocation) return news;
+  News update;
+  if (!trust_) return update;
+  look_for_bundles(update);
+  if (trust_->lists() == nullptr || !config_.needs_revocation) return update;
   if (const auto list = read_trust("revocation.json")) {
-    take(Kind::list, "revocation.json", *list, news);
+    take(Kind::list, "revocation.json", *list, update);
   } else {
     complain(list.error().message);
   }
-  look_for_batches(news);
-  return news;
+  look_for_batches(update);
+  return update;
 }
 
 Refresher::News Refresher::ask_nodes_and_look() {
@@ -210,15 +210,15 @@ Refresher::News Refresher::ask_nodes_and_look() {
   const std::uint64_t asked_s = unix_s();
   const auto fetched =
       operations::fetch_for_gateway(folder_ / config_.trust->quorum, config_.trust->first);
-  News news = look();
+  News update = look();
   if (!fetched) {
     complain("the nodes don't confirm the revocation list: " + fetched.error().what);
-    return news;
+    return update;
   }
   // Nodes that are absent now may have shown more before.
   revocation::Entries all;
   all.add(fetched->entries, {}, revocation::Entries::Age::newest);
-  if (news.lists.empty() || !fetched->is_confirmed)
+  if (update.lists.empty() || !fetched->is_confirmed)
     all.add(confirmation_.entries, {}, revocation::Entries::Age::newest);
   confirmation_.entries =
       all.select({}, [&](revocation::Ends ends, revocation::Ends) { return ends.until > asked_s; });
@@ -232,7 +232,7 @@ Refresher::News Refresher::ask_nodes_and_look() {
         "confirmation. Check that this machine reaches them; `quorate doctor` shows an operator "
         "which are down");
   }
-  return news;
+  return update;
 }
 
 // What can't be kept stays in `unkept_`, for the next time.
@@ -252,13 +252,13 @@ Result<std::shared_ptr<const TrustState>> Refresher::begin(Memory& memory) {
     QUORATE_TRY(const auto bundles, memory.kept(Memory::Trust::bundle));
     for (const std::string& text : bundles) {
       // Another `first` in gateway.toml begins another chain; what was kept is then of no use.
-      if (const auto taken = trust_->take_again(Kind::bundle, text); !taken)
-        complain(taken.error().message);
+      if (const auto accepted = trust_->take_again(Kind::bundle, text); !accepted)
+        complain(accepted.error().message);
     }
     QUORATE_TRY(const auto lists, memory.kept(Memory::Trust::list));
     for (const std::string& text : lists) {
-      if (const auto taken = trust_->take_again(Kind::list, text); !taken)
-        complain(taken.error().message);
+      if (const auto accepted = trust_->take_again(Kind::list, text); !accepted)
+        complain(accepted.error().message);
     }
     QUORATE_TRY(const auto batches, memory.kept(Memory::Trust::list_batch));
     // One that is damaged counts as missing, and is fetched again.
@@ -327,14 +327,14 @@ void Refresher::refresh(Gateway& gateway, bool is_hurried) {
     if (!read) log_("reload: the policy before stays in force: " + read.error().message);
     is_read = read.has_value();
   }
-  News news = ask_nodes_and_look();
-  const bool is_news = !news.is_empty() || (trust_ && !config_.trust->quorum.empty());
-  unkept_.add(std::move(news));
+  News update = ask_nodes_and_look();
+  const bool is_news = !update.is_empty() || (trust_ && !config_.trust->quorum.empty());
+  unkept_.add(std::move(update));
   if (!unkept_.is_empty()) {
     // Durable first, else a restart would go back behind what was decided on. But whoever was
     // revoked is out though the disk is full.
-    const Status kept = gateway.with_memory([this](Memory& memory) { return keep(memory); });
-    if (!kept) complain("bundles and lists are not kept yet: " + kept.error().message);
+    const Status stored = gateway.with_memory([this](Memory& memory) { return keep(memory); });
+    if (!stored) complain("bundles and lists are not kept yet: " + stored.error().message);
   }
   if (is_hurried || is_news) learn(gateway, is_read ? &before : nullptr);
 }

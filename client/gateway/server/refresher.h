@@ -84,12 +84,12 @@ class Refresher final : public Witness {
   Status read_policy();
   News look();
   News ask_nodes_and_look();
-  void look_for_bundles(News& news);
-  void look_for_batches(News& news);
-  Status fetch_batch(const statement::Hash& hash, News& news);
+  void look_for_bundles(News& update);
+  void look_for_batches(News& update);
+  Status fetch_batch(const statement::Hash& hash, News& update);
   bool is_first(const std::string& text) const;
-  void take(Kind kind, const std::string& name, const std::string& text, News& news);
-  void complain(const std::string& what);
+  void take(Kind kind, const std::string& name, const std::string& text, News& update);
+  void complain(const std::string& message);
   Status keep(Memory& memory);
   void run(Gateway& gateway);
   void refresh(Gateway& gateway, bool is_hurried);

@@ -155,7 +155,7 @@ void Roots::inquire(Known known) {
         // It calls us, so it must not go before that has ended.
         boost::asio::post(io_,
                           [old = std::shared_ptr<attest::Discovery>(std::move(discovery_))] {});
-        for (const Known& one : std::exchange(asking_, {})) one(&*facts_);
+        for (const Known& callback : std::exchange(asking_, {})) callback(&*facts_);
       });
 }
 
@@ -240,7 +240,7 @@ void Roots::finish(Gathering& gathering, std::variant<std::string, Failure> outc
   gathering.listener.done(std::move(outcome));
   // From the loop, since the gathering itself may be what calls.
   boost::asio::post(io_, [this, &gathering] {
-    gatherings_.remove_if([&](const Gathering& one) { return &one == &gathering; });
+    gatherings_.remove_if([&](const Gathering& candidate) { return &candidate == &gathering; });
     start_waiting();
   });
 }

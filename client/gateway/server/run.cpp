@@ -88,13 +88,13 @@ class LogBook final : public Witness {
     for (const Record* record : records) gatherer_.info("decision {}", to_json(*record));
     const std::string_view lines = gathered_.view();
     const bool is_written = std::fwrite(lines.data(), 1, lines.size(), stderr) == lines.size();
-    const std::error_code why(errno, std::generic_category());
+    const std::error_code error(errno, std::generic_category());
     gathered_.str("");
     if (is_written) return Done{};
     gathered_ << '\n';  // the next line must not go on from half of one
     return fail(Code::io,
                 "decisions could not be written to the log, and were answered with 503: " +
-                    why.message() + ". Make room where standard error goes");
+                    error.message() + ". Make room where standard error goes");
   }
   // One line for many: who can make us busy must not fill the disk as well.
   void turned_away() override {
@@ -105,7 +105,7 @@ class LogBook final : public Witness {
     last_s_ = now_s;
     spdlog::warn("{} told 503: busy, or nothing can be decided", std::exchange(turned_away_, 0));
   }
-  void alarm(const std::string& what) override { spdlog::error("{}", what); }
+  void alarm(const std::string& message) override { spdlog::error("{}", message); }
 
  private:
   std::ostringstream gathered_;
@@ -168,14 +168,14 @@ Status Process::open_status(const fs::path& folder) {
   gateway_->add(*status_);
   gateway_->add_pages(StatusPage::path, *status_, Guard::rule);
   if (!settings.listen) return Done{};
-  QUORATE_TRY(const listener::Endpoint place,
+  QUORATE_TRY(const listener::Endpoint endpoint,
               listener::resolve(settings.listen->host, settings.listen->port));
-  if (!place.address.address().is_loopback()) {
+  if (!endpoint.address.address().is_loopback()) {
     return fail(Code::configuration,
                 "[status] listens on a loopback address only, not on " + settings.listen->host);
   }
-  QUORATE_TRY(status_server_, web::Server::open(io_, {place.address}, status_->endpoint()));
-  spdlog::info("status page on {}", place.text());
+  QUORATE_TRY(status_server_, web::Server::open(io_, {endpoint.address}, status_->endpoint()));
+  spdlog::info("status page on {}", endpoint.text());
   return Done{};
 }
 
@@ -196,11 +196,11 @@ Result<std::string> Process::open_servers(const fs::path& folder) {
   }
   if (config_.listen_port != 0) {
     web::Settings settings;
-    QUORATE_TRY(const auto place, listener::resolve(config_.listen_host, config_.listen_port));
-    settings.listen = place.address;
+    QUORATE_TRY(const auto endpoint, listener::resolve(config_.listen_host, config_.listen_port));
+    settings.listen = endpoint.address;
     QUORATE_TRY(servers_.emplace_back(), web::Server::open(io_, settings, *gateway_));
-    if (const auto warning = place.loopback_warning()) spdlog::warn("{}", *warning);
-    bound += (bound.empty() ? "" : " and ") + place.text();
+    if (const auto warning = endpoint.loopback_warning()) spdlog::warn("{}", *warning);
+    bound += (bound.empty() ? "" : " and ") + endpoint.text();
   }
   return bound;
 }

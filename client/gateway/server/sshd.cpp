@@ -44,7 +44,7 @@ struct Said {
   std::string err;
 };
 
-Result<Said> run_sshd(const std::vector<std::string>& words) {
+Result<Said> run_sshd(const std::vector<std::string>& arguments) {
   QUORATE_TRY(const OpenFile out, temporary_file());
   QUORATE_TRY(const OpenFile err, temporary_file());
   process::Spawning spawning;
@@ -52,16 +52,16 @@ Result<Said> run_sshd(const std::vector<std::string>& words) {
   spawning.give(err, STDERR_FILENO);
   spawning.give_no_input();
   pid_t child = -1;
-  if (const int error = spawning.run(words, child); error != 0) {
+  if (const int error = spawning.run(arguments, child); error != 0) {
     return fail(Code::tool_failed,
-                "can't run " + words.front() + ": " + std::generic_category().message(error));
+                "can't run " + arguments.front() + ": " + std::generic_category().message(error));
   }
   const std::optional<int> status = process::wait_for(child);
-  Said said;
-  QUORATE_TRY(said.out, written_to(out));
-  QUORATE_TRY(said.err, written_to(err));
-  if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return said;
-  return fail(Code::tool_failed, "`sshd -T` says: " + last_line(said.err) +
+  Said output;
+  QUORATE_TRY(output.out, written_to(out));
+  QUORATE_TRY(output.err, written_to(err));
+  if (status && WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return output;
+  return fail(Code::tool_failed, "`sshd -T` says: " + last_line(output.err) +
                                      (::geteuid() == 0 ? "" : " (only root may ask it)"));
 }
 
@@ -105,8 +105,8 @@ std::string first_word(std::string_view line) {
 }
 
 template <typename Take>
-void for_each_line(std::string_view text, const Take& take) {
-  while (!text.empty()) take(take_until(text, '\n'));
+void for_each_line(std::string_view text, const Take& on_line) {
+  while (!text.empty()) on_line(take_until(text, '\n'));
 }
 
 // As sshd takes a line apart (argv_split() in its misc.c).
@@ -164,8 +164,8 @@ class Reader {
   }
   bool is_none(std::string_view key) const { return in_lower_case(value(key)) == "none"; }
   bool is_on(std::string_view key) const { return in_lower_case(value(key)) == "yes"; }
-  void add(std::string what, Words close) {
-    findings_.doors.push_back({std::move(what), std::move(close)});
+  void add(std::string description, Words close) {
+    findings_.doors.push_back({std::move(description), std::move(close)});
   }
 
   Words commands() const;
@@ -184,9 +184,9 @@ class Reader {
 void Reader::look_at_methods() {
   const Words ways = words_of(value("authenticationmethods"));
   if (ways != Words{"any"}) {
-    for (const std::string& way : ways) {
-      if (("," + way + ",").find(",publickey,") == std::string::npos) {
-        add("`AuthenticationMethods` takes `" + way + "` without a certificate", {methods});
+    for (const std::string& method_list : ways) {
+      if (("," + method_list + ",").find(",publickey,") == std::string::npos) {
+        add("`AuthenticationMethods` takes `" + method_list + "` without a certificate", {methods});
       }
     }
     return;
@@ -199,9 +199,9 @@ void Reader::look_at_methods() {
        {"gssapiauthentication", "a ticket of Kerberos"},
        {"gssapikeyexchange", "a ticket of Kerberos"}}};
   std::string enough;
-  for (const auto& [key, what] : others) {
-    if (!is_on(key) || enough.find(what) != std::string::npos) continue;
-    enough += (enough.empty() ? "" : ", or ") + std::string(what);
+  for (const auto& [key, method] : others) {
+    if (!is_on(key) || enough.find(method) != std::string::npos) continue;
+    enough += (enough.empty() ? "" : ", or ") + std::string(method);
   }
   if (!enough.empty()) add(enough + " is enough", {methods});
 }
@@ -238,13 +238,13 @@ Words Reader::commands() const {
 }
 
 bool Reader::asks_the_gateway() const {
-  const Words words = words_of(value("authorizedprincipalscommand"));
-  if (words.size() != 6 || std::filesystem::path(words[0]).filename() != "quorate-gateway" ||
-      words[1] != "sshd-principals" ||
-      Words(words.begin() + 3, words.end()) != Words{"%u", "%t", "%k"}) {
+  const Words arguments = words_of(value("authorizedprincipalscommand"));
+  if (arguments.size() != 6 || std::filesystem::path(arguments[0]).filename() != "quorate-gateway" ||
+      arguments[1] != "sshd-principals" ||
+      Words(arguments.begin() + 3, arguments.end()) != Words{"%u", "%t", "%k"}) {
     return false;
   }
-  return command_.socket.empty() ? words[2].starts_with('/') : words[2] == escaped(command_.socket);
+  return command_.socket.empty() ? arguments[2].starts_with('/') : arguments[2] == escaped(command_.socket);
 }
 
 // sshd reads its settings again for a connection, and then sets only those below a `Match`.
@@ -333,20 +333,20 @@ SshdFindings Reader::read(const SshdReport& report) {
 
 }  // namespace
 
-Result<SshdChecked> check_sshd(const SshdAsked& asked) {
-  QUORATE_CHECK(check_file_size(asked.file, settings::file_limit));
-  std::vector<std::string> words = {path_of_sshd(), "-T", "-ddd"};
-  if (!asked.file.empty()) words.insert(words.end(), {"-f", asked.file});
+Result<SshdChecked> check_sshd(const SshdAsked& options) {
+  QUORATE_CHECK(check_file_size(options.file, settings::file_limit));
+  std::vector<std::string> arguments = {path_of_sshd(), "-T", "-ddd"};
+  if (!options.file.empty()) arguments.insert(arguments.end(), {"-f", options.file});
   std::string about;
-  for (const std::string& connection : asked.connections) {
-    words.insert(words.end(), {"-C", connection});
+  for (const std::string& connection : options.connections) {
+    arguments.insert(arguments.end(), {"-C", connection});
     about += (about.empty() ? " for " : ",") + connection;
   }
-  QUORATE_TRY(Said said, run_sshd(words));
-  const SshdCommand command{process::own_program(), asked.socket};
+  QUORATE_TRY(Said output, run_sshd(arguments));
+  const SshdCommand command{process::own_program(), options.socket};
   QUORATE_TRY(const SshdFindings found,
-              open_doors({std::move(said.out), std::move(said.err),
-                          asked.connections.empty() ? SshdReport::About::anybody
+              open_doors({std::move(output.out), std::move(output.err),
+                          options.connections.empty() ? SshdReport::About::anybody
                                                     : SshdReport::About::one_connection},
                          command));
   return SshdChecked{format_findings(found, about), found.doors.empty()};
@@ -371,9 +371,9 @@ Result<std::string> principals(const SshdQuestion& question) {
       question.socket.native().size() >= sizeof(sockaddr_un::sun_path)) {
     return fail(Code::usage, "expected the gateway's socket, as in /run/quorate-gateway/socket");
   }
-  const auto unreachable = [&](const boost::system::error_code& why) {
+  const auto unreachable = [&](const boost::system::error_code& error) {
     return fail(Code::unreachable,
-                "the gateway at " + question.socket.string() + ": " + why.message());
+                "the gateway at " + question.socket.string() + ": " + error.message());
   };
   boost::system::error_code failed;
   asio::io_context io;

@@ -25,7 +25,7 @@ struct SshdChecked {
 };
 
 // `tool_failed`: there is no sshd, or it does not take its configuration; root alone may ask it.
-Result<SshdChecked> check_sshd(const SshdAsked& asked);
+Result<SshdChecked> check_sshd(const SshdAsked& options);
 
 // Which ways into this machine lead past the gateway, by what sshd itself says of its
 // configuration. Several settings of a site's own do that without a word: whoever stands in an

@@ -70,7 +70,7 @@ StatusPage::StatusPage(std::string name, Knows knows, std::unique_ptr<Quorums> q
       knows_(std::move(knows)),
       quorums_(std::move(quorums)),
       started_ms_(unix_ms()),
-      endpoint_([this](const status::Endpoint::Tell& tell) { tell(overview()); },
+      endpoint_([this](const status::Endpoint::Tell& respond) { respond(overview()); },
                 status::Endpoint::For::loopback) {}
 
 // A route for what is below it may be for others.
@@ -89,9 +89,9 @@ void StatusPage::saw(const Record& record) {
 void StatusPage::turned_away() { count({unix_ms(), status::Outcome::refused, "unavailable", ""}); }
 
 // Only its memory and its log raise any.
-void StatusPage::alarm(const std::string& what) {
+void StatusPage::alarm(const std::string& message) {
   const std::lock_guard lock(mutex_);
-  disk_problem_ = what;
+  disk_problem_ = message;
 }
 
 void StatusPage::count(status::Decision decision) {
@@ -159,8 +159,8 @@ Result<std::unique_ptr<Quorums>> Quorums::watch(const std::vector<home::Path>& h
                                                 std::chrono::seconds every) {
   std::vector<std::unique_ptr<Watched>> watched;
   for (const home::Path& folder : homes) {
-    QUORATE_TRY(auto one, Watched::open(folder));
-    watched.push_back(std::move(one));
+    QUORATE_TRY(auto watcher, Watched::open(folder));
+    watched.push_back(std::move(watcher));
   }
   return std::unique_ptr<Quorums>(new Quorums(std::move(watched), every));
 }
@@ -182,7 +182,7 @@ void Quorums::run() {
   while (!is_stopping_) {
     lock.unlock();
     status::Overview seen;
-    for (const auto& one : watched_) one->look(seen);
+    for (const auto& watcher : watched_) watcher->look(seen);
     std::ranges::stable_sort(seen.roots, {}, [](const status::Root& root) {
       return std::pair(!root.life.is_in_use(), root.spare());
     });

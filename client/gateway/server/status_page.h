@@ -98,7 +98,7 @@ class StatusPage final : public web::Service, public Witness {
 
   void saw(const Record& record) override;
   void turned_away() override;
-  void alarm(const std::string& what) override;
+  void alarm(const std::string& message) override;
 
   status::Overview overview() const;
 

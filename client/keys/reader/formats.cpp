@@ -89,9 +89,9 @@ std::optional<Wiped> wrapped_base64(std::string_view text, std::size_t bytes) {
   for (std::size_t left = (bytes + 2) / 3 * 4; left > 0 && end < text.size(); ++end) {
     if (!has("\n >", text.substr(end, 1))) --left;
   }
-  std::optional<Wiped> made = secret_from_base64(text.substr(0, end));
-  if (made && made->size() != bytes) made.reset();
-  return made;
+  std::optional<Wiped> decoded = secret_from_base64(text.substr(0, end));
+  if (decoded && decoded->size() != bytes) decoded.reset();
+  return decoded;
 }
 
 // Anywhere, not only where a line begins: Nix ends its files without a line feed, so `cat` joins them.
@@ -129,8 +129,8 @@ void find_tauri(std::string_view text, Finds& finds) {
     const std::string_view lines = text.substr(0, text.find(tauri_start, 1));
     text.remove_prefix(lines.size());
     // In lines where `base64` wrote it; in one, which other text may follow, where Tauri did.
-    for (const std::string_view one : {lines, lines.substr(0, lines.find_first_of("\n \"'`"))}) {
-      if (const std::optional<Wiped> inner = secret_from_base64(one)) {
+    for (const std::string_view candidate : {lines, lines.substr(0, lines.find_first_of("\n \"'`"))}) {
+      if (const std::optional<Wiped> inner = secret_from_base64(candidate)) {
         find_minisign(inner->expose_text(), finds);
         break;
       }
@@ -161,9 +161,9 @@ Unexpected<Error> other_text(std::string_view text, std::string_view saved_text)
 
 Result<Found> found_in_text(std::string_view saved_text) {
   QUORATE_TRY(std::string tidied, saved::tidied(saved_text));
-  const Wiped kept(tidied);
+  const Wiped secret(tidied);
   sodium_memzero(tidied.data(), tidied.size());
-  const std::string_view text = kept.expose_text();
+  const std::string_view text = secret.expose_text();
   Finds finds;
   find_armours(text, finds);
   find_minisign(text, finds);
@@ -241,15 +241,15 @@ Unexpected<Error> not_ed25519(std::string_view algorithm) {
                                    new_root);
 }
 
-Unexpected<Error> not_private(std::string_view what) {
+Unexpected<Error> not_private(std::string_view description) {
   return fail(Code::malformed,
-              "this is " + std::string(what) +
+              "this is " + std::string(description) +
                   ": give the private key, which is the file that you sign with (OpenSSH's has no "
                   ".pub; GnuPG writes it with `gpg --export-secret-keys`)");
 }
 
-Unexpected<Error> in_hardware(std::string_view what) {
-  return fail(Code::malformed, "this is only " + std::string(what) +
+Unexpected<Error> in_hardware(std::string_view description) {
+  return fail(Code::malformed, "this is only " + std::string(description) +
                                    ", which never gives it away: unless there is a backup of the "
                                    "key itself, " +
                                    new_root);

@@ -41,8 +41,8 @@ std::optional<Wiped> secret_from_base64(std::string_view text);
 
 Unexpected<Error> damaged(std::string_view how);
 Unexpected<Error> not_ed25519(std::string_view algorithm);
-Unexpected<Error> not_private(std::string_view what);
-Unexpected<Error> in_hardware(std::string_view what);
+Unexpected<Error> not_private(std::string_view description);
+Unexpected<Error> in_hardware(std::string_view description);
 Unexpected<Error> too_costly(std::string_view command);
 Unexpected<Error> locked(const Passphrase& tried);
 

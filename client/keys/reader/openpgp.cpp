@@ -37,14 +37,14 @@ std::string told_of(rnp_key_handle_t key, rnp_result_t (*ask)(rnp_key_handle_t, 
 }
 
 Listed listed_of(rnp_key_handle_t key) {
-  Listed made{decltype(Listed::handle)(key), told_of(key, rnp_key_get_fprint),
+  Listed entry{decltype(Listed::handle)(key), told_of(key, rnp_key_get_fprint),
               told_of(key, rnp_key_get_alg), Secret::here, false};
-  if (made.algorithm == "EDDSA") made.algorithm = told_of(key, rnp_key_get_curve);
+  if (entry.algorithm == "EDDSA") entry.algorithm = told_of(key, rnp_key_get_curve);
   const std::string protection = told_of(key, rnp_key_get_protection_type);
-  if (protection.empty() || protection == "GPG-None") made.secret = Secret::absent;
-  if (protection == "GPG-Smartcard") made.secret = Secret::on_card;
-  rnp_key_allows_usage(key, "sign", &made.signs);
-  return made;
+  if (protection.empty() || protection == "GPG-None") entry.secret = Secret::absent;
+  if (protection == "GPG-Smartcard") entry.secret = Secret::on_card;
+  rnp_key_allows_usage(key, "sign", &entry.signs);
+  return entry;
 }
 
 Result<std::vector<Listed>> load_keys(rnp_ffi_t ring, ByteView bytes) {
@@ -57,17 +57,17 @@ Result<std::vector<Listed>> load_keys(rnp_ffi_t ring, ByteView bytes) {
     return unreadable;
   }
   const Owned<rnp_input_st, rnp_input_destroy> owned_input(input);
-  rnp_identifier_iterator_t each = nullptr;
+  rnp_identifier_iterator_t iterator = nullptr;
   if (rnp_load_keys(ring, "GPG", input, RNP_LOAD_SAVE_PUBLIC_KEYS | RNP_LOAD_SAVE_SECRET_KEYS) !=
           RNP_SUCCESS ||
-      rnp_identifier_iterator_create(ring, &each, "fingerprint") != RNP_SUCCESS) {
+      rnp_identifier_iterator_create(ring, &iterator, "fingerprint") != RNP_SUCCESS) {
     return unreadable;
   }
-  const Owned<rnp_identifier_iterator_st, rnp_identifier_iterator_destroy> owned_each(each);
+  const Owned<rnp_identifier_iterator_st, rnp_identifier_iterator_destroy> owned_each(iterator);
   std::vector<Listed> keys;
   for (;;) {
     const char* fingerprint = nullptr;
-    if (rnp_identifier_iterator_next(each, &fingerprint) != RNP_SUCCESS) return unreadable;
+    if (rnp_identifier_iterator_next(iterator, &fingerprint) != RNP_SUCCESS) return unreadable;
     if (fingerprint == nullptr) break;
     rnp_key_handle_t key = nullptr;
     if (rnp_locate_key(ring, "fingerprint", fingerprint, &key) != RNP_SUCCESS || key == nullptr) {
@@ -79,18 +79,18 @@ Result<std::vector<Listed>> load_keys(rnp_ffi_t ring, ByteView bytes) {
   return keys;
 }
 
-Unexpected<Error> must_choose(std::string why, const std::vector<Listed>& keys) {
-  why += ": choose with --subkey FINGERPRINT (`gpg --verify` names the key of a signature)";
+Unexpected<Error> must_choose(std::string reason, const std::vector<Listed>& keys) {
+  reason += ": choose with --subkey FINGERPRINT (`gpg --verify` names the key of a signature)";
   for (const Listed& key : keys) {
-    why += "\n  " + key.fingerprint + "  " + key.algorithm;
-    why += key.is(rnp_key_is_primary) ? ", primary" : ", subkey";
-    why += key.signs ? ", signs" : ", not for signing";
-    if (key.is(rnp_key_is_revoked)) why += ", revoked";
-    if (key.is(rnp_key_is_expired)) why += ", expired";
-    if (key.secret == Secret::on_card) why += ", stub of a key on a card";
-    if (key.secret == Secret::absent) why += ", its secret is not in this file";
+    reason += "\n  " + key.fingerprint + "  " + key.algorithm;
+    reason += key.is(rnp_key_is_primary) ? ", primary" : ", subkey";
+    reason += key.signs ? ", signs" : ", not for signing";
+    if (key.is(rnp_key_is_revoked)) reason += ", revoked";
+    if (key.is(rnp_key_is_expired)) reason += ", expired";
+    if (key.secret == Secret::on_card) reason += ", stub of a key on a card";
+    if (key.secret == Secret::absent) reason += ", its secret is not in this file";
   }
-  return fail(Code::usage, std::move(why));
+  return fail(Code::usage, std::move(reason));
 }
 
 // As gpg prints and takes it: in groups, after 0x, before !.
@@ -221,7 +221,7 @@ struct Export {
 
   bool holds_other_keys() const {
     return std::ranges::any_of(
-        keys, [&](const Listed& one) { return &one != chosen && one.secret == Secret::here; });
+        keys, [&](const Listed& key) { return &key != chosen && key.secret == Secret::here; });
   }
 };
 
@@ -233,7 +233,7 @@ Result<Export> open_export(ByteView bytes, std::string_view choice) {
   Export file{decltype(Export::ring)(ring)};
   QUORATE_TRY(file.keys, load_keys(ring, bytes));
   if (std::ranges::none_of(file.keys,
-                           [](const Listed& one) { return one.is(rnp_key_have_secret); })) {
+                           [](const Listed& key) { return key.is(rnp_key_have_secret); })) {
     return not_private("a public key");
   }
   QUORATE_TRY(file.chosen, chosen_of(file.keys, choice));

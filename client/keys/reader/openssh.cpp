@@ -28,24 +28,24 @@ struct Container {
 Result<Container> container_of(ByteView bytes) {
   if (!text_of(bytes).starts_with(magic)) return fail(Code::malformed, "it is no openssh-key-v1");
   ssh::Reader in(bytes.subspan(magic.size()));
-  Container made;
-  QUORATE_TRY(made.cipher, in.text(64, "the cipher"));
+  Container container;
+  QUORATE_TRY(container.cipher, in.text(64, "the cipher"));
   QUORATE_CHECK(in.text(64, "the key derivation"));
   QUORATE_TRY(const ByteView options, in.string(ssh::no_limit, "the key derivation's options"));
-  if (made.cipher != "none") {
+  if (container.cipher != "none") {
     ssh::Reader costs(options);
     QUORATE_CHECK(costs.string(ssh::no_limit, "the salt"));
-    QUORATE_TRY(made.rounds, costs.u32("the rounds"));
+    QUORATE_TRY(container.rounds, costs.u32("the rounds"));
   }
   QUORATE_TRY(const std::uint32_t keys, in.u32("the number of keys"));
   if (keys != 1) return fail(Code::malformed, "the number of keys is not 1");
   QUORATE_TRY(const ByteView blob, in.string(ssh::no_limit, "the public key"));
   ssh::Reader fields(blob);
-  QUORATE_TRY(made.type, fields.text(64, "the type"));
-  QUORATE_TRY(made.public_key, fields.string(ssh::no_limit, "the public key"));
-  QUORATE_TRY(made.secret, in.string(ssh::no_limit, "the private key"));
-  made.has_more = in.left() > 0;
-  return made;
+  QUORATE_TRY(container.type, fields.text(64, "the type"));
+  QUORATE_TRY(container.public_key, fields.string(ssh::no_limit, "the public key"));
+  QUORATE_TRY(container.secret, in.string(ssh::no_limit, "the private key"));
+  container.has_more = in.left() > 0;
+  return container;
 }
 
 // Of a container without a cipher.

@@ -45,9 +45,9 @@ struct Heard {
 
 // Names of the roots that somebody here describes, and that fit.
 template <typename Fits>
-std::set<std::string> names_of(const Heard& heard, const Fits& fits) {
+std::set<std::string> names_of(const Heard& view, const Fits& fits) {
   std::set<std::string> names;
-  for (const NodeDescription& answer : heard.answers) {
+  for (const NodeDescription& answer : view.answers) {
     if (!answer.description) continue;
     for (const driver::DescribedRoot& root : answer.description->roots) {
       if (fits(root.record)) names.insert(root.record.root);
@@ -59,22 +59,22 @@ std::set<std::string> names_of(const Heard& heard, const Fits& fits) {
 // The record that fits: one that this client has pinned already, else one that the nodes agree on,
 // which is then pinned.
 template <typename Fits>
-Result<std::optional<ceremony::EpochRecord>> record_of(const Heard& heard, const Fits& fits) {
-  QUORATE_TRY(std::vector<ceremony::EpochRecord> pinned, heard.home.roots.list());
+Result<std::optional<ceremony::EpochRecord>> record_of(const Heard& view, const Fits& fits) {
+  QUORATE_TRY(std::vector<ceremony::EpochRecord> pinned, view.home.roots.list());
   for (ceremony::EpochRecord& record : pinned) {
-    const auto updated = heard.roots.find(record.root);
-    if (updated != heard.roots.end() && updated->second.is_pinned) record = updated->second.record;
+    const auto updated = view.roots.find(record.root);
+    if (updated != view.roots.end() && updated->second.is_pinned) record = updated->second.record;
   }
   const auto known = std::ranges::find_if(pinned, fits);
   if (known != pinned.end()) return std::optional(*known);
-  for (const std::string& name : names_of(heard, fits)) {
+  for (const std::string& name : names_of(view, fits)) {
     QUORATE_TRY(ceremony::EpochRecord record,
-                home::agreed_record(name, heard.home.roster, driver::heard(heard.answers)));
+                home::agreed_record(name, view.home.roster, driver::heard(view.answers)));
     if (!fits(record)) continue;
-    if (heard.roots.contains(name) && heard.roots.at(name).is_imported) {
-      QUORATE_CHECK(heard.home.roots.mark_imported(record));
+    if (view.roots.contains(name) && view.roots.at(name).is_imported) {
+      QUORATE_CHECK(view.home.roots.mark_imported(record));
     }
-    QUORATE_CHECK(heard.home.roots.pin(record));
+    QUORATE_CHECK(view.home.roots.pin(record));
     return std::optional(std::move(record));
   }
   return std::optional<ceremony::EpochRecord>();
@@ -84,17 +84,17 @@ bool signs_access(const ceremony::EpochRecord& record) {
   return record.purpose == statement::purpose(statement::Kind::access);
 }
 
-Result<std::optional<RootSource>> source_in(const Heard& heard,
+Result<std::optional<RootSource>> source_in(const Heard& view,
                                             std::shared_ptr<const QuorumHome> home,
                                             const attestation::Root& root) {
   const std::optional<ByteArray<32>> key = root.trust.key->ed25519_point();
   if (root.trust.type == Type::ed25519) {
-    QUORATE_TRY(auto record, record_of(heard, [&](const ceremony::EpochRecord& one) {
-                  return one.root_id() == *key;
+    QUORATE_TRY(auto record, record_of(view, [&](const ceremony::EpochRecord& candidate) {
+                  return candidate.root_id() == *key;
                 }));
     if (!record) return std::optional<RootSource>();
     if (!signs_access(*record)) {
-      return fail(Code::unknown_kind, "the root " + record->root + " of " + heard.home.name +
+      return fail(Code::unknown_kind, "the root " + record->root + " of " + view.home.name +
                                           " has the purpose " + record->purpose +
                                           ", which signs no attestations");
     }
@@ -102,9 +102,9 @@ Result<std::optional<RootSource>> source_in(const Heard& heard,
         RootSource{root.trust.name, std::move(home), *std::move(record), std::nullopt});
   }
   QUORATE_TRY(const ed25519::Point node, ed25519::Point::parse(*key));
-  if (heard.home.roster.find(node) == nullptr) return std::optional<RootSource>();
-  QUORATE_TRY(auto record, record_of(heard, [&](const ceremony::EpochRecord& one) {
-                return signs_access(one) && one.members.find(node) != nullptr;
+  if (view.home.roster.find(node) == nullptr) return std::optional<RootSource>();
+  QUORATE_TRY(auto record, record_of(view, [&](const ceremony::EpochRecord& candidate) {
+                return signs_access(candidate) && candidate.members.find(node) != nullptr;
               }));
   if (!record) {
     return fail(Code::unknown_root,
@@ -116,21 +116,21 @@ Result<std::optional<RootSource>> source_in(const Heard& heard,
 
 // Whoever is away is known to be by now, and need not be waited for again.
 Status check_reach(const RootSource& source, const std::vector<NodeDescription>& answers) {
-  std::size_t there = 0;
+  std::size_t reachable_count = 0;
   std::string away;
   for (const NodeDescription& answer : answers) {
     if (source.record.members.find(answer.node.identity) == nullptr) continue;
     if (answer.description) {
-      ++there;
+      ++reachable_count;
     } else {
       away +=
           (away.empty() ? "" : ", ") + answer.node.name + ": " + answer.description.error().message;
     }
   }
   const std::uint16_t threshold = source.record.members.threshold;
-  if (there >= threshold) return Done{};
+  if (reachable_count >= threshold) return Done{};
   return fail(Code::too_few_nodes, std::to_string(threshold) + " nodes of " + source.home->name +
-                                       " are needed, and " + std::to_string(there) + " answer (" +
+                                       " are needed, and " + std::to_string(reachable_count) + " answer (" +
                                        away + ")");
 }
 
@@ -161,9 +161,9 @@ template <typename Key>
 using Ballot = std::map<Key, Support>;
 
 template <typename Key>
-void vote(Ballot<Key>& ballot, Key key, const NodeTerms& said) {
+void vote(Ballot<Key>& ballot, Key key, const NodeTerms& response) {
   Support& support = ballot[std::move(key)];
-  support.roots.insert(said.root);
+  support.roots.insert(response.root);
   ++support.nodes;
 }
 
@@ -203,13 +203,13 @@ Discovery::Discovery(boost::asio::io_context& loop, QuorumHomes homes, attestati
                      driver::Milliseconds timeout, std::function<void(Found)> found)
     : policy_(std::move(policy)), found_(std::move(found)), turn_(loop) {
   for (auto& home : homes) {
-    Asked& one = *asked_.emplace_back(std::make_unique<Asked>(loop, std::move(home)));
+    Asked& query = *asked_.emplace_back(std::make_unique<Asked>(loop, std::move(home)));
     // What the keeper has to say shows in `missing`, if it matters.
-    one.keeper = driver::RosterKeeper::open(
-                     one.home->folder, {[](const std::string&) {}, [](const driver::Unknown&) {}})
+    query.keeper = driver::RosterKeeper::open(
+                     query.home->folder, {[](const std::string&) {}, [](const driver::Unknown&) {}})
                      .value_or(nullptr);
-    one.take_roster();
-    ask(one, timeout);
+    query.take_roster();
+    ask(query, timeout);
   }
   turn_.after(driver::Milliseconds(0), [this] { conclude(); });
 }
@@ -217,78 +217,78 @@ Discovery::Discovery(boost::asio::io_context& loop, QuorumHomes homes, attestati
 Discovery::~Discovery() = default;
 
 // On new links: that of a node which has moved would still show the failure at its old address.
-void Discovery::ask(Asked& one, driver::Milliseconds timeout) {
-  one.updating.reset();
-  one.round.reset();
-  auto quorum = driver::NodeConnections::make(one.loop, one.home->identity, one.home->roster.nodes);
+void Discovery::ask(Asked& query, driver::Milliseconds timeout) {
+  query.updating.reset();
+  query.round.reset();
+  auto quorum = driver::NodeConnections::make(query.loop, query.home->identity, query.home->roster.nodes);
   if (!quorum) {
-    one.updated.emplace();
+    query.updated.emplace();
     return turn_.after(driver::Milliseconds(0), [this] { conclude(); });
   }
-  one.quorum = *std::move(quorum);
-  one.quorum->keep_roster(one.keeper);
-  one.round.emplace(*one.quorum, driver::describe_questions(*one.quorum),
+  query.quorum = *std::move(quorum);
+  query.quorum->keep_roster(query.keeper);
+  query.round.emplace(*query.quorum, driver::describe_questions(*query.quorum),
                     driver::Round::Terms{timeout, driver::WaitPolicy::first_failure},
-                    [this, timeout, &one](const driver::Answers& answers) {
-                      update(one, driver::descriptions(*one.quorum, answers), timeout);
+                    [this, timeout, &query](const driver::Answers& answers) {
+                      update(query, driver::descriptions(*query.quorum, answers), timeout);
                     });
 }
 
-void Discovery::update(Asked& one, std::vector<NodeDescription> answers,
+void Discovery::update(Asked& query, std::vector<NodeDescription> answers,
                        driver::Milliseconds timeout) {
-  driver::UpdatingRoots::Terms terms{one.home->roots, one.home->roster, timeout,
+  driver::UpdatingRoots::Terms terms{query.home->roots, query.home->roster, timeout,
                                      driver::NewRoots::leave_unpinned, signs_access};
-  one.updating.emplace(*one.quorum, std::move(terms), std::move(answers),
-                       [this, timeout, &one](driver::UpdatedRoots updated) {
-                         learn(one, std::move(updated), timeout);
+  query.updating.emplace(*query.quorum, std::move(terms), std::move(answers),
+                       [this, timeout, &query](driver::UpdatedRoots updated) {
+                         learn(query, std::move(updated), timeout);
                        });
 }
 
-void Discovery::learn(Asked& one, driver::UpdatedRoots updated, driver::Milliseconds timeout) {
-  if (one.keeper) {
-    one.keeper->learn(*one.quorum);
-    one.take_roster();
-    if (!one.keeper->take_found().empty() && !std::exchange(one.is_asked_again, true)) {
+void Discovery::learn(Asked& query, driver::UpdatedRoots updated, driver::Milliseconds timeout) {
+  if (query.keeper) {
+    query.keeper->learn(*query.quorum);
+    query.take_roster();
+    if (!query.keeper->take_found().empty() && !std::exchange(query.is_asked_again, true)) {
       // By another turn of the loop, since what calls here goes then.
-      return one.again.after(driver::Milliseconds(0), [this, timeout, &one] { ask(one, timeout); });
+      return query.again.after(driver::Milliseconds(0), [this, timeout, &query] { ask(query, timeout); });
     }
   }
-  one.updated = std::move(updated);
+  query.updated = std::move(updated);
   turn_.after(driver::Milliseconds(0), [this] { conclude(); });
 }
 
 void Discovery::conclude() {
   const bool is_complete =
-      std::ranges::all_of(asked_, [](const auto& one) { return one->updated.has_value(); });
+      std::ranges::all_of(asked_, [](const auto& query) { return query->updated.has_value(); });
   if (!found_ || !is_complete) return;
   Found found;
   for (const attestation::Root& root : policy_.roots()) {
     if (root.trust.type != Type::ed25519 && root.trust.type != Type::node) continue;
-    Error why{Code::unknown_root, "none of the quorums that are asked has this root"};
+    Error error{Code::unknown_root, "none of the quorums that are asked has this root"};
     bool has_seat = false;
-    for (const auto& one : asked_) {
+    for (const auto& query : asked_) {
       auto source =
-          source_in({*one->home, one->updated->answers, one->updated->roots}, one->home, root);
+          source_in({*query->home, query->updated->answers, query->updated->roots}, query->home, root);
       if (!source) {
-        why = std::move(source).error();
+        error = std::move(source).error();
         continue;
       }
       if (!*source) continue;
-      const RootSource asked = within_reach(**source, *one->updated);
-      add_terms(asked, one->updated->answers, found);
-      const Status reach = check_reach(asked, one->updated->answers);
+      const RootSource reachable = within_reach(**source, *query->updated);
+      add_terms(reachable, query->updated->answers, found);
+      const Status reach = check_reach(reachable, query->updated->answers);
       if (!reach) {
-        why = reach.error();
+        error = reach.error();
         break;
       }
       found.sources.push_back(**std::move(source));
       has_seat = true;
       break;
     }
-    if (!has_seat) found.missing.emplace(root.trust.name, std::move(why));
+    if (!has_seat) found.missing.emplace(root.trust.name, std::move(error));
   }
-  const auto tell = std::exchange(found_, {});
-  tell(std::move(found));
+  const auto on_found = std::exchange(found_, {});
+  on_found(std::move(found));
 }
 
 void add_terms(const RootSource& source, const std::vector<NodeDescription>& answers,
@@ -309,10 +309,10 @@ bool Offer::allows(const std::string& resource, const std::string& action) const
          });
 }
 
-std::vector<Offer> offers_for(const std::vector<NodeTerms>& said, const std::string& audience) {
+std::vector<Offer> offers_for(const std::vector<NodeTerms>& responses, const std::string& audience) {
   // By profile, then by root and whether the profile is foreign there. Each node counts once.
   std::map<ProfileKey, std::map<std::pair<std::string, bool>, std::vector<NodeTerms>>> votes;
-  for (const NodeTerms& node : said) {
+  for (const NodeTerms& node : responses) {
     const driver::AccessTerms& all = node.terms;
     std::set<std::string> seen;
     for (const driver::AccessProfile& profile : all.profiles_v2) {
@@ -373,28 +373,28 @@ std::shared_ptr<const QuorumHome> QuorumHome::with(home::Roster newer) const {
       QuorumHome{name, std::move(newer), ed25519::SigningKey(identity.seed()), roots, folder});
 }
 
-Result<Terms> agree(const std::vector<NodeTerms>& said, const std::string& profile) {
+Result<Terms> agree(const std::vector<NodeTerms>& responses, const std::string& profile) {
   Ballot<ProfileKey> profiles;
   Ballot<std::pair<std::uint64_t, std::string>> lists;
   Ballot<std::pair<std::uint64_t, std::string>> bundles;
   std::map<ProfileKey, const driver::AccessProfile*> known;
   std::set<ProfileKey> confirmed;
-  for (const NodeTerms& one : said) {
+  for (const NodeTerms& response : responses) {
     std::set<std::string> seen;
-    for (const driver::AccessProfile& offered : one.terms.profiles) {
-      if (offered.root != one.signer || (!profile.empty() && offered.name != profile)) continue;
+    for (const driver::AccessProfile& offered : response.terms.profiles) {
+      if (offered.root != response.signer || (!profile.empty() && offered.name != profile)) continue;
       const ProfileKey key{offered.name, offered.sha256};
       if (!seen.insert(offered.name).second) continue;
-      vote(profiles, key, one);
-      if (profiles.at(key).nodes >= one.threshold) confirmed.insert(key);
+      vote(profiles, key, response);
+      if (profiles.at(key).nodes >= response.threshold) confirmed.insert(key);
       known.emplace(key, &offered);
     }
-    vote(lists, std::pair(one.terms.list_number, one.terms.list), one);
-    vote(bundles, std::pair(one.terms.bundle_version, one.terms.bundle_sha256), one);
+    vote(lists, std::pair(response.terms.list_number, response.terms.list), response);
+    vote(bundles, std::pair(response.terms.bundle_version, response.terms.bundle_sha256), response);
   }
   // One node must not make the choice ambiguous by inventing a profile.
   if (!confirmed.empty())
-    std::erase_if(profiles, [&](const auto& one) { return !confirmed.contains(one.first); });
+    std::erase_if(profiles, [&](const auto& entry) { return !confirmed.contains(entry.first); });
   QUORATE_TRY(const ProfileKey chosen, choose(profiles, profile));
   const driver::AccessProfile& its = *known.at(chosen);
   const auto& [list_number, list] = *winner(lists);

@@ -85,7 +85,7 @@ struct Terms {
 // What the most roots agree on; those that differ will say so when they are asked. `profile` may be
 // empty: then there must be one that more roots have than any other. Fails with
 //   profile_unknown  nobody has that profile, or several fit: the message names them
-Result<Terms> agree(const std::vector<NodeTerms>& said, const std::string& profile);
+Result<Terms> agree(const std::vector<NodeTerms>& responses, const std::string& profile);
 
 // A profile of version 2 that a threshold of some root's nodes describe alike.
 struct Offer {
@@ -98,7 +98,7 @@ struct Offer {
   bool allows(const std::string& resource, const std::string& action) const;
 };
 // Those for this audience, in the order of their names.
-std::vector<Offer> offers_for(const std::vector<NodeTerms>& said, const std::string& audience);
+std::vector<Offer> offers_for(const std::vector<NodeTerms>& responses, const std::string& audience);
 
 // Where a root of the policy is asked.
 struct RootSource {
@@ -135,10 +135,10 @@ class Discovery {
  private:
   struct Asked;  // one quorum
 
-  void ask(Asked& one, driver::Milliseconds timeout);
-  void update(Asked& one, std::vector<driver::NodeDescription> answers,
+  void ask(Asked& query, driver::Milliseconds timeout);
+  void update(Asked& query, std::vector<driver::NodeDescription> answers,
               driver::Milliseconds timeout);
-  void learn(Asked& one, driver::UpdatedRoots updated, driver::Milliseconds timeout);
+  void learn(Asked& query, driver::UpdatedRoots updated, driver::Milliseconds timeout);
   void conclude();
 
   attestation::Policy policy_;

@@ -31,16 +31,16 @@ class RootRequest {
  public:
   using Told = std::function<void(RootResult)>;
 
-  // `told` is called once, by the loop, unless the RootRequest goes before that; not to be destroyed
+  // `on_result` is called once, by the loop, unless the RootRequest goes before that; not to be destroyed
   // from within. Fails as NodeConnections::make() and Coordinator::make() do.
   static Result<std::unique_ptr<RootRequest>> begin(boost::asio::io_context& loop,
                                                     const RootSource& source,
                                                     const request::Request& request,
-                                                    driver::Milliseconds timeout, Told told);
+                                                    driver::Milliseconds timeout, Told on_result);
 
  private:
   RootRequest(const RootSource& source, const request::Request& request,
-              std::unique_ptr<driver::NodeConnections> quorum, Told told);
+              std::unique_ptr<driver::NodeConnections> quorum, Told on_result);
   void refuse(RootOutcome outcome);
   void on_end(const driver::SigningEnd& end);
   void show();
@@ -110,7 +110,7 @@ class Gathering::Work {
   void ask(const std::string& name);
   void ask_quorum(const RootSource& source);
   void ask_person(const Root& root);
-  void take(RootResult word);
+  void take(RootResult result);
   void tell(RootOutcome outcome) {
     if (listener_.heard) listener_.heard(outcome);
     tally_.heard(std::move(outcome));
@@ -157,10 +157,10 @@ void Gathering::Work::count_what_is_there() {
 void Gathering::Work::explain_absence(const Root& root) {
   const std::string& name = root.trust.name;
   if (const auto missing = assignment_.missing.find(name); missing != assignment_.missing.end()) {
-    const Error& why = missing->second;
-    const bool is_away = why.code == Code::too_few_nodes || why.code == Code::unreachable;
+    const Error& error = missing->second;
+    const bool is_away = error.code == Code::too_few_nodes || error.code == Code::unreachable;
     tally_.heard({name, is_away ? Kind::unreachable : Kind::not_asked,
-                  std::string(quorate::name(why.code)), why.message});
+                  std::string(quorate::name(error.code)), error.message});
     return;
   }
   switch (root.trust.type) {
@@ -210,21 +210,21 @@ void Gathering::Work::ask(const std::string& name) {
 }
 
 void Gathering::Work::ask_quorum(const RootSource& source) {
-  const auto begun = [&]() -> Status {
+  const auto started = [&]() -> Status {
     QUORATE_TRY(const statement::Statement statement, statement_for(source.record, payload_));
     QUORATE_TRY(Bytes bytes, statement::compose(statement));
     request::Request request{std::move(bytes), {}};
     QUORATE_TRY(std::vector<request::Evidence> evidence,
                 assignment_.means.who_asks(request.statement));
-    for (request::Evidence& one : evidence) QUORATE_CHECK(request::add(request, std::move(one)));
+    for (request::Evidence& proof : evidence) QUORATE_CHECK(request::add(request, std::move(proof)));
     QUORATE_TRY(asked_[source.root],
                 RootRequest::begin(loop_, source, request, assignment_.timeout,
-                                   [this](RootResult word) { take(std::move(word)); }));
+                                   [this](RootResult result) { take(std::move(result)); }));
     return Done{};
   }();
-  if (begun) return;
-  const Error& why = begun.error();
-  take({{source.root, Kind::refused, std::string(quorate::name(why.code)), why.message}});
+  if (started) return;
+  const Error& error = started.error();
+  take({{source.root, Kind::refused, std::string(quorate::name(error.code)), error.message}});
 }
 
 void Gathering::Work::ask_person(const Root& root) {
@@ -234,18 +234,18 @@ void Gathering::Work::ask_person(const Root& root) {
     take({{root.trust.name, Kind::vouched}, *std::move(signature)});
     return;
   }
-  const Error& why = signature.error();
-  const bool is_away = why.code == Code::key_unknown;
+  const Error& error = signature.error();
+  const bool is_away = error.code == Code::key_unknown;
   take({{root.trust.name, is_away ? Kind::not_asked : Kind::refused,
-         std::string(quorate::name(why.code)), why.message}});
+         std::string(quorate::name(error.code)), error.message}});
 }
 
-void Gathering::Work::take(RootResult word) {
-  RootOutcome& outcome = word.outcome;
+void Gathering::Work::take(RootResult result) {
+  RootOutcome& outcome = result.outcome;
   if (outcome.kind == Kind::vouched) {
     const Root& root = *assignment_.policy.find(outcome.root);
     attestation::Envelope next = envelope_;
-    next.signatures.push_back({root.keyid(), std::move(word.signature)});
+    next.signatures.push_back({root.keyid(), std::move(result.signature)});
     const attestation::Vouching vouching = judge(next);
     if (next.signatures.size() > attestation::signature_count_limit) {
       outcome.kind = Kind::not_needed;
@@ -300,8 +300,8 @@ Tally::Tally(attestation::Policy policy, std::map<std::string, Way> ways)
 std::vector<std::string> Tally::next() {
   if (is_met()) return {};
   std::vector<std::string> machines;
-  for (const auto& [root, way] : open_) {
-    if (way == Way::machine) machines.push_back(root);
+  for (const auto& [root, method] : open_) {
+    if (method == Way::machine) machines.push_back(root);
   }
   for (const std::string& root : machines) open_.erase(root);
   awaited_.insert(machines.begin(), machines.end());
@@ -314,7 +314,7 @@ std::vector<std::string> Tally::next() {
 
 bool Tally::can_be_met() const {
   std::set<std::string> all = vouched_;
-  for (const auto& [root, way] : open_) all.insert(root);
+  for (const auto& [root, method] : open_) all.insert(root);
   return policy_.is_met(all);
 }
 
@@ -371,26 +371,26 @@ std::string code_of(const NodeReport& node) {
 // What most say; the first of equals.
 std::string common_code(const std::vector<NodeReport>& nodes) {
   std::string best;
-  std::ptrdiff_t most = 0;
+  std::ptrdiff_t max_count = 0;
   for (const NodeReport& node : nodes) {
     if (node.conduct != Conduct::refused) continue;
     const std::string code = code_of(node);
     const auto count = std::ranges::count_if(nodes, [&](const NodeReport& other) {
       return other.conduct == Conduct::refused && code_of(other) == code;
     });
-    if (count > most) {
+    if (count > max_count) {
       best = code;
-      most = count;
+      max_count = count;
     }
   }
   return best;
 }
 
 std::string reason_of(const std::vector<NodeReport>& nodes, const std::string& code) {
-  const auto said = std::ranges::find_if(nodes, [&](const NodeReport& node) {
+  const auto found = std::ranges::find_if(nodes, [&](const NodeReport& node) {
     return node.conduct == Conduct::refused && code_of(node) == code;
   });
-  return said == nodes.end() ? "" : said->reason;
+  return found == nodes.end() ? "" : found->reason;
 }
 
 RootOutcome outcome_of(const std::string& root, const coordinator::Report& report) {
@@ -406,22 +406,22 @@ RootOutcome outcome_of(const std::string& root, const coordinator::Report& repor
 }  // namespace
 
 RootRequest::RootRequest(const RootSource& source, const request::Request& request,
-                         std::unique_ptr<driver::NodeConnections> quorum, Told told)
+                         std::unique_ptr<driver::NodeConnections> quorum, Told on_result)
     : source_(source),
       request_(request::encode(request)),
       quorum_(std::move(quorum)),
-      told_(std::move(told)) {}
+      told_(std::move(on_result)) {}
 
 Result<std::unique_ptr<RootRequest>> RootRequest::begin(boost::asio::io_context& loop,
                                                         const RootSource& source,
                                                         const request::Request& request,
-                                                        driver::Milliseconds timeout, Told told) {
+                                                        driver::Milliseconds timeout, Told on_result) {
   QUORATE_TRY(const statement::Statement statement, statement::parse(request.statement));
   QUORATE_TRY(Bytes to_be_signed, statement::to_be_signed(statement, source.record.public_key()));
   QUORATE_TRY(auto quorum,
               driver::NodeConnections::make(loop, source.home->identity, members_of(source)));
   std::unique_ptr<RootRequest> asking(
-      new RootRequest(source, request, std::move(quorum), std::move(told)));
+      new RootRequest(source, request, std::move(quorum), std::move(on_result)));
   RootRequest* const self = asking.get();
   coordinator::Task task{source.record,
                          source.home->roster.quorum,

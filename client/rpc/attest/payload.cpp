@@ -45,7 +45,7 @@ Result<Bytes> canonical_of(const json& payload) {
 
 Result<Bytes> compose(const Params& params, const Terms& terms, std::uint64_t now_s,
                       Entropy& entropy) {
-  QUORATE_TRY(const std::uint64_t life_s, life_of(params, terms));
+  QUORATE_TRY(const std::uint64_t lifetime_s, life_of(params, terms));
   ByteArray<16> id;
   entropy.fill(id);
   json subject = {{"id", params.person}};
@@ -61,7 +61,7 @@ Result<Bytes> compose(const Params& params, const Terms& terms, std::uint64_t no
                   {"bundle", {{"sha256", terms.bundle_sha256}, {"version", terms.bundle_version}}},
                   {"cnf", {{field_of(params.key_kind), params.key}}},
                   {"ev", json::array()},
-                  {"exp", now_s + life_s},
+                  {"exp", now_s + lifetime_s},
                   {"iat", now_s},
                   {"jti", to_hex(id)},
                   {"nbf", now_s},

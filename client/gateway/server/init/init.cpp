@@ -282,19 +282,19 @@ class Init {
         operations::join({{paths_.state / quorum.name}, setup_.name, {}, card::Kind::server},
                          operations::QuietObserver()));
     user.reset();
-    setup::GatewayCard made{joined.card, request_};
+    setup::GatewayCard gateway_card{joined.card, request_};
     const bool is_first = &quorum == &setup_.quorums.front();
-    if (!is_first) made.request.first_quorum = setup_.quorums.front().name;
+    if (!is_first) gateway_card.request.first_quorum = setup_.quorums.front().name;
     const Path file =
         paths_.settings / (setup_.name + (is_first ? "" : "." + quorum.name) + ".card");
-    const std::string text = setup::format_gateway_card(made);
+    const std::string text = setup::format_gateway_card(gateway_card);
     if (home::read_file(file, card::file_limit) == text && check_admitted(quorum)) return Done{};
     QUORATE_CHECK(operations::make_public_folder(paths_.settings));
     QUORATE_CHECK(home::write_file(file, text, 0644, home::Existing::replace));
     print_("Send " + file.string() + " to an operator of " + quorum.name +
            ", who admits it.\nTell them its check code by another way: " +
-           setup::gateway_check_code(made) + ". Those who approve see " +
-           card::check_code(made.client) + ".");
+           setup::gateway_check_code(gateway_card) + ". Those who approve see " +
+           card::check_code(gateway_card.client) + ".");
     return Done{};
   }
 
@@ -331,14 +331,14 @@ class Init {
     QUORATE_TRY(const bool has_bundle, operations::follow_own_bundles(client));
     if (!has_bundle)
       return usage(quorum.name + " has no trust bundle", "an operator runs `quorate trust renew`");
-    QUORATE_TRY(const home::HeldTrust held,
+    QUORATE_TRY(const home::HeldTrust stored_trust,
                 operations::update_trust(client.options(), client.observer(), {}));
-    if (!held.lists() || held.lists()->number() == 0)
+    if (!stored_trust.lists() || stored_trust.lists()->number() == 0)
       return usage(quorum.name + " has no revocation list",
                    "an operator runs `quorate revoke --renew`");
-    if (setup_.first_bundle.empty()) setup_.first_bundle = to_hex(held.chain()->first());
+    if (setup_.first_bundle.empty()) setup_.first_bundle = to_hex(stored_trust.chain()->first());
     setup_.root.clear();
-    for (const statement::TrustRoot& root : held.newest_bundle()->contents.roots) {
+    for (const statement::TrustRoot& root : stored_trust.newest_bundle()->contents.roots) {
       if (root.root_id() && to_hex(*root.root_id()) == quorum.key) setup_.root = root.name;
     }
     if (setup_.root.empty() && setup_.quorums.size() == 1)
